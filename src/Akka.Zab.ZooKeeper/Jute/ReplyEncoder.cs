@@ -192,10 +192,15 @@ internal sealed class ReplyEncoder(int maxReply = int.MaxValue, Connections.Refu
         }
     }
 
-    // A long list of children is still in the tree's own form: it is never made into strings.
+    // A list of children is still in the tree's own form: it is never made into strings.
     static void Names(ref JuteWriter writer, IReadOnlyList<string> names)
     {
         writer.Int(names.Count);
+        if (names is ChildNames { IsShort: true } listed)
+        {
+            writer.Bytes(listed.Sized);
+            return;
+        }
         if (names is ChildNames inTree)
         {
             foreach (ref readonly var child in inTree) writer.Utf8(child.Head.Name);

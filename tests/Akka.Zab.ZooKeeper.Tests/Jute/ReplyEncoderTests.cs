@@ -295,11 +295,14 @@ public class ReplyEncoderTests
         Assert.Equal(Header(7, 0x100000002, 0).WithLength(), Encode(shapes, DoneReply.Instance, out _));
     }
 
-    [Fact]
-    public void Children_in_the_trees_own_form_are_written_like_any_others()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(200)]
+    [InlineData(1000)]
+    public void Children_in_the_trees_own_form_are_written_like_any_others(int count)
     {
         var tree = Akka.Zab.Tree.ZnodeTree.Empty.Edit();
-        var names = Enumerable.Range(0, 1000).Select(i => $"n\u00e4me-{i:D4}").ToArray();
+        var names = Enumerable.Range(0, count).Select(i => $"n\u00e4me-{i:D4}").ToArray();
         var zxid = 0L;
         foreach (var name in names)
         {
@@ -310,9 +313,8 @@ public class ReplyEncoderTests
         Assert.IsType<Akka.Zab.Tree.ChildNames>(reply.Names);
         string[] all = [.. names, "zookeeper"];
         Assert.Equal(all, reply.Names);
-        Assert.Equal(
-            Encode(ReplyShape.ChildrenAndStat, reply with { Names = all }, out _),
-            Encode(ReplyShape.ChildrenAndStat, reply, out _));
+        foreach (var shape in (ReplyShape[])[ReplyShape.ChildrenAndStat, ReplyShape.Children, ReplyShape.Children])
+            Assert.Equal(Encode(shape, reply with { Names = all }, out _), Encode(shape, reply, out _));
     }
 
     // ZOOKEEPER-PROTOCOL.md, sections 3, 4 and 9.

@@ -205,8 +205,7 @@ internal sealed class ZnodeTree
         if (parent.Names is { } listed)
             return listed;
         var names = new ChildNames(parent.Children);
-        // Lists that are asked for again and again are short; long ones would cost memory for little.
-        return names.Count > 256 ? names : parent.Names = names.ToArray();
+        return names.IsShort ? parent.Names = names : names;
     }
 
     private ref readonly Znode Find(string path)
