@@ -67,7 +67,7 @@ internal sealed class EarlyTree
     private static SnapshotRef FindNewest(string persistenceId, FindRow find)
     {
         SnapshotTaken? taken = null;
-        find(SnapshotNames.Newest(persistenceId), SnapshotNames.Chunk(1), (bytes, manifest) =>
+        find(SnapshotNames.Newest(persistenceId), SnapshotNames.Row(1), (bytes, manifest) =>
             taken = HistorySerializer.Read(bytes.ToArray(), manifest) as SnapshotTaken);
         return taken?.Snapshot ?? default;
     }
@@ -75,9 +75,12 @@ internal sealed class EarlyTree
     private ZnodeTree? Read(string name, SnapshotRef snapshot, FindRow find)
     {
         var reader = new SnapshotReader();
-        for (var chunk = 1; chunk <= snapshot.Chunks; chunk++)
+        int[]? rows = null;
+        find(name, SnapshotNames.Row(snapshot.Chunks), (bytes, manifest) =>
+            rows = SnapshotParts.RowsOf(HistorySerializer.ReadPart(bytes, manifest), snapshot.Chunks));
+        foreach (var row in rows ?? [])
         {
-            if (tree is null || !find(name, SnapshotNames.Chunk(chunk), Add))
+            if (tree is null || !find(name, SnapshotNames.Row(row), Add))
                 return null;
         }
 

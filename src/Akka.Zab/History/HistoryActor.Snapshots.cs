@@ -13,19 +13,60 @@ internal sealed partial class HistoryActor
         Persistence.Persistence.Instance.Apply(Context.System).SnapshotStoreFor(settings.SnapshotPluginId);
 
     private readonly List<SnapshotRef> abandoned = [];
+
+    // What is in the last snapshots of this server's own tree; null if the next one cannot share it.
+    private SavedParts? saved;
     private TimeSpan noSnapshotBefore;
+    private TimeSpan noCheapSnapshotBefore;
+
+    // After how many transactions it is looked again whether a snapshot is cheap.
+    private long lookAt;
 
     private TimeSpan Now => settings.Time.GetElapsedTime(0);
+
+    private bool IsSnapshotDue =>
+        state.Txns >= settings.SnapshotAfterTxns * Share || state.Bytes >= settings.SnapshotAfterBytes * Share;
+
+    private bool MayBeCheap => saved is not null && state.Txns >= Math.Max(lookAt, settings.CheapSnapshotAfterTxns * Share)
+        && Now >= noCheapSnapshotBefore;
+
+    private double Share => 1 - settings.SnapshotEarlier;
 
     private void SnapshotIfDue()
     {
         if (treeAsked || snapshotter is not null || Now < noSnapshotBefore)
             return;
-        var share = 1 - settings.SnapshotEarlier;
-        if (state.Txns < settings.SnapshotAfterTxns * share && state.Bytes < settings.SnapshotAfterBytes * share)
+        if (!IsSnapshotDue && !MayBeCheap)
             return;
         treeAsked = true;
         replica.Tell(new GetTree());
+    }
+
+    /// <summary>The committed tree, of which a snapshot is due or may be cheap.</summary>
+    private void OnTree(ZnodeTree committed)
+    {
+        if (IsSnapshotDue || saved is not { } parts)
+        {
+            Snapshot(committed);
+            return;
+        }
+
+        // What cannot be looked at cannot be written either, and whoever writes it says why.
+        var bytes = state.Bytes;
+        Task.Run(() => parts.TakesLessThan(bytes, committed)).PipeTo(
+            Self, success: isCheap => new Looked(committed, isCheap), failure: _ => new Looked(committed, true));
+    }
+
+    private void OnLooked(Looked looked)
+    {
+        if (looked.IsCheap)
+        {
+            Snapshot(looked.Tree);
+            return;
+        }
+
+        treeAsked = false;
+        lookAt = state.Txns * 2;
     }
 
     /// <summary>
@@ -37,7 +78,10 @@ internal sealed partial class HistoryActor
         treeAsked = false;
         if (snapshotter is not null || committed.LastZxid <= state.Snapshot.Zxid)
             return;
-        Write(committed.LastZxid, SnapshotCodec.Write(committed), gently: true);
+        lookAt = 0;
+        var parts = saved is { HasRoom: true } ? saved : new SavedParts(++lastNumber);
+        Write(new SnapshotRef(parts.Number, committed.LastZxid, parts.LastRow), parts.Write(committed), gently: true);
+        saved = parts;
     }
 
     /// <summary>A leader's tree takes the place of all history.</summary>
@@ -50,7 +94,9 @@ internal sealed partial class HistoryActor
             abandoned.Add(writing);
         }
 
-        Write(establish.Snapshot!.Zxid, establish.Snapshot.Chunks, gently: false);
+        var place = new SnapshotRef(++lastNumber, establish.Snapshot!.Zxid, 0);
+        Write(place, SnapshotRow.Of(establish.Snapshot.Chunks), gently: false);
+        saved = null;
     }
 
     /// <summary>
@@ -75,12 +121,12 @@ internal sealed partial class HistoryActor
         }
     }
 
-    private void Write(long zxid, IEnumerable<byte[]> chunks, bool gently)
+    private void Write(SnapshotRef place, IEnumerable<SnapshotRow> rows, bool gently)
     {
         snapshotBegan = settings.Metrics.Snapshot.Begin();
-        writing = new SnapshotRef(++lastNumber, zxid, 0);
+        writing = place;
         snapshotter = Context.ActorOf(SnapshotWriter.Props(
-            SnapshotPlaces, PersistenceId, writing, chunks, gently ? settings.Time : null));
+            SnapshotPlaces, PersistenceId, writing, rows, gently ? settings.Time : null));
     }
 
     private void OnInstalled(SnapshotRef snapshot, EstablishEpoch establish)
@@ -114,6 +160,7 @@ internal sealed partial class HistoryActor
     {
         settings.Metrics.Snapshot.End(snapshotBegan);
         snapshotAt = settings.Time.GetUtcNow();
+        noCheapSnapshotBefore = Now + settings.CheapSnapshotPause;
         snapshotter = null;
         DeleteBehind([.. abandoned]);
         abandoned.Clear();
@@ -126,12 +173,16 @@ internal sealed partial class HistoryActor
     private void OnNotWritten(string reason)
     {
         snapshotter = null;
+        // Its rows may be incomplete, so no later snapshot shares them.
+        saved = null;
         DeleteBehind([writing]);
         noSnapshotBefore = Now + settings.SnapshotRetry;
         log.Warning("History {0}: the snapshot could not be written, and is tried again later: {1}", PersistenceId, reason);
     }
 
-    private void DeleteBehind(SnapshotRef[] dropped) => Delete([.. dropped.Select(snapshot => snapshot.Number)]);
+    /// <summary>Those whose number no snapshot has that is kept; it would go with them.</summary>
+    private void DeleteBehind(SnapshotRef[] dropped) => Delete([.. dropped.Select(static snapshot => snapshot.Number)
+        .Except(state.Earlier.Select(static snapshot => snapshot.Number)).Where(number => number != state.Snapshot.Number)]);
 
     /// <summary>
     /// What an earlier life of this server did not get to. A later number than the newest's is deleted when a snapshot is
@@ -148,4 +199,7 @@ internal sealed partial class HistoryActor
         if (numbers.Length > 0)
             cleaner.Tell(new SnapshotCleaner.Delete(numbers));
     }
+
+    /// <summary>To itself: whether a snapshot of the tree takes less than the journal since the last one.</summary>
+    private sealed record Looked(ZnodeTree Tree, bool IsCheap);
 }

@@ -96,8 +96,15 @@ internal sealed partial class HistoryActor : UntypedPersistentActor
             case EstablishEpoch establish:
                 Install(establish);
                 break;
+            case TreeSnapshot snapshot when Sender.Equals(replica):
+                OnTree(snapshot.Tree);
+                break;
+            // Somebody wants it to be written.
             case TreeSnapshot snapshot:
                 Snapshot(snapshot.Tree);
+                break;
+            case Looked looked:
+                OnLooked(looked);
                 break;
             case SnapshotWriter.Written written when written.Snapshot.Number == writing.Number:
                 OnWritten(written.Snapshot);

@@ -50,6 +50,15 @@ internal sealed record HistorySettings
     public required long SnapshotAfterBytes { get; init; }
 
     /// <summary>
+    /// After so many transactions a snapshot is taken, too, if it takes less than they do in the journal: a server starts
+    /// sooner with fewer.
+    /// </summary>
+    public long CheapSnapshotAfterTxns { get; init; } = 100_000;
+
+    /// <summary>How long after the last snapshot at the earliest: at full speed that many are written in a second.</summary>
+    public TimeSpan CheapSnapshotPause { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>
     /// By how much earlier this server takes its snapshots, so that not all do at once: a share from 0 to 1 of the above.
     /// </summary>
     public double SnapshotEarlier { get; init; }

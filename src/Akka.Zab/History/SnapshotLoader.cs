@@ -5,7 +5,8 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.History;
 
 /// <summary>
-/// Reads one snapshot, a chunk at a time, and tells its parent the tree. While a chunk is taken in, the next is read.
+/// Reads one snapshot, a row at a time, and tells its parent the tree. The last row says which there are. While one is taken
+/// in, the next is read.
 /// </summary>
 internal sealed class SnapshotLoader : UntypedActor
 {
@@ -13,6 +14,7 @@ internal sealed class SnapshotLoader : UntypedActor
     private readonly string name;
     private readonly SnapshotRef snapshot;
     private readonly SnapshotReader reader = new();
+    private int[]? rows;
     private int added;
 
     public SnapshotLoader(IActorRef store, string persistenceId, SnapshotRef snapshot)
@@ -25,7 +27,7 @@ internal sealed class SnapshotLoader : UntypedActor
     public static Props Props(IActorRef store, string persistenceId, SnapshotRef snapshot) =>
         Actor.Props.Create(() => new SnapshotLoader(store, persistenceId, snapshot));
 
-    protected override void PreStart() => Ask(1);
+    protected override void PreStart() => Ask(snapshot.Chunks);
 
     protected override void OnReceive(object message)
     {
@@ -43,18 +45,28 @@ internal sealed class SnapshotLoader : UntypedActor
         }
     }
 
-    private void Ask(int chunk) => store.Tell(new LoadSnapshot(name, SnapshotNames.Chunk(chunk), chunk), Self);
+    private void Ask(int row) => store.Tell(new LoadSnapshot(name, SnapshotNames.Row(row), row), Self);
 
     private void Add(SnapshotPart part)
     {
         try
         {
-            var last = added + 1 == snapshot.Chunks;
-            if (!last)
-                Ask(added + 2);
+            if (rows is null)
+            {
+                rows = SnapshotParts.RowsOf(part.Bytes.Span, snapshot.Chunks);
+                if (rows.Length > 1)
+                {
+                    Ask(rows[0]);
+                    return;
+                }
+            }
+
+            var isLast = added + 1 == rows.Length;
+            if (!isLast)
+                Ask(rows[added + 1]);
             reader.Add(part.Bytes.Span);
             added++;
-            if (!last)
+            if (!isLast)
                 return;
 
             var tree = reader.Finish();
@@ -71,7 +83,9 @@ internal sealed class SnapshotLoader : UntypedActor
 
     private void Fail(string reason)
     {
-        Context.Parent.Tell(new Failed(snapshot, $"Row {added + 1} of snapshot '{name}' cannot be read: {reason}"));
+        // What is wrong with the whole is said of the last row.
+        var row = rows is null || added == rows.Length ? snapshot.Chunks : rows[added];
+        Context.Parent.Tell(new Failed(snapshot, $"Row {row} of snapshot '{name}' cannot be read: {reason}"));
         Context.Stop(Self);
     }
 

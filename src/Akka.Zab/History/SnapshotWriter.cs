@@ -4,7 +4,8 @@ using Akka.Persistence;
 namespace Akka.Zab.History;
 
 /// <summary>
-/// Where the chunks of a snapshot are in the snapshot store: each snapshot has a name, each chunk a sequence number.
+/// Where the rows of a snapshot are in the snapshot store: each snapshot's number makes a name, each row has a sequence
+/// number.
 /// </summary>
 internal static class SnapshotNames
 {
@@ -15,49 +16,58 @@ internal static class SnapshotNames
     /// <summary>Its only row is the last <see cref="SnapshotTaken"/>: a hint to which snapshot the journal will name.</summary>
     public static string Newest(string persistenceId) => $"{persistenceId}-snapshot-newest";
 
-    public static SnapshotSelectionCriteria Chunk(int number) =>
+    public static SnapshotSelectionCriteria Row(int number) =>
         new(number, DateTime.MaxValue, number, DateTime.MinValue);
 }
 
 /// <summary>
-/// Writes one snapshot, a chunk at a time, and tells its parent when all of it is durable. In the background it rests
-/// after each chunk for as long as that took, so that half of the disk and of a core is always left to the journal.
+/// Writes one snapshot, a row at a time, and tells its parent when all of it is durable. In the background it rests
+/// after each row for as long as that took, so that half of the disk and of a core is always left to the journal.
 /// </summary>
 internal sealed class SnapshotWriter : UntypedActor, IWithTimers
 {
+    /// <summary>How long it looks at rows that the store has already before it rests.</summary>
+    private static readonly TimeSpan Breath = TimeSpan.FromMilliseconds(10);
+
     private readonly IActorRef store;
     private readonly string name;
     private readonly SnapshotRef snapshot;
-    private readonly IEnumerator<byte[]> chunks;
+    private readonly IEnumerator<SnapshotRow> rows;
     private readonly TimeProvider? restsBy;
     private long began;
-    private int written;
+    private int last;
 
     public SnapshotWriter(
-        IActorRef store, string persistenceId, SnapshotRef snapshot, IEnumerable<byte[]> chunks,
+        IActorRef store, string persistenceId, SnapshotRef snapshot, IEnumerable<SnapshotRow> rows,
         TimeProvider? restsBy)
     {
         this.restsBy = restsBy;
         this.store = store;
         this.snapshot = snapshot;
-        this.chunks = chunks.GetEnumerator();
+        this.rows = rows.GetEnumerator();
         name = SnapshotNames.For(persistenceId, snapshot.Number);
     }
 
     /// <param name="store">The snapshot store.</param>
     /// <param name="persistenceId">The journal's name.</param>
-    /// <param name="snapshot">Its number and zxid.</param>
-    /// <param name="chunks">Made one at a time, here.</param>
+    /// <param name="snapshot">Its number and zxid, and how many rows of earlier ones are under that number.</param>
+    /// <param name="rows">Made one at a time, here.</param>
     /// <param name="restsBy">Measures how long to rest; null if someone waits for the snapshot.</param>
     public static Props Props(
-        IActorRef store, string persistenceId, SnapshotRef snapshot, IEnumerable<byte[]> chunks,
+        IActorRef store, string persistenceId, SnapshotRef snapshot, IEnumerable<SnapshotRow> rows,
         TimeProvider? restsBy) =>
-        Actor.Props.Create(() => new SnapshotWriter(store, persistenceId, snapshot, chunks, restsBy));
+        Actor.Props.Create(() => new SnapshotWriter(store, persistenceId, snapshot, rows, restsBy));
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    // What a server left behind that stopped while it wrote a snapshot of this number goes first.
-    protected override void PreStart() => store.Tell(new DeleteSnapshots(name, SnapshotNames.All), Self);
+    protected override void PreStart()
+    {
+        // What a server left behind that stopped while it wrote a snapshot of this number goes first.
+        if (snapshot.Chunks == 0)
+            store.Tell(new DeleteSnapshots(name, SnapshotNames.All), Self);
+        else
+            WriteNext();
+    }
 
     protected override void OnReceive(object message)
     {
@@ -67,7 +77,6 @@ internal sealed class SnapshotWriter : UntypedActor, IWithTimers
                 WriteNext();
                 break;
             case SaveSnapshotSuccess:
-                written++;
                 Rest();
                 break;
             case Rested:
@@ -82,7 +91,7 @@ internal sealed class SnapshotWriter : UntypedActor, IWithTimers
         }
     }
 
-    protected override void PostStop() => chunks.Dispose();
+    protected override void PostStop() => rows.Dispose();
 
     private void Rest()
     {
@@ -97,11 +106,21 @@ internal sealed class SnapshotWriter : UntypedActor, IWithTimers
         began = restsBy?.GetTimestamp() ?? 0;
         try
         {
-            if (chunks.MoveNext())
+            while (rows.MoveNext())
             {
-                var metadata = new SnapshotMetadata(name, written + 1, Context.System.Scheduler.Now.UtcDateTime);
-                store.Tell(new SaveSnapshot(metadata, new SnapshotPart(chunks.Current)), Self);
-                return;
+                last = rows.Current.Number;
+                if (rows.Current.Bytes is { } bytes)
+                {
+                    var metadata = new SnapshotMetadata(name, last, Context.System.Scheduler.Now.UtcDateTime);
+                    store.Tell(new SaveSnapshot(metadata, new SnapshotPart(bytes)), Self);
+                    return;
+                }
+
+                if (restsBy?.GetElapsedTime(began) > Breath)
+                {
+                    Rest();
+                    return;
+                }
             }
         }
         catch (Exception e)
@@ -110,7 +129,7 @@ internal sealed class SnapshotWriter : UntypedActor, IWithTimers
             return;
         }
 
-        Context.Parent.Tell(new Written(snapshot with { Chunks = written }));
+        Context.Parent.Tell(new Written(snapshot with { Chunks = last }));
         Context.Stop(Self);
     }
 
@@ -120,13 +139,13 @@ internal sealed class SnapshotWriter : UntypedActor, IWithTimers
         Context.Stop(Self);
     }
 
-    /// <summary>To itself: the next chunk.</summary>
+    /// <summary>To itself: the next row.</summary>
     private sealed record Rested
     {
         public static Rested Instance { get; } = new();
     }
 
-    /// <summary>To the parent: every chunk is durable.</summary>
+    /// <summary>To the parent: every row is durable.</summary>
     internal sealed record Written(SnapshotRef Snapshot);
 
     /// <summary>To the parent: the snapshot could not be written.</summary>

@@ -29,7 +29,7 @@ internal sealed class TreeLoader(IActorRef store, string persistenceId, EarlyTre
     protected override void PreStart()
     {
         if (early is null)
-            store.Tell(new LoadSnapshot(SnapshotNames.Newest(persistenceId), SnapshotNames.Chunk(1), 1), Self);
+            store.Tell(new LoadSnapshot(SnapshotNames.Newest(persistenceId), SnapshotNames.Row(1), 1), Self);
         else
             early.Newest.PipeTo(Self, success: static newest => new Newest(newest));
     }

@@ -46,10 +46,12 @@ public sealed class EarlyTreeTests : Akka.TestKit.Xunit2.TestKit
         Directory.Delete(folder, recursive: true);
     }
 
-    [Fact]
-    public void It_is_told_when_the_journal_wants_it_and_the_store_is_asked_for_nothing()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void It_is_told_when_the_journal_wants_it_and_the_store_is_asked_for_nothing(bool fromLeader)
     {
-        var taken = Save();
+        var taken = Save(fromLeader);
         Load().Tell(new TreeLoader.Want(taken));
         Assert.Equal(Stored.Digest(), history.ExpectMsg<SnapshotLoader.Loaded>(Patience).Tree.Digest());
         store.ExpectNoMsg(TimeSpan.Zero);
@@ -105,12 +107,13 @@ public sealed class EarlyTreeTests : Akka.TestKit.Xunit2.TestKit
 
     private EarlyTree Begin() => MemberSystem.ReadTree(ZabSettings.Read(Sys.Settings.Config), Sys.Settings.Config)!;
 
-    /// <summary>Stores the tree as a server does.</summary>
-    private SnapshotRef Save()
+    /// <summary>Stores the tree as a server does, its own or, as earlier versions did with all, a leader's.</summary>
+    private SnapshotRef Save(bool fromLeader = false)
     {
+        var rows = fromLeader ? SnapshotRow.Of(SnapshotCodec.Write(Stored)) : new SavedParts(1).Write(Stored);
         var places = Persistence.Persistence.Instance.Apply(Sys).SnapshotStoreFor("akka.zab.snapshots");
         var writer = CreateTestProbe();
-        writer.ChildActorOf(SnapshotWriter.Props(places, Id, new SnapshotRef(1, 9, 0), SnapshotCodec.Write(Stored), null));
+        writer.ChildActorOf(SnapshotWriter.Props(places, Id, new SnapshotRef(1, 9, 0), rows, null));
         var taken = writer.ExpectMsg<SnapshotWriter.Written>(Patience).Snapshot;
         var newest = new SnapshotMetadata(SnapshotNames.Newest(Id), 1, DateTime.UnixEpoch);
         places.Tell(new SaveSnapshot(newest, new SnapshotTaken(taken, 1, 1, [])), writer);

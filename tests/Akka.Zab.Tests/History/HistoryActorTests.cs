@@ -5,6 +5,8 @@ using Akka.Zab.Client;
 using Akka.Zab.History;
 using Akka.Zab.Protocol;
 using Akka.Zab.Replica;
+using Akka.Zab.Tests.Protocol;
+using Akka.Zab.Tests.Tree;
 using Akka.Zab.Tree;
 using static Akka.Zab.Tests.Protocol.Batches;
 
@@ -180,6 +182,58 @@ public class HistoryActorTests : Akka.TestKit.Xunit2.TestKit
         Assert.Equal(tree.Digest(), recovered.Tree.Digest());
         Assert.Equal([Zxid.Of(1, 12)], recovered.Batches.Select(b => b.LastZxid));
         Assert.Equal((1, 1, Zxid.Of(1, 10)), (recovered.AcceptedEpoch, recovered.CurrentEpoch, recovered.Committed));
+    }
+
+    /// <summary>A server starts sooner with a shorter journal.</summary>
+    [Fact]
+    public void Where_little_has_changed_a_snapshot_is_taken_sooner()
+    {
+        settings = settings with
+        {
+            SnapshotAfterTxns = 1000,
+            CheapSnapshotAfterTxns = 2,
+            CheapSnapshotPause = TimeSpan.Zero,
+        };
+        var edits = new Edits();
+        for (var i = 0; i < 20_000; i++)
+            edits.Create($"/n{i}", data: new byte[100]);
+        Start();
+        Do(n => new AcceptEpoch(n, 1));
+        Do(n => new EstablishEpoch(n, 1, null, 0, []));
+        var counter = Zxid.Counter(edits.Tree.LastZxid);
+        Do(n => new AppendBatch(n, Batch(1, counter, counter), 0));
+        history.Tell(new TreeSnapshot(edits.Tree), TestActor);
+        AwaitAssert(() => Assert.Equal(edits.Tree.LastZxid, Status().SnapshotZxid));
+
+        // Less than what a snapshot would take.
+        var before = Status().SnapshotZxid;
+        Append(1000);
+        replica.ExpectNoMsg(TimeSpan.Zero);
+        Append(1000);
+        Give();
+
+        // More, once the history has looked.
+        AwaitAssert(() =>
+        {
+            Append(1_500_000);
+            Assert.True(replica.HasMessages);
+        });
+        Assert.Equal(before, Status().SnapshotZxid);
+        Give();
+        AwaitAssert(() => Assert.Equal(edits.Tree.LastZxid, Status().SnapshotZxid));
+        Assert.Equal(edits.Tree.Digest(), Restart().Tree.Digest());
+
+        void Append(int bytes)
+        {
+            edits.Ask(new SetData("/n9", BitConverter.GetBytes(bytes)));
+            Do(n => new AppendBatch(n, Trees.LargeBatch(1, ++counter, bytes), 0));
+        }
+
+        void Give()
+        {
+            replica.ExpectMsg<GetTree>();
+            replica.Reply(new TreeSnapshot(edits.Tree));
+        }
     }
 
     [Theory]

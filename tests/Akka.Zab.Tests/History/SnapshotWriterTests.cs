@@ -57,7 +57,7 @@ public class SnapshotWriterTests : Akka.TestKit.Xunit2.TestKit
     [Fact]
     public void What_is_left_of_an_earlier_attempt_goes_first()
     {
-        history.ChildActorOf(SnapshotWriter.Props(store, "zab-1", new SnapshotRef(7, 9, 0), [[1]], null));
+        history.ChildActorOf(SnapshotWriter.Props(store, "zab-1", new SnapshotRef(7, 9, 0), SnapshotRow.Of([[1]]), null));
 
         Assert.Equal("zab-1-snapshot-7", store.ExpectMsg<DeleteSnapshots>().PersistenceId);
         Assert.False(store.HasMessages);
@@ -74,7 +74,7 @@ public class SnapshotWriterTests : Akka.TestKit.Xunit2.TestKit
             throw new InvalidOperationException("no second chunk");
         }
 
-        history.ChildActorOf(SnapshotWriter.Props(store, "zab-1", new SnapshotRef(7, 9, 0), Chunks(), null));
+        history.ChildActorOf(SnapshotWriter.Props(store, "zab-1", new SnapshotRef(7, 9, 0), SnapshotRow.Of(Chunks()), null));
         store.ExpectMsg<DeleteSnapshots>();
         store.Reply(new DeleteSnapshotsSuccess(SnapshotNames.All));
         Save(1, takes: Work);
@@ -83,9 +83,24 @@ public class SnapshotWriterTests : Akka.TestKit.Xunit2.TestKit
         Assert.False(store.HasMessages);
     }
 
+    /// <summary>What is under its number already belongs to earlier snapshots.</summary>
+    [Fact]
+    public void Rows_that_the_store_has_are_neither_written_nor_deleted()
+    {
+        SnapshotRow[] rows = [new(3, null), new(5, [1]), new(4, null), new(6, [2])];
+        history.ChildActorOf(SnapshotWriter.Props(store, "zab-1", new SnapshotRef(7, 9, 4), rows, new VirtualTime(Time)));
+        Save(5, takes: Work);
+        Time.Advance(Work);
+        Save(6, takes: Work);
+        Time.Advance(Work);
+
+        Assert.Equal(new SnapshotRef(7, 9, 6), history.ExpectMsg<SnapshotWriter.Written>().Snapshot);
+        Assert.False(store.HasMessages);
+    }
+
     private void Start(TimeProvider? restsBy)
     {
-        history.ChildActorOf(SnapshotWriter.Props(store, "zab-1", new SnapshotRef(7, 9, 0), [[1], [2]], restsBy));
+        history.ChildActorOf(SnapshotWriter.Props(store, "zab-1", new SnapshotRef(7, 9, 0), SnapshotRow.Of([[1], [2]]), restsBy));
         store.ExpectMsg<DeleteSnapshots>();
         store.Reply(new DeleteSnapshotsSuccess(SnapshotNames.All));
     }

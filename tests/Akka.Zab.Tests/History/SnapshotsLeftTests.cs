@@ -6,6 +6,7 @@ using Akka.Zab.History;
 using Akka.Zab.Protocol;
 using Akka.Zab.Replica;
 using Akka.Zab.Tests.Protocol;
+using Akka.Zab.Tests.Tree;
 using Akka.Zab.Tree;
 using static Akka.Zab.Tests.Protocol.Batches;
 
@@ -47,10 +48,7 @@ public sealed class SnapshotsLeftTests : Akka.TestKit.Xunit2.TestKit
         Ask(new SaveSnapshot(new SnapshotMetadata("zab-1-snapshot-2", 1, DateTime.UtcNow), new SnapshotPart(new byte[9])));
         Assert.Equal([true], Exist(2));
 
-        Watch(history);
-        Sys.Stop(history);
-        ExpectTerminated(history);
-        Start();
+        Restart();
 
         AwaitAssert(() => Assert.Equal([false, false, true, true], Exist(1, 2, 3, 4)));
     }
@@ -68,32 +66,78 @@ public sealed class SnapshotsLeftTests : Akka.TestKit.Xunit2.TestKit
         Assert.Equal(0, StubbornStore.Refusals);
     }
 
-    private void Start()
+    /// <summary>They go together, when neither the last nor one that is kept beside it is among them.</summary>
+    [Fact]
+    public void Snapshots_that_share_parts_stay_until_none_of_them_is_kept()
+    {
+        var edits = new Edits();
+        for (var i = 0; i < 4; i++)
+            edits.Create($"/large{i}", data: new byte[700_000 + i]);
+        Start();
+        Establish();
+        var first = (uint)edits.Tree.LastZxid;
+        TakeSnapshot(first, edits.Tree);
+        TakeSnapshot(first + 1, Changed());
+        Assert.Equal([true, false], Exist(1, 2));
+        Assert.Equal(edits.Tree.Digest(), Restart().Digest());
+        Assert.Equal([true, false], Exist(1, 2));
+
+        // A server that was started shares nothing with what it found.
+        TakeSnapshot(first + 2, Changed());
+        Assert.Equal([true, true], Exist(1, 2));
+        TakeSnapshot(first + 3, Changed());
+        AwaitAssert(() => Assert.Equal([false, true, false], Exist(1, 2, 3)));
+        for (var i = 4u; !Exist(3)[0]; i++)
+            TakeSnapshot(first + i, Changed());
+        Assert.Equal([true, true], Exist(2, 3));
+        Assert.Equal(edits.Tree.Digest(), Restart().Digest());
+
+        ZnodeTree Changed()
+        {
+            edits.Ask(new Client.SetData("/large0", new byte[700_000]));
+            return edits.Tree;
+        }
+    }
+
+    private ZnodeTree Restart()
+    {
+        Watch(history);
+        Sys.Stop(history);
+        ExpectTerminated(history);
+        return Start();
+    }
+
+    private ZnodeTree Start()
     {
         history = supervisor.ChildActorOf(HistoryActor.Props(settings, replica));
         history.Tell(new OpenHistory(), TestActor);
-        ExpectMsg<Recovered>();
+        return ExpectMsg<Recovered>().Tree;
     }
 
     private void TakeSnapshots(uint first, uint last)
     {
         if (first == 1)
-        {
-            history.Tell(new AcceptEpoch(1, 1), TestActor);
-            history.Tell(new EstablishEpoch(2, 1, null, 0, []), TestActor);
-        }
-
+            Establish();
         for (var i = first; i <= last; i++)
+            TakeSnapshot(i, Trees.Large(Zxid.Of(1, i), chunks: 0));
+    }
+
+    private void Establish()
+    {
+        history.Tell(new AcceptEpoch(1, 1), TestActor);
+        history.Tell(new EstablishEpoch(2, 1, null, 0, []), TestActor);
+    }
+
+    private void TakeSnapshot(uint counter, ZnodeTree tree)
+    {
+        history.Tell(new AppendBatch(2 + counter, Batch(1, counter, counter), 0), TestActor);
+        replica.ExpectMsg<GetTree>();
+        replica.Reply(new TreeSnapshot(tree));
+        AwaitAssert(() =>
         {
-            history.Tell(new AppendBatch(2 + i, Batch(1, i, i), 0), TestActor);
-            replica.ExpectMsg<GetTree>();
-            replica.Reply(new TreeSnapshot(Trees.Large(Zxid.Of(1, i), chunks: 0)));
-            AwaitAssert(() =>
-            {
-                history.Tell(new GetHistoryStatus(), TestActor);
-                Assert.Equal(Zxid.Of(1, i), FishForMessage<HistoryStatus>(_ => true).SnapshotZxid);
-            });
-        }
+            history.Tell(new GetHistoryStatus(), TestActor);
+            Assert.Equal(tree.LastZxid, FishForMessage<HistoryStatus>(_ => true).SnapshotZxid);
+        });
     }
 
     private bool[] Exist(params int[] numbers) => [.. numbers.Select(number => Ask(new LoadSnapshot(

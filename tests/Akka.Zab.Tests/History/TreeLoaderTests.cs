@@ -64,6 +64,19 @@ public class TreeLoaderTests : Akka.TestKit.Xunit2.TestKit
         Assert.Contains("'zab-1-snapshot-3'", history.ExpectMsg<SnapshotLoader.Failed>().Reason);
     }
 
+    [Fact]
+    public void A_tree_that_is_not_the_one_that_the_journal_names_is_told_as_such()
+    {
+        Hint(NewestRef);
+        Chunk("zab-1-snapshot-3", Other);
+
+        loader.Tell(new TreeLoader.Want(NewestRef));
+
+        Assert.Contains(
+            "Row 1 of snapshot 'zab-1-snapshot-3' cannot be read: it holds the tree of 0x7, not of 0x9",
+            history.ExpectMsg<SnapshotLoader.Failed>().Reason);
+    }
+
     /// <summary>Whatever it is that fails: it is told once, not tried for ever.</summary>
     [Fact]
     public void A_chunk_that_cannot_be_taken_in_ends_the_reading()

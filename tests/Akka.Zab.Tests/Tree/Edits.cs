@@ -57,6 +57,17 @@ internal sealed class Edits
         string path, CreateMode mode = CreateMode.Persistent, byte[]? data = null, long session = Session) =>
         Ask(new Create(path, data, Acl.Open, mode), session);
 
+    /// <summary>Creates the folders <c>/0</c>, <c>/1</c> and so on, each with the znodes <c>n0</c>, <c>n1</c> and so on.</summary>
+    public void Fill(int folders, int znodes, int bytes)
+    {
+        for (var folder = 0; folder < folders; folder++)
+        {
+            Create("/" + folder);
+            for (var i = 0; i < znodes; i++)
+                Create($"/{folder}/n{i}", data: new byte[bytes]);
+        }
+    }
+
     public string CreateSequential(string path, CreateMode mode = CreateMode.PersistentSequential) =>
         Assert.IsType<CreatedReply>(Create(path, mode)).Path;
 

@@ -13,21 +13,8 @@ public class SnapshotTests
         foreach (var (request, session) in run)
             edits.Ask(request, session);
         var tree = edits.Tree;
-        var back = Read(SnapshotCodec.Write(tree));
-        Assert.Equal(tree.Digest(), back.Digest());
-        Assert.Equal(
-            (tree.LastZxid, tree.Count, tree.DataBytes, tree.EphemeralCount),
-            (back.LastZxid, back.Count, back.DataBytes, back.EphemeralCount));
-        foreach (var id in Generators.SessionIds)
-            Assert.Equal(tree.EphemeralsOf(id), back.EphemeralsOf(id));
-
-        // And it goes on as the other would.
-        var header = new TxnHeader(tree.LastZxid + 1, 5, Edits.Session, 0);
-        foreach (var path in new[] { "/a/x", "/new" })
-        {
-            var create = new Create(path, null, Acl.Open, CreateMode.PersistentSequential);
-            ModelTests.Same(Next(tree, create, header), Next(back, create, header));
-        }
+        ComesBack(tree, SnapshotCodec.Write(tree));
+        ComesBack(tree, SnapshotPartsTests.Whole(tree));
     });
 
     [Fact]
@@ -200,6 +187,25 @@ public class SnapshotTests
         })
             Assert.Throws<InvalidDataException>(() => Read(wrong));
         Assert.Equal(31 + 4 - 1, Read(chunks).Count);
+    }
+
+    private static void ComesBack(ZnodeTree tree, IEnumerable<byte[]> chunks)
+    {
+        var back = Read(chunks);
+        Assert.Equal(tree.Digest(), back.Digest());
+        Assert.Equal(
+            (tree.LastZxid, tree.Count, tree.DataBytes, tree.EphemeralCount),
+            (back.LastZxid, back.Count, back.DataBytes, back.EphemeralCount));
+        foreach (var id in Generators.SessionIds)
+            Assert.Equal(tree.EphemeralsOf(id), back.EphemeralsOf(id));
+
+        // And it goes on as the other would.
+        var header = new TxnHeader(tree.LastZxid + 1, 5, Edits.Session, 0);
+        foreach (var path in new[] { "/a/x", "/new" })
+        {
+            var create = new Create(path, null, Acl.Open, CreateMode.PersistentSequential);
+            ModelTests.Same(Next(tree, create, header), Next(back, create, header));
+        }
     }
 
     private static Reply Next(ZnodeTree tree, WriteRequest request, TxnHeader header)

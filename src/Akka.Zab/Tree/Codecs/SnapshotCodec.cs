@@ -14,7 +14,7 @@ namespace Akka.Zab.Tree;
 /// <item>for the end: how many sessions and how many znodes there were.</item>
 /// </list>
 /// Sessions come by id, znodes depth first with the root first and siblings in the order of their names: equal trees
-/// have equal chunks. Version 1 is the same without ACLs.
+/// have equal chunks. Version 1 is the same without ACLs, and version 3 what <see cref="SnapshotParts"/> makes of it.
 /// </summary>
 internal static class SnapshotCodec
 {
@@ -48,33 +48,18 @@ internal static class SnapshotCodec
         }
 
         var acls = new Dictionary<IReadOnlyList<Acl>, int>(AclContent.Instance);
-        var depth = 0;
-        var way = new Stack<OrderedMapEnumerator<Znode, ZnodeHead>>();
-        var znode = tree.State.Root;
-        while (true)
+        var walk = new ZnodeWalk(tree);
+        while (walk.MoveNext())
         {
-            var aclNumber = 0;
-            if (znode.Acl is { } acl && !acls.TryGetValue(acl, out aclNumber))
+            if (WriteNewAcl(record, walk.Current, acls, out var aclNumber))
             {
-                acls.Add(acl, aclNumber = acls.Count + 1);
-                record.Clear();
-                record.Byte(AclKind);
-                AclCodec.Write(record, acl);
                 while (!chunks.TryAppend(record))
                     yield return chunks.Cut(last: false);
             }
 
-            WriteZnode(record, depth, znode, aclNumber);
+            WriteZnode(record, walk.Depth, walk.Current, aclNumber);
             while (!chunks.TryAppend(record))
                 yield return chunks.Cut(last: false);
-            if (znode.Body is Parent parent)
-            {
-                way.Push(parent.Children.GetEnumerator());
-                depth++;
-            }
-
-            if (!Next(way, ref depth, ref znode))
-                break;
         }
 
         record.Clear();
@@ -90,24 +75,7 @@ internal static class SnapshotCodec
     public static int NumberOf(ReadOnlySpan<byte> chunk) =>
         chunk.Length < HeaderBytes ? -1 : BinaryPrimitives.ReadInt32LittleEndian(chunk[(ChecksumEnd + 1)..]);
 
-    private static bool Next(Stack<OrderedMapEnumerator<Znode, ZnodeHead>> way, ref int depth, ref Znode znode)
-    {
-        while (way.TryPop(out var siblings))
-        {
-            if (siblings.MoveNext())
-            {
-                znode = siblings.Current;
-                way.Push(siblings);
-                return true;
-            }
-
-            depth--;
-        }
-
-        return false;
-    }
-
-    private static void WriteSession(ByteWriter record, in Session session)
+    internal static void WriteSession(ByteWriter record, in Session session)
     {
         record.Clear();
         record.Byte(SessionKind);
@@ -116,7 +84,26 @@ internal static class SnapshotCodec
         record.Int32(session.State.Record.TimeoutMs);
     }
 
-    private static void WriteZnode(ByteWriter record, int depth, in Znode znode, int aclNumber)
+    /// <summary>Writes the ACL of a znode if none before it has the same.</summary>
+    /// <param name="record">Where to.</param>
+    /// <param name="znode">The znode.</param>
+    /// <param name="acls">Those that are written, and their numbers.</param>
+    /// <param name="number">The number of its ACL.</param>
+    /// <returns>Whether there is a record now.</returns>
+    internal static bool WriteNewAcl(
+        ByteWriter record, in Znode znode, Dictionary<IReadOnlyList<Acl>, int> acls, out int number)
+    {
+        number = 0;
+        if (znode.Acl is not { } acl || acls.TryGetValue(acl, out number))
+            return false;
+        acls.Add(acl, number = acls.Count + 1);
+        record.Clear();
+        record.Byte(AclKind);
+        AclCodec.Write(record, acl);
+        return true;
+    }
+
+    internal static void WriteZnode(ByteWriter record, int depth, in Znode znode, int aclNumber)
     {
         var parent = znode.Body as Parent;
         record.Clear();

@@ -3,20 +3,22 @@ using Akka.Zab.Client;
 namespace Akka.Zab.Tree;
 
 /// <summary>
-/// Puts a tree together from the chunks that <see cref="SnapshotCodec"/> made. For one owner on one thread.
+/// Puts a tree together from the chunks that <see cref="SnapshotCodec"/> made, or from the parts and the contents that
+/// <see cref="SnapshotParts"/> made. For one owner on one thread.
 /// </summary>
 internal sealed class SnapshotReader
 {
-    private const string What = "snapshot";
+    internal const string What = "snapshot";
 
     private readonly SnapshotBuilder builder = new();
     private readonly List<IReadOnlyList<Acl>> acls = [];
+    private readonly List<uint> parts = [];
     private byte[] pending = [];
     private byte version;
     private int chunks;
     private bool ended;
 
-    /// <summary>The zxid of the tree, known after the first chunk.</summary>
+    /// <summary>The zxid of the tree, known after the first chunk, or with the contents.</summary>
     public long Zxid { get; private set; }
 
     /// <summary>Whether the last chunk has been added.</summary>
@@ -28,16 +30,22 @@ internal sealed class SnapshotReader
     {
         var reader = new ByteReader(chunk, What);
         var format = reader.Byte();
-        if (format is < SnapshotCodec.OldestVersion or > SnapshotCodec.Version)
+        if (format is < SnapshotCodec.OldestVersion or > SnapshotParts.Version)
         {
             throw reader.Fault(
                 $"its format is version {format}, this program knows {SnapshotCodec.OldestVersion} to "
-                + $"{SnapshotCodec.Version}");
+                + $"{SnapshotParts.Version}");
         }
 
         if (chunks > 0 && format != version)
             throw reader.Fault($"chunk {chunks} is of version {format}, not {version}");
         version = format;
+        if (format == SnapshotParts.Version)
+        {
+            AddPart(chunk);
+            return;
+        }
+
         if (chunk.Length < SnapshotCodec.HeaderBytes || chunk.Length > SnapshotCodec.MaxChunkBytes)
             throw reader.Fault($"a chunk has {chunk.Length} bytes");
         if (reader.UInt32() != Checksum.Crc32C(chunk[SnapshotCodec.ChecksumEnd..]))
@@ -67,6 +75,37 @@ internal sealed class SnapshotReader
             edit.ApplyPart(default, new SetAclTxn(PathRules.Config, AclRules.ReadOnly, -1));
         edit.RestoreQuotas();
         return edit.Commit();
+    }
+
+    private void AddPart(ReadOnlySpan<byte> part)
+    {
+        var reader = SnapshotParts.Open(part, out var checksum, out var isContents);
+        if (IsComplete)
+            throw reader.Fault("there are parts after the contents");
+        chunks++;
+        if (!isContents)
+        {
+            parts.Add(checksum);
+            acls.Clear();
+            ReadRecords(part[reader.Position..]);
+            if (pending.Length > 0)
+                throw reader.Fault("a record is cut short");
+            return;
+        }
+
+        var contents = SnapshotParts.ReadContents(ref reader);
+        if (!contents.Parts.Select(static named => named.Checksum).SequenceEqual(parts))
+            throw reader.Fault("its parts are not those that the contents name");
+        End(ref reader, contents.Sessions, contents.Znodes);
+        Zxid = contents.Zxid;
+        IsComplete = true;
+    }
+
+    private void End(ref ByteReader reader, ulong sessions, ulong znodes)
+    {
+        ended = true;
+        if (sessions != (ulong)builder.SessionCount || znodes != (ulong)builder.ZnodeCount || znodes == 0)
+            throw reader.Fault("sessions or znodes are missing");
     }
 
     private void ReadRecords(ReadOnlySpan<byte> bytes)
@@ -142,11 +181,7 @@ internal sealed class SnapshotReader
                 acls.Add(AclCodec.Read(ref reader));
                 break;
             case SnapshotCodec.EndKind:
-                ended = true;
-                var sessions = reader.UCount();
-                var znodes = reader.UCount();
-                if (sessions != (ulong)builder.SessionCount || znodes != (ulong)builder.ZnodeCount || znodes == 0)
-                    throw reader.Fault("sessions or znodes are missing");
+                End(ref reader, reader.UCount(), reader.UCount());
                 break;
             default:
                 throw reader.Fault($"a record is of the unknown kind {kind}");

@@ -10,6 +10,9 @@ internal sealed class MapBranch<TItem, TKey>(object owner, KeyedSlots<MapBranch<
 
     public override int Count => Children.Count;
 
+    /// <summary>The pages that it holds.</summary>
+    public IEnumerable<MapPage<TItem, TKey>> Pages => Enumerable.Range(0, Count).Select(index => Children[index].Page);
+
     public override TKey FirstKey => Children[0].Key;
 
     /// <summary>A branch over two pages.</summary>

@@ -7,6 +7,12 @@ internal sealed class MapLeaf<TItem, TKey>(object owner, KeyedSlots<TItem, TKey>
 {
     public KeyedSlots<TItem, TKey> Items = items;
 
+    /// <summary>
+    /// The part of a snapshot that this page is in, for who writes snapshots. Only a committed tree has any, and a later
+    /// edit changes a copy that has none.
+    /// </summary>
+    public TreePart? Part;
+
     public override int Count => Items.Count;
 
     public override TKey FirstKey => Items[0].Key;

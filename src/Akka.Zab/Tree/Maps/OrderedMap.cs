@@ -95,6 +95,18 @@ internal struct OrderedMap<TItem, TKey>
         where TProbe : struct, IProbe<TKey>, allows ref struct =>
         OrderedMapEnumerator<TItem, TKey>.From(root, probe);
 
+    /// <summary>The pages that hold the items, in the order of their keys.</summary>
+    public readonly MapLeaf<TItem, TKey>[] Leaves()
+    {
+        if (root is null)
+            return [];
+        MapPage<TItem, TKey>[] level = [root];
+        // All leaves are as far from the root.
+        while (level[0] is MapBranch<TItem, TKey>)
+            level = [.. level.SelectMany(static page => ((MapBranch<TItem, TKey>)page).Pages)];
+        return Array.ConvertAll(level, static page => (MapLeaf<TItem, TKey>)page);
+    }
+
     /// <summary>The items in the order of their keys.</summary>
     public readonly OrderedMapEnumerator<TItem, TKey> GetEnumerator() => new(root);
 }

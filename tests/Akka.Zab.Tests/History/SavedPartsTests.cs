@@ -1,0 +1,112 @@
+using Akka.Zab.Client;
+using Akka.Zab.History;
+using Akka.Zab.Tests.Tree;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Tests.History;
+
+/// <summary>What a snapshot writes where the store has the one before it.</summary>
+public class SavedPartsTests
+{
+    private readonly SavedParts saved = new(3);
+    private readonly Dictionary<int, byte[]> store = [];
+    private readonly Edits edits = new();
+
+    /// <summary>Large folders and small ones, little znodes and large ones.</summary>
+    [Theory]
+    [InlineData(10, 2000, 100)]
+    [InlineData(4000, 10, 100)]
+    [InlineData(3, 1000, 3000)]
+    [InlineData(4, 10, 700_000)]
+    public void Only_what_has_changed_is_written_and_every_snapshot_stays_readable(int folders, int znodes, int bytes)
+    {
+        edits.Fill(folders, znodes, bytes);
+        var whole = Save();
+        Assert.InRange(whole, 5, 45);
+        var (first, firstRow) = (edits.Tree, saved.LastRow);
+
+        edits.Ask(new SetData("/1/n5", new byte[bytes + 9]));
+        edits.Ask(new Delete("/2/n7"));
+        edits.Create("/0/n2x", data: new byte[bytes]);
+
+        // A change can move the end of its part, and so the beginning of the next one. The contents are a row, too.
+        Assert.InRange(Save(), 2, 9);
+        Assert.Equal(edits.Tree.Digest(), Load(saved.LastRow).Digest());
+        Assert.Equal(first.Digest(), Load(firstRow).Digest());
+    }
+
+    /// <summary>Whatever is changed, and however often: each snapshot is the tree.</summary>
+    [Fact]
+    public void Each_of_many_snapshots_is_its_tree()
+    {
+        edits.Fill(4, 3000, 60);
+        var random = new Random(7);
+        for (var round = 0; round < 40; round++)
+        {
+            for (var i = random.Next(30); i > 0; i--)
+            {
+                var path = $"/{random.Next(4)}/n{random.Next(4000)}";
+                switch (random.Next(5))
+                {
+                    case 0:
+                        edits.Ask(new Delete(path));
+                        break;
+                    case 1:
+                        edits.Ask(new Create(path, new byte[random.Next(3000)], Acl.Open));
+                        break;
+                    case 2:
+                        edits.Ask(new Create(path, [1], [new Acl(Permissions.All, "digest", $"user{random.Next(3)}:x")]));
+                        break;
+                    case 3:
+                        edits.Ask(new Create(path + "/below", [2], Acl.Open));
+                        break;
+                    default:
+                        edits.Ask(new SetData(path, new byte[random.Next(200)]));
+                        break;
+                }
+            }
+
+            Save();
+            Assert.Equal(edits.Tree.Digest(), Load(saved.LastRow).Digest());
+        }
+    }
+
+    [Fact]
+    public void When_a_third_is_of_no_use_any_more_the_next_snapshot_goes_elsewhere()
+    {
+        edits.Fill(1, 20_000, 100);
+        Save();
+        var whole = store.Values.Sum(static row => row.Length);
+        while (saved.HasRoom)
+        {
+            for (var i = 0; i < 20_000; i += 5000)
+                edits.Ask(new SetData($"/0/n{i}", BitConverter.GetBytes(store.Count)));
+            Save();
+        }
+
+        Assert.InRange(store.Values.Sum(static row => row.Length), whole * 3 / 2, whole * 5 / 2);
+    }
+
+    [Fact]
+    public void A_small_tree_shares_nothing()
+    {
+        Assert.Equal([1, 2], saved.Write(ZnodeTree.Empty).Select(static row => row.Number));
+        Assert.False(saved.HasRoom);
+    }
+
+    /// <summary>Returns how many rows were written.</summary>
+    private int Save()
+    {
+        var before = store.Count;
+        foreach (var row in saved.Write(edits.Tree))
+        {
+            if (row.Bytes is not null)
+                store.Add(row.Number, row.Bytes);
+        }
+
+        return store.Count - before;
+    }
+
+    private ZnodeTree Load(int last) =>
+        SnapshotTests.Read(SnapshotParts.RowsOf(store[last], last).Select(row => store[row]));
+}
