@@ -14,8 +14,12 @@ namespace Akka.Zab.Protocol;
 /// <param name="neededBytes">How many bytes are kept of what somebody still needs, if that is more.</param>
 internal sealed class TxnLog(long keepBytes, int keepBatches = 0, long neededBytes = 0)
 {
-    private readonly List<TxnBatch> batches = [];
+    private readonly List<KeptBatch> batches = [];
+    private readonly BatchRing ring = new();
     private int start;
+
+    // The batches before this one are committed, seldom asked for, and with the ring.
+    private int firstWhole;
 
     /// <summary>The last transaction before the first batch that is held; 0 if nothing was ever before it.</summary>
     public long Base { get; private set; }
@@ -33,7 +37,8 @@ internal sealed class TxnLog(long keepBytes, int keepBatches = 0, long neededByt
     public void Reset(long zxid)
     {
         batches.Clear();
-        start = 0;
+        ring.Clear();
+        start = firstWhole = 0;
         Bytes = 0;
         Base = zxid;
     }
@@ -43,7 +48,7 @@ internal sealed class TxnLog(long keepBytes, int keepBatches = 0, long neededByt
     {
         Invariant.Holds(
             Zxid.Follows(batch.FirstZxid, Last), "history has no gap", batch.FirstZxid, Last);
-        batches.Add(batch);
+        batches.Add(KeptBatch.Of(batch));
         Bytes += batch.Bytes.Length;
     }
 
@@ -53,9 +58,11 @@ internal sealed class TxnLog(long keepBytes, int keepBatches = 0, long neededByt
         Invariant.Holds(EndsBatch(zxid), "history is cut where a batch ends", zxid, Last);
         while (Last > zxid)
         {
-            Bytes -= batches[^1].Bytes.Length;
+            Bytes -= batches[^1].Length;
             batches.RemoveAt(batches.Count - 1);
         }
+
+        firstWhole = Math.Min(firstWhole, batches.Count);
     }
 
     /// <summary>Whether a batch that is held ends here, or the first begins after it.</summary>
@@ -82,7 +89,7 @@ internal sealed class TxnLog(long keepBytes, int keepBatches = 0, long neededByt
         var first = FirstAfter(zxid);
         var bytes = 0L;
         for (var i = first; i < batches.Count; i++)
-            bytes += batches[i].Bytes.Length;
+            bytes += batches[i].Length;
         return new HistoryExtent(floor, batches.Count - first, bytes);
     }
 
@@ -92,7 +99,7 @@ internal sealed class TxnLog(long keepBytes, int keepBatches = 0, long neededByt
         batch = null;
         if (zxid < Base || zxid >= Last)
             return false;
-        batch = batches[FirstAfter(zxid)];
+        batch = ring.Read(batches[FirstAfter(zxid)]);
         return true;
     }
 
@@ -103,8 +110,10 @@ internal sealed class TxnLog(long keepBytes, int keepBatches = 0, long neededByt
     {
         Invariant.Holds(after >= Base, "the batches asked for are in memory", after, Base);
         var from = FirstAfter(after);
-        var to = FirstAfter(upTo);
-        return from >= to ? [] : [.. batches[from..to]];
+        var between = new TxnBatch[Math.Max(0, FirstAfter(upTo) - from)];
+        for (var i = 0; i < between.Length; i++)
+            between[i] = ring.Read(batches[from + i]);
+        return between;
     }
 
     /// <summary>
@@ -119,14 +128,20 @@ internal sealed class TxnLog(long keepBytes, int keepBatches = 0, long neededByt
             && (batches[start].LastZxid <= needed || Bytes > neededBytes))
         {
             Base = batches[start].LastZxid;
-            Bytes -= batches[start].Bytes.Length;
-            batches[start++] = null!;
+            Bytes -= batches[start].Length;
+            ring.Forget(batches[start]);
+            batches[start++] = default;
         }
+
+        firstWhole = Math.Max(firstWhole, start);
+        for (; firstWhole < batches.Count && batches[firstWhole].LastZxid <= committed; firstWhole++)
+            batches[firstWhole] = ring.Add(batches[firstWhole].Whole!);
 
         // The list is moved up only when half of it is gone, so a batch is moved once at most, on average.
         if (start > 64 && start > batches.Count / 2)
         {
             batches.RemoveRange(0, start);
+            firstWhole -= start;
             start = 0;
         }
     }

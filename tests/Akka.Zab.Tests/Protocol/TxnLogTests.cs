@@ -43,6 +43,27 @@ public class TxnLogTests
         Assert.Empty(log.Between(log.Last, log.Last));
     }
 
+    /// <summary>The arrays in which they came are to die young.</summary>
+    [Fact]
+    public void Committed_batches_are_kept_as_copies()
+    {
+        var log = new TxnLog(keepBytes: 10 * BatchBytes);
+        var before = Batch(1, 1, 1);
+        log.Append(before);
+        for (var i = 2u; i <= 300; i++)
+        {
+            var batch = Batch(1, i, i);
+            log.Append(batch);
+            log.Trim(before.LastZxid);
+
+            var kept = log.Between(log.Base, log.Last);
+            Assert.Same(batch, kept[^1]);
+            Assert.NotSame(before.Bytes, kept[^2].Bytes);
+            Assert.Equal(before.Bytes, kept[^2].Bytes);
+            before = batch;
+        }
+    }
+
     [Fact]
     public void Old_batches_are_dropped_only_when_committed_and_only_for_room()
     {

@@ -10,7 +10,7 @@ internal readonly record struct PastEvent(WatchEvent Event, bool IsGone, IReadOn
 
 /// <summary>
 /// The latest batches that were applied: enough to tell a client what a watch would have told it while it was away. They
-/// are kept as they came, and read only when somebody asks, because objects that live for a while only to be forgotten
+/// are kept as bytes, and read only when somebody asks, because objects that live for a while only to be forgotten
 /// are what a collector is worst at. For one owner on one thread.
 /// </summary>
 /// <param name="capacity">So many transactions are remembered at least, unless they are too large.</param>
@@ -20,7 +20,11 @@ internal sealed class ChangeLog(int capacity = ChangeLog.DefaultCapacity, long m
     public const int DefaultCapacity = 16_384;
     public const long DefaultBytes = 16 << 20;
 
-    private readonly Queue<Remembered> batches = new();
+    private readonly Queue<KeptBatch> batches = new();
+    private readonly BatchRing ring = new();
+
+    // What a batch changed, by its last zxid, once somebody has asked.
+    private readonly Dictionary<long, Change[]> read = [];
     private readonly Dictionary<(long Zxid, string Path), IReadOnlyList<Acl>> removed = [];
     private readonly Queue<(long Zxid, string Path)> removals = new();
     private int txns;
@@ -36,6 +40,8 @@ internal sealed class ChangeLog(int capacity = ChangeLog.DefaultCapacity, long m
     public void Reset(long zxid)
     {
         batches.Clear();
+        ring.Clear();
+        read.Clear();
         removed.Clear();
         removals.Clear();
         (txns, bytes, CompleteSince) = (0, 0, zxid);
@@ -44,12 +50,12 @@ internal sealed class ChangeLog(int capacity = ChangeLog.DefaultCapacity, long m
     /// <summary>Notes a batch that is being applied.</summary>
     public void Add(TxnBatch batch)
     {
-        batches.Enqueue(new Remembered(batch));
+        batches.Enqueue(ring.Add(batch));
         txns += batch.Count;
         bytes += batch.Bytes.Length;
         while (batches.TryPeek(out var oldest)
-            && (txns - oldest.Batch.Count >= capacity || bytes > maxBytes))
-            Forget(batches.Dequeue().Batch);
+            && (txns - oldest.Count >= capacity || bytes > maxBytes))
+            Forget(batches.Dequeue());
     }
 
     /// <summary>Notes whose ACL a deleted znode had, where it was not the open one.</summary>
@@ -75,9 +81,10 @@ internal sealed class ChangeLog(int capacity = ChangeLog.DefaultCapacity, long m
             return false;
         // Backwards, so that the next deletion of a znode is known, which tells who might have been told of it.
         var gone = new Dictionary<string, IReadOnlyList<Acl>?>(StringComparer.Ordinal);
-        foreach (var batch in batches.Where(batch => batch.Batch.LastZxid > since).Reverse())
+        foreach (var batch in batches.Where(batch => batch.LastZxid > since).Reverse())
         {
-            var changes = batch.Changes ??= Read(batch.Batch);
+            if (!read.TryGetValue(batch.LastZxid, out var changes))
+                read.Add(batch.LastZxid, changes = Read(ring.Read(batch)));
             for (var i = changes.Length - 1; i >= 0 && changes[i].Zxid > since; i--)
             {
                 ref readonly var change = ref changes[i];
@@ -138,20 +145,14 @@ internal sealed class ChangeLog(int capacity = ChangeLog.DefaultCapacity, long m
         }
     }
 
-    private void Forget(TxnBatch batch)
+    private void Forget(in KeptBatch batch)
     {
+        ring.Forget(batch);
+        read.Remove(batch.LastZxid);
         txns -= batch.Count;
-        bytes -= batch.Bytes.Length;
+        bytes -= batch.Length;
         CompleteSince = batch.LastZxid;
         while (removals.TryPeek(out var removal) && removal.Zxid <= batch.LastZxid)
             removed.Remove(removals.Dequeue());
-    }
-
-    /// <summary>A batch, and what it changed once somebody has asked.</summary>
-    private sealed class Remembered(TxnBatch batch)
-    {
-        public TxnBatch Batch => batch;
-
-        public Change[]? Changes { get; set; }
     }
 }
