@@ -1,3 +1,7 @@
+using System.Buffers.Binary;
+using System.Numerics;
+using System.Runtime.CompilerServices;
+
 namespace Akka.Zab.Tree;
 
 /// <summary>Numbers of seven bits to a byte, small on either side of 0 in one byte.</summary>
@@ -5,6 +9,8 @@ internal static class VarInt
 {
     /// <summary>The most bytes that a number takes.</summary>
     public const int MaxBytes = 10;
+
+    private const ulong HighBits = 0x8080808080808080;
 
     public static int Write(Span<byte> to, long value)
     {
@@ -16,18 +22,37 @@ internal static class VarInt
         return length;
     }
 
+    // Every look at a stat reads a zxid and a time, of five bytes and more. Where there are eight, they are read at once.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static long Read(ReadOnlySpan<byte> from, ref int at)
     {
-        ulong value = 0;
-        var shift = 0;
-        byte b;
-        do
+        int length;
+        if (BinaryPrimitives.TryReadUInt64LittleEndian(from[at..], out var value) && (~value & HighBits) is not 0 and var ends)
         {
-            b = from[at++];
-            value |= (ulong)(b & 0x7F) << shift;
-            shift += 7;
+            length = (BitOperations.TrailingZeroCount(ends) >> 3) + 1;
+            value &= ends ^ (ends - 1);
+            // The gaps between the groups of bits are closed: in pairs, in fours, in all eight.
+            value = (value & 0x007F007F007F007F) | ((value & 0x7F007F007F007F00) >> 1);
+            value = (value & 0x00003FFF00003FFF) | ((value & 0x3FFF00003FFF0000) >> 2);
+            value = (value & 0x000000000FFFFFFF) | ((value & 0x0FFFFFFF00000000) >> 4);
         }
-        while (b >= 0x80);
+        else
+        {
+            (value, length) = ReadBytes(from[at..]);
+        }
+
+        at += length;
         return (long)(value >> 1) ^ -(long)(value & 1);
+    }
+
+    private static (ulong Value, int Length) ReadBytes(ReadOnlySpan<byte> from)
+    {
+        ulong value = 0;
+        for (var i = 0; ; i++)
+        {
+            value |= (ulong)(from[i] & 0x7F) << (7 * i);
+            if (from[i] < 0x80)
+                return (value, i + 1);
+        }
     }
 }

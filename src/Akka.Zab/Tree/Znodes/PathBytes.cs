@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 
 namespace Akka.Zab.Tree;
@@ -9,7 +10,9 @@ internal static class PathBytes
     public const int OnStack = 256;
 
     public static ReadOnlySpan<byte> Of(ReadOnlySpan<char> path, Span<byte> buffer) =>
-        Encoding.UTF8.TryGetBytes(path, buffer, out var length) ? buffer[..length] : LongPath(path);
+        Ascii.FromUtf16(path, buffer, out var length) == OperationStatus.Done || Encoding.UTF8.TryGetBytes(path, buffer, out length)
+            ? buffer[..length]
+            : LongPath(path);
 
     /// <summary>Cuts the next name off what is left of a path, which begins with a slash; false at the end.</summary>
     public static bool NextName(ref ReadOnlySpan<byte> rest, out ReadOnlySpan<byte> name)

@@ -61,6 +61,12 @@ internal sealed partial class TreeEdit
         return new ZnodeTree(state);
     }
 
+    /// <summary>
+    /// The tree as it stands, good until the next change, which so need not copy anything. Data and stats that are read
+    /// from it stay as they are; lists of children do not.
+    /// </summary>
+    public ZnodeTree Glance() => new(state);
+
     /// <summary>What to come back to with <see cref="Undo"/>. Until then nothing of it is changed in place.</summary>
     internal Savepoint Save()
     {
@@ -208,10 +214,6 @@ internal sealed partial class TreeEdit
         ref var znode = ref FindForChange(path);
         if (Unsafe.IsNullRef(in znode))
             return DoneReply.Instance;
-        var head = znode.Head.Unpack();
-        head.ModifiedZxid = header.Zxid;
-        head.ModifiedTime = header.Time;
-        head.Version = set.Version;
         var more = (set.Data?.Length ?? 0) - znode.DataInPlace.Length;
         state.DataBytes += more;
         // What is set will be set again: a leaf's data stays the array that it came as, and no change copies it.
@@ -223,8 +225,8 @@ internal sealed partial class TreeEdit
             body = parent;
         }
 
-        znode = new Znode(ZnodeHead.Pack(znode.Head.Name, head), body);
-        var reply = answered ? new StatReply(znode.StatWith(head)) : null;
+        znode = new Znode(znode.Head.Modified(header.Zxid, header.Time, set.Version), body);
+        var reply = answered ? new StatReply(znode.Stat) : null;
         if (state.Quotas.Count > 0)
             Use(set.Path, new QuotaUsage(0, more));
         if (QuotaRules.IsLimits(set.Path, out var limited))

@@ -63,8 +63,7 @@ internal struct Znode(ZnodeHead head, object? body) : IKeyed<ZnodeHead>
 
     public readonly Stat Stat => StatWith(Head.Unpack());
 
-    /// <summary>Its stat, of its head that is unpacked already.</summary>
-    public readonly Stat StatWith(in HeadStat head)
+    private readonly Stat StatWith(in HeadStat head)
     {
         var parent = Body as Parent;
         return new Stat(

@@ -76,6 +76,24 @@ internal readonly struct ZnodeHead(byte[] bytes) : IKey<ZnodeHead>
         return Join(packed[..PackStat(packed, stat)], name, data);
     }
 
+    /// <summary>The head after a set, without data. What it says of the creation is copied as it is.</summary>
+    public ZnodeHead Modified(long zxid, long time, int version)
+    {
+        // Version 0 may make it look as if it was never modified.
+        if (version == 0 || ((HeadParts)bytes[1] & ~(HeadParts.Modified | HeadParts.Data)) != 0)
+            return Pack(Name, Unpack() with { ModifiedZxid = zxid, ModifiedTime = time, Version = version });
+        var length = 2;
+        var (createdZxid, createdTime) = (VarInt.Read(bytes, ref length), VarInt.Read(bytes, ref length));
+        Span<byte> packed = stackalloc byte[MaxStatBytes];
+        bytes.AsSpan(0, length).CopyTo(packed);
+        length += VarInt.Write(packed[length..], unchecked(zxid - createdZxid));
+        length += VarInt.Write(packed[length..], unchecked(time - createdTime));
+        length += VarInt.Write(packed[length..], version);
+        packed[0] = (byte)length;
+        packed[1] = (byte)HeadParts.Modified;
+        return Join(packed[..length], Name);
+    }
+
     private static ZnodeHead Join(ReadOnlySpan<byte> stat, ReadOnlySpan<byte> name)
     {
         var bytes = GC.AllocateUninitializedArray<byte>(stat.Length + name.Length);
@@ -137,7 +155,7 @@ internal readonly struct ZnodeHead(byte[] bytes) : IKey<ZnodeHead>
         return length;
     }
 
-    public HeadStat Unpack() => Unpack(bytes.AsSpan(0, bytes[0]));
+    public HeadStat Unpack() => Unpack(bytes);
 
     private static HeadStat Unpack(ReadOnlySpan<byte> packed)
     {
