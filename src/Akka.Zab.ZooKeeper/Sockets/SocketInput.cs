@@ -11,6 +11,7 @@ namespace Akka.Zab.ZooKeeper.Sockets;
 internal sealed class SocketInput : PipeReader
 {
     private const int Piece = 4096;
+    private const int LargestPiece = 64 << 10;
 
     private readonly SafeSocketHandle _socket;
     private readonly Action _onEnd;
@@ -18,6 +19,7 @@ internal sealed class SocketInput : PipeReader
     private readonly Waiter<ReadResult> _reader;
     private ReadOnlySequence<byte> _given;
     private byte[] _buffer = [];
+    private int _piece = Piece; // larger for a client that sends much at a time
     private int _start;
     private int _end;
     private int _examined;
@@ -139,6 +141,7 @@ internal sealed class SocketInput : PipeReader
             if (received > 0)
             {
                 _end += received;
+                _piece = Math.Clamp(Math.Max(2 * received, _piece / 2), Piece, LargestPiece);
                 // Less than there was room for is all there was; what comes later is told of again, but not the end.
                 _mayReceive = received == room || _ending;
                 return true;
@@ -160,7 +163,9 @@ internal sealed class SocketInput : PipeReader
     {
         if (_end < _buffer.Length) return;
         var length = _end - _start;
-        var larger = length > _buffer.Length / 2 || length == 0 ? ArrayPool<byte>.Shared.Rent(Math.Max(Piece, 2 * _buffer.Length)) : _buffer;
+        var larger = length > _buffer.Length / 2 || _buffer.Length < _piece
+            ? ArrayPool<byte>.Shared.Rent(Math.Max(_piece, 2 * _buffer.Length))
+            : _buffer;
         _buffer.AsSpan(_start, length).CopyTo(larger);
         if (larger != _buffer && _buffer.Length > 0) ArrayPool<byte>.Shared.Return(_buffer);
         _buffer = larger;

@@ -11,6 +11,7 @@ namespace Akka.Zab.ZooKeeper.Sockets;
 internal sealed class SocketOutput : PipeWriter
 {
     private const int Piece = 4096;
+    private const int LargestPiece = 64 << 10;
     private const int Much = 1 << 20;
 
     private readonly SafeSocketHandle _socket;
@@ -24,6 +25,7 @@ internal sealed class SocketOutput : PipeWriter
     private int _flushed;
     private int _written;
 
+    private int _piece = Piece; // what the last buffer had to hold: the next need not grow to that step by step
     private bool _isWriting; // somebody has a part of the buffer
     private bool _isCancelled;
     private bool _ended;
@@ -160,6 +162,7 @@ internal sealed class SocketOutput : PipeWriter
         if (_isWriting || _buffer.Length == 0) return;
         ArrayPool<byte>.Shared.Return(_buffer);
         _buffer = [];
+        _piece = Math.Min(_written + Piece, LargestPiece);
         _sent = _flushed = _written = 0;
     }
 
@@ -171,7 +174,7 @@ internal sealed class SocketOutput : PipeWriter
             size = Math.Max(size, 1);
             if (_buffer.Length - _written >= size) return;
             var length = _written - _sent;
-            var larger = ArrayPool<byte>.Shared.Rent(Math.Max(Piece, length + Math.Max(length, size)));
+            var larger = ArrayPool<byte>.Shared.Rent(Math.Max(_piece, length + Math.Max(length, size)));
             _buffer.AsSpan(_sent, length).CopyTo(larger);
             if (_buffer.Length > 0) ArrayPool<byte>.Shared.Return(_buffer);
             _buffer = larger;
