@@ -53,18 +53,19 @@ internal sealed class FrameReader(int maxFrame, int longest = 0) : IDisposable
     {
         frame = default;
         if (_toPassOver > 0 && !PassOver(ref received)) return Found.Incomplete;
-        var first = received.FirstSpan;
-        if (first.Length >= sizeof(int))
-        {
-            var length = BinaryPrimitives.ReadInt32BigEndian(first);
-            if ((uint)length <= (uint)maxFrame && first.Length - sizeof(int) >= length)
-            {
-                frame = first.Slice(sizeof(int), length);
-                received = received.Slice(sizeof(int) + length);
-                return Found.Frame;
-            }
-        }
-        return TryReadAcross(ref received, out frame);
+        if (!TryPeek(received.FirstSpan, out frame)) return TryReadAcross(ref received, out frame);
+        received = received.Slice(sizeof(int) + frame.Length);
+        return Found.Frame;
+    }
+
+    /// <summary>The next frame, if all of it is in this piece and it is not too long. Nothing is taken.</summary>
+    public bool TryPeek(ReadOnlySpan<byte> piece, out ReadOnlySpan<byte> frame)
+    {
+        frame = default;
+        if (_toPassOver > 0 || !BinaryPrimitives.TryReadInt32BigEndian(piece, out var length)) return false;
+        if ((uint)length > (uint)maxFrame || piece.Length - sizeof(int) < length) return false;
+        frame = piece.Slice(sizeof(int), length);
+        return true;
     }
 
     public void Dispose() => Release();

@@ -191,12 +191,18 @@ internal sealed partial class ClientConnection
             _onFault(this, e);
             return false;
         }
+        EndReplies(ref writer, replies, events, zxid);
+        return true;
+    }
+
+    /// <summary>Gives what was encoded to the output, and counts it.</summary>
+    void EndReplies(ref JuteWriter writer, int replies, int events, long zxid)
+    {
         _limits.Metrics.Sent(writer.Written, replies);
         writer.Flush();
         var now = Stopwatch.GetTimestamp();
         _budget.Return(_underWay.Answered(replies, events, zxid, now));
         if (_underWay.Last.AnsweredAt == now) _limits.Slow?.Answered(_underWay.Last, SessionId, Remote);
-        return true;
     }
 
     /// <summary>Flushes. False if the client has to take something first, or is gone.</summary>

@@ -20,6 +20,9 @@ internal sealed partial class ClientConnection : IClientSink
 {
     const int MaxBatch = 1024;
 
+    // A client that always has more leaves the thread to other connections after so many reads.
+    const int MostInARow = 8;
+
     // Half of what Kestrel receives at once.
     const int Much = 2048;
 
@@ -186,15 +189,23 @@ internal sealed partial class ClientConnection : IClientSink
 
     async Task ServeAsync()
     {
+        var inARow = 0;
         while (true)
         {
             if (!MayRead())
                 await WaitAsync(static connection => connection.MayRead() || connection._over).ConfigureAwait(false);
             if (IsOver()) return;
 
-            var result = await _input.ReadAsync().ConfigureAwait(false);
+            var read = _input.ReadAsync();
+            inARow = read.IsCompleted ? inARow + 1 : 0;
+            var result = await read.ConfigureAwait(false);
+            if (inARow == MostInARow)
+            {
+                inARow = 0;
+                await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            }
             if (IsOver()) return;
-            var stop = Dispatch(result.Buffer, out var rest);
+            var stop = Dispatch(AnswerDirectly(result.Buffer), out var rest);
             _input.AdvanceTo(rest.Start, stop == Stop.Incomplete ? result.Buffer.End : rest.Start);
             switch (stop)
             {
@@ -266,11 +277,7 @@ internal sealed partial class ClientConnection : IClientSink
             if (_over) return stop;
             _restoredWatches += restored;
             var bytes = (int)(received.Length - rest.Length);
-            _underWay.Add(
-                _batchShapes, requests.Requests.Length, bytes, Stopwatch.GetTimestamp(), requests.Requests[^1].Xid,
-                lastOperation);
-            _budget.Take(bytes);
-            _limits.Metrics.BytesReceived.Add(bytes);
+            CountRequests(requests.Requests.Length, bytes, Stopwatch.GetTimestamp(), requests.Requests[^1].Xid, lastOperation);
             session = _session!;
         }
         // The session runs on this thread, then the replica with its reads, and then the session with the replies. After
@@ -279,6 +286,13 @@ internal sealed partial class ClientConnection : IClientSink
         session.Tell(requests, ActorRefs.NoSender);
         if (isOpen) HandOver.Close();
         return stop;
+    }
+
+    void CountRequests(int requests, int bytes, long readAt, int lastXid, int lastOperation)
+    {
+        _underWay.Add(_batchShapes, requests, bytes, readAt, lastXid, lastOperation);
+        _budget.Take(bytes);
+        _limits.Metrics.BytesReceived.Add(bytes);
     }
 
     bool IsOver()

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using System.Text;
 
 namespace Akka.Zab.Metrics;
 
@@ -27,28 +28,52 @@ internal sealed class BytesByNamespace
     /// <summary>Whether anybody wants to know.</summary>
     public bool IsWanted => _sum.Enabled;
 
-    /// <summary>So many bytes were read or written at this path. Called by one thread at a time.</summary>
+    /// <summary>So many bytes were read or written at this path.</summary>
     /// <param name="path">The znode.</param>
     /// <param name="bytes">Of its data.</param>
     /// <param name="times">How many operations this one stands for.</param>
     public void Add(string path, int bytes, int times = 1)
     {
+        if (path.Length > 1) TallyOf(path).Add(path.Length + bytes, times);
+    }
+
+    /// <summary>The same for one operation, with its path in UTF-8.</summary>
+    /// <param name="path">The znode.</param>
+    /// <param name="bytes">Of its data.</param>
+    /// <param name="last">Where the caller's last one was added; mostly the next belongs there, too.</param>
+    public void Add(ReadOnlySpan<byte> path, int bytes, ref Tally? last)
+    {
         if (path.Length < 2) return;
+        if (last is null || !last.Has(path)) last = TallyOf(Encoding.UTF8.GetString(path));
+        last.Add(Encoding.UTF8.GetCharCount(path) + bytes, 1);
+    }
+
+    private Tally TallyOf(string path)
+    {
         var end = path.IndexOf('/', 1);
         var name = path.AsSpan(1, (end < 0 ? path.Length : end) - 1);
         if (!_tallies.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(name, out var tally))
-            tally = _tallies.GetOrAdd(_tallies.Count < Most ? name.ToString() : Others, static _ => new Tally());
-        Volatile.Write(ref tally.Bytes, tally.Bytes + ((long)times * (path.Length + bytes)));
-        Volatile.Write(ref tally.Count, tally.Count + times);
+            tally = _tallies.GetOrAdd(_tallies.Count < Most ? name.ToString() : Others, static key => new Tally(key));
+        return tally;
     }
 
     private IEnumerable<Measurement<long>> Read(Func<Tally, long> read) => _tallies.IsEmpty
         ? [new Measurement<long>(0)]
         : _tallies.Select(tally => new Measurement<long>(read(tally.Value), new KeyValuePair<string, object?>("key", tally.Key)));
 
-    private sealed class Tally
+    /// <summary>The sums of one znode of the first level.</summary>
+    internal sealed class Tally(string name)
     {
         public long Bytes;
         public long Count;
+        private readonly byte[] _path = Encoding.UTF8.GetBytes($"/{name}");
+
+        public bool Has(ReadOnlySpan<byte> path) => path.StartsWith(_path) && path[_path.Length..] is [] or [(byte)'/', ..];
+
+        public void Add(long bytes, int times)
+        {
+            Interlocked.Add(ref Bytes, times * bytes);
+            Interlocked.Add(ref Count, times);
+        }
     }
 }

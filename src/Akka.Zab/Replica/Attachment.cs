@@ -9,7 +9,7 @@ namespace Akka.Zab.Replica;
 /// What the replica keeps of one connection: what is to be told to its session at the end of the batch in hand, and the
 /// reads that wait for an earlier write of the session.
 /// </summary>
-internal sealed class Attachment(int connection, long sessionId, IActorRef session, Identities who)
+internal sealed class Attachment(int connection, long sessionId, IActorRef session, Identities who, DirectReads direct)
 {
     private Queue<NumberedRead>? _waiting;
     private SessionResult[] _results = [];
@@ -21,6 +21,11 @@ internal sealed class Attachment(int connection, long sessionId, IActorRef sessi
     public long SessionId => sessionId;
 
     public IActorRef Session => session;
+
+    public DirectReads Direct => direct;
+
+    /// <summary>Whether something was added that is not taken yet.</summary>
+    public bool HasResults => _count > 0;
 
     /// <summary>What the connection is known by: decides what it may read and what it is told.</summary>
     public Identities Who { get; set; } = who;

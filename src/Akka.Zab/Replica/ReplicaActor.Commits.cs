@@ -7,7 +7,7 @@ namespace Akka.Zab.Replica;
 /// How a watch event overtakes its change. When a transaction is applied, the replica first notes its event for each
 /// connection that watches, and then the answer for the connection that asked for the change. Reads come through the same
 /// mailbox, so whatever shows the change is noted after the event. A connection is sent what was noted for it in this order,
-/// in one message for each batch.
+/// in one message for each batch. It reads no tree by itself while such a message is on its way.
 /// </summary>
 /// <remarks>
 /// The session puts replies into the order of the client's requests. There the event passes the replies that have to wait:
@@ -24,6 +24,8 @@ internal sealed partial class ReplicaActor
 
     private void OnCommit(TxnBatch[] batches, LoggedTxn[]?[]? made)
     {
+        // A read that comes meanwhile waits for the commit: another server may have told of it already.
+        _shown.Tree = null;
         var began = _metrics.Applying.Begin();
         var time = 0L;
         var edit = _tree.Edit(_removedAcls, _overQuota);
@@ -144,11 +146,10 @@ internal sealed partial class ReplicaActor
     {
         while (attachment.TryTakeWaiting(out var read))
         {
-            if (edit is not null)
-            {
-                _tree = edit.Commit();
-                edit = null;
-            }
+            if (edit is not null && read.Operation is not (GetData or Exists))
+                (_tree, edit) = (edit.Commit(), null);
+            else if (edit is not null && edit.LastZxid != _tree.LastZxid)
+                _tree = edit.Glance();
             Read(attachment, read);
         }
     }
@@ -162,6 +163,13 @@ internal sealed partial class ReplicaActor
 
     private void Flush()
     {
+        foreach (var attachment in _noted)
+        {
+            if (attachment.HasResults) attachment.Direct.Announce();
+            if (attachment.Ended) attachment.Direct.Announce();
+        }
+        // Before anybody is told of a change, so that the next read shows it.
+        _shown.Tree = _tree;
         foreach (var attachment in _noted)
         {
             attachment.Noted = false;

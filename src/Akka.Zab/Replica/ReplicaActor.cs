@@ -7,7 +7,8 @@ namespace Akka.Zab.Replica;
 
 /// <summary>
 /// <c>/system/zab/replica</c>: the one owner of the committed tree and of the watches. Commits, reads and registrations of
-/// watches all pass through its mailbox. This file has the reads, and ReplicaActor.Commits.cs the commits.
+/// watches pass through its mailbox, but for <see cref="DirectReads"/>. This file has the reads, and ReplicaActor.Commits.cs
+/// the commits.
 /// </summary>
 internal sealed partial class ReplicaActor : UntypedActor
 {
@@ -16,6 +17,7 @@ internal sealed partial class ReplicaActor : UntypedActor
     private readonly List<(WatchKind Kind, string Path)> _toRegister = [];
     private WatchTable _watches = new();
     private ZnodeTree _tree = ZnodeTree.Empty;
+    private ShownTree _shown;
 
     private readonly ChangeLog _changes = new();
     private readonly List<PastEvent> _past = [];
@@ -29,8 +31,11 @@ internal sealed partial class ReplicaActor : UntypedActor
 
     private readonly Action<long, string[]>? _whenSessionEnds;
 
-    public ReplicaActor(TreeRules rules, MemberMetrics metrics, Action<long, string[]>? whenSessionEnds) =>
+    public ReplicaActor(TreeRules rules, MemberMetrics metrics, Action<long, string[]>? whenSessionEnds)
+    {
         (_denyOpen, _metrics, _whenSessionEnds) = (rules.DenyOpen, metrics, whenSessionEnds);
+        _shown = new ShownTree(_denyOpen, metrics.BytesRead);
+    }
 
     /// <param name="rules">What the settings decide about the tree; null for the defaults.</param>
     /// <param name="metrics">What is told of commits and watches; null for nobody.</param>
@@ -47,6 +52,8 @@ internal sealed partial class ReplicaActor : UntypedActor
         return Actor.Props.Create(() => new ReplicaActor(rules, metrics, whenSessionEnds));
     }
 
+    protected override void PostStop() => _shown.Tree = null;
+
     protected override void OnReceive(object message)
     {
         switch (message)
@@ -62,9 +69,10 @@ internal sealed partial class ReplicaActor : UntypedActor
                 ReleaseAnswers();
                 break;
             case AttachSession attach:
-                _attachments.Add(new Attachment(attach.Connection, attach.SessionId, attach.Session, attach.Who));
+                var direct = new DirectReads(_shown);
+                _attachments.Add(new Attachment(attach.Connection, attach.SessionId, attach.Session, attach.Who, direct));
                 var isGlobal = _tree.TryGetSession(attach.SessionId, out _);
-                attach.Session.Tell(new SessionAttached(_tree.LastZxid) { IsGlobal = isGlobal }, Self);
+                attach.Session.Tell(new SessionAttached(_tree.LastZxid) { IsGlobal = isGlobal, Direct = direct }, Self);
                 break;
             case IdentitiesChanged changed:
                 if (_attachments.TryGet(changed.Connection, out var known)) known.Who = changed.Who;
@@ -225,6 +233,8 @@ internal sealed partial class ReplicaActor : UntypedActor
 
     private void Forget()
     {
+        _shown.Tree = null;
+        _shown = new ShownTree(_denyOpen, _metrics.BytesRead);
         _attachments.Clear();
         _heldAnswers.Clear();
         _watches = new WatchTable();

@@ -58,6 +58,9 @@ internal sealed record SessionAttached(long LastApplied)
 {
     /// <summary>Whether the session is one of the ensemble's, as far as this server knows.</summary>
     public bool IsGlobal { get; init; }
+
+    /// <summary>By which the connection may read the tree itself.</summary>
+    public DirectReads? Direct { get; init; }
 }
 
 /// <summary>Session to replica: answered by <see cref="ResultsTold"/>.</summary>

@@ -37,6 +37,9 @@ internal sealed class RequestQueue(int connection)
     /// <summary>The last zxid that was passed to the client.</summary>
     public long LastZxid { get; private set; }
 
+    /// <summary>The client has come so far, although no result says so.</summary>
+    public void HasSeen(long zxid) => LastZxid = Math.Max(LastZxid, zxid);
+
     /// <summary>Takes a request; returns the number that its result must carry.</summary>
     public long Add(int xid)
     {

@@ -18,6 +18,7 @@ internal sealed partial class SessionActor
 
     private bool IsKnownAsRequired()
     {
+        if (_settings.RequiredSchemes.Count == 0) return true;
         foreach (var scheme in _settings.RequiredSchemes)
             if (_who.Has(scheme)) return true;
         return false;

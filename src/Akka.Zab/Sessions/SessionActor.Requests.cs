@@ -29,9 +29,19 @@ internal sealed partial class SessionActor
             last = Take(request);
             if (last is not null) break;
         }
+        DecideOnDirectReads(goesOn: last is null);
         SendOn();
         Deliver();
         return last;
+    }
+
+    /// <summary>Before any reply leaves: the next read may follow it at once, and a login has to count for that.</summary>
+    private void DecideOnDirectReads(bool goesOn)
+    {
+        if (_direct is null) return;
+        _queue.HasSeen(_direct.LastZxid);
+        if (goesOn && IsKnownAsRequired()) _direct.Allow(_who, _settings.Time, _touchedMs + _settings.TouchEveryMs);
+        else _direct.Forbid();
     }
 
     private DisconnectReason? Take(in NumberedRequest request)
@@ -50,7 +60,7 @@ internal sealed partial class SessionActor
 
     private ZabError Judge(Request operation)
     {
-        if (_settings.RequiredSchemes.Count > 0 && operation is not (AddAuth or SaslLogin) && !IsKnownAsRequired())
+        if (!IsKnownAsRequired() && operation is not (AddAuth or SaslLogin))
             return ZabError.SessionClosedRequireAuth;
         var verdict = RequestCheck.Verdict(operation);
         return verdict == ZabError.Ok && _queue.Count > _maxUnderWay && operation is not CloseSession

@@ -27,6 +27,7 @@ internal sealed partial class SessionActor : UntypedActor
     private readonly long _sessionId;
     private readonly int _timeoutMs;
     private long _touchedMs;
+    private DirectReads? _direct;
 
     // How the client is told that the connection is over; null when the client knows.
     private Action<DisconnectReason>? _tellEnd;
@@ -102,6 +103,7 @@ internal sealed partial class SessionActor : UntypedActor
         {
             case SessionResults results:
                 OnOpened(results.Results[0]);
+                _direct?.Delivered();
                 break;
             default:
                 Otherwise(message);
@@ -120,8 +122,10 @@ internal sealed partial class SessionActor : UntypedActor
                 break;
             case SessionResults results:
                 if (Answer(results.Results) is { } reason) End(reason);
+                _direct?.Delivered();
                 break;
             case ReleaseClient { Reason: DisconnectReason.NotServing }:
+                _direct?.Forbid();
                 Become(Leaving);
                 AskForResults();
                 break;
@@ -212,6 +216,8 @@ internal sealed partial class SessionActor : UntypedActor
             End(DisconnectReason.Behind);
             return;
         }
+        _direct = attached.Direct;
+        if (_direct is not null) _sink.Offer(_direct);
         switch (_opening.How)
         {
             case Admission.OpenLocal or Admission.ReattachLocal:
@@ -303,6 +309,7 @@ internal sealed partial class SessionActor : UntypedActor
 
     private void End(DisconnectReason reason)
     {
+        _direct?.Forbid();
         _tellEnd?.Invoke(reason);
         _tellEnd = null;
         Context.Stop(Self);

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Zab.Client;
+using Akka.Zab.Replica;
 
 namespace Akka.Zab.Sessions;
 
@@ -24,6 +25,11 @@ internal interface IClientSink
     /// The session is open or reattached: requests go to <paramref name="connected"/>'s Session from now on.
     /// </summary>
     void Connected(Connected connected);
+
+    /// <summary>Before <see cref="Connected"/>: by this it may answer reads itself. It need not.</summary>
+    void Offer(DirectReads reads)
+    {
+    }
 
     /// <summary>The session was not attached. Nothing follows.</summary>
     void Refused(DisconnectReason reason);

@@ -81,13 +81,13 @@ public sealed class CostTests(CostTests.Ensemble ensemble, ITestOutputHelper out
     }
 
     /// <summary>
-    /// A read makes its message, and its share of what there is once for a window: 280 bytes. A write is decoded, sent to
+    /// A read makes nothing, but for the few windows that pass the session: 280 bytes each. A write is decoded, sent to
     /// the leader, encoded, sent to two, journalled by three, and put into three trees: 6,800 to 7,000 bytes, of which more
     /// than half are Akka.Remote's and Akka.Persistence's. Of ten requests one writes, and what a batch costs is shared by
     /// few: 1,590 to 1,690.
     /// </summary>
     [Theory]
-    [InlineData("get", 0, 100, 400)]
+    [InlineData("get", 0, 100, 200)]
     [InlineData("mixed", 10, 30, 2000)]
     [InlineData("set", 1, 20, 8500)]
     public async Task An_operation_allocates_only_so_many_bytes_on_all_servers(string what, int every, int windows, int bytes)

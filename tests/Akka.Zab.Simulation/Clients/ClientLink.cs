@@ -1,5 +1,7 @@
+using System.Text;
 using Akka.Actor;
 using Akka.Zab.Client;
+using Akka.Zab.Replica;
 using Akka.Zab.Sessions;
 using Akka.Zab.Simulation.Worlds;
 
@@ -11,8 +13,12 @@ namespace Akka.Zab.Simulation.Clients;
 /// </summary>
 internal sealed class ClientLink(World world, SimulatedClient client, Server server) : IClientSink
 {
+    public const string ReadDirectly = "a connection reads the tree itself";
+
     private readonly int life = server.Life;
     private IActorRef? session;
+    private DirectReads? direct;
+    private int owed;
     private bool isOver;
     private long lastThere;
     private long lastBack;
@@ -32,8 +38,25 @@ internal sealed class ClientLink(World world, SimulatedClient client, Server ser
     public void Send(NumberedRequest[] requests) => There(() =>
     {
         client.WasHeard(server.Id);
-        session?.Tell(new ClientRequests(requests), ActorRefs.NoSender);
+        var rest = requests.SkipWhile(TryAnswerDirectly).ToArray();
+        owed += rest.Length;
+        if (rest.Length > 0)
+            session?.Tell(new ClientRequests(rest), ActorRefs.NoSender);
     });
+
+    /// <summary>As the port for ZooKeeper's clients does.</summary>
+    private bool TryAnswerDirectly(NumberedRequest request)
+    {
+        if (owed > 0 || request.Operation is not (GetData { Watch: false } or Exists { Watch: false } or GetChildren { Watch: false }))
+            return false;
+        var read = (ReadRequest)request.Operation;
+        if (direct is null || !direct.TryBegin(out var view) || !view.TryRead(Encoding.UTF8.GetBytes(read.Path), out _))
+            return false;
+        world.Coverage.Hit(ReadDirectly);
+        owed++;
+        Deliver([new ClientOutput(request.Xid, view.Tree.LastZxid, view.Tree.Read(read))]);
+        return true;
+    }
 
     /// <summary>The client is gone; the server finds out after a while.</summary>
     public void Abandon()
@@ -70,7 +93,13 @@ internal sealed class ClientLink(World world, SimulatedClient client, Server ser
 
     public void Refused(DisconnectReason reason) => Back(() => client.Disconnected(this, reason));
 
-    public void Deliver(ClientOutput[] outputs) => Back(() => client.Delivered(this, outputs));
+    public void Offer(DirectReads reads) => direct = reads;
+
+    public void Deliver(ClientOutput[] outputs)
+    {
+        owed -= outputs.Count(static output => output.Content is not WatchEvent);
+        Back(() => client.Delivered(this, outputs));
+    }
 
     public void Disconnected(DisconnectReason reason) => Back(() => client.Disconnected(this, reason));
 

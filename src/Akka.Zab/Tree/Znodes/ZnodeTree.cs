@@ -198,7 +198,8 @@ internal sealed class ZnodeTree
         return new ChildrenPageReply(names.ToArray(), znode.Stat, more);
     }
 
-    private static IReadOnlyList<string> NamesOfChildren(in Znode znode)
+    /// <summary>The names of the children of a committed tree's znode.</summary>
+    public static IReadOnlyList<string> NamesOfChildren(in Znode znode)
     {
         if (znode.Body is not Parent parent)
             return [];

@@ -1,0 +1,147 @@
+using Akka.Actor;
+using Akka.TestKit;
+using Akka.TestKit.Configs;
+using Akka.Zab.Client;
+using Akka.Zab.Replica;
+using Akka.Zab.Sessions;
+using Akka.Zab.Tests.Protocol;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Tests.Sessions;
+
+/// <summary>When a real replica and a real session, both on the test's thread, let a connection read the tree itself.</summary>
+public class DirectReadsTests : TestKit.Xunit2.TestKit
+{
+    private const long SessionId = 5;
+    private readonly Connection _connection = new();
+    private readonly IActorRef _replica;
+    private IActorRef _session = ActorRefs.Nobody;
+    private long _zxid = 1L << 32;
+
+    public DirectReadsTests()
+        : base(TestConfigs.TestSchedulerConfig)
+    {
+        _replica = Here(ReplicaActor.Props());
+        Commit(new CreateTxn("/a", [], Acl.Open, 0, 1));
+    }
+
+    private TestScheduler Clock => (TestScheduler)Sys.Scheduler;
+
+    [Fact]
+    public void No_tree_is_shown_until_the_connection_has_its_events()
+    {
+        Connect();
+        Send(new GetData("/a", Watch: true));
+        Assert.Equal(_zxid, _connection.Shown);
+
+        Commit(new SetDataTxn("/a", [1], 1));
+
+        Assert.IsType<WatchEvent>(_connection.Last.Content);
+        Assert.Null(_connection.ShownAtLast);
+        Assert.Equal(_zxid, _connection.Shown);
+    }
+
+    [Fact]
+    public void A_client_that_only_reads_passes_its_session_as_often_as_that_has_to_hear_of_it()
+    {
+        Connect();
+        Send(new Ping());
+
+        Clock.Advance(TimeSpan.FromMilliseconds(498));
+        Assert.NotNull(_connection.Shown);
+        Clock.Advance(TimeSpan.FromMilliseconds(3));
+        Assert.Null(_connection.Shown);
+        Send(new GetData("/a"));
+        Assert.NotNull(_connection.Shown);
+    }
+
+    [Fact]
+    public void The_session_s_own_replies_name_no_earlier_zxid_than_the_connection_has_read()
+    {
+        Connect();
+        Send(new Ping());
+        Commit(new SetDataTxn("/a", [1], 1));
+        Assert.Equal(_zxid, _connection.Shown);
+
+        Send(new Ping());
+
+        Assert.Equal(_zxid, _connection.Last.Zxid);
+    }
+
+    [Fact]
+    public void Where_a_login_is_required_nothing_is_shown_before_it_and_it_counts_from_its_reply_on()
+    {
+        Commit(new SetAclTxn("/a", [new Acl(Permissions.Read, "digest", DigestId.Of("bob:x"u8.ToArray()))], 1));
+        Connect("digest");
+        Send(new AddAuth("ip", []));
+        Assert.Null(_connection.Shown);
+
+        Send(new AddAuth("digest", "bob:x"u8.ToArray()));
+
+        Assert.NotNull(_connection.ShownAtLast);
+        Assert.True(_connection.Reads.TryBegin(out var view) && view.TryRead("/a"u8, out _));
+    }
+
+    [Theory]
+    [InlineData("expired")]
+    [InlineData("moved")]
+    [InlineData("refused")]
+    [InlineData("not serving")]
+    public void Nothing_is_shown_after_the_end(string end)
+    {
+        Connect();
+        Send(new Ping());
+        Assert.NotNull(_connection.Shown);
+
+        if (end == "expired") Commit(new CloseSessionTxn([]));
+        else if (end == "moved") _session.Tell(new ReleaseClient(DisconnectReason.SessionMoved));
+        else if (end == "refused") Send(new AddAuth("unknown", []));
+        else _replica.Tell(new ClientsServed(Serving: false));
+        _replica.Tell(new ClientsServed(Serving: true));
+
+        Assert.Null(_connection.Shown);
+    }
+
+    // Akka.NET starts an actor of the top level later, on another thread; this kind of reference starts it at once.
+    private IActorRef Here(Props props) => ActorOfAsTestActorRef<ActorBase>(props, TestActor);
+
+    private void Connect(params string[] required) => _session = Here(SessionActor.Props(
+        new SessionSettings(1, 2000, 4000, 40_000) { Time = new VirtualTime(Clock), RequiredSchemes = required },
+        new SessionNeighbours(TestActor, _replica), new Connect(0, [], 4000, 0), _connection, 7,
+        new SessionOpening(Admission.OpenLocal, SessionId, []), Identities.None));
+
+    private void Send(Request request) => _session.Tell(new ClientRequests([new NumberedRequest(1, request)]));
+
+    private void Commit(Txn txn)
+    {
+        var encoder = new BatchEncoder();
+        encoder.Add(new LoggedTxn(new TxnHeader(++_zxid, 0, SessionId, 0), txn));
+        _replica.Tell(new CommitBatches([encoder.Finish()]));
+    }
+
+    private sealed class Connection : IClientSink
+    {
+        public DirectReads Reads { get; private set; } = null!;
+
+        /// <summary>The zxid of the tree that may be read now.</summary>
+        public long? Shown => Reads.TryBegin(out var view) ? view.Tree.LastZxid : null;
+
+        public ClientOutput Last { get; private set; }
+
+        public long? ShownAtLast { get; private set; }
+
+        public void Offer(DirectReads reads) => Reads = reads;
+
+        public void Deliver(ClientOutput[] outputs) => (Last, ShownAtLast) = (outputs[^1], Shown);
+
+        public void Refused(DisconnectReason reason) => Assert.Fail($"{reason}");
+
+        public void Connected(Connected connected)
+        {
+        }
+
+        public void Disconnected(DisconnectReason reason)
+        {
+        }
+    }
+}

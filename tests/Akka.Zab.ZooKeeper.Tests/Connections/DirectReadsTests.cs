@@ -1,0 +1,100 @@
+using Akka.Zab.Client;
+using Akka.Zab.Metrics;
+using Akka.Zab.Replica;
+using Akka.Zab.Sessions;
+using Akka.Zab.Tree;
+using Akka.Zab.ZooKeeper.Connections;
+using Akka.Zab.ZooKeeper.Tests.Jute;
+using Akka.Zab.ZooKeeper.Tests.Whole;
+
+namespace Akka.Zab.ZooKeeper.Tests.Connections;
+
+/// <summary>Which reads a connection answers itself. The test stands for the registry and the session.</summary>
+public class DirectReadsTests : Akka.TestKit.Xunit2.TestKit
+{
+    readonly DirectReads _reads = new(new ShownTree(false, MemberMetrics.None.BytesRead) { Tree = DirectReplyTests.Tree });
+
+    [Fact]
+    public async Task Reads_are_answered_up_to_the_first_other_request_and_none_passes_that()
+    {
+        var client = await ConnectAsync();
+
+        await client.SendAsync(Get(1), Get(2), Frame.Request(3, 2).String("/a").Int(-1).WithLength(), Get(4));
+
+        Assert.Equal((1, 2), (await XidAsync(client), await XidAsync(client)));
+        await ExpectAsync(3, 4);
+        await client.SendAsync(Get(5));
+        await ExpectAsync(5);
+    }
+
+    [Fact]
+    public async Task A_read_does_not_pass_an_event_that_is_on_its_way()
+    {
+        var client = await ConnectAsync();
+        _reads.Announce();
+
+        await client.SendAsync(Get(1));
+
+        await ExpectAsync(1);
+    }
+
+    [Fact]
+    public async Task What_looks_like_a_read_within_a_request_that_is_too_long_is_none()
+    {
+        var client = await ConnectAsync(new ConnectionLimits(MaxFrame: 100));
+        var inside = Enumerable.Repeat(Get(9), 10).SelectMany(bytes => bytes).ToArray();
+        await client.SendAsync(new Frame().Int(8 + inside.Length).Int(1).Int(5).Bytes);
+        await ExpectAsync(1);
+        ((IClientSink)client.Connection).Deliver([new ClientOutput(1, 1, new ErrorReply(ZabError.MarshallingError))]);
+        Assert.Equal(1, await XidAsync(client));
+
+        await client.SendAsync(inside, Get(2, watch: true));
+
+        await ExpectAsync(2);
+        client.Hang();
+        Assert.Empty(await client.ReceiveAllAsync());
+    }
+
+    /// <summary>With a whole server, whose threads race: one client writes while the other reads as fast as it can.</summary>
+    [Fact]
+    public async Task No_read_shows_a_change_before_its_event_nor_the_old_data_after_it()
+    {
+        await using var server = await TestServer.StartAsync();
+        using var writer = await server.ConnectAsync();
+        using var reader = await server.ConnectAsync();
+        await writer.CreateAsync("/a", "0"u8.ToArray());
+        await reader.CallAsync((int)OpCode.AddWatch, frame => frame.String("/a").Int(0));
+
+        var writing = Task.Run(async () =>
+        {
+            for (var i = 1; i <= 300; i++) await writer.SetAsync("/a", System.Text.Encoding.UTF8.GetBytes($"{i}"));
+        });
+        while (!writing.IsCompleted)
+        {
+            var data = await reader.GetAsync("/a");
+            Assert.Equal($"{reader.Events.Count}", data);
+        }
+
+        await writing;
+        Assert.Equal("300", await reader.GetAsync("/a"));
+    }
+
+    static byte[] Get(int xid, bool watch = false) => Frame.Request(xid, 4).String("/a").Bool(watch).WithLength();
+
+    static async Task<int> XidAsync(TestClient client) => new JuteReader((await client.ReceiveAsync()).AsSpan(4)).ReadInt();
+
+    async Task ExpectAsync(params int[] xids) =>
+        Assert.Equal(xids, (await ExpectMsgAsync<ClientRequests>()).Requests.Select(request => request.Xid));
+
+    async Task<TestClient> ConnectAsync(ConnectionLimits? limits = null)
+    {
+        _reads.Allow(Identities.None, TimeProvider.System, long.MaxValue);
+        var client = new TestClient(TestActor, limits);
+        await client.SendAsync(Frame.Connect());
+        var sink = (await ExpectMsgAsync<AttachClient>()).Sink;
+        sink.Offer(_reads);
+        sink.Connected(new Connected(9, new byte[16], 4000, TestActor));
+        await client.ReceiveAsync();
+        return client;
+    }
+}
