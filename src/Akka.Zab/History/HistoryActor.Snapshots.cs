@@ -22,6 +22,12 @@ internal sealed partial class HistoryActor
     // After how many transactions it is looked again whether a snapshot is cheap.
     private long lookAt;
 
+    // A snapshot is written, and the row that names it is not durable yet. One that shared its number and failed now would
+    // take it along.
+    private bool isNaming;
+
+    private bool IsTakingSnapshot => snapshotter is not null || isNaming;
+
     private TimeSpan Now => settings.Time.GetElapsedTime(0);
 
     private bool IsSnapshotDue =>
@@ -34,7 +40,7 @@ internal sealed partial class HistoryActor
 
     private void SnapshotIfDue()
     {
-        if (treeAsked || snapshotter is not null || Now < noSnapshotBefore)
+        if (treeAsked || IsTakingSnapshot || Now < noSnapshotBefore)
             return;
         if (!IsSnapshotDue && !MayBeCheap)
             return;
@@ -76,7 +82,7 @@ internal sealed partial class HistoryActor
     private void Snapshot(ZnodeTree committed)
     {
         treeAsked = false;
-        if (snapshotter is not null || committed.LastZxid <= state.Snapshot.Zxid)
+        if (IsTakingSnapshot || committed.LastZxid <= state.Snapshot.Zxid)
             return;
         lookAt = 0;
         var parts = saved is { HasRoom: true } ? saved : new SavedParts(++lastNumber);
@@ -140,12 +146,14 @@ internal sealed partial class HistoryActor
     private void OnWritten(SnapshotRef snapshot)
     {
         var (kept, dropped) = EndWriting();
+        isNaming = true;
         // The row that says whether this server has its vote may be deleted with those before the snapshot.
         if (vote is not null)
             PersistAsync(vote, row => state.Apply(row, LastSequenceNr, keep: false));
         PersistAsync(new SnapshotTaken(snapshot, state.AcceptedEpoch, state.CurrentEpoch, kept), row =>
         {
             state.Apply(row, LastSequenceNr, keep: false);
+            isNaming = false;
             var newest = new SnapshotMetadata(
                 SnapshotNames.Newest(PersistenceId), 1, Context.System.Scheduler.Now.UtcDateTime);
             SnapshotPlaces.Tell(new SaveSnapshot(newest, row));

@@ -1,5 +1,7 @@
+using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Persistence;
+using Akka.Persistence.Journal;
 using Akka.Persistence.Snapshot;
 using Akka.TestKit;
 using Akka.Zab.History;
@@ -30,7 +32,7 @@ public sealed class SnapshotsLeftTests : Akka.TestKit.Xunit2.TestKit
     public SnapshotsLeftTests()
         : base($$"""
             akka.loglevel = OFF
-            akka.zab.journal.class = "Akka.Persistence.Journal.MemoryJournal, Akka.Persistence"
+            akka.zab.journal.class = "{{typeof(SlowJournal).AssemblyQualifiedName}}"
             akka.zab.snapshots.class = "{{typeof(StubbornStore).AssemblyQualifiedName}}"
             """)
     {
@@ -70,9 +72,7 @@ public sealed class SnapshotsLeftTests : Akka.TestKit.Xunit2.TestKit
     [Fact]
     public void Snapshots_that_share_parts_stay_until_none_of_them_is_kept()
     {
-        var edits = new Edits();
-        for (var i = 0; i < 4; i++)
-            edits.Create($"/large{i}", data: new byte[700_000 + i]);
+        var edits = OfSeveralParts();
         Start();
         Establish();
         var first = (uint)edits.Tree.LastZxid;
@@ -97,6 +97,47 @@ public sealed class SnapshotsLeftTests : Akka.TestKit.Xunit2.TestKit
             edits.Ask(new Client.SetData("/large0", new byte[700_000]));
             return edits.Tree;
         }
+    }
+
+    /// <summary>As on a disk that becomes full: the journal waits with the row that names one, and the next fails.</summary>
+    [Fact]
+    public async Task A_snapshot_that_fails_does_not_take_along_one_that_the_journal_is_about_to_name()
+    {
+        var edits = OfSeveralParts();
+        var tree = edits.Tree;
+        Start();
+        Establish();
+        var counter = (uint)tree.LastZxid;
+        history.Tell(new AppendBatch(3, Batch(1, counter, counter), 0), TestActor);
+        replica.ExpectMsg<GetTree>();
+        var (naming, room) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new TaskCompletionSource());
+        SlowJournal.Before = () =>
+        {
+            SlowJournal.Before = null;
+            naming.SetResult();
+            return room.Task;
+        };
+        replica.Reply(new TreeSnapshot(tree));
+        await naming.Task.WaitAsync(TimeSpan.FromSeconds(30));
+
+        edits.Create("/more");
+        StubbornStore.IsFull = true;
+        history.Tell(new TreeSnapshot(edits.Tree), TestActor);
+        await replica.ExpectNoMsgAsync(TimeSpan.FromMilliseconds(500));
+        StubbornStore.IsFull = false;
+        room.SetResult();
+
+        AwaitSnapshot(tree);
+        Assert.Equal([true], Exist(1));
+        Assert.Equal(tree.Digest(), Restart().Digest());
+    }
+
+    private static Edits OfSeveralParts()
+    {
+        var edits = new Edits();
+        for (var i = 0; i < 4; i++)
+            edits.Create($"/large{i}", data: new byte[700_000 + i]);
+        return edits;
     }
 
     private ZnodeTree Restart()
@@ -133,6 +174,11 @@ public sealed class SnapshotsLeftTests : Akka.TestKit.Xunit2.TestKit
         history.Tell(new AppendBatch(2 + counter, Batch(1, counter, counter), 0), TestActor);
         replica.ExpectMsg<GetTree>();
         replica.Reply(new TreeSnapshot(tree));
+        AwaitSnapshot(tree);
+    }
+
+    private void AwaitSnapshot(ZnodeTree tree)
+    {
         AwaitAssert(() =>
         {
             history.Tell(new GetHistoryStatus(), TestActor);
@@ -150,10 +196,28 @@ public sealed class SnapshotsLeftTests : Akka.TestKit.Xunit2.TestKit
         return asker.ReceiveOne(TimeSpan.FromSeconds(10))!;
     }
 
-    /// <summary>Refuses to delete some times.</summary>
+    /// <summary>Waits before it writes.</summary>
+    public sealed class SlowJournal : MemoryJournal
+    {
+        public static Func<Task>? Before { get; set; }
+
+        protected override async Task<IImmutableList<Exception>> WriteMessagesAsync(
+            IEnumerable<AtomicWrite> messages, CancellationToken cancellation)
+        {
+            await (Before?.Invoke() ?? Task.CompletedTask);
+            return await base.WriteMessagesAsync(messages, cancellation);
+        }
+    }
+
+    /// <summary>Refuses to delete some times, and to write while it is full.</summary>
     public sealed class StubbornStore : MemorySnapshotStore
     {
         public static int Refusals { get; set; }
+
+        public static bool IsFull { get; set; }
+
+        protected override Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken cancellation) =>
+            IsFull ? Task.FromException(new IOException("full")) : base.SaveAsync(metadata, snapshot, cancellation);
 
         protected override Task DeleteAsync(
             string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellation)
