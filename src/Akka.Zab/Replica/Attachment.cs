@@ -52,7 +52,10 @@ internal sealed class Attachment(int connection, long sessionId, IActorRef sessi
         _results[_count++] = new SessionResult(requestId, zxid, content);
     }
 
-    /// <summary>Adds the answer to a write: reads that wait for it may be made.</summary>
+    /// <summary>
+    /// Adds the answer to a request: reads that wait for it may be made. Those to reads count, too, so that the last one is
+    /// never far behind the next write.
+    /// </summary>
     public void AddAnswer(long requestId, long zxid, Reply reply)
     {
         Add(requestId, zxid, reply);

@@ -144,7 +144,7 @@ internal sealed partial class ReplicaActor : UntypedActor
                 _watches.Add(WatchKind.Children, operation.Path, attachment.Connection);
                 break;
         }
-        attachment.Add(read.RequestId, _tree.LastZxid, reply);
+        attachment.AddAnswer(read.RequestId, _tree.LastZxid, reply);
     }
 
     private Reply Special(Attachment attachment, ReadRequest operation)

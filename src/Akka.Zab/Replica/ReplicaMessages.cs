@@ -78,8 +78,9 @@ internal sealed record DetachSession(int Connection);
 /// <summary>A read of a session with the number that its result will carry.</summary>
 /// <param name="RequestId">The request's number.</param>
 /// <param name="AfterWrite">
-/// The session's last write before it, or 0: the read is made when that write is answered, and before any transaction
-/// that follows it is applied. So a session's requests take effect in their order although none waits in the session.
+/// The session's last write before it, or 0 if none is under way: the read is made when that write is answered, and before
+/// any transaction that follows it is applied. So a session's requests take effect in their order although none waits in the
+/// session.
 /// </param>
 /// <param name="Operation">The read.</param>
 internal readonly record struct NumberedRead(long RequestId, long AfterWrite, ReadRequest Operation);

@@ -119,6 +119,8 @@ internal sealed partial class SessionActor
                 _queue.Event(result.Zxid, (WatchEvent)result.Content);
                 continue;
             }
+            // Numbers wrap around: some time this one would be taken for that of a write to come.
+            if (result.RequestId == _lastWrite) _lastWrite = 0;
             var reply = (Reply)result.Content;
             if (reply is ErrorReply { Error: ZabError.SessionMoved })
             {

@@ -392,6 +392,42 @@ public class ReplicaTests : TestKit.Xunit2.TestKit
             Txn(Elsewhere, 3, new CloseSessionTxn([path])))]));
     }
 
+    [Fact]
+    public void Reads_between_the_writes_of_one_batch_keep_what_they_saw()
+    {
+        Submit(
+            new NumberedRead(Id(7, 3), Id(7, 2), new GetData("/a")), new NumberedRead(Id(7, 5), Id(7, 4), new Exists("/a")),
+            new NumberedRead(Id(7, 6), Id(7, 4), new GetChildren("/a")));
+
+        Commit(
+            Txn(Here, Id(7, 1), Create("/a")), Txn(Here, Id(7, 2), new SetDataTxn("/a", [1], 1)),
+            Txn(Here, Id(7, 4), Create("/a/y")), Txn(Here, Id(7, 7), Create("/a/x")), Txn(Here, Id(7, 8), new SetDataTxn("/a", [2], 2)));
+
+        var results = Results();
+        var data = Assert.IsType<DataReply>(results[2].Content);
+        Assert.Equal((1, 0, Epoch + 2), (data.Data![0], data.Stat.ChildCount, results[2].Zxid));
+        Assert.Equal(1, Assert.IsType<StatReply>(results[4].Content).Stat.ChildCount);
+        Assert.Equal(["y"], Assert.IsType<ChildrenReply>(results[5].Content).Names);
+    }
+
+    /// <summary>The numbers of requests wrap around, and these two writes are more than half of the way apart.</summary>
+    [Fact]
+    public void A_read_waits_for_its_write_after_billions_of_reads_too()
+    {
+        Commit(Txn(Here, Id(7, 1), Create("/a")));
+        Results();
+        foreach (var number in (uint[])[1_000_000_000, 2_000_000_000, 3_000_000_000])
+        {
+            Read(Id(7, number), 0, new Exists("/a"));
+            Results();
+        }
+
+        Read(Id(7, 3_000_000_002), Id(7, 3_000_000_001), new Exists("/b"));
+        Commit(Txn(Here, Id(7, 3_000_000_001), Create("/b")));
+
+        Assert.Equal([typeof(CreatedReply), typeof(StatReply)], Results().Select(result => result.Content.GetType()));
+    }
+
     private static long Id(int connection, uint number) => ((long)connection << 32) | number;
 
     private static CreateTxn Create(string path) => new(path, [], Acl.Open, 0, 1);

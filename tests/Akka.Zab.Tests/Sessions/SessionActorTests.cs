@@ -26,6 +26,20 @@ public class SessionActorTests : TestKit.Xunit2.TestKit
         _client = CreateTestProbe();
     }
 
+    /// <summary>Numbers wrap around: some time the old one would be taken for that of a write to come.</summary>
+    [Fact]
+    public void A_read_does_not_name_a_write_that_is_answered()
+    {
+        var session = Connect();
+        Send(session, new Delete("/a"));
+        var write = Assert.Single(_peer.ExpectMsg<SubmitWrites>().Writes);
+        session.Tell(Result(write.RequestId, 2, DoneReply.Instance), _replica);
+
+        Send(session, new Exists("/a"));
+
+        Assert.Equal(0, Assert.Single(_replica.ExpectMsg<SubmitReads>().Reads).AfterWrite);
+    }
+
     [Fact]
     public void A_new_session_is_attached_to_the_replica_before_its_opening_is_proposed()
     {
