@@ -12,5 +12,10 @@ internal static class Gathering
 
     /// <param name="gathered">How many writes would leave together.</param>
     /// <param name="underWay">How many have left, and there is no news of them.</param>
-    public static bool IsEnough(int gathered, int underWay) => gathered >= underWay - Few;
+    /// <param name="isJournalBusy">
+    /// Whether the journal still writes those. Then these would only wait there, and here they can become more meanwhile. To
+    /// wait for the commit, too, would cost servers that are far apart a quarter of their writes.
+    /// </param>
+    public static bool IsEnough(int gathered, int underWay, bool isJournalBusy = false) =>
+        underWay <= Few + 1 || (!isJournalBusy && gathered >= underWay - Few);
 }

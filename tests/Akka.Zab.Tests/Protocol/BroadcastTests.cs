@@ -165,6 +165,7 @@ public class BroadcastTests : LeaderTest
         OpenSession();
         SubmitMany(10);
         var many = Given<AppendBatch>().Batch;
+        MakeDurable();
 
         SubmitMany(5);
         ExpectNothing(Journal);
@@ -176,10 +177,53 @@ public class BroadcastTests : LeaderTest
         MakeDurable();
         Acknowledge(1, many.LastZxid);
         Assert.Equal(6, Given<AppendBatch>().Batch.Count);
-
-        void SubmitMany(int count) =>
-            Submit(Self, [.. Enumerable.Range(0, count).Select(_ => new SetData("/", [], -1))]);
     }
+
+    [Fact]
+    public void While_the_journal_writes_many_the_next_wait_for_it_but_not_for_a_commit()
+    {
+        Serve(1);
+        OpenSession();
+        SubmitMany(10);
+        Given<AppendBatch>();
+
+        SubmitMany(10);
+        SubmitMany(10);
+        ExpectNothing(Journal);
+        MakeDurable();
+
+        Assert.Equal(20, Given<AppendBatch>().Batch.Count);
+    }
+
+    [Fact]
+    public void A_leader_whose_journal_is_stuck_goes_on_with_each_commit_of_the_others()
+    {
+        Serve(1, 2);
+        OpenSession();
+        SubmitMany(10);
+        var many = Given<AppendBatch>().Batch;
+        SubmitMany(12);
+
+        Acknowledge(1, many.LastZxid);
+        Acknowledge(2, many.LastZxid);
+
+        Assert.Equal(12, Given<AppendBatch>().Batch.Count);
+    }
+
+    [Fact]
+    public void A_full_batch_does_not_wait_for_more()
+    {
+        Serve(1);
+        OpenSession();
+        SubmitMany(10);
+        Given<AppendBatch>();
+
+        Submit(Self, Create("/a", bytes: 256 << 10));
+
+        Assert.Equal(1, Given<AppendBatch>().Batch.Count);
+    }
+
+    private void SubmitMany(int count) => Submit(Self, [.. Enumerable.Range(0, count).Select(_ => new SetData("/", [], -1))]);
 
     [Fact]
     public void A_refused_write_gets_no_zxid_and_is_answered_after_what_it_was_judged_against()

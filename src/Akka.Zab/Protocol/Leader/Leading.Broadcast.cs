@@ -95,13 +95,14 @@ internal sealed partial class Leading
         Peer.FlushSoon();
     }
 
-    private bool MayPropose => HasRoom && Gathering.IsEnough(gathered.Count, window.OutstandingTxns);
+    private bool MayPropose => HasRoom && (gathered.Bytes >= Settings.MaxBatchBytes
+        || Gathering.IsEnough(gathered.Count, window.OutstandingTxns, isJournalBusy: History.Durable < History.Issued));
 
     private bool HasRoom => ending is null && handOver is null && window.OutstandingBatches < Settings.MaxOutstandingBatches
         && window.OutstandingBytes < Settings.MaxOutstandingBytes;
 
     /// <summary>
-    /// Judges what was gathered, as far as it may be proposed now. What is left waits for the next commit.
+    /// Judges what was gathered, as far as it may be proposed now. What is left waits for the journal or the next commit.
     /// </summary>
     private void Flush()
     {
@@ -205,6 +206,8 @@ internal sealed partial class Leading
     {
         window.Acknowledge(Self, zxid);
         Advance();
+        if (gathered.Count > 0)
+            FlushSoon();
     }
 
     /// <summary>
