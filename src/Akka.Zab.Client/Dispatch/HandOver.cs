@@ -4,12 +4,15 @@ namespace Akka.Zab.Client.Dispatch;
 
 /// <summary>
 /// What a thread does next. Each thread keeps the first actor that it gives work to, or the first few where little is to be
-/// done; the pool gets the rest, so that they run beside it.
+/// done or the machine is small; the pool gets the rest, so that they run beside it.
 /// </summary>
 internal static class HandOver
 {
     /// <summary>What a thread keeps where waking another one would take longer than the work.</summary>
-    public const int Few = 4;
+    public const int Few = 8;
+
+    /// <summary>What it keeps otherwise. Of two processors the other one is seldom free when there is much to do.</summary>
+    public static readonly int Usual = Environment.ProcessorCount <= 2 ? Few : 1;
 
     /// <summary>After so many actors in a row the pool gets the next, so that other work has its turn.</summary>
     private const int LongestRun = 32;
@@ -89,7 +92,7 @@ internal static class HandOver
         public void Execute()
         {
             var thread = _thread ??= new Thread();
-            thread.Keeps = 1;
+            thread.Keeps = Usual;
             Go(thread, actor);
         }
     }

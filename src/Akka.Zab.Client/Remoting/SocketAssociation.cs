@@ -128,7 +128,7 @@ internal sealed class SocketAssociation : AssociationHandle
         {
             filled += read;
             // Who gets the messages runs on this thread, next, unless there is more to receive.
-            var isOpen = filled < buffer.Length && HandOver.Open(filled < Little ? HandOver.Few : 1);
+            var isOpen = filled < buffer.Length && HandOver.Open(filled < Little ? HandOver.Few : HandOver.Usual);
             int taken, next;
             try
             {

@@ -23,8 +23,8 @@ internal sealed partial class ClientConnection : IClientSink
     // A client that always has more leaves the thread to other connections after so many reads.
     const int MostInARow = 8;
 
-    // Half of what Kestrel receives at once.
-    const int Much = 2048;
+    // More than a client's usual run of small writes.
+    const int Much = 16 << 10;
 
     // What is longer than so many of the longest requests is none, but something else than ZooKeeper's protocol.
     const int LongestPassedOver = 16;
@@ -282,7 +282,7 @@ internal sealed partial class ClientConnection : IClientSink
         }
         // The session runs on this thread, then the replica with its reads, and then the session with the replies. After
         // much there is likely more to come; the session runs elsewhere then, and finds all of it.
-        var isOpen = received.Length < Much && HandOver.Open();
+        var isOpen = received.Length < Much && HandOver.Open(HandOver.Usual);
         session.Tell(requests, ActorRefs.NoSender);
         if (isOpen) HandOver.Close();
         return stop;

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Akka.Zab.Client;
 using Akka.Zab.Replica;
 using Akka.Zab.Tree;
@@ -21,7 +20,6 @@ internal static class DirectReply
     /// <param name="reads">Counts what is read.</param>
     /// <param name="view">What is read.</param>
     /// <param name="maxReply">The longest reply to a read, in bytes.</param>
-    [MethodImpl(MethodImplOptions.NoInlining)]
     public static bool TryWrite(
         scoped ref JuteWriter writer, ReadOnlySpan<byte> frame, DirectReads reads, ref TreeView view, int maxReply)
     {

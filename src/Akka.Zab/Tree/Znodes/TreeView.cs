@@ -21,6 +21,7 @@ internal ref struct TreeView(ZnodeTree tree, Identities who, bool denyOpen)
     /// Finds a znode below the root that may be read, and that shows what is stored. For all else false: there
     /// <see cref="ZnodeTree.Read(ReadRequest, Identities, bool)"/> has the answer.
     /// </summary>
+    // Within its callers it would use up what the compiler inlines, and the search would be left with calls.
     [MethodImpl(MethodImplOptions.NoInlining)]
     public bool TryRead(ReadOnlySpan<byte> path, out Znode znode)
     {
