@@ -20,8 +20,8 @@ internal static class ServerConfig
           actor {
             provider = cluster
 
-            # A message passes the cluster's actors, and others that have nothing to wait for, on one thread.
-            default-dispatcher.executor = "Akka.Zab.Client.Dispatch.HandOverExecutorConfigurator, Akka.Zab.Client"
+            # A message passes the cluster's actors on one thread. The default dispatcher stays as it is: it has the logger
+            # and the actors of snapshots, and whatever shared a thread with those would wait for them.
             internal-dispatcher.executor = "Akka.Zab.Client.Dispatch.HandOverExecutorConfigurator, Akka.Zab.Client"
 
             # Akka.NET's own would make any .NET type that a stranger names, and stop any actor for him.

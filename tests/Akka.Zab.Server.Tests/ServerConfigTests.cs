@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Event;
 using Akka.Zab.Protocol;
 
 namespace Akka.Zab.Server.Tests;
@@ -36,6 +37,58 @@ public sealed class ServerConfigTests
         finally
         {
             await system.Terminate();
+        }
+    }
+
+    /// <summary>The log may go to a pipe that nobody reads, and a part of a snapshot takes milliseconds.</summary>
+    [Theory]
+    [InlineData("logger")]
+    [InlineData("child")]
+    public async Task The_actors_that_serve_wait_for_no_other_one(string slow)
+    {
+        var config = ConfigurationFactory.ParseString($"akka.loggers = [\"{typeof(Slow).AssemblyQualifiedName}\"]");
+        var complete = ServerConfig.Complete(config, ZabSettings.Read(config));
+        var system = ActorSystem.Create("slow", complete.WithFallback(ZabSettings.Reference));
+        using var goOn = new ManualResetEventSlim();
+        try
+        {
+            var next = system.ActorOf(Props.Create(() => new Serving(null)).WithDispatcher(ZabSettings.Dispatcher));
+            var first = system.ActorOf(Props.Create(() => new Serving(next)).WithDispatcher(ZabSettings.Dispatcher));
+            await next.Ask<ActorIdentity>(new Identify(null), TimeSpan.FromSeconds(30));
+
+            Assert.Equal("served", await first.Ask<string>(new Job(slow, goOn), TimeSpan.FromSeconds(30)));
+        }
+        finally
+        {
+            goOn.Set();
+            await system.Terminate();
+        }
+    }
+
+    private sealed record Job(string For, ManualResetEventSlim GoOn);
+
+    private sealed class Serving(IActorRef? next) : UntypedActor
+    {
+        protected override void OnReceive(object message)
+        {
+            if (next is null)
+            {
+                Sender.Tell("served");
+                return;
+            }
+            var entry = new Warning("test", GetType(), message);
+            if (message is Job { For: "logger" }) Context.System.EventStream.Publish(entry);
+            else Context.ActorOf<Slow>().Tell(entry);
+            next.Forward(message);
+        }
+    }
+
+    private sealed class Slow : UntypedActor
+    {
+        protected override void OnReceive(object message)
+        {
+            if (message is InitializeLogger) Sender.Tell(new LoggerInitialized());
+            if (message is Warning { Message: Job job }) job.GoOn.Wait();
         }
     }
 }
