@@ -11,6 +11,8 @@ internal sealed class StopSignal : IDisposable
     /// <summary>Longer than an orderly end takes, and less than the 10 s after which containers are killed.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(8);
 
+    static readonly TimeSpan _outputPatience = TimeSpan.FromSeconds(1);
+
     readonly CancellationTokenSource _stop = new();
     readonly PosixSignalRegistration[] _signals;
     readonly Timer _end = new(_ => End());
@@ -63,7 +65,10 @@ internal sealed class StopSignal : IDisposable
 
     static void End()
     {
-        Console.WriteLine("The shutdown took too long: stopped without waiting for the rest.");
+        // What the process waits for may be its output: a pipe that nobody reads.
+        var lastWords = new Thread(() => Console.WriteLine("The shutdown took too long: stopped without waiting for the rest."));
+        lastWords.Start();
+        lastWords.Join(_outputPatience);
         Environment.Exit(ExitCode.Ok);
     }
 }

@@ -155,4 +155,25 @@ public class ProgramTests : IDisposable
         else zab.EndInput();
         Assert.Equal(0, await zab.ExitAsync());
     }
+
+    [Fact]
+    public async Task A_server_whose_output_nobody_reads_ends_when_it_is_asked_to()
+    {
+        var (config, output) = (Path.Combine(_folder, "zab.conf"), Path.Combine(_folder, "output"));
+        await File.WriteAllTextAsync(config, "akka.zab.client-port { host = \"127.0.0.1\", port = 0 }");
+        using (var mkfifo = Process.Start("/usr/bin/mkfifo", [output])) await mkfifo.WaitForExitAsync();
+        await using var pipe = new FileStream(output, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+        // It ends with an error when the pipe is full.
+        using (var fill = Process.Start(new ProcessStartInfo("/bin/dd", ["if=/dev/zero", $"of={output}", "oflag=nonblock"])
+        {
+            RedirectStandardError = true,
+        })!)
+        {
+            await fill.WaitForExitAsync();
+        }
+
+        await using var zab = ZabProcess.StartWithOutput(output, "server", "--config", config, "--data", _folder);
+        zab.EndInput();
+        Assert.Equal(0, await zab.ExitAsync());
+    }
 }

@@ -49,6 +49,10 @@ internal sealed class ZabProcess : IAsyncDisposable
     public static ZabProcess StartWithOpenFiles(int max, params string[] arguments)
         => Launch(["/bin/bash", "-c", $"ulimit -n {max}; exec \"$@\"", "bash", Host, Program], arguments);
 
+    /// <summary>Starts it with its output directed to a file.</summary>
+    public static ZabProcess StartWithOutput(string file, params string[] arguments)
+        => Launch(["/bin/bash", "-c", "exec \"$@\" >\"$0\"", file, Host, Program], arguments);
+
     /// <summary>Starts a copy that has been installed elsewhere.</summary>
     public static ZabProcess StartProgram(string program, params string[] arguments) => Launch([program], arguments);
 
