@@ -108,8 +108,7 @@ public sealed class CostTests(CostTests.Ensemble ensemble, ITestOutputHelper out
     }
 
     /// <summary>
-    /// A window of 64 reads is received by two calls, the second of which finds nothing more, and answered by one: 47 for
-    /// 1,000 with what a server does anyway, and 130 to 280 with those that wait and wake.
+    /// A window of 64 reads is received by one call and answered by one. The rest is what a server does anyway.
     /// </summary>
     [ToolFact(SystemCalls.Strace)]
     public Task A_thousand_reads_make_few_system_calls()
