@@ -8,6 +8,7 @@ public partial class ZkCliTests
 {
     const string ZkCli = "/usr/share/zookeeper/bin/zkCli.sh";
 
+    // After "quit" the shell may exit before another of its threads has printed the last event, so that one is not printed.
     const string Commands = """
         version
         create /z first
@@ -119,6 +120,7 @@ public partial class ZkCliTests
         deleteall /none
         ls /
         reconfig -remove 3
+        printwatches off
         quit
 
         """;
@@ -132,6 +134,7 @@ public partial class ZkCliTests
         var expected = await LinesAsync(zooKeeper.Port);
         var actual = await LinesAsync(await zab.StartedAsync());
         Assert.Contains("Created /z/s-#", expected);
+        Assert.Single(actual, "WatchedEvent state:Closed type:None path:null");
         Assert.True(
             expected.SequenceEqual(actual),
             $"""
