@@ -117,11 +117,7 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
             CultureInfo.InvariantCulture);
 
     /// <summary>The time that a server has had of the processors, its own and the kernel's for it.</summary>
-    public TimeSpan Cpu(int id)
-    {
-        using var process = Process.GetProcessById(ProcessOf(id));
-        return process.TotalProcessorTime;
-    }
+    public TimeSpan Cpu(int id) => ProcessorClock.Read(ProcessOf(id));
 
     /// <summary>A full garbage collection, then the bytes on the heap of a server.</summary>
     public abstract Task<long> LiveHeapAsync(int id);
