@@ -46,8 +46,8 @@ internal static class ServerConfig
               "/system/remote-watcher"
             ]
 
-            # It is looked for twice in this time, by four actors, whether there is anything to acknowledge or not.
-            system-message-ack-piggyback-timeout = 1s
+            # Four actors look twice in this time, whether there is anything to acknowledge or not: with all else, once a second.
+            system-message-ack-piggyback-timeout = 2s
 
             # A server that was away is heard again as soon as it is back.
             retry-gate-closed-for = 200ms

@@ -55,9 +55,11 @@ internal sealed class DueList(long tolerance)
     public void Repeat(Item item, long now)
     {
         var planned = item.Planned + item.Interval;
-        Add(
-            item with { Planned = planned > now ? planned : now + item.Interval },
-            Math.Min(item.Interval / 2, LooseRounds * tolerance));
+        if (planned <= now) planned = now + item.Interval;
+        var step = Math.Max(1, Math.Min(item.Interval / 2, LooseRounds * tolerance));
+        // Rounds move to a common beat in two steps, so that no pause is longer than one step makes it.
+        if (item.Interval % (2 * step) == 0) planned = RoundUp(planned, planned % step == 0 ? 2 * step : step);
+        Add(item with { Planned = planned }, step);
     }
 
     /// <summary>Takes all that is left, and was not cancelled.</summary>
@@ -68,11 +70,9 @@ internal sealed class DueList(long tolerance)
         return left;
     }
 
-    private void Add(Item item, long step)
-    {
-        step = Math.Max(step, 1);
-        _items.Enqueue(item, ((item.Planned + step - 1) / step * step, _number++));
-    }
+    private static long RoundUp(long time, long step) => (time + step - 1) / step * step;
+
+    private void Add(Item item, long step) => _items.Enqueue(item, (RoundUp(item.Planned, Math.Max(step, 1)), _number++));
 
     /// <summary>Time-outs that were not needed would otherwise stay until they are due.</summary>
     private void ForgetCancelled()

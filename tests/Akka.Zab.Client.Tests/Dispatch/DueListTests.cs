@@ -50,6 +50,29 @@ public sealed class DueListTests
         Assert.Equal(10, _list.Count);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(4)]
+    public void Rounds_of_whole_seconds_find_one_beat_and_no_pause_is_longer_by_more_than_half_a_second(int interval)
+    {
+        var last = new Dictionary<IRunnable, long>();
+        for (var i = 0; i < 17; i++) Add($"{i}", i * Second / 17, interval, interval);
+        while (_list.Next < 100 * Second)
+        {
+            var now = _list.Next;
+            if (now > 4 * interval * Second) Assert.Equal(0, now % Second);
+            while (_list.TryTake(now, out var item))
+            {
+                if (last.TryGetValue(item.Work, out var before))
+                    Assert.InRange(now - before, Ticks(interval - 0.1), Ticks(interval + 0.5));
+                last[item.Work] = now;
+                _list.Repeat(item, now);
+            }
+        }
+        Assert.Equal(17, last.Count);
+    }
+
     [Fact]
     public void Rounds_that_were_missed_are_left_out()
     {
