@@ -22,7 +22,7 @@ internal static class ServerAnswers
         json["max_client_cnxns"] = conf.MaxConnectionsPerAddress;
         json["min_session_timeout"] = conf.MinSessionTimeoutMs;
         json["max_session_timeout"] = conf.MaxSessionTimeoutMs;
-        json["client_port_listen_backlog"] = ClientListener.Backlog;
+        json["client_port_listen_backlog"] = GuardedListener.Backlog;
         json["server_id"] = server.Peer.ServerId;
         json["init_limit"] = conf.InitLimit;
         json["sync_limit"] = conf.SyncLimit;

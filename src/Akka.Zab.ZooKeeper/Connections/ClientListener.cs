@@ -1,91 +1,70 @@
+using System.Collections.Concurrent;
 using System.Net;
-using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
-using Microsoft.AspNetCore.Hosting.Server;
-using Microsoft.AspNetCore.Http.Features;
-using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
-using Microsoft.Extensions.Logging.Abstractions;
-using Microsoft.Extensions.Options;
 
 namespace Akka.Zab.ZooKeeper.Connections;
 
-/// <summary>Accepts TCP connections: Kestrel without HTTP, host or services.</summary>
+/// <summary>The listener has each connection served that its socket takes, and closes it afterwards.</summary>
 internal sealed class ClientListener : IAsyncDisposable
 {
-    /// <summary>How many connections may wait to be accepted.</summary>
-    public const int Backlog = 1024;
+    static readonly TimeSpan _moment = TimeSpan.FromSeconds(1);
 
-    readonly KestrelServer _server;
+    readonly GuardedListener _socket;
+    readonly Func<ConnectionContext, Task> _serve;
+    readonly Action<Exception> _onFault;
+    readonly ConcurrentDictionary<ConnectionContext, Task> _open = new();
+    readonly Task _accepting;
 
-    ClientListener(KestrelServer server, IPEndPoint endpoint)
+    /// <param name="socket">Where connections come from. It ends with the listener.</param>
+    /// <param name="serve">Runs for each connection.</param>
+    /// <param name="onFault">Told what that has thrown. The other connections go on.</param>
+    public ClientListener(GuardedListener socket, Func<ConnectionContext, Task> serve, Action<Exception> onFault)
     {
-        _server = server;
-        Endpoint = endpoint;
+        (_socket, _serve, _onFault) = (socket, serve, onFault);
+        // A connection is no part of what the caller is doing, such as a trace.
+        using (ExecutionContext.SuppressFlow()) _accepting = Task.Run(AcceptAsync);
     }
 
-    /// <summary>Where it listens; the port is the real one also where 0 was asked for.</summary>
-    public IPEndPoint Endpoint { get; }
-
-    /// <summary>Listens, and runs <paramref name="serve"/> for each connection.</summary>
-    /// <param name="endpoint">Where.</param>
-    /// <param name="admits">Whether a connection is taken at all.</param>
-    /// <param name="failed">Told when none can be taken at the moment.</param>
-    /// <param name="serve">For each connection.</param>
-    /// <exception cref="IOException">The port is taken, or the address is not this machine's.</exception>
-    public static async Task<ClientListener> StartAsync(
-        IPEndPoint endpoint, Func<Socket, bool> admits, Action<SocketException> failed, Func<ConnectionContext, Task> serve)
-    {
-        ListenOptions? bound = null;
-        var options = new KestrelServerOptions { AddServerHeader = false };
-        options.Limits.MaxConcurrentConnections = null;
-        options.Listen(endpoint, listen =>
-        {
-            bound = listen;
-            listen.Run(connection => serve(connection));
-        });
-
-        // A connection's frames are decoded where they are received, and replies are sent by whoever flushes: both are
-        // short and never wait, and each thread saved is a wake-up saved.
-        var sockets = new SocketTransportOptions
-        {
-            UnsafePreferInlineScheduling = true,
-            NoDelay = true,
-            Backlog = Backlog,
-            MaxReadBufferSize = 2 << 20,
-            MaxWriteBufferSize = 1 << 20,
-        };
-        var transport = new GuardedListenerFactory(sockets, admits, failed);
-        var server = new KestrelServer(Options.Create(options), transport, NullLoggerFactory.Instance);
-        try
-        {
-            await server.StartAsync(new NoHttp(), CancellationToken.None).ConfigureAwait(false);
-        }
-        catch
-        {
-            server.Dispose();
-            throw;
-        }
-        return new ClientListener(server, bound?.IPEndPoint ?? endpoint);
-    }
+    /// <inheritdoc cref="GuardedListener.Endpoint"/>
+    public IPEndPoint Endpoint => _socket.Endpoint;
 
     /// <summary>Accepts no more, and closes the connections that do not end by themselves within a moment.</summary>
     public async ValueTask DisposeAsync()
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(1));
-        await _server.StopAsync(patience.Token).ConfigureAwait(false);
-        _server.Dispose();
+        _socket.Unbind();
+        await _accepting.ConfigureAwait(false);
+        await WaitForConnectionsAsync().ConfigureAwait(false);
+        foreach (var connection in _open.Keys) connection.Abort();
+        await WaitForConnectionsAsync().ConfigureAwait(false);
+        _socket.Dispose();
     }
 
-    /// <summary>Kestrel wants an application; the endpoint never speaks HTTP.</summary>
-    sealed class NoHttp : IHttpApplication<object>
+    async Task AcceptAsync()
     {
-        public object CreateContext(IFeatureCollection contextFeatures) => throw new NotSupportedException();
+        while (await _socket.AcceptAsync().ConfigureAwait(false) is { } connection) _ = ServeAsync(connection);
+    }
 
-        public Task ProcessRequestAsync(object context) => throw new NotSupportedException();
-
-        public void DisposeContext(object context, Exception? exception)
+    async Task ServeAsync(ConnectionContext connection)
+    {
+        var closed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _open[connection] = closed.Task;
+        // The thread that accepts may have the connections with other servers to see to.
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        try
         {
+            await using (connection.ConfigureAwait(false)) await _serve(connection).ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            _onFault(e);
+        }
+        finally
+        {
+            _open.TryRemove(connection, out _);
+            closed.SetResult();
         }
     }
+
+    async Task WaitForConnectionsAsync() =>
+        await Task.WhenAll(_open.Values).WaitAsync(_moment).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 }

@@ -94,20 +94,20 @@ internal sealed class ClientPort : IAsyncDisposable
                     var port = await ListenAsync(addresses, number, tls).ConfigureAwait(false);
                     return new IPEndPoint(IPAddress.TryParse(host, out var asked) ? asked : addresses[0], port);
                 }
-                catch (Exception e) when (!IsTaken(e) && e is (IOException or SocketException)
+                catch (SocketException e) when (!IsTaken(e)
                     && addresses is [var any] && any.Equals(IPAddress.IPv6Any) && host == IPAddress.Any.ToString())
                 {
                     addresses = [IPAddress.Any]; // where IPv6 is off
                 }
-                catch (IOException e) when (number == 0 && attempt < 10 && IsTaken(e))
+                catch (SocketException e) when (number == 0 && attempt < 10 && IsTaken(e))
                 {
                     // A port that is free at one address is taken at another.
                 }
             }
         }
-        catch (Exception e) when (e is IOException or SocketException)
+        catch (SocketException e)
         {
-            var why = IsTaken(e) ? "it is taken" : (Find<SocketException>(e) ?? e).Message.TrimEnd('.');
+            var why = IsTaken(e) ? "it is taken" : e.Message.TrimEnd('.');
             throw new IOException($"The client port {host}:{number} cannot be opened: {why}.", e);
         }
     }
@@ -123,15 +123,14 @@ internal sealed class ClientPort : IAsyncDisposable
                 var endpoint = new IPEndPoint(addresses[i], opened.Count > 0 ? opened[0].Endpoint.Port : number);
                 try
                 {
-                    opened.Add(await ClientListener.StartAsync(
-                        endpoint, Admits, OnNoMore,
+                    opened.Add(new ClientListener(
+                        new GuardedListener(endpoint, Admits, OnNoMore),
                         tls is null
                             ? context => AdmitAsync(context, remote => ServeAsync(context, context.Transport, remote, null))
-                            : context => AdmitAsync(context, remote => ServeSecureAsync(context, remote, tls)))
-                        .ConfigureAwait(false));
+                            : context => AdmitAsync(context, remote => ServeSecureAsync(context, remote, tls)),
+                        fault => _log.Error(fault, "A client's connection is closed after an internal error")));
                 }
-                catch (Exception e) when (!IsTaken(e) && e is (IOException or SocketException)
-                    && (opened.Count > 0 || i < addresses.Length - 1))
+                catch (SocketException e) when (!IsTaken(e) && (opened.Count > 0 || i < addresses.Length - 1))
                 {
                     // A name may have addresses that this machine has not, such as one of IPv6 where that is off.
                 }
@@ -259,13 +258,5 @@ internal sealed class ClientPort : IAsyncDisposable
             fault, "The connection of {0}, session 0x{1:x}, is closed after an internal error",
             connection.Remote, connection.SessionId);
 
-    static bool IsTaken(Exception e) => Find<AddressInUseException>(e) is not null
-        || Find<SocketException>(e) is { SocketErrorCode: SocketError.AddressAlreadyInUse };
-
-    static T? Find<T>(Exception? e) where T : Exception
-    {
-        for (; e is not null; e = e.InnerException)
-            if (e is T found) return found;
-        return null;
-    }
+    static bool IsTaken(SocketException e) => e.SocketErrorCode == SocketError.AddressAlreadyInUse;
 }

@@ -8,63 +8,51 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Akka.Zab.ZooKeeper.Connections;
 
 /// <summary>
-/// Makes sockets that listen for Kestrel, and close at once what is refused: before anything is spent on it, and before
-/// the next connection is taken, so that any number of clients at once cannot use up what the server needs.
+/// One socket that listens. It closes at once what is refused: before anything is spent on it, and before the next connection
+/// is taken, so that any number of clients at once cannot use up what the server needs.
 /// </summary>
-/// <param name="options">Of the connections.</param>
-/// <param name="admits">Whether a connection is taken.</param>
-/// <param name="failed">Told when none can be taken at the moment.</param>
-internal sealed class GuardedListenerFactory(
-    SocketTransportOptions options, Func<Socket, bool> admits, Action<SocketException> failed) : IConnectionListenerFactory
+internal sealed class GuardedListener : IDisposable
 {
-    public ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
-    {
-        try
-        {
-            // One for every address of IPv6 takes connections to those of IPv4, too.
-            var socket = options.CreateBoundListenSocket(endpoint);
-            socket.Listen(options.Backlog);
-            return new ValueTask<IConnectionListener>(new GuardedListener(socket, options, admits, failed));
-        }
-        catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressAlreadyInUse)
-        {
-            throw new AddressInUseException(e.Message, e);
-        }
-    }
-}
+    /// <summary>How many connections may wait to be accepted.</summary>
+    public const int Backlog = 1024;
 
-/// <summary>One socket that listens.</summary>
-internal sealed class GuardedListener(
-    Socket socket, SocketTransportOptions options, Func<Socket, bool> admits, Action<SocketException> failed)
-    : IConnectionListener
-{
     // Where the machine has no files or memory left for a connection, to try again at once would cost a core.
     static readonly TimeSpan _pause = TimeSpan.FromMilliseconds(100);
 
-    readonly SocketConnectionContextFactory _contexts = new(
-        new SocketConnectionFactoryOptions
-        {
-            MaxReadBufferSize = options.MaxReadBufferSize,
-            MaxWriteBufferSize = options.MaxWriteBufferSize,
-            UnsafePreferInlineScheduling = options.UnsafePreferInlineScheduling,
-        },
-        NullLogger.Instance);
+    readonly Socket _socket;
+    readonly Func<Socket, bool> _admits;
+    readonly Action<SocketException> _failed;
 
-    public EndPoint EndPoint { get; } = socket.LocalEndPoint!;
+    // Kestrel's connections, where there are no loops of our own.
+    readonly SocketConnectionContextFactory? _others;
+
+    /// <param name="endpoint">Where. Every address of IPv6 takes connections to those of IPv4, too.</param>
+    /// <param name="admits">Whether a connection is taken.</param>
+    /// <param name="failed">Told when none can be taken at the moment.</param>
+    /// <exception cref="SocketException">The port is taken, or the address is not this machine's.</exception>
+    public GuardedListener(IPEndPoint endpoint, Func<Socket, bool> admits, Action<SocketException> failed)
+    {
+        (_socket, _admits, _failed) = (Listen(endpoint), admits, failed);
+        Endpoint = (IPEndPoint)_socket.LocalEndPoint!;
+        if (!SystemCalls.AreThere) _others = KestrelsConnections();
+    }
+
+    /// <summary>Where it listens; the port is the real one also where 0 was asked for.</summary>
+    public IPEndPoint Endpoint { get; }
 
     /// <summary>The next connection that is taken; null when this listens no longer.</summary>
-    public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default)
+    public async ValueTask<ConnectionContext?> AcceptAsync()
     {
         while (true)
         {
             Socket? accepted = null;
             try
             {
-                accepted = await socket.AcceptAsync(cancellationToken).ConfigureAwait(false);
-                if (admits(accepted))
+                accepted = await _socket.AcceptAsync(CancellationToken.None).ConfigureAwait(false);
+                if (_admits(accepted))
                 {
-                    accepted.NoDelay = options.NoDelay;
-                    return SystemCalls.AreThere ? new LoopConnection(accepted) : _contexts.Create(accepted);
+                    accepted.NoDelay = true;
+                    return _others is null ? new LoopConnection(accepted) : _others.Create(accepted);
                 }
                 accepted.Dispose();
             }
@@ -76,26 +64,52 @@ internal sealed class GuardedListener(
             catch (SocketException e) when (e.SocketErrorCode is SocketError.ConnectionReset or SocketError.ConnectionAborted)
             {
                 // The client has gone while it waited.
+                accepted?.Dispose();
             }
             catch (SocketException e)
             {
                 accepted?.Dispose();
-                failed(e);
-                await Task.Delay(_pause, cancellationToken).ConfigureAwait(false);
+                _failed(e);
+                await Task.Delay(_pause).ConfigureAwait(false);
             }
         }
     }
 
-    public ValueTask UnbindAsync(CancellationToken cancellationToken = default)
+    /// <summary>Listens no longer. The connections go on.</summary>
+    public void Unbind() => _socket.Dispose();
+
+    /// <summary>Listens no longer, and gives back what its connections have used.</summary>
+    public void Dispose()
     {
-        socket.Dispose();
-        return default;
+        Unbind();
+        _others?.Dispose();
     }
 
-    public ValueTask DisposeAsync()
+    static Socket Listen(IPEndPoint endpoint)
     {
-        socket.Dispose();
-        _contexts.Dispose();
-        return default;
+        var socket = new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            if (endpoint.Address.Equals(IPAddress.IPv6Any)) socket.DualMode = true;
+            socket.Bind(endpoint);
+            socket.Listen(Backlog);
+            return socket;
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
     }
+
+    // A connection's frames are decoded where they are received, and replies are sent by whoever flushes: both are short and
+    // never wait, and each thread saved is a wake-up saved.
+    static SocketConnectionContextFactory KestrelsConnections() => new(
+        new SocketConnectionFactoryOptions
+        {
+            MaxReadBufferSize = 2 << 20,
+            MaxWriteBufferSize = 1 << 20,
+            UnsafePreferInlineScheduling = true,
+        },
+        NullLogger.Instance);
 }

@@ -152,7 +152,7 @@ internal static class WordAnswers
         text.Add($"maxClientCnxns={conf.MaxConnectionsPerAddress}");
         text.Add($"minSessionTimeout={conf.MinSessionTimeoutMs}");
         text.Add($"maxSessionTimeout={conf.MaxSessionTimeoutMs}");
-        text.Add($"clientPortListenBacklog={ClientListener.Backlog}");
+        text.Add($"clientPortListenBacklog={GuardedListener.Backlog}");
         text.Add($"serverId={server.Peer.ServerId}");
         if (server.IsAlone) return text.ToString();
         text.Add($"initLimit={conf.InitLimit}");

@@ -5,7 +5,6 @@ using System.Net.Sockets;
 using Akka.Zab.ZooKeeper.Connections;
 using Akka.Zab.ZooKeeper.Sockets;
 using Microsoft.AspNetCore.Connections;
-using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 
 namespace Akka.Zab.ZooKeeper.Tests.Connections;
 
@@ -15,7 +14,7 @@ public sealed class GuardedListenerTests : IAsyncLifetime
     static readonly TimeSpan _patience = TimeSpan.FromSeconds(30);
 
     readonly Socket _client = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-    IConnectionListener? _listener;
+    readonly GuardedListener _listener = new(new IPEndPoint(IPAddress.Loopback, 0), _ => true, e => Assert.Fail(e.Message));
     ConnectionContext? _server;
 
     PipeReader Input => _server!.Transport.Input;
@@ -24,16 +23,7 @@ public sealed class GuardedListenerTests : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        var options = new SocketTransportOptions
-        {
-            UnsafePreferInlineScheduling = true,
-            NoDelay = true,
-            MaxReadBufferSize = 2 << 20,
-            MaxWriteBufferSize = 1 << 20,
-        };
-        _listener = await new GuardedListenerFactory(options, _ => true, e => Assert.Fail(e.Message))
-            .BindAsync(new IPEndPoint(IPAddress.Loopback, 0));
-        await _client.ConnectAsync(_listener.EndPoint);
+        await _client.ConnectAsync(_listener.Endpoint);
         _server = await _listener.AcceptAsync();
     }
 
@@ -41,7 +31,7 @@ public sealed class GuardedListenerTests : IAsyncLifetime
     {
         _client.Dispose();
         if (_server is not null) await _server.DisposeAsync().AsTask().WaitAsync(_patience);
-        await _listener!.DisposeAsync();
+        _listener.Dispose();
     }
 
     [Theory]
@@ -180,7 +170,7 @@ public sealed class GuardedListenerTests : IAsyncLifetime
         for (var i = 0; i < 40; i++)
         {
             var client = new Socket(SocketType.Stream, ProtocolType.Tcp);
-            await client.ConnectAsync(_listener!.EndPoint);
+            await client.ConnectAsync(_listener.Endpoint);
             both.Add((client, (await _listener.AcceptAsync())!));
         }
         foreach (var (client, server) in both)
