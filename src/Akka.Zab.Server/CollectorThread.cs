@@ -1,3 +1,5 @@
+using Akka.Actor;
+
 namespace Akka.Zab.Server;
 
 /// <summary>
@@ -18,19 +20,18 @@ internal sealed class CollectorThread
     int _youngest;
     TimeSpan _since;
 
-    /// <summary>Looks from now on, until the result is disposed.</summary>
-    /// <param name="time">The clock.</param>
-    public static IDisposable? Start(TimeProvider time)
+    /// <summary>Looks from now on, until the actor system ends.</summary>
+    /// <param name="scheduler">The actor system's. It wakes for other things anyway; a timer of .NET's wakes three threads.</param>
+    public static void Start(IScheduler scheduler)
     {
-        if (Environment.Version.Major > 10) return null;
-        var began = time.GetTimestamp();
+        if (Environment.Version.Major > 10) return;
         var thread = new CollectorThread();
-        return time.CreateTimer(_ => Look(), null, _look, _look);
+        scheduler.Advanced.ScheduleRepeatedly(_look, _look, Look);
 
         void Look()
         {
             var last = GC.GetGCMemoryInfo(GCKind.Background);
-            if (thread.Needs(last.Index, last.HeapSizeBytes, GC.CollectionCount(0), time.GetElapsedTime(began)))
+            if (thread.Needs(last.Index, last.HeapSizeBytes, GC.CollectionCount(0), scheduler.MonotonicClock))
                 GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
         }
     }

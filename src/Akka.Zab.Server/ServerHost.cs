@@ -60,7 +60,6 @@ internal static class ServerHost
             Console.WriteLine($"zab {Version.Own}, {ServerSummary.Name(plan.Settings)}, on {Version.Engine}");
             SocketThreads.Choose(plan.Settings);
             using var export = MetricsExport.Start(plan.Settings);
-            using var collector = CollectorThread.Start(TimeProvider.System);
             var cluster = ClusterPlan.Of(plan);
             var acquaintances = new Acquaintances();
             var server = await StartAsync(plan, cluster, acquaintances, isFirst: true, stop).ConfigureAwait(false);

@@ -44,6 +44,7 @@ internal sealed class ServerSystem
         try
         {
             system = Create(plan, cluster.Config, tree);
+            CollectorThread.Start(system.Scheduler);
             var member = Zab.Get(system);
             var port = ZooKeeperPort.Get(system);
             var actors = await member.Actors.ConfigureAwait(false);

@@ -15,10 +15,14 @@ namespace Akka.Zab.Client.Dispatch;
 /// </summary>
 internal sealed class DueScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, IDisposable
 {
+    /// <summary>For so many ticks after it has woken the thread runs actors itself. Later ones go to the pool.</summary>
+    private const long LongestWork = 5 * TimeSpan.TicksPerMillisecond;
+
     private readonly object _lock = new();
     private readonly DueList _due;
     private readonly TimeSpan _patience;
     private Thread? _thread;
+    private long _wokeAt;
     private bool _stopped;
 
     /// <param name="config">The actor system's settings.</param>
@@ -109,18 +113,26 @@ internal sealed class DueScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvid
     {
         while (TryWait())
         {
-            // The actors that are told something now run on one thread of the pool: to wake it takes longer than their work.
-            HandOver.Open(HandOver.Few);
+            _wokeAt = Now;
             while (TryTake(out var item))
             {
-                // What has failed is not done again.
-                if (!TryRun(item) || item.Interval == 0) continue;
-                lock (_lock)
-                {
-                    if (!_stopped) _due.Repeat(item, Now);
-                }
+                // The actors that are told something run here: to wake a thread of the pool takes longer than their work.
+                var isOpen = !IsNeeded() && HandOver.Open(HandOver.Few);
+                Do(item);
+                if (isOpen) HandOver.Close(IsNeeded);
             }
-            HandOver.PassOn();
+        }
+    }
+
+    private bool IsNeeded() => Now - _wokeAt > LongestWork;
+
+    private void Do(DueList.Item item)
+    {
+        // What has failed is not done again.
+        if (!TryRun(item) || item.Interval == 0) return;
+        lock (_lock)
+        {
+            if (!_stopped) _due.Repeat(item, Now);
         }
     }
 

@@ -53,16 +53,6 @@ internal static class HandOver
         thread.Keeps = 0;
     }
 
-    /// <summary>Gives the actors that were kept to the pool, where one thread runs them one after the other.</summary>
-    public static void PassOn()
-    {
-        var thread = _thread!;
-        thread.Keeps = 0;
-        if (thread.Next.Count == 0) return;
-        ThreadPool.UnsafeQueueUserWorkItem(new Items([.. thread.Next]), preferLocal: false);
-        thread.Next.Clear();
-    }
-
     /// <summary>Gives an actor with work to the pool.</summary>
     public static void Queue(IRunnable actor) => ThreadPool.UnsafeQueueUserWorkItem(new Item(actor), preferLocal: false);
 
@@ -94,16 +84,6 @@ internal static class HandOver
             var thread = _thread ??= new Thread();
             thread.Keeps = Usual;
             Go(thread, actor);
-        }
-    }
-
-    private sealed class Items(IRunnable[] actors) : IThreadPoolWorkItem
-    {
-        public void Execute()
-        {
-            Open(Few);
-            foreach (var actor in actors) _thread!.Next.Enqueue(actor);
-            Close();
         }
     }
 

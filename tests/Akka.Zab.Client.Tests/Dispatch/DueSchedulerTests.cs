@@ -41,6 +41,27 @@ public sealed class DueSchedulerTests() : TestKit.Xunit2.TestKit(Settings)
         Assert.Equal(3, rounds);
     }
 
+    /// <summary>In one round at least: the scheduler leaves it to the pool when it was held up.</summary>
+    [Fact]
+    public async Task An_actor_that_is_told_something_needs_no_other_thread()
+    {
+        var actor = ActorOf(dsl => dsl.ReceiveAny((_, _) => TestActor.Tell($"{Thread.CurrentThread.Name}")));
+        Sys.Scheduler.ScheduleTellRepeatedly(TimeSpan.Zero, TimeSpan.FromMilliseconds(10), actor, "round", TestActor);
+        await FishForMessageAsync(thread => thread is "akka.scheduler");
+    }
+
+    [Fact]
+    public async Task Actors_that_never_rest_leave_the_scheduler_its_thread()
+    {
+        var (one, other) = (Echo(), Echo());
+        await Task.WhenAll(one.Ask<ActorIdentity>(new Identify(null)), other.Ask<ActorIdentity>(new Identify(null)));
+        Sys.Scheduler.ScheduleTellOnce(TimeSpan.Zero, one, "ball", other);
+        Sys.Scheduler.ScheduleTellOnce(TimeSpan.FromMilliseconds(100), TestActor, "later", ActorRefs.NoSender);
+        await ExpectMsgAsync("later");
+
+        IActorRef Echo() => ActorOf(dsl => dsl.ReceiveAny(static (message, context) => context.Sender.Tell(message)));
+    }
+
     [Fact]
     public async Task An_actor_system_that_ends_does_what_is_left_at_once()
     {
