@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Actor.Internal;
 using Akka.Cluster;
 using Akka.Event;
 using Akka.Remote;
@@ -6,8 +7,9 @@ using Akka.Remote;
 namespace Akka.Zab.Server.Seats;
 
 /// <summary>
-/// Akka.NET's provider for clusters, but for one thing: whom the cluster has removed is not cut off. The members of the
-/// ensemble talk on, whatever the cluster around them thinks of one of them, and so do Akka clients.
+/// Akka.NET's provider for clusters, but for two things. Whom the cluster has removed is not cut off: the members of the
+/// ensemble talk on, whatever the cluster around them thinks of one of them, and so do Akka clients. And the cluster's actors
+/// run on the dispatcher that <c>akka.cluster.use-dispatcher</c> names.
 /// </summary>
 /// <param name="name">The name of the actor system.</param>
 /// <param name="settings">Its settings.</param>
@@ -15,12 +17,28 @@ namespace Akka.Zab.Server.Seats;
 internal sealed class ServerClusterActorRefProvider(string name, Akka.Actor.Settings settings, EventStream events)
     : ClusterActorRefProvider(name, settings, events), IRemoteActorRefProvider
 {
+    readonly string _dispatcher = settings.Config.GetString("akka.cluster.use-dispatcher") is { Length: > 0 } named
+        ? named
+        : "akka.actor.internal-dispatcher";
+
     /// <summary>What stands in <c>akka.actor.provider</c>.</summary>
     public static string FullName { get; } =
         $"{typeof(ServerClusterActorRefProvider).FullName}, {typeof(ServerClusterActorRefProvider).Assembly.GetName().Name}";
+
+    // Akka.NET gives it to one of them. The others would wake threads of the pool several times a second in an idle server.
+    IInternalActorRef IActorRefProvider.ActorOf(
+        ActorSystemImpl system, Props props, IInternalActorRef supervisor, ActorPath path, bool systemService, Deploy deploy,
+        bool lookupDeploy, bool async)
+    {
+        if (IsOfTheCluster(path)) props = props.WithDispatcher(_dispatcher);
+        return ActorOf(system, props, supervisor, path, systemService, deploy, lookupDeploy, async);
+    }
 
     void IRemoteActorRefProvider.Quarantine(Address address, int? uid)
     {
         // Nothing of a server relies on the death of an actor elsewhere, for which others need this.
     }
+
+    static bool IsOfTheCluster(ActorPath path) =>
+        path.Depth >= 2 && path.ParentOf(2) is { Name: "cluster" or "remote-watcher", Parent.Name: "system" };
 }

@@ -153,8 +153,8 @@ public sealed class CostTests(CostTests.Ensemble ensemble, ITestOutputHelper out
     }
 
     /// <summary>
-    /// Threads wake when something is due, twice a second for most things, and when another server has sent something: some 80
-    /// times a second. A clock that ticks makes it 120 more.
+    /// Threads wake when something is due, once a second for most things, and when another server has sent something: some 15
+    /// times a second, and 55 right after a load. A clock that ticks makes it 120 more.
     /// </summary>
     [Fact]
     public async Task A_server_that_nobody_uses_sleeps_nearly_all_the_time()

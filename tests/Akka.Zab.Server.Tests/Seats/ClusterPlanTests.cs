@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Zab.Server.Seats;
 using Akka.Zab.Server.Tests.Settings;
 
@@ -51,5 +52,36 @@ public sealed class ClusterPlanTests : IDisposable
         var plan = ClusterPlan.Of(FolderOfFiles.Read(_files.Write("zab.conf", $"{Three}\n{more}")));
         Assert.Equal((seeds, founds), (plan.Seeds.Length, plan.Founds));
         Assert.Empty(plan.Config.GetStringList("akka.cluster.seed-nodes"));
+    }
+
+    [Theory]
+    [InlineData("", "akka.actor.internal-dispatcher")]
+    [InlineData("akka.cluster.use-dispatcher = akka.actor.default-dispatcher", "akka.actor.default-dispatcher")]
+    public async Task The_actors_of_the_cluster_run_on_its_dispatcher(string more, string dispatcher)
+    {
+        var file = _files.Write("zab.conf", $$"""
+            akka.zab.client-port.port = 0
+            akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
+            {{more}}
+            """);
+        var system = ActorSystem.Create("zab", ClusterPlan.Of(FolderOfFiles.Read(file)).Config);
+        try
+        {
+            var isUp = new TaskCompletionSource();
+            var cluster = Cluster.Cluster.Get(system);
+            cluster.RegisterOnMemberUp(isUp.SetResult);
+            cluster.Join(cluster.SelfAddress);
+            await isUp.Task.WaitAsync(TimeSpan.FromSeconds(30));
+
+            foreach (var path in (string[])["cluster/core/daemon", "cluster/heartbeatReceiver", "remote-watcher"])
+            {
+                var actor = (ActorRefWithCell)await system.ActorSelection($"/system/{path}").ResolveOne(TimeSpan.FromSeconds(30));
+                Assert.Equal(dispatcher, actor.Underlying.Props.Dispatcher);
+            }
+        }
+        finally
+        {
+            await system.Terminate();
+        }
     }
 }
