@@ -133,7 +133,9 @@ internal static class ServerHost
 
     static async Task<int> StopAsync(ServerSystem server, string reason)
     {
-        Console.WriteLine($"This server stops: {reason}.");
+        // The other servers are not to wait for a reader of this one's output.
+        var said = Task.Run(() => Console.WriteLine($"This server stops: {reason}."));
+        await said.WaitAsync(StopSignal.OutputPatience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         ServiceManager.Own.Stops();
         try
         {
@@ -143,6 +145,7 @@ internal static class ServerHost
         {
             Console.WriteLine("The shutdown took too long: stopped without waiting for the rest.");
         }
+        await said.ConfigureAwait(false);
         return ExitCode.Ok;
     }
 

@@ -11,7 +11,8 @@ internal sealed class StopSignal : IDisposable
     /// <summary>Longer than an orderly end takes, and less than the 10 s after which containers are killed.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(8);
 
-    static readonly TimeSpan _outputPatience = TimeSpan.FromSeconds(1);
+    /// <summary>How long a process that stops waits for its output: that may be a pipe that nobody reads.</summary>
+    public static readonly TimeSpan OutputPatience = TimeSpan.FromSeconds(1);
 
     readonly CancellationTokenSource _stop = new();
     readonly PosixSignalRegistration[] _signals;
@@ -59,16 +60,15 @@ internal sealed class StopSignal : IDisposable
     void Request(string reason)
     {
         if (Reason.Length == 0) Reason = reason;
-        _end.Change(Patience, Timeout.InfiniteTimeSpan);
+        _end.Change(Patience - OutputPatience, Timeout.InfiniteTimeSpan);
         _stop.Cancel();
     }
 
     static void End()
     {
-        // What the process waits for may be its output: a pipe that nobody reads.
         var lastWords = new Thread(() => Console.WriteLine("The shutdown took too long: stopped without waiting for the rest."));
         lastWords.Start();
-        lastWords.Join(_outputPatience);
+        lastWords.Join(OutputPatience);
         Environment.Exit(ExitCode.Ok);
     }
 }

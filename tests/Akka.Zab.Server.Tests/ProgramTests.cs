@@ -159,21 +159,63 @@ public class ProgramTests : IDisposable
     [Fact]
     public async Task A_server_whose_output_nobody_reads_ends_when_it_is_asked_to()
     {
-        var (config, output) = (Path.Combine(_folder, "zab.conf"), Path.Combine(_folder, "output"));
-        await File.WriteAllTextAsync(config, "akka.zab.client-port { host = \"127.0.0.1\", port = 0 }");
-        using (var mkfifo = Process.Start("/usr/bin/mkfifo", [output])) await mkfifo.WaitForExitAsync();
-        await using var pipe = new FileStream(output, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
-        // It ends with an error when the pipe is full.
-        using (var fill = Process.Start(new ProcessStartInfo("/bin/dd", ["if=/dev/zero", $"of={output}", "oflag=nonblock"])
-        {
-            RedirectStandardError = true,
-        })!)
-        {
-            await fill.WaitForExitAsync();
-        }
+        await using var pipe = await OpenPipeAsync();
+        await FillAsync(pipe);
 
-        await using var zab = ZabProcess.StartWithOutput(output, "server", "--config", config, "--data", _folder);
+        await using var zab = await StartWithOutputAsync(pipe, port: 0);
         zab.EndInput();
         Assert.Equal(0, await zab.ExitAsync());
+    }
+
+    [Fact]
+    public async Task A_server_whose_output_nobody_reads_any_more_stops_in_good_order()
+    {
+        var port = FreePorts.One();
+        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        await using var pipe = await OpenPipeAsync();
+        await using var zab = await StartWithOutputAsync(pipe, port);
+        using var output = new StreamReader(pipe);
+        await ReadUntilAsync("session timeout");
+        await FillAsync(pipe);
+
+        zab.Terminate();
+
+        // The port closes after the lead was handed over. A process that was ended from without could say nothing after that.
+        while (await WordClient.AskAsync("127.0.0.1", port, "srvr", TimeSpan.FromSeconds(30), patience.Token) is not null)
+            await Task.Delay(20, patience.Token);
+        await ReadUntilAsync("This server stops");
+        Assert.Equal(0, await zab.ExitAsync());
+
+        async Task ReadUntilAsync(string text)
+        {
+            while (!(await output.ReadLineAsync().WaitAsync(patience.Token))!.Contains(text, StringComparison.Ordinal))
+            {
+                // Other entries, and what has filled the pipe.
+            }
+        }
+    }
+
+    async Task<FileStream> OpenPipeAsync()
+    {
+        var output = Path.Combine(_folder, "output");
+        using (var mkfifo = Process.Start("/usr/bin/mkfifo", [output])) await mkfifo.WaitForExitAsync();
+        return new FileStream(output, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite, bufferSize: 0);
+    }
+
+    static async Task FillAsync(FileStream pipe)
+    {
+        // It ends with an error when the pipe is full.
+        using var fill = Process.Start(new ProcessStartInfo("/bin/dd", ["if=/dev/zero", $"of={pipe.Name}", "bs=1", "oflag=nonblock"])
+        {
+            RedirectStandardError = true,
+        })!;
+        await fill.WaitForExitAsync();
+    }
+
+    async Task<ZabProcess> StartWithOutputAsync(FileStream pipe, int port)
+    {
+        var config = Path.Combine(_folder, "zab.conf");
+        await File.WriteAllTextAsync(config, $"akka.zab.client-port {{ host = \"127.0.0.1\", port = {port} }}");
+        return ZabProcess.StartWithOutput(pipe.Name, "server", "--config", config, "--data", _folder);
     }
 }
