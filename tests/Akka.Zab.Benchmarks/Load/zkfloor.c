@@ -29,7 +29,8 @@ enum { FORWARD, PROPOSE, HOLDS, COMMIT };
 
 typedef struct { char *at; size_t length, room; } bytes_t;
 typedef struct { int fd, id, is_peer, is_open, watches, has_output, is_full; bytes_t in, out, later; } connection_t;
-typedef struct { uint64_t number; bytes_t entries; int holders; } batch_t;
+/* A bit for each server that holds it. */
+typedef struct { bytes_t entries; int holders; } batch_t;
 
 static int self, queue, disk, port;
 static off_t disk_at;
@@ -131,10 +132,10 @@ static void store(const batch_t *batch) {
     if (pwrite(disk, batch->entries.at, batch->entries.length, disk_at) < 0) fail("write");
     disk_at += batch->entries.length;
 }
-static void holds(uint64_t number) {
-    for (uint64_t each = committed + 1; each <= number; each++) batches[each % 4096].holders++;
+static void holds(int server, uint64_t number) {
+    for (uint64_t each = committed + 1; each <= number; each++) batches[each % 4096].holders |= 1 << server;
     uint64_t up_to = committed;
-    while (up_to < proposed && batches[(up_to + 1) % 4096].holders * 2 > SERVERS) up_to++;
+    while (up_to < proposed && __builtin_popcount(batches[(up_to + 1) % 4096].holders) * 2 > SERVERS) up_to++;
     if (up_to == committed) return;
     for (int i = 1; i < SERVERS; i++) tell(i, COMMIT, up_to, 0);
     commit(up_to);
@@ -149,13 +150,13 @@ static void from_client(connection_t *from, const char *frame, uint32_t length) 
     if (operation == GET && frame[length - 1] && !from->watches) from->watches = 1, watchers++;
     if (from->later.length) keep(from, frame, length); else answer(from, frame, length);
 }
-static void from_peer(const char *frame, uint32_t length) {
+static void from_peer(int server, const char *frame, uint32_t length) {
     uint64_t number = (uint64_t)get32(frame + 4) << 32 | get32(frame + 8);
     batch_t *batch = &batches[number % 4096];
     switch (get32(frame)) {
         case FORWARD: put(&gathered, frame + 12, length - 12); break;
         case PROPOSE: batch->entries.length = 0; put(&batch->entries, frame + 12, length - 12); store(batch); proposed = number; break;
-        case HOLDS: holds(number); break;
+        case HOLDS: holds(server, number); break;
         case COMMIT: commit(number); break;
     }
 }
@@ -173,7 +174,7 @@ static void end_of_round(void) {
     if (held == proposed) return;
     if (fdatasync(disk)) fail("fdatasync");
     held = proposed;
-    if (self) tell(0, HOLDS, held, 0); else holds(held);
+    if (self) tell(0, HOLDS, held, 0); else holds(self, held);
     flush();
 }
 
@@ -194,7 +195,7 @@ static void receive(connection_t *from) {
     while (from->in.length - at >= 4) {
         uint32_t length = get32(from->in.at + at);
         if (from->in.length - at - 4 < length) break;
-        if (from->is_peer) from_peer(from->in.at + at + 4, length); else from_client(from, from->in.at + at + 4, length);
+        if (from->is_peer) from_peer(from->id, from->in.at + at + 4, length); else from_client(from, from->in.at + at + 4, length);
         at += 4 + length;
     }
     memmove(from->in.at, from->in.at + at, from->in.length -= at);
@@ -221,7 +222,7 @@ static void meet(void) {
         for (int i = 1; i < SERVERS; i++) {
             int other = accept(fd, 0, 0);
             if (other < 0 || read(other, &id, 1) != 1) fail("accept");
-            peers[(int)id] = join(other, 1);
+            peers[(int)id] = join(other, 1); peers[(int)id]->id = id;
         }
         close(fd); return;
     }
