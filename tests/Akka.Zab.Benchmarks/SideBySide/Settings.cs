@@ -8,6 +8,9 @@ internal sealed record Settings(int Rounds, double Seconds, IReadOnlyList<Row> R
     /// <summary>Before each round, over all kinds of load: time for both machines' compilers.</summary>
     public double WarmUpSeconds { get; } = Number("WARMUP_SECS", 12);
 
+    /// <summary>For how long the servers are left alone before it is measured what they take then.</summary>
+    public double SettlingSeconds { get; } = Number("SETTLING_SECS", 20);
+
     /// <summary>Leaders killed one after the other, of each system.</summary>
     public int Kills { get; } = (int)Number("KILLS", 10);
 

@@ -8,7 +8,6 @@ namespace Akka.Zab.Benchmarks.SideBySide;
 internal static class ShortRows
 {
     private const int WatchRounds = 5;
-    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan Idle = TimeSpan.FromSeconds(10);
 
     /// <summary>Creates come last, so that all other figures are of a small tree on both systems.</summary>
@@ -71,7 +70,7 @@ internal static class ShortRows
     /// <summary>The mean of the three servers, when the snapshots are written that the warm-up has called for.</summary>
     private static async Task IdleAsync(Bench bench)
     {
-        await Task.Delay(Settling);
+        await Task.Delay(TimeSpan.FromSeconds(bench.Settings.SettlingSeconds));
         var before = Cpu(bench);
         var watch = Stopwatch.StartNew();
         await Task.Delay(Idle);
