@@ -32,7 +32,7 @@ internal sealed class ClientListener : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _socket.Unbind();
-        await _accepting.ConfigureAwait(false);
+        await _accepting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await WaitForConnectionsAsync().ConfigureAwait(false);
         foreach (var connection in _open.Keys) connection.Abort();
         await WaitForConnectionsAsync().ConfigureAwait(false);

@@ -51,6 +51,25 @@ public sealed class ClientListenerTests
         await Assert.ThrowsAsync<SocketException>(() => DialAsync(listener));
     }
 
+    [Fact]
+    public async Task It_ends_although_accepting_has_failed()
+    {
+        var asked = new TaskCompletionSource();
+        var socket = new GuardedListener(new IPEndPoint(IPAddress.Loopback, 0), Fail, e => _faults.Writer.TryWrite(e));
+        var listener = new ClientListener(socket, static _ => Task.CompletedTask, e => _faults.Writer.TryWrite(e));
+        using var client = await DialAsync(listener);
+        await asked.Task.WaitAsync(_patience);
+
+        Assert.Null(await Record.ExceptionAsync(() => listener.DisposeAsync().AsTask().WaitAsync(_patience)));
+
+        bool Fail(Socket accepted)
+        {
+            accepted.Dispose();
+            asked.SetResult();
+            throw new InvalidOperationException("It fails.");
+        }
+    }
+
     ClientListener Listen(Func<ConnectionContext, Task> serve) => new(
         new GuardedListener(new IPEndPoint(IPAddress.Loopback, FreePorts.One()), _ => true, e => _faults.Writer.TryWrite(e)),
         serve,
