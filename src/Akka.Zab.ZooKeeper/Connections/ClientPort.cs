@@ -153,7 +153,7 @@ internal sealed class ClientPort : IAsyncDisposable
         return false;
     }
 
-    void OnNoMore(SocketException e)
+    void OnNoMore(Exception e)
         => _refusals.Note(nameof(OnNoMore), $"The client port cannot accept connections at the moment: {e.Message}", isWarning: true);
 
     async Task AdmitAsync(ConnectionContext context, Func<IPEndPoint, Task> serve)

@@ -21,7 +21,7 @@ internal sealed class GuardedListener : IDisposable
 
     readonly Socket _socket;
     readonly Func<Socket, bool> _admits;
-    readonly Action<SocketException> _failed;
+    readonly Action<Exception> _failed;
 
     // Kestrel's connections, where there are no loops of our own.
     readonly SocketConnectionContextFactory? _others;
@@ -30,7 +30,7 @@ internal sealed class GuardedListener : IDisposable
     /// <param name="admits">Whether a connection is taken.</param>
     /// <param name="failed">Told when none can be taken at the moment.</param>
     /// <exception cref="SocketException">The port is taken, or the address is not this machine's.</exception>
-    public GuardedListener(IPEndPoint endpoint, Func<Socket, bool> admits, Action<SocketException> failed)
+    public GuardedListener(IPEndPoint endpoint, Func<Socket, bool> admits, Action<Exception> failed)
     {
         (_socket, _admits, _failed) = (Listen(endpoint), admits, failed);
         Endpoint = (IPEndPoint)_socket.LocalEndPoint!;
@@ -66,8 +66,9 @@ internal sealed class GuardedListener : IDisposable
                 // The client has gone while it waited.
                 accepted?.Dispose();
             }
-            catch (SocketException e)
+            catch (Exception e)
             {
+                // Whatever it is: a port that is open and accepts nobody any more would let every client wait in vain.
                 accepted?.Dispose();
                 _failed(e);
                 await Task.Delay(_pause).ConfigureAwait(false);

@@ -52,22 +52,22 @@ public sealed class ClientListenerTests
     }
 
     [Fact]
-    public async Task It_ends_although_accepting_has_failed()
+    public async Task A_fault_in_accepting_is_told_and_ends_its_own_connection_only()
     {
-        var asked = new TaskCompletionSource();
-        var socket = new GuardedListener(new IPEndPoint(IPAddress.Loopback, 0), Fail, e => _faults.Writer.TryWrite(e));
-        var listener = new ClientListener(socket, static _ => Task.CompletedTask, e => _faults.Writer.TryWrite(e));
-        using var client = await DialAsync(listener);
-        await asked.Task.WaitAsync(_patience);
+        var asked = 0;
+        var socket = new GuardedListener(
+            new IPEndPoint(IPAddress.Loopback, 0),
+            _ => asked++ > 0 ? true : throw new InvalidOperationException("It fails."),
+            e => _faults.Writer.TryWrite(e));
+        await using var listener = new ClientListener(
+            socket, async connection => await connection.Transport.Output.WriteAsync("imok"u8.ToArray()), static _ => { });
 
-        Assert.Null(await Record.ExceptionAsync(() => listener.DisposeAsync().AsTask().WaitAsync(_patience)));
+        using var first = await DialAsync(listener);
+        Assert.Equal("It fails.", (await _faults.Reader.ReadAsync().AsTask().WaitAsync(_patience)).Message);
+        Assert.Equal("", await AllAsync(first));
 
-        bool Fail(Socket accepted)
-        {
-            accepted.Dispose();
-            asked.SetResult();
-            throw new InvalidOperationException("It fails.");
-        }
+        using var second = await DialAsync(listener);
+        Assert.Equal("imok", await AllAsync(second));
     }
 
     ClientListener Listen(Func<ConnectionContext, Task> serve) => new(
