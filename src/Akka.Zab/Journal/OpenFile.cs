@@ -11,7 +11,8 @@ namespace Akka.Zab.Journal;
 /// </summary>
 internal unsafe struct OpenFile
 {
-    private const string Library = "e_sqlite3";
+    /// <summary>The SQLite that is known here.</summary>
+    public const string Library = "e_sqlite3";
 
     // SQLITE_FCNTL_FILE_POINTER and SQLITE_FCNTL_JOURNAL_POINTER.
     private const int GetDatabase = 7;
