@@ -47,6 +47,11 @@ internal sealed record Dimension(string Name, IReadOnlyList<Point> Points)
             await tools.RunAsync("zkflood", ensemble, $"-m fill -n {n} -v 128");
             return null;
         })),
+        Of("folders", [1_000, 10], n => new($"1,000,000 znodes, {n:n0} in each", new(), new(), async (ensemble, tools) =>
+        {
+            await tools.RunAsync("zkflood", ensemble, $"-m fill -n 1000000 -f {n} -v 128");
+            return null;
+        })),
     ];
 
     private static Dimension Of(string name, int[] values, Func<int, Point> point) => new(name, [.. values.Select(point)]);
