@@ -1,5 +1,3 @@
-using System.Buffers.Binary;
-using System.Security.Cryptography;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.History;
@@ -21,11 +19,8 @@ internal readonly record struct SnapshotRow(int Number, byte[]? Bytes)
 /// <param name="number">The number of the snapshots that are there; they share a name in the store.</param>
 internal sealed class SavedParts(int number)
 {
-    private readonly object store = new();
-
-    // The parts of the last tree that are made anew each time, by what they consist of.
-    private Dictionary<UInt128, TreePart> known = [];
-    private int parts;
+    // The parts of the last tree, by their first pieces.
+    private Dictionary<PieceKey, TreePart> parts = [];
     private long stored;
     private long size;
 
@@ -38,51 +33,48 @@ internal sealed class SavedParts(int number)
     /// Whether the next snapshot goes here, too. All that is here is deleted at once, so it goes elsewhere when a third of
     /// it is of no use any more. A tree that is one part has nothing to share.
     /// </summary>
-    public bool HasRoom => parts > 1 && stored <= size * 3 / 2;
+    public bool HasRoom => parts.Count > 1 && stored <= size * 3 / 2;
 
-    /// <summary>Whether what the next snapshot writes takes less than so many bytes, more or less.</summary>
-    public bool TakesLessThan(long bytes, ZnodeTree tree) => HasRoom && PartWriter.TakesLessThan(bytes, tree, store);
+    /// <summary>
+    /// Whether what the next snapshot writes takes less than so many bytes, more or less. It looks no further than it has to.
+    /// </summary>
+    public bool TakesLessThan(long bytes, ZnodeTree tree)
+    {
+        if (!HasRoom)
+            return false;
+        foreach (var part in PartCutter.Cut(tree))
+        {
+            if (Find(part.Pieces) is null && (bytes -= part.Bytes) <= 0)
+                return false;
+        }
+
+        return true;
+    }
 
     /// <summary>The rows of a tree, made one at a time. The last one is written in any case.</summary>
     public IEnumerable<SnapshotRow> Write(ZnodeTree tree)
     {
-        var (before, contents) = (known, new List<TreePart>());
-        known = [];
-        foreach (var made in new PartWriter(tree, store).Write())
+        var (writer, contents) = (new PartWriter(), new List<TreePart>());
+        foreach (var (pieces, _) in PartCutter.Cut(tree))
         {
-            var part = made;
             byte[]? bytes = null;
-            if (part.Row == 0)
+            if (Find(pieces) is not { } part)
             {
-                bytes = part.TakeBytes();
-                if (part.Pages == 0 && IsThere(ref part, bytes, before))
-                    bytes = null;
-            }
-
-            if (bytes is not null)
-            {
-                part.Row = ++LastRow;
-                stored += part.Length;
+                bytes = writer.Write(pieces);
+                part = new TreePart(++LastRow, pieces, bytes);
+                stored += bytes.Length;
             }
 
             contents.Add(part);
             yield return new SnapshotRow(part.Row, bytes);
         }
 
-        parts = contents.Count;
+        parts = contents.ToDictionary(static part => part.First);
         size = contents.Sum(static part => (long)part.Length);
         var last = SnapshotParts.WriteContents(tree, contents);
         stored += last.Length;
         yield return new SnapshotRow(++LastRow, last);
     }
 
-    private bool IsThere(ref TreePart part, byte[] bytes, Dictionary<UInt128, TreePart> before)
-    {
-        var digest = BinaryPrimitives.ReadUInt128LittleEndian(SHA256.HashData(bytes));
-        var isThere = known.TryGetValue(digest, out var same) || before.TryGetValue(digest, out same);
-        if (isThere)
-            part = same!;
-        known[digest] = part;
-        return isThere;
-    }
+    private TreePart? Find(Piece[] pieces) => parts.TryGetValue(pieces[0].Key, out var part) && part.Is(pieces) ? part : null;
 }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Zab.Client;
 using Akka.Zab.History;
 using Akka.Zab.Tests.Tree;
@@ -35,18 +36,71 @@ public class SavedPartsTests
         Assert.Equal(first.Digest(), Load(firstRow).Digest());
     }
 
-    /// <summary>Whatever is changed, and however often: each snapshot is the tree.</summary>
-    [Fact]
-    public void Each_of_many_snapshots_is_its_tree()
+    /// <summary>What a snapshot reads it has to copy, so the bytes that it allocates tell how much that is.</summary>
+    [Theory]
+    [InlineData(20, 2000, 1000)]
+    [InlineData(4000, 10, 1000)]
+    [InlineData(200, 200, 1000)]
+    [InlineData(4, 1000, 10_000)]
+    [InlineData(8, 10, 500_000)]
+    public void What_has_not_changed_is_not_read_again(int folders, int znodes, int bytes)
     {
-        edits.Fill(4, 3000, 60);
+        edits.Fill(folders, znodes, bytes);
+        Save();
+        edits.Ask(new SetData("/1/n5", new byte[bytes]));
+        var (tree, whole) = (edits.Tree, (long)folders * znodes * bytes);
+        Assert.True(saved.TakesLessThan(whole / 10, tree));
+        Assert.False(saved.TakesLessThan(bytes, tree));
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        Save();
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, whole / 4);
+    }
+
+    /// <summary>One transaction gives them equal heads, and each is a part by itself.</summary>
+    [Fact]
+    public void Znodes_that_differ_in_their_folder_and_data_only_are_told_apart()
+    {
+        edits.Fill(4, 0, 0);
+        edits.Do(new MultiTxn([.. Enumerable.Range(0, 4).Select(static folder =>
+            new CreateTxn($"/{folder}/same", [.. Enumerable.Repeat((byte)folder, 1 << 20)], Acl.Open, 0, 1))]));
+        Save();
+        edits.Ask(new Delete("/0/same"));
+        Save();
+        Assert.Equal(edits.Tree.Digest(), Load(saved.LastRow).Digest());
+    }
+
+    [Theory]
+    [InlineData(1000)]
+    [InlineData(500_000)]
+    public void Data_that_was_replaced_is_not_kept_in_memory(int bytes)
+    {
+        edits.Fill(2, 3, 300_000);
+        var replaced = SaveWith(bytes);
+        edits.Ask(new SetData("/0/n1/below", [1]));
+        edits.Log.Clear();
+
+        GC.Collect();
+
+        Assert.False(replaced.IsAlive);
+    }
+
+    /// <summary>Whatever is changed, and however often: each snapshot is the tree.</summary>
+    [Theory]
+    [InlineData(4, 3000, 60)]
+    [InlineData(1200, 10, 60)]
+    [InlineData(12, 40, 5000)]
+    public void Each_of_many_snapshots_is_its_tree(int folders, int znodes, int bytes)
+    {
+        edits.Fill(folders, znodes, bytes);
         var random = new Random(7);
         for (var round = 0; round < 40; round++)
         {
             for (var i = random.Next(30); i > 0; i--)
             {
-                var path = $"/{random.Next(4)}/n{random.Next(4000)}";
-                switch (random.Next(5))
+                var path = $"/{random.Next(folders)}/n{random.Next(znodes * 4 / 3)}";
+                switch (random.Next(8))
                 {
                     case 0:
                         edits.Ask(new Delete(path));
@@ -59,6 +113,15 @@ public class SavedPartsTests
                         break;
                     case 3:
                         edits.Ask(new Create(path + "/below", [2], Acl.Open));
+                        break;
+                    case 4:
+                        edits.Ask(new SetAcl(path, [new Acl(Permissions.Read, "ip", $"10.0.0.{round}"), .. Acl.Open]));
+                        break;
+                    case 5:
+                        edits.Ask(new OpenSession(1 + random.Next(5), [4], 1000 + round));
+                        break;
+                    case 6:
+                        edits.Ask(new Delete(path + "/below"));
                         break;
                     default:
                         edits.Ask(new SetData(path, new byte[random.Next(200)]));
@@ -92,6 +155,16 @@ public class SavedPartsTests
     {
         Assert.Equal([1, 2], saved.Write(ZnodeTree.Empty).Select(static row => row.Number));
         Assert.False(saved.HasRoom);
+    }
+
+    // A method of its own, so that no variable of the test holds the data.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private WeakReference SaveWith(int bytes)
+    {
+        var data = new byte[bytes];
+        edits.Create("/0/n1/below", data: data);
+        Save();
+        return new WeakReference(data);
     }
 
     /// <summary>Returns how many rows were written.</summary>

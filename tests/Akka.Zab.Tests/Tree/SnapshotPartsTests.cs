@@ -1,4 +1,5 @@
 using Akka.Zab.Client;
+using Akka.Zab.History;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Tests.Tree;
@@ -42,6 +43,39 @@ public class SnapshotPartsTests
     }
 
     [Fact]
+    public void A_long_acl_that_many_znodes_have_is_written_once_in_a_part()
+    {
+        var edits = new Edits();
+        Acl[] acl = [new Acl(Permissions.All, "digest", new string('x', 50_000) + ":y")];
+        for (var i = 0; i < 2000; i++)
+            edits.Ask(new Create("/n" + i, [1], acl));
+        var parts = Whole(edits.Tree);
+        Assert.InRange(parts.Sum(static part => part.Length), 50_000, 250_000);
+        Assert.Equal(edits.Tree.Digest(), SnapshotTests.Read(parts).Digest());
+    }
+
+    [Theory]
+    [InlineData(200, 20_000)]
+    [InlineData(50_000, 100)]
+    public void Acls_that_all_differ_make_no_part_too_long(int letters, int znodes)
+    {
+        var edits = new Edits();
+        for (var i = 0; i < znodes; i++)
+            edits.Ask(new Create("/n" + i, [1], [new Acl(Permissions.All, "digest", new string('x', letters) + ":" + i)]));
+        Assert.All(Whole(edits.Tree), static part => Assert.InRange(part.Length, 0, 1 << 20));
+    }
+
+    [Fact]
+    public void A_tree_may_be_deeper_than_a_stack()
+    {
+        const int depth = 100_000;
+        var builder = new SnapshotBuilder();
+        for (var level = 0UL; level <= depth; level++)
+            Assert.True(builder.AddParent(level, ZnodeHead.Pack(level == 0 ? [] : "d"u8, default), null, 0, 0, null));
+        Assert.Equal(depth + 1, SnapshotTests.Read(Whole(builder.Finish(1))).Count);
+    }
+
+    [Fact]
     public void Parts_that_are_missing_damaged_or_of_another_tree_are_refused()
     {
         var edits = new Edits();
@@ -64,11 +98,8 @@ public class SnapshotPartsTests
     /// <summary>The parts, in rows 1, 2 and so on, and the contents.</summary>
     internal static byte[][] Whole(ZnodeTree tree)
     {
-        var parts = new PartWriter(tree, new object()).Write().ToArray();
-        for (var i = 0; i < parts.Length; i++)
-            parts[i].Row = i + 1;
-        var contents = SnapshotParts.WriteContents(tree, parts);
-        Assert.Equal(Enumerable.Range(1, parts.Length + 1), SnapshotParts.RowsOf(contents, parts.Length + 1));
-        return [.. parts.Select(static part => part.TakeBytes()), contents];
+        byte[][] rows = [.. new SavedParts(1).Write(tree).Select(static row => row.Bytes!)];
+        Assert.Equal(Enumerable.Range(1, rows.Length), SnapshotParts.RowsOf(rows[^1], rows.Length));
+        return rows;
     }
 }

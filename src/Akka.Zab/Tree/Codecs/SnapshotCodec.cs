@@ -48,7 +48,7 @@ internal static class SnapshotCodec
         }
 
         var acls = new Dictionary<IReadOnlyList<Acl>, int>(AclContent.Instance);
-        var walk = new ZnodeWalk(tree);
+        var walk = new ZnodeWalk(tree.State.Root);
         while (walk.MoveNext())
         {
             if (WriteNewAcl(record, walk.Current, acls, out var aclNumber))

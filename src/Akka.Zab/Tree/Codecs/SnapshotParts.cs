@@ -4,7 +4,7 @@ namespace Akka.Zab.Tree;
 
 /// <summary>
 /// A tree as parts that later trees can share, because a part says nothing of the others. Its records are those of
-/// <see cref="SnapshotCodec"/>, none of them cut in two, with ACLs numbered anew in each part. <see cref="PartWriter"/>
+/// <see cref="SnapshotCodec"/>, none of them cut in two, with ACLs numbered anew in each part. <see cref="PartCutter"/>
 /// decides where a part ends. Each begins with a version byte, the CRC-32C of what follows, and what it is. After the parts
 /// come the contents: zxid of the tree, how many sessions and znodes it has, and for each part the row in which it is and
 /// its CRC-32C.

@@ -2,36 +2,22 @@ using System.Buffers.Binary;
 
 namespace Akka.Zab.Tree;
 
-/// <summary>A part of a tree, as <see cref="PartWriter"/> made it and a store has it.</summary>
-/// <param name="store">Who has it.</param>
-/// <param name="bytes">What it consists of.</param>
-/// <param name="pages">
-/// How many whole pages of the tree it ends with: as long as those are there, one after the other, it need not be made again.
-/// 0 if it is made again each time.
-/// </param>
-/// <param name="prefix">What comes before those pages.</param>
-internal sealed class TreePart(object store, byte[] bytes, int pages, byte[] prefix)
+/// <summary>A part of a tree that a store has. It keeps neither its pieces nor its bytes in memory.</summary>
+/// <param name="row">In which row the store has it.</param>
+/// <param name="pieces">What it was made from.</param>
+/// <param name="bytes">What <see cref="PartWriter"/> made of those.</param>
+internal sealed class TreePart(int row, Piece[] pieces, byte[] bytes)
 {
-    private byte[]? bytes = bytes;
+    private readonly PieceKey[] keys = Array.ConvertAll(pieces, static piece => piece.Key);
 
-    public object Store => store;
+    public int Row => row;
 
-    public int Pages => pages;
-
-    public byte[] Prefix => prefix;
+    public PieceKey First => keys[0];
 
     public int Length { get; } = bytes.Length;
 
     public uint Checksum { get; } = BinaryPrimitives.ReadUInt32LittleEndian(bytes.AsSpan(SnapshotCodec.ChecksumAt));
 
-    /// <summary>In which row the store has it; 0 if it has not.</summary>
-    public int Row { get; set; }
-
-    /// <summary>What it consists of, to be stored. The pages keep this object, and must not keep the bytes.</summary>
-    public byte[] TakeBytes()
-    {
-        var taken = bytes ?? throw new InvalidOperationException("The bytes of this part are taken.");
-        bytes = null;
-        return taken;
-    }
+    /// <summary>Whether these pieces of a later tree would make the same part.</summary>
+    public bool Is(Piece[] later) => keys.SequenceEqual(later.Select(static piece => piece.Key));
 }

@@ -3,17 +3,17 @@ using System.Runtime.InteropServices;
 namespace Akka.Zab.Tree;
 
 /// <summary>
-/// Walks the znodes of one version of a tree depth first, the root first and siblings in the order of their names.
+/// Walks a znode of one version of a tree and all below it depth first, siblings in the order of their names.
 /// </summary>
-internal struct ZnodeWalk(ZnodeTree tree)
+internal struct ZnodeWalk(Znode top)
 {
-    // The siblings on the way to the current znode. The root has none.
+    // The siblings on the way to the current znode. The top one has none.
     private readonly List<OrderedMapEnumerator<Znode, ZnodeHead>> way = [];
     private bool began;
 
-    public Znode Current { get; private set; } = tree.State.Root;
+    public Znode Current { get; private set; } = top;
 
-    /// <summary>How many names the current znode's path has.</summary>
+    /// <summary>How far the current znode is below the top one.</summary>
     public readonly int Depth => way.Count;
 
     public bool MoveNext()

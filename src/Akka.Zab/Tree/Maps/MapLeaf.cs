@@ -8,10 +8,10 @@ internal sealed class MapLeaf<TItem, TKey>(object owner, KeyedSlots<TItem, TKey>
     public KeyedSlots<TItem, TKey> Items = items;
 
     /// <summary>
-    /// The part of a snapshot that this page is in, for who writes snapshots. Only a committed tree has any, and a later
-    /// edit changes a copy that has none.
+    /// What this page takes in a snapshot, for who writes snapshots. Only a committed tree has any, and a later edit changes a
+    /// copy that has none.
     /// </summary>
-    public TreePart? Part;
+    public PageWeight? Weight;
 
     public override int Count => Items.Count;
 

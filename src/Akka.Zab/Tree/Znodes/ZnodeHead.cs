@@ -47,6 +47,9 @@ internal readonly struct ZnodeHead(byte[] bytes) : IKey<ZnodeHead>
 
     public int Version => ((HeadParts)bytes[1] & HeadParts.Modified) != 0 ? Unpack().Version : 0;
 
+    /// <summary>An object that only this head has. An equal head may be that of a znode in another folder.</summary>
+    public object Identity => bytes;
+
     public int CommonPrefix(ZnodeHead other) => Name.CommonPrefixLength(other.Name);
 
     public uint Hint(int skip) => Hint(Name, skip);
