@@ -50,8 +50,13 @@ internal sealed class PageWeight
     public static uint LotOf(in Znode znode) =>
         BitOperations.Crc32C(Checksum.Crc32C(znode.Head.Name), (ulong)znode.Head.Unpack().CreatedZxid);
 
-    private static PageWeight Of(MapLeaf<Znode, ZnodeHead> page, int levels) =>
-        page.Weight ?? (levels == 0 ? Heavy : page.Weight = Weigh(page, levels));
+    private static PageWeight Of(MapLeaf<Znode, ZnodeHead> page, int levels)
+    {
+        // Two threads may weigh a page at once. The first result stays, because it stands for the page.
+        if (page.Weight is null && levels > 0)
+            Interlocked.CompareExchange(ref page.Weight, Weigh(page, levels), null);
+        return page.Weight ?? Heavy;
+    }
 
     private static PageWeight Weigh(MapLeaf<Znode, ZnodeHead> page, int levels)
     {
