@@ -15,7 +15,7 @@ const string usage = """
       table FILE...                              the table of what earlier runs of side-by-side have measured
       scaling [SECS=3] [DIMENSION...]            servers, observers, values, connections, znodes, watches, sessions,
                                                  children; SYSTEMS=zab or SYSTEMS=zookeeper for one of the two
-      size [SECS=3] [DIMENSION...]               the same at ten times the usual size: values, watches, sessions, znodes, children
+      size [SECS=3] [DIMENSION...]               the same at ten times the usual size: values, watches, sessions, znodes, folders, children
       stages [SECS=8] [LOAD...]                  processor time of an operation by stage: get, mixed, set, create
       http-port ROUNDS SECS [BEFORE]             what the HTTP port costs, beside a zab.dll without it; see the script http-port
       snapshots [ZNODES=1000000] [BYTES=128]     single requests while a snapshot is taken, and the start on its data
