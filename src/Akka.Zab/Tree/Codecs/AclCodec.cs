@@ -23,6 +23,15 @@ internal static class AclCodec
         }
     }
 
+    /// <summary>What the texts of its entries take at least. Cheap: nothing is written.</summary>
+    public static long LeastBytes(IReadOnlyList<Acl> acl)
+    {
+        var bytes = 0L;
+        for (var i = 0; i < acl.Count; i++)
+            bytes += acl[i].Scheme.Length + acl[i].Id.Length;
+        return bytes;
+    }
+
     public static IReadOnlyList<Acl> Read(ref ByteReader reader)
     {
         var countPlusOne = reader.UCount();

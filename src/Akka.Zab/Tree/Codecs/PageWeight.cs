@@ -44,7 +44,7 @@ internal sealed class PageWeight
         OfRecord + (znode.Body is Parent ? OfParent : 0) + znode.Head.Name.Length + znode.DataInPlace.Length;
 
     /// <summary>What the record of an ACL takes.</summary>
-    public static long BytesOf(IReadOnlyList<Acl>? acl) => acl?.Sum(static entry => 3L + entry.Scheme.Length + entry.Id.Length) ?? 0;
+    public static long BytesOf(IReadOnlyList<Acl>? acl) => acl is null ? 0 : (3L * acl.Count) + AclCodec.LeastBytes(acl);
 
     /// <summary>Names alone would not do: many folders have the same ones.</summary>
     public static uint LotOf(in Znode znode) =>

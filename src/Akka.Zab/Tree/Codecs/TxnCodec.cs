@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Akka.Zab.Client;
 
 namespace Akka.Zab.Tree;
 
@@ -97,11 +96,11 @@ internal static class TxnCodec
         switch (body)
         {
             case CreateTxn create:
-                return create.Path.Length + (create.Data?.Length ?? 0) + LeastBytes(create.Acl);
+                return create.Path.Length + (create.Data?.Length ?? 0) + AclCodec.LeastBytes(create.Acl);
             case SetDataTxn set:
                 return set.Path.Length + (set.Data?.Length ?? 0);
             case SetAclTxn set:
-                return set.Path.Length + LeastBytes(set.Acl);
+                return set.Path.Length + AclCodec.LeastBytes(set.Acl);
             case MultiTxn multi:
                 var bytes = 0L;
                 foreach (var part in multi.Parts)
@@ -110,14 +109,6 @@ internal static class TxnCodec
             default:
                 return 0;
         }
-    }
-
-    private static long LeastBytes(IReadOnlyList<Acl> acl)
-    {
-        var bytes = 0L;
-        for (var i = 0; i < acl.Count; i++)
-            bytes += acl[i].Scheme.Length + acl[i].Id.Length;
-        return bytes;
     }
 
     private static byte KindOf(Txn body) => body switch
