@@ -20,11 +20,7 @@ internal sealed record Dimension(string Name, IReadOnlyList<Point> Points)
         Of("observers", [0, 1, 2], n => new($"3 and {n}", new Shape(3, n), new())),
         Of("values", [128, 1024, 65536], n => new($"{n:n0} bytes", new(), new(Window: n > 10_000 ? 8 : 64, ValueBytes: n))),
         Of("connections", [1, 10, 100, 1000], n => new($"{n:n0}", new(), new(n, n > 100 ? 8 : 64))),
-        Of("znodes", [1_000, 100_000, 1_000_000], n => new($"{n:n0}", new(), new(), async (ensemble, tools) =>
-        {
-            await tools.RunAsync("zkflood", ensemble, $"-m fill -n {n} -v 128");
-            return null;
-        })),
+        Of("znodes", [1_000, 100_000, 1_000_000], n => new($"{n:n0}", new(), new(), Fill(n))),
         Of("watches", [0, 10_000, 100_000], n => new($"{n:n0}", new(), new(), (ensemble, _) =>
             Task.FromResult<IAsyncDisposable?>(new HeldWatches(ensemble.Ports, n)))),
         Of("sessions", [0, 1_000, 10_000], n => new($"{n:n0}", new(), new(), async (ensemble, _) =>
@@ -42,17 +38,16 @@ internal sealed record Dimension(string Name, IReadOnlyList<Point> Points)
             await HeldSessions.LeaveAsync(ensemble, n);
             return null;
         })),
-        Of("znodes", [1_000_000, 10_000_000], n => new($"{n:n0}", new(), new(), async (ensemble, tools) =>
-        {
-            await tools.RunAsync("zkflood", ensemble, $"-m fill -n {n} -v 128");
-            return null;
-        })),
-        Of("folders", [1_000, 10], n => new($"1,000,000 znodes, {n:n0} in each", new(), new(), async (ensemble, tools) =>
-        {
-            await tools.RunAsync("zkflood", ensemble, $"-m fill -n 1000000 -f {n} -v 128");
-            return null;
-        })),
+        Of("znodes", [1_000_000, 10_000_000], n => new($"{n:n0}", new(), new(), Fill(n))),
+        Of("folders", [1_000, 10], n => new($"1,000,000 znodes, {n:n0} in each", new(), new(), Fill(1_000_000, n))),
     ];
+
+    private static Func<Ensemble, LoadTools, Task<IAsyncDisposable?>> Fill(int znodes, int inFolder = 1_000) =>
+        async (ensemble, tools) =>
+        {
+            await tools.RunAsync("zkflood", ensemble, $"-m fill -n {znodes} -f {inFolder} -v 128");
+            return null;
+        };
 
     private static Dimension Of(string name, int[] values, Func<int, Point> point) => new(name, [.. values.Select(point)]);
 }
