@@ -54,7 +54,8 @@ internal sealed class Run : IDisposable
             Peers = PeerSettings.Default with
             {
                 Tick = TimeSpan.FromMilliseconds(chance.Next(100, 400)),
-                InitLimit = chance.Next(5, 15),
+                // Where this limit outlasts the run, it cannot hide servers that wait for each other.
+                InitLimit = chance.Next(5, 15) * (seed < 1_000 && seed % 2 == 1 ? 1_000 : 1),
                 SyncLimit = chance.Next(3, 8),
                 HistoryInMemory = chance.Next(2) == 0 ? chance.Next(200, 5_000) : 1 << 20,
                 RenewHeadAfter = 2_000,

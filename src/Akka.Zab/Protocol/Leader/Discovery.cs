@@ -8,6 +8,7 @@ internal sealed class Discovery(IQuorum quorum)
 {
     private readonly QuorumCount informed = new(quorum);
     private readonly QuorumCount promised = new(quorum);
+    private ServerSet declined;
     private int highest;
 
     /// <summary>The new epoch, or 0 while no quorum has said what it has accepted. Never changes again.</summary>
@@ -36,6 +37,12 @@ internal sealed class Discovery(IQuorum quorum)
         IsPromised = true;
         return true;
     }
+
+    /// <summary>A server had accepted the new epoch before, perhaps from another leader. It never promises itself to this one.</summary>
+    public void Decline(int server) => declined.Add(server);
+
+    /// <summary>Whether a quorum has promised itself to the new epoch, or these servers still can.</summary>
+    public bool CanBePromisedBy(in ServerSet servers) => IsPromised || quorum.IsReachedBy(servers.Except(declined));
 
     /// <summary>A server is gone: until there is a quorum it does not count towards it.</summary>
     public void Forget(int server)

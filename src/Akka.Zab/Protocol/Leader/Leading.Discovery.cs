@@ -125,9 +125,18 @@ internal sealed partial class Leading
         }
 
         if (learner.Votes && ack.Counts)
+        {
             Promise(learner.Server);
-        else
-            Synchronise(learner);
+            return;
+        }
+
+        if (!ack.Counts)
+        {
+            discovery.Decline(learner.Server);
+            CheckQuorum();
+        }
+
+        Synchronise(learner);
     }
 
     /// <summary>

@@ -105,8 +105,15 @@ internal sealed partial class Leading
         if (server == Self)
             return;
         supporters.Remove(server);
+        CheckQuorum();
+    }
+
+    private void CheckQuorum()
+    {
         if (!Needed.IsReachedBy(supporters))
             StepDown("no quorum is left");
+        else if (!discovery.CanBePromisedBy(GoesOn ? Quorum.Voters : supporters))
+            StepDown($"no quorum can promise itself to epoch {Epoch}");
     }
 
     /// <summary>The leader proposes nothing more, and steps down when it has dealt with this message.</summary>

@@ -306,15 +306,15 @@ internal sealed partial class Learner(Peer peer, int leader) : PeerRole(peer)
     }
 
     /// <summary>
-    /// A leader that is looking leads no longer. One that has yet to notice that it was elected does not say so.
+    /// A leader that is looking leads no longer. One that has yet to notice that it was elected has this server's vote and
+    /// round. With another it cannot count this server, and each would wait for the other.
     /// </summary>
     private void OnNotification(Notification notification)
     {
         if (Peer.IsOfAnother(notification))
             return;
         var lost = notification.Sender == leader && notification.State == ServerRole.Looking
-            && (phase > Phase.Joining
-                || (notification.Round >= Peer.Election.Round && notification.Vote.Leader != leader));
+            && (phase > Phase.Joining || notification.Round != Peer.Election.Round || notification.Vote != Peer.Election.Vote);
         if (lost)
             Peer.Look($"server {leader} is looking for a leader itself");
         else
