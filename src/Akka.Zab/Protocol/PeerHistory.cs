@@ -36,8 +36,8 @@ internal sealed class PeerHistory(
     /// <summary>The ensemble that this history is of; 0 if that is not known yet.</summary>
     public long EnsembleId => Vote == VoteState.New ? 0 : ensembleId;
 
-    /// <summary>The link of the last <see cref="VouchTxn"/> that was committed.</summary>
-    public long Vouched { get; private set; }
+    /// <summary>The links of each <see cref="VouchTxn"/> that the last commit has covered.</summary>
+    public List<long> Vouched { get; } = [];
 
     /// <summary>The recent batches.</summary>
     public TxnLog Log { get; } =
@@ -197,6 +197,7 @@ internal sealed class PeerHistory(
         replica.Tell(new CommitBatches(batches) { Made = TakeMade(batches) }, ActorRefs.NoSender);
         Committed = zxid;
         membership.Commit(zxid);
+        Vouched.Clear();
         foreach (var batch in batches)
         {
             if (TxnCodec.IsVouch(batch))
@@ -206,7 +207,7 @@ internal sealed class PeerHistory(
 
     private void Learn(VouchTxn vouch)
     {
-        Vouched = vouch.Link;
+        Vouched.Add(vouch.Link);
         if (EnsembleId != 0 || vote == VoteState.Begins)
             return;
         ensembleId = vouch.EnsembleId;

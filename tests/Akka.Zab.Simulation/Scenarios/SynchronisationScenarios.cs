@@ -235,5 +235,32 @@ public class SynchronisationScenarios : Scenario
         AllIsWell();
     }
 
+    /// <summary>Two of four servers have lost their history, and the leader vouches for both. One COMMIT covers the two.</summary>
+    [Fact]
+    public void Two_servers_regain_their_votes_by_one_commit()
+    {
+        Stage = new Stage(voters: 4);
+        Serve(1, 2, 3, 4);
+        Connect("a", 4);
+        foreach (var id in (int[])[1, 2])
+        {
+            Lose(id);
+            Stage.Disk(id).Wipe();
+        }
+
+        Stage.Start(1, 2);
+        Stage.RunUntilSent(4, 3, "UPTODATE");
+        Stage.Stall(1, true);
+        Lose(3);
+        Stage.Settle();
+        // The quorum lacks server 3, whose acknowledgement of NEWLEADER is one for both.
+        Stage.Start(3);
+        Stage.Settle();
+        Stage.Stall(1, false);
+        Stage.Settle();
+
+        Assert.All(Stage.Servers, server => Assert.True(server.Serves, $"{server.Id} does not serve"));
+    }
+
     private bool IsUpToDate() => Stage.Waiting(3, 1).Any(message => message is UpToDate);
 }

@@ -292,7 +292,7 @@ internal sealed partial class Learner(Peer peer, int leader) : PeerRole(peer)
         // It was proposed when this server was here already, and a quorum has committed it without this server. So no
         // leader that this one has forgotten can come to anything any more, and what it ever acknowledged is in its
         // history again. It joins anew, with its vote.
-        if (History.Vouched == output.Link && !History.Vote.HasVote())
+        if (!History.Vote.HasVote() && History.Vouched.Contains(output.Link))
             afterDurable.Say(History.RegainVote(), JoinWithVote);
     }
 
