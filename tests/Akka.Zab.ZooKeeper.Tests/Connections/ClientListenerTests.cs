@@ -70,6 +70,25 @@ public sealed class ClientListenerTests
         Assert.Equal("imok", await AllAsync(second));
     }
 
+    [Fact]
+    public async Task It_ends_although_a_fault_in_accepting_could_not_be_told()
+    {
+        var told = new TaskCompletionSource();
+        var socket = new GuardedListener(
+            new IPEndPoint(IPAddress.Loopback, 0), static _ => throw new InvalidOperationException("It fails."), FailToTell);
+        var listener = new ClientListener(socket, static _ => Task.CompletedTask, static _ => { });
+        using var client = await DialAsync(listener);
+        await told.Task.WaitAsync(_patience);
+
+        Assert.Null(await Record.ExceptionAsync(() => listener.DisposeAsync().AsTask().WaitAsync(_patience)));
+
+        void FailToTell(Exception fault)
+        {
+            told.SetResult();
+            throw new IOException("The log fails, too.");
+        }
+    }
+
     ClientListener Listen(Func<ConnectionContext, Task> serve) => new(
         new GuardedListener(new IPEndPoint(IPAddress.Loopback, FreePorts.One()), _ => true, e => _faults.Writer.TryWrite(e)),
         serve,
