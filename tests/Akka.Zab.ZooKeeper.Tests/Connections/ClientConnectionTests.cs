@@ -327,21 +327,22 @@ public class ClientConnectionTests : Akka.TestKit.Xunit2.TestKit
     [InlineData(105, 40_000, 600)]
     public async Task A_setWatches_may_be_longer_than_any_request_and_is_answered_once(int type, int count, int length)
     {
-        var (client, sink) = await ConnectedAsync(new ConnectionLimits(MaxFrame: 1000));
+        var (client, sink) = await ConnectedAsync(new ConnectionLimits(MaxFrame: 1000, MaxRequestBytes: 32 << 20));
         var paths = Enumerable.Range(0, count).Select(i => "/" + i.ToString(System.Globalization.CultureInfo.InvariantCulture)
             .PadLeft(length, 'x')).ToArray();
         var frame = Frame.Request(-8, type).Long(17).Strings(paths[..10]).Strings().Strings(paths[10..]);
         if (type == 105) frame.Strings("/p").Strings("/r");
-        _ = client.SendAsync(frame.WithLength(), Get(1, "/a"));
+        // It is taken as it arrives: the session hears of each piece before the next one is sent.
+        var pieces = new Queue<byte[]>(Enumerable.Chunk<byte>([.. frame.WithLength(), .. Get(1, "/a")], 256 << 10));
         var requests = new List<NumberedRequest>();
         while (requests.Count == 0 || requests[^1].Operation is SetWatches)
         {
-            var read = (await _session.ExpectMsgAsync<ClientRequests>()).Requests;
-            requests.AddRange(read);
-            // Each path of it has changed meanwhile: the client is told at once, and is not taken for one that does not read.
-            sink.Deliver([.. read.SelectMany(request => EventsOf(request.Operation).Append(
-                new ClientOutput(request.Xid, 20, request.Operation is SetWatches ? DoneReply.Instance : new ErrorReply(ZabError.NoNode))))]);
+            if (pieces.TryDequeue(out var piece)) await client.SendAsync(piece);
+            requests.AddRange((await _session.ExpectMsgAsync<ClientRequests>()).Requests);
         }
+        // Each path of it has changed meanwhile: the client is told at once, and is not taken for one that does not read.
+        sink.Deliver([.. requests.SelectMany(request => EventsOf(request.Operation).Append(
+            new ClientOutput(request.Xid, 20, request.Operation is SetWatches ? DoneReply.Instance : new ErrorReply(ZabError.NoNode))))]);
         var parts = requests.SkipLast(1).Select(request => Assert.IsType<SetWatches>(request.Operation)).ToArray();
         Assert.All(parts, part => Assert.Equal(17, part.SinceZxid));
         Assert.All(parts, part => Assert.InRange(part.Children.Sum(path => path.Length), 0, 140_000));
