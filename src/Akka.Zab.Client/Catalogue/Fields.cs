@@ -13,9 +13,9 @@ namespace Akka.Zab.Client.Catalogue;
 /// names each field with its value; that value is written and returned, or another is read in its place.
 /// </summary>
 /// <remarks>
-/// Hyperion writes each value, with the byte that says what kind it is; long arrays of bytes are copied past it, in its format.
-/// So a body holds plain values only, and names no type. A message in a message has its length before it. A reader therefore
-/// skips what a later version has appended, and returns the given value, a default, for what an earlier version did not write.
+/// Hyperion writes each value, with the byte that says what kind it is. So a body holds plain values only, and names no
+/// type. A message in a message has its length before it. A reader therefore skips what a later version has appended, and
+/// returns the given value, a default, for what an earlier version did not write.
 /// </remarks>
 internal sealed class Fields
 {
@@ -24,8 +24,11 @@ internal sealed class Fields
 
     private const int LengthBytes = sizeof(int);
 
-    /// <summary>Each thread that writes messages keeps so much for the next one.</summary>
+    /// <summary>Each thread that writes messages keeps so much for the next one: a full batch of writes fits.</summary>
     private const int KeptBuffer = 512 << 10;
+
+    /// <summary>What the fields beside a long one take, mostly.</summary>
+    private const int RoomForOthers = 256;
 
     private static readonly Serializer Hyperion = new(SerializerOptions.Default.WithPreserveObjectReferences(false));
     private static readonly Kind Longs = new(0L);
@@ -41,7 +44,6 @@ internal sealed class Fields
     private readonly SerializerSession _written = Hyperion.GetSerializerSession();
     private readonly DeserializerSession _read = Hyperion.GetDeserializerSession();
     private readonly List<MessageFormat> _formats = [];
-    private readonly LongValues _long = new();
     private Mode _mode;
     private MessageCatalogue _catalogue = null!;
     private MemoryStream _stream = new();
@@ -64,9 +66,8 @@ internal sealed class Fields
         fields._stream.SetLength(0);
         if (named) fields.WriteMessage(message, format);
         else format.Write(fields, message);
-        var others = fields._stream.GetBuffer().AsSpan(0, (int)fields._stream.Length);
-        var bytes = fields._long.Join(others);
-        fields.End(others.Length);
+        var bytes = fields._stream.ToArray();
+        fields.End(bytes.Length);
         return bytes;
     }
 
@@ -266,14 +267,12 @@ internal sealed class Fields
         return value;
     }
 
+    // Room for many bytes is made at once: a stream that grows by itself copies what it has several times.
     private byte[]? WriteBytes(byte[]? value)
     {
-        if (value is not { Length: >= LongValues.Shortest }) return WriteValue(value is null ? Nothing : ByteArrays, value);
-        _stream.WriteByte(ByteArrays.Mark);
-        var length = BeginLength();
-        _long.Add((int)_stream.Position, value);
-        EndLength(length);
-        return value;
+        var end = (int)_stream.Position + RoomForOthers + (value?.Length ?? 0);
+        if (value?.Length > RoomForOthers && _stream.Capacity < end) _stream.Capacity = Math.Max(end, 2 * _stream.Capacity);
+        return WriteValue(value is null ? Nothing : ByteArrays, value);
     }
 
     private object? ReadReference(Kind kind, object? value)
@@ -289,13 +288,10 @@ internal sealed class Fields
         var at = (int)_stream.Position;
         if (_bytes[at] != kind.Mark) throw new SerializationException($"There is a value of kind {_bytes[at]} for one of {kind.Mark}.");
         // Hyperion makes room for what a length says before it looks whether so much is there.
-        var length = kind.LengthOf(_bytes.AsSpan(at + 1, _end - at - 1));
-        if (length > _end - at - 1) throw new SerializationException("A value is longer than its message.");
+        if (kind.LengthOf(_bytes.AsSpan(at + 1, _end - at - 1)) > _end - at - 1)
+            throw new SerializationException("A value is longer than its message.");
         _stream.Position = at + 1;
-        if (kind != ByteArrays || length < LongValues.Shortest) return kind.Read(_stream, _read);
-        // Hyperion would fill the array with zeros first.
-        _stream.Position += length;
-        return _bytes.AsSpan(at + 1, (int)length)[LengthBytes..].ToArray();
+        return kind.Read(_stream, _read);
     }
 
     // The first message of a kind says its name; later ones say which of those names it was.
@@ -346,17 +342,15 @@ internal sealed class Fields
 
     private int Byte() => IsAtEnd ? throw new SerializationException("A message ends too early.") : _stream.ReadByte();
 
-    private int Written => (int)_stream.Position + _long.Length;
-
-    private (int At, int From) BeginLength()
+    private int BeginLength()
     {
-        var at = (int)_stream.Position;
+        var start = (int)_stream.Position;
         _stream.Write(stackalloc byte[LengthBytes]);
-        return (at, Written);
+        return start;
     }
 
-    private void EndLength((int At, int From) length) =>
-        BinaryPrimitives.WriteInt32LittleEndian(_stream.GetBuffer().AsSpan(length.At), Written - length.From);
+    private void EndLength(int start) => BinaryPrimitives.WriteInt32LittleEndian(
+        _stream.GetBuffer().AsSpan(start), (int)_stream.Position - start - LengthBytes);
 
     private int EnterLength()
     {

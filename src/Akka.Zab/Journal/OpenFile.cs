@@ -11,8 +11,7 @@ namespace Akka.Zab.Journal;
 /// </summary>
 internal unsafe struct OpenFile
 {
-    /// <summary>The SQLite that is known here.</summary>
-    public const string Library = "e_sqlite3";
+    private const string Library = "e_sqlite3";
 
     // SQLITE_FCNTL_FILE_POINTER and SQLITE_FCNTL_JOURNAL_POINTER.
     private const int GetDatabase = 7;

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Akka.Persistence.Sql.Journal.Types;
 using Microsoft.Data.Sqlite;
 using SQLitePCL;
@@ -9,14 +8,13 @@ namespace Akka.Zab.Journal;
 /// The statement that adds a row to the journal. Every write waits for it, so it speaks to SQLite itself: the provider looks
 /// up each parameter by its name, each time.
 /// </summary>
-internal sealed unsafe class RowInsertion : IDisposable
+internal sealed class RowInsertion : IDisposable
 {
     private readonly sqlite3 connection;
     private readonly sqlite3_stmt statement;
     private readonly bool hasWriter;
-    private readonly bool lendsMessages;
 
-    /// <param name="connection">An open connection that has read from its database.</param>
+    /// <param name="connection">An open connection.</param>
     /// <param name="sql">
     /// An INSERT with the parameters ?1 to ?7: created, persistence id, sequence number, message, tags, manifest, serializer;
     /// and ?8, the writer.
@@ -27,30 +25,18 @@ internal sealed unsafe class RowInsertion : IDisposable
     {
         this.connection = connection.Handle!;
         this.hasWriter = hasWriter;
-        // Only the SQLite that is known here can be called past its provider.
-        lendsMessages = OpenFile.DatabaseOf(connection) is not null;
         Check(raw.sqlite3_prepare_v2(this.connection, sql, out statement));
     }
 
     /// <exception cref="SqliteException">Nothing is added.</exception>
     public void Add(JournalRow row)
     {
-        fixed (byte* message = row.Message)
-            Add(row, message);
-    }
-
-    public void Dispose() => statement.Dispose();
-
-    private void Add(JournalRow row, byte* message)
-    {
         try
         {
             Check(raw.sqlite3_bind_int64(statement, 1, row.Timestamp));
             Check(raw.sqlite3_bind_text(statement, 2, row.PersistenceId));
             Check(raw.sqlite3_bind_int64(statement, 3, row.SequenceNumber));
-            Check(lendsMessages && message is not null
-                ? BindInPlace(statement.DangerousGetHandle(), 4, message, row.Message.Length, 0)
-                : raw.sqlite3_bind_blob(statement, 4, row.Message));
+            Check(raw.sqlite3_bind_blob(statement, 4, row.Message));
             Check(raw.sqlite3_bind_text(statement, 5, row.Tags ?? ""));
             Check(raw.sqlite3_bind_text(statement, 6, row.Manifest));
             Check(row.Identifier is { } serializer
@@ -63,19 +49,14 @@ internal sealed unsafe class RowInsertion : IDisposable
         finally
         {
             _ = raw.sqlite3_reset(statement);
-            // The message may move from here on.
-            _ = raw.sqlite3_bind_null(statement, 4);
         }
     }
+
+    public void Dispose() => statement.Dispose();
 
     private void Check(int result)
     {
         if (result is not (raw.SQLITE_OK or raw.SQLITE_DONE))
             SqliteException.ThrowExceptionForRC(result, connection);
     }
-
-    // Without a destructor SQLite reads the bytes where they are. The provider always has it make a copy.
-    [DllImport(OpenFile.Library, EntryPoint = "sqlite3_bind_blob", CallingConvention = CallingConvention.Cdecl)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int BindInPlace(nint statement, int parameter, byte* bytes, int count, nint destructor);
 }

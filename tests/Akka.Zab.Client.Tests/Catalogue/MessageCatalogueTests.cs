@@ -1,5 +1,4 @@
 using System.Runtime.Serialization;
-using System.Security.Cryptography;
 using Akka.Zab.Client.Catalogue;
 
 namespace Akka.Zab.Client.Tests.Catalogue;
@@ -16,11 +15,6 @@ public class MessageCatalogueTests
     }
 
     private sealed record Nested(int Depth, Nested? In);
-
-    private sealed record Parcel(byte[] First, Parcel? In, byte[] Last);
-
-    private static readonly MessageCatalogue Parcels = new(
-        null, [MessageFormat.Of<Parcel>("parcel/1", (f, m) => new(f.Bytes(m.First), f.Message(m.In!), f.Bytes(m.Last)))]);
 
     private static readonly MessageCatalogue Earlier = new(null,
     [
@@ -49,42 +43,6 @@ public class MessageCatalogueTests
         var message = Assert.IsType<After>(Later.Read(Earlier.Write(new Before(7, new Inner(8)))));
         Assert.Equal((7, new Inner(8), null), (message.Count, message.Part, message.Text));
         Assert.Empty(message.More!);
-    }
-
-    [Theory]
-    [InlineData(0)]
-    [InlineData(LongValues.Shortest - 5)]
-    [InlineData(LongValues.Shortest - 1)]
-    [InlineData(LongValues.Shortest)]
-    [InlineData(1_000_000)]
-    public void Bytes_of_any_length_are_as_Hyperion_writes_them(int length)
-    {
-        var (first, second) = (RandomNumberGenerator.GetBytes(length), RandomNumberGenerator.GetBytes(length + 1));
-        byte[] inner = [.. Hyperions(second), 0, .. Hyperions([7])];
-        byte[] expected =
-            [.. Hyperions(first), 1, 8, .. "parcel/1"u8, .. BitConverter.GetBytes(inner.Length), .. inner, .. Hyperions(first)];
-
-        Assert.Equal(expected, Parcels.WriteBody(new Parcel(first, new Parcel(second, null, [7]), first)));
-
-        var read = Assert.IsType<Parcel>(Parcels.ReadBody("parcel/1", expected));
-        Assert.Equal([first, second, [7], first], [read.First, read.In!.First, read.In.Last, read.Last]);
-        Assert.Throws<SerializationException>(() => Parcels.ReadBody("parcel/1", expected[..^1]));
-
-        static byte[] Hyperions(byte[] value)
-        {
-            var stream = new MemoryStream();
-            new Hyperion.Serializer().Serialize(value, stream);
-            return stream.ToArray();
-        }
-    }
-
-    [Fact]
-    public void A_long_value_is_copied_once()
-    {
-        var parcel = new Parcel(new byte[1_000_000], null, []);
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        Parcels.WriteBody(parcel);
-        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 1_000_000, 1_500_000);
     }
 
     [Fact]
