@@ -27,7 +27,7 @@ try
 {
     return await RunAsync(args);
 }
-catch (Exception e) when (e is ArgumentException or FormatException or InvalidOperationException)
+catch (Exception e) when (e is ArgumentException or FormatException or InvalidOperationException or IOException)
 {
     await Console.Error.WriteLineAsync(e.Message);
     return 2;
