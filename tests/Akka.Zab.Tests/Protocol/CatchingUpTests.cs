@@ -119,15 +119,10 @@ public class CatchingUpTests : FollowerTest
     private AckEpoch JoinAgain()
     {
         Told(Leader);
-        var round = Next<Notification>(2).Round;
-        Told(2);
+        var round = Told(2).OfType<Notification>().Last().Round;
         var vote = new Vote(Leader, Zxid.Of(99, 1), 99);
-        for (var i = 0; i < 3; i++)
-        {
-            Vote(2, vote, round + i);
-            Vote(Leader, vote, round + i);
-        }
-
+        Vote(2, vote, round);
+        Vote(Leader, vote, round);
         link = Next<FollowerInfo>(Leader).Link;
         sent = 0;
         Send(new LeaderInfo(link, ++sent, ProtocolVersion.Current, 5));
