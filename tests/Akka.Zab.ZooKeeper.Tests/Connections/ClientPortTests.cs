@@ -278,12 +278,11 @@ public class ClientPortTests : Akka.TestKit.Xunit2.TestKit
         using var certificates = new Whole.Certificates();
         using var certificate = certificates.Sign("CN=server");
         await using var port = await OpenSecureAsync(certificate, maxPerAddress: 3);
-        using (var halfOpen = new HalfOpenHandshakes())
-        {
-            await halfOpen.OpenAsync(port.SecureEndpoint!, 3);
-            await AwaitAssertAsync(async () => Assert.Equal("", await RuokAsync(port)), TestClient.Patience);
-            await halfOpen.ClosedAsync().WaitAsync(TestClient.Patience);
-        }
+        using var halfOpen = new HalfOpenHandshakes();
+        // Only these ask for a place: one who came to see whether the port is full might take the last place himself.
+        await EventFilter.Warning(contains: "the limit of connections is reached")
+            .ExpectOneAsync(TestClient.Patience, () => halfOpen.OpenAsync(port.SecureEndpoint!, 4));
+        await halfOpen.ClosedAsync().WaitAsync(TestClient.Patience);
         await AwaitAssertAsync(async () => Assert.Equal("imok", await RuokAsync(port)), TestClient.Patience);
     }
 
