@@ -68,7 +68,7 @@ static async Task<int> RunAsync(string[] args)
             var rows = SideBySideRun.Select(rest.Length > 2 ? rest[2..] : []);
             var file = Setting("SAMPLES", Path.GetFullPath("side-by-side.tsv"));
             await InFolderAsync(work => SideBySideRun.RunAsync(
-                new Settings(Number(rest, 0, 5), Number(rest, 1, 3), rows),
+                new Settings(Number(rest, 0, 3), Number(rest, 1, 3), rows),
                 work,
                 file,
                 $"tests/Akka.Zab.Benchmarks/side-by-side {string.Join(' ', rest)}".TrimEnd()));

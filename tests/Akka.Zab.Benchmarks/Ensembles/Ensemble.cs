@@ -25,6 +25,9 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
 
     public Shape Shape { get; private set; } = new();
 
+    /// <summary>Whether it was started, and not stopped since.</summary>
+    public bool Runs => processes.Count > 0;
+
     public string Hosts => string.Join(',', Shape.Ids.Select(id => $"127.0.0.1:{Port(id)}"));
 
     public IReadOnlyList<int> Ports => [.. Shape.Ids.Select(Port)];
@@ -118,6 +121,9 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
 
     /// <summary>The time that a server has had of the processors, its own and the kernel's for it.</summary>
     public TimeSpan Cpu(int id) => ProcessorClock.Read(ProcessOf(id));
+
+    /// <summary>The same of all servers together.</summary>
+    public TimeSpan Cpu() => Shape.Ids.Aggregate(TimeSpan.Zero, (sum, id) => sum + Cpu(id));
 
     /// <summary>A full garbage collection, then the bytes on the heap of a server.</summary>
     public abstract Task<long> LiveHeapAsync(int id);

@@ -83,11 +83,10 @@ internal static class HttpPortRun
     /// <summary>Microseconds of processor time for each operation, of all servers.</summary>
     private static async Task<double> CostAsync(LoadTools tools, ZabEnsemble ensemble, string load, int seconds)
     {
-        var before = Used();
+        var before = ensemble.Cpu();
         var figures = await tools.RunAsync("zkflood", ensemble, FormattableString.Invariant($"-m {load} -d {seconds}"));
-        return (Used() - before).TotalMicroseconds / figures["ops"];
+        return (ensemble.Cpu() - before).TotalMicroseconds / figures["ops"];
 
-        TimeSpan Used() => ensemble.Shape.Ids.Aggregate(TimeSpan.Zero, (sum, id) => sum + ensemble.Cpu(id));
     }
 
     /// <summary>Each is the first of two as often as the other.</summary>

@@ -19,19 +19,19 @@ internal static class EtcdRows
             await LoadAsync(bench, $"-m {mode} -d {bench.Settings.WarmUpSeconds / 3}");
         await bench.TryAsync("idle", async () =>
         {
-            var before = Cpu(bench);
+            var before = bench.Ensemble.Cpu();
             await Task.Delay(Idle);
-            bench.Add("idle", 100 * (Cpu(bench) - before) / Idle / bench.Ensemble.Processes.Count);
+            bench.Add("idle", 100 * (bench.Ensemble.Cpu() - before) / Idle / bench.Ensemble.Processes.Count);
         });
         foreach (var one in (string[])["set", "get"])
         {
             await bench.TryAsync($"{one}-one", async () =>
             {
-                var before = Cpu(bench);
+                var before = bench.Ensemble.Cpu();
                 var figures = await LoadAsync(bench, $"-m {one} -c 1 -w 1 -k 1 -d {seconds}");
                 bench.Add($"{one}-one", figures["p50_ms"]);
                 if (one == "set")
-                    bench.Add("set-cpu", (Cpu(bench) - before).TotalMilliseconds / figures["ops"]);
+                    bench.Add("set-cpu", (bench.Ensemble.Cpu() - before).TotalMilliseconds / figures["ops"]);
             });
             await bench.TryAsync($"{one}-waiting", async () => bench.Add(
                 $"{one}-waiting", (await LoadAsync(bench, $"-m {one} -c 256 -w 1 -k 1 -d {seconds}"))["ops_per_s"]));
@@ -49,7 +49,4 @@ internal static class EtcdRows
 
     private static Task<IReadOnlyDictionary<string, double>> LoadAsync(Bench bench, FormattableString arguments) =>
         bench.Tools.RunAsync("etcdflood", bench.Ensemble, FormattableString.Invariant(arguments));
-
-    private static TimeSpan Cpu(Bench bench) =>
-        bench.Ensemble.Shape.Ids.Aggregate(TimeSpan.Zero, (sum, id) => sum + bench.Ensemble.Cpu(id));
 }

@@ -14,8 +14,7 @@ internal static class LeaderKills
 
     public static async Task RunAsync(Bench bench)
     {
-        await bench.Ensemble.StartAsync(new Shape());
-        await ShortRows.WarmUpAsync(bench);
+        await ShortRows.StartAsync(bench);
         for (var kill = 0; kill < bench.Settings.Kills; kill++)
             await bench.TryAsync("gap", () => KillAsync(bench));
         await bench.Ensemble.StopAsync();

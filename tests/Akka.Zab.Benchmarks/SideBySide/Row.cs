@@ -30,6 +30,7 @@ internal sealed record Row(string Key, string What, double? Target, bool AtLeast
         Throughput("get-waiting", "get, 256 clients that each wait for their answer", 4),
         Throughput("set-waiting", "set, 256 clients that each wait for their answer", 3),
         Time("idle", "one server that nobody uses, % of a core", 1, Part.Rounds),
+        new("idle-new", "the same in its first minutes", null, false, Part.Rounds),
         Time("watch", "5,000 watchers told, ms", 0.45, Part.Rounds),
         Time("sessions", "5,000 sessions opened, s", 0.05, Part.Rounds),
         Time("gap", "leader killed: longest time without an acknowledged write, ms", 0.11, Part.Gap),
@@ -69,7 +70,7 @@ internal sealed record Row(string Key, string What, double? Target, bool AtLeast
 /// <summary>What is measured together.</summary>
 internal enum Part
 {
-    /// <summary>Short measurements, each once in every round, the systems in turn.</summary>
+    /// <summary>Short measurements, in every round, the systems in turn.</summary>
     Rounds,
 
     /// <summary>Many kills in one ensemble.</summary>

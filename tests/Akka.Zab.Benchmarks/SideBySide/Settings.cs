@@ -8,6 +8,9 @@ internal sealed record Settings(int Rounds, double Seconds, IReadOnlyList<Row> R
     /// <summary>Before each round, over all kinds of load: time for both machines' compilers.</summary>
     public double WarmUpSeconds { get; } = Number("WARMUP_SECS", 12);
 
+    /// <summary>How often each system is given each load in a round.</summary>
+    public int Turns { get; } = (int)Number("TURNS", 3);
+
     /// <summary>For how long the servers are left alone before it is measured what they take then.</summary>
     public double SettlingSeconds { get; } = Number("SETTLING_SECS", 20);
 
@@ -41,19 +44,20 @@ internal sealed record Bench(Settings Settings, Ensemble Ensemble, LoadTools Too
     public Task<IReadOnlyDictionary<string, double>> FloodAsync(FormattableString arguments) =>
         Tools.RunAsync("zkflood", Ensemble, FormattableString.Invariant(arguments));
 
-    /// <summary>A measurement that fails is a figure that the table lacks, and no reason to lose the others.</summary>
-    public async Task TryAsync(string key, Func<Task> measure)
+    /// <summary>Measures a row, if it is wanted.</summary>
+    public Task TryAsync(string key, Func<Task> measure) => Settings.Wants(key) ? TryAnywayAsync(key, measure) : Task.CompletedTask;
+
+    /// <summary>A load that fails is told of. It is a figure that the table lacks, and no reason to lose the others.</summary>
+    public async Task TryAnywayAsync(string what, Func<Task> load)
     {
-        if (!Settings.Wants(key))
-            return;
         try
         {
-            await measure();
+            await load();
         }
         catch (Exception e) when (e is InvalidOperationException or IOException or KeyNotFoundException
             or System.Net.Sockets.SocketException)
         {
-            await Console.Error.WriteLineAsync($"{Ensemble.Name}, {key}: {e.Message}");
+            await Console.Error.WriteLineAsync($"{Ensemble.Name}, {what}: {e.Message}");
         }
     }
 }

@@ -40,7 +40,7 @@ internal static class SideBySideRun
         try
         {
             for (var round = 1; settings.Wants(Part.Rounds) && round <= settings.Rounds; round++)
-                await EachAsync(rounds, ShortRows.RunAsync, $"round {round} of {settings.Rounds}", watch);
+                await RoundAsync(rounds, settings, $"round {round} of {settings.Rounds}", watch);
             if (settings.Wants(Part.Gap))
                 await EachAsync(both, LeaderKills.RunAsync, "leaders killed", watch);
             if (settings.Wants(Part.Million))
@@ -53,6 +53,14 @@ internal static class SideBySideRun
             Table.Print(samples, FormattableString.Invariant(
                 $"`{command}`, {settings.WarmUpSeconds} s of warm-up before each round and before the kills"));
         }
+    }
+
+    private static async Task RoundAsync(Bench[] all, Settings settings, string what, Stopwatch watch)
+    {
+        await EachAsync(all, ShortRows.StartAsync, what, watch);
+        await ShortRows.RunAsync([.. all.Where(static bench => bench.Ensemble.Runs)], settings);
+        foreach (var bench in all)
+            await bench.Ensemble.StopAsync();
     }
 
     private static async Task MeasureEtcdAsync(Settings settings, string work, LoadTools tools, Samples samples, Stopwatch watch)
