@@ -19,6 +19,10 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
 
     private static readonly ConcurrentDictionary<Process, bool> Alive = [];
 
+    // The run goes on until the program has ended, and must start no server behind the back of KillAll.
+    private static readonly Lock Starting = new();
+    private static bool isInterrupted;
+
     private readonly Dictionary<int, Process> processes = [];
 
     public string Name => name;
@@ -37,6 +41,8 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
     /// <summary>For a run that is interrupted: nothing is left behind.</summary>
     public static void KillAll()
     {
+        lock (Starting)
+            isInterrupted = true;
         foreach (var process in Alive.Keys)
         {
             process.Kill();
@@ -68,14 +74,19 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
     {
         var start = Program(id);
         start.RedirectStandardOutput = start.RedirectStandardError = start.RedirectStandardInput = true;
-        var process = Process.Start(start)!;
+        Process process;
+        lock (Starting)
+        {
+            process = isInterrupted ? throw new InvalidOperationException("The run is interrupted.") : Process.Start(start)!;
+            Alive[process] = true;
+        }
+
         var log = TextWriter.Synchronized(new StreamWriter(Path.Combine(Folder(id), "out"), append: true) { AutoFlush = true });
         process.OutputDataReceived += (_, line) => log.WriteLine(line.Data);
         process.ErrorDataReceived += (_, line) => log.WriteLine(line.Data);
         process.BeginOutputReadLine();
         process.BeginErrorReadLine();
         processes[id] = process;
-        Alive[process] = true;
     }
 
     /// <summary>Waits until a server serves, and says for how long.</summary>

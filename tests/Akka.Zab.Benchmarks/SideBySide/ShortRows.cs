@@ -63,20 +63,30 @@ internal static class ShortRows
     private static Task FloodAsync(Turns turns, string key, Func<Bench, FormattableString> load, string figure = "ops_per_s") =>
         turns.TakeAsync(key, async bench => [(key, (await bench.FloodAsync(load(bench)))[figure])]);
 
-    /// <summary>How long one request takes, and what it costs: the servers do nothing else meanwhile.</summary>
+    /// <summary>
+    /// How long one request takes, and what it costs: the servers do nothing else meanwhile. The time is the median over the
+    /// servers, for the leader answers a write sooner than the others.
+    /// </summary>
     private static async Task<(string, double)[]> OneAtATimeAsync(Bench bench, string mode)
     {
+        var hosts = bench.Ensemble.Hosts.Split(',');
+        var load = FormattableString.Invariant($"-m {mode} -c 1 -w 1 -k 1 -d {bench.Settings.Seconds / hosts.Length} -q");
         var before = bench.Ensemble.Cpu();
-        var figures = await bench.Tools.RunAsync(
-            "zkload", bench.Ensemble, FormattableString.Invariant($"-m {mode} -c 1 -w 1 -d {bench.Settings.Seconds} -q"));
+        List<IReadOnlyDictionary<string, double>> runs = [];
+        foreach (var host in hosts)
+            runs.Add(await bench.Tools.RunAsync("zkload", host, load));
         var used = bench.Ensemble.Cpu() - before;
-        return [($"{mode}-one", figures["p50_ms"]), ($"{mode}-cpu", used.TotalMilliseconds / figures["ops"])];
+        return
+        [
+            ($"{mode}-one", Samples.Median([.. runs.Select(static run => run["p50_ms"]).Order()])),
+            ($"{mode}-cpu", used.TotalMilliseconds / runs.Sum(static run => run["ops"])),
+        ];
     }
 
     /// <summary>The mean of each system's servers, all in the same seconds, when what the loads have called for is done.</summary>
     private static async Task IdleAsync(IReadOnlyList<Bench> benches, Settings settings, string key)
     {
-        if (!settings.Wants(key))
+        if (benches.Count == 0 || !settings.Wants(key))
             return;
         await Task.Delay(TimeSpan.FromSeconds(settings.SettlingSeconds));
         for (var turn = 0; turn < settings.Turns; turn++)

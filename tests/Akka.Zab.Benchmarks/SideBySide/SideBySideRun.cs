@@ -21,9 +21,9 @@ internal static class SideBySideRun
 
     public static async Task RunAsync(Settings settings, string work, string file, string command)
     {
-        var systems = Environment.GetEnvironmentVariable("SYSTEMS");
         var otherBuild = Environment.GetEnvironmentVariable("ZAB_BESIDE");
-        if (!File.Exists(ZooKeeperEnsemble.Jar) && otherBuild is null && systems is not ("zab" or "etcd" or FloorEnsemble.Floor))
+        var systems = Systems(isBesideBuild: otherBuild is not null);
+        if (!File.Exists(ZooKeeperEnsemble.Jar) && otherBuild is null && systems.Contains("zookeeper"))
             throw new ArgumentException($"There is no {ZooKeeperEnsemble.Jar}: Debian's package zookeeper has it.");
         var tools = await LoadTools.CompileAsync(Path.Combine(work, "tools"));
         await using var ours = new ZabEnsemble(Path.Combine(work, "zab"));
@@ -31,11 +31,10 @@ internal static class SideBySideRun
             ? new ZooKeeperEnsemble(Path.Combine(work, "zookeeper"))
             : new ZabEnsemble(Path.Combine(work, "other"), otherBuild);
         var samples = new Samples(file);
-        Bench[] both = [new(settings, theirs, tools, samples), new(settings, ours, tools, samples)];
-        both = systems switch { "zab" => both[1..], "zookeeper" => both[..1], null or "" => both, _ => [] };
+        Bench[] Wanted(string name, Ensemble ensemble) => systems.Contains(name) ? [new(settings, ensemble, tools, samples)] : [];
+        Bench[] both = [.. Wanted("zookeeper", theirs), .. Wanted("zab", ours)];
         await using var floor = new FloorEnsemble(Path.Combine(work, "floor"), tools.Floor);
-        Bench[] rounds = otherBuild is null && systems is null or "" or FloorEnsemble.Floor
-            ? [.. both, new(settings, floor, tools, samples)] : both;
+        Bench[] rounds = [.. both, .. Wanted(FloorEnsemble.Floor, floor)];
         var watch = Stopwatch.StartNew();
         try
         {
@@ -45,7 +44,7 @@ internal static class SideBySideRun
                 await EachAsync(both, LeaderKills.RunAsync, "leaders killed", watch);
             if (settings.Wants(Part.Million))
                 await EachAsync(both, MillionZnodes.RunAsync, $"{settings.Znodes:n0} znodes", watch);
-            if (otherBuild is null && systems is null or "" or "etcd" && File.Exists(EtcdEnsemble.Installed))
+            if (systems.Contains("etcd") && File.Exists(EtcdEnsemble.Installed))
                 await MeasureEtcdAsync(settings, work, tools, samples, watch);
         }
         finally
@@ -53,6 +52,18 @@ internal static class SideBySideRun
             Table.Print(samples, FormattableString.Invariant(
                 $"`{command}`, {settings.WarmUpSeconds} s of warm-up before each round and before the kills"));
         }
+    }
+
+    /// <summary>Those that SYSTEMS names, or all. Another build stands in the place of ZooKeeper.</summary>
+    /// <exception cref="ArgumentException">There is no such system.</exception>
+    private static string[] Systems(bool isBesideBuild)
+    {
+        string[] known = isBesideBuild ? ["zab", "zookeeper"] : ["zab", "zookeeper", FloorEnsemble.Floor, "etcd"];
+        var named = (Environment.GetEnvironmentVariable("SYSTEMS") ?? "")
+            .Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        if (named.Except(known).FirstOrDefault() is { } unknown)
+            throw new ArgumentException($"SYSTEMS names {unknown}; there are {string.Join(", ", known)}.");
+        return named.Length > 0 ? named : known;
     }
 
     private static async Task RoundAsync(Bench[] all, Settings settings, string what, Stopwatch watch)
