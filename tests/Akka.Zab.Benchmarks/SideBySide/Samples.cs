@@ -12,11 +12,15 @@ internal sealed class Samples(string? file)
 
     public void Add(string system, string key, double value)
     {
-        all.Add((system, key, value));
         var text = FormattableString.Invariant($"{system}\t{key}\t{value:0.####}");
-        Console.Error.WriteLine(text);
-        if (file is not null)
-            File.AppendAllText(file, text + "\n");
+        // Idle servers are measured all at once.
+        lock (all)
+        {
+            all.Add((system, key, value));
+            Console.Error.WriteLine(text);
+            if (file is not null)
+                File.AppendAllText(file, text + "\n");
+        }
     }
 
     public void Read(string from)
