@@ -7,6 +7,8 @@ public sealed record ZabClientOptions
 {
     /// <summary>
     /// The session timeout to ask for, at least 1 ms; the server grants it within its own bounds. Default 10 s.
+    /// The client gives up a server that has answered nothing that was sent in the last two thirds of it, be it
+    /// because of a slow write; writes under way then fail with <see cref="ConnectionLossException"/>.
     /// </summary>
     public TimeSpan SessionTimeout { get; init; } = TimeSpan.FromSeconds(10);
 

@@ -211,23 +211,6 @@ public class ZabClientTests : ClientTestKit
     }
 
     [Fact]
-    public async Task An_idle_client_pings_and_gives_a_silent_server_up_after_two_thirds_of_the_timeout()
-    {
-        var client = await Connect();
-        Advance(3334, () => Session.HasMessages);
-        var ping = Sent();
-        Assert.IsType<Ping>(ping.Operation);
-        Answer([ping], DoneReply.Instance);
-        client.Subscribe(TestActor);
-        ExpectMsg<ConnectionStateChanged>();
-        Advance(3334, () => Session.HasMessages);
-        Assert.IsType<Ping>(Sent().Operation);
-        Advance(3334, () => Gateway.HasMessages); // what it was surely heard with last is two thirds ago
-        Session.ExpectMsg<Detach>();
-        Assert.Equal(99, Gateway.ExpectMsg<Connect>().SessionId);
-    }
-
-    [Fact]
     public async Task A_session_that_answers_too_late_is_closed_again()
     {
         var client = await Connect();

@@ -42,7 +42,7 @@ internal sealed partial class ClientActor
         _xid = _xid == int.MaxValue ? 1 : _xid + 1;
         var bytes = _link?.Measure(request) ?? 0;
         _bytesUnderWay += bytes;
-        _underWay.Enqueue(new UnderWay(_xid, request, call, request is WriteRequest ? _hub.Certainty.Now : 0, bytes));
+        _underWay.Enqueue(new UnderWay(_xid, request, call, _hub.Certainty.Now, bytes));
         _outgoing.Add(new NumberedRequest(_xid, request));
     }
 
@@ -75,6 +75,7 @@ internal sealed partial class ClientActor
             }
             if (next.Request is SetWatches && --_watchPartsUnderWay == 0) _watchesSince = null;
             if (next.Call is not { } call) continue;
+            _answeredCallSentAt = next.SentAt;
             if (next.Request is WriteRequest && reply is not (ErrorReply or MultiReply { Error: not ZabError.Ok }))
                 _hub.Certainty.Confirmed(next.SentAt, reply is SyncReply);
             _watches.Answered(next.Request, reply);

@@ -75,7 +75,6 @@ internal sealed partial class ClientActor
         _timeoutMs = connected.TimeoutMs;
         _hub.SessionId = _sessionId;
         _hub.Certainty.Agreed(TimeSpan.FromMilliseconds(_timeoutMs));
-        _heard = true;
         // Who logs in, or says who it is, gets answers that may be of a later state than what the watches have told of,
         // and be the last ones before the connection breaks again.
         _watchesSince ??= _lastZxid;
@@ -85,7 +84,7 @@ internal sealed partial class ClientActor
         Timers.Cancel("attempt");
         Timers.Cancel("next");
         Context.System.EventStream.Unsubscribe(Self, typeof(DeadLetter));
-        ScheduleHeartbeat();
+        StartHeartbeat();
         if (_options.Sasl is { } sasl) LogIn(sasl);
         else GoOn();
     }

@@ -20,8 +20,6 @@ internal sealed partial class ClientActor : UntypedActor, IWithTimers
 
     private sealed record TryNext;
 
-    private sealed record Heartbeat;
-
     private sealed record SeekLeader;
 
     private readonly record struct UnderWay(int Xid, Request Request, ClientCall? Call, long SentAt, long Bytes);
@@ -50,7 +48,6 @@ internal sealed partial class ClientActor : UntypedActor, IWithTimers
     private int _failed;
     private int _xid;
     private bool _readOnly;
-    private bool _heard;
     private long? _watchesSince;
     private int _watchPartsUnderWay;
 
@@ -213,25 +210,6 @@ internal sealed partial class ClientActor : UntypedActor, IWithTimers
                 break;
         }
     }
-
-    private void OnHeartbeat()
-    {
-        // A third of the timeout has passed. If nothing has come since the last beat, which asked for an answer, the
-        // servers are only sure to have heard of the session at the beat before that: a third is left to find another.
-        if (!_heard)
-        {
-            Lose("the server is silent");
-            return;
-        }
-        _heard = false;
-        if (_login is null) Number(new Ping(), null);
-        Send();
-        ScheduleHeartbeat();
-    }
-
-    // One by one: after a late beat the servers have the whole time to answer.
-    private void ScheduleHeartbeat() => Timers.StartSingleTimer(
-        "heartbeat", new Heartbeat(), TimeSpan.FromMilliseconds(Math.Max(1, _timeoutMs / 3)));
 
     /// <summary>The connection is gone, the session perhaps not: what was under way has an unknown fate.</summary>
     private void Lose(string why)
