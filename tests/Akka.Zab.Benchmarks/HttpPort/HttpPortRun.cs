@@ -86,7 +86,6 @@ internal static class HttpPortRun
         var before = ensemble.Cpu();
         var figures = await tools.RunAsync("zkflood", ensemble, FormattableString.Invariant($"-m {load} -d {seconds}"));
         return (ensemble.Cpu() - before).TotalMicroseconds / figures["ops"];
-
     }
 
     /// <summary>Each is the first of two as often as the other.</summary>

@@ -22,6 +22,7 @@ internal static class ScalingRun
         string[] known = [.. dimensions.Select(dimension => dimension.Name), Children];
         if (names.FirstOrDefault(name => !known.Contains(name)) is { } unknown)
             throw new ArgumentException($"There is no dimension {unknown}; there are {string.Join(", ", known)}.");
+        var wanted = File.Exists(ZooKeeperEnsemble.Jar) ? Systems.Among("zab", "zookeeper") : Systems.Among("zab");
         var tools = await LoadTools.CompileAsync(Path.Combine(work, "tools"));
         await using var ours = new ZabEnsemble(Path.Combine(work, "zab"))
         {
@@ -31,12 +32,7 @@ internal static class ScalingRun
         {
             MoreSettings = FormattableString.Invariant($"maxSessionTimeout={LongestSession.TotalMilliseconds}"),
         };
-        Ensemble[] systems = Environment.GetEnvironmentVariable("SYSTEMS") switch
-        {
-            "zab" => [ours],
-            "zookeeper" => [theirs],
-            _ => File.Exists(ZooKeeperEnsemble.Jar) ? [ours, theirs] : [ours],
-        };
+        Ensemble[] systems = [.. wanted.Select(Ensemble (name) => name == "zab" ? ours : theirs)];
         foreach (var dimension in dimensions.Where(dimension => names.Count == 0 || names.Contains(dimension.Name)))
         {
             Head(dimension.Name, Measures.Columns);

@@ -9,7 +9,6 @@ namespace Akka.Zab.Benchmarks.SideBySide;
 internal static class EtcdRows
 {
     private const int ValueBytes = 131;
-    private static readonly TimeSpan Idle = TimeSpan.FromSeconds(10);
 
     public static async Task RunAsync(Bench bench)
     {
@@ -17,12 +16,7 @@ internal static class EtcdRows
         await bench.Ensemble.StartAsync(new Shape());
         foreach (var mode in (string[])["get", "mixed", "set"])
             await LoadAsync(bench, $"-m {mode} -d {bench.Settings.WarmUpSeconds / 3}");
-        await bench.TryAsync("idle", async () =>
-        {
-            var before = bench.Ensemble.Cpu();
-            await Task.Delay(Idle);
-            bench.Add("idle", 100 * (bench.Ensemble.Cpu() - before) / Idle / bench.Ensemble.Processes.Count);
-        });
+        await ShortRows.IdleAsync([bench], bench.Settings, "idle-new");
         foreach (var one in (string[])["set", "get"])
         {
             await bench.TryAsync($"{one}-one", async () =>

@@ -25,9 +25,9 @@ internal static class ShortRows
         List<FormattableString> loads = [.. Modes.Select(FormattableString (mode) => $"-m {mode} -d {share}")];
         loads.Add($"-m create -d {share} -n {WarmUpCreates}");
         if (bench.Settings.Wants("watch"))
-            loads.Add(Watchers(bench));
+            loads.Add(Watchers(bench.Settings));
         if (bench.Settings.Wants("sessions"))
-            loads.Add(Sessions(bench));
+            loads.Add(Sessions(bench.Settings));
         foreach (var load in loads)
             await bench.TryAnywayAsync("warm-up", () => bench.FloodAsync(load));
     }
@@ -35,33 +35,33 @@ internal static class ShortRows
     /// <summary>Measures ensembles that are started.</summary>
     public static async Task RunAsync(IReadOnlyList<Bench> benches, Settings settings)
     {
-        var turns = new Turns(benches);
+        var turns = new Turns(benches, settings);
         var seconds = settings.Seconds;
         await IdleAsync(benches, settings, "idle-new");
         foreach (var one in (string[])["set", "get"])
         {
             await turns.TakeAsync($"{one}-one", bench => OneAtATimeAsync(bench, one));
-            await FloodAsync(turns, $"{one}-waiting", _ => $"-m {one} -c 256 -w 1 -d {seconds}");
+            await FloodAsync(turns, $"{one}-waiting", $"-m {one} -c 256 -w 1 -d {seconds}");
         }
 
         foreach (var mode in Modes)
-            await FloodAsync(turns, mode, _ => $"-m {mode} -d {seconds}");
+            await FloodAsync(turns, mode, $"-m {mode} -d {seconds}");
         foreach (var mode in (string[])["get", "set", "mixed"])
             await turns.TakeAsync($"p99-{mode}", bench => PacedAsync(bench, mode));
-        await FloodAsync(turns, "watch", Watchers, "mean_ms");
-        await FloodAsync(turns, "sessions", Sessions, "open_secs");
+        await FloodAsync(turns, "watch", Watchers(settings), "mean_ms");
+        await FloodAsync(turns, "sessions", Sessions(settings), "open_secs");
         // Last, because what the creates make stays.
         foreach (var mode in (string[])["ephemeral", "create"])
-            await FloodAsync(turns, mode, _ => $"-m {mode} -d {seconds}");
+            await FloodAsync(turns, mode, $"-m {mode} -d {seconds}");
         await IdleAsync(benches, settings, "idle");
     }
 
-    private static FormattableString Watchers(Bench bench) => $"-m watch -c {bench.Settings.Clients} -w 4 -n {WatchRounds}";
+    private static FormattableString Watchers(Settings settings) => $"-m watch -c {settings.Clients} -w 4 -n {WatchRounds}";
 
-    private static FormattableString Sessions(Bench bench) => $"-m sessions -c {bench.Settings.Clients} -w 4 -d 0";
+    private static FormattableString Sessions(Settings settings) => $"-m sessions -c {settings.Clients} -w 4 -d 0";
 
-    private static Task FloodAsync(Turns turns, string key, Func<Bench, FormattableString> load, string figure = "ops_per_s") =>
-        turns.TakeAsync(key, async bench => [(key, (await bench.FloodAsync(load(bench)))[figure])]);
+    private static Task FloodAsync(Turns turns, string key, FormattableString load, string figure = "ops_per_s") =>
+        turns.TakeAsync(key, async bench => [(key, (await bench.FloodAsync(load))[figure])]);
 
     /// <summary>
     /// How long one request takes, and what it costs: the servers do nothing else meanwhile. The time is the median over the
@@ -84,7 +84,7 @@ internal static class ShortRows
     }
 
     /// <summary>The mean of each system's servers, all in the same seconds, when what the loads have called for is done.</summary>
-    private static async Task IdleAsync(IReadOnlyList<Bench> benches, Settings settings, string key)
+    public static async Task IdleAsync(IReadOnlyList<Bench> benches, Settings settings, string key)
     {
         if (benches.Count == 0 || !settings.Wants(key))
             return;

@@ -22,7 +22,10 @@ internal static class SideBySideRun
     public static async Task RunAsync(Settings settings, string work, string file, string command)
     {
         var otherBuild = Environment.GetEnvironmentVariable("ZAB_BESIDE");
-        var systems = Systems(isBesideBuild: otherBuild is not null);
+        // Another build stands in the place of ZooKeeper.
+        var systems = otherBuild is null
+            ? Systems.Among("zab", "zookeeper", FloorEnsemble.Floor, "etcd")
+            : Systems.Among("zab", "zookeeper");
         if (!File.Exists(ZooKeeperEnsemble.Jar) && otherBuild is null && systems.Contains("zookeeper"))
             throw new ArgumentException($"There is no {ZooKeeperEnsemble.Jar}: Debian's package zookeeper has it.");
         var tools = await LoadTools.CompileAsync(Path.Combine(work, "tools"));
@@ -52,18 +55,6 @@ internal static class SideBySideRun
             Table.Print(samples, FormattableString.Invariant(
                 $"`{command}`, {settings.WarmUpSeconds} s of warm-up before each round and before the kills"));
         }
-    }
-
-    /// <summary>Those that SYSTEMS names, or all. Another build stands in the place of ZooKeeper.</summary>
-    /// <exception cref="ArgumentException">There is no such system.</exception>
-    private static string[] Systems(bool isBesideBuild)
-    {
-        string[] known = isBesideBuild ? ["zab", "zookeeper"] : ["zab", "zookeeper", FloorEnsemble.Floor, "etcd"];
-        var named = (Environment.GetEnvironmentVariable("SYSTEMS") ?? "")
-            .Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-        if (named.Except(known).FirstOrDefault() is { } unknown)
-            throw new ArgumentException($"SYSTEMS names {unknown}; there are {string.Join(", ", known)}.");
-        return named.Length > 0 ? named : known;
     }
 
     private static async Task RoundAsync(Bench[] all, Settings settings, string what, Stopwatch watch)

@@ -7,7 +7,7 @@ namespace Akka.Zab.Benchmarks.SideBySide;
 /// The systems run at the same time and take turns at each load. A machine's speed changes from one minute to the next, so
 /// only figures that are seconds apart have a ratio that means something.
 /// </summary>
-internal sealed class Turns(IReadOnlyList<Bench> benches)
+internal sealed class Turns(IReadOnlyList<Bench> benches, Settings settings)
 {
     private const int MostAttempts = 10;
 
@@ -27,7 +27,7 @@ internal sealed class Turns(IReadOnlyList<Bench> benches)
     /// <param name="measure">One measurement: a figure for this row, and perhaps some for others.</param>
     public async Task TakeAsync(string key, Func<Bench, Task<(string Key, double Value)[]>> measure)
     {
-        for (var turn = 0; benches.Count > 0 && turn < benches[0].Settings.Turns; turn++)
+        for (var turn = 0; benches.Count > 0 && turn < settings.Turns; turn++)
         {
             // Each time another system begins, for what comes first may have an advantage.
             var first = taken++ % benches.Count;
@@ -52,7 +52,7 @@ internal sealed class Turns(IReadOnlyList<Bench> benches)
                 continue;
             if (attempt > 1)
                 await Console.Error.WriteLineAsync($"{bench.Ensemble.Name} {key}: attempt {attempt}, compilers at {cores:f2} cores");
-            foreach (var (row, value) in figures.Where(figure => bench.Settings.Wants(figure.Key)))
+            foreach (var (row, value) in figures.Where(figure => settings.Wants(figure.Key)))
                 bench.Add(row, value);
             return;
         }
