@@ -28,7 +28,9 @@ internal static class ScalingRun
         {
             MoreSettings = FormattableString.Invariant($"akka.zab.session-timeout.max = {LongestSession.TotalSeconds}s"),
         };
-        await using var theirs = new ZooKeeperEnsemble(Path.Combine(work, "zookeeper"))
+        var theirFolder = Path.Combine(work, "zookeeper");
+        using var purge = new SnapshotPurge(theirFolder);
+        await using var theirs = new ZooKeeperEnsemble(theirFolder)
         {
             MoreSettings = FormattableString.Invariant($"maxSessionTimeout={LongestSession.TotalMilliseconds}"),
         };
