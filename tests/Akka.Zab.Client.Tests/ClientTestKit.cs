@@ -28,9 +28,9 @@ public abstract class ClientTestKit : TestKit.Xunit2.TestKit
 
     private TestScheduler Scheduler => (TestScheduler)Sys.Scheduler;
 
-    protected async Task<ZabClient> Connect()
+    protected async Task<ZabClient> Connect(ZabClientOptions? options = null)
     {
-        var connecting = ZabClient.ConnectAsync(Sys, []);
+        var connecting = ZabClient.ConnectAsync(Sys, [], options);
         Gateway.ExpectMsg<Connect>();
         Accept();
         return await connecting;

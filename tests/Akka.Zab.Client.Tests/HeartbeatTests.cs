@@ -44,10 +44,7 @@ public class HeartbeatTests : ClientTestKit
     /// <summary>One write is answered just before the first beat. The next has been under way for a third of the timeout.</summary>
     private async Task<(ZabClient, Task, NumberedRequest)> WriteSlowlyAsync()
     {
-        var connecting = ZabClient.ConnectAsync(Sys, [], new ZabClientOptions { Time = _time });
-        Gateway.ExpectMsg<Connect>();
-        Accept();
-        var client = await connecting;
+        var client = await Connect(new ZabClientOptions { Time = _time });
         Pass(client, 3233);
         var quick = client.DeleteAsync("/quick");
         Answer(Receive(1), DoneReply.Instance);

@@ -11,10 +11,8 @@ public class MutexTests : ClientTestKit
     public async Task Who_has_waited_until_his_session_is_hardly_certain_asks_the_leader_before_he_holds_it()
     {
         var time = new ManualTime();
-        var connecting = ZabClient.ConnectAsync(Sys, [], new ZabClientOptions { Time = time });
-        Gateway.ExpectMsg<Connect>();
-        Accept();
-        var acquiring = new ZabMutex(await connecting, "/m").AcquireAsync();
+        var client = await Connect(new ZabClientOptions { Time = time });
+        var acquiring = new ZabMutex(client, "/m").AcquireAsync();
         var joining = Receive(1);
         var mine = Assert.IsType<Create>(joining[0].Operation).Path + "0000000002";
         Answer(joining, new CreatedReply(mine, default));

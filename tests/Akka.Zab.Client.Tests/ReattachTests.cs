@@ -139,14 +139,6 @@ public class ReattachTests : ClientTestKit
         await Assert.ThrowsAsync<SessionExpiredException>(() => client.GetDataAsync("/a"));
     }
 
-    private async Task<ZabClient> Connect(ZabClientOptions options)
-    {
-        var connecting = ZabClient.ConnectAsync(Sys, [], options);
-        Gateway.ExpectMsg<Connect>();
-        Accept();
-        return await connecting;
-    }
-
     private void RefuseAndExpectNext(ZabClient client, int pauseMs)
     {
         Gateway.Reply(new ConnectRefused(DisconnectReason.NotServing));

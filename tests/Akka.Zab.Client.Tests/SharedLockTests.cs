@@ -11,10 +11,8 @@ public class SharedLockTests : ClientTestKit
     [Fact]
     public async Task Who_was_let_through_to_write_and_did_not_hear_of_it_does_not_wait_for_readers_that_wait_for_him()
     {
-        var connecting = ZabClient.ConnectAsync(Sys, [], new ZabClientOptions { Time = new ManualTime() });
-        Gateway.ExpectMsg<Connect>();
-        Accept();
-        var acquiring = new ZabSharedLock(await connecting, "/s").AcquireUpgradeableAsync();
+        var client = await Connect(new ZabClientOptions { Time = new ManualTime() });
+        var acquiring = new ZabSharedLock(client, "/s").AcquireUpgradeableAsync();
         var mine = Join(0);
         Look(mine);
         var reading = await acquiring;
@@ -43,10 +41,8 @@ public class SharedLockTests : ClientTestKit
     [Fact]
     public async Task Who_was_not_let_through_to_write_before_the_connection_broke_looks_again()
     {
-        var connecting = ZabClient.ConnectAsync(Sys, [], new ZabClientOptions { Time = new ManualTime() });
-        Gateway.ExpectMsg<Connect>();
-        Accept();
-        var acquiring = new ZabSharedLock(await connecting, "/s").AcquireUpgradeableAsync();
+        var client = await Connect(new ZabClientOptions { Time = new ManualTime() });
+        var acquiring = new ZabSharedLock(client, "/s").AcquireUpgradeableAsync();
         var mine = Join(0);
         Look(mine);
         var reading = await acquiring;

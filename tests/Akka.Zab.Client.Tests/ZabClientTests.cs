@@ -175,10 +175,7 @@ public class ZabClientTests : ClientTestKit
     [Fact]
     public async Task No_write_that_still_waited_is_done_after_one_before_it_was_lost()
     {
-        var connecting = ZabClient.ConnectAsync(Sys, [], new ZabClientOptions { MaxOutstandingRequests = 1 });
-        Gateway.ExpectMsg<Connect>();
-        Accept();
-        var client = await connecting;
+        var client = await Connect(new ZabClientOptions { MaxOutstandingRequests = 1 });
         var (first, second, read) = (client.SetDataAsync("/a", [1]), client.SetDataAsync("/b", [2]), client.GetDataAsync("/b"));
         Sent();
         LetGo();
