@@ -2,7 +2,7 @@ namespace Akka.Zab.Benchmarks.Ensembles;
 
 /// <summary>
 /// Deletes the old snapshots of ZooKeeper's servers, as ours do with theirs. ZooKeeper does so once an hour at most, and a
-/// tree that grows to ten million znodes leaves more than a hundred gigabytes of them sooner.
+/// growing tree leaves some 60 GB of them before it has five million znodes.
 /// </summary>
 internal sealed class SnapshotPurge : IDisposable
 {
