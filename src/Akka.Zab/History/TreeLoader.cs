@@ -70,8 +70,9 @@ internal sealed class TreeLoader(IActorRef store, string persistenceId, EarlyTre
                 wanted = want.Snapshot;
                 if (reading == wanted || (early is not null && reading is null))
                     break;
-                // Some of what comes after this one may be in the wrong tree; the parent has it still.
-                committed.Clear();
+                // If another was being read, some of what comes after this one may be in that; the parent has it still.
+                if (reading is not null)
+                    committed.Clear();
                 Read(want.Snapshot);
                 break;
         }

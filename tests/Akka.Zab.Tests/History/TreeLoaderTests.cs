@@ -15,6 +15,7 @@ public class TreeLoaderTests : Akka.TestKit.Xunit2.TestKit
     private static readonly ZnodeTree Other = Trees.Large(7, chunks: 0);
     private static readonly SnapshotRef NewestRef = new(3, 9, 1);
     private static readonly SnapshotRef OtherRef = new(2, 7, 1);
+    private static readonly TreeLoader.Apply Committed = Apply(Trees.LargeBatch(1, 1, 5));
 
     private readonly TestProbe store;
     private readonly TestProbe history;
@@ -119,6 +120,40 @@ public class TreeLoaderTests : Akka.TestKit.Xunit2.TestKit
         Assert.Equal(OtherRef, history.ExpectMsg<SnapshotLoader.Loaded>().Snapshot);
         store.ExpectNoMsg(TimeSpan.Zero);
     }
+
+    /// <summary>The store and the journal answer independently, so the loader may hear of the newest at any point.</summary>
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void What_is_committed_is_in_the_tree_however_late_the_store_names_the_newest(int heardBefore)
+    {
+        List<object> messages = [Committed, new TreeLoader.Want(NewestRef)];
+        messages.Insert(heardBefore, Result(store.ExpectMsg<LoadSnapshot>(), new SnapshotTaken(NewestRef, 1, 1, [])));
+
+        messages.ForEach(loader.Tell);
+        Chunk("zab-1-snapshot-3", Newest);
+
+        Assert.Equal(Committed.Batches[^1].LastZxid, history.ExpectMsg<SnapshotLoader.Loaded>().Tree.LastZxid);
+    }
+
+    /// <summary>The first batch is left out as a part of the newest, so the second must not be added to another tree.</summary>
+    [Fact]
+    public void Nothing_is_added_to_a_tree_that_takes_the_place_of_what_was_read()
+    {
+        Hint(NewestRef);
+        store.ExpectMsg<LoadSnapshot>();
+        loader.Tell(Apply(Batches.Batch(0, 8, 9)));
+        loader.Tell(Committed);
+
+        loader.Tell(new TreeLoader.Want(OtherRef));
+        Chunk("zab-1-snapshot-2", Other);
+
+        Assert.Equal(Other.LastZxid, history.ExpectMsg<SnapshotLoader.Loaded>().Tree.LastZxid);
+    }
+
+    private static TreeLoader.Apply Apply(TxnBatch batch) =>
+        new([new BatchAppended(batch.FirstZxid, batch.LastZxid, batch.Bytes, 0)]);
 
     private sealed class GoneMemory : MemoryManager<byte>
     {
