@@ -129,13 +129,17 @@ public class SessionRegistryTests : RegistryTestKit
     public void All_clients_are_let_go_when_the_server_stops_serving()
     {
         Serve();
-        Open();
-        Open();
+        IActorRef[] sessions = [Open().Session, Open().Session];
         Serve(false);
-        Assert.Equal(DisconnectReason.NotServing, LetGo(_client));
-        Assert.Equal(DisconnectReason.NotServing, LetGo(_client));
-        Replica.ExpectMsg<DetachSession>();
-        Replica.ExpectMsg<DetachSession>();
+        // Both ask before either is answered, for one could end before the other has asked.
+        Replica.ExpectMsg<TellResults>();
+        Replica.ExpectMsg<TellResults>();
+        foreach (var session in sessions)
+        {
+            session.Tell(new ResultsTold(), Replica);
+            Assert.Equal(DisconnectReason.NotServing, _client.ExpectMsg<Disconnected>().Reason);
+            Replica.ExpectMsg<DetachSession>();
+        }
         Serve(epoch: 2);
         Open();
     }
