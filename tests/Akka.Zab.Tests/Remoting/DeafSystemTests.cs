@@ -45,6 +45,8 @@ public sealed class DeafSystemTests : IAsyncLifetime
         var restarts = Start(FreePorts.One(), transport);
         var (here, there) = (AddressOf(stays), AddressOf(restarts));
         await UntilHeardAsync(stays, there);
+        // Only a second message is sure to pass after Akka.Remote has noted who is there, and so knows a restart for one.
+        await UntilHeardAsync(stays, there);
         // The connection breaks first, so this one learns nothing of the other's end.
         using var broken = Inbox.Create(stays);
         stays.EventStream.Subscribe(broken.Receiver, typeof(DisassociatedEvent));
