@@ -10,7 +10,8 @@ namespace Akka.Zab.Client.Remoting;
 /// <remarks>
 /// Two actor systems may connect to each other at the same moment. If one of them has just been started again, and is there
 /// first, the other gives up its own attempt; but that connection may come about all the same, and stays open. The one that was
-/// started reads from it, and from nothing else, while everything is written to the other connection.
+/// started reads from it, and from nothing else, while everything is written to the other connection. If the connection
+/// has come about before the attempt is given up, Akka.Remote closes it; <see cref="SocketTransport"/> sees that by itself.
 /// </remarks>
 internal sealed class AbandonedConnections : UntypedActor
 {

@@ -4,17 +4,20 @@ using Google.Protobuf;
 namespace Akka.Zab.Client.Remoting;
 
 /// <summary>Who says that he is there, in the first message of Akka.Remote's protocol on a connection.</summary>
-internal static class HandshakeOrigin
+/// <param name="Address">The address of the actor system.</param>
+/// <param name="Uid">A number that is another each time it is started.</param>
+internal sealed record HandshakeOrigin(Address Address, ulong Uid)
 {
     // The numbers of the fields, one within the other: the instruction, what it says of the handshake, the address.
-    private const int Instruction = 2, Handshake = 2, Address = 1, System = 1, Host = 2, Port = 3;
+    private const int Instruction = 2, Handshake = 2, Origin = 1, OriginUid = 2, System = 1, Host = 2, Port = 3;
 
-    /// <summary>The address of the actor system at the other end; null if the message is no handshake.</summary>
-    public static Address? Of(ReadOnlySpan<byte> message)
+    /// <summary>The actor system at the other end; null if the message is no handshake.</summary>
+    public static HandshakeOrigin? Of(ReadOnlySpan<byte> message)
     {
         try
         {
-            var address = Field(Field(Field(ByteString.CopyFrom(message), Instruction), Handshake), Address);
+            var handshake = Field(Field(ByteString.CopyFrom(message), Instruction), Handshake);
+            var address = Field(handshake, Origin);
             if (address.IsEmpty) return null;
             var input = address.CreateCodedInput();
             var (system, host, port) = ("", "", 0);
@@ -36,7 +39,8 @@ internal static class HandshakeOrigin
                         break;
                 }
             }
-            return host.Length > 0 && port > 0 ? new Address("akka.tcp", system, host, port) : null;
+            var uid = Find(handshake, OriginUid, WireFormat.WireType.Fixed64)?.ReadFixed64() ?? 0;
+            return host.Length > 0 && port > 0 ? new HandshakeOrigin(new Address("akka.tcp", system, host, port), uid) : null;
         }
         catch (InvalidProtocolBufferException)
         {
@@ -44,15 +48,18 @@ internal static class HandshakeOrigin
         }
     }
 
-    private static ByteString Field(ByteString message, int number)
+    private static ByteString Field(ByteString message, int number) =>
+        Find(message, number, WireFormat.WireType.LengthDelimited)?.ReadBytes() ?? ByteString.Empty;
+
+    /// <summary>Stands before the value of a field; null if the message has none.</summary>
+    private static CodedInputStream? Find(ByteString message, int number, WireFormat.WireType type)
     {
         var input = message.CreateCodedInput();
         while (input.ReadTag() is var tag and not 0)
         {
-            if (WireFormat.GetTagFieldNumber(tag) == number && WireFormat.GetTagWireType(tag) == WireFormat.WireType.LengthDelimited)
-                return input.ReadBytes();
+            if (tag == WireFormat.MakeTag(number, type)) return input;
             input.SkipLastField();
         }
-        return ByteString.Empty;
+        return null;
     }
 }

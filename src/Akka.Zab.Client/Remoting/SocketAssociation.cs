@@ -52,13 +52,24 @@ internal sealed class SocketAssociation : AssociationHandle
     public Task<Exception?> Ended { get; }
 
     /// <summary>The actor system at the other end, as it calls itself; null until it has.</summary>
-    public Address? Origin { get; private set; }
+    public HandshakeOrigin? Origin { get; private set; }
+
+    /// <summary>Called when Akka.Remote gives this connection up, but neither stops nor shuts the peer out.</summary>
+    public Action? GivenUp { get; set; }
+
+    /// <summary>What it writes then: an instruction (2) of the kind DISASSOCIATE (1 = 2).</summary>
+    public static ReadOnlySpan<byte> Farewell => [0x12, 2, 0x08, 2];
 
     /// <summary>Ends it as if the peer had.</summary>
     public void Break() => _socket.Dispose();
 
     /// <inheritdoc/>
-    public override bool Write(ByteString payload) => _queue.Add(payload.Span);
+    public override bool Write(ByteString payload)
+    {
+        // Not in Disassociate, which is called for connections that have failed, too.
+        if (payload.Span.SequenceEqual(Farewell)) GivenUp?.Invoke();
+        return _queue.Add(payload.Span);
+    }
 
     /// <inheritdoc/>
     [Obsolete("Akka.Remote calls it with a reason.")]

@@ -88,7 +88,9 @@ internal sealed class SocketTransport : Akka.Remote.Transport.Transport
         limit.CancelAfter(_settings.Patience);
         try
         {
-            return Open(remoteAddress, await ConnectAsync(remoteAddress, limit.Token).ConfigureAwait(false));
+            var association = Open(remoteAddress, await ConnectAsync(remoteAddress, limit.Token).ConfigureAwait(false));
+            association.GivenUp = () => EndCrossed(association);
+            return association;
         }
         catch (OperationCanceledException)
         {
@@ -158,8 +160,21 @@ internal sealed class SocketTransport : Akka.Remote.Transport.Transport
         var peers = others.Select(static other => (other.Host, other.Port)).ToHashSet();
         foreach (var association in _associations.Keys)
         {
-            var peer = association.Origin ?? association.RemoteAddress;
+            var peer = association.Origin?.Address ?? association.RemoteAddress;
             if (peers.Contains((peer.Host, peer.Port))) association.Break();
+        }
+    }
+
+    /// <summary>
+    /// Ends the other connections with the actor system to which Akka.Remote has given up its own. Where both had connected, that
+    /// system reads from this one's only, and never goes back to another.
+    /// </summary>
+    private void EndCrossed(SocketAssociation own)
+    {
+        if (own.Origin is not { } peer) return;
+        foreach (var other in _associations.Keys)
+        {
+            if (!ReferenceEquals(other, own) && other.Origin == peer) other.Break();
         }
     }
 

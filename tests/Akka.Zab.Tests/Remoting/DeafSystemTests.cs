@@ -39,11 +39,47 @@ public sealed class DeafSystemTests : IAsyncLifetime
         await UntilHeardAsync(stays, AddressOf(restarted));
     }
 
+    /// <summary>Akka.Remote closes its own connection then, and forgets nothing; the other has begun to read from it.</summary>
+    [Fact]
+    public async Task On_this_transport_they_do_so_too_if_both_connections_stand_before_the_restart_is_noticed()
+    {
+        var (stays, restarted, held) = await BeginToConnectAsync(typeof(SocketTransport).AssemblyQualifiedName!);
+        var manager = HeldTransport.HoldManager(stays);
+        await manager.Begun.WaitAsync(Patience);
+        using var here = Associations(stays);
+        using var there = Associations(restarted);
+        Someone(restarted, AddressOf(stays)).Tell("connect", ActorRefs.NoSender);
+        Assert.False(await IsInboundAsync(there));
+        held.Release();
+        Assert.True(await IsInboundAsync(there));
+        Assert.False(await IsInboundAsync(here));
+
+        manager.Release();
+
+        await UntilHeardAsync(restarted, AddressOf(stays));
+        await UntilHeardAsync(stays, AddressOf(restarted));
+    }
+
+    /// <summary>The connection from the other is there first, and ends the attempt from here, but not what it has opened.</summary>
     private async Task<(ActorSystem Stays, ActorSystem Restarted)> ConnectToEachOtherAsync(string transport)
+    {
+        var (stays, restarted, held) = await BeginToConnectAsync(transport);
+        using var givenUp = Inbox.Create(stays);
+        stays.EventStream.Subscribe(givenUp.Receiver, typeof(DisassociatedEvent));
+        await UntilHeardAsync(restarted, AddressOf(stays));
+        await givenUp.ReceiveAsync(Patience);
+        using var there = Associations(restarted);
+        held.Release();
+        Assert.True(await IsInboundAsync(there));
+        return (stays, restarted);
+    }
+
+    /// <summary>One is started again, and the other opens a connection to it that is held back.</summary>
+    private async Task<(ActorSystem Stays, ActorSystem Restarted, HeldTransport.Held Held)> BeginToConnectAsync(string transport)
     {
         var stays = Start(FreePorts.One(), transport);
         var restarts = Start(FreePorts.One(), transport);
-        var (here, there) = (AddressOf(stays), AddressOf(restarts));
+        var there = AddressOf(restarts);
         await UntilHeardAsync(stays, there);
         // Only a second message is sure to pass after Akka.Remote has noted who is there, and so knows a restart for one.
         await UntilHeardAsync(stays, there);
@@ -55,7 +91,6 @@ public sealed class DeafSystemTests : IAsyncLifetime
         await restarts.Terminate().WaitAsync(Patience);
         restarts = Start(there.Port!.Value, transport);
 
-        // Both connect. The connection from the other is there first, and ends the attempt from here, but not what it has opened.
         var held = HeldTransport.HoldNext(stays);
         using var patience = new CancellationTokenSource(Patience);
         while (!held.Begun.IsCompleted)
@@ -65,13 +100,18 @@ public sealed class DeafSystemTests : IAsyncLifetime
             await Task.WhenAny(held.Begun, Task.Delay(20, patience.Token));
             patience.Token.ThrowIfCancellationRequested();
         }
-        await UntilHeardAsync(restarts, here);
-        using var connected = Inbox.Create(restarts);
-        restarts.EventStream.Subscribe(connected.Receiver, typeof(AssociatedEvent));
-        held.Release();
-        Assert.True(((AssociatedEvent)await connected.ReceiveAsync(Patience)).IsInbound);
-        return (stays, restarts);
+        return (stays, restarts, held);
     }
+
+    private static Inbox Associations(ActorSystem of)
+    {
+        var inbox = Inbox.Create(of);
+        of.EventStream.Subscribe(inbox.Receiver, typeof(AssociatedEvent));
+        return inbox;
+    }
+
+    private static async Task<bool> IsInboundAsync(Inbox associations) =>
+        ((AssociatedEvent)await associations.ReceiveAsync(Patience)).IsInbound;
 
     private static async Task UntilHeardAsync(ActorSystem from, Address to)
     {

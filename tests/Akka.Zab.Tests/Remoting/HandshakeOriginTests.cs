@@ -7,15 +7,8 @@ namespace Akka.Zab.Tests.Remoting;
 public sealed class HandshakeOriginTests
 {
     [Fact]
-    public void A_handshake_names_the_actor_system_that_it_comes_from()
-    {
-        // An instruction (2) of the kind ASSOCIATE (1 = 1) with a handshake (2), whose origin (1) has system, host, port.
-        byte[] origin = [0x0a, 3, (byte)'z', (byte)'a', (byte)'b', 0x12, 2, (byte)'h', (byte)'1', 0x18, 0xd3, 0x1f];
-        byte[] handshake = [0x0a, (byte)origin.Length, .. origin, 0x11, 1, 2, 3, 4, 5, 6, 7, 8];
-        byte[] instruction = [0x08, 1, 0x12, (byte)handshake.Length, .. handshake];
-        Assert.Equal(
-            new Address("akka.tcp", "zab", "h1", 4051), HandshakeOrigin.Of([0x12, (byte)instruction.Length, .. instruction]));
-    }
+    public void A_handshake_names_the_actor_system_that_it_comes_from() => Assert.Equal(
+        new HandshakeOrigin(new Address("akka.tcp", "zab", "h1", 4051), 0x0807060504030209), HandshakeOrigin.Of(Handshake(9)));
 
     [Theory]
     [InlineData("")]
@@ -25,4 +18,14 @@ public sealed class HandshakeOriginTests
     [InlineData("FFFFFFFFFFFFFFFFFFFFFF")]
     public void Whatever_else_comes_names_nobody(string message) =>
         Assert.Null(HandshakeOrigin.Of(Convert.FromHexString(message)));
+
+    /// <summary>The first message of one actor system, which has another uid for each of its lives.</summary>
+    internal static byte[] Handshake(byte life)
+    {
+        // An instruction (2) of the kind ASSOCIATE (1 = 1) with a handshake (2): an origin (1) of system, host, port; a uid (2).
+        byte[] origin = [0x0a, 3, (byte)'z', (byte)'a', (byte)'b', 0x12, 2, (byte)'h', (byte)'1', 0x18, 0xd3, 0x1f];
+        byte[] handshake = [0x0a, (byte)origin.Length, .. origin, 0x11, life, 2, 3, 4, 5, 6, 7, 8];
+        byte[] instruction = [0x08, 1, 0x12, (byte)handshake.Length, .. handshake];
+        return [0x12, (byte)instruction.Length, .. instruction];
+    }
 }

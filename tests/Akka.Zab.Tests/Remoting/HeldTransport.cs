@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Remote;
 using Akka.Remote.Transport;
 using Google.Protobuf;
 
@@ -30,6 +31,21 @@ internal sealed class HeldTransport(ActorSystem system, Config config) : Transpo
     /// <summary>The next connection that this actor system opens carries nothing until it is released.</summary>
     public static Held HoldNext(ActorSystem from) => Holding[from] = new Held();
 
+    /// <summary>The actor of Akka.Remote that decides on all connections takes no message until it is released.</summary>
+    public static Held HoldManager(ActorSystem of)
+    {
+        var held = new Held();
+        _ = ((RemoteActorRefProvider)((ExtendedActorSystem)of).Provider).Transport.ManagementCommand(held);
+        return held;
+    }
+
+    // That actor calls this itself.
+    public override Task<bool> ManagementCommand(object message)
+    {
+        ((Held)message).Block();
+        return Task.FromResult(true);
+    }
+
     public override Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen() => _inner.Listen();
 
     public override bool IsResponsibleFor(Address remote) => _inner.IsResponsibleFor(remote);
@@ -42,16 +58,23 @@ internal sealed class HeldTransport(ActorSystem system, Config config) : Transpo
 
     public override Task<bool> Shutdown() => _inner.Shutdown();
 
-    /// <summary>A connection that is held back.</summary>
+    /// <summary>A connection or an actor that is held back.</summary>
     public sealed class Held
     {
         private readonly TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
         private readonly TaskCompletionSource _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        /// <summary>Ends when it was to carry something.</summary>
+        /// <summary>Ends when it was to go on.</summary>
         public Task Begun => _begun.Task;
 
         public void Release() => _released.SetResult();
+
+        public void Block()
+        {
+            _begun.SetResult();
+            // Not for ever: the actor system of a test that has failed must be able to end.
+            _released.Task.Wait(TimeSpan.FromSeconds(30));
+        }
 
         public void Write(Action write)
         {

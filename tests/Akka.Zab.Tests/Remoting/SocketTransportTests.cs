@@ -68,6 +68,33 @@ public sealed class SocketTransportTests : IAsyncLifetime
         await there.DisassociatedAsync();
     }
 
+    /// <summary>A system that was started again has a connection that is right, although that to its former life ends.</summary>
+    [Fact]
+    public async Task A_connection_that_is_given_up_takes_with_it_those_from_the_same_life_of_its_peer_and_no_others()
+    {
+        await using var server = await End.OpenAsync(_system);
+        await using var peer = await End.OpenAsync(_system);
+        var own = await server.ConnectAsync(peer.Address);
+        await GreetAsync(await peer.AcceptedAsync(), own, life: 1);
+        var crossed = await peer.ConnectAsync(server.Address);
+        await GreetAsync(crossed, await server.AcceptedAsync(), life: 1);
+        var later = await peer.ConnectAsync(server.Address);
+        var laterHere = await server.AcceptedAsync();
+        await GreetAsync(later, laterHere, life: 2);
+
+        Assert.True(own.Handle.Write(ByteString.CopyFrom(SocketAssociation.Farewell)));
+
+        await crossed.DisassociatedAsync();
+        await GreetAsync(later, laterHere, life: 2);
+
+        static async Task GreetAsync(Link from, Link to, byte life)
+        {
+            var handshake = ByteString.CopyFrom(HandshakeOriginTests.Handshake(life));
+            Assert.True(from.Handle.Write(handshake));
+            Assert.Equal(handshake, await to.ReceiveAsync());
+        }
+    }
+
     [Fact]
     public async Task Thousands_of_small_messages_from_several_threads_keep_the_order_of_each()
     {
