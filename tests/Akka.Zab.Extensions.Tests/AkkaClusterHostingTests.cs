@@ -39,7 +39,14 @@ public sealed class AkkaClusterHostingTests : IAsyncLifetime
             .GetRequiredService<IRequiredActor<Only>>().ActorRef.Ask<string>("where?", OneServer.Patience)));
         Assert.Single(answers.Distinct());
         await using var zab = await ZabClient.ConnectAsync(systems[0]);
-        Assert.Single((await zab.GetChildrenAsync("/leases")).Names);
+        string[] names = [];
+        await OneServer.UntilAsync(async () =>
+        {
+            names = [.. (await zab.GetChildrenAsync("/leases")).Names];
+            // Whoever makes a lease tries at once whether it can create a znode there, and deletes that again.
+            return !names.Any(static name => name.StartsWith("trial-", StringComparison.Ordinal));
+        });
+        Assert.StartsWith("orders-singleton-", Assert.Single(names));
     }
 
     private IHost Application(int id)
