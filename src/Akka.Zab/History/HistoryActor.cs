@@ -159,9 +159,7 @@ internal sealed partial class HistoryActor : UntypedPersistentActor
     {
         lastIssued = append.Batch.LastZxid;
         var began = BeginAppend(append.Batch);
-        PersistAsync(
-            new BatchAppended(append.Batch.FirstZxid, append.Batch.LastZxid, append.Batch.Bytes, append.Committed),
-            row => EndAppend(row, append.Number, began));
+        PersistAsync(BatchAppended.Of(append.Batch, append.Committed), row => EndAppend(row, append.Number, began));
     }
 
     private void EndRecovery()
@@ -232,7 +230,7 @@ internal sealed partial class HistoryActor : UntypedPersistentActor
         if (before is not null)
             rows.Add(before);
         foreach (var batch in establish.Batches)
-            rows.Add(new BatchAppended(batch.FirstZxid, batch.LastZxid, batch.Bytes, 0));
+            rows.Add(BatchAppended.Of(batch));
         // What replaces all of history deletes the row that said so before.
         var changed = new VoteChanged(establish.Vote, establish.EnsembleId);
         if (before is HistoryReplaced || changed != (vote ?? VoteChanged.Unsaid))

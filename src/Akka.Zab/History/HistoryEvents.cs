@@ -28,6 +28,10 @@ internal sealed record VoteChanged(VoteState Vote, long EnsembleId) : HistoryEve
 /// <param name="Committed">What was known to be committed.</param>
 internal sealed record BatchAppended(long FirstZxid, long LastZxid, ReadOnlyMemory<byte> Bytes, long Committed) : HistoryEvent
 {
+    /// <summary>The row of a batch, which shares its bytes.</summary>
+    public static BatchAppended Of(TxnBatch batch, long committed = 0) =>
+        new(batch.FirstZxid, batch.LastZxid, batch.Bytes, committed);
+
     /// <summary>The batch, with bytes of its own.</summary>
     public TxnBatch ToBatch() => new(FirstZxid, LastZxid, Bytes.ToArray());
 }

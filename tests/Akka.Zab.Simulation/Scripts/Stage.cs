@@ -120,7 +120,7 @@ internal sealed partial class Stage : IDisposable
             var encoder = new BatchEncoder();
             encoder.Add(txn);
             var batch = encoder.Finish();
-            rows.Add(new BatchAppended(batch.FirstZxid, batch.LastZxid, batch.Bytes, ScriptText.Zxid(committed)));
+            rows.Add(BatchAppended.Of(batch, ScriptText.Zxid(committed)));
         }
 
         disk.Put(new EpochAccepted(accepted));

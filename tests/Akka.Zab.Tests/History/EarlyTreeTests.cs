@@ -63,7 +63,7 @@ public sealed class EarlyTreeTests : Akka.TestKit.Xunit2.TestKit
         var taken = Save();
         var loader = Load();
         var batch = Trees.LargeBatch(1, 1, 5);
-        loader.Tell(new TreeLoader.Apply([new BatchAppended(batch.FirstZxid, batch.LastZxid, batch.Bytes, 0)]));
+        loader.Tell(new TreeLoader.Apply([BatchAppended.Of(batch)]));
         loader.Tell(new TreeLoader.Want(taken));
         Assert.Equal(batch.LastZxid, history.ExpectMsg<SnapshotLoader.Loaded>(Patience).Tree.LastZxid);
     }

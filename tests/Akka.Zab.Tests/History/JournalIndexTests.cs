@@ -125,7 +125,7 @@ public class JournalIndexTests
     {
         var batch = Batch(epoch, first, last);
         lengths.Add(batch.Bytes.Length);
-        index.Append(++row, new BatchAppended(batch.FirstZxid, batch.LastZxid, batch.Bytes, 0), keep: true);
+        index.Append(++row, BatchAppended.Of(batch), keep: true);
     }
 
     private long Bytes(int from, int to) => lengths.Take(to).Skip(from).Sum();

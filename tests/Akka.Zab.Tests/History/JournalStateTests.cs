@@ -106,10 +106,6 @@ public class JournalStateTests
             state.Apply(next, ++row, keep: true);
     }
 
-    private static BatchAppended Appended(int epoch, uint first, uint last, uint committed = 0)
-    {
-        var batch = Batch(epoch, first, last);
-        return new BatchAppended(
-            batch.FirstZxid, batch.LastZxid, batch.Bytes, committed == 0 ? 0 : Zxid.Of(epoch, committed));
-    }
+    private static BatchAppended Appended(int epoch, uint first, uint last, uint committed = 0) =>
+        BatchAppended.Of(Batch(epoch, first, last), committed == 0 ? 0 : Zxid.Of(epoch, committed));
 }

@@ -152,8 +152,7 @@ public class TreeLoaderTests : Akka.TestKit.Xunit2.TestKit
         Assert.Equal(Other.LastZxid, history.ExpectMsg<SnapshotLoader.Loaded>().Tree.LastZxid);
     }
 
-    private static TreeLoader.Apply Apply(TxnBatch batch) =>
-        new([new BatchAppended(batch.FirstZxid, batch.LastZxid, batch.Bytes, 0)]);
+    private static TreeLoader.Apply Apply(TxnBatch batch) => new([BatchAppended.Of(batch)]);
 
     private sealed class GoneMemory : MemoryManager<byte>
     {

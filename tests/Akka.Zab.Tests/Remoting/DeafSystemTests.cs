@@ -46,8 +46,8 @@ public sealed class DeafSystemTests : IAsyncLifetime
         var (stays, restarted, held) = await BeginToConnectAsync(typeof(SocketTransport).AssemblyQualifiedName!);
         var manager = HeldTransport.HoldManager(stays);
         await manager.Begun.WaitAsync(Patience);
-        using var here = Associations(stays);
-        using var there = Associations(restarted);
+        using var here = Events<AssociatedEvent>(stays);
+        using var there = Events<AssociatedEvent>(restarted);
         Someone(restarted, AddressOf(stays)).Tell("connect", ActorRefs.NoSender);
         Assert.False(await IsInboundAsync(there));
         held.Release();
@@ -64,11 +64,10 @@ public sealed class DeafSystemTests : IAsyncLifetime
     private async Task<(ActorSystem Stays, ActorSystem Restarted)> ConnectToEachOtherAsync(string transport)
     {
         var (stays, restarted, held) = await BeginToConnectAsync(transport);
-        using var givenUp = Inbox.Create(stays);
-        stays.EventStream.Subscribe(givenUp.Receiver, typeof(DisassociatedEvent));
+        using var givenUp = Events<DisassociatedEvent>(stays);
         await UntilHeardAsync(restarted, AddressOf(stays));
         await givenUp.ReceiveAsync(Patience);
-        using var there = Associations(restarted);
+        using var there = Events<AssociatedEvent>(restarted);
         held.Release();
         Assert.True(await IsInboundAsync(there));
         return (stays, restarted);
@@ -84,8 +83,7 @@ public sealed class DeafSystemTests : IAsyncLifetime
         // Only a second message is sure to pass after Akka.Remote has noted who is there, and so knows a restart for one.
         await UntilHeardAsync(stays, there);
         // The connection breaks first, so this one learns nothing of the other's end.
-        using var broken = Inbox.Create(stays);
-        stays.EventStream.Subscribe(broken.Receiver, typeof(DisassociatedEvent));
+        using var broken = Events<DisassociatedEvent>(stays);
         SocketTransport.ConnectAnew(stays, [there]);
         await broken.ReceiveAsync(Patience);
         await restarts.Terminate().WaitAsync(Patience);
@@ -103,10 +101,10 @@ public sealed class DeafSystemTests : IAsyncLifetime
         return (stays, restarts, held);
     }
 
-    private static Inbox Associations(ActorSystem of)
+    private static Inbox Events<T>(ActorSystem of)
     {
         var inbox = Inbox.Create(of);
-        of.EventStream.Subscribe(inbox.Receiver, typeof(AssociatedEvent));
+        of.EventStream.Subscribe(inbox.Receiver, typeof(T));
         return inbox;
     }
 
