@@ -41,6 +41,7 @@ internal static class Wiring
             History = history,
             Replica = replica,
             Sessions = sessions,
+            DataFolder = settings.DataFolder,
             Frame = frame,
             Metrics = metrics ?? MemberMetrics.None,
             Random = new Unguessable(),

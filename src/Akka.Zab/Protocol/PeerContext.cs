@@ -57,6 +57,9 @@ internal sealed class PeerContext
     /// <summary>The session registry.</summary>
     public required IActorRef Sessions { get; init; }
 
+    /// <summary>The server's data folder, for error messages.</summary>
+    public string DataFolder { get; init; } = "";
+
     /// <summary>The largest frame that this actor system takes, in bytes.</summary>
     public int Frame { get; init; } = FrameSize.Least;
 

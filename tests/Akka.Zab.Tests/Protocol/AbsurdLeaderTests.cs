@@ -8,15 +8,17 @@ namespace Akka.Zab.Tests.Protocol;
 /// <summary>What a leader says that cannot be: the follower gives up the link, and its journal gets nothing of it.</summary>
 public class AbsurdLeaderTests : FollowerTest
 {
+    private const int FarAhead = MessageCheck.MaxAhead + 100;
+
     [Theory]
     [InlineData(int.MaxValue)]
-    [InlineData(MessageCheck.MaxAhead + 100)]
+    [InlineData(FarAhead)]
     [InlineData(0)]
     [InlineData(-1)]
     public void An_absurd_epoch_is_not_promised(int epoch)
     {
         Elect();
-        Send(new LeaderInfo(link, ++sent, ProtocolVersion.Current, epoch));
+        Send(new LeaderInfo(link, ++sent, ProtocolVersion.Current, epoch == FarAhead ? ClockEpoch + epoch : epoch));
         AssertLooking();
         ExpectNothing(Journal);
     }

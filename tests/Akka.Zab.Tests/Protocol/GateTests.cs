@@ -77,7 +77,7 @@ public class GateTests : LeaderTest
     public void A_join_with_an_absurd_epoch_neither_ends_the_leader_nor_gets_into_the_journal(int epoch)
     {
         Elect();
-        Join(1, epoch);
+        Join(1, epoch == Ahead + 1 ? ClockEpoch + epoch : epoch);
         Assert.Equal(ServerRole.Leading, Status().Role);
         ExpectNothing(Journal);
         Join(2);

@@ -62,6 +62,9 @@ public abstract class PeerTest : TestKit.Xunit2.TestKit
     /// <summary>The peer's clock.</summary>
     private protected VirtualTime Clock { get; }
 
+    /// <summary>The epoch that a restore would continue at now.</summary>
+    protected int ClockEpoch => EpochClock.At(Time.Now.ToUnixTimeMilliseconds());
+
     /// <summary>The number of the last command that the journal was given.</summary>
     protected long LastCommand { get; private set; }
 

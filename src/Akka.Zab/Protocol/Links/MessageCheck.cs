@@ -17,7 +17,14 @@ internal static class MessageCheck
 
     private const int PartsOfWhatIsLeft = 128;
 
+    /// <summary>How far another server's epoch may be above a known one.</summary>
+    public static int Tolerance(int known) => Math.Min(MaxAhead, (int.MaxValue - known) / PartsOfWhatIsLeft);
+
     /// <summary>Why it cannot be true; null if it can.</summary>
+    /// <param name="message">The message.</param>
+    /// <param name="self">This server's id.</param>
+    /// <param name="epoch">The highest epoch that this server has seen, or that of the <see cref="EpochClock"/> if higher.</param>
+    /// <param name="round">This server's election round.</param>
     public static string? WhyNot(IServerMessage message, int self, int epoch, long round) => message switch
     {
         Propose m => OnBatch(m.FirstZxid, m.LastZxid, m.Bytes) ?? OnZxid(m.Committed),
@@ -80,8 +87,8 @@ internal static class MessageCheck
     private static string? OnEnsemble(long id) => id >= 0 ? null : $"there is no ensemble {id}";
 
     private static string? OnEpoch(int epoch, int known) =>
-        epoch >= 0 && epoch - (long)known <= Math.Min(MaxAhead, (int.MaxValue - known) / PartsOfWhatIsLeft)
-            ? null : $"epoch {epoch}, where this server knows of {known}";
+        epoch >= 0 && epoch - (long)known <= Tolerance(known)
+            ? null : $"epoch {epoch}, where this server's history and clock suggest at most {known}";
 
     private static string? OnZxid(long zxid) => zxid >= 0 ? null : $"there is no transaction {Zxid.Text(zxid)}";
 
