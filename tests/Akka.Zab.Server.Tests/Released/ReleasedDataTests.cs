@@ -16,9 +16,11 @@ public class ReleasedDataTests
     private const string Fleeting = "/fleeting";
 
     [Theory]
-    [InlineData("ensemble.tar.br")]
-    [InlineData("single.tar.br")]
-    public async Task What_the_first_release_stored_opens_whole(string archive)
+    [InlineData("96f58f4-ensemble.tar.br")]
+    [InlineData("96f58f4-single.tar.br")]
+    [InlineData("2e507a0-ensemble.tar.br")]
+    [InlineData("2e507a0-single.tar.br")]
+    public async Task What_a_release_stored_opens_whole(string archive)
     {
         var (started, data) = await DevFixture.StartOnAsync(
             folder => ReleasedData.UnpackAsync(archive, folder),

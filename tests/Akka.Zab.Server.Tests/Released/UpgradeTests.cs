@@ -14,7 +14,7 @@ public class UpgradeTests
     public async Task Servers_of_the_first_release_are_replaced_in_turn_and_nobody_has_to_decide_anything()
     {
         await using var servers = new ThreeServers();
-        var data = await ReleasedData.UnpackAsync("ensemble.tar.br", servers.Folder);
+        var data = await ReleasedData.UnpackAsync("96f58f4-ensemble.tar.br", servers.Folder);
 
         // Server 3 is one of the first release still. Its data say nothing of votes, nor do those of the other two.
         servers.Start(1, 2);
