@@ -1,7 +1,6 @@
 using System.Net;
 using System.Text;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using Akka.Event;
 using Akka.Zab.Admin.Commands;
 using Akka.Zab.Admin.Guards;
@@ -103,8 +102,7 @@ internal sealed class Requests(
         }
         if (restores)
         {
-            response.StatusCode = StatusCodes.Status503ServiceUnavailable;
-            await WriteAsync(http, Json, AdminCommands.Begin("restore", NoRestore)).ConfigureAwait(false);
+            await WriteAsync(http, CommandAnswer.Of(StatusCodes.Status503ServiceUnavailable, "restore", NoRestore)).ConfigureAwait(false);
             return;
         }
         if (!HttpMethods.IsGet(request.Method) && !HttpMethods.IsHead(request.Method))
@@ -126,8 +124,8 @@ internal sealed class Requests(
                     static name => $"<a href=\"/commands/{name}\">{name}</a><br/>\n"))).ConfigureAwait(false);
                 break;
             case var _ when path.StartsWith("/commands/", StringComparison.Ordinal):
-                var json = await AdminCommands.RunAsync(path["/commands/".Length..], name => request.Query[name], port.Figures, figures).ConfigureAwait(false);
-                await WriteAsync(http, Json, json).ConfigureAwait(false);
+                var answer = await AdminCommands.RunAsync(path["/commands/".Length..], name => request.Query[name], port.Figures, figures).ConfigureAwait(false);
+                await WriteAsync(http, answer).ConfigureAwait(false);
                 break;
             default:
                 await SayAsync(http, StatusCodes.Status404NotFound, "There is no such page. There are /health/live, /health/ready, /metrics, /commands and /znodes.").ConfigureAwait(false);
@@ -138,9 +136,8 @@ internal sealed class Requests(
     async Task SnapshotAsync(HttpContext http, Caller caller)
     {
         if (await _snapshot.AnswerAsync(http, caller).ConfigureAwait(false) is not var (status, error)) return;
-        http.Response.StatusCode = status;
         if (status == StatusCodes.Status401Unauthorized) http.Response.Headers.WWWAuthenticate = Realm;
-        await WriteAsync(http, Json, AdminCommands.Begin("snapshot", error.Length > 0 ? error : null)).ConfigureAwait(false);
+        await WriteAsync(http, CommandAnswer.Of(status, "snapshot", error.Length > 0 ? error : null)).ConfigureAwait(false);
     }
 
     /// <summary>This takes something from clients, so not everybody on this machine may ask for it.</summary>
@@ -161,9 +158,7 @@ internal sealed class Requests(
         {
             using var body = new StreamReader(http.Request.Body);
             var asked = await body.ReadToEndAsync(http.RequestAborted).ConfigureAwait(false);
-            var json = AdminCommands.Shed(asked, port.Figures);
-            if (json["error"] is not null) http.Response.StatusCode = StatusCodes.Status400BadRequest;
-            await WriteAsync(http, Json, json).ConfigureAwait(false);
+            await WriteAsync(http, AdminCommands.Shed(asked, port.Figures)).ConfigureAwait(false);
         }
     }
 
@@ -197,7 +192,11 @@ internal sealed class Requests(
         return WriteAsync(http, Text, sentence + "\n");
     }
 
-    static Task WriteAsync(HttpContext http, string type, JsonObject json) => WriteAsync(http, type, json.ToJsonString(_indented));
+    static Task WriteAsync(HttpContext http, CommandAnswer answer)
+    {
+        http.Response.StatusCode = answer.Status;
+        return WriteAsync(http, Json, answer.Json.ToJsonString(_indented));
+    }
 
     static async Task WriteAsync(HttpContext http, string type, string text)
     {

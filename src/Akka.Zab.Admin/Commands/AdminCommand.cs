@@ -10,4 +10,8 @@ namespace Akka.Zab.Admin.Commands;
 /// <param name="Write">Adds to the answer what the server says.</param>
 /// <param name="NeedsServing">Whether it is answered only while the server serves.</param>
 internal sealed record AdminCommand(
-    string Name, string[] Aliases, FourLetterWord Word, Action<ServerSnapshot, JsonObject> Write, bool NeedsServing = true);
+    string Name, string[] Aliases, FourLetterWord Word, Action<ServerSnapshot, JsonObject> Write, bool NeedsServing = true)
+{
+    /// <summary>True if the command resets statistics; otherwise it only reports.</summary>
+    public bool Resets { get; init; }
+}

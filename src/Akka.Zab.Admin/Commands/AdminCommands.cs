@@ -6,6 +6,7 @@ using Akka.Zab.Client;
 using Akka.Zab.Protocol;
 using Akka.Zab.ZooKeeper.Connections;
 using Akka.Zab.ZooKeeper.Words;
+using Microsoft.AspNetCore.Http;
 
 namespace Akka.Zab.Admin.Commands;
 
@@ -15,10 +16,13 @@ namespace Akka.Zab.Admin.Commands;
 /// </summary>
 internal static class AdminCommands
 {
+    /// <summary>ZooKeeper's error text, which its clients compare.</summary>
+    public const string NotServing = "This ZooKeeper instance is not currently serving requests";
+
     static readonly AdminCommand[] _all =
     [
         new("configuration", ["conf", "config"], FourLetterWord.Conf, ServerAnswers.Configuration),
-        new("connection_stat_reset", ["crst"], FourLetterWord.Crst, Nothing),
+        new("connection_stat_reset", ["crst"], FourLetterWord.Crst, Nothing) { Resets = true },
         new("connections", ["cons"], FourLetterWord.Cons, ServerAnswers.Connections),
         new("dirs", [], FourLetterWord.Dirs, (server, json) => Lines(FourLetterWord.Dirs, server, ": ", json)),
         new("dump", [], FourLetterWord.Dump, SessionsAndWatches.Dump),
@@ -30,12 +34,12 @@ internal static class AdminCommands
         new("last_snapshot", ["lsnp"], FourLetterWord.Dirs, ServerAnswers.LastSnapshot),
         new("leader", ["lead"], FourLetterWord.Isro, ServerAnswers.Leader),
         new("monitor", ["mntr"], FourLetterWord.Mntr, (server, json) => Lines(FourLetterWord.Mntr, server, "\t", json)),
-        new("observer_connection_stat_reset", ["orst"], FourLetterWord.Isro, Nothing),
+        new("observer_connection_stat_reset", ["orst"], FourLetterWord.Isro, Nothing) { Resets = true },
         new("observers", ["obsr"], FourLetterWord.Isro, ServerAnswers.Observers),
         new("ruok", [], FourLetterWord.Isro, Nothing),
         new("server_stats", ["srvr"], FourLetterWord.Srvr, ServerAnswers.Stats),
         new("set_trace_mask", ["stmk"], FourLetterWord.Stmk, Nothing, false),
-        new("stat_reset", ["srst"], FourLetterWord.Srst, Nothing),
+        new("stat_reset", ["srst"], FourLetterWord.Srst, Nothing) { Resets = true },
         new("stats", ["stat"], FourLetterWord.Stat, (server, json) =>
         {
             ServerAnswers.Stats(server, json);
@@ -61,22 +65,22 @@ internal static class AdminCommands
     /// <param name="argument">The value of a parameter; null if it is not given.</param>
     /// <param name="port">Tells how the server is.</param>
     /// <param name="figures">What it has measured.</param>
-    public static async Task<JsonObject> RunAsync(string name, Func<string, string?> argument, ClientPort port, Figures figures)
+    public static async Task<CommandAnswer> RunAsync(string name, Func<string, string?> argument, ClientPort port, Figures figures)
     {
-        if (!_byName.TryGetValue(name, out var command))
-        {
-            var meant = Suggestion.For(name, _byName.Keys);
-            return Begin(name, $"Unknown command: {name}{(meant is null ? "" : $"; did you mean {meant}?")}");
-        }
+        if (!_byName.TryGetValue(name, out var command)) return Unknown(name);
         if (command.Word is FourLetterWord.Gtmk or FourLetterWord.Stmk) return await TraceMaskAsync(command, argument, port).ConfigureAwait(false);
         var server = await port.DescribeAsync(command.Word).ConfigureAwait(false);
         if (server is null || (command.NeedsServing && !server.AnswersWords))
-            return Begin(command.Name, "This ZooKeeper instance is not currently serving requests");
-        var json = Begin(command.Name, null);
+        {
+            // Liveness probes and monitoring agents rely on ZooKeeper's 200: a failure status would restart servers in an election.
+            return CommandAnswer.Of(command.Resets ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status200OK, command.Name, NotServing);
+        }
+        var answer = CommandAnswer.Ok(command.Name);
+        var json = answer.Json;
         command.Write(server, json);
         if (command.Word == FourLetterWord.Mntr) figures.Tell((figure, value) => json.TryAdd(figure, ServerAnswers.Number(value)));
         if (command.Word is FourLetterWord.Srvr or FourLetterWord.Stat) ServerAnswers.Measured(figures, json);
-        return json;
+        return answer;
     }
 
     /// <summary>
@@ -84,7 +88,7 @@ internal static class AdminCommands
     /// </summary>
     /// <param name="asked">What it is to be: <c>{"percentage": 10}</c>.</param>
     /// <param name="port">Has the connections.</param>
-    public static JsonObject Shed(string asked, ClientPort port)
+    public static CommandAnswer Shed(string asked, ClientPort port)
     {
         const string name = "shed_connections";
         int percentage;
@@ -96,29 +100,40 @@ internal static class AdminCommands
         {
             percentage = -1;
         }
-        if (percentage is < 0 or > 100) return Begin(name, "This needs {\"percentage\": N} with N from 0 to 100.");
-        var json = Begin(name, null);
-        json["percentage_requested"] = percentage;
-        json["connections_shed"] = port.Shed(percentage);
-        return json;
+        if (percentage is < 0 or > 100)
+            return CommandAnswer.Of(StatusCodes.Status400BadRequest, name, "This needs {\"percentage\": N} with N from 0 to 100.");
+        var answer = CommandAnswer.Ok(name);
+        answer.Json["percentage_requested"] = percentage;
+        answer.Json["connections_shed"] = port.Shed(percentage);
+        return answer;
     }
 
-    /// <summary>What every answer begins with.</summary>
-    public static JsonObject Begin(string command, string? error) => new() { ["command"] = command, ["error"] = error };
+    /// <summary>
+    /// ZooKeeper keeps the status 200 for an unknown command, for its existing clients. A misspelt <c>snapshot</c> gets 404,
+    /// so that the error text is not saved as a backup.
+    /// </summary>
+    static CommandAnswer Unknown(string name)
+    {
+        const string snapshot = "snapshot";
+        var meant = name.StartsWith("snap", StringComparison.OrdinalIgnoreCase) ? snapshot : Suggestion.For(name, _byName.Keys.Append(snapshot));
+        return CommandAnswer.Of(
+            meant == snapshot ? StatusCodes.Status404NotFound : StatusCodes.Status200OK, name,
+            $"Unknown command: {name}{(meant is null ? "" : $"; did you mean {meant}?")}");
+    }
 
-    static async Task<JsonObject> TraceMaskAsync(AdminCommand command, Func<string, string?> argument, ClientPort port)
+    static async Task<CommandAnswer> TraceMaskAsync(AdminCommand command, Func<string, string?> argument, ClientPort port)
     {
         long? mask = null;
         if (command.Word == FourLetterWord.Stmk)
         {
             if (!long.TryParse(argument("traceMask"), CultureInfo.InvariantCulture, out var asked))
-                return Begin(command.Name, "setTraceMask requires long traceMask argument");
+                return CommandAnswer.Of(StatusCodes.Status400BadRequest, command.Name, "setTraceMask requires long traceMask argument");
             mask = asked;
         }
-        var json = Begin(command.Name, null);
-        json["tracemask"] = long.Parse(
+        var answer = CommandAnswer.Ok(command.Name);
+        answer.Json["tracemask"] = long.Parse(
             await port.AskAsync(new WordCommand(command.Word, mask)).ConfigureAwait(false), CultureInfo.InvariantCulture);
-        return json;
+        return answer;
     }
 
     static void Nothing(ServerSnapshot server, JsonObject json)

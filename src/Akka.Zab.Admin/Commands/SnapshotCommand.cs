@@ -31,8 +31,8 @@ internal sealed class SnapshotCommand(Zab member, TimeSpan interval, TimeProvide
                 ? (StatusCodes.Status401Unauthorized, "Log in as the superuser: a snapshot contains the data of all znodes.")
                 : (StatusCodes.Status403Forbidden, "Only the superuser gets a snapshot, because it contains the data of all znodes.");
         }
-        if (!member.WhenServingAsync().IsCompletedSuccessfully)
-            return (StatusCodes.Status200OK, "This ZooKeeper instance is not currently serving requests");
+        if (member.WhenStopped.IsCompleted || !member.WhenServingAsync().IsCompletedSuccessfully)
+            return (StatusCodes.Status503ServiceUnavailable, $"{AdminCommands.NotServing}: it has no leader. Ask another server, or retry later.");
         if (!Admits(out var wait))
         {
             http.Response.Headers.RetryAfter = ((long)Math.Ceiling(wait.TotalSeconds)).ToString(CultureInfo.InvariantCulture);
@@ -52,6 +52,7 @@ internal sealed class SnapshotCommand(Zab member, TimeSpan interval, TimeProvide
                 : (StatusCodes.Status500InternalServerError, "The snapshot is not written yet. If it cannot be, this server's log says why.");
         }
         http.Response.ContentType = "application/octet-stream";
+        // The length lets a client tell an interrupted download from a complete one.
         http.Response.ContentLength = length;
         http.Response.Headers.ContentDisposition = $"attachment; filename=\"snapshot.{tree.LastZxid:x}\"";
         if (!HttpMethods.IsHead(http.Request.Method))

@@ -41,7 +41,8 @@ internal sealed class AdminServer : IAsyncDisposable
     /// <summary>Starts it; returns when it serves.</summary>
     /// <param name="settings">HOCON, over the test's own.</param>
     /// <param name="hasPages">Whether it has the console, too.</param>
-    public static async Task<AdminServer> StartAsync(string settings = "", bool hasPages = false)
+    /// <param name="serves">False if the settings keep it from serving; then it is not waited for.</param>
+    public static async Task<AdminServer> StartAsync(string settings = "", bool hasPages = false, bool serves = true)
     {
         var folder = Directory.CreateTempSubdirectory("zab-admin-").FullName;
         // The metrics of several members in one process are told apart by their ids.
@@ -58,7 +59,7 @@ internal sealed class AdminServer : IAsyncDisposable
               """)));
         try
         {
-            await Zab.Get(system).WhenServingAsync().WaitAsync(_patience);
+            if (serves) await Zab.Get(system).WhenServingAsync().WaitAsync(_patience);
             _ = ZooKeeperPort.Get(system);
             return new AdminServer(folder, system, await AdminPort.OpenAsync(system, figures, hasPages ? ConsolePages.Open : null));
         }
