@@ -41,7 +41,7 @@ public sealed class ZooKeeperPort : IExtension
         system.RegisterOnTermination(() => _ = StopAsync());
     }
 
-    /// <summary>Where the port listens.</summary>
+    /// <summary>Where the port listens: the one without TLS, otherwise the one with TLS. Port 0 if both are disabled.</summary>
     public IPEndPoint Endpoint => _port!.Endpoint;
 
     /// <summary>Where the port with TLS listens; null if there is none.</summary>
@@ -139,7 +139,7 @@ public sealed class ZooKeeperPort : IExtension
         var settings = _settings;
         var ensemble = status.Ensemble;
         return new ServerConfiguration(
-            _port?.Endpoint.Port ?? settings.ClientPort, settings.DataFolder, settings.TickMs,
+            settings.ClientPortEnabled ? _port?.Endpoint.Port ?? settings.ClientPort : -1, settings.DataFolder, settings.TickMs,
             settings.Sessions.MinTimeoutMs, settings.Sessions.MaxTimeoutMs, settings.Peer.InitLimit,
             settings.Peer.SyncLimit, ensemble.Votes(settings.ServerId), ensemble.Quorum.Voters.Count,
             EnsembleText.Of(ensemble.Members, ensemble.Version).Split('\n'))

@@ -20,23 +20,12 @@ internal sealed partial record GivenSettings(
     /// <summary>Reads everything, with a file that is read already.</summary>
     public static GivenSettings Read(Func<SettingsFile> readFile, ServerOptions options)
     {
-        var resolver = new HoconResolver(KnownSettings.Find, Environment.GetEnvironmentVariable);
         try
         {
             var file = readFile();
-            resolver.Add(file.Members);
-            var saysSomething = file.SaysSomething;
-            foreach (var set in options.Sets)
-            {
-                var member = Set(set);
-                saysSomething |= member.Path is ["akka", "zab", ..] or ["akka"];
-                resolver.Add([member]);
-            }
-            if (!saysSomething) throw new RefusedException(file.WhyNothing());
-            if (options.Data is { } data) resolver.Add([DataFolder(data)]);
-            var settings = resolver.Resolve();
-            var values = new AkkaValues(resolver.Referred);
-            return new GivenSettings(values.Fit(settings), values.Problems, [.. file.Notes, .. values.Warnings]);
+            var given = Resolve(file, options);
+            // The command line may name another server than the file myid does.
+            return file.ForServer is { } reread && given.ServerId() is { } id ? Resolve(reread(id), options) : given;
         }
         catch (HoconException e)
         {
@@ -52,6 +41,37 @@ internal sealed partial record GivenSettings(
 
     /// <summary>The settings and sections that a sentence names, of those that were set.</summary>
     public IEnumerable<string> NamesIn(string sentence) => Names(sentence).Select(found => found.Name);
+
+    static GivenSettings Resolve(SettingsFile file, ServerOptions options)
+    {
+        var resolver = new HoconResolver(KnownSettings.Find, Environment.GetEnvironmentVariable);
+        resolver.Add(file.Members);
+        var saysSomething = file.SaysSomething;
+        foreach (var set in options.Sets)
+        {
+            var member = Set(set);
+            saysSomething |= member.Path is ["akka", "zab", ..] or ["akka"];
+            resolver.Add([member]);
+        }
+        if (!saysSomething) throw new RefusedException(file.WhyNothing());
+        if (options.Data is { } data) resolver.Add([DataFolder(data)]);
+        var settings = resolver.Resolve();
+        var values = new AkkaValues(resolver.Referred);
+        return new GivenSettings(values.Fit(settings), values.Problems, [.. file.Notes, .. values.Warnings]);
+    }
+
+    /// <summary>The effective server id; null if the settings are invalid, which planning the server reports.</summary>
+    int? ServerId()
+    {
+        try
+        {
+            return ZabSettings.Read(ToConfig()).ServerId;
+        }
+        catch (ConfigurationException)
+        {
+            return null;
+        }
+    }
 
     Place? PlaceOf(string sentence) => Names(sentence).Select(found => found.Place).FirstOrDefault();
 

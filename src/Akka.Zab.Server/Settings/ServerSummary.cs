@@ -37,7 +37,8 @@ internal static class ServerSummary
             : "no remoting, so no Akka clients");
         yield return Line(
             "ZooKeeper clients",
-            settings.ClientPortEnabled ? running?.Clients ?? $"{settings.ClientHost}:{settings.ClientPort}" : "only with TLS");
+            settings.ClientPortEnabled ? running?.Clients ?? $"{settings.ClientHost}:{settings.ClientPort}"
+                : settings.TlsPort is null ? "no port" : "only with TLS");
         if (settings.TlsPort is { } tls)
             yield return Line(
                 "clients with TLS",

@@ -11,6 +11,9 @@ internal sealed record SettingsFile(string Name, IReadOnlyList<MemberSyntax> Mem
 {
     string Text { get; init; } = "";
 
+    /// <summary>Reads a zoo.cfg again for a server id, on which its ports depend; null for HOCON.</summary>
+    public Func<int, SettingsFile>? ForServer { get; init; }
+
     /// <summary>Whether it has a word on Akka.Zab.</summary>
     public bool SaysSomething => Own.Any() && !IsForClients;
 

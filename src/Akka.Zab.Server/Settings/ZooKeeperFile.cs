@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using Akka.Zab.Protocol;
 using Akka.Zab.Server.Hocon;
+using Line = Akka.Zab.Server.Settings.ZooKeeperLine;
 
 namespace Akka.Zab.Server.Settings;
 
@@ -22,15 +23,19 @@ internal sealed partial class ZooKeeperFile
     public static bool IsOne(string text) => text.ReplaceLineEndings("\n") is var lines && Known().IsMatch(lines) && !Hocon().IsMatch(lines);
 
     /// <summary>Reads its text.</summary>
+    /// <param name="text">The content of the file.</param>
+    /// <param name="file">Its path.</param>
+    /// <param name="serverId">The server whose <c>server.N</c> line names the ports; null for the one in the file myid.</param>
     /// <exception cref="HoconException">A line makes no sense.</exception>
-    public static SettingsFile Read(string text, string file)
+    public static SettingsFile Read(string text, string file, int? serverId = null)
     {
         var read = new ZooKeeperFile(file, Lines(text, file));
         read.AddDynamicFile();
         foreach (var line in read._lines) read.Add(line);
         read.AddServers();
+        read.AddListeners(serverId is null ? read.OwnId().Id : $"{serverId}");
         read.AddHttpPort();
-        return new SettingsFile(file, read._members, read._notes);
+        return new SettingsFile(file, read._members, read._notes) { ForServer = id => Read(text, file, id) };
     }
 
     void Add(Line line)
@@ -51,14 +56,13 @@ internal sealed partial class ZooKeeperFile
     void AddServers()
     {
         var servers = _lines.Where(line => line.Key.Split('.') is ["server" or "group" or "weight", _]).ToArray();
-        var clientPort = _lines.Any(line => line.Key is "clientPort" or "secureClientPort");
         if (servers.Length == 0)
         {
             // A ZooKeeper by itself has no port for others.
             Set(new Place(_file, 0, 0), "akka.actor.provider", new TextPiece(new Place(_file, 0, 0), "local", IsQuoted: false));
             return;
         }
-        var secure = _lines.Any(line => line is { Key: "sslQuorum", Value: "true" });
+        var secure = IsOn("sslQuorum");
         foreach (var line in servers)
         {
             if (line.Key.StartsWith("server.", StringComparison.Ordinal)
@@ -73,15 +77,6 @@ internal sealed partial class ZooKeeperFile
         Set(idPlace, "akka.zab.server-id", new TextPiece(idPlace, id, IsQuoted: false));
         var place = servers[0].Place;
         Set(place, "akka.zab.members", new ListPiece(place, [.. ensemble.Members.Select(Member)]));
-        if (ensemble.Members.FirstOrDefault(member => $"{member.Id}" == id) is not { } self) return;
-        if (_lines.Any(line => line is { Key: "quorumListenOnAllIPs", Value: "true" }))
-            Set(place, "akka.remote.dot-netty.tcp.hostname", new TextPiece(place, "0.0.0.0", IsQuoted: true));
-        if (!clientPort && self.Client.Length > 0)
-        {
-            var colon = self.Client.LastIndexOf(':');
-            Set(place, "akka.zab.client-port.host", new TextPiece(place, self.Client[..colon].Trim('[', ']'), IsQuoted: true));
-            Set(place, "akka.zab.client-port.port", new TextPiece(place, self.Client[(colon + 1)..], IsQuoted: false));
-        }
 
         ValueSyntax Member(Member member)
         {
@@ -103,6 +98,33 @@ internal sealed partial class ZooKeeperFile
         }
     }
 
+    /// <summary>Opens the client ports that the file names and no others, although the default of the settings is port 2181.</summary>
+    void AddListeners(string id)
+    {
+        const string section = "akka.zab.client-port";
+        var own = _lines.FindLast(line => line.Key.Split('.') is ["server", var number] && number.TrimStart('0') == id.TrimStart('0'));
+        if (own is not null && IsOn("quorumListenOnAllIPs")) Set(own.Place, "akka.remote.dot-netty.tcp.hostname", "0.0.0.0");
+
+        var (plain, secure) = (ZooKeeperListener.Plain(_lines, own), ZooKeeperListener.Secure(_lines, own));
+        if (plain is null) Set(new Place(_file, 0, 0), $"{section}.enabled", "off");
+        else Listen(section, plain);
+        if (secure is not null)
+        {
+            Set(secure.Port.Place, $"{section}.tls.enabled", "on");
+            Listen($"{section}.tls", secure);
+        }
+        else if (plain is null)
+        {
+            _notes.Add($"{_file} names no client port, so ZooKeeper clients cannot connect to this server; clientPort=2181 opens one.");
+        }
+
+        void Listen(string path, ZooKeeperListener listener)
+        {
+            if (listener.Host is { } host) Set(host.Place, $"{path}.host", host.Value);
+            Set(listener.Port.Place, $"{path}.port", listener.Port.Value);
+        }
+    }
+
     /// <summary>
     /// A port that the file does not name stays closed, and so does one that it switches off, wherever it does so. Without
     /// an address, the port is for this machine only, whereas ZooKeeper's AdminServer lets everybody in.
@@ -114,9 +136,11 @@ internal sealed partial class ZooKeeperFile
         Set(named.Place, "akka.zab.admin.port", new TextPiece(named.Place, port?.Value ?? "8080", IsQuoted: false));
         if (Find("admin.serverAddress") is null)
             Tell(named, "opens the HTTP port to this machine only; admin.serverAddress=0.0.0.0 opens it to others, who need TLS and a login");
-
-        Line? Find(string key) => _lines.Find(line => line.Key == key);
     }
+
+    Line? Find(string key) => _lines.FindLast(line => line.Key == key);
+
+    bool IsOn(string key) => Find(key) is { } line && ZooKeeperKeys.IsFlag(line.Value) == true;
 
     /// <summary>The name of the actor systems, where nothing says another.</summary>
     const string DefaultSystem = "zab";
@@ -186,8 +210,6 @@ internal sealed partial class ZooKeeperFile
         }
         return lines;
     }
-
-    sealed record Line(string Key, string Value, Place Place);
 
     [GeneratedRegex(@"^[ \t]*(tickTime|initLimit|syncLimit|dataDir|dataLogDir|clientPort|secureClientPort|dynamicConfigFile)[ \t]*[=:]", RegexOptions.Multiline | RegexOptions.IgnoreCase)]
     private static partial Regex Known();

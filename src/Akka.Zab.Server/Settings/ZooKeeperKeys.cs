@@ -23,10 +23,6 @@ internal static class ZooKeeperKeys
         ["initLimit"] = Number("akka.zab.init-limit"),
         ["syncLimit"] = Number("akka.zab.sync-limit"),
         ["dataDir"] = Text("akka.zab.data-dir"),
-        ["clientPort"] = Number($"{Port}.port"),
-        ["clientPortAddress"] = Text($"{Port}.host"),
-        ["secureClientPort"] = new("a whole number", value => IsNumber(value) ? [($"{Tls}.enabled", "on"), ($"{Tls}.port", value)] : null),
-        ["secureClientPortAddress"] = Text($"{Tls}.host"),
         ["minSessionTimeout"] = Timeout("akka.zab.session-timeout.min"),
         ["maxSessionTimeout"] = Timeout("akka.zab.session-timeout.max"),
         ["maxClientCnxns"] = Number($"{Port}.max-connections-per-address"),
@@ -72,10 +68,14 @@ internal static class ZooKeeperKeys
             _ => null,
         }),
         // Read with the lines of the servers.
+        ["clientPort"] = PortNumber,
+        ["clientPortAddress"] = Address,
+        ["secureClientPort"] = PortNumber,
+        ["secureClientPortAddress"] = Address,
         ["dynamicConfigFile"] = new("a file", _ => []),
         ["quorumListenOnAllIPs"] = new("true or false", value => IsFlag(value) is null ? null : []),
         // Read together.
-        ["admin.serverPort"] = new("a whole number", value => IsNumber(value) ? [] : null),
+        ["admin.serverPort"] = PortNumber,
         ["admin.enableServer"] = new("true or false", value => IsFlag(value) is null ? null : []),
         // They only say what holds here anyway.
         ["enforce.auth.enabled"] = new("true or false", value => IsFlag(value) is null ? null : []),
@@ -92,6 +92,7 @@ internal static class ZooKeeperKeys
         ["autopurge.purgeInterval"] = "is not needed: old snapshots are deleted whenever a new one is written",
         ["forceSync"] = "has no counterpart: every write is on the disk before it is acknowledged",
         ["metricsProvider.className"] = Metrics,
+        ["metricsProvider.httpHost"] = Metrics,
         ["metricsProvider.httpPort"] = Metrics,
         ["globalOutstandingLimit"] = "has no counterpart; akka.zab.max-outstanding-requests is the limit for one connection",
     };
@@ -99,6 +100,10 @@ internal static class ZooKeeperKeys
     /// <summary>A key as ZooKeeper spells it, whatever its letters are; any other as it is.</summary>
     public static string NameOf(string key) =>
         All.Keys.Concat(Without.Keys).FirstOrDefault(known => known.Equals(key, StringComparison.OrdinalIgnoreCase)) ?? key;
+
+    static ZooKeeperKey PortNumber => new("a whole number", value => IsNumber(value) ? [] : null);
+
+    static ZooKeeperKey Address => new("a host name or an IP address", value => value.Length > 0 ? [] : null);
 
     static ZooKeeperKey KeyStore => new(
         "a PKCS #12 file, as \"keytool -importkeystore -deststoretype PKCS12\" makes from a JKS",

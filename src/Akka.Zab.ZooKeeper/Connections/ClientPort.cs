@@ -45,8 +45,8 @@ internal sealed class ClientPort : IAsyncDisposable
         _limits.Metrics.Watch(_connections, _limits.Refusals);
     }
 
-    /// <summary>Where it listens without TLS; with TLS, if that is all there is.</summary>
-    public IPEndPoint Endpoint => (_plain ?? SecureEndpoint)!;
+    /// <summary>Where it listens without TLS; with TLS, if that is all there is; port 0 if neither port is open.</summary>
+    public IPEndPoint Endpoint => _plain ?? SecureEndpoint ?? new IPEndPoint(IPAddress.None, 0);
 
     /// <summary>Where it listens with TLS, or null.</summary>
     public IPEndPoint? SecureEndpoint { get; private set; }

@@ -77,6 +77,85 @@ public sealed class ZooKeeperFileTests : IDisposable
     }
 
     [Theory]
+    [InlineData("", "", null, null)]
+    [InlineData("clientPort=2191", "", "0.0.0.0:2191", null)]
+    [InlineData("clientPort=2191\nclientPortAddress=127.0.0.1", "", "127.0.0.1:2191", null)]
+    [InlineData("clientPort=2191\nclientPortAddress=[::1]", "", "::1:2191", null)]
+    [InlineData("secureClientPort=2291", "", null, "0.0.0.0:2291")]
+    [InlineData("secureClientPort=2291\nsecureClientPortAddress=127.0.0.1", "", null, "127.0.0.1:2291")]
+    [InlineData("clientPort=0\nsecureClientPort=2291", "", null, "0.0.0.0:2291")]
+    [InlineData("clientPort=2191\nsecureClientPort=0", "", "0.0.0.0:2191", null)]
+    [InlineData("", ";2191", "0.0.0.0:2191", null)]
+    [InlineData("", ";[::1]:2191", "::1:2191", null)]
+    [InlineData("clientPort=0", ";127.0.0.1:2191", "127.0.0.1:2191", null)]
+    [InlineData("clientPort=2191", ";127.0.0.1:2191", "127.0.0.1:2191", null)]
+    [InlineData("clientPort=2191\nclientPortAddress=0.0.0.0", ";127.0.0.1:2191", "127.0.0.1:2191", null)]
+    [InlineData("clientPort=2191\nclientPortAddress=127.0.0.1", ";0.0.0.0:2191", "127.0.0.1:2191", null)]
+    [InlineData("secureClientPort=2291", ";127.0.0.1:2191", "127.0.0.1:2191", "0.0.0.0:2291")]
+    [InlineData("", ";;127.0.0.1:2291", null, "127.0.0.1:2291")]
+    [InlineData("secureClientPort=2291", ";2191;127.0.0.1:2291", "0.0.0.0:2191", "127.0.0.1:2291")]
+    public void Only_the_named_client_ports_are_open(string lines, string ownSuffix, string? plain, string? secure)
+    {
+        _files.Write("data/myid", "2\n");
+        var common = $"dataDir={_files.Folder}/data\nssl.keyStore.location={_files.Write("own.p12", "key")}\n{lines}\n";
+        var servers = $"server.1=a:2888:3888;2181\nserver.2=b:2888:3888{ownSuffix}\n";
+        List<string> texts = [common + servers, $"{common}dynamicConfigFile={_files.Write("zoo.cfg.dynamic", servers)}"];
+        if (ownSuffix.Length == 0) texts.Add(common);
+
+        Assert.All(texts, text => Assert.Equal((plain, secure), Listeners(FolderOfFiles.Read(_files.Write("zoo.cfg", text)).Settings)));
+    }
+
+    [Fact]
+    public void The_ports_are_those_of_the_server_id_on_the_command_line()
+    {
+        _files.Write("data/myid", "1\n");
+        var file = _files.Write("zoo.cfg", $"dataDir={_files.Folder}/data\nserver.1=a:2888:3888;2191\nserver.2=b:2888:3888;127.0.0.1:2192\n");
+
+        Assert.Equal(("127.0.0.1:2192", null), Listeners(FolderOfFiles.Read(file, "akka.zab.server-id=2").Settings));
+    }
+
+    [Theory]
+    [InlineData("", "b")]
+    [InlineData("quorumListenOnAllIPs=false", "b")]
+    [InlineData("quorumListenOnAllIPs=TRUE", "0.0.0.0")]
+    public void The_quorum_port_listens_on_the_address_of_the_own_line(string line, string host)
+    {
+        _files.Write("data/myid", "2\n");
+        var plan = FolderOfFiles.Read(_files.Write("zoo.cfg", $"dataDir={_files.Folder}/data\n{line}\nserver.1=a:2888:3888\nserver.2=b:2889:3889\n"));
+
+        var tcp = plan.Config.GetConfig("akka.remote.dot-netty.tcp");
+        Assert.Equal((host, 2889), (tcp.GetString("hostname"), tcp.GetInt("port")));
+    }
+
+    [Theory]
+    [InlineData("clientPort=2192", ";2191", "clientPort is 2192, but server.1")]
+    [InlineData("clientPortAddress=127.0.0.1", ";127.0.0.2:2191", "clientPortAddress is 127.0.0.1, but server.1")]
+    [InlineData("secureClientPort=2292", ";;2291", "secureClientPort is 2292, but server.1")]
+    [InlineData("clientPortAddress=127.0.0.1", "", "clientPortAddress is set, but clientPort is not")]
+    [InlineData("secureClientPortAddress=127.0.0.1", ";2191", "secureClientPortAddress is set, but secureClientPort is not")]
+    [InlineData("", ";;0", "needs a port from 1 to 65535")]
+    public void Contradictory_or_incomplete_listeners_are_refused(string line, string ownSuffix, string cause)
+    {
+        _files.Write("data/myid", "1\n");
+
+        Assert.Contains(cause, FolderOfFiles.Refusal(_files.Write("zoo.cfg", $"dataDir={_files.Folder}/data\n{line}\nserver.1=a:2888:3888{ownSuffix}\n")));
+    }
+
+    [Fact]
+    public async Task A_server_without_a_client_port_runs_and_says_so()
+    {
+        var http = FreePorts.One();
+        var file = _files.Write("zoo.cfg", $"dataDir={_files.Folder}/data\nadmin.serverPort={http}\nadmin.serverAddress=127.0.0.1\n");
+        await using var server = ZabProcess.Start("server", "--config", file);
+
+        Assert.Contains("no port", await server.LineAsync("ZooKeeper clients"));
+        await server.LineAsync("names no client port");
+        using var client = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{http}") };
+        await client.GetStringAsync("/znodes/zookeeper");
+        Assert.Contains("\"client_port\": -1", await client.GetStringAsync("/commands/configuration"));
+    }
+
+    [Theory]
     [InlineData("admin.serverPort=on", "admin.serverPort must be a whole number")]
     [InlineData("tickTime=2s", "tickTime must be a number of milliseconds")]
     [InlineData("server.1=a", "HOST:PORT:PORT")]
@@ -102,4 +181,8 @@ public sealed class ZooKeeperFileTests : IDisposable
         Assert.Equal([$"{_files.Folder}/data/version-2"], Directory.GetFileSystemEntries(Path.Combine(_files.Folder, "data")));
         Assert.Equal($"{_files.Folder}/other", FolderOfFiles.Read(file, $"akka.zab.data-dir={_files.Folder}/other").Settings.DataFolder);
     }
+
+    static (string? Plain, string? Secure) Listeners(ZabSettings settings) => (
+        settings.ClientPortEnabled ? $"{settings.ClientHost}:{settings.ClientPort}" : null,
+        settings.TlsPort is { } tls ? $"{tls.Host}:{tls.Port}" : null);
 }
