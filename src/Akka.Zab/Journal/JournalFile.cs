@@ -4,6 +4,7 @@ using Akka.Persistence;
 using Akka.Persistence.Sql.Config;
 using Akka.Persistence.Sql.Journal.Types;
 using Microsoft.Data.Sqlite;
+using SQLitePCL;
 
 namespace Akka.Zab.Journal;
 
@@ -20,7 +21,6 @@ internal sealed class JournalFile : IDisposable
     private readonly SqliteConnection connection;
     private readonly List<IDisposable> statements = [];
     private readonly RowInsertion insert;
-    private readonly WriteAheadBuffer? buffer;
     private readonly SqliteCommand begin, commit, rollback, highest, below, read, mark, delete, lowest;
 
     /// <exception cref="SqliteException">The file cannot be used.</exception>
@@ -48,9 +48,9 @@ internal sealed class JournalFile : IDisposable
             connection.Open();
             // SQLite looks every few milliseconds whether it is its turn; the provider would sleep for 150 in between.
             Run($"PRAGMA busy_timeout = {PatienceSeconds * 1000}");
+            Run(SqliteTables.Durability);
             if (config.AutoInitialize)
-                SqliteTables.PrepareJournal(connection, journal, exists: Exists(journal.Name));
-            WriteThrough(true);
+                SqliteTables.PrepareJournal(connection, journal, SqliteTables.Exists(connection, journal.Name));
             begin = Statement("BEGIN IMMEDIATE");
             commit = Statement("COMMIT");
             rollback = Statement("ROLLBACK");
@@ -76,8 +76,6 @@ internal sealed class JournalFile : IDisposable
                 "$id", "$from", "$to");
             mark = Statement($"UPDATE {table} SET {deleted} = 1 WHERE {id} = $id AND {number} = $to", "$id", "$to");
             delete = Statement($"DELETE FROM {table} WHERE {id} = $id AND {number} < $to", "$id", "$to");
-            buffer = WriteAheadBuffer.Attach(connection);
-            DatabaseGrowth.Attach(connection);
         }
         catch
         {
@@ -92,23 +90,19 @@ internal sealed class JournalFile : IDisposable
     /// <exception cref="SqliteException">None is written.</exception>
     public void Write(IReadOnlyList<JournalRow> rows)
     {
-        buffer?.Begin();
-        try
+        // A statement outside of a transaction is one.
+        if (rows.Count == 1 && !IsInTransaction)
         {
-            // A statement outside of a transaction is one.
-            if (rows.Count == 1)
-                insert.Add(rows[0]);
-            else if (rows.Count > 1)
-                InTransaction(() =>
-                {
-                    foreach (var row in rows)
-                        insert.Add(row);
-                });
+            insert.Add(rows[0]);
+            return;
         }
-        finally
+
+        InTransaction(() =>
         {
-            buffer?.End();
-        }
+            foreach (var row in rows)
+                insert.Add(row);
+            commit.ExecuteNonQuery();
+        });
     }
 
     /// <summary>The highest number that was ever given to a row of this name; 0 if there is none.</summary>
@@ -140,29 +134,25 @@ internal sealed class JournalFile : IDisposable
         (Number(lowest, persistenceId), Number(below, persistenceId, to));
 
     /// <summary>
-    /// Deletes the rows before a number. This waits for no disk: the next row that is written, or
-    /// <see cref="MarkDeleted"/>, makes it durable, and a row that comes back with the machine's power is in nobody's way.
+    /// Deletes the rows before a number, in a transaction that the next <see cref="Write"/> or <see cref="MarkDeleted"/>
+    /// commits. So deleting needs no fsync of its own, and yet every commit is synced, which <see cref="WriteAheadLog"/> relies on.
     /// </summary>
-    public void DeleteBefore(string persistenceId, long number)
+    public void DeleteBefore(string persistenceId, long number) => InTransaction(() =>
     {
-        WriteThrough(false);
-        try
-        {
-            Bind(delete, persistenceId, number);
-            delete.ExecuteNonQuery();
-        }
-        finally
-        {
-            WriteThrough(true);
-        }
-    }
+        Bind(delete, persistenceId, number);
+        delete.ExecuteNonQuery();
+    });
 
     /// <summary>Marks a row as deleted: it is read no more, and its number is not given to another.</summary>
-    public void MarkDeleted(string persistenceId, long number)
+    public void MarkDeleted(string persistenceId, long number) => InTransaction(() =>
     {
+        // A write that failed since the last step has rolled the deletion back.
+        Bind(delete, persistenceId, number);
+        delete.ExecuteNonQuery();
         Bind(mark, persistenceId, number);
         mark.ExecuteNonQuery();
-    }
+        commit.ExecuteNonQuery();
+    });
 
     public void Dispose()
     {
@@ -171,15 +161,7 @@ internal sealed class JournalFile : IDisposable
         connection.Dispose();
     }
 
-    private bool Exists(string table)
-    {
-        using var command = connection.CreateCommand();
-        command.CommandText = "SELECT count(*) FROM sqlite_master WHERE type = 'table' AND name = $name COLLATE NOCASE";
-        command.Parameters.AddWithValue("$name", table);
-        return command.ExecuteScalar() is > 0L;
-    }
-
-    private void WriteThrough(bool on) => Run(on ? "PRAGMA synchronous = FULL" : "PRAGMA synchronous = NORMAL");
+    private bool IsInTransaction => raw.sqlite3_get_autocommit(connection.Handle) == 0;
 
     private void Run(string sql)
     {
@@ -214,11 +196,11 @@ internal sealed class JournalFile : IDisposable
 
     private void InTransaction(Action work)
     {
-        begin.ExecuteNonQuery();
+        if (!IsInTransaction)
+            begin.ExecuteNonQuery();
         try
         {
             work();
-            commit.ExecuteNonQuery();
         }
         catch
         {

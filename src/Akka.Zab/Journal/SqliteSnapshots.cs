@@ -77,10 +77,12 @@ internal sealed class SqliteSnapshots : SnapshotStore
         {
             using var connection = new SqliteConnection(table.Settings.ConnectionString);
             connection.Open();
+            using var command = connection.CreateCommand();
+            command.CommandText = SqliteTables.Durability;
+            command.ExecuteNonQuery();
             if (table.Settings.AutoInitialize && !hasTable)
                 SqliteTables.MakeSnapshots(connection, table.Settings.TableConfig.SnapshotTable);
             hasTable = true;
-            using var command = connection.CreateCommand();
             command.CommandText = sql;
             return Task.FromResult(use(command));
         },

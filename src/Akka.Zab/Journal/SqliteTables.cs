@@ -9,6 +9,18 @@ namespace Akka.Zab.Journal;
 /// </summary>
 internal static class SqliteTables
 {
+    /// <summary>Makes a connection sync every commit. On macOS only fullfsync also flushes the drive's cache.</summary>
+    public const string Durability = "PRAGMA synchronous = FULL; PRAGMA fullfsync = ON";
+
+    /// <summary>True if the file has a table of this name.</summary>
+    public static bool Exists(SqliteConnection connection, string table)
+    {
+        using var command = connection.CreateCommand();
+        command.CommandText = "SELECT count(*) FROM sqlite_master WHERE type = 'table' AND name = $name COLLATE NOCASE";
+        command.Parameters.AddWithValue("$name", table);
+        return command.ExecuteScalar() is > 0L;
+    }
+
     /// <summary>
     /// Makes the table of the journal if there is none, and leaves it one index. Akka.Persistence.Sql makes two more, which
     /// nobody asks, and counts rows in a table of their own. Each would be another page in the write-ahead log for every

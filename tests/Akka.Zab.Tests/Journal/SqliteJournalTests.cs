@@ -140,6 +140,22 @@ public sealed class SqliteJournalTests : JournalTestKit
         Assert.Equal(["3"], Ask("SELECT count(*) FROM journal"));
     }
 
+    /// <summary>Several commits without an fsync could be torn together, which would look like damage.</summary>
+    [Fact]
+    public void A_deletion_in_many_steps_is_one_commit()
+    {
+        using var journal = Open(PlugIn.Own);
+        journal.Write(1, [.. Enumerable.Range(1, 2_000).Select(i => new EpochAccepted(i))]);
+        var before = Commits();
+
+        journal.Delete(1_999);
+
+        Assert.Equal(before + 1, Commits());
+
+        int Commits() => File.ReadAllBytes(Path.Combine(Folder, "journal.db-wal"))[32..].Chunk(24 + 4096)
+            .Count(static frame => BitConverter.ToInt32(frame, 4) != 0);
+    }
+
     [Fact]
     public void A_row_that_is_damaged_fails_the_reading_after_those_before_it()
     {

@@ -18,15 +18,4 @@ internal static class SqliteRows
             rows.Add(string.Join(",", Enumerable.Range(0, reader.FieldCount).Select(reader.GetValue)));
         return rows;
     }
-
-    /// <summary>The same of a file as it is now, as if the process that has it open had been killed.</summary>
-    public static IReadOnlyList<string> Left(string file, string sql)
-    {
-        var copy = $"{file}-copy";
-        File.Copy(file, copy, overwrite: true);
-        File.Copy($"{file}-wal", $"{copy}-wal", overwrite: true);
-        var connectionString = $"Data Source={copy};Pooling=False";
-        Assert.Equal(["ok"], Of(connectionString, "PRAGMA integrity_check"));
-        return Of(connectionString, sql);
-    }
 }
