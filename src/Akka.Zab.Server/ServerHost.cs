@@ -36,7 +36,7 @@ internal static class ServerHost
             OwnSession.Begin();
         }
         var plan = ServerPlan.Read(options);
-        ServerLog.Open(plan.Settings.Log, options.Log);
+        ServerLog.Open(plan.Settings.Log, options.Log, plan.Settings.DataFolder);
 
         // Nothing of the environment or the working folder has a say in this.
         var builder = Host.CreateEmptyApplicationBuilder(null);
@@ -103,7 +103,7 @@ internal static class ServerHost
     {
         while (true)
         {
-            var stores = await MemberSystem.WaitForStoresAsync(plan.Settings, Console.WriteLine, stop).ConfigureAwait(false);
+            var stores = await MemberSystem.WaitForStoresAsync(plan.Settings, cluster.Config, Console.WriteLine, stop).ConfigureAwait(false);
             // While the actor system starts on one processor, another reads the tree.
             var tree = stores is null ? null : MemberSystem.ReadTree(plan.Settings, cluster.Config.WithFallback(stores));
             try

@@ -46,10 +46,7 @@ public sealed class Zab : IExtension
         var folder = DataFolder.Open(Settings.DataFolder);
         try
         {
-            system.Settings.InjectTopLevelFallback(MemberSystem.Configuration(Settings, folder));
-            var early = system.Settings.Setup.Get<EarlyTreeSetup>();
-            var tree = early.HasValue ? early.Value.Tree : MemberSystem.ReadTree(Settings, system.Settings.Config);
-            Settings = Settings with { History = Settings.History with { Tree = tree } };
+            Settings = Settings with { History = MemberSystem.OpenStores(system, Settings, folder) };
             ZabMessageSerializer.Register(system);
             system.ActorOf(PublicPaths.Props, ZabSupervisor.Name);
             Metrics = new MemberMetrics(Settings.ServerId);
@@ -58,11 +55,17 @@ public sealed class Zab : IExtension
         catch
         {
             Settings.History.Tree?.Stop();
-            folder.Dispose();
+            Release();
             throw;
         }
+        if (OwnerOnly.IsOpenToOthers(folder.Path))
+        {
+            Logging.GetLogger(system, typeof(Zab)).Warning(
+                "Other users of this machine can read the data folder {0}, which holds all znodes and the passwords of the "
+                + "sessions. Restrict it: chmod 700 {0}", folder.Path);
+        }
         // Before the termination is complete: whoever waits for that may start the next member on the same folder.
-        system.RegisterOnTermination(folder.Dispose);
+        system.RegisterOnTermination(Release);
         // After the phase in which an application takes itself off its lists, and while it can still do everything else.
         CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseServiceUnbind, "zab-leave-lead", async () =>
         {
@@ -70,6 +73,13 @@ public sealed class Zab : IExtension
             return Done.Instance;
         });
         if (ZabListing.IsWanted(system.Settings.Config)) system.WithExtension<ZabListing, ZabListingProvider>();
+
+        void Release()
+        {
+            Settings.History.Mark?.Dispose();
+            DatabaseFiles.ClosePooledConnections(Settings, folder);
+            folder.Dispose();
+        }
     }
 
     /// <summary>The member of this actor system; it becomes one if it is none yet.</summary>

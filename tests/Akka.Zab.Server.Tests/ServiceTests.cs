@@ -34,6 +34,7 @@ public sealed class ServiceTests : IDisposable
         var (exitCode, unit) = await ZabProcess.RunAsync("service", "--config", config, "--data", _folder, "--user", "root");
         Assert.Equal(0, exitCode);
         Assert.Contains("\nLimitNOFILE=64096\n", unit);
+        Assert.Contains("\nUMask=0077\n", unit);
         Assert.Contains($"server --config \"{_folder}/100%% zab.conf\" --data {_folder}\n", unit);
 
         using var collector = new MetricsCollector();

@@ -112,7 +112,7 @@ internal sealed class DevEnsemble(DevOptions options)
         {
             if (options.Fresh && Directory.Exists(options.Data))
                 DeleteServers([.. Directory.GetDirectories(options.Data).Where(IsServerFolder)]);
-            Directory.CreateDirectory(options.Data);
+            OwnerOnly.CreateFolder(options.Data);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

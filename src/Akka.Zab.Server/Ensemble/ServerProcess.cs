@@ -44,11 +44,10 @@ internal sealed class ServerProcess(DevOptions options, int id) : IDisposable
         var folder = options.Folder(id);
         try
         {
-            Directory.CreateDirectory(folder);
             // Nobody else may run there, or write its log.
             DataFolder.Open(folder).Dispose();
-            using (new FileStream(Path.Combine(folder, LogFile), FileMode.Append, FileAccess.Write, FileShare.ReadWrite))
-                File.WriteAllText(Path.Combine(folder, ConfigFile), options.Hocon(id));
+            OwnerOnly.Open(Path.Combine(folder, LogFile), FileMode.Append).Dispose();
+            WritePrivate(ConfigFile, options.Hocon(id));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -87,7 +86,7 @@ internal sealed class ServerProcess(DevOptions options, int id) : IDisposable
         Starts++;
         try
         {
-            File.WriteAllText(Path.Combine(folder, PidFile), _process.Id.ToString(CultureInfo.InvariantCulture));
+            WritePrivate(PidFile, _process.Id.ToString(CultureInfo.InvariantCulture));
         }
         catch (IOException)
         {
@@ -126,4 +125,10 @@ internal sealed class ServerProcess(DevOptions options, int id) : IDisposable
     }
 
     public void Dispose() => _process?.Dispose();
+
+    void WritePrivate(string name, string text)
+    {
+        using var file = new StreamWriter(OwnerOnly.Open(Path.Combine(options.Folder(id), name), FileMode.Create));
+        file.Write(text);
+    }
 }

@@ -46,6 +46,8 @@ internal sealed record ServiceUnit(string Name, string User, IReadOnlyList<strin
         # Each client connection takes one.
         LimitNOFILE={(MaxConnections == 0 ? MostFiles : Math.Min(MaxConnections, MostFiles - OtherFiles) + OtherFiles)}
         NoNewPrivileges=yes
+        # Data and logs are readable by the server's account only.
+        UMask=0077
 
         [Install]
         WantedBy=multi-user.target

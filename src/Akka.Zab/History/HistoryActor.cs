@@ -45,8 +45,9 @@ internal sealed partial class HistoryActor : UntypedPersistentActor
 
     /// <param name="settings">What can be set.</param>
     /// <param name="replica">Asked for the tree when a snapshot is due.</param>
-    public static Props Props(HistorySettings settings, IActorRef replica) =>
-        Actor.Props.Create(() => new HistoryActor(settings, replica));
+    public static Props Props(HistorySettings settings, IActorRef replica) => settings.Refusal is { } reason
+        ? Actor.Props.Create(() => new RefusingHistory(reason))
+        : Actor.Props.Create(() => new HistoryActor(settings, replica));
 
     public override string PersistenceId => settings.PersistenceId;
 
@@ -121,6 +122,12 @@ internal sealed partial class HistoryActor : UntypedPersistentActor
             case SnapshotLoader.Failed failed:
                 Fail(failed.Reason);
                 break;
+            case LoadSnapshotResult newest:
+                CheckLength(hasOrphanedSnapshots: newest.Snapshot is not null);
+                break;
+            case LoadSnapshotFailed failed:
+                Fail($"The snapshots of '{PersistenceId}' cannot be read: {failed.Cause.Message}");
+                break;
             case OpenHistory:
                 peer = Sender;
                 Open();
@@ -178,7 +185,39 @@ internal sealed partial class HistoryActor : UntypedPersistentActor
         lastIssued = state.LastZxid;
         vote = state.VoteRow;
         lastNumber = state.Snapshot.Number;
-        loader.Tell(new TreeLoader.Want(state.Snapshot));
+        // An empty journal belongs to a new server only if the snapshot store is empty too.
+        if (settings.Mark is not null && LastSequenceNr == 0)
+            SnapshotPlaces.Tell(new LoadSnapshot(SnapshotNames.Newest(PersistenceId), SnapshotNames.Row(1), 1));
+        else
+            CheckLength(hasOrphanedSnapshots: false);
+    }
+
+    /// <summary>A server that has lost acknowledged rows must record that it has no vote before its peer starts.</summary>
+    private void CheckLength(bool hasOrphanedSnapshots)
+    {
+        var mark = settings.Mark?.Initial ?? new MarkValue(0);
+        var shortfall = hasOrphanedSnapshots
+            ? "the journal is empty, but snapshots exist" : HighWaterMark.Shortfall(mark.Row, LastSequenceNr);
+        var damage = mark.Repair ?? (shortfall is null ? null : $"The data of '{PersistenceId}' is damaged: {shortfall}.");
+        if (damage is null)
+        {
+            loader.Tell(new TreeLoader.Want(state.Snapshot));
+        }
+        else if (settings.CanCatchUp)
+        {
+            log.Warning("{0} This server starts without its vote, and catches up from the leader.", damage);
+            PersistAsync(vote = new VoteChanged(VoteState.Lost, vote?.EnsembleId ?? 0), row =>
+            {
+                state.Apply(row, LastSequenceNr, keep: false);
+                settings.Mark!.Reset(new MarkValue(LastSequenceNr));
+                loader.Tell(new TreeLoader.Want(state.Snapshot));
+            });
+        }
+        else
+        {
+            Fail($"{damage} No other server can bring it up to date. Restore the database, or run 'zab begin' to continue "
+                + "without the lost writes.");
+        }
     }
 
     private IActorRef Load() => Context.ActorOf(TreeLoader.Props(SnapshotPlaces, PersistenceId, settings.Tree));
@@ -262,6 +301,7 @@ internal sealed partial class HistoryActor : UntypedPersistentActor
     private void Done(HistoryEvent row, long number)
     {
         state.Apply(row, LastSequenceNr, keep: false);
+        settings.Mark?.Advance(LastSequenceNr);
         peer.Tell(new Durable(number));
         SnapshotIfDue();
     }

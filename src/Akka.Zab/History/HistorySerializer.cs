@@ -28,7 +28,9 @@ internal sealed class HistorySerializer(ExtendedActorSystem system) : Serializer
     private const int RefLength = 16;
 
     /// <summary>Stored with every row; never changed.</summary>
-    public override int Identifier => 0x5A4142;
+    public const int Id = 0x5A4142;
+
+    public override int Identifier => Id;
 
     public override string Manifest(object o) => o switch
     {
@@ -92,8 +94,12 @@ internal sealed class HistorySerializer(ExtendedActorSystem system) : Serializer
         };
     }
 
+    /// <summary>True if a row's checksum is right, whether or not this program knows its kind.</summary>
+    public static bool IsIntact(ReadOnlySpan<byte> bytes, string manifest) =>
+        bytes.Length >= 4 && BinaryPrimitives.ReadUInt32LittleEndian(bytes) == Crc(manifest, bytes);
+
     private static ReadOnlySpan<byte> Check(ReadOnlySpan<byte> bytes, string manifest) =>
-        bytes.Length >= 4 && BinaryPrimitives.ReadUInt32LittleEndian(bytes) == Crc(manifest, bytes)
+        IsIntact(bytes, manifest)
             ? bytes[4..]
             : throw new UnreadableRowException($"A row of kind '{manifest}' is damaged: its checksum is wrong.");
 

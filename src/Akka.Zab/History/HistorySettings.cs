@@ -78,6 +78,15 @@ internal sealed record HistorySettings
     /// <summary>The tree of the newest snapshot, where it is being read already.</summary>
     public EarlyTree? Tree { get; init; }
 
+    /// <summary>Records how far the journal was acknowledged; null if that is not tracked.</summary>
+    public HighWaterMark? Mark { get; init; }
+
+    /// <summary>Why the stored data must not be opened; null if it may be.</summary>
+    public string? Refusal { get; init; }
+
+    /// <summary>True if other servers can bring this one up to date when its journal has lost rows.</summary>
+    public bool CanCatchUp { get; init; }
+
     /// <summary>An append that takes longer is told in the log.</summary>
     public required TimeSpan SlowAppend { get; init; }
 

@@ -13,7 +13,10 @@ internal enum VoteState
     /// <summary>It has no vote, and no transaction: it is new, or its data folder was emptied.</summary>
     New,
 
-    /// <summary>It has no vote, but some history: it was being brought up to date, or is an older copy of itself.</summary>
+    /// <summary>
+    /// It has no vote, but its ensemble has a history: it was being brought up to date, is an older copy of itself, or has
+    /// moved damaged files aside.
+    /// </summary>
     Lost,
 
     /// <summary>
@@ -33,9 +36,12 @@ internal static class VoteStates
     public static VoteState Recorded(VoteChanged? row, int acceptedEpoch) =>
         row?.Vote ?? (acceptedEpoch == 0 ? VoteState.New : VoteState.Held);
 
-    /// <summary>The state now: it depends on whether the server without a vote has got any history since.</summary>
+    /// <summary>
+    /// The state now: a new server that has received history is no longer new. A server that has lost its history never
+    /// becomes new, or servers that are all damaged would bootstrap an empty ensemble.
+    /// </summary>
     public static VoteState With(this VoteState recorded, long lastZxid) =>
-        recorded is VoteState.Held or VoteState.Begins ? recorded : lastZxid == 0 ? VoteState.New : VoteState.Lost;
+        recorded == VoteState.New && lastZxid != 0 ? VoteState.Lost : recorded;
 
     /// <summary>Whether the server has its vote.</summary>
     public static bool HasVote(this VoteState state) => state == VoteState.Held;

@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Akka.Zab.History;
 
 namespace Akka.Zab.Hosting;
 
@@ -22,6 +23,9 @@ internal sealed class DataFolder : IDisposable
 
     public string Snapshots => System.IO.Path.Combine(Path, "snapshots.db");
 
+    /// <summary>The file of the <see cref="HighWaterMark"/>.</summary>
+    public string Mark => System.IO.Path.Combine(Path, "high-water-mark");
+
     /// <summary>
     /// Makes the folder if it is not there, and takes hold of it: the operating system lets go when the process ends,
     /// however it ends.
@@ -32,7 +36,7 @@ internal sealed class DataFolder : IDisposable
         var lockFile = System.IO.Path.Combine(path, LockFile);
         try
         {
-            Directory.CreateDirectory(path);
+            OwnerOnly.CreateFolder(path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -40,7 +44,7 @@ internal sealed class DataFolder : IDisposable
         }
         try
         {
-            var held = new FileStream(lockFile, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+            var held = OwnerOnly.Open(lockFile, FileMode.OpenOrCreate, FileShare.None);
             var folder = new DataFolder(path, held);
             folder.RefuseForeignFiles();
             return folder;
@@ -60,7 +64,7 @@ internal sealed class DataFolder : IDisposable
     // SQLite would open them to read only, and the first write would fail. Nobody else has them open: the folder is held.
     private void RefuseForeignFiles()
     {
-        foreach (var file in (string[])[Journal, Snapshots])
+        foreach (var file in (string[])[Journal, Snapshots, Mark])
         {
             try
             {
@@ -73,6 +77,31 @@ internal sealed class DataFolder : IDisposable
             }
         }
     }
+
+    /// <summary>Opens the high-water mark of a server.</summary>
+    /// <exception cref="ConfigurationException">The file cannot be written.</exception>
+    public HighWaterMark OpenMark(int server) => Access(() => new HighWaterMark(Mark, server));
+
+    /// <summary>Works with the folder's files, and reports their errors as those of the setting.</summary>
+    /// <exception cref="ConfigurationException">A file cannot be read or written.</exception>
+    public T Access<T>(Func<T> work)
+    {
+        try
+        {
+            return work();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new ConfigurationException($"The folder {Path} of akka.zab.data-dir cannot be used: {e.Message}", e);
+        }
+    }
+
+    /// <inheritdoc cref="Access{T}"/>
+    public void Access(Action work) => Access(() =>
+    {
+        work();
+        return true;
+    });
 
     /// <summary>Deletes everything in the folder but the file by which it is held.</summary>
     public void Clear()

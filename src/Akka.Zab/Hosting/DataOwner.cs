@@ -1,6 +1,7 @@
 using System.Globalization;
 using Akka.Configuration;
 using Akka.Zab.History;
+using Akka.Zab.Journal;
 using Microsoft.Data.Sqlite;
 
 namespace Akka.Zab.Hosting;
@@ -13,6 +14,10 @@ internal static class DataOwner
 {
     private const string Prefix = HistorySettings.Prefix;
 
+    // The settings may give the tables other names.
+    private const string PersistenceTables =
+        "SELECT t.name FROM sqlite_master t, pragma_table_info(t.name) c WHERE t.type = 'table' AND c.name = 'persistence_id'";
+
     /// <summary>The name under which a server's rows are stored.</summary>
     public static string PersistenceId(int server) => HistorySettings.NameOf(server);
 
@@ -22,27 +27,49 @@ internal static class DataOwner
     /// <exception cref="ConfigurationException">It is another server's.</exception>
     public static void Verify(string path, int serverId)
     {
-        using var connection = new SqliteConnection(new SqliteConnectionStringBuilder { DataSource = path }.ToString());
+        using var connection = new SqliteConnection(SqliteFile.ConnectionString(path));
         connection.Open();
-        // The settings may give the tables other names.
-        var tables = Ask(
-            connection,
-            "SELECT t.name FROM sqlite_master t, pragma_table_info(t.name) c WHERE t.type = 'table' AND c.name = 'persistence_id'");
+        Verify(connection, serverId);
+    }
+
+    /// <summary>The same for an open file; returns true if it has rows of this server.</summary>
+    /// <exception cref="ConfigurationException">It is another server's.</exception>
+    public static bool Verify(SqliteConnection connection, int serverId)
+    {
         var own = PersistenceId(serverId);
         int? owner = null;
-        foreach (var table in tables)
+        foreach (var table in Ask(connection, PersistenceTables))
         {
             // The names of snapshots go on with a hyphen; the character after that is a dot.
             var rows = $"SELECT persistence_id FROM [{table}]";
             if (Ask(connection, $"{rows} WHERE persistence_id >= '{own}' AND persistence_id < '{own}.' LIMIT 1").Count > 0)
-                return;
+                return true;
             foreach (var other in Ask(connection, $"{rows} LIMIT 1"))
                 owner ??= ServerOf(other);
         }
 
-        if (owner is not null)
-            throw new ConfigurationException(
-                $"The file {path} holds the data of server {owner}, but akka.zab.server-id is {serverId}.");
+        return owner is null ? false : throw new ConfigurationException(
+            $"The file {connection.DataSource} holds the data of server {owner}, but akka.zab.server-id is {serverId}.");
+    }
+
+    /// <summary>True if a file has tables or rows that are not this server's. A missing or unreadable file shows none.</summary>
+    public static bool IsShared(string path, int serverId)
+    {
+        try
+        {
+            using var database = ReadOnlyDatabase.Open(path);
+            if (database?.Connection is not { } connection)
+                return false;
+            var own = PersistenceId(serverId);
+            var tables = Ask(connection, PersistenceTables);
+            return Ask(connection, "SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT LIKE 'sqlite%'").Count > tables.Count
+                || tables.Any(table => Ask(
+                    connection, $"SELECT 'x' FROM [{table}] WHERE persistence_id < '{own}' OR persistence_id >= '{own}.' LIMIT 1").Count > 0);
+        }
+        catch (SqliteException e)
+        {
+            return !ReadOnlyDatabase.MeansDamage(e);
+        }
     }
 
     private static int? ServerOf(string persistenceId)

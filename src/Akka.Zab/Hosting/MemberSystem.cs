@@ -67,16 +67,21 @@ internal static class MemberSystem
     /// the start itself.
     /// </summary>
     /// <param name="settings">The member that is to start.</param>
+    /// <param name="config">The configuration of its actor system.</param>
     /// <param name="say">Is told once what is waited for.</param>
     /// <param name="stop">Stops the waiting.</param>
-    /// <returns>What <see cref="Configuration"/> gives; null if the start will fail.</returns>
-    public static async Task<Config?> WaitForStoresAsync(ZabSettings settings, Action<string> say, CancellationToken stop)
+    /// <returns>What <see cref="Configuration"/> gives for the verified files; null if the start will fail.</returns>
+    /// <exception cref="DamagedDataException">The files are damaged, and no other server has the data.</exception>
+    public static async Task<Config?> WaitForStoresAsync(
+        ZabSettings settings, Config config, Action<string> say, CancellationToken stop)
     {
         for (var told = false; ; told = true)
         {
             try
             {
                 using var folder = DataFolder.Open(settings.DataFolder);
+                StorageRepair.BeforeStart(settings, config, folder);
+                folder.OpenMark(settings.ServerId).Dispose();
                 return Configuration(settings, folder);
             }
             catch (ConfigurationException e) when (DatabaseLoss.Passes(e))
@@ -85,11 +90,38 @@ internal static class MemberSystem
                     say($"{e.Message} This server waits, and tries again every second. If the disk is full, free some space.");
                 await Task.Delay(DatabaseLoss.Pause, stop).ConfigureAwait(false);
             }
-            catch (ConfigurationException)
+            catch (ConfigurationException e) when (e is not DamagedDataException)
             {
                 return null;
             }
         }
+    }
+
+    /// <summary>Verifies and opens the stores of a member that starts, and adds them to its actor system's configuration.</summary>
+    /// <returns>The settings of the member's history.</returns>
+    /// <exception cref="ConfigurationException">A store cannot be used.</exception>
+    public static HistorySettings OpenStores(ExtendedActorSystem system, ZabSettings settings, DataFolder folder)
+    {
+        var early = system.Settings.Setup.Get<EarlyTreeSetup>();
+        try
+        {
+            if (!early.HasValue)
+                StorageRepair.BeforeStart(settings, system.Settings.Config, folder);
+        }
+        catch (DamagedDataException damaged)
+        {
+            system.Settings.InjectTopLevelFallback(ZabSettings.Reference);
+            return settings.History with { Refusal = damaged.Message };
+        }
+
+        system.Settings.InjectTopLevelFallback(Configuration(settings, folder));
+        var config = system.Settings.Config;
+        return settings.History with
+        {
+            Mark = DatabaseFiles.IsSql(settings.Journal, config) ? folder.OpenMark(settings.ServerId) : null,
+            Tree = early.HasValue ? early.Value.Tree : ReadTree(settings, config),
+            CanCatchUp = StorageRepair.CanCatchUp(settings),
+        };
     }
 
     /// <summary>Begins to read the tree that the member had last, where the store is a SQLite file.</summary>
@@ -101,8 +133,12 @@ internal static class MemberSystem
             return null;
         return EarlyTree.Begin(settings.History.PersistenceId, read =>
         {
-            using var rows = new SnapshotRows(config.GetConfig(settings.Snapshots.Key));
-            read(rows.Find);
+            var plugIn = config.GetConfig(settings.Snapshots.Key);
+            using var connection = new SqliteConnection(
+                new SqliteConnectionStringBuilder(plugIn.GetString(ConnectionString)) { Pooling = false }.ToString());
+            connection.Open();
+            var rows = new SnapshotRows(plugIn, connection);
+            read((name, criteria, take) => rows.Find(name, criteria, take));
         });
     }
 
@@ -130,6 +166,10 @@ internal static class MemberSystem
         {
             set += $"{store.Key}.{ConnectionString} = {Quoted(SqliteFile.Prepare(file))}\n";
             DataOwner.Verify(file, serverId);
+        }
+        else if (DatabaseFiles.NamedFile(store) is { } named)
+        {
+            SqliteFile.TryCreate(named);
         }
         return ConfigurationFactory.ParseString(set);
     }

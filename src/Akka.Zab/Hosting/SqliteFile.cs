@@ -20,13 +20,16 @@ internal static class SqliteFile
     /// </exception>
     public static string Prepare(string path)
     {
-        var connectionString = new SqliteConnectionStringBuilder { DataSource = path }.ToString();
+        var connectionString = ConnectionString(path);
         try
         {
-            using var connection = new SqliteConnection(connectionString);
             // Connections that an earlier member of this process has left are to the file that was here then.
-            SqliteConnection.ClearPool(connection);
+            ClosePooled(connectionString);
+            // SQLite gives the write-ahead log the mode of its database.
+            OwnerOnly.CreateFile(path);
+            using var connection = new SqliteConnection(connectionString);
             connection.Open();
+            Pragma(connection, "fullfsync = ON");
             var mode = Pragma(connection, "journal_mode = WAL");
             if (!string.Equals(mode, "wal", StringComparison.OrdinalIgnoreCase))
                 throw new ConfigurationException(
@@ -37,12 +40,39 @@ internal static class SqliteFile
                     $"SQLite writes {path} with synchronous = {synchronous}, not FULL: " +
                     "an acknowledged write could be lost.");
         }
-        catch (SqliteException e)
+        catch (Exception e) when (e is SqliteException or IOException or UnauthorizedAccessException)
         {
-            throw new ConfigurationException($"The file {path} cannot be used as a SQLite database: {e.Message}", e);
+            throw Unusable(path, e);
         }
         return connectionString;
     }
+
+    /// <summary>Creates a file that the settings name with mode 0600, if possible. Otherwise its plug-in reports why not.</summary>
+    public static void TryCreate(string path)
+    {
+        try
+        {
+            OwnerOnly.CreateFile(path);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // SQLite fails in the same way.
+        }
+    }
+
+    /// <summary>The connection string for a file.</summary>
+    public static string ConnectionString(string path) => new SqliteConnectionStringBuilder { DataSource = path }.ToString();
+
+    /// <summary>Closes the idle connections that were opened with a connection string.</summary>
+    public static void ClosePooled(string connectionString)
+    {
+        using var connection = new SqliteConnection(connectionString);
+        SqliteConnection.ClearPool(connection);
+    }
+
+    /// <summary>The error for a file that SQLite cannot open.</summary>
+    public static ConfigurationException Unusable(string path, Exception cause) =>
+        new($"The file {path} cannot be used as a SQLite database: {cause.Message}", cause);
 
     private static string Pragma(SqliteConnection connection, string pragma)
     {

@@ -130,7 +130,7 @@ public sealed class PostgresTests : IDisposable
         var settings = ZabSettings.Read(Configuration());
         _server.Value.Stop();
         var said = new TaskCompletionSource<string>();
-        var waiting = MemberSystem.WaitForStoresAsync(settings, said.SetResult, CancellationToken.None);
+        var waiting = MemberSystem.WaitForStoresAsync(settings, ZabSettings.Reference, said.SetResult, CancellationToken.None);
         Assert.Contains("akka.zab.journal.connection-string cannot be used", await said.Task.WaitAsync(Patience));
         Assert.False(waiting.IsCompleted);
 

@@ -1,0 +1,84 @@
+using Akka.Configuration;
+using Akka.Zab.Journal;
+using Microsoft.Data.Sqlite;
+
+namespace Akka.Zab.Hosting;
+
+/// <summary>The two SQLite files of a server that it alone uses, and may therefore verify and move aside.</summary>
+/// <param name="Journal">The journal's file, absolute.</param>
+/// <param name="Snapshots">The snapshots' file, absolute; may be the journal's.</param>
+internal sealed record DatabaseFiles(string Journal, string Snapshots)
+{
+    private static readonly string[] Suffixes = ["-shm", "-wal", ""];
+
+    /// <summary>
+    /// The files of a server; null if a store is another kind of database, is shared, or has a plug-in or event adapters
+    /// whose rows this program cannot check.
+    /// </summary>
+    /// <param name="config">The configuration of the actor system, with the defaults.</param>
+    public static DatabaseFiles? Of(ZabSettings settings, Config config, DataFolder folder)
+    {
+        if (!IsSql(settings.Journal, config) || !IsSql(settings.Snapshots, config)
+            || config.GetConfig($"{settings.Journal.Key}.event-adapter-bindings") is { IsEmpty: false })
+        {
+            return null;
+        }
+
+        return FileOf(settings.Journal, folder.Journal, settings.ServerId) is { } journal
+            && FileOf(settings.Snapshots, folder.Snapshots, settings.ServerId) is { } snapshots
+            ? new DatabaseFiles(journal, snapshots) : null;
+    }
+
+    /// <summary>True if one of the supported plug-ins writes a store. Others, such as one in memory, need not be durable.</summary>
+    public static bool IsSql(StoreSettings store, Config config) => config.GetString($"{store.Key}.class") is { } plugIn
+        && (plugIn.StartsWith("Akka.Zab.Journal.", StringComparison.Ordinal)
+            || plugIn.StartsWith("Akka.Persistence.Sql.", StringComparison.Ordinal));
+
+    /// <summary>The file that a connection string names; null for other databases, URIs and databases in memory.</summary>
+    public static string? NamedFile(StoreSettings store) =>
+        store.IsSqlite && new SqliteConnectionStringBuilder(store.ConnectionString) is
+        { Mode: SqliteOpenMode.ReadWriteCreate or SqliteOpenMode.ReadWrite, DataSource: { Length: > 0 } source }
+        && source[0] is not (':' or '|') && !source.StartsWith("file:", StringComparison.OrdinalIgnoreCase)
+            ? Path.GetFullPath(source) : null;
+
+    /// <summary>The folder into which the journal's files are set aside under a name.</summary>
+    public string FolderFor(string name) => FolderFor(Journal, name);
+
+    /// <summary>
+    /// Moves the files into a new folder beside each. The journal goes last: if this is interrupted, the next start must not
+    /// find snapshots alone and take them for new damage.
+    /// </summary>
+    public void MoveTo(string name) => SetAside(name, static (from, to) => File.Move(from, to));
+
+    /// <summary>Copies the files into a new folder beside each.</summary>
+    public void CopyTo(string name) => SetAside(name, static (from, to) => File.Copy(from, to));
+
+    /// <summary>Closes the connections that an earlier member of this process has left in the pool.</summary>
+    public static void ClosePooledConnections(ZabSettings settings, DataFolder folder)
+    {
+        foreach (var (store, file) in new[] { (settings.Journal, folder.Journal), (settings.Snapshots, folder.Snapshots) })
+        {
+            if (store.IsSqlite)
+                SqliteFile.ClosePooled(store.ConnectionString.Length > 0 ? store.ConnectionString : SqliteFile.ConnectionString(file));
+        }
+    }
+
+    private static string? FileOf(StoreSettings store, string defaultFile, int server) =>
+        store.ConnectionString.Length == 0 ? defaultFile
+        : NamedFile(store) is { } file && !DataOwner.IsShared(file, server) ? file
+        : null;
+
+    private static string FolderFor(string database, string name) => Path.Combine(Path.GetDirectoryName(database)!, name);
+
+    private void SetAside(string name, Action<string, string> transfer)
+    {
+        foreach (var database in new[] { Snapshots, Journal }.Distinct())
+        {
+            foreach (var file in Suffixes.Select(suffix => database + suffix).Where(File.Exists))
+            {
+                OwnerOnly.CreateFolder(FolderFor(database, name));
+                transfer(file, Path.Combine(FolderFor(database, name), Path.GetFileName(file)));
+            }
+        }
+    }
+}

@@ -1,0 +1,170 @@
+using Akka.Configuration;
+using Akka.Zab.History;
+using Akka.Zab.Journal;
+using Akka.Zab.Tree;
+using Microsoft.Data.Sqlite;
+
+namespace Akka.Zab.Hosting;
+
+/// <summary>What is wrong with a server's files.</summary>
+/// <param name="Reason">A clause that names the file, row or frame.</param>
+/// <param name="ReadableRows">If only the end of the journal is lost, the last row before the loss; otherwise 0.</param>
+internal sealed record Damage(string Reason, long ReadableRows = 0);
+
+/// <summary>
+/// Verifies, without changing them, that a server's files hold everything that it has acknowledged: SQLite's structures, the
+/// checksum and sequence of the journal's rows, the snapshot from which the journal continues, and the journal's length.
+/// </summary>
+/// <param name="config">The configuration of the actor system, with the defaults.</param>
+internal sealed class StorageCheck(ZabSettings settings, Config config, DatabaseFiles files)
+{
+    private readonly string persistenceId = settings.History.PersistenceId;
+    private readonly JournalState state = new();
+    private long lastRow;
+    private bool hasSnapshots;
+    private SnapshotRef newestSnapshot;
+
+    /// <summary>Runs the check once; null if the files are intact or new.</summary>
+    /// <param name="mark">The server's high-water mark; null if it has none.</param>
+    /// <exception cref="ConfigurationException">The files are another server's, or cannot be opened.</exception>
+    public Damage? Run(MarkValue? mark)
+    {
+        if ((ReadOnlyDatabase.FindFileDamage(files.Journal) ?? ReadOnlyDatabase.FindFileDamage(files.Snapshots)) is { } invalid)
+            return new Damage(invalid);
+        // The snapshots are the larger file, so their pages are checked on another core.
+        var pages = Task.Factory.StartNew(
+            () => Inspect(files.Snapshots, static database => database.FindPageDamage()), CancellationToken.None,
+            TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        string? hiddenTail, unreadable;
+        try
+        {
+            hiddenTail = WriteAheadLog.FindDamage(WriteAheadLog.Of(files.Journal));
+            unreadable = Inspect(files.Journal, database => database.FindPageDamage() ?? CheckJournal(database));
+        }
+        finally
+        {
+            Task.WaitAny(pages);
+        }
+
+        unreadable ??= pages.GetAwaiter().GetResult() ?? Inspect(files.Snapshots, CheckSnapshots) ?? CheckSnapshotExists();
+        if (unreadable is not null)
+            return new Damage(hiddenTail ?? unreadable);
+        var loss = hiddenTail ?? (mark is null ? ShortfallBySnapshot() : HighWaterMark.Shortfall(mark.Row, lastRow));
+        return loss is null ? null : new Damage(loss, lastRow);
+    }
+
+    private static string? Inspect(string path, Func<ReadOnlyDatabase, string?> check)
+    {
+        try
+        {
+            using var database = ReadOnlyDatabase.Open(path);
+            return database is null ? null : check(database);
+        }
+        catch (SqliteException e) when (ReadOnlyDatabase.MeansDamage(e))
+        {
+            return $"{Path.GetFileName(path)} cannot be read ({e.Message.TrimEnd('.')})";
+        }
+        catch (SqliteException e) when (DatabaseLoss.Passes(e))
+        {
+            throw SqliteFile.Unusable(path, e);
+        }
+        catch (SqliteException e)
+        {
+            throw new UnverifiableException(e);
+        }
+    }
+
+    private string? CheckJournal(ReadOnlyDatabase database)
+    {
+        DataOwner.Verify(database.Connection, settings.ServerId);
+        var firstRow = 0L;
+        foreach (var row in JournalRows.Read(database.Connection, config.GetConfig(settings.Journal.Key), persistenceId))
+        {
+            // Deletion marks only rows at the beginning.
+            if (firstRow > 0 && (row.Number != lastRow + 1 || row.IsDeleted))
+                return $"row {lastRow + 1} of the journal is missing";
+            lastRow = row.Number;
+            if (row.IsDeleted)
+                continue;
+            if (row.Serializer != HistorySerializer.Id || !HistorySerializer.IsIntact(row.Bytes, row.Manifest))
+                return $"row {row.Number} of the journal has a wrong checksum";
+            firstRow = firstRow == 0 ? row.Number : firstRow;
+            state.Apply(Parse(row), row.Number, keep: false);
+        }
+
+        if (lastRow > 0 && firstRow != 1 && state.Snapshot.Number == 0)
+            return "the first rows of the journal are missing";
+        try
+        {
+            state.Check();
+            return null;
+        }
+        catch (InvariantViolatedException violated)
+        {
+            return $"the journal contradicts itself ({violated.Message.TrimEnd('.')})";
+        }
+    }
+
+    private static HistoryEvent Parse(StoredRow row)
+    {
+        try
+        {
+            return (HistoryEvent)HistorySerializer.Read(row.Bytes, row.Manifest);
+        }
+        catch (UnreadableRowException unknownKind)
+        {
+            throw new UnverifiableException(unknownKind);
+        }
+    }
+
+    private string? CheckSnapshots(ReadOnlyDatabase database)
+    {
+        hasSnapshots = DataOwner.Verify(database.Connection, settings.ServerId);
+        if (hasSnapshots && lastRow == 0)
+            return "the journal is missing or empty, but snapshots exist";
+        var rows = new SnapshotRows(config.GetConfig(settings.Snapshots.Key), database.Connection);
+        rows.Find(SnapshotNames.Newest(persistenceId), SnapshotNames.Row(1), (bytes, manifest) =>
+        {
+            if (HistorySerializer.IsIntact(bytes, manifest) && HistorySerializer.Read(bytes.ToArray(), manifest) is SnapshotTaken taken)
+                newestSnapshot = taken.Snapshot;
+        });
+        return state.Snapshot.Number == 0 ? null : CheckSnapshot(rows, state.Snapshot);
+    }
+
+    private string? CheckSnapshot(SnapshotRows rows, SnapshotRef snapshot)
+    {
+        int[] parts = [];
+        var damage = CheckPart(snapshot.Chunks, last => parts = SnapshotParts.RowsOf(last, snapshot.Chunks));
+        return damage ?? parts.Select(part => CheckPart(part, static _ => { })).FirstOrDefault(static found => found is not null);
+
+        string? CheckPart(int row, Action<ReadOnlySpan<byte>> take)
+        {
+            try
+            {
+                return rows.Find(
+                    SnapshotNames.For(persistenceId, snapshot.Number), SnapshotNames.Row(row),
+                    (bytes, manifest) => take(HistorySerializer.ReadPart(bytes, manifest)), HistorySerializer.Id)
+                    ? null : $"row {row} of snapshot {snapshot.Number} is missing";
+            }
+            catch (Exception e) when (e is UnreadableRowException or InvalidDataException)
+            {
+                return $"row {row} of snapshot {snapshot.Number} has a wrong checksum";
+            }
+        }
+    }
+
+    private string? CheckSnapshotExists() => state.Snapshot.Number > 0 && !hasSnapshots
+        ? $"{Path.GetFileName(files.Snapshots)} is missing or empty, but the journal continues from snapshot {state.Snapshot.Number}"
+        : null;
+
+    /// <summary>For data without a mark: the newest snapshot is recorded only after the journal's row about it is durable.</summary>
+    private string? ShortfallBySnapshot() => newestSnapshot.Zxid > state.LastZxid
+        ? $"the journal ends at {Zxid.Text(state.LastZxid)}, but a snapshot of {Zxid.Text(newestSnapshot.Zxid)} exists"
+        : null;
+}
+
+/// <summary>
+/// The files cannot be verified for a reason that is no damage, such as a row of a later release or a missing permission.
+/// Opening them for use reports the reason.
+/// </summary>
+internal sealed class UnverifiableException(Exception cause) : Exception(cause.Message, cause);

@@ -1,0 +1,105 @@
+using System.Globalization;
+using Akka.Configuration;
+using Akka.Zab.History;
+
+namespace Akka.Zab.Hosting;
+
+/// <summary>A server's files are damaged, and an operator has to decide what to do. The message says how.</summary>
+internal sealed class DamagedDataException(string message) : ConfigurationException(message);
+
+/// <summary>Decides what happens to damaged files before a database connection can change them.</summary>
+internal static class StorageRepair
+{
+    /// <summary>True if the settings name another server that could bring this one up to date.</summary>
+    public static bool CanCatchUp(ZabSettings settings) =>
+        settings.Join.Count > 0 || settings.Members.Any(member => member.Id != settings.ServerId && !member.IsObserver);
+
+    /// <summary>
+    /// Verifies the files of a server that starts, and moves damaged ones aside. The mark keeps the reason, so that the
+    /// history logs it and records that the vote is lost, even if the process ends in between.
+    /// </summary>
+    /// <param name="config">The configuration of the actor system.</param>
+    /// <exception cref="DamagedDataException">The files are damaged, and no other server has the data.</exception>
+    /// <exception cref="ConfigurationException">The files cannot be used.</exception>
+    public static void BeforeStart(ZabSettings settings, Config config, DataFolder folder) => folder.Access(() =>
+    {
+        if (FindDamage(settings, config, folder) is not var (files, damage))
+            return;
+        if (!CanCatchUp(settings))
+            throw new DamagedDataException($"{Describe(folder, damage)} {AdviceForSingleServer(settings, damage)}");
+        var name = UnusedName(files);
+        var moved = $"Its files were moved to {files.FolderFor(name)}; you can delete them when this server is up to date.";
+        using var mark = folder.OpenMark(settings.ServerId);
+        mark.Reset(new MarkValue(0, mark.Initial.Repair ?? $"{Describe(folder, damage)} {moved}"));
+        files.MoveTo(name);
+    });
+
+    /// <summary>
+    /// Verifies the files of a stopped server that an operator is about to change. A journal that has only lost its end may be
+    /// used; it is copied first, and counts as damaged until <see cref="AfterChange"/>.
+    /// </summary>
+    /// <param name="config">The configuration of the actor system.</param>
+    /// <returns>A sentence about the loss; null if the files are intact.</returns>
+    /// <exception cref="ConfigurationException">The files are damaged beyond that, or cannot be used.</exception>
+    public static string? BeforeChange(ZabSettings settings, Config config, DataFolder folder) => folder.Access(() =>
+    {
+        if (FindDamage(settings, config, folder) is not var (files, damage))
+            return null;
+        if (damage.ReadableRows == 0)
+        {
+            var advice = CanCatchUp(settings)
+                ? "Nothing was changed. Start this server: it moves the files aside and catches up from the others."
+                : AdviceForSingleServer(settings, damage);
+            throw new DamagedDataException($"{Describe(folder, damage)} {advice}");
+        }
+
+        var name = UnusedName(files);
+        files.CopyTo(name);
+        using var mark = folder.OpenMark(settings.ServerId);
+        mark.Reset(new MarkValue(Math.Max(mark.Initial.Row, damage.ReadableRows + 1)));
+        return $"{Describe(folder, damage)} Its files were copied to {files.FolderFor(name)}.";
+    });
+
+    /// <summary>Accepts the journal as it is now, after an operator has changed it.</summary>
+    /// <exception cref="ConfigurationException">The mark cannot be written.</exception>
+    public static void AfterChange(ZabSettings settings, DataFolder folder) => folder.Access(() =>
+    {
+        // A mark that root created would be unusable for the server's account.
+        if (!File.Exists(folder.Mark))
+            return;
+        using var mark = folder.OpenMark(settings.ServerId);
+        mark.Reset(new MarkValue(0));
+    });
+
+    private static (DatabaseFiles, Damage)? FindDamage(ZabSettings settings, Config config, DataFolder folder)
+    {
+        config = config.WithFallback(ZabSettings.Reference);
+        DatabaseFiles.ClosePooledConnections(settings, folder);
+        if (DatabaseFiles.Of(settings, config, folder) is not { } files)
+            return null;
+        try
+        {
+            var mark = HighWaterMark.Read(folder.Mark, settings.ServerId);
+            return new StorageCheck(settings, config, files).Run(mark) is { } damage ? (files, damage) : null;
+        }
+        catch (UnverifiableException)
+        {
+            return null;
+        }
+    }
+
+    private static string Describe(DataFolder folder, Damage damage) => $"The data in {folder.Path} is damaged: {damage.Reason}.";
+
+    private static string AdviceForSingleServer(ZabSettings settings, Damage damage) =>
+        "No other server can bring it up to date, and nothing was changed. "
+        + (damage.ReadableRows > 0 ? "To continue without the lost writes, run 'zab begin'. " : "")
+        + (settings.Reconfigurable ? "If servers were added to the ensemble, list them in akka.zab.members. " : "")
+        + "To use a backup, move the folder away and run 'zab restore'. With an empty folder the server starts with an empty tree.";
+
+    private static string UnusedName(DatabaseFiles files)
+    {
+        var name = string.Create(CultureInfo.InvariantCulture, $"damaged-{DateTime.UtcNow:yyyyMMdd'T'HHmmss'Z'}");
+        return Enumerable.Range(1, int.MaxValue).Select(count => count == 1 ? name : $"{name}-{count}")
+            .First(candidate => !Path.Exists(files.FolderFor(candidate)));
+    }
+}

@@ -1,0 +1,41 @@
+using Akka.Configuration;
+using Akka.Persistence.Sql;
+using Akka.Persistence.Sql.Config;
+using Microsoft.Data.Sqlite;
+
+namespace Akka.Zab.Journal;
+
+/// <summary>A row of the journal as it is stored.</summary>
+internal sealed record StoredRow(long Number, bool IsDeleted, int Serializer, string Manifest, byte[] Bytes);
+
+/// <summary>Reads the journal's table in a SQLite file without an actor system.</summary>
+internal static class JournalRows
+{
+    /// <summary>All rows of one server in order, including those that are marked as deleted.</summary>
+    /// <param name="plugIn">The section of the plug-in: settings of Akka.Persistence.Sql.</param>
+    /// <exception cref="SqliteException">The table cannot be read, or lacks a column that the journal writes.</exception>
+    public static IEnumerable<StoredRow> Read(SqliteConnection connection, Config plugIn, string persistenceId)
+    {
+        var config = new JournalConfig(plugIn.WithFallback(SqlPersistence.DefaultJournalConfiguration));
+        var table = config.TableConfig.EventJournalTable;
+        if (!SqliteTables.Exists(connection, table.Name))
+            yield break;
+        var columns = table.ColumnNames;
+        using var command = connection.CreateCommand();
+        command.CommandText =
+            $"""
+            SELECT {columns.SequenceNumber}, {columns.Deleted}, coalesce({columns.Identifier}, 0), coalesce({columns.Manifest}, ''),
+              coalesce({columns.Message}, x''), {columns.Ordering}, {columns.Created}
+              {(config.PluginConfig.TagMode == TagMode.TagTable ? "" : $", {columns.Tags}")}
+              {(table.UseWriterUuidColumn ? $", {columns.WriterUuid}" : "")}
+            FROM [{table.Name}] WHERE {columns.PersistenceId} = $id ORDER BY {columns.SequenceNumber}
+            """;
+        command.Parameters.AddWithValue("$id", persistenceId);
+        using var row = command.ExecuteReader();
+        while (row.Read())
+        {
+            yield return new StoredRow(
+                row.GetInt64(0), row.GetInt64(1) != 0, (int)row.GetInt64(2), row.GetString(3), row.GetFieldValue<byte[]>(4));
+        }
+    }
+}

@@ -1,0 +1,41 @@
+namespace Akka.Zab;
+
+/// <summary>
+/// Creates files and folders that only their owner can use, because stored data includes ACL-protected values and session
+/// passwords. On Windows they inherit the permissions of their parent.
+/// </summary>
+internal static class OwnerOnly
+{
+    private const UnixFileMode ReadWrite = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+
+    /// <summary>Creates a folder with mode 0700; an existing one keeps its mode.</summary>
+    public static void CreateFolder(string path)
+    {
+        if (OperatingSystem.IsWindows())
+            Directory.CreateDirectory(path);
+        else
+            Directory.CreateDirectory(path, ReadWrite | UnixFileMode.UserExecute);
+    }
+
+    /// <summary>Opens a file without buffering; a new one gets mode 0600.</summary>
+    public static FileStream Open(string path, FileMode mode, FileShare share = FileShare.ReadWrite | FileShare.Delete)
+    {
+        var access = mode == FileMode.Append ? FileAccess.Write : FileAccess.ReadWrite;
+        var options = new FileStreamOptions { Mode = mode, Access = access, Share = share, BufferSize = 0 };
+        if (!OperatingSystem.IsWindows())
+            options.UnixCreateMode = ReadWrite;
+        return new FileStream(path, options);
+    }
+
+    /// <summary>Creates an empty file with mode 0600, unless the file exists.</summary>
+    public static void CreateFile(string path)
+    {
+        // Closing a second descriptor would release the locks that SQLite holds on the file in this process.
+        if (!File.Exists(path))
+            Open(path, FileMode.OpenOrCreate).Dispose();
+    }
+
+    /// <summary>True if users outside the folder's owner and group can list it or open files in it.</summary>
+    public static bool IsOpenToOthers(string folder) =>
+        !OperatingSystem.IsWindows() && (File.GetUnixFileMode(folder) & (UnixFileMode.OtherRead | UnixFileMode.OtherExecute)) != 0;
+}

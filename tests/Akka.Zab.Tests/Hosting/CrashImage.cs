@@ -1,0 +1,81 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Zab.Client;
+using Akka.Zab.History;
+
+namespace Akka.Zab.Tests.Hosting;
+
+/// <summary>The data folder of a single server, as a crash and as a clean stop leave it, with snapshots and deleted rows.</summary>
+public sealed class CrashImage : IAsyncLifetime
+{
+    public const int Znodes = 260;
+
+    private readonly string root = Directory.CreateTempSubdirectory("zab-image-").FullName;
+
+    public async Task InitializeAsync()
+    {
+        var system = ActorSystem.Create("zab", ConfigOf(Path.Combine(root, "stopped")));
+        var member = Zab.Get(system);
+        await using (var client = await ZabClient.ConnectAsync(system, []))
+        {
+            for (var i = 0; i < Znodes; i++)
+                await client.CreateAsync($"/w{i}", System.Text.Encoding.ASCII.GetBytes($"value-{i:000}".PadRight(i * 20)));
+        }
+
+        await system.Terminate();
+        Assert.Null(await member.WhenStopped);
+
+        // A second run takes no snapshot, so that nothing changes the files while they are copied.
+        system = ActorSystem.Create("zab", ConfigOf(Path.Combine(root, "stopped"), "akka.zab.snapshot.every-transactions = 100000"));
+        await using (var client = await ZabClient.ConnectAsync(system, []))
+        {
+            for (var i = 0; i < 20; i++)
+                await client.SetDataAsync("/w0", System.Text.Encoding.ASCII.GetBytes($"change-{i:00}"));
+        }
+
+        var history = (await Zab.Get(system).Actors).History;
+        Assert.NotEqual(0, (await history.Ask<HistoryStatus>(new GetHistoryStatus())).SnapshotZxid);
+        Copy(Path.Combine(root, "stopped"), Path.Combine(root, "crashed"));
+        await system.Terminate();
+    }
+
+    public Task DisposeAsync()
+    {
+        Directory.Delete(root, recursive: true);
+        return Task.CompletedTask;
+    }
+
+    /// <summary>A new copy of the folder.</summary>
+    public string Folder(bool crashed = true)
+    {
+        var folder = Path.Combine(root, Guid.NewGuid().ToString("N"));
+        Copy(Path.Combine(root, crashed ? "crashed" : "stopped"), folder);
+        return folder;
+    }
+
+    /// <summary>The configuration of a single server.</summary>
+    public static Config ConfigOf(string folder, string more = "") => ConfigurationFactory.ParseString(
+        $$"""
+        akka.loglevel = OFF
+        akka.stdout-loglevel = OFF
+        akka.zab { data-dir = "{{folder}}", snapshot.every-transactions = 100, history-on-disk = 16KiB }
+        {{more}}
+        """).WithFallback(ConfigurationFactory.ParseString("akka.extensions = [\"Akka.Zab.ZabExtensionProvider, Akka.Zab\"]"));
+
+    /// <summary>Flips one bit in the first occurrence of a text.</summary>
+    public static void FlipBit(string file, string text)
+    {
+        var bytes = File.ReadAllBytes(file);
+        bytes[bytes.AsSpan().IndexOf(System.Text.Encoding.ASCII.GetBytes(text))] ^= 1;
+        File.WriteAllBytes(file, bytes);
+    }
+
+    /// <summary>Copies the files of a folder, also while its server holds it.</summary>
+    public static void Copy(string from, string to)
+    {
+        OwnerOnly.CreateFolder(to);
+        // SQLite rebuilds the index of the log, and closing it here would release the server's locks on it.
+        foreach (var file in Directory.GetFiles(from).Where(static file => Path.GetFileName(file) is not ("lock" or [.., 's', 'h', 'm'])))
+            File.Copy(file, Path.Combine(to, Path.GetFileName(file)));
+    }
+}

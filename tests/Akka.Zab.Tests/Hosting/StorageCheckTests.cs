@@ -1,0 +1,183 @@
+using System.Globalization;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Zab.Client;
+using Akka.Zab.History;
+using Akka.Zab.Hosting;
+using Akka.Zab.Journal;
+using Akka.Zab.Tests.Journal;
+using Xunit.Abstractions;
+
+namespace Akka.Zab.Tests.Hosting;
+
+public sealed class StorageCheckTests(CrashImage image, ITestOutputHelper output) : IClassFixture<CrashImage>
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Intact_files_pass_with_and_without_the_mark(bool crashed)
+    {
+        var folder = image.Folder(crashed);
+        Assert.Null(Check(folder));
+        File.Delete(Path.Combine(folder, "high-water-mark"));
+        Assert.Null(Check(folder));
+    }
+
+    [Theory]
+    [InlineData(true, "journal.db-wal", "the journal ends at row")]
+    [InlineData(true, "journal.db", "journal.db is missing or empty, but its write-ahead log exists")]
+    [InlineData(false, "journal.db", "the journal is missing or empty, but snapshots exist")]
+    [InlineData(false, "snapshots.db", "snapshots.db is missing or empty, but the journal continues from snapshot")]
+    public void A_deleted_or_emptied_file_is_damage(bool crashed, string file, string reason)
+    {
+        foreach (var lose in new Action<string>[] { File.Delete, static path => File.WriteAllBytes(path, []) })
+        {
+            var folder = image.Folder(crashed);
+            lose(Path.Combine(folder, file));
+            Assert.StartsWith(reason, Check(folder)?.Reason);
+        }
+    }
+
+    [Fact]
+    public void A_flipped_bit_in_the_log_is_found_without_the_mark_and_the_files_stay_as_they_are()
+    {
+        var folder = image.Folder();
+        File.Delete(Path.Combine(folder, "high-water-mark"));
+        CrashImage.FlipBit(Path.Combine(folder, "journal.db-wal"), "change-10");
+        var before = Contents(folder);
+
+        var damage = Check(folder);
+
+        Assert.EndsWith("of journal.db-wal is invalid, and committed transactions follow it", damage?.Reason);
+        Assert.NotEqual(0, damage!.ReadableRows);
+        Assert.Equal(before, Contents(folder));
+    }
+
+    [Fact]
+    public void A_torn_last_write_is_damage_only_if_it_was_acknowledged()
+    {
+        var folder = image.Folder();
+        using (var log = File.OpenWrite(Path.Combine(folder, "journal.db-wal")))
+            log.SetLength(log.Length - 100);
+        Assert.StartsWith("the journal ends at row", Check(folder)?.Reason);
+
+        using (var mark = new HighWaterMark(Path.Combine(folder, "high-water-mark"), 1))
+            mark.Advance(mark.Initial.Row - 1);
+        Assert.Null(Check(folder));
+    }
+
+    [Theory]
+    [InlineData("journal.db", "UPDATE journal SET message = x'00' WHERE ordering = (SELECT max(ordering) - 3 FROM journal)", "has a wrong checksum")]
+    [InlineData("journal.db", "UPDATE journal SET identifier = 7 WHERE ordering = (SELECT max(ordering) FROM journal)", "has a wrong checksum")]
+    [InlineData("journal.db", "UPDATE journal SET deleted = 1 WHERE ordering = (SELECT max(ordering) FROM journal)", "of the journal is missing")]
+    [InlineData("journal.db", "DELETE FROM journal WHERE manifest = 'epoch-accepted/1'", "of the journal is missing")]
+    [InlineData("journal.db", "ALTER TABLE journal RENAME COLUMN tags TO tagz", "no such column")]
+    [InlineData("snapshots.db", "UPDATE snapshot SET snapshot = x'00' || snapshot WHERE manifest = 'snapshot-part/1'", "has a wrong checksum")]
+    [InlineData("snapshots.db", "DELETE FROM snapshot WHERE manifest = 'snapshot-part/1'", "is missing")]
+    public void A_changed_row_is_damage(string file, string change, string reason)
+    {
+        var folder = image.Folder(crashed: false);
+        Ask(folder, file, change);
+        Assert.Contains(reason, Check(folder)?.Reason);
+    }
+
+    [Fact]
+    public void A_damaged_index_page_is_damage()
+    {
+        var folder = image.Folder(crashed: false);
+        var page = long.Parse(
+            Ask(folder, "journal.db", "SELECT rootpage FROM sqlite_master WHERE name = 'journal_uq'")[^1], CultureInfo.InvariantCulture);
+        using (var file = File.Open(Path.Combine(folder, "journal.db"), FileMode.Open))
+        {
+            // The low byte of the page's cell count: the index then ends one entry early.
+            file.Position = ((page - 1) * 4096) + 4;
+            var cells = file.ReadByte();
+            file.Position--;
+            file.WriteByte((byte)(cells - 1));
+        }
+
+        Assert.StartsWith("journal.db", Check(folder)?.Reason);
+    }
+
+    [Fact]
+    public void The_files_of_another_server_are_refused_and_not_taken_for_damaged() => Assert.Contains(
+        "holds the data of server 1", Assert.Throws<ConfigurationException>(() => Check(image.Folder(), "akka.zab.server-id = 2")).Message);
+
+    /// <summary>CORRUPTION_FLIPS sets the number of cases. Most are aimed at headers and the schema, which no checksum covers.</summary>
+    [Fact]
+    public async Task A_flipped_bit_is_found_or_harmless()
+    {
+        var cases = int.Parse(Environment.GetEnvironmentVariable("CORRUPTION_FLIPS") ?? "40", CultureInfo.InvariantCulture);
+        var harmless = 0;
+        for (var seed = 0; seed < cases; seed++)
+        {
+            var random = new Random(seed);
+            var folder = image.Folder(crashed: random.Next(4) == 0);
+            var files = Directory.GetFiles(folder).Where(static file => new FileInfo(file).Length > 0).Order().ToArray();
+            var path = files[random.Next(files.Length)];
+            var bytes = File.ReadAllBytes(path);
+            var page = random.Next((bytes.Length + 4095) / 4096) * 4096;
+            var at = random.Next(4) switch
+            {
+                0 => random.Next(110),
+                1 => random.Next(3300, 4096),
+                2 => page + random.Next(16),
+                _ => page + random.Next(4096),
+            } % bytes.Length;
+            bytes[at] ^= (byte)(1 << random.Next(8));
+            File.WriteAllBytes(path, bytes);
+
+            if (Check(folder) is null)
+            {
+                harmless++;
+                var failure = await Record.ExceptionAsync(() => ServesEverythingAsync(folder));
+                Assert.True(failure is null, $"Seed {seed}, byte {at} of {Path.GetFileName(path)}: {failure}");
+            }
+
+            Directory.Delete(folder, recursive: true);
+        }
+
+        output.WriteLine($"{cases - harmless} found, {harmless} harmless");
+        Assert.InRange(harmless, 1, cases - 1);
+    }
+
+    private static async Task ServesEverythingAsync(string folder)
+    {
+        var system = ActorSystem.Create("zab", CrashImage.ConfigOf(folder));
+        try
+        {
+            var member = Zab.Get(system);
+            await Task.WhenAny(member.WhenServingAsync(), member.WhenStopped).WaitAsync(Timeout);
+            Assert.False(member.WhenStopped.IsCompleted, member.WhenStopped.IsCompleted ? await member.WhenStopped : "");
+            await using var client = await ZabClient.ConnectAsync(system, []);
+            Assert.Equal(CrashImage.Znodes + 1, (await client.GetChildrenAsync("/")).Names.Count);
+            Assert.Equal("change-19"u8.ToArray(), (await client.GetDataAsync("/w0")).Data);
+            await client.CreateAsync("/afterwards", new byte[20_000]);
+        }
+        finally
+        {
+            await system.Terminate();
+        }
+
+        Assert.Null(Check(folder));
+    }
+
+    private static Damage? Check(string folder, string more = "")
+    {
+        var config = CrashImage.ConfigOf(folder, more).WithFallback(ZabSettings.Reference);
+        var settings = ZabSettings.Read(config);
+        var files = new DatabaseFiles(Path.Combine(folder, "journal.db"), Path.Combine(folder, "snapshots.db"));
+        return new StorageCheck(settings, config, files).Run(HighWaterMark.Read(Path.Combine(folder, "high-water-mark"), settings.ServerId));
+    }
+
+    private static IReadOnlyList<string> Ask(string folder, string file, string sql) =>
+        SqliteRows.Of($"Data Source={Path.Combine(folder, file)};Pooling=False", sql);
+
+    private static byte[][] Contents(string folder) =>
+    [
+        File.ReadAllBytes(Path.Combine(folder, "journal.db")), File.ReadAllBytes(WriteAheadLog.Of(Path.Combine(folder, "journal.db"))),
+        File.ReadAllBytes(Path.Combine(folder, "snapshots.db")),
+    ];
+}
