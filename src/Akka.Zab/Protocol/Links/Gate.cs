@@ -46,7 +46,9 @@ internal sealed class Gate
 
     private object? Sensible(IServerMessage message, IActorRef sender)
     {
-        if (MessageCheck.WhyNot(message, peer.World.Self, peer.HighestEpochSeen, peer.Election.Round) is not { } reason)
+        // A restored ensemble continues at the clock's epoch, which an empty server has never seen.
+        var epoch = Math.Max(peer.HighestEpochSeen, EpochClock.At(peer.WallClock));
+        if (MessageCheck.WhyNot(message, peer.World.Self, epoch, peer.Election.Round) is not { } reason)
             return message;
         log.Warn($"{message.GetType()}", $"A message from {sender.Path.Address} is invalid, and is ignored: {reason}.");
         if (message is LinkMessage { Link: var link } and not FollowerInfo)
