@@ -60,8 +60,10 @@ public class ZabException : Exception
             ZabError.OperationTimeout => "No server answered in time.",
             ZabError.NoNode => "The znode does not exist.",
             ZabError.NodeExists => "The znode exists already.",
+            ZabError.SystemError =>
+                "The server refused the write: the tree is at its memory limit. Delete znodes, or give the servers more memory.",
             ZabError.QuotaExceeded => "A hard quota would be exceeded.",
-            ZabError.ThrottledOp => "The client has more unanswered requests than the server allows.",
+            ZabError.ThrottledOp => "More requests are in flight than the server allows. This one was not executed.",
             ZabError.NotEmpty => "The znode has children.",
             ZabError.BadVersion => "The znode has another version than expected.",
             ZabError.NoAuth => "The ACL does not permit it.",

@@ -62,6 +62,9 @@ internal sealed record ZabSettings
     /// <summary>The ensemble's unit of time.</summary>
     public required int TickMs { get; init; }
 
+    /// <summary>The server's memory, and the default sizes that follow from it.</summary>
+    public required MemoryBudget Memory { get; init; }
+
     /// <summary>Of the protocol between servers.</summary>
     public required PeerSettings Peer { get; init; }
 
@@ -146,6 +149,8 @@ internal sealed record ZabSettings
             ? ServerIdOf(Dns.GetHostName(), reader) : reader.Int("server-id", 1, 255);
         var join = ReadJoin(reader);
         var members = ReadMembers(given, serverId, join.Length > 0);
+        var memory = MemoryBudget.Read(reader, members.Length);
+        reader = new SettingsReader(memory.Resolve(given.WithFallback(reference)), Path);
         var reconfigurable = reader.Flag("reconfig");
         if (join.Length > 0 && !reconfigurable)
             throw reader.Wrong("reconfig", "on if akka.zab.join is set");
@@ -155,7 +160,7 @@ internal sealed record ZabSettings
         var sasl = SaslSettings.Read(given, reader);
         var log = LogSettings.Read(reader);
         var maxRequestBytes = (int)reader.Bytes("client-port.max-request", 1 << 10, 256 << 20);
-        var peer = PeerSettings.Read(reader, tickMs, maxRequestBytes);
+        var peer = PeerSettings.Read(reader, tickMs, maxRequestBytes, memory);
 
         return new ZabSettings
         {
@@ -165,9 +170,15 @@ internal sealed record ZabSettings
             Reconfigurable = reconfigurable,
             Secret = ReadSecret(reader),
             TickMs = tickMs,
+            Memory = memory,
             Peer = peer,
             History = HistorySettings.Read(reader, serverId, log.SlowFsync, peer.HistoryInMemory),
-            Sessions = sessions with { Sasl = sasl, RequiredSchemes = ReadRequiredSchemes(reader, sasl) },
+            Sessions = sessions with
+            {
+                Sasl = sasl,
+                RequiredSchemes = ReadRequiredSchemes(reader, sasl),
+                AkkaWrites = new WriteBudget(memory.MaxAkkaWrites),
+            },
             DataFolder = System.IO.Path.GetFullPath(reader.Text("data-dir")),
             ClientHost = reader.Host("client-port.host"),
             ClientPort = reader.Int("client-port.port", 0, 65535),

@@ -68,6 +68,20 @@ internal sealed class FrameReader(int maxFrame, int longest = 0) : IDisposable
         return true;
     }
 
+    /// <summary>The length of the incomplete frame that will be given whole; 0 if there is none, or its length has not come.</summary>
+    public int NextLength(in ReadOnlySequence<byte> received)
+    {
+        if (_toPassOver > 0 || received.Length < sizeof(int)) return 0;
+        var reader = new SequenceReader<byte>(received);
+        return reader.TryReadBigEndian(out int length) && length <= maxFrame ? length : 0;
+    }
+
+    /// <summary>Returns the buffer of a large frame to the pool. The last frame is no longer valid afterwards.</summary>
+    public void ReleaseIfLarge()
+    {
+        if (_together.Length > KeptBuffer) Release();
+    }
+
     public void Dispose() => Release();
 
     Found TryReadAcross(ref ReadOnlySequence<byte> received, out ReadOnlySpan<byte> frame)

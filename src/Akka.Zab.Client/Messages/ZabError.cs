@@ -6,6 +6,12 @@ public enum ZabError
     /// <summary>It did not fail.</summary>
     Ok = 0,
 
+    /// <summary>
+    /// The server cannot do it. An Akka.Zab server refuses with this code a write that would grow the tree beyond its memory
+    /// limit, <c>akka.zab.memory.max-tree</c>; nothing was changed.
+    /// </summary>
+    SystemError = -1,
+
     /// <summary>In a multi: an operation after the one that failed; it was not tried.</summary>
     RuntimeInconsistency = -2,
 
@@ -78,7 +84,7 @@ public enum ZabError
     /// <summary>A hard quota would be exceeded.</summary>
     QuotaExceeded = -125,
 
-    /// <summary>The client has more requests under way than the server allows; this one was not executed.</summary>
+    /// <summary>The client has more requests in flight than the server allows or has memory for; this one was not executed.</summary>
     ThrottledOp = -127,
 
     /// <summary>

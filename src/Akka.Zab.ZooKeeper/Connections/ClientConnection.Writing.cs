@@ -14,9 +14,6 @@ namespace Akka.Zab.ZooKeeper.Connections;
 /// </summary>
 internal sealed partial class ClientConnection
 {
-    // So much is encoded before the client has to have taken some of it.
-    const int FlushAt = 512 * 1024;
-
     readonly Action _afterFlush;
     readonly Queue<ClientOutput[]> _waiting = new();
     int _nextOfFirst;
@@ -28,6 +25,8 @@ internal sealed partial class ClientConnection
     bool _sessionLetGo;
     bool _last; // nothing follows what is waiting
     bool _over;
+
+    int FlushAt => _limits.ReplyBuffer;
 
     bool IClientSink.HoldsBack => true;
 
@@ -79,10 +78,17 @@ internal sealed partial class ClientConnection
                 Over();
                 return;
             }
+            ReleaseBudgetIfStalled();
             if (_writing) return;
             _writing = true;
         }
         WriteWaiting();
+    }
+
+    /// <summary>Requests whose replies only wait for a slow client are done, and must not hold up other clients.</summary>
+    void ReleaseBudgetIfStalled()
+    {
+        if (_flushPending && _waitingOutputs >= _underWay.Requests) ChargeAtMost(0);
     }
 
     void IClientSink.Disconnected(DisconnectReason reason)
@@ -201,7 +207,8 @@ internal sealed partial class ClientConnection
         _limits.Metrics.Sent(writer.Written, replies);
         writer.Flush();
         var now = Stopwatch.GetTimestamp();
-        _budget.Return(_underWay.Answered(replies, events, zxid, now));
+        _underWay.Answered(replies, events, zxid, now);
+        ChargeAtMost(_underWay.Bytes);
         if (_underWay.Last.AnsweredAt == now) _limits.Slow?.Answered(_underWay.Last, SessionId, Remote);
     }
 
@@ -217,6 +224,7 @@ internal sealed partial class ClientConnection
                 _flush = flush;
                 _flushPending = true;
                 _flushes++;
+                ReleaseBudgetIfStalled();
                 if (_over) Wake();
             }
             flush.GetAwaiter().UnsafeOnCompleted(_afterFlush);
@@ -267,7 +275,7 @@ internal sealed partial class ClientConnection
     {
         if (_over) return;
         _over = true;
-        _budget.Return(_underWay.Bytes);
+        ChargeAtMost(0);
         DropWaiting();
         Wake();
         // Elsewhere, because the reader may go on right there, and here the lock is held.

@@ -44,6 +44,10 @@ internal sealed partial class ClientConnection : IClientSink
     readonly PendingShapes _batchShapes = new();
     LongSetWatches? _setWatches;
 
+    // Room for the large request that is being read, and the timer that ends the connection if the request does not come.
+    OutstandingBudget.Reservation? _reservation;
+    Timer? _stallTimer;
+
     // Everything below is guarded by the lock.
     readonly Lock _lock = new();
     readonly RequestsUnderWay _underWay;
@@ -53,6 +57,7 @@ internal sealed partial class ClientConnection : IClientSink
     bool _knowsExtensions;
     bool _transportClosed;
     bool _readingPaused;
+    int _charged; // bytes that count in the budget
     long _restoredWatches; // each may have an event to tell at once
 
     public ClientConnection(
@@ -109,6 +114,7 @@ internal sealed partial class ClientConnection : IClientSink
         finally
         {
             End();
+            EndReservation();
             await WhenWrittenAsync().ConfigureAwait(false);
             _frames.Dispose();
         }
@@ -141,6 +147,8 @@ internal sealed partial class ClientConnection : IClientSink
                 }
 
                 var stop = ReadHandshake(result.Buffer, out var rest, out var request);
+                // No handshake is so long, and a connection without a session has no share of the budget.
+                if (stop == Stop.Incomplete && rest.Length > Much) return false;
                 _input.AdvanceTo(rest.Start, stop == Stop.Incomplete ? result.Buffer.End : rest.Start);
                 if (stop == Stop.BadFrame || (stop == Stop.Incomplete && result.IsCompleted)) return false;
                 if (request is null) continue;
@@ -189,11 +197,15 @@ internal sealed partial class ClientConnection : IClientSink
 
     async Task ServeAsync()
     {
-        var inARow = 0;
+        int inARow = 0, nextLength = 0;
         while (true)
         {
-            if (!MayRead())
-                await WaitAsync(static connection => connection.MayRead() || connection._over).ConfigureAwait(false);
+            if (_reservation is null)
+            {
+                if (!MayRead())
+                    await WaitAsync(static connection => connection.MayRead() || connection._over).ConfigureAwait(false);
+                if (nextLength > Much) await ReserveAsync(nextLength).ConfigureAwait(false);
+            }
             if (IsOver()) return;
 
             var read = _input.ReadAsync();
@@ -206,6 +218,9 @@ internal sealed partial class ClientConnection : IClientSink
             }
             if (IsOver()) return;
             var stop = Dispatch(AnswerDirectly(result.Buffer), out var rest);
+            if (rest.Length < result.Buffer.Length) EndReservation();
+            nextLength = stop == Stop.Incomplete && _setWatches is null ? _frames.NextLength(rest) : 0;
+            _frames.ReleaseIfLarge();
             _input.AdvanceTo(rest.Start, stop == Stop.Incomplete ? result.Buffer.End : rest.Start);
             switch (stop)
             {
@@ -217,6 +232,36 @@ internal sealed partial class ClientConnection : IClientSink
                     return;
             }
         }
+    }
+
+    /// <summary>
+    /// Waits until the budget has room for a large request. Until then the request stays in the kernel's buffers and with
+    /// the client. A client that then does not send it in time, while others wait, loses its connection.
+    /// </summary>
+    async Task ReserveAsync(int bytes)
+    {
+        var granted = (_reservation = _budget.Reserve(bytes)).Granted;
+        if (!granted.IsCompleted)
+        {
+            granted.GetAwaiter().UnsafeOnCompleted(() =>
+            {
+                lock (_lock) Wake();
+            });
+            await WaitAsync(connection => granted.IsCompleted || connection._over).ConfigureAwait(false);
+        }
+        _stallTimer = new Timer(
+            _ =>
+            {
+                if (_budget.HasWaiting) Abort();
+            },
+            null, _limits.TimeWithoutSession, _limits.TimeWithoutSession);
+    }
+
+    void EndReservation()
+    {
+        _stallTimer?.Dispose();
+        _reservation?.Dispose();
+        (_stallTimer, _reservation) = (null, null);
     }
 
     /// <summary>Hands the session every complete frame, up to a limit, in one message.</summary>
@@ -292,7 +337,16 @@ internal sealed partial class ClientConnection : IClientSink
     {
         _underWay.Add(_batchShapes, requests, bytes, readAt, lastXid, lastOperation);
         _budget.Take(bytes);
+        _charged += bytes;
         _limits.Metrics.BytesReceived.Add(bytes);
+    }
+
+    /// <summary>Returns to the budget what this connection has there beyond so many bytes.</summary>
+    void ChargeAtMost(int bytes)
+    {
+        if (_charged <= bytes) return;
+        _budget.Return(_charged - bytes);
+        _charged = bytes;
     }
 
     bool IsOver()

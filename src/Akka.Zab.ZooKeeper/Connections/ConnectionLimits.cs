@@ -31,6 +31,9 @@ internal sealed record ConnectionLimits(
     /// <summary><see cref="HandshakeTimeout"/>, or its default.</summary>
     public TimeSpan TimeWithoutSession => HandshakeTimeout ?? DefaultHandshakeTimeout;
 
+    /// <summary>How many bytes of replies are encoded before the client has to read some of them.</summary>
+    public int ReplyBuffer { get; init; } = 512 << 10;
+
     /// <summary>Counts what these limits refused.</summary>
     public Refusals Refusals { get; } = new();
 

@@ -40,7 +40,8 @@ internal sealed record PortSettings(
             MaxFrame: settings.MaxRequestBytes,
             MaxReply: settings.MaxReplyBytes,
             MaxRequests: settings.Sessions.MaxOutstandingRequests,
-            MaxRequestBytes: Math.Max(8 << 20, settings.MaxRequestBytes)),
+            MaxRequestBytes: Math.Max(8 << 20, settings.MaxRequestBytes))
+        { ReplyBuffer = settings.Memory.ReplyBuffer },
         settings.MaxConnections,
         settings.MaxOutstandingBytes)
     {

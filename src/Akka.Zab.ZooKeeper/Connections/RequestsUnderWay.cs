@@ -63,10 +63,8 @@ internal sealed class RequestsUnderWay(PortMetrics metrics)
     }
 
     /// <summary>Replies were encoded, and events beside them.</summary>
-    /// <returns>How many bytes of requests are under way no longer.</returns>
-    public int Answered(int replies, int events, long zxid, long now)
+    public void Answered(int replies, int events, long zxid, long now)
     {
-        var before = Bytes;
         _own.Send(replies + events);
         _servers.Send(replies + events);
         Requests -= replies;
@@ -82,7 +80,6 @@ internal sealed class RequestsUnderWay(PortMetrics metrics)
             metrics.Answered(first.LastOperation, latency);
             Last = new LastAnswer(first.LastOperation, first.LastXid, zxid, now, latency);
         }
-        return before - Bytes;
     }
 
     /// <summary>The connection's counts begin anew.</summary>

@@ -11,7 +11,7 @@ namespace Akka.Zab.ZooKeeper.Jute;
 internal sealed class LongReply
 {
     /// <summary>From this size on, in bytes.</summary>
-    public const int Threshold = 256 * 1024;
+    public const int Threshold = 64 * 1024;
 
     const int DataPiece = 64 * 1024;
 

@@ -93,6 +93,9 @@ internal sealed class SocketInput : PipeReader
             _start = _end - (int)_given.Slice(consumed).Length;
             _given = default;
             if (_start == _end) Release();
+            // A connection that waits for its turn must not keep the buffer of the large request before.
+            else if (_start > 0 && _buffer.Length > LargestPiece && _end - _start <= LargestPiece)
+                MoveTo(ArrayPool<byte>.Shared.Rent(Math.Max(Piece, _end - _start)));
         }
     }
 
@@ -136,8 +139,8 @@ internal sealed class SocketInput : PipeReader
         {
             if (!_mayReceive) return false;
             MakeRoom();
-            var room = _buffer.Length - _end;
-            var received = SystemCalls.Receive(_socket, _buffer.AsSpan(_end), out var error);
+            var room = Math.Min(_buffer.Length - _end, LargestPiece);
+            var received = SystemCalls.Receive(_socket, _buffer.AsSpan(_end, room), out var error);
             if (received > 0)
             {
                 _end += received;
@@ -163,12 +166,17 @@ internal sealed class SocketInput : PipeReader
     {
         if (_end < _buffer.Length) return;
         var length = _end - _start;
-        var larger = length > _buffer.Length / 2 || _buffer.Length < _piece
+        MoveTo(length > _buffer.Length / 2 || _buffer.Length < _piece
             ? ArrayPool<byte>.Shared.Rent(Math.Max(_piece, 2 * _buffer.Length))
-            : _buffer;
-        _buffer.AsSpan(_start, length).CopyTo(larger);
-        if (larger != _buffer && _buffer.Length > 0) ArrayPool<byte>.Shared.Return(_buffer);
-        _buffer = larger;
+            : _buffer);
+    }
+
+    private void MoveTo(byte[] buffer)
+    {
+        var length = _end - _start;
+        _buffer.AsSpan(_start, length).CopyTo(buffer);
+        if (buffer != _buffer && _buffer.Length > 0) ArrayPool<byte>.Shared.Return(_buffer);
+        _buffer = buffer;
         _examined -= _start;
         _start = 0;
         _end = length;

@@ -12,7 +12,7 @@ internal sealed class SocketOutput : PipeWriter
 {
     private const int Piece = 4096;
     private const int LargestPiece = 64 << 10;
-    private const int Much = 1 << 20;
+    private const int Much = 64 << 10;
 
     private readonly SafeSocketHandle _socket;
     private readonly Lock _lock = new();

@@ -104,6 +104,9 @@ internal static class WordAnswers
         text.Add($"zk_watch_count\t{replica.Watches}");
         text.Add($"zk_ephemerals_count\t{replica.Ephemerals}");
         text.Add($"zk_approximate_data_size\t{replica.DataBytes}");
+        text.Add($"zk_tree_bytes\t{replica.TreeBytes}");
+        text.Add($"zk_tree_limit_bytes\t{peer.MaxTreeBytes}");
+        text.Add($"zk_digest_mismatches_count\t{peer.DigestMismatches}");
         text.Add($"zk_global_sessions\t{replica.Sessions}");
         text.Add($"zk_local_sessions\t{server.Sessions.Local}");
         text.Add($"zk_uptime\t{server.Uptime.TotalMilliseconds:0}");

@@ -77,6 +77,9 @@ internal sealed class MemberMetrics : IDisposable
         Failures = Count("unrecoverable_error_count");
         LoginsRefused = Count("auth_failed_count");
         SlowFsyncs = Count("fsync_threshold_exceed_count");
+        DigestMismatches = Count("digest_mismatches_count");
+        WritesOverTreeLimit = Meter.CreateCounter<long>(
+            "zab.tree.refused_writes", description: "Writes that this server refused as the leader because of the tree's memory limit.");
 
         BytesRead = new BytesByNamespace(Meter, "read_per_namespace");
         BytesWritten = new BytesByNamespace(Meter, "write_per_namespace");
@@ -159,6 +162,11 @@ internal sealed class MemberMetrics : IDisposable
 
     /// <summary>Writes to the journal that took longer than the setting <c>log.slow-fsync</c>.</summary>
     public Counter<long> SlowFsyncs { get; }
+
+    /// <summary>Comparisons in which this server's tree differed from another's.</summary>
+    public Counter<long> DigestMismatches { get; }
+
+    public Counter<long> WritesOverTreeLimit { get; }
 
     public void Dispose() => Meter.Dispose();
 

@@ -14,7 +14,7 @@ internal static class WithoutCounterpart
         "response_packet_get_children_cache_hits", "response_packet_get_children_cache_misses",
         // Clients are refused at a limit, not by chance.
         "connection_drop_probability",
-        "digest_mismatches_count", "ensemble_auth_skip", "quit_leading_due_to_disloyal_voter",
+        "ensemble_auth_skip", "quit_leading_due_to_disloyal_voter",
         "request_commit_queued", "sessionless_connections_expired",
         // What a client has asked for is answered, however late.
         "stale_requests", "stale_requests_dropped", "stale_replies", "throttled_ops", "request_throttle_wait_count",

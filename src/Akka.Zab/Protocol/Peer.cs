@@ -31,6 +31,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
         Log = UntypedActor.Context.GetLogger();
         History = new PeerHistory(world.History, world.Replica, Membership, world.Settings, world.Metrics, Log);
         Election = new ElectionTally(world.Self, Membership);
+        Digests = new DigestComparison(this);
         Gate = new Gate(this, world.Secret, UntypedActor.Context.System, Log);
     }
 
@@ -51,6 +52,9 @@ internal sealed class Peer : UntypedActor, IWithTimers
     public MemberMetrics Metrics => World.Metrics;
 
     public ElectionTally Election { get; }
+
+    /// <summary>Compares this server's tree with those of others.</summary>
+    public DigestComparison Digests { get; }
 
     public ILoggingAdapter Log { get; }
 
@@ -404,7 +408,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
                 Sender.Tell(new LeadIsLeft(0));
                 break;
             case FoundInJournal or JournalPart or SnapshotChunk or LinkMessage or LinkBroken or MessagePart
-                or SubmitWrites or TouchSessions or PeerTimer or AllGathered:
+                or SubmitWrites or TouchSessions or PeerTimer or AllGathered or DigestComputed:
                 // Of a link, a service or a wait that is over.
                 break;
             default:
@@ -433,8 +437,17 @@ internal sealed class Peer : UntypedActor, IWithTimers
 
     private void Behave(object message)
     {
-        role!.Receive(message);
-        role.AfterMessage();
+        try
+        {
+            role!.Receive(message);
+            role.AfterMessage();
+        }
+        catch (HistoryConflictException conflict)
+        {
+            // The supervisor logs one error; an actor failure would add a second one with a stack trace.
+            UntypedActor.Context.Parent.Tell(new HistoryFailed(conflict.Explain(World.DataFolder)), Self);
+            Stop(Self);
+        }
     }
 
     private void BeginRole(PeerRole next)
@@ -442,6 +455,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
         var served = Serving || ReadOnly;
         role?.Leave();
         Timers.CancelAll();
+        Digests.Cancel();
         TimeElection(next);
         role = next;
         if (served || next is Looking)
@@ -484,6 +498,8 @@ internal sealed class Peer : UntypedActor, IWithTimers
         {
             Ensemble = Membership.Active,
             WaitingWrites = leading?.WaitingWrites ?? 0,
+            DigestMismatches = Digests.Mismatches,
+            MaxTreeBytes = leading?.MaxTreeBytes ?? World.Settings.Rules.MaxBytes,
             Lags = leading?.Lags ?? [],
             ReadOnly = ReadOnly,
             Unanswered = role is Learner { HasAnswer: false },

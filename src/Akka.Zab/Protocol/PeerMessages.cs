@@ -90,6 +90,14 @@ internal sealed record PeerStatus(
     /// <summary>On the leader: writes that wait to be proposed.</summary>
     public int WaitingWrites { get; init; }
 
+    /// <summary>How often this server's tree differed from another's.</summary>
+    public long DigestMismatches { get; init; }
+
+    /// <summary>
+    /// The limit of the tree's footprint in bytes, <see cref="long.MaxValue"/> for none. On the leader it is the lowest of all servers.
+    /// </summary>
+    public long MaxTreeBytes { get; init; } = long.MaxValue;
+
     /// <summary>On the leader: how far each learner's journal is behind.</summary>
     public LearnerLag[] Lags { get; init; } = [];
 

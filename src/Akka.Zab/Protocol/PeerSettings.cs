@@ -6,15 +6,22 @@ namespace Akka.Zab.Protocol;
 /// <summary>What can be set about the protocol. Every server of an ensemble should have the same.</summary>
 internal sealed record PeerSettings
 {
-    /// <summary>What reference.conf says.</summary>
-    public static PeerSettings Default { get; } = ZabSettings.Read(ZabSettings.Reference).Peer;
+    /// <summary>What reference.conf says for a server with plenty of memory, without a tree limit and digest checks.</summary>
+    public static PeerSettings Default { get; } = ZabSettings.Read(
+        Configuration.ConfigurationFactory.ParseString("akka.zab.memory.available = 16GiB")).Peer with
+    {
+        Rules = TreeRules.Default,
+        ReportsLimits = false,
+        DigestInterval = null,
+    };
 
     /// <summary>Reads what <c>akka.zab</c> says of the protocol.</summary>
     /// <param name="reader">The section.</param>
     /// <param name="tickMs">One tick, in milliseconds.</param>
     /// <param name="maxRequestBytes">The longest request of a ZooKeeper client, in bytes.</param>
+    /// <param name="memory">The sizes that have no setting of their own.</param>
     /// <exception cref="Configuration.ConfigurationException">A setting is wrong; the message names it.</exception>
-    public static PeerSettings Read(SettingsReader reader, int tickMs, int maxRequestBytes) => new()
+    public static PeerSettings Read(SettingsReader reader, int tickMs, int maxRequestBytes, MemoryBudget memory) => new()
     {
         Tick = TimeSpan.FromMilliseconds(tickMs),
         InitLimit = reader.Int("init-limit", 1, 1000),
@@ -26,6 +33,7 @@ internal sealed record PeerSettings
         MaxBatchBytes = (int)reader.Bytes("batch.max-bytes", 64 << 10, 16 << 20),
         MaxTransactionBytes = (int)Math.Clamp(4L * maxRequestBytes, 4 << 20, 512 << 20),
         MaxOutstandingBatches = reader.Int("batch.max-in-flight", 1, 64),
+        MaxOutstandingBytes = memory.MaxProposed,
         MaxGatheredBytes = reader.Bytes("batch.max-waiting", 1 << 20, 64L << 30),
         HistoryInMemory = reader.Bytes("history-in-memory", 1 << 20, 16L << 30),
         MaxBehind = reader.Bytes("max-behind", 1 << 20, 16L << 30),
@@ -35,7 +43,10 @@ internal sealed record PeerSettings
             EnforceQuota = reader.Flag("enforce-quota"),
             DenyOpen = reader.Flag("acl.deny-open"),
             Digest = reader.Flag("acl.digest"),
+            MaxBytes = reader.Is("memory.max-tree", "off") ? long.MaxValue : reader.Bytes("memory.max-tree", 64 << 10, 16L << 40),
+            ChangeLogBytes = memory.ChangeLogBytes,
         },
+        DigestInterval = reader.Is("digest-interval", "off") ? null : TimeOf(reader, "digest-interval", 100, 86_400_000),
         ReapInterval = TimeOf(reader, "container.check-interval", 100, 86_400_000),
         MaxNeverUsed = TimeOf(reader, "container.max-never-used", 1000, 86_400_000),
     };
@@ -86,7 +97,7 @@ internal sealed record PeerSettings
     public required int MaxOutstandingBatches { get; init; }
 
     /// <summary>How many bytes may be proposed and not committed, before the last batch.</summary>
-    public long MaxOutstandingBytes { get; init; } = 8 * 1024 * 1024;
+    public required long MaxOutstandingBytes { get; init; }
 
     /// <summary>How many bytes of writes may wait at the leader to be proposed; what comes beyond is refused.</summary>
     public required long MaxGatheredBytes { get; init; }
@@ -110,6 +121,12 @@ internal sealed record PeerSettings
 
     /// <summary>What is decided about the tree.</summary>
     public TreeRules Rules { get; init; } = TreeRules.Default;
+
+    /// <summary>Whether a learner tells its leader what its memory allows. False only in tests.</summary>
+    public bool ReportsLimits { get; init; } = true;
+
+    /// <summary>How often the leader has the servers compare their trees; null for never.</summary>
+    public required TimeSpan? DigestInterval { get; init; }
 
     /// <summary>How often the leader looks for znodes whose time is over.</summary>
     public required TimeSpan ReapInterval { get; init; }

@@ -44,6 +44,7 @@ internal sealed partial class ReplicaActor
             }
         }
         _tree = edit.Commit();
+        WarnOfSize();
         ReleaseAnswers();
         _metrics.Applying.End(began);
         if (time != 0 && _metrics.Propagation.IsWanted) MeasureFrom(time);

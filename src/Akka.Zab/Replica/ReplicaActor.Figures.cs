@@ -46,6 +46,11 @@ internal sealed partial class ReplicaActor
         }
     }
 
+    private void WarnOfSize()
+    {
+        if (_sizeWarning.For(_tree.Footprint) is { } warning) _log.Warning("{0}", warning);
+    }
+
     private void WarnOfQuotas()
     {
         foreach (var path in _overQuota) _log.Warning("The quota of {0} is exceeded.", path);

@@ -19,7 +19,8 @@ internal sealed partial class ReplicaActor : UntypedActor
     private ZnodeTree _tree = ZnodeTree.Empty;
     private ShownTree _shown;
 
-    private readonly ChangeLog _changes = new();
+    private readonly ChangeLog _changes;
+    private readonly TreeSizeWarning _sizeWarning;
     private readonly List<PastEvent> _past = [];
     private readonly bool _denyOpen;
 
@@ -35,6 +36,8 @@ internal sealed partial class ReplicaActor : UntypedActor
     {
         (_denyOpen, _metrics, _whenSessionEnds) = (rules.DenyOpen, metrics, whenSessionEnds);
         _shown = new ShownTree(_denyOpen, metrics.BytesRead);
+        _changes = new ChangeLog(maxBytes: rules.ChangeLogBytes);
+        _sizeWarning = new TreeSizeWarning(rules.MaxBytes);
     }
 
     /// <param name="rules">What the settings decide about the tree; null for the defaults.</param>
@@ -91,6 +94,7 @@ internal sealed partial class ReplicaActor : UntypedActor
                 Forget();
                 _tree = reset.Tree;
                 _changes.Reset(_tree.LastZxid);
+                WarnOfSize();
                 break;
             case GetTree:
                 Sender.Tell(new TreeSnapshot(_tree));
@@ -101,7 +105,8 @@ internal sealed partial class ReplicaActor : UntypedActor
             case GetReplicaStatus:
                 Sender.Tell(new ReplicaStatus(
                     _tree.LastZxid, _tree.Count, _tree.EphemeralCount, _tree.DataBytes, _watches.Count,
-                    _watches.PathCount, _tree.SessionCount, _attachments.Count));
+                    _watches.PathCount, _tree.SessionCount, _attachments.Count)
+                { TreeBytes = _tree.Footprint });
                 break;
             default:
                 Unhandled(message);

@@ -135,4 +135,8 @@ internal sealed record GetReplicaStatus;
 /// <param name="Connections">Connections attached here.</param>
 internal sealed record ReplicaStatus(
     long LastApplied, long Znodes, long Ephemerals, long DataBytes, long Watches, long WatchedPaths, long Sessions,
-    long Connections);
+    long Connections)
+{
+    /// <summary>The estimated heap memory of the tree, in bytes.</summary>
+    public long TreeBytes { get; init; }
+}

@@ -16,6 +16,7 @@ internal sealed partial class SessionActor
     private readonly List<NumberedRead> _reads = [];
     private readonly List<NumberedWrite> _writes = [];
     private readonly int _maxUnderWay;
+    private readonly WriteBudget.Account? _writesInFlight;
     private readonly Dictionary<long, WriteRequest>? _audited;
     private long _lastWrite;
 
@@ -78,6 +79,7 @@ internal sealed partial class SessionActor
                 return null;
             case WriteRequest write:
                 if (_local && AnswerLocally(write) is { } reply) return reply;
+                if (_writesInFlight?.TryTake(requestId, write) == false) return new ErrorReply(ZabError.ThrottledOp);
                 _writes.Add(new NumberedWrite(requestId, write));
                 _lastWrite = requestId;
                 _audited?.Add(requestId, write);
@@ -121,6 +123,7 @@ internal sealed partial class SessionActor
             }
             // Numbers wrap around: some time this one would be taken for that of a write to come.
             if (result.RequestId == _lastWrite) _lastWrite = 0;
+            _writesInFlight?.Release(result.RequestId);
             var reply = (Reply)result.Content;
             if (reply is ErrorReply { Error: ZabError.SessionMoved })
             {

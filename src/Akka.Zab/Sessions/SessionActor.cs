@@ -55,6 +55,7 @@ internal sealed partial class SessionActor : UntypedActor
         _local = opening.How is Admission.OpenLocal or Admission.ReattachLocal;
         _who = settings.SkipAcl ? Recognition.AsSuper(who) : who;
         _maxUnderWay = sink.HoldsBack ? int.MaxValue : settings.MaxOutstandingRequests;
+        _writesInFlight = sink.HoldsBack || settings.AkkaWrites is null ? null : new WriteBudget.Account(settings.AkkaWrites);
         _audited = settings.Audit is null ? null : [];
         _timeoutMs = Math.Clamp(request.TimeoutMs, settings.MinTimeoutMs, settings.MaxTimeoutMs);
     }
@@ -71,6 +72,7 @@ internal sealed partial class SessionActor : UntypedActor
     {
         _neighbours.Replica.Tell(new DetachSession(_connection));
         _login?.Dispose();
+        _writesInFlight?.Close();
         AuditUnanswered();
         _tellEnd?.Invoke(DisconnectReason.NotServing);
     }

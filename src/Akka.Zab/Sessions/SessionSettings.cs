@@ -78,6 +78,9 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
     /// <summary>An Akka client's requests that may be under way; what it has beyond that is refused.</summary>
     public int MaxOutstandingRequests { get; init; } = int.MaxValue;
 
+    /// <summary>Bounds the writes in flight of all Akka clients; null for no bound.</summary>
+    public WriteBudget? AkkaWrites { get; init; }
+
     /// <summary>What is told of clients that come and go.</summary>
     public MemberMetrics Metrics { get; init; } = MemberMetrics.None;
 

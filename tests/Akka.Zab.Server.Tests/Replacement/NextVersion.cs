@@ -14,7 +14,7 @@ internal sealed class NextVersion : IDisposable
 
     static readonly Change[] _changes =
     [
-        new("LinkMessages.cs", "int Current = 4;", "int Current = 5;"),
+        new("LinkMessages.cs", "int Current = 5;", "int Current = 6;"),
         new(
             "LinkMessages.cs",
             "record NewLeader(long Link, long Number, int Epoch, long LastZxid) : LinkMessage(Link, Number);",
@@ -51,7 +51,7 @@ internal sealed class NextVersion : IDisposable
         new(
             "Learner.cs",
             "phase = Phase.Serving;",
-            """phase = Phase.Serving; if (common >= 5) Send(new Greeting(output.Link, output.Next(), "good day"));"""),
+            """phase = Phase.Serving; if (common >= 6) Send(new Greeting(output.Link, output.Next(), "good day"));"""),
         new(
             "Leading.cs",
             "case PeerPong pong:",

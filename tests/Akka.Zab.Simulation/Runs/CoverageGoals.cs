@@ -33,6 +33,8 @@ internal static class CoverageGoals
         (typeof(Inform), [Role.Observing]),
         (typeof(PeerPing), [Role.Following, Role.Observing, Role.Looking]),
         (typeof(PeerPong), [Role.Leading, Role.Looking]),
+        (typeof(CheckDigest), [Role.Following, Role.Observing]),
+        (typeof(TreeDigest), [Role.Following, Role.Observing, Role.Leading]),
         (typeof(ForwardWrites), [Role.Leading]),
         (typeof(ForwardAnswers), [Role.Following, Role.Observing]),
     ];

@@ -27,6 +27,8 @@ internal sealed class Safety(World world)
     /// <summary>A server has handled a message: what it is doing now.</summary>
     public void Look(Server server)
     {
+        if (server.Peer?.Digests.Mismatches > 0)
+            throw new SimulationFailedException($"server {server.Id} reports a digest mismatch");
         if (server.Peer?.Role is not Leading leading)
             return;
         if (leading != server.Leadership)

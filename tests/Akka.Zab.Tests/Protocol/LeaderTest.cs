@@ -15,6 +15,9 @@ public abstract class LeaderTest : PeerTest
 
     private readonly Dictionary<int, (long Link, long Sent)> links = [];
 
+    /// <summary>The protocol version of servers that do not speak the current one.</summary>
+    protected Dictionary<int, int> Versions { get; } = [];
+
     internal ZnodeTree Committed { get; private set; } = ZnodeTree.Empty;
 
     internal void Elect(
@@ -45,7 +48,7 @@ public abstract class LeaderTest : PeerTest
     {
         links[server] = ((links.TryGetValue(server, out var before) ? before.Link : server * 1000) + 1, 0);
         From(server, new FollowerInfo(
-            Link(server), Number(server), ProtocolVersion.Current, server, role, acceptedEpoch)
+            Link(server), Number(server), Versions.GetValueOrDefault(server, ProtocolVersion.Current), server, role, acceptedEpoch)
         {
             Vote = vote,
             EnsembleId = EnsembleId,

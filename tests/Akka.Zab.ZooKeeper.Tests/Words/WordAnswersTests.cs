@@ -138,6 +138,19 @@ public class WordAnswersTests
     }
 
     [Fact]
+    public void Mntr_has_the_size_of_the_tree_its_limit_and_the_digest_mismatches()
+    {
+        var server = Snapshot();
+        server = server with
+        {
+            Replica = server.Replica with { TreeBytes = 70 },
+            Peer = server.Peer with { MaxTreeBytes = 80, DigestMismatches = 2 },
+        };
+        Assert.Contains(
+            "\nzk_tree_bytes\t70\nzk_tree_limit_bytes\t80\nzk_digest_mismatches_count\t2\n", WordAnswers.Answer(FourLetterWord.Mntr, server));
+    }
+
+    [Fact]
     public void Mntr_tells_of_the_memory_of_the_process()
     {
         var server = Snapshot() with { Collector = new(123456, 2345, 9, 4, 1, TimeSpan.FromMicroseconds(5250)) };

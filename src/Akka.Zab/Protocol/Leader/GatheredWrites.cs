@@ -23,6 +23,7 @@ internal sealed record RefusedWrite : WriteRequest
 internal sealed class GatheredWrites(long maxBytes = long.MaxValue)
 {
     private const int BytesOfWrite = 64;
+    private const int BytesOfAclEntry = 32;
 
     private readonly Queue<OriginWrite> arrived = new();
     private readonly Queue<OriginWrite> released = new();
@@ -119,7 +120,9 @@ internal sealed class GatheredWrites(long maxBytes = long.MaxValue)
             case RefusedWrite:
                 return 0;
             case Create create:
-                return BytesOfWrite + create.Path.Length + (create.Data?.Length ?? 0);
+                return BytesOfWrite + create.Path.Length + (create.Data?.Length ?? 0) + SizeOf(create.Acl);
+            case SetAcl set:
+                return BytesOfWrite + (set.Path?.Length ?? 0) + SizeOf(set.Acl);
             case SetData set:
                 return BytesOfWrite + set.Path.Length + (set.Data?.Length ?? 0);
             case Multi multi:
@@ -127,8 +130,22 @@ internal sealed class GatheredWrites(long maxBytes = long.MaxValue)
                 foreach (var part in multi.Operations)
                     bytes += SizeOf(part);
                 return bytes;
+            case Delete delete:
+                return BytesOfWrite + (delete.Path?.Length ?? 0);
+            case Check check:
+                return BytesOfWrite + (check.Path?.Length ?? 0);
+            case Sync sync:
+                return BytesOfWrite + (sync.Path?.Length ?? 0);
             default:
                 return BytesOfWrite;
         }
+    }
+
+    private static int SizeOf(IReadOnlyList<Acl>? acl)
+    {
+        var bytes = 0;
+        for (var i = AclRules.IsOpen(acl) ? 1 : 0; i < acl?.Count; i++)
+            bytes += BytesOfAclEntry + (acl[i]?.Scheme?.Length ?? 0) + (acl[i]?.Id?.Length ?? 0);
+        return bytes;
     }
 }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using Akka.Zab.Client;
 using Akka.Zab.Replica;
 using Akka.Zab.Tree;
@@ -21,6 +22,7 @@ internal sealed partial class Leading
     private readonly Queue<Unconfirmed> unconfirmed = new();
     private readonly Dictionary<int, AnswerEncoder> remoteAnswers = [];
     private readonly List<Answer> localAnswers = [];
+    private readonly JournalBacklog backlog = new();
     private Proposer? proposer;
     private long announced;
     private bool flushing;
@@ -99,7 +101,8 @@ internal sealed partial class Leading
         || Gathering.IsEnough(gathered.Count, window.OutstandingTxns, isJournalBusy: History.Durable < History.Issued));
 
     private bool HasRoom => ending is null && handOver is null && window.OutstandingBatches < Settings.MaxOutstandingBatches
-        && window.OutstandingBytes < Settings.MaxOutstandingBytes;
+        && window.OutstandingBytes < Settings.MaxOutstandingBytes
+        && backlog.Bytes < Math.Max(Settings.MaxBehind, Settings.MaxOutstandingBytes);
 
     /// <summary>
     /// Judges what was gathered, as far as it may be proposed now. What is left waits for the journal or the next commit.
@@ -134,12 +137,15 @@ internal sealed partial class Leading
     private void JudgeBatch(Proposer proposer)
     {
         var time = Peer.WallClock;
+        proposer.LimitTree(MaxTreeBytes);
         while (proposer.BatchBytes < Settings.MaxBatchBytes && proposer.Counter < Settings.LastCounter
             && gathered.TryTake(out var write))
         {
             switch (proposer.Judge(write, time, out var answer))
             {
                 case JudgedAs.Answered:
+                    if (answer is ErrorReply { Error: ZabError.SystemError } or MultiReply { Error: ZabError.SystemError })
+                        OnTreeFull(proposer);
                     AnswerWhenConfirmed(proposer, write, answer!);
                     break;
                 case JudgedAs.ToBeConfirmed:
@@ -171,6 +177,13 @@ internal sealed partial class Leading
         }
     }
 
+    private void OnTreeFull(Proposer proposer)
+    {
+        Peer.Metrics.WritesOverTreeLimit.Add(1);
+        if (treeLimit.WarningAt(Peer.Now, proposer.Footprint) is { } warning)
+            Log.Warning("Server {0}: {1}", Self, warning);
+    }
+
     private void AnswerWhenConfirmed(Proposer proposer, in OriginWrite write, Reply reply) => unconfirmed.Enqueue(new(
         confirmation.Asked + 1, History.LastZxid, write.Origin,
         new Answer(write.SessionId, write.RequestId, proposer.Last, reply), write.Operation is Sync));
@@ -179,6 +192,7 @@ internal sealed partial class Leading
     {
         History.Take(batch, txns);
         window.Propose(batch);
+        backlog.Add(batch);
         Peer.Metrics.Proposals.Add(batch.Count);
         Peer.Metrics.TxnsMade.Add(batch.Count);
         Peer.ProposalSizes.Add(batch.Bytes.Length);
@@ -204,6 +218,7 @@ internal sealed partial class Leading
     /// </summary>
     private void AcknowledgeOwn(long zxid)
     {
+        backlog.Written(zxid);
         window.Acknowledge(Self, zxid);
         Advance();
         if (gathered.Count > 0)
@@ -265,13 +280,18 @@ internal sealed partial class Leading
         List<LearnerLink>? slow = null;
         foreach (var learner in learners.Values)
         {
-            if (learner.Phase >= LearnerPhase.Establishing && learner.Acknowledged < History.Log.Base)
+            if (learner.Phase >= LearnerPhase.Establishing && IsTooFarBehind(learner))
                 (slow ??= []).Add(learner);
         }
 
         foreach (var learner in slow ?? [])
             Drop(learner, "its journal is too far behind");
     }
+
+    // What a learner has not acknowledged waits in its memory too, and it may have less than the leader.
+    private bool IsTooFarBehind(LearnerLink learner) => learner.Acknowledged < History.Log.Base
+        || (learner.MaxBehind < Settings.MaxBehind && learner.MaxBehind < History.Log.Bytes && learner.Acknowledged < window.Committed
+            && History.Log.After(learner.Acknowledged).Bytes - window.OutstandingBytes > learner.MaxBehind);
 
     /// <summary>An observer is sent what is committed, as a whole.</summary>
     private void InformOf(LearnerLink observer)

@@ -21,6 +21,8 @@ internal sealed partial class Leading : PeerRole
     private readonly QuorumConfirmation confirmation;
     private readonly GatheredWrites gathered;
     private readonly AfterDurable afterDurable;
+    private readonly LeaderDigests digests;
+    private readonly TreeLimit treeLimit;
     private ProposalWindow window;
     private TimeSpan began;
     private long initialLast;
@@ -47,6 +49,8 @@ internal sealed partial class Leading : PeerRole
         confirmation = new QuorumConfirmation(Self, Quorum);
         gathered = new GatheredWrites(Settings.MaxGatheredBytes);
         afterDurable = new AfterDurable(History, AcknowledgeOwn);
+        digests = new LeaderDigests(peer, learners.Values);
+        treeLimit = new TreeLimit(Self, Settings.Rules.MaxBytes);
         expiry = new ExpiryQueue(TickMs);
         awake = new AwakeClock((long)peer.Now.TotalMilliseconds, TickMs);
         window = new ProposalWindow(Quorum, History.Committed);
@@ -72,6 +76,9 @@ internal sealed partial class Leading : PeerRole
     public int PendingSyncs => unconfirmed.Count(static waiting => waiting.IsSync);
 
     public TimeSpan LeadsFor => Peer.Now - began;
+
+    /// <summary>The limit of the tree's footprint that this leader applies, in bytes.</summary>
+    public long MaxTreeBytes => treeLimit.Lowest.Bytes;
 
     private IQuorum Quorum => Membership;
 
@@ -138,6 +145,12 @@ internal sealed partial class Leading : PeerRole
                 break;
             case PeerTimer.Beat:
                 OnBeat();
+                treeLimit.Retain(server => learners.ContainsKey(server) || Membership.Active.Has(server));
+                if (proposer is not null && ending is null)
+                    digests.BeginIfDue();
+                break;
+            case DigestComputed computed:
+                digests.OnComputed(computed);
                 break;
             case PeerTimer.Reap:
                 Reap();
@@ -221,6 +234,14 @@ internal sealed partial class Leading : PeerRole
                 break;
             case PeerPong pong:
                 OnPong(learner, pong);
+                break;
+            case TreeDigest digest:
+                Peer.Digests.Take(learner.Server, digest);
+                break;
+            case MemoryLimits limits:
+                Claim.Holds(limits is { TreeBytes: > 0, BehindBytes: >= 0 }, "limits are positive", limits.TreeBytes, limits.BehindBytes);
+                treeLimit.Report(learner.Server, limits.TreeBytes);
+                learner.MaxBehind = limits.BehindBytes;
                 break;
             case AckEpoch ack when learner.Phase == LearnerPhase.Invited:
                 OnAckEpoch(learner, ack);
@@ -317,6 +338,7 @@ internal sealed partial class Leading : PeerRole
         if (!learner.Votes)
             InformOf(learner);
         VouchFor(learner);
+        digests.Joined();
     }
 
     private int CountSynced(Func<LearnerLink, Ensemble, bool> counts)

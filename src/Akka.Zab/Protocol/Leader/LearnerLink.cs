@@ -93,6 +93,9 @@ internal sealed class LearnerLink(int server, MemberRole role, long link, IActor
     /// </summary>
     public long Acknowledged { get; set; }
 
+    /// <summary>How many bytes of proposals may wait for its journal, as it has reported.</summary>
+    public long MaxBehind { get; set; } = long.MaxValue;
+
     /// <summary>The tree of which it holds a part from an earlier link; 0 for none.</summary>
     public long SnapshotHeld { get; set; }
 

@@ -68,6 +68,7 @@ internal sealed class Proposer(
     private const int BytesOfPath = 4;
 
     private TreeEdit head = head.Edit();
+    private TreeRules rules = rules ?? TreeRules.Default;
     private readonly SessionOwners owners = new();
     private readonly BatchEncoder encoder = new();
     private uint counter;
@@ -80,6 +81,9 @@ internal sealed class Proposer(
 
     /// <summary>The number of the last transaction within the epoch.</summary>
     public uint Counter => counter;
+
+    /// <summary>The estimated heap memory of the head, in bytes.</summary>
+    public long Footprint => head.Footprint;
 
     /// <summary>Bytes of the batch so far.</summary>
     public int BatchBytes => encoder.Count == 0 ? 0 : encoder.Length;
@@ -107,6 +111,13 @@ internal sealed class Proposer(
 
         Invariant.Holds(renewed.LastZxid == Last, "a renewed head has all that was proposed", renewed.LastZxid, Last);
         head = renewed;
+    }
+
+    /// <summary>Sets the footprint beyond which writes that grow the tree are refused.</summary>
+    public void LimitTree(long bytes)
+    {
+        if (bytes != rules.MaxBytes)
+            rules = rules with { MaxBytes = bytes };
     }
 
     /// <summary>Paths of znodes whose time is over, at most so many.</summary>

@@ -48,6 +48,7 @@ internal sealed partial class Learner(Peer peer, int leader) : PeerRole(peer)
     private IncomingSync? sync;
     private AfterDurable afterDurable = null!;
     private int epoch;
+    private int version;
     private long untold;
     private long founds;
     private bool joinsAnew;
@@ -123,6 +124,10 @@ internal sealed partial class Learner(Peer peer, int leader) : PeerRole(peer)
             case AllGathered:
                 ForwardIfEnough();
                 break;
+            case DigestComputed computed:
+                if (Peer.Digests.TakeOwn(computed))
+                    Send(new TreeDigest(output.Link, output.Next(), computed.Zxid, computed.Digest));
+                break;
             case PeerTimer.Beat:
                 OnBeat();
                 break;
@@ -190,6 +195,7 @@ internal sealed partial class Learner(Peer peer, int leader) : PeerRole(peer)
         switch (message)
         {
             case LeaderInfo info when phase == Phase.Joining:
+                version = ProtocolVersion.InCommon(info.OldestVersion, info.Version);
                 OnLeaderInfo(info);
                 break;
             case SyncDiff diff when phase == Phase.CatchingUp:
@@ -209,6 +215,7 @@ internal sealed partial class Learner(Peer peer, int leader) : PeerRole(peer)
                 Taken(batch.Bytes.Length);
                 break;
             case NewLeader newLeader when phase == Phase.CatchingUp:
+                ReportLimits();
                 OnNewLeader(newLeader);
                 break;
             case Propose propose when phase >= Phase.Establishing:
@@ -229,11 +236,27 @@ internal sealed partial class Learner(Peer peer, int leader) : PeerRole(peer)
             case PeerPing ping:
                 Send(new PeerPong(output.Link, output.Next(), ping.Question, TakeTouched()));
                 break;
+            case CheckDigest check when phase == Phase.Serving:
+                if (check.Zxid == History.Committed)
+                    Peer.Digests.Begin();
+                break;
+            case TreeDigest digest:
+                Peer.Digests.Take(leader, digest);
+                break;
             case ForwardAnswers answers:
                 OnAnswers(answers);
                 break;
             default:
                 throw new InvalidDataException($"a {message.GetType().Name} does not come to a learner that is {phase}");
+        }
+    }
+
+    private void ReportLimits()
+    {
+        if (version >= ProtocolVersion.WithDigests && Settings.ReportsLimits)
+        {
+            var behind = Math.Max(Settings.MaxBehind, Settings.HistoryInMemory);
+            Send(new MemoryLimits(output.Link, output.Next(), Settings.Rules.MaxBytes, behind));
         }
     }
 

@@ -19,7 +19,10 @@ internal static partial class ProtocolVersion
     /// <summary>The first one in which servers say which versions they speak.</summary>
     public const int Oldest = 4;
 
-    public const int Current = 4;
+    public const int Current = 5;
+
+    /// <summary>The first one with <see cref="MemoryLimits"/>, <see cref="CheckDigest"/> and <see cref="TreeDigest"/>.</summary>
+    public const int WithDigests = 5;
 
     /// <summary>The highest version that this program and another have in common; 0 if there is none.</summary>
     public static int InCommon(int oldest, int newest) =>
@@ -168,3 +171,17 @@ internal sealed record ForwardWrites(long Link, long Number, byte[] Bytes) : Lin
 /// <summary>Leader: answers to forwarded requests that became no transactions, in order.</summary>
 /// <param name="Bytes">As <c>RequestCodec</c> encodes them.</param>
 internal sealed record ForwardAnswers(long Link, long Number, byte[] Bytes) : LinkMessage(Link, Number);
+
+/// <summary>Learner, before it acknowledges NEWLEADER: what its memory allows.</summary>
+/// <param name="TreeBytes">The limit of the tree's footprint.</param>
+/// <param name="BehindBytes">How many bytes of proposals may wait for its journal.</param>
+internal sealed record MemoryLimits(long Link, long Number, long TreeBytes, long BehindBytes) : LinkMessage(Link, Number);
+
+/// <summary>Leader: compute the digest of the tree, and send it as <see cref="TreeDigest"/>.</summary>
+/// <param name="Zxid">The last transaction in that tree: the last commit that was sent on this link.</param>
+internal sealed record CheckDigest(long Link, long Number, long Zxid) : LinkMessage(Link, Number);
+
+/// <summary>Either side, after <see cref="CheckDigest"/>: the digest of its own tree.</summary>
+/// <param name="Zxid">The last transaction in that tree.</param>
+/// <param name="Digest">As <c>TreeHasher</c> computes it.</param>
+internal sealed record TreeDigest(long Link, long Number, long Zxid, long Digest) : LinkMessage(Link, Number);

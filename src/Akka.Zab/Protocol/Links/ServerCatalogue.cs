@@ -61,6 +61,10 @@ internal static class ServerCatalogue
             f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.Question), (long[])f.List(m.Touched, static (f, session) => f.Int64(session)))),
         Of<ForwardWrites>("request/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Bytes(m.Bytes))),
         Of<ForwardAnswers>("answers/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Bytes(m.Bytes))),
+        Of<MemoryLimits>("memory-limits/1", (f, m) => new(
+            f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.TreeBytes), f.Int64(m.BehindBytes))),
+        Of<CheckDigest>("check-digest/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.Zxid))),
+        Of<TreeDigest>("digest/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.Zxid), f.Int64(m.Digest))),
 
         Of<HowDoYouStand>("how-do-you-stand/1", (f, m) => new(f.Int32(m.Node))),
         Of<Standing>("standing/1", (f, m) => new(f.Flag(m.Serves), f.Flag(m.InCluster), f.Flag(m.SeesNode))),

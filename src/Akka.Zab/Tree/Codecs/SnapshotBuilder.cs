@@ -59,10 +59,15 @@ internal sealed class SnapshotBuilder
             return false;
         state.Count++;
         state.DataBytes += dataLength;
+        state.ZnodeBytes += Footprint.Of(new Znode(head, body));
+        if (!head.IsEphemeral && !head.HasLifetime)
+            return true;
+        var path = PathOf(head);
+        state.ZnodeBytes += Footprint.OfIndexed(path.Path);
         if (head.IsEphemeral)
-            AddEphemeral(head);
+            AddEphemeral(head, path);
         if (head.HasLifetime)
-            state.WithLifetime.Add(PathOf(head), PathOf(head), owner);
+            state.WithLifetime.Add(path, path, owner);
         return true;
     }
 
@@ -76,13 +81,13 @@ internal sealed class SnapshotBuilder
         }
     }
 
-    private void AddEphemeral(ZnodeHead head)
+    private void AddEphemeral(ZnodeHead head, EphemeralPath path)
     {
         state.EphemeralCount++;
         ref var session = ref state.Sessions.FindForChange(new SessionKey(head.Unpack().EphemeralOwner), owner);
         if (Unsafe.IsNullRef(in session))
             return;
-        session.State.Ephemerals.Add(PathOf(head), PathOf(head), owner);
+        session.State.Ephemerals.Add(path, path, owner);
     }
 
     private EphemeralPath PathOf(ZnodeHead head)

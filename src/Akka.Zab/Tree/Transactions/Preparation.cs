@@ -50,11 +50,11 @@ internal static class Preparation
         if (request is CloseSession)
             return new Prepared(new CloseSessionTxn([.. head.EphemeralsOf(header.SessionId)]), null);
         if (request is Multi multi)
-            return Multi(head, multi, header, who, rules, local, maxBytes);
+            return WithinLimit(head, header, rules, Multi(head, multi, header, who, rules, local, maxBytes));
         if (local && LocalRules.MakesEphemeral(request))
             return Refuse(ZabError.EphemeralOnLocalSession);
         var error = Single(head, request, header, who, rules, out var txn);
-        return error == ZabError.Ok ? new Prepared(txn, null) : Refuse(error);
+        return error == ZabError.Ok ? WithinLimit(head, header, rules, new Prepared(txn, null)) : Refuse(error);
     }
 
     /// <summary>Whether a connection may change what the ensemble is.</summary>
@@ -62,6 +62,16 @@ internal static class Preparation
         Existing(head, PathRules.Config, Permissions.Write, who, TreeRules.Default, out _) == ZabError.Ok;
 
     private static Prepared Refuse(ZabError error) => new(null, new ErrorReply(error));
+
+    // Not QuotaExceeded: kazoo and Java clients before 3.7 do not know that code, and lose their connection over it.
+    private static Prepared WithinLimit(TreeEdit head, in TxnHeader header, TreeRules rules, Prepared prepared)
+    {
+        if (prepared.Txn is not { } txn || !GrowthRule.Forbids(head, header, txn, rules.MaxBytes))
+            return prepared;
+        return txn is MultiTxn multi
+            ? new Prepared(null, FailedMulti(multi.Parts.Length, GrowthRule.LargestPart(multi), ZabError.SystemError))
+            : Refuse(ZabError.SystemError);
+    }
 
     private static Prepared Open(TreeEdit head, OpenSession open, in TxnHeader header)
     {

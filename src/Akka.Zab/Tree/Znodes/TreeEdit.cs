@@ -19,6 +19,9 @@ internal sealed partial class TreeEdit
     /// <summary>The last transaction that was applied.</summary>
     public long LastZxid => state.LastZxid;
 
+    /// <inheritdoc cref="TreeState.Footprint"/>
+    public long Footprint => state.Footprint;
+
     /// <summary>
     /// Gets, if set, the ACLs of znodes that are deleted by their paths, but for open ones: who may be told of the
     /// deletion depends on them.
@@ -190,6 +193,7 @@ internal sealed partial class TreeEdit
             {
                 state.Count++;
                 state.DataBytes += create.Data?.Length ?? 0;
+                state.ZnodeBytes += FootprintOf(znode, create.Path);
                 if (state.Quotas.Count > 0)
                     Use(create.Path, new QuotaUsage(1, create.Data?.Length ?? 0));
                 if (QuotaRules.IsLimits(create.Path, out var limited))
@@ -216,6 +220,7 @@ internal sealed partial class TreeEdit
             return DoneReply.Instance;
         var more = (set.Data?.Length ?? 0) - znode.DataInPlace.Length;
         state.DataBytes += more;
+        state.ZnodeBytes += more;
         // What is set will be set again: a leaf's data stays the array that it came as, and no change copies it.
         object? body = set.Data;
         if (znode.Body is Parent parent)
@@ -252,6 +257,7 @@ internal sealed partial class TreeEdit
         if (acl is not null || znode.Body is Parent)
         {
             var parent = OwnParent(ref znode);
+            state.ZnodeBytes += Tree.Footprint.Of(acl) - Tree.Footprint.Of(parent.Acl);
             parent.Acl = acl;
             znode.Head = ZnodeHead.Pack(znode.Head.Name, head);
         }
@@ -300,6 +306,7 @@ internal sealed partial class TreeEdit
 
         var head = znode.Head.Unpack();
         var parent = new Parent(token, znode.Data, head.CreatedZxid);
+        state.ZnodeBytes += Tree.Footprint.OfParent;
         znode = new Znode(ZnodeHead.Pack(znode.Head.Name, head), parent);
         return parent;
     }
@@ -314,6 +321,7 @@ internal sealed partial class TreeEdit
         var dataLength = znode.DataInPlace.Length;
         var owner = znode.Head.IsEphemeral ? znode.Head.Unpack().EphemeralOwner : 0;
         var mortal = znode.Head.HasLifetime;
+        state.ZnodeBytes -= FootprintOf(znode, path);
         parent.Children.Remove(new NameProbe(name), token);
         state.Count--;
         state.DataBytes -= dataLength;
@@ -330,6 +338,9 @@ internal sealed partial class TreeEdit
             RemoveEphemeral(owner, path);
         return true;
     }
+
+    private static long FootprintOf(in Znode znode, string path) =>
+        Tree.Footprint.Of(znode) + (znode.Head.IsEphemeral || znode.Head.HasLifetime ? Tree.Footprint.OfIndexed(path) : 0);
 
     private void AddEphemeral(long sessionId, string path)
     {

@@ -1,6 +1,6 @@
 namespace Akka.Zab.Tree;
 
-/// <summary>What the settings decide about the tree. The same on every server of an ensemble.</summary>
+/// <summary>What the settings decide about the tree. The same on every server of an ensemble, except the sizes.</summary>
 internal sealed record TreeRules
 {
     /// <summary>The defaults: those of ZooKeeper.</summary>
@@ -19,4 +19,10 @@ internal sealed record TreeRules
 
     /// <summary>Whether ACLs may name ids of the scheme <c>digest</c>.</summary>
     public bool Digest { get; init; } = true;
+
+    /// <summary>The <see cref="Footprint"/> beyond which writes that grow the tree are refused, in bytes.</summary>
+    public long MaxBytes { get; init; } = long.MaxValue;
+
+    /// <summary>How many bytes of recent changes are kept for watches that resume.</summary>
+    public long ChangeLogBytes { get; init; } = ChangeLog.DefaultBytes;
 }

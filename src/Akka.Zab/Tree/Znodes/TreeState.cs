@@ -23,6 +23,12 @@ internal struct TreeState
     public long EphemeralCount;
     public long DataBytes;
 
+    /// <summary>The <see cref="Tree.Footprint"/> of all znodes.</summary>
+    public long ZnodeBytes;
+
+    /// <summary>The estimated heap memory of znodes and sessions, in bytes.</summary>
+    public readonly long Footprint => ZnodeBytes + ((long)Sessions.Count * Tree.Footprint.OfSession);
+
     /// <summary>
     /// The znodes that always exist: those with children never had them created, as their cversion shows.
     /// </summary>
@@ -36,7 +42,10 @@ internal struct TreeState
         AddChild(zookeeper, "config"u8, new HeadStat { AclVersion = -1 }, config);
         var root = new Parent(owner, none, 0);
         AddChild(root, "zookeeper"u8, new HeadStat(), zookeeper);
-        return new ZnodeTree(new TreeState { Root = new Znode(ZnodeHead.Pack([], new HeadStat()), root), Count = 4 });
+        var state = new TreeState { Root = new Znode(ZnodeHead.Pack([], new HeadStat()), root), Count = 4 };
+        for (var walk = new ZnodeWalk(state.Root); walk.MoveNext();)
+            state.ZnodeBytes += Tree.Footprint.Of(walk.Current);
+        return new ZnodeTree(state);
 
         void AddChild(Parent parent, ReadOnlySpan<byte> name, in HeadStat stat, Parent body) =>
             parent.Children.Add(new Znode(ZnodeHead.Pack(name, stat), body), new NameProbe(name), owner);

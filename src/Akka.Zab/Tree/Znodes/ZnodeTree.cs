@@ -35,6 +35,9 @@ internal sealed class ZnodeTree
     /// <summary>Bytes of data in all znodes.</summary>
     public long DataBytes => state.DataBytes;
 
+    /// <inheritdoc cref="TreeState.Footprint"/>
+    public long Footprint => state.Footprint;
+
     /// <summary>How many sessions are open.</summary>
     public int SessionCount => state.Sessions.Count;
 

@@ -1,0 +1,85 @@
+using System.Text;
+using Akka.Configuration;
+using Akka.Zab.Client;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab;
+
+/// <summary>
+/// Divides the memory of a server among the tree and the buffers: the value of each size whose setting is <c>auto</c>. All
+/// sizes are in bytes.
+/// </summary>
+/// <param name="Available">The heap memory that the server may use.</param>
+/// <param name="Members">How many servers forward writes to the leader.</param>
+internal sealed record MemoryBudget(long Available, int Members)
+{
+    private const long MiB = 1 << 20;
+
+    /// <summary>The actor system, the ports, and the buffers that do not scale.</summary>
+    private const long Fixed = 48 * MiB;
+
+    /// <summary>
+    /// A quarter: a server that catches up by snapshot holds its old tree, the new one, and the chunks of the new one. The last
+    /// quarter is for the buffers below.
+    /// </summary>
+    public long MaxTree => Math.Max((Available - Fixed) / 4, Available / 16);
+
+    /// <summary>Writes that wait at the leader.</summary>
+    public long MaxWaiting => Share(8, 256 * MiB);
+
+    /// <summary>
+    /// Requests in flight on the client port. Those of all servers fit into <see cref="MaxWaiting"/> together, so ZooKeeper
+    /// clients are slowed down and not refused.
+    /// </summary>
+    public long MaxOutstanding => Share(8 * (Math.Max(3, Members) + 1), 256 * MiB);
+
+    /// <summary>Writes in flight of Akka clients; more than the window of one client.</summary>
+    public long MaxAkkaWrites => Math.Max(Available / 16, 10 * MiB);
+
+    /// <summary>Proposals that are not committed yet.</summary>
+    public long MaxProposed => Share(64, 8 * MiB);
+
+    public long MaxBehind => Share(8, 64 * MiB);
+
+    public long HistoryInMemory => Share(64, 8 * MiB);
+
+    public long ChangeLogBytes => Share(64, ChangeLog.DefaultBytes);
+
+    /// <summary>A server that starts holds this and <see cref="SnapshotEvery"/> in memory, beside the tree.</summary>
+    public long HistoryOnDisk => Share(16, 64 * MiB);
+
+    public long SnapshotEvery => Share(8, 256 * MiB);
+
+    /// <summary>How much is encoded for a ZooKeeper client before it has to read some of it.</summary>
+    public int ReplyBuffer => (int)Math.Clamp(Available / 4096, 32 << 10, 512 << 10);
+
+    /// <summary>Reads <c>akka.zab.memory.available</c>.</summary>
+    /// <exception cref="ConfigurationException">The setting is wrong.</exception>
+    public static MemoryBudget Read(SettingsReader reader, int members) => new(
+        reader.Is("memory.available", "auto")
+            ? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes
+            : reader.Bytes("memory.available", 32 * MiB, 16L << 40),
+        members);
+
+    /// <summary>The section <c>akka.zab</c> with a size in the place of each <c>auto</c> that depends on memory.</summary>
+    public Config Resolve(Config section)
+    {
+        (string Key, long Bytes)[] sizes =
+        [
+            ("memory.max-tree", MaxTree), ("batch.max-waiting", MaxWaiting), ("client-port.max-outstanding-bytes", MaxOutstanding),
+            ("max-behind", MaxBehind), ("history-in-memory", HistoryInMemory), ("history-on-disk", HistoryOnDisk),
+            ("snapshot.every-bytes", SnapshotEvery),
+        ];
+        var reader = new SettingsReader(section, ZabSettings.Path);
+        var lines = new StringBuilder();
+        foreach (var (key, bytes) in sizes)
+        {
+            if (reader.Is(key, "auto"))
+                lines.AppendLine(FormattableString.Invariant($"{key} = {bytes}b"));
+        }
+
+        return lines.Length == 0 ? section : ConfigurationFactory.ParseString(lines.ToString()).WithFallback(section);
+    }
+
+    private long Share(int parts, long most) => Math.Clamp(Available / parts, MiB, most);
+}

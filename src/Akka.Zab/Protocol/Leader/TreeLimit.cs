@@ -1,0 +1,48 @@
+namespace Akka.Zab.Protocol;
+
+/// <summary>
+/// The limit of the tree's footprint that a leader applies: the lowest of its own and those that learners have reported. The
+/// limit of a member that is down still counts, because that member has to hold the tree when it comes back.
+/// </summary>
+/// <param name="self">The leader's id.</param>
+/// <param name="own">The leader's own limit, in bytes.</param>
+internal sealed class TreeLimit(int self, long own)
+{
+    private static readonly TimeSpan WarnEvery = TimeSpan.FromMinutes(1);
+
+    private readonly Dictionary<int, long> reported = [];
+    private TimeSpan? warnedAt;
+
+    /// <summary>The lowest limit in bytes, and the server that has it.</summary>
+    public (long Bytes, int Server) Lowest { get; private set; } = (own, self);
+
+    /// <summary>Takes a learner's limit, in the place of what it reported before.</summary>
+    public void Report(int server, long bytes)
+    {
+        reported[server] = bytes;
+        Retain(static _ => true);
+    }
+
+    /// <summary>Forgets the limits of all other learners than these.</summary>
+    public void Retain(Func<int, bool> counts)
+    {
+        Lowest = (own, self);
+        foreach (var (server, bytes) in reported)
+        {
+            if (!counts(server))
+                reported.Remove(server);
+            else if (bytes < Lowest.Bytes)
+                Lowest = (bytes, server);
+        }
+    }
+
+    /// <summary>The warning for a refused write; null if there was one within the last minute.</summary>
+    public string? WarningAt(TimeSpan now, long treeBytes)
+    {
+        if (now - warnedAt < WarnEvery)
+            return null;
+        warnedAt = now;
+        return FormattableString.Invariant(
+            $"refuses writes that grow the tree, with the error -1: the tree takes {treeBytes / 1048576.0:0.0#} MiB, and the limit of server {Lowest.Server} is {Lowest.Bytes / 1048576.0:0.0#} MiB (akka.zab.memory.max-tree). Delete znodes, or give the servers more memory.");
+    }
+}

@@ -1,0 +1,47 @@
+using Akka.Zab.Client;
+using Akka.Zab.Protocol;
+
+namespace Akka.Zab.Sessions;
+
+/// <summary>
+/// Bounds the bytes of writes in flight of all Akka clients of a server. These clients share their transport with the other
+/// servers, so the server cannot stop reading from them and refuses instead.
+/// </summary>
+/// <param name="limit">In bytes.</param>
+internal sealed class WriteBudget(long limit)
+{
+    /// <summary>A client without writes in flight may always send one of this size, so that locks keep working.</summary>
+    private const int SmallBytes = 16 << 10;
+
+    private readonly long _limit = limit;
+    private long _used;
+
+    /// <summary>The writes in flight of one connection. For one owner on one thread.</summary>
+    internal sealed class Account(WriteBudget budget)
+    {
+        private readonly Dictionary<long, int> _inFlight = [];
+
+        /// <summary>Counts a write until <see cref="Release"/>. False if it has to be refused.</summary>
+        public bool TryTake(long requestId, WriteRequest write)
+        {
+            var bytes = GatheredWrites.SizeOf(write);
+            var isExempt = bytes <= SmallBytes && (_inFlight.Count == 0 || write is Delete or Sync or CloseSession);
+            if (!isExempt && Volatile.Read(ref budget._used) >= budget._limit) return false;
+            _inFlight[requestId] = bytes;
+            Interlocked.Add(ref budget._used, bytes);
+            return true;
+        }
+
+        /// <summary>Releases an answered request; ignores one that was not counted.</summary>
+        public void Release(long requestId)
+        {
+            if (_inFlight.Remove(requestId, out var bytes)) Interlocked.Add(ref budget._used, -bytes);
+        }
+
+        /// <summary>Releases all writes when the connection ends.</summary>
+        public void Close()
+        {
+            foreach (var requestId in _inFlight.Keys) Release(requestId);
+        }
+    }
+}

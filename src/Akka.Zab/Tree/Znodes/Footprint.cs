@@ -1,0 +1,59 @@
+using Akka.Zab.Client;
+
+namespace Akka.Zab.Tree;
+
+/// <summary>
+/// Estimates the heap memory that the parts of a tree take, in bytes. The estimate depends only on the tree's content, so
+/// all servers arrive at the same figure. It errs on the high side: an ACL counts for each znode, although equal ones are
+/// mostly shared.
+/// </summary>
+internal static class Footprint
+{
+    /// <summary>What a znode takes in addition once it has had a child or an ACL: a <see cref="Parent"/> and its first page.</summary>
+    public const int OfParent = 224;
+
+    /// <summary>A session with its secret.</summary>
+    public const int OfSession = 256;
+
+    // The slot in a half-full page, the packed stat, and the headers of the arrays for head and data.
+    private const int OfLeaf = 128;
+
+    private const int OfIndexEntry = 64;
+    private const int OfAclList = 64;
+    private const int OfAclEntry = 96;
+
+    /// <summary>A znode without its children and without its entry in an index.</summary>
+    public static long Of(in Znode znode) => OfLeaf + znode.Head.Name.Length + znode.DataInPlace.Length
+        + (znode.Body is Parent parent ? OfParent + Of(parent.Acl) : 0);
+
+    /// <summary>An ACL; null is the open one.</summary>
+    public static long Of(IReadOnlyList<Acl>? acl) => acl is null || AclRules.IsOpen(acl)
+        ? 0
+        : OfAclList + ((long)acl.Count * OfAclEntry) + (sizeof(char) * AclCodec.LeastBytes(acl));
+
+    /// <summary>A path in the index of ephemeral znodes, or of znodes with a lifetime.</summary>
+    public static long OfIndexed(string path) => OfIndexEntry + ((long)sizeof(char) * path.Length);
+
+    /// <summary>An upper bound on what a transaction adds to any tree; 0 if it is never refused for its size.</summary>
+    public static long MostAddedBy(Txn txn)
+    {
+        switch (txn)
+        {
+            case CreateTxn create:
+                // A character takes up to three bytes in a name, and the znode's parent may have been a leaf.
+                return OfLeaf + (2 * OfParent) + (3L * create.Path.Length) + OfIndexed(create.Path)
+                    + (create.Data?.Length ?? 0) + Of(create.Acl);
+            case SetDataTxn set:
+                return set.Data?.Length ?? 0;
+            case SetAclTxn set:
+                return OfParent + Of(set.Acl);
+            case MultiTxn multi:
+                var bytes = 0L;
+                foreach (var part in multi.Parts)
+                    bytes += MostAddedBy(part);
+                return bytes;
+            default:
+                return 0;
+        }
+    }
+}

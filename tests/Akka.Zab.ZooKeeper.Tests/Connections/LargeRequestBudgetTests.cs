@@ -1,0 +1,90 @@
+using Akka.Zab.Client;
+using Akka.Zab.ZooKeeper.Connections;
+using Akka.Zab.ZooKeeper.Tests.Jute;
+
+namespace Akka.Zab.ZooKeeper.Tests.Connections;
+
+/// <summary>Large requests of many connections are read in turn, within the budget of all of them.</summary>
+public class LargeRequestBudgetTests : ConnectionTestKit
+{
+    readonly OutstandingBudget _budget = new(50_000);
+
+    [Fact]
+    public async Task A_large_request_is_read_only_when_those_of_other_connections_are_answered()
+    {
+        var (first, firstSink) = await ConnectedAsync(budget: _budget);
+        await first.SendAsync(Large(1));
+        await ExpectRequestAsync(1);
+        var second = await WaitingAsync(2);
+        await second.SendAsync(Large(2)[100..]);
+
+        var (reader, _) = await ConnectedAsync(budget: _budget);
+        await reader.SendAsync(Get(3, "/a"));
+        await ExpectRequestAsync(3);
+        firstSink.Deliver([Missing(1)]);
+        await ExpectRequestAsync(2);
+
+        reader.Hang();
+        second.Hang();
+        await Task.WhenAll(reader.Ended, second.Ended);
+        Assert.Equal(0, _budget.Used);
+    }
+
+    [Fact]
+    public async Task A_connection_that_ends_while_it_waits_gives_up_its_turn()
+    {
+        _budget.Take(50_000);
+        var client = await WaitingAsync(1);
+        client.Hang();
+        await client.Ended;
+        _budget.Return(50_000);
+        Assert.Equal((false, 0), (_budget.HasWaiting, _budget.Used));
+    }
+
+    [Fact]
+    public async Task A_client_that_does_not_send_its_request_while_others_wait_loses_its_connection()
+    {
+        var (stalled, _) = await ConnectedAsync(new ConnectionLimits(HandshakeTimeout: TimeSpan.FromSeconds(1)), budget: _budget);
+        await stalled.SendAsync(Large(1)[..100]);
+        await AwaitConditionAsync(() => Task.FromResult(_budget.IsExhausted), TestClient.Patience);
+        using var next = _budget.Reserve(60_000);
+        await stalled.Ended;
+        await next.Granted.WaitAsync(TestClient.Patience);
+    }
+
+    [Fact]
+    public async Task Requests_whose_replies_wait_for_a_slow_client_do_not_count()
+    {
+        var (client, sink) = await ConnectedAsync(budget: _budget, serverBuffer: 64);
+        await client.SendAsync(Get(1, "/a"), Large(2));
+        await Session.ExpectMsgAsync<ClientRequests>(requests => requests.Requests.Length == 2);
+        sink.Deliver([new ClientOutput(1, 1, new DataReply(new byte[1000], default))]);
+        Assert.True(_budget.IsExhausted);
+        sink.Deliver([Missing(2)]);
+        Assert.Equal(0, _budget.Used);
+        client.Connection.Abort();
+        await client.Ended;
+        Assert.Equal(0, _budget.Used);
+    }
+
+    [Fact]
+    public async Task A_large_handshake_is_not_buffered()
+    {
+        var client = new TestClient(Registry.Ref, new ConnectionLimits(HandshakeTimeout: TimeSpan.FromHours(1)));
+        await client.SendAsync(Large(0)[..20_000]);
+        await client.Ended;
+        Assert.False(Registry.HasMessages);
+    }
+
+    static byte[] Large(int xid) => Frame.Request(xid, 5).String("/a").Buffer(new byte[60_000]).Int(-1).WithLength();
+
+    async Task ExpectRequestAsync(int xid) => Assert.Equal([xid], XidsOf(await Session.ExpectMsgAsync<ClientRequests>()));
+
+    async Task<TestClient> WaitingAsync(int xid)
+    {
+        var (client, _) = await ConnectedAsync(budget: _budget);
+        await client.SendAsync(Large(xid)[..100]);
+        await AwaitConditionAsync(() => Task.FromResult(_budget.HasWaiting), TestClient.Patience);
+        return client;
+    }
+}
