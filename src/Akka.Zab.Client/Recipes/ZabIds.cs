@@ -4,6 +4,10 @@ namespace Akka.Zab.Client.Recipes;
 /// Numbers that are never given out twice, each larger than every one given out before it was asked for; not
 /// consecutive.
 /// </summary>
+/// <remarks>
+/// The numbers also keep growing after <c>zab restore</c> and <c>zab begin</c>, which skip ahead. They then exceed 2^53, so
+/// keep them as 64-bit integers.
+/// </remarks>
 /// <param name="zab">The client.</param>
 /// <param name="path">
 /// A znode for these numbers alone; created when missing. The numbers are zxids of its changes.

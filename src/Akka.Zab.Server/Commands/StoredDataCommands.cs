@@ -17,52 +17,71 @@ internal static class StoredDataCommands
     const string Costs = """
         As soon as a majority of the servers is up, the ensemble goes on with the latest history that one of them has.
         Servers without a history count towards that majority. Writes that only missing or emptied servers hold are lost,
-        even if they were acknowledged. A missing server that comes back does not start until its data folder is emptied.
+        even if they were acknowledged. All sessions end, with their ephemeral znodes and locks.
+        A missing server that comes back does not start until its data folder is moved away.
         """;
+
+    const string Effects = "All sessions end, fencing tokens skip ahead, and the members are taken from this server's settings.";
 
     public static Command Begin()
     {
         var yes = new Option<bool>("--yes") { Description = "Do not ask for confirmation." };
+        var jump = new JumpOptions();
         return Create(
             "begin",
-            "Lets an ensemble start although servers are missing or have lost their data. Writes may be lost.",
-            async (stored, parsed, stop) =>
+            "Lets an ensemble start although servers are missing or have lost their data. Writes may be lost. " + Effects,
+            async (stored, settings, parsed, stop) =>
             {
                 Console.WriteLine(Costs);
+                if (MemberChange(stored.History.Members, Wiring.Ensemble(settings)) is { } change) Console.WriteLine(change);
                 if (!parsed.GetValue(yes) && !Agrees()) throw new RefusedException("Nothing was changed.");
-                await stored.ChangeAsync(VoteState.Begins, stop);
+                jump.Report(parsed, await stored.BeginAsync(jump.Read(parsed), stop));
                 Console.WriteLine("Start this server now. If a majority is lost for good, replace the lost servers by new ones with empty data folders.");
             },
-            yes);
+            [yes, .. jump.Options]);
     }
 
     public static Command Rejoin() => Create(
         "rejoin",
         "Prepares a server whose data folder was restored from an older copy. It has no vote until the others have brought it up to date.",
-        async (stored, _, stop) =>
+        async (stored, _, _, stop) =>
         {
             if (stored.History.IsAlone)
                 throw new RefusedException("No other server has a vote, so none could bring this one up to date. Nothing was changed.");
-            await stored.ChangeAsync(VoteState.Lost, stop);
+            await stored.RejoinAsync(stop);
             Console.WriteLine("Start this server now. It gets its vote back when it is up to date.");
         });
 
     public static Command Restore()
     {
         var file = new Argument<string>("SNAPSHOT") { Description = "Snapshot file, as downloaded from /commands/snapshot." };
+        var jump = new JumpOptions();
         var command = Create(
             "restore",
-            "Restores an ensemble from a snapshot, into the empty data folder of one of its servers.",
-            async (stored, parsed, stop) =>
+            "Restores an ensemble from a snapshot, into the empty data folder of one of its servers. " + Effects,
+            async (stored, _, parsed, stop) =>
             {
                 var tree = Read(parsed.GetRequiredValue(file));
-                await stored.RestoreAsync(tree, stop);
+                var epoch = await stored.RestoreAsync(tree, jump.Read(parsed), stop);
                 Console.WriteLine(
-                    $"Restored {tree.Count} znodes, as of transaction 0x{tree.LastZxid:x}. Now start all servers, the others with empty data folders.");
-            });
+                    $"Restored {tree.Count} znodes, as of transaction 0x{tree.LastZxid:x}. The snapshot's {tree.SessionCount} sessions "
+                    + $"end when the ensemble starts, and its {tree.EphemeralCount} ephemeral znodes are deleted.");
+                jump.Report(parsed, epoch);
+                Console.WriteLine("Now start all servers, the others with empty data folders.");
+            },
+            jump.Options);
         command.Arguments.Add(file);
         return command;
     }
+
+    /// <summary>Lists both sets of members if the settings replace the stored ones; otherwise null.</summary>
+    static string? MemberChange(Protocol.Ensemble stored, Protocol.Ensemble configured) =>
+        configured == Protocol.Ensemble.Unknown || Addresses(stored) == Addresses(configured)
+            ? null
+            : $"The members in the data ({Addresses(stored)}) are replaced by those in the settings ({Addresses(configured)}).";
+
+    static string Addresses(Protocol.Ensemble ensemble) =>
+        string.Join(", ", ensemble.Members.OrderBy(member => member.Id).Select(member => $"{member.Id} at {member.Host}:{member.Port}"));
 
     static ZnodeTree Read(string path)
     {
@@ -78,7 +97,7 @@ internal static class StoredDataCommands
     }
 
     static Command Create(
-        string name, string description, Func<StoredData, ParseResult, CancellationToken, Task> change,
+        string name, string description, Func<StoredData, ZabSettings, ParseResult, CancellationToken, Task> change,
         params Option[] options)
     {
         var config = ServerCommand.ConfigOption();
@@ -99,7 +118,8 @@ internal static class StoredDataCommands
                         ? "no history"
                         : $"the history ends with transaction 0x{stored.History.LastZxid:x}"
                             + (stored.History.Vote.HasVote() ? "" : ", and the server has no vote")));
-                await change(stored, parsed, stop);
+                if (stored.Damage is { } damage) Console.WriteLine(damage);
+                await change(stored, plan.Settings, parsed, stop);
                 return ExitCode.Ok;
             }
             catch (ConfigurationException e)

@@ -10,7 +10,16 @@ namespace Akka.Zab.Hosting;
 /// <param name="LastZxid">The last transaction in its history; 0 if it has none.</param>
 /// <param name="Vote">What its word counts for.</param>
 /// <param name="IsAlone">Whether no other server votes.</param>
-internal sealed record StoredHistory(long LastZxid, VoteState Vote, bool IsAlone);
+internal sealed record StoredHistory(long LastZxid, VoteState Vote, bool IsAlone)
+{
+    /// <summary>The members that the server would use: with reconfiguration on, those in its history.</summary>
+    public Ensemble Members { get; init; } = Ensemble.Unknown;
+}
+
+/// <summary>How far a forced recovery skips ahead of the history that may be lost.</summary>
+/// <param name="Epochs">The epochs to skip; null to continue at the epoch of the <see cref="EpochClock"/>.</param>
+/// <param name="SequenceNumbers">The sequence numbers to skip below every znode.</param>
+internal sealed record Jump(int? Epochs = null, int SequenceNumbers = 0);
 
 /// <summary>
 /// The data of a server that does not run, wherever they are kept: for whoever knows of them what the server cannot know,
@@ -24,15 +33,31 @@ internal sealed class StoredData : IAsyncDisposable
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
 
+    private readonly ZabSettings settings;
     private readonly DataFolder folder;
     private readonly ActorSystem system;
     private readonly IActorRef history;
+    private readonly Recovered recovered;
+    private long lastCommand;
 
-    private StoredData(DataFolder folder, ActorSystem system, IActorRef history) =>
-        (this.folder, this.system, this.history) = (folder, system, history);
+    private StoredData(ZabSettings settings, DataFolder folder, ActorSystem system, IActorRef history, Recovered recovered)
+    {
+        (this.settings, this.folder, this.system, this.history, this.recovered) = (settings, folder, system, history, recovered);
+        var membership = new Membership(Wiring.Ensemble(settings), settings.Reconfigurable);
+        membership.Reset(recovered.Tree);
+        foreach (var batch in recovered.Batches)
+            membership.Append(batch);
+        History = new StoredHistory(
+            recovered.Batches.Length > 0 ? recovered.Batches[^1].LastZxid : recovered.Tree.LastZxid,
+            recovered.Vote, membership.Voters.Equals(new ServerSet(settings.ServerId)))
+        { Members = membership.Latest };
+    }
 
-    /// <summary>What the journal says.</summary>
-    public StoredHistory History { get; private set; } = new(0, VoteState.New, IsAlone: false);
+    /// <summary>What the journal said when it was opened.</summary>
+    public StoredHistory History { get; }
+
+    /// <summary>A sentence about rows that the journal has lost; null if it is intact.</summary>
+    public string? Damage { get; private init; }
 
     /// <summary>Takes hold of the data of a server, and reads its journal.</summary>
     /// <param name="config">The configuration of the server's actor system.</param>
@@ -47,11 +72,13 @@ internal sealed class StoredData : IAsyncDisposable
         ActorSystem? system = null;
         try
         {
+            // Opening the database would checkpoint a damaged write-ahead log away.
+            var damage = StorageRepair.BeforeChange(settings, config, folder);
             system = ActorSystem.Create("zab-vote", ConfigurationFactory.ParseString(ByItself)
                 .WithFallback(config).WithFallback(MemberSystem.Configuration(settings, folder)));
-            var stored = new StoredData(folder, system, system.ActorOf(Reader.Props(settings)));
-            stored.History = await stored.AskAsync<StoredHistory>(new OpenHistory(), cancellation).ConfigureAwait(false);
-            return stored;
+            var history = system.ActorOf(Reader.Props(settings));
+            var recovered = await AskAsync<Recovered>(history, new OpenHistory(), cancellation).ConfigureAwait(false);
+            return new StoredData(settings, folder, system, history, recovered) { Damage = damage };
         }
         catch
         {
@@ -62,27 +89,61 @@ internal sealed class StoredData : IAsyncDisposable
         }
     }
 
-    /// <summary>Makes it durable what the server's word counts for when it starts again.</summary>
-    /// <param name="vote">What.</param>
+    /// <summary>Takes the server's vote until a leader has brought it up to date.</summary>
     /// <param name="cancellation">Stops the waiting.</param>
-    public Task ChangeAsync(VoteState vote, CancellationToken cancellation = default) =>
-        AskAsync<Durable>(vote, cancellation);
+    public Task RejoinAsync(CancellationToken cancellation = default) =>
+        FinishAsync(VoteState.Lost, recovered.EnsembleId, cancellation);
 
     /// <summary>
-    /// Makes a snapshot the history of a server that has none. With it another ensemble begins, as after
-    /// <see cref="VoteState.Begins"/>.
+    /// Forces a recovery at the next election, from the latest history that is left: see <see cref="ForcedRecovery"/>.
+    /// Returns the last epoch that is skipped.
     /// </summary>
-    /// <param name="tree">The snapshot.</param>
+    /// <param name="jump">How far to skip ahead.</param>
     /// <param name="cancellation">Stops the waiting.</param>
-    /// <exception cref="ConfigurationException">It has a history, or the snapshot has none; nothing was changed.</exception>
-    public Task RestoreAsync(ZnodeTree tree, CancellationToken cancellation = default)
+    /// <exception cref="ConfigurationException">The server has no vote, or the jump is impossible; nothing was changed.</exception>
+    public async Task<int> BeginAsync(Jump jump, CancellationToken cancellation = default)
+    {
+        var members = settings.Join.Count > 0 ? History.Members : Wiring.Ensemble(settings);
+        RequireLeader(members);
+        var epoch = Skip(recovered.AcceptedEpoch, jump);
+        if (jump.SequenceNumbers == 0)
+        {
+            // An interrupted command must not leave an empty or damaged journal that looks as if it had its vote.
+            await WriteAsync(new ChangeVote(++lastCommand, VoteState.Lost, recovered.EnsembleId), cancellation).ConfigureAwait(false);
+        }
+        else if (History.LastZxid == 0)
+        {
+            throw new ConfigurationException(
+                $"The folder {folder.Path} has no znodes whose sequence numbers could be raised. Use the server with the latest history.");
+        }
+        else
+        {
+            var tree = ForcedRecovery.Replay(recovered.Tree, recovered.Batches);
+            await InstallAsync(tree, recovered.CurrentEpoch, jump, cancellation).ConfigureAwait(false);
+        }
+
+        return await ForceAsync(epoch, cancellation).ConfigureAwait(false);
+    }
+
+    /// <summary>Makes a snapshot the history of a server that has none, and goes on as <see cref="BeginAsync"/>.</summary>
+    /// <param name="tree">The snapshot.</param>
+    /// <param name="jump">How far to skip ahead.</param>
+    /// <param name="cancellation">Stops the waiting.</param>
+    /// <exception cref="ConfigurationException">
+    /// The server has a history or cannot lead, the snapshot is empty, or the jump is impossible; nothing was changed.
+    /// </exception>
+    public async Task<int> RestoreAsync(ZnodeTree tree, Jump jump, CancellationToken cancellation = default)
     {
         if (History.LastZxid != 0)
             throw new ConfigurationException(
                 $"The folder {folder.Path} has data already, which the snapshot would replace. Move the data away first.");
-        return tree.LastZxid == 0
-            ? throw new ConfigurationException("The snapshot is empty: nothing was ever written to its ensemble.")
-            : AskAsync<Durable>(tree, cancellation);
+        if (tree.LastZxid == 0)
+            throw new ConfigurationException("The snapshot is empty: nothing was ever written to its ensemble.");
+        RequireLeader(Wiring.Ensemble(settings));
+        var current = Math.Max(Zxid.Epoch(tree.LastZxid), recovered.CurrentEpoch);
+        var epoch = Skip(Math.Max(current, recovered.AcceptedEpoch), jump);
+        await InstallAsync(tree, current, jump, cancellation).ConfigureAwait(false);
+        return await ForceAsync(epoch, cancellation).ConfigureAwait(false);
     }
 
     /// <summary>Lets go of the data.</summary>
@@ -92,26 +153,75 @@ internal sealed class StoredData : IAsyncDisposable
         folder.Dispose();
     }
 
-    private async Task<T> AskAsync<T>(object question, CancellationToken cancellation)
+    private static async Task<T> AskAsync<T>(IActorRef history, object question, CancellationToken cancellation)
     {
         var answer = await history.Ask<object>(question, Patience, cancellation).ConfigureAwait(false);
         return answer is HistoryFailed failed ? throw new ConfigurationException(failed.Reason) : (T)answer;
     }
 
-    /// <summary>Stands for the peer of the server that does not run.</summary>
-    private sealed class Reader : UntypedActor
-    {
-        private readonly ZabSettings settings;
-        private readonly IActorRef history;
-        private IActorRef asker = ActorRefs.Nobody;
-        private long ensembleId;
-        private long lastCommand;
+    private Task<Durable> WriteAsync(HistoryCommand command, CancellationToken cancellation) =>
+        AskAsync<Durable>(history, command, cancellation);
 
-        public Reader(ZabSettings settings)
+    /// <summary>The others would elect a leader without a server that cannot lead, and so without its history.</summary>
+    private void RequireLeader(Ensemble members)
+    {
+        if (members == Ensemble.Unknown)
+            throw new ConfigurationException("The settings name no members for the new ensemble. Set akka.zab.members instead of akka.zab.join.");
+        if (!members.Quorum.CanLead(settings.ServerId))
+            throw new ConfigurationException($"Server {settings.ServerId} has no vote, so it cannot start an ensemble. Use a server that votes.");
+    }
+
+    private int Skip(int accepted, Jump jump)
+    {
+        var now = DateTimeOffset.UtcNow;
+        var epoch = EpochClock.Skip(accepted, now.ToUnixTimeMilliseconds(), jump.Epochs);
+        var most = Math.Max(EpochClock.FallbackJump, EpochClock.Limit(now.ToUnixTimeMilliseconds()) - accepted);
+        if (jump.Epochs > most)
+            throw new ConfigurationException($"An empty server would refuse a jump of {jump.Epochs} epochs. Skip at most {most}.");
+        return epoch <= int.MaxValue - MessageCheck.MaxAhead
+            ? (int)epoch
+            : throw new ConfigurationException(
+                $"Epoch {epoch} would leave too few epochs. Check this machine's clock, which says {now:yyyy-MM-dd}, or set a smaller --epoch-jump.");
+    }
+
+    /// <summary>The server has no vote in between, so it cannot serve the tree if the command is interrupted.</summary>
+    private Task<Durable> InstallAsync(ZnodeTree tree, int epoch, Jump jump, CancellationToken cancellation)
+    {
+        try
         {
-            this.settings = settings;
-            history = Context.ActorOf(HistoryActor.Props(settings.History, ActorRefs.Nobody), "history");
+            var snapshot = new InstalledSnapshot(
+                tree.LastZxid,
+                jump.SequenceNumbers == 0 ? [.. SnapshotCodec.Write(tree)] : ForcedRecovery.SkipSequenceNumbers(tree, jump.SequenceNumbers));
+            return WriteAsync(new EstablishEpoch(++lastCommand, epoch, snapshot, tree.LastZxid, [], VoteState.Lost), cancellation);
         }
+        catch (OverflowException e)
+        {
+            throw new ConfigurationException(e.Message);
+        }
+    }
+
+    /// <summary>
+    /// Every leader picks an epoch above those that its founders have accepted, and steps down for a later one. So the jump
+    /// holds whichever server is elected. The ensemble id goes, because what begins without some servers is another ensemble.
+    /// </summary>
+    private async Task<int> ForceAsync(int epoch, CancellationToken cancellation)
+    {
+        await WriteAsync(new AcceptEpoch(++lastCommand, epoch), cancellation).ConfigureAwait(false);
+        await FinishAsync(VoteState.Begins, 0, cancellation).ConfigureAwait(false);
+        return epoch;
+    }
+
+    private async Task FinishAsync(VoteState vote, long ensembleId, CancellationToken cancellation)
+    {
+        await WriteAsync(new ChangeVote(++lastCommand, vote, ensembleId), cancellation).ConfigureAwait(false);
+        StorageRepair.AfterChange(settings, folder);
+    }
+
+    /// <summary>Stands for the peer of the server that does not run.</summary>
+    private sealed class Reader(ZabSettings settings) : UntypedActor
+    {
+        private readonly IActorRef history = Context.ActorOf(HistoryActor.Props(settings.History, ActorRefs.Nobody), "history");
+        private IActorRef asker = ActorRefs.Nobody;
 
         public static Props Props(ZabSettings settings) => Actor.Props.Create(() => new Reader(settings));
 
@@ -119,44 +229,14 @@ internal sealed class StoredData : IAsyncDisposable
         {
             switch (message)
             {
-                case OpenHistory:
+                case OpenHistory or HistoryCommand:
                     asker = Sender;
                     history.Tell(message);
                     break;
-                case VoteState vote:
-                    asker = Sender;
-                    // What begins without servers that are missing is another ensemble.
-                    history.Tell(new ChangeVote(++lastCommand, vote, vote == VoteState.Begins ? 0 : ensembleId));
-                    break;
-                case ZnodeTree tree:
-                    asker = Sender;
-                    var epoch = Zxid.Epoch(tree.LastZxid);
-                    history.Tell(new AcceptEpoch(++lastCommand, epoch));
-                    history.Tell(new EstablishEpoch(
-                        ++lastCommand, epoch, new InstalledSnapshot(tree.LastZxid, [.. SnapshotCodec.Write(tree)]), tree.LastZxid, [],
-                        VoteState.Begins));
-                    break;
-                case Recovered recovered:
-                    ensembleId = recovered.EnsembleId;
-                    asker.Tell(Describe(recovered));
-                    break;
-                case Durable durable when durable.Number < lastCommand:
-                    break;
-                case Durable or HistoryFailed:
+                case Recovered or Durable or HistoryFailed:
                     asker.Tell(message);
                     break;
             }
-        }
-
-        private StoredHistory Describe(Recovered recovered)
-        {
-            var membership = new Membership(Wiring.Ensemble(settings), settings.Reconfigurable);
-            membership.Reset(recovered.Tree);
-            foreach (var batch in recovered.Batches)
-                membership.Append(batch);
-            return new StoredHistory(
-                recovered.Batches.Length > 0 ? recovered.Batches[^1].LastZxid : recovered.Tree.LastZxid,
-                recovered.Vote, membership.Voters.Equals(new ServerSet(settings.ServerId)));
         }
     }
 }

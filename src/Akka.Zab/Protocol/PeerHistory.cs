@@ -22,6 +22,7 @@ internal sealed class PeerHistory(
     private VoteState vote;
     private bool isMarked;
     private bool founds;
+    private bool grows;
     private long ensembleId;
 
     /// <summary>The latest epoch that this server has promised itself to.</summary>
@@ -35,6 +36,9 @@ internal sealed class PeerHistory(
 
     /// <summary>The ensemble that this history is of; 0 if that is not known yet.</summary>
     public long EnsembleId => Vote == VoteState.New ? 0 : ensembleId;
+
+    /// <summary>True from <c>zab restore</c> or <c>zab begin</c> until this server holds the history of a new epoch.</summary>
+    public bool AwaitsRecovery => vote == VoteState.Begins && ensembleId == 0 && !grows;
 
     /// <summary>The links of each <see cref="VouchTxn"/> that the last commit has covered.</summary>
     public List<long> Vouched { get; } = [];
@@ -64,6 +68,8 @@ internal sealed class PeerHistory(
         CurrentEpoch = recovered.CurrentEpoch;
         vote = recovered.Vote;
         ensembleId = recovered.EnsembleId;
+        if (AwaitsRecovery)
+            membership.Pin();
         Log.Reset(recovered.Tree.LastZxid);
         membership.Reset(recovered.Tree);
         foreach (var batch in recovered.Batches)
@@ -107,8 +113,8 @@ internal sealed class PeerHistory(
             ChangeVote(VoteState.Held);
     }
 
-    /// <summary>At the next election servers without their vote count, too.</summary>
-    public void Begin() => vote = VoteState.Begins;
+    /// <summary>A single server becomes an ensemble: the empty servers count at the next election, and nothing is lost.</summary>
+    public void Begin() => (vote, grows) = (VoteState.Begins, true);
 
     /// <summary>This server knows again whatever it may have acknowledged. Returns the number of the command.</summary>
     public long RegainVote() => ChangeVote(VoteState.Held);
@@ -148,16 +154,22 @@ internal sealed class PeerHistory(
         return Tell(new EstablishEpoch(++Issued, epoch, null, LastZxid, [], Vote, EnsembleId));
     }
 
+    /// <summary>The leader's own in a forced recovery: the tree replaces its history. Returns the number of the command.</summary>
+    public long Establish(int epoch, ZnodeTree tree)
+    {
+        Replace(tree);
+        Enter(epoch);
+        var snapshot = new InstalledSnapshot(tree.LastZxid, [.. SnapshotCodec.Write(tree)]);
+        return Tell(new EstablishEpoch(++Issued, epoch, snapshot, LastZxid, [], Vote, EnsembleId));
+    }
+
     /// <summary>A learner's: the leader's history becomes its own. Returns the number of the command.</summary>
     public long Establish(int epoch, IncomingSync sync, long lastZxid)
     {
         var command = sync.Finish(++Issued, epoch, lastZxid);
         if (sync.Tree is { } tree)
         {
-            Log.Reset(tree.LastZxid);
-            membership.Reset(tree);
-            Committed = tree.LastZxid;
-            replica.Tell(new ResetReplica(tree), ActorRefs.NoSender);
+            Replace(tree);
         }
         else
         {
@@ -228,6 +240,14 @@ internal sealed class PeerHistory(
         return taken;
     }
 
+    private void Replace(ZnodeTree tree)
+    {
+        Log.Reset(tree.LastZxid);
+        membership.Reset(tree);
+        Committed = tree.LastZxid;
+        replica.Tell(new ResetReplica(tree), ActorRefs.NoSender);
+    }
+
     private void Add(TxnBatch batch)
     {
         Log.Append(batch);
@@ -246,6 +266,7 @@ internal sealed class PeerHistory(
         if (vote == VoteState.Begins && !founds)
             vote = VoteState.Lost;
         founds = false;
+        membership.Unpin();
         made.Clear();
         CheckEpochs();
     }

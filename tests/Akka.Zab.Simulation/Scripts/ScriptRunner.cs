@@ -92,6 +92,12 @@ internal sealed class ScriptRunner : IDisposable
             case ["begin", var id]:
                 Stage.Disk(Number(id)).Put(new VoteChanged(VoteState.Begins, 0));
                 break;
+            case ["begin", var id, "skipping", "to", var epoch]:
+                Stage.Disk(Number(id)).Put(new EpochAccepted(Number(epoch)), new VoteChanged(VoteState.Begins, 0));
+                break;
+            case ["rejoin", var id]:
+                Stage.Disk(Number(id)).Put(new VoteChanged(VoteState.Lost, 0));
+                break;
             case ["deliver", "all", var from, "->", var to]:
                 Stage.DeliverAll(Number(from), Number(to));
                 break;

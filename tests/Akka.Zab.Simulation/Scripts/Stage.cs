@@ -334,6 +334,7 @@ internal sealed partial class Stage : IDisposable
         History = history,
         Replica = replica,
         Sessions = sessions,
+        DataFolder = $"/data/{server.Id}",
         Settings = options.Settings,
         Random = new Random((server.Id * 1000) + server.Life),
         Time = time,

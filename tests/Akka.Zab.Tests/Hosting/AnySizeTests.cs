@@ -1,7 +1,6 @@
 using System.Text;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Catalogue;
-using Akka.Zab.History;
 using Akka.Zab.Hosting;
 using Akka.Zab.Protocol;
 using Akka.Zab.Tests.Remoting;
@@ -42,7 +41,7 @@ public sealed class AnySizeTests : IDisposable
         };
         // A new ensemble waits for all of its servers unless it is told to begin.
         await using (var stored = await StoredData.OpenAsync(ensemble.ConfigOf(1)))
-            await stored.ChangeAsync(VoteState.Begins);
+            await stored.BeginAsync(new Jump());
         ensemble.Start(1);
         ensemble.Start(2);
         await ensemble.AllServeAsync(1, 2);

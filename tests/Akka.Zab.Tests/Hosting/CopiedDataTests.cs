@@ -35,7 +35,7 @@ public sealed class CopiedDataTests : IDisposable
         PutBack(2);
         var late = _ensemble.DataOf(3) + "-late";
         Directory.Move(_ensemble.DataOf(3), late);
-        await ChangeVoteAsync(2, VoteState.Begins);
+        await ChangeAsync(2, stored => stored.BeginAsync(new Jump()));
         for (var id = 1; id <= 3; id++) _ensemble.Start(id);
         await _ensemble.AllServeAsync(1, 2, 3);
 
@@ -48,6 +48,7 @@ public sealed class CopiedDataTests : IDisposable
         _ensemble.Start(3);
         var refusal = await Zab.Get(_ensemble.Servers[3]).WhenStopped.WaitAsync(Patience);
         Assert.StartsWith("The data of server 3 belongs to another ensemble than that of server ", refusal);
+        Assert.Contains($"the folder {_ensemble.DataOf(3)} may have the later data: do not delete it", refusal);
         Assert.Equal(["before", "zookeeper"], await ChildrenAsync(1));
     }
 
@@ -60,7 +61,7 @@ public sealed class CopiedDataTests : IDisposable
         await _ensemble.StopAsync(2);
 
         PutBack(2);
-        await ChangeVoteAsync(2, VoteState.Lost);
+        await ChangeAsync(2, stored => stored.RejoinAsync());
         await using (var stored = await StoredData.OpenAsync(_ensemble.ConfigOf(2)))
             Assert.Equal((VoteState.Lost, false), (stored.History.Vote, stored.History.IsAlone));
         _ensemble.Start(2);
@@ -88,15 +89,51 @@ public sealed class CopiedDataTests : IDisposable
         snapshot.Position = 0;
         var tree = SnapshotFile.Read(snapshot);
         await using (var stored = await StoredData.OpenAsync(_ensemble.ConfigOf(1)))
-            await Assert.ThrowsAsync<ConfigurationException>(() => stored.RestoreAsync(tree));
+            await Assert.ThrowsAsync<ConfigurationException>(() => stored.RestoreAsync(tree, new Jump()));
         for (var id = 1; id <= 3; id++) Directory.Delete(_ensemble.DataOf(id), recursive: true);
         await using (var stored = await StoredData.OpenAsync(_ensemble.ConfigOf(1)))
-            await stored.RestoreAsync(tree);
+            await stored.RestoreAsync(tree, new Jump());
         for (var id = 1; id <= 3; id++) _ensemble.Start(id);
         await _ensemble.AllServeAsync(1, 2, 3);
 
         for (var id = 1; id <= 3; id++) Assert.Equal(["before", "zookeeper"], await ChildrenAsync(id));
         await CreateAsync(3, "/again");
+    }
+
+    [Fact]
+    public async Task A_server_that_has_committed_what_the_leader_lacks_stops_with_one_error_and_keeps_its_data()
+    {
+        await _ensemble.StartAllAsync();
+        for (var id = 1; id <= 3; id++) await _ensemble.StopAsync(id);
+        for (var id = 1; id <= 2; id++) CopyFiles(_ensemble.DataOf(id), _ensemble.DataOf(id) + "-old");
+        await _ensemble.StartAllAsync();
+        await CreateAsync(3, "/later");
+        for (var id = 1; id <= 3; id++) await _ensemble.StopAsync(id);
+        for (var id = 1; id <= 2; id++) CopyFiles(_ensemble.DataOf(id) + "-old", _ensemble.DataOf(id));
+        for (var id = 1; id <= 2; id++) _ensemble.Start(id);
+        await _ensemble.AllServeAsync(1, 2);
+
+        var system = _ensemble.Servers[3] =
+            ActorSystem.Create("zab", ConfigurationFactory.ParseString(KeptLog.Hocon).WithFallback(_ensemble.ConfigOf(3)));
+        var error = await Zab.Get(system).WhenStopped.WaitAsync(Patience);
+        await _ensemble.StopAsync(3);
+
+        Assert.Contains($"The folder {_ensemble.DataOf(3)} has the later data: do not delete it", error);
+        Assert.Single(KeptLog.Of(system), line => line.Contains("contradicts", StringComparison.Ordinal));
+
+        // The error's advice brings the data back.
+        for (var id = 1; id <= 2; id++) await _ensemble.StopAsync(id);
+        for (var id = 1; id <= 2; id++) Directory.Delete(_ensemble.DataOf(id), recursive: true);
+        await ChangeAsync(3, stored => stored.BeginAsync(new Jump()));
+        await _ensemble.StartAllAsync();
+        Assert.Equal(["later", "zookeeper"], await ChildrenAsync(1));
+    }
+
+    private static void CopyFiles(string from, string to)
+    {
+        if (Directory.Exists(to)) Directory.Delete(to, recursive: true);
+        Directory.CreateDirectory(to);
+        foreach (var file in Directory.GetFiles(from)) File.Copy(file, Path.Combine(to, Path.GetFileName(file)));
     }
 
     private async Task CopyAsync(int server)
@@ -107,24 +144,17 @@ public sealed class CopiedDataTests : IDisposable
         await _ensemble.AllServeAsync(1, 2, 3);
 
         await _ensemble.StopAsync(server);
-        foreach (var file in Directory.GetFiles(_ensemble.DataOf(server)))
-            File.Copy(file, Path.Combine(_copy, Path.GetFileName(file)));
+        CopyFiles(_ensemble.DataOf(server), _copy);
         _ensemble.Start(server);
         await _ensemble.AllServeAsync(1, 2, 3);
     }
 
-    private void PutBack(int server)
-    {
-        Directory.Delete(_ensemble.DataOf(server), recursive: true);
-        Directory.CreateDirectory(_ensemble.DataOf(server));
-        foreach (var file in Directory.GetFiles(_copy))
-            File.Copy(file, Path.Combine(_ensemble.DataOf(server), Path.GetFileName(file)));
-    }
+    private void PutBack(int server) => CopyFiles(_copy, _ensemble.DataOf(server));
 
-    private async Task ChangeVoteAsync(int server, VoteState vote)
+    private async Task ChangeAsync(int server, Func<StoredData, Task> change)
     {
         await using var stored = await StoredData.OpenAsync(_ensemble.ConfigOf(server));
-        await stored.ChangeAsync(vote);
+        await change(stored);
     }
 
     private async Task CreateAsync(int through, string path)

@@ -91,11 +91,17 @@ public class FollowingTests : FollowerTest
     public void What_is_committed_is_never_cut_off()
     {
         Elect(currentEpoch: 4, batches: [Batch(4, 1, 2), Batch(4, 3, 9)], committed: Zxid.Of(4, 9));
-        Promise(5);
+        Send(new LeaderInfo(link, ++sent, ProtocolVersion.Current, 5));
+        Given<AcceptEpoch>();
+        MakeDurable();
+        Replica.ExpectMsg<GetTree>();
+        Tell(new TreeSnapshot(ForcedRecovery.Replay(ZnodeTree.Empty, [Batch(4, 1, 9)])));
+        Next<AckEpoch>(Leader);
+        Watch(Peer);
 
         Send(new SyncTrunc(link, ++sent, Zxid.Of(4, 2)));
 
-        AssertLooking();
+        ExpectTerminated(Peer);
         ExpectNothing(Journal);
     }
 

@@ -26,8 +26,8 @@ internal sealed class Looking(Peer peer, Vote preferred = default) : PeerRole(pe
         interval = Settings.NotificationInterval;
         Peer.WarnIfNoMember();
 
-        // Who has not followed the ensemble, or never did, has nothing to show.
-        if (Settings.ReadOnlyAfter is { } patience && Membership.Active.Has(Self))
+        // Who has not followed the ensemble, or never did, has nothing to show. A restored tree still has its sessions.
+        if (Settings.ReadOnlyAfter is { } patience && Membership.Active.Has(Self) && !History.AwaitsRecovery)
             Peer.Timers.StartSingleTimer(PeerTimer.ReadOnly, PeerTimer.ReadOnly, patience);
         Begin(preferred);
     }

@@ -28,6 +28,7 @@ internal sealed class Membership : IQuorum
 
     // Each configuration with the transaction that it came with. Its version may be another number: see Leading.Membership.
     private readonly List<(Ensemble Ensemble, long Zxid)> known = [];
+    private bool isPinned;
 
     /// <param name="configured">The ensemble as the settings have it.</param>
     /// <param name="reconfigurable">Whether what the history says counts; otherwise the settings do.</param>
@@ -41,13 +42,13 @@ internal sealed class Membership : IQuorum
     }
 
     /// <summary>The last configuration that is known to be committed.</summary>
-    public Ensemble Active => known[0].Ensemble;
+    public Ensemble Active => isPinned ? configured : known[0].Ensemble;
 
     /// <summary>The last configuration in the history.</summary>
-    public Ensemble Latest => known[^1].Ensemble;
+    public Ensemble Latest => isPinned ? configured : known[^1].Ensemble;
 
     /// <summary>Whether there is no change whose commit is yet to come.</summary>
-    public bool IsSettled => known.Count == 1;
+    public bool IsSettled => isPinned || known.Count == 1;
 
     public ServerSet Voters { get; private set; }
 
@@ -92,6 +93,23 @@ internal sealed class Membership : IQuorum
         return quorums.Length == 1 ? quorums[0] : new HierarchicalQuorum(quorums);
     }
 
+    /// <summary>
+    /// Uses the members in the settings, if they name any, instead of those in the history. A restored history names the
+    /// servers of the original ensemble, which must not be contacted.
+    /// </summary>
+    public void Pin() => isPinned = configured != Ensemble.Unknown;
+
+    /// <summary>Uses the members in the history again.</summary>
+    public void Unpin()
+    {
+        if (!isPinned)
+            return;
+        isPinned = false;
+        Recount();
+        foreach (var (ensemble, _) in known)
+            learned(ensemble);
+    }
+
     /// <summary>All history is in this tree.</summary>
     public void Reset(ZnodeTree tree)
     {
@@ -106,9 +124,7 @@ internal sealed class Membership : IQuorum
             return;
         var ensemble = Read(batch)
             ?? throw new InvariantViolatedException($"the configuration 0x{batch.LastZxid:x} makes no sense");
-        known.Add((ensemble, batch.LastZxid));
-        Recount();
-        learned(ensemble);
+        Add(ensemble, batch.LastZxid);
     }
 
     /// <summary>What comes after this is no part of history any more.</summary>
@@ -122,7 +138,7 @@ internal sealed class Membership : IQuorum
     /// <summary>Everything up to here is known to be committed.</summary>
     public void Commit(long zxid)
     {
-        if (IsSettled || known[1].Zxid > zxid)
+        if (known.Count == 1 || known[1].Zxid > zxid)
             return;
         while (known.Count > 1 && known[1].Zxid <= zxid)
             known.RemoveAt(0);
@@ -172,9 +188,15 @@ internal sealed class Membership : IQuorum
     private void Begin(Ensemble ensemble)
     {
         known.Clear();
-        known.Add((ensemble, ensemble.Version));
+        Add(ensemble, ensemble.Version);
+    }
+
+    private void Add(Ensemble ensemble, long zxid)
+    {
+        known.Add((ensemble, zxid));
         Recount();
-        learned(ensemble);
+        if (!isPinned)
+            learned(ensemble);
     }
 
     private void Recount() => Voters = IsSettled

@@ -34,6 +34,10 @@ internal sealed partial class Leading
         var founder = IsFounder(info.Server);
         if (founder)
             Know(info.Server, info.Vote, info.EnsembleId);
+        if (info is { Vote: VoteState.Begins, EnsembleId: 0 })
+            restored.Add(info.Server);
+        else
+            restored.Remove(info.Server);
         var hasVote = info.Vote.HasVote() || founder;
         var role = (hasVote || GoesOn) && Quorum.Voters.Contains(info.Server)
             ? MemberRole.Participant : MemberRole.Observer;
@@ -114,7 +118,9 @@ internal sealed partial class Leading
         learner.ChunksHeld = ack.ChunksHeld;
         learner.Phase = LearnerPhase.Promised;
         someHaveHistory |= ack.LastZxid != 0;
-        if (learner.Votes && !discovery.IsPromised && (founders is null ? learner.HasVote : ack.LastZxid != 0))
+        // A founder that has lost its vote is never elected, so stepping down for it would repeat forever.
+        if (learner.Votes && !discovery.IsPromised
+            && (founders is null ? learner.HasVote : ack.LastZxid != 0 && !ineligible.Contains(learner.Server)))
         {
             var theirs = new Vote(0, ack.LastZxid, ack.CurrentEpoch);
             if (theirs.IsBetterThan(new Vote(0, History.LastZxid, History.CurrentEpoch)))
@@ -158,12 +164,53 @@ internal sealed partial class Leading
                 return;
             }
 
+            if (IsForced)
+            {
+                Peer.AskTree(Recover);
+                return;
+            }
+
             if (founders is not null || Quorum.Voters.Count == 1)
                 History.Found(ensembleId);
             initialLast = History.LastZxid;
+            hasInitialHistory = true;
             afterDurable.Say(History.Establish(Epoch), AcknowledgeOwnHistory);
         }
 
+        SynchroniseAll();
+    }
+
+    /// <summary>
+    /// A forced epoch begins with a new snapshot, so every server that holds the epoch also holds the end of the old sessions.
+    /// Learners wait until it is durable: before that the journal would offer them the history that it replaces.
+    /// </summary>
+    private void Recover(ZnodeTree committed)
+    {
+        var latest = ForcedRecovery.Replay(committed, History.Log.Between(committed.LastZxid, History.LastZxid));
+        var configured = History.AwaitsRecovery && Context.Ensemble != Ensemble.Unknown ? Context.Ensemble : null;
+        var tree = ForcedRecovery.Restart(latest, Epoch, Peer.WallClock, configured, Context.Reconfigurable);
+        Log.Info(
+            "Server {0}: forced recovery from {1}: ends {2} sessions and continues at {3}", Self, Zxid.Text(latest.LastZxid),
+            latest.SessionCount, Zxid.Text(tree.LastZxid));
+        if (!History.AwaitsRecovery)
+        {
+            Log.Warning(
+                "Server {0}: the recovery uses this server's history, because the server on which 'zab begin' or 'zab restore' "
+                + "was run has no later one", Self);
+        }
+
+        History.Found(ensembleId);
+        initialLast = tree.LastZxid;
+        afterDurable.Say(History.Establish(Epoch, tree), () =>
+        {
+            hasInitialHistory = true;
+            AcknowledgeOwnHistory();
+            SynchroniseAll();
+        });
+    }
+
+    private void SynchroniseAll()
+    {
         foreach (var learner in learners.Values)
             Synchronise(learner);
     }

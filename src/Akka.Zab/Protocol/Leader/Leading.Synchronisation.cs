@@ -14,6 +14,7 @@ internal sealed partial class Leading
 {
     private SnapshotShelf? shelf;
     private bool journalFails;
+    private bool hasInitialHistory;
 
     private SnapshotShelf Shelf => shelf ??= new SnapshotShelf(Settings.Tick * Settings.InitLimit);
 
@@ -25,14 +26,17 @@ internal sealed partial class Leading
     /// </summary>
     private void Synchronise(LearnerLink learner)
     {
-        if (learner.Phase != LearnerPhase.Promised || !discovery.IsPromised || !(learner.Votes || established))
+        if (learner.Phase != LearnerPhase.Promised || !hasInitialHistory || !(learner.Votes || established))
             return;
         learner.Phase = LearnerPhase.CatchingUp;
         learner.Progress = Peer.Now;
         learner.SyncBegan = Peer.Metrics.FollowerSync.Begin();
         learner.Sync = new OutgoingSync(MaxUntaken);
         var memory = History.Log.After(learner.LastZxid);
-        if (SyncPlan.Quick(learner.LastZxid, memory) is { } plan)
+        // A restored tree may differ from this history at the same zxid: its sequence numbers may have been raised.
+        if (restored.Contains(learner.Server))
+            ChooseFor(learner, HistoryExtent.None);
+        else if (SyncPlan.Quick(learner.LastZxid, memory) is { } plan)
             Begin(learner, plan, null);
         else if (memory.Exists)
             ChooseFor(learner, memory);

@@ -17,6 +17,12 @@ internal sealed partial class Leading
     // Those that have their vote, where they are no quorum.
     private readonly Unanimity? remembering;
     private ServerSet held;
+
+    // Learners on which zab restore or zab begin was run.
+    private ServerSet restored;
+
+    // Founders that cannot be elected, because they have no vote.
+    private ServerSet ineligible;
     private bool isDecided;
     private bool someHaveHistory;
     private long ensembleId;
@@ -27,6 +33,9 @@ internal sealed partial class Leading
 
     /// <summary>Whether the leader still waits for every server to hold the epoch.</summary>
     private bool GoesOn => NeedsEveryone && !established;
+
+    /// <summary>Whether an operator has forced this epoch, on this server or on another founder.</summary>
+    private bool IsForced => founders is not null && (History.AwaitsRecovery || restored.And(founders.Voters).Count > 0);
 
     private bool IsFounder(int server) =>
         founders is not null && !discovery.IsPromised && founders.Voters.Contains(server);
@@ -43,6 +52,8 @@ internal sealed partial class Leading
 
         if (vote.HasVote())
             held.Add(server);
+        else
+            ineligible.Add(server);
         ensembleId = ensembleId == 0 ? id : ensembleId;
     }
 

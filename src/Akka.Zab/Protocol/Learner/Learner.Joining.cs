@@ -59,11 +59,20 @@ internal sealed partial class Learner
         afterDurable.Say(History.Issued, Promise);
     }
 
+    /// <summary>The committed tree is fetched first, because whatever the leader sends is checked against it.</summary>
     private void Promise()
+    {
+        if (History.Committed == 0)
+            Promise(ZnodeTree.Empty);
+        else
+            Peer.AskTree(Promise);
+    }
+
+    private void Promise(ZnodeTree committed)
     {
         phase = Phase.CatchingUp;
         var partial = Peer.PartialSnapshot;
-        sync = new IncomingSync(History.Log, History.Committed, partial);
+        sync = new IncomingSync(History.Log, committed, partial, leader) { IsRestored = History.AwaitsRecovery };
         Send(new AckEpoch(
             output.Link, output.Next(), History.CurrentEpoch, History.LastZxid, Peer.PromisedTo == leader, partial.Zxid,
             partial.Count));

@@ -8,13 +8,17 @@ namespace Akka.Zab.Protocol;
 /// so a link that breaks in the middle leaves no trace of it in the learner's history.
 /// </summary>
 /// <param name="log">The learner's own history.</param>
-/// <param name="committed">What the learner knows to be committed.</param>
+/// <param name="committed">The tree with everything that the learner knows to be committed.</param>
 /// <param name="partial">What is left of a tree that an earlier link brought.</param>
-internal sealed class IncomingSync(TxnLog log, long committed, PartialSnapshot partial)
+/// <param name="leader">The leader's id, for errors.</param>
+internal sealed class IncomingSync(TxnLog log, ZnodeTree committed, PartialSnapshot partial, int leader)
 {
     private readonly List<TxnBatch> batches = [];
     private byte[][] chunks = [];
     private long last;
+
+    /// <summary>True if the learner's sequence counters may have been raised offline.</summary>
+    public bool IsRestored { get; init; }
 
     /// <summary>Whether it is known on what the batches follow.</summary>
     public bool HasBase { get; private set; }
@@ -35,13 +39,19 @@ internal sealed class IncomingSync(TxnLog log, long committed, PartialSnapshot p
         Begin(after);
     }
 
+    /// <exception cref="HistoryConflictException">The leader lacks what the learner has committed.</exception>
     public void Trunc(long to)
     {
-        Claim.Holds(!HasBase && log.EndsBatch(to), "history is cut where a batch ends", to, log.Last);
-        Claim.Holds(to >= committed, "what is committed is never cut off", to, committed);
+        Claim.Holds(!HasBase && to <= log.Last, "history is cut once, and before its end", to, log.Last);
+        if (to < committed.LastZxid)
+            throw Conflict($"the leader lacks the transactions after {Zxid.Text(to)}");
+        // Batches end at the same zxids on every server, unless two leaders have used the same epoch.
+        if (!log.EndsBatch(to))
+            throw Conflict($"the two have different transactions at {Zxid.Text(to)}");
         Begin(to);
     }
 
+    /// <exception cref="HistoryConflictException">The leader lacks what the learner has committed.</exception>
     public void Chunk(byte[] chunk, bool isLast)
     {
         Claim.Holds(!HasBase, "a snapshot has one last chunk");
@@ -49,7 +59,10 @@ internal sealed class IncomingSync(TxnLog log, long committed, PartialSnapshot p
         if (!isLast)
             return;
         (Tree, chunks) = partial.Finish();
-        Claim.Holds(Tree.LastZxid >= committed, "a leader holds what is committed", Tree.LastZxid, committed);
+        if (Tree.LastZxid < committed.LastZxid)
+            throw Conflict($"the leader's snapshot ends at {Zxid.Text(Tree.LastZxid)}");
+        if (committed.LastZxid != 0 && TreeConflict.Find(committed, Tree, compareSequences: !IsRestored) is { } path)
+            throw Conflict($"the leader's snapshot lacks a committed change of {path}");
         Begin(Tree.LastZxid);
     }
 
@@ -67,6 +80,9 @@ internal sealed class IncomingSync(TxnLog log, long committed, PartialSnapshot p
         var snapshot = Tree is null ? null : new InstalledSnapshot(Tree.LastZxid, chunks);
         return new EstablishEpoch(number, epoch, snapshot, KeepUpTo, Batches);
     }
+
+    private HistoryConflictException Conflict(string evidence) =>
+        HistoryConflictException.With(leader, committed.LastZxid, evidence);
 
     private void Begin(long zxid)
     {

@@ -56,8 +56,8 @@ internal readonly record struct SyncPlan(SyncKind Kind, long After)
 
     /// <summary>
     /// A learner whose last transaction is known holds everything that the leader holds up to the greatest batch not
-    /// after it, and whatever it holds beyond that was never committed. If the history goes back so far, what is less
-    /// work is sent: the rest of it, or the tree.
+    /// after it, and whatever it holds beyond that was never committed. If it holds nothing beyond that, what is less
+    /// work is sent: the rest of the history, or the tree.
     /// </summary>
     /// <param name="learnerLast">The learner's last transaction.</param>
     /// <param name="history">What memory and journal have for it.</param>
@@ -66,8 +66,9 @@ internal readonly record struct SyncPlan(SyncKind Kind, long After)
     {
         if (!history.Exists)
             return new SyncPlan(SyncKind.Snap, 0);
-        // What the learner knows to be committed is never cut off, and may be more than the tree has.
-        return snapshot.Zxid > history.Floor && CostOf(snapshot) < CostOf(history)
+        // What the learner knows to be committed is never cut off, and may be more than the tree has. A learner that has
+        // too much is always told where to cut, so that it can refuse; a snapshot would hide that.
+        return history.Floor == learnerLast && snapshot.Zxid > history.Floor && CostOf(snapshot) < CostOf(history)
             ? new SyncPlan(SyncKind.Snap, 0)
             : Along(learnerLast, history);
     }

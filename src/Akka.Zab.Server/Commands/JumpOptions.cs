@@ -1,0 +1,53 @@
+using System.CommandLine;
+using Akka.Zab.Hosting;
+using Akka.Zab.Protocol;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Server.Commands;
+
+/// <summary>The options of <c>zab restore</c> and <c>zab begin</c> that say how far to skip ahead of the lost history.</summary>
+internal sealed class JumpOptions
+{
+    readonly Option<int?> _epochs = Count(
+        "--epoch-jump",
+        "Skip N epochs, so that zxids (fencing tokens, ZabIds) stay above those of the lost history. Each election used one. "
+        + "By default the epoch is the number of seconds since 2025, which also exceeds earlier restores.");
+
+    readonly Option<int?> _sequenceNumbers = Count(
+        "--sequence-jump",
+        "Skip N sequence numbers below every znode, so that sequential znodes do not repeat lost names. "
+        + "They end at 2147483647, so none are skipped by default.");
+
+    public Option[] Options => [_epochs, _sequenceNumbers];
+
+    public Jump Read(ParseResult parsed) => new(parsed.GetValue(_epochs), parsed.GetValue(_sequenceNumbers) ?? 0);
+
+    /// <summary>Prints what the jump protects and what it does not.</summary>
+    /// <param name="parsed">What was typed.</param>
+    /// <param name="skipped">The last epoch that is skipped.</param>
+    public void Report(ParseResult parsed, int skipped)
+    {
+        var jump = Read(parsed);
+        Console.WriteLine($"Zxids, and so fencing tokens and ZabIds, continue above {Zxid.Text(Zxid.Of(skipped + 1, 0))} (epoch {skipped + 1}).");
+        if (jump.Epochs is null && skipped > EpochClock.At(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()))
+        {
+            Console.WriteLine(
+                $"warning: the data is ahead of this machine's clock, so {EpochClock.FallbackJump} epochs were skipped. "
+                + "If this backup was restored before, start over with a larger --epoch-jump than the last time.");
+        }
+        Console.WriteLine(jump.SequenceNumbers == 0
+            ? "Sequential znodes may repeat numbers of the lost history; --sequence-jump prevents that."
+            : $"Sequence numbers skip {jump.SequenceNumbers} below every znode.");
+    }
+
+    static Option<int?> Count(string name, string description)
+    {
+        var option = new Option<int?>(name) { Description = description, HelpName = "N" };
+        option.Validators.Add(result =>
+        {
+            if (result.Tokens is [{ Value: var text }] && !(int.TryParse(text, out var count) && count >= 0))
+                result.AddError($"{name} must be a whole number from 0 to {int.MaxValue}, not '{text}'.");
+        });
+        return option;
+    }
+}

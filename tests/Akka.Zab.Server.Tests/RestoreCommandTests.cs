@@ -1,0 +1,104 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Zab.Client;
+
+namespace Akka.Zab.Server.Tests;
+
+/// <summary>The clients of a server whose data folder is replaced by an older copy.</summary>
+[Collection("processes")]
+public sealed class RestoreCommandTests : IDisposable
+{
+    static readonly ZabClientOptions _options = new() { SessionTimeout = TimeSpan.FromSeconds(120), ConnectTimeout = TimeSpan.FromSeconds(60) };
+
+    readonly string _folder = Directory.CreateTempSubdirectory("zab-test-").FullName;
+    readonly int[] _ports = FreePorts.Of(2);
+
+    string Data => Path.Combine(_folder, "data");
+
+    string Copy => Path.Combine(_folder, "copy");
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public async Task Every_client_is_told_that_its_session_expired_and_numbers_continue_above_the_lost_ones()
+    {
+        using var system = ActorSystem.Create("application", ConfigurationFactory.ParseString("""
+            akka { loglevel = OFF, actor.provider = remote }
+            akka.remote { retry-gate-closed-for = 200ms, dot-netty.tcp { hostname = "127.0.0.1", port = 0 } }
+            """));
+        await using var first = ZabProcess.Start(Line("server"));
+        await using var wire = await ZabClient.ConnectAsync($"127.0.0.1:{_ports[0]}", _options);
+        await using var remote = await ZabClient.ConnectAsync(system, [$"akka.tcp://zab@127.0.0.1:{_ports[1]}"], _options);
+        await wire.CreateAsync("/lock", [], CreateMode.Ephemeral);
+        await StopAsync(first);
+        Directory.CreateDirectory(Copy);
+        foreach (var file in Directory.GetFiles(Data)) File.Copy(file, Path.Combine(Copy, Path.GetFileName(file)));
+
+        await using var second = ZabProcess.Start(Line("server"));
+        await using var writer = await ZabClient.ConnectAsync($"127.0.0.1:{_ports[0]}", _options);
+        var lost = await writer.CreateAsync("/item-", [], CreateMode.PersistentSequential);
+        ZabClient[] clients = [wire, remote, writer];
+        foreach (var client in clients) await ReconnectAsync(client);
+        await StopAsync(second);
+        Directory.Delete(Data, recursive: true);
+        Directory.Move(Copy, Data);
+
+        var (exitCode, output) = await ZabProcess.RunAsync([.. Line("begin"), "--yes", "--sequence-jump", "100"]);
+        Assert.True(exitCode == 0, output);
+        await using var third = ZabProcess.Start(Line("server"));
+
+        foreach (var client in clients) await Assert.ThrowsAsync<SessionExpiredException>(() => ReconnectAsync(client));
+        await using var later = await ZabClient.ConnectAsync($"127.0.0.1:{_ports[0]}", _options);
+        Assert.Null(await later.ExistsAsync("/lock"));
+        var created = await later.CreateAsync("/item-", [], CreateMode.PersistentSequential);
+        Assert.Equal(("/item-0000000001", "/item-0000000101"), (lost.Path, created.Path));
+        Assert.True(created.Stat.CreatedZxid > lost.Stat.CreatedZxid);
+        Assert.DoesNotContain(clients, client => client.SessionId == later.SessionId);
+    }
+
+    [Theory]
+    [InlineData("--epoch-jump", "-1")]
+    [InlineData("--sequence-jump", "many")]
+    public async Task A_jump_must_be_a_count(string option, string value)
+    {
+        var (exitCode, output) = await ZabProcess.RunAsync([.. Line("restore"), "backup", option, value]);
+
+        Assert.Equal(2, exitCode);
+        Assert.Contains($"{option} must be a whole number", output);
+        Assert.False(Directory.Exists(Data));
+    }
+
+    static async Task StopAsync(ZabProcess server)
+    {
+        server.Terminate();
+        await server.ExitAsync();
+    }
+
+    static async Task ReconnectAsync(ZabClient client)
+    {
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        while (true)
+        {
+            try
+            {
+                await client.SyncAsync(timeout.Token);
+                return;
+            }
+            catch (ZabException e) when (e.Error == ZabError.ConnectionLoss)
+            {
+                // The request was sent before the client noticed that its server had stopped.
+            }
+        }
+    }
+
+    string[] Line(string command)
+    {
+        var file = Path.Combine(_folder, "zab.conf");
+        File.WriteAllText(file, $$"""
+            akka.zab { tick-time = 6s, client-port { host = "127.0.0.1", port = {{_ports[0]}} } }
+            akka.actor.provider = remote
+            akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{_ports[1]}} }
+            """);
+        return [command, "--config", file, "--data", Data];
+    }
+}
