@@ -100,6 +100,7 @@ public class FollowingTests : FollowerTest
         Watch(Peer);
 
         Send(new SyncTrunc(link, ++sent, Zxid.Of(4, 2)));
+        Send(new NewLeader(link, ++sent, 5, Zxid.Of(4, 2)));
 
         ExpectTerminated(Peer);
         ExpectNothing(Journal);

@@ -77,6 +77,17 @@ public class TreeConflictTests
         Assert.Throws<HistoryConflictException>(() => sync.Trunc(Zxid.Of(1, 4)));
     }
 
+    [Theory]
+    [InlineData(2, 1, typeof(HistoryConflictException))]
+    [InlineData(1, 2, typeof(InvalidDataException))]
+    public void A_cut_of_committed_history_is_a_conflict_unless_the_leader_sends_that_history_again(int epoch, uint next, Type expected)
+    {
+        var sync = new IncomingSync(Batches.Log(Batches.Batch(1, 1, 1), Batches.Batch(1, 2, 2)), Common, new PartialSnapshot(), leader: 3);
+        sync.Trunc(Zxid.Of(1, 1));
+
+        Assert.Throws(expected, () => sync.Batch(Batches.Batch(epoch, next, next)));
+    }
+
     [Fact]
     public void A_learner_that_has_too_much_is_told_where_to_cut_even_if_a_snapshot_is_cheaper() => Assert.Equal(
         new SyncPlan(SyncKind.Trunc, Zxid.Of(1, 2)),

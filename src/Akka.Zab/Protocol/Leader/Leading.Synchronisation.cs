@@ -34,7 +34,7 @@ internal sealed partial class Leading
         learner.Sync = new OutgoingSync(MaxUntaken);
         var memory = History.Log.After(learner.LastZxid);
         // A restored tree may differ from this history at the same zxid: its sequence numbers may have been raised.
-        if (restored.Contains(learner.Server))
+        if (established && restored.Contains(learner.Server))
             ChooseFor(learner, HistoryExtent.None);
         else if (SyncPlan.Quick(learner.LastZxid, memory) is { } plan)
             Begin(learner, plan, null);
@@ -46,8 +46,11 @@ internal sealed partial class Leading
 
     private void OnFound(FoundInJournal found)
     {
-        if (links.TryGetValue(found.Link, out var learner) && learner.Phase == LearnerPhase.CatchingUp)
-            ChooseFor(learner, journalFails ? HistoryExtent.None : found.Extent);
+        if (!links.TryGetValue(found.Link, out var learner) || learner.Phase != LearnerPhase.CatchingUp)
+            return;
+        // A journal that lags behind the learner does not show where the two histories part.
+        var lags = found.Extent.Rows == 0 && found.Extent.Floor < learner.LastZxid;
+        ChooseFor(learner, journalFails || lags ? HistoryExtent.None : found.Extent);
     }
 
     private void ChooseFor(LearnerLink learner, HistoryExtent history) => Peer.AskTree(tree =>

@@ -43,10 +43,8 @@ internal sealed class IncomingSync(TxnLog log, ZnodeTree committed, PartialSnaps
     public void Trunc(long to)
     {
         Claim.Holds(!HasBase && to <= log.Last, "history is cut once, and before its end", to, log.Last);
-        if (to < committed.LastZxid)
-            throw Conflict($"the leader lacks the transactions after {Zxid.Text(to)}");
         // Batches end at the same zxids on every server, unless two leaders have used the same epoch.
-        if (!log.EndsBatch(to))
+        if (to >= committed.LastZxid && !log.EndsBatch(to))
             throw Conflict($"the two have different transactions at {Zxid.Text(to)}");
         Begin(to);
     }
@@ -66,19 +64,32 @@ internal sealed class IncomingSync(TxnLog log, ZnodeTree committed, PartialSnaps
         Begin(Tree.LastZxid);
     }
 
+    /// <exception cref="HistoryConflictException">The leader lacks what the learner has committed.</exception>
     public void Batch(TxnBatch batch)
     {
+        // A leader of an earlier release cuts too much while its journal lags, and then sends the same batches again.
+        if (HasBase && batch.LastZxid <= log.Last)
+            Claim.Holds(KeepUpTo >= committed.LastZxid, "what is committed is never cut off", KeepUpTo, committed.LastZxid);
+        RefuseCutOfCommitted();
         Claim.Holds(HasBase && Zxid.Follows(batch.FirstZxid, last), "history has no gap", batch.FirstZxid, last);
         batches.Add(batch);
         last = batch.LastZxid;
     }
 
     /// <summary>All of it, as what is to be made durable.</summary>
+    /// <exception cref="HistoryConflictException">The leader lacks what the learner has committed.</exception>
     public EstablishEpoch Finish(long number, int epoch, long lastZxid)
     {
+        RefuseCutOfCommitted();
         Claim.Holds(HasBase && last == lastZxid, "a learner ends up with the leader's history", last, lastZxid);
         var snapshot = Tree is null ? null : new InstalledSnapshot(Tree.LastZxid, chunks);
         return new EstablishEpoch(number, epoch, snapshot, KeepUpTo, Batches);
+    }
+
+    private void RefuseCutOfCommitted()
+    {
+        if (HasBase && KeepUpTo < committed.LastZxid)
+            throw Conflict($"the leader lacks the transactions after {Zxid.Text(KeepUpTo)}");
     }
 
     private HistoryConflictException Conflict(string evidence) =>
