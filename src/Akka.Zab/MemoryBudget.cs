@@ -45,7 +45,9 @@ internal sealed record MemoryBudget(long Available, int Members)
 
     public long ChangeLogBytes => Share(64, ChangeLog.DefaultBytes);
 
-    /// <summary>A server that starts holds this and <see cref="SnapshotEvery"/> in memory, beside the tree.</summary>
+    /// <summary>How much of its journal a starting server holds in memory, beside the tree.</summary>
+    public long MaxReplay => Available / 8;
+
     public long HistoryOnDisk => Share(16, 64 * MiB);
 
     public long SnapshotEvery => Share(8, 256 * MiB);

@@ -172,7 +172,7 @@ internal sealed record ZabSettings
             TickMs = tickMs,
             Memory = memory,
             Peer = peer,
-            History = HistorySettings.Read(reader, serverId, log.SlowFsync, peer.HistoryInMemory),
+            History = HistorySettings.Read(reader, serverId, log.SlowFsync, peer.HistoryInMemory) with { MaxReplayBytes = memory.MaxReplay },
             Sessions = sessions with
             {
                 Sasl = sasl,

@@ -26,6 +26,10 @@ internal sealed partial class HistoryActor : UntypedPersistentActor
     private SnapshotRef writing;
     private bool treeAsked;
     private int lastNumber;
+    private long recoveredBytes;
+
+    // What follows the tree, if the journal was too long to keep while it was read.
+    private TxnBatch[]? replayed;
 
     // The end of history once everything that was given to the journal is written.
     private long lastIssued;
@@ -54,6 +58,8 @@ internal sealed partial class HistoryActor : UntypedPersistentActor
     // Snapshots are kept in chunks under names of their own; the base class is to look for none.
     public override Recovery Recovery => new(SnapshotSelectionCriteria.None);
 
+    private bool IsTooLongToKeep => recoveredBytes > settings.MaxReplayBytes;
+
     protected override void PreStart()
     {
         startBegan = settings.Metrics.Start.Begin();
@@ -68,7 +74,8 @@ internal sealed partial class HistoryActor : UntypedPersistentActor
     {
         if (message is HistoryEvent row)
         {
-            state.Apply(row, LastSequenceNr, keep: true);
+            recoveredBytes += (row as BatchAppended)?.Bytes.Length ?? 0;
+            state.Apply(row, LastSequenceNr, keep: !IsTooLongToKeep);
             ApplyEarly(row);
         }
         else if (message is RecoveryCompleted)
@@ -114,10 +121,14 @@ internal sealed partial class HistoryActor : UntypedPersistentActor
                 OnNotWritten(failed.Reason);
                 break;
             case SnapshotLoader.Loaded loaded:
-                tree = loaded.Tree;
-                settings.Metrics.SnapshotLoad.End(startBegan);
+                OnLoaded(loaded.Tree);
+                break;
+            case JournalReplayer.Replayed whole:
+                (tree, replayed) = (whole.Tree, whole.Batches);
                 Open();
-                DeleteLeft();
+                break;
+            case JournalReplayer.Failed failed:
+                Fail($"'{PersistenceId}' cannot start: {failed.Reason}.");
                 break;
             case SnapshotLoader.Failed failed:
                 Fail(failed.Reason);
@@ -231,8 +242,26 @@ internal sealed partial class HistoryActor : UntypedPersistentActor
             early = new EarlyBatches(state, settings.KeepInMemory);
         }
 
-        if (early.After(row) is { Length: > 0 } batches)
+        if (!IsTooLongToKeep && early.After(row) is { Length: > 0 } batches)
             loader.Tell(new TreeLoader.Apply(batches));
+    }
+
+    private void OnLoaded(ZnodeTree loaded)
+    {
+        settings.Metrics.SnapshotLoad.End(startBegan);
+        if (IsTooLongToKeep)
+        {
+            // Releases the batches that were kept before the limit was reached.
+            state.TakeBatches(long.MaxValue);
+            Context.ActorOf(JournalReplayer.Props(loaded.Edit(), state.Committed));
+        }
+        else
+        {
+            tree = loaded;
+            Open();
+        }
+
+        DeleteLeft();
     }
 
     private void Open()
@@ -241,9 +270,9 @@ internal sealed partial class HistoryActor : UntypedPersistentActor
             return;
         settings.Metrics.Start.End(startBegan);
         peer.Tell(new Recovered(
-            state.AcceptedEpoch, state.CurrentEpoch, tree, state.TakeBatches(tree.LastZxid), state.Committed, state.Vote,
+            state.AcceptedEpoch, state.CurrentEpoch, tree, replayed ?? state.TakeBatches(tree.LastZxid), state.Committed, state.Vote,
             state.VoteRow?.EnsembleId ?? 0));
-        tree = null;
+        (tree, replayed) = (null, null);
     }
 
     private void Read(ReadJournal read)

@@ -72,6 +72,9 @@ internal sealed record HistorySettings
     /// </summary>
     public required long KeepInMemory { get; init; }
 
+    /// <summary>How many bytes of the journal a starting server holds in memory. A longer one is read twice.</summary>
+    public long MaxReplayBytes { get; init; } = long.MaxValue;
+
     /// <summary>How long after a snapshot that could not be written the next is tried.</summary>
     public TimeSpan SnapshotRetry { get; init; } = TimeSpan.FromSeconds(30);
 

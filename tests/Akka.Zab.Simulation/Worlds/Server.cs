@@ -264,6 +264,8 @@ internal sealed class Server
                         KeepJournalBytes = options.KeepJournalBytes,
                         // A few batches: so some of what is committed is applied while the rest is read, and some is not.
                         KeepInMemory = 500,
+                        // Every other start reads a journal of more than a few batches twice.
+                        MaxReplayBytes = server.Life % 2 == 0 ? 2_000 : long.MaxValue,
                         Time = new MachineTime(server.Machine),
                     }, replica),
                 "history");

@@ -86,6 +86,25 @@ public class HistoryActorTests : Akka.TestKit.Xunit2.TestKit
         Assert.Equal(Zxid.Of(3, 3), recovered.Committed);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    [InlineData(4)]
+    public void A_journal_that_is_too_long_for_the_memory_is_applied_without_being_kept(int fit)
+    {
+        settings = settings with { KeepInMemory = fit == 4 ? 0 : 9 * BatchBytes, MaxReplayBytes = fit * BatchBytes };
+        Start();
+        Do(n => new AcceptEpoch(n, 3));
+        Do(n => new EstablishEpoch(n, 3, null, 0, []));
+        for (var i = 1u; i <= 6; i++)
+            Do(n => new AppendBatch(n, Batch(3, i, i), i <= 2 ? 0 : Zxid.Of(3, i - 2)));
+
+        var recovered = Restart();
+
+        Assert.Equal((Zxid.Of(3, 4), Zxid.Of(3, 4)), (recovered.Tree.LastZxid, recovered.Committed));
+        Assert.Equal([Zxid.Of(3, 5), Zxid.Of(3, 6)], recovered.Batches.Select(b => b.LastZxid));
+    }
+
     /// <summary>A clock that goes on by two seconds whenever it is read.</summary>
     [Fact]
     public void A_slow_write_to_the_journal_is_told_in_the_log()
