@@ -55,7 +55,8 @@ public sealed class Zab : IExtension
         catch
         {
             Settings.History.Tree?.Stop();
-            Release();
+            Settings.History.Mark?.Dispose();
+            folder.Dispose();
             throw;
         }
         if (OwnerOnly.IsOpenToOthers(folder.Path))
@@ -65,7 +66,7 @@ public sealed class Zab : IExtension
                 + "sessions. Restrict it: chmod 700 {0}", folder.Path);
         }
         // Before the termination is complete: whoever waits for that may start the next member on the same folder.
-        system.RegisterOnTermination(Release);
+        system.RegisterOnTermination(folder.Dispose);
         // After the phase in which an application takes itself off its lists, and while it can still do everything else.
         CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseServiceUnbind, "zab-leave-lead", async () =>
         {
@@ -73,13 +74,6 @@ public sealed class Zab : IExtension
             return Done.Instance;
         });
         if (ZabListing.IsWanted(system.Settings.Config)) system.WithExtension<ZabListing, ZabListingProvider>();
-
-        void Release()
-        {
-            Settings.History.Mark?.Dispose();
-            DatabaseFiles.ClosePooledConnections(Settings, folder);
-            folder.Dispose();
-        }
     }
 
     /// <summary>The member of this actor system; it becomes one if it is none yet.</summary>

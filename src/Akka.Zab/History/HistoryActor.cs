@@ -67,6 +67,8 @@ internal sealed partial class HistoryActor : UntypedPersistentActor
         cleaner = Context.ActorOf(SnapshotCleaner.Props(SnapshotPlaces, PersistenceId, settings.SnapshotRetry));
     }
 
+    protected override void PostStop() => settings.Mark?.Dispose();
+
     /// <summary>The actors below say themselves what went wrong. A failure that they did not foresee stops the server.</summary>
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(_ => Directive.Escalate);
 

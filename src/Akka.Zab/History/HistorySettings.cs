@@ -81,7 +81,7 @@ internal sealed record HistorySettings
     /// <summary>The tree of the newest snapshot, where it is being read already.</summary>
     public EarlyTree? Tree { get; init; }
 
-    /// <summary>Records how far the journal was acknowledged; null if that is not tracked.</summary>
+    /// <summary>Records how far the journal was acknowledged; null if that is not tracked. The history closes it.</summary>
     public HighWaterMark? Mark { get; init; }
 
     /// <summary>Why the stored data must not be opened; null if it may be.</summary>

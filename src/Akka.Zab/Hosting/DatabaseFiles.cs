@@ -59,7 +59,7 @@ internal sealed record DatabaseFiles(string Journal, string Snapshots)
         foreach (var (store, file) in new[] { (settings.Journal, folder.Journal), (settings.Snapshots, folder.Snapshots) })
         {
             if (store.IsSqlite)
-                SqliteFile.ClosePooled(store.ConnectionString.Length > 0 ? store.ConnectionString : SqliteFile.ConnectionString(file));
+                ConnectionPool.Close(store.ConnectionString.Length > 0 ? store.ConnectionString : SqliteFile.ConnectionString(file));
         }
     }
 

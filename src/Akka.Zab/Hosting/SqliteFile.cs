@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Akka.Zab.Journal;
 using Microsoft.Data.Sqlite;
 
 namespace Akka.Zab.Hosting;
@@ -24,7 +25,7 @@ internal static class SqliteFile
         try
         {
             // Connections that an earlier member of this process has left are to the file that was here then.
-            ClosePooled(connectionString);
+            ConnectionPool.Close(connectionString);
             // SQLite gives the write-ahead log the mode of its database.
             OwnerOnly.CreateFile(path);
             using var connection = new SqliteConnection(connectionString);
@@ -62,13 +63,6 @@ internal static class SqliteFile
 
     /// <summary>The connection string for a file.</summary>
     public static string ConnectionString(string path) => new SqliteConnectionStringBuilder { DataSource = path }.ToString();
-
-    /// <summary>Closes the idle connections that were opened with a connection string.</summary>
-    public static void ClosePooled(string connectionString)
-    {
-        using var connection = new SqliteConnection(connectionString);
-        SqliteConnection.ClearPool(connection);
-    }
 
     /// <summary>The error for a file that SQLite cannot open.</summary>
     public static ConfigurationException Unusable(string path, Exception cause) =>

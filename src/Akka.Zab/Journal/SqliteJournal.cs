@@ -55,6 +55,7 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
     protected override void PostStop()
     {
         opened?.Dispose();
+        ConnectionPool.Close(config.ConnectionString);
         base.PostStop();
     }
 

@@ -26,6 +26,7 @@ internal sealed class SqliteSnapshots : SnapshotStore
     protected override void PostStop()
     {
         stopped.Cancel();
+        ConnectionPool.Close(table.Settings.ConnectionString);
         base.PostStop();
     }
 

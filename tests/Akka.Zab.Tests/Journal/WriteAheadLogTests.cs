@@ -31,7 +31,7 @@ public sealed class WriteAheadLogTests : IDisposable
     public void Dispose()
     {
         connection.Dispose();
-        SqliteFile.ClosePooled(SqliteFile.ConnectionString(Database));
+        ConnectionPool.Close(SqliteFile.ConnectionString(Database));
         Directory.Delete(folder, recursive: true);
     }
 
