@@ -216,7 +216,8 @@ internal sealed class ZnodeRequests(CallerSessions sessions)
         ZabError.BadVersion => StatusCodes.Status412PreconditionFailed,
         ZabError.BadArguments or ZabError.InvalidAcl => StatusCodes.Status400BadRequest,
         ZabError.MarshallingError => StatusCodes.Status413PayloadTooLarge,
-        ZabError.QuotaExceeded => StatusCodes.Status507InsufficientStorage,
+        // SystemError means that the tree has reached its memory limit.
+        ZabError.QuotaExceeded or ZabError.SystemError => StatusCodes.Status507InsufficientStorage,
         ZabError.ThrottledOp => StatusCodes.Status429TooManyRequests,
         _ => StatusCodes.Status503ServiceUnavailable,
     };

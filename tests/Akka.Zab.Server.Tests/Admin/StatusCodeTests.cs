@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Akka.Zab.Client;
 using Akka.Zab.Sessions;
@@ -42,6 +43,16 @@ public class StatusCodeTests
         foreach (var command in (string[])["snapshots", "Snapshot", "snpshot", "snapshot/latest"])
             await AssertFailsAsync(server, command, HttpStatusCode.NotFound, "did you mean snapshot?");
         await AssertFailsAsync(server, "monitr", HttpStatusCode.OK, "Unknown command");
+    }
+
+    [Fact]
+    public async Task A_write_beyond_the_memory_limit_of_the_tree_answers_507()
+    {
+        await using var server = await AdminServer.StartAsync("akka.zab.memory.max-tree = 64KiB");
+
+        using var response = await server.Http.PostAsJsonAsync("/znodes/large", new { text = new string('x', 100_000) });
+
+        Assert.Equal(HttpStatusCode.InsufficientStorage, response.StatusCode);
     }
 
     [Fact]
