@@ -24,6 +24,8 @@ internal sealed class ZabProcess : IAsyncDisposable
 
     public int Id => _process.Id;
 
+    public bool HasExited => _process.HasExited;
+
     /// <summary>Everything that it printed so far.</summary>
     public string Output
     {
