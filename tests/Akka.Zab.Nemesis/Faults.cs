@@ -17,9 +17,11 @@ internal sealed class Faults(
     public Task RunAsync(CancellationToken stop) => Task.WhenAll(
         LaneAsync(
             new Random(seed), stop,
-            ("a server is killed", KillAsync), ("all servers are killed", KillAllAsync),
-            ("a server is paused", PauseAsync), ("a server is stopped", StopAsync),
-            ("a server loses its data folder", LoseFolderAsync)),
+            [
+                ("a server is killed", KillAsync), ("all servers are killed", KillAllAsync),
+                ("a server is paused", PauseAsync), ("a server is stopped", StopAsync),
+                ("a server loses its data folder", LoseFolderAsync), .. FileFaults,
+            ]),
         LaneAsync(new Random(seed + 1), stop, ("a disk is full", FillAsync)),
         surroundings.Database is null ? Task.CompletedTask
             : LaneAsync(
@@ -31,6 +33,14 @@ internal sealed class Faults(
             new Random(~seed), stop,
             ("a server is cut off", IsolateAsync), ("two servers are cut off from each other", CutPairAsync),
             ("a server is heard by another no more, and hears it", CutOneWayAsync), ("messages are lost", LoseAsync)));
+
+    /// <summary>Damage to files. With PostgreSQL, the data folder has none that hold data.</summary>
+    (string Name, Func<Random, CancellationToken, Task> Do)[] FileFaults => surroundings.Database is not null ? [] :
+    [
+        ("a bit of a file is flipped", (chance, _) => DamageAsync(DamageKind.BitFlip, chance)),
+        ("a file is truncated", (chance, _) => DamageAsync(DamageKind.Truncation, chance)),
+        ("a file is deleted", (chance, _) => DamageAsync(DamageKind.Deletion, chance)),
+    ];
 
     async Task LaneAsync(
         Random chance, CancellationToken stop, params (string Name, Func<Random, CancellationToken, Task> Do)[] faults)
@@ -67,16 +77,21 @@ internal sealed class Faults(
         server.Start();
     }
 
-    /// <summary>
-    /// It may be any server, whatever else happens. But those that are left and have their vote must be a quorum: what only
-    /// others knew would be gone for good. So while one has none, it is that one again.
-    /// </summary>
     async Task LoseFolderAsync(Random chance, CancellationToken stop)
     {
-        var server = servers.FirstOrDefault(one => !one.Journal.HasVote) ?? Any(chance);
+        var server = AnyThatMayLoseData(chance);
         server.LoseFolder();
         await WaitAsync(chance.Next(3000), stop);
         server.Start();
+    }
+
+    async Task DamageAsync(DamageKind kind, Random chance)
+    {
+        var server = AnyThatMayLoseData(chance);
+        if (chance.Next(2) == 0) server.Kill();
+        else await server.StopAsync();
+        // The damage draws a varying count of numbers, which must not change the faults that follow.
+        await server.DamageAndStartAsync(kind, new Random(chance.Next()));
     }
 
     async Task KillAllAsync(Random chance, CancellationToken stop)
@@ -157,6 +172,12 @@ internal sealed class Faults(
     }
 
     ServerProcess Any(Random chance) => servers[chance.Next(servers.Count)];
+
+    /// <summary>
+    /// The servers that keep their data must be a quorum, or acknowledged writes are lost for good. So while one server has no
+    /// vote, only that one loses data.
+    /// </summary>
+    ServerProcess AnyThatMayLoseData(Random chance) => servers.FirstOrDefault(one => !one.Journal.HasVote) ?? Any(chance);
 
     IEnumerable<int> Others(int id) => servers.Select(server => server.Id).Where(other => other != id);
 

@@ -25,9 +25,12 @@ internal sealed class JournalCopy(int server, Func<DbConnection> connect)
 
     readonly Lock _lock = new();
     readonly List<Piece> _earlier = [];
+    readonly List<(long Number, HistoryEvent Row)> _read = [];
     List<TxnBatch> _batches = [];
     long _after;
     long _lastRow;
+    bool _beganWithVote = true;
+    bool _isSuspended;
 
     /// <summary>Its history as it is now, and what it was before each snapshot that it was sent.</summary>
     public IEnumerable<Piece> Pieces => _earlier.Append(Present);
@@ -58,8 +61,32 @@ internal sealed class JournalCopy(int server, Func<DbConnection> connect)
         {
             TryRead();
             lose();
-            _earlier.Add(Present);
-            (_after, _batches, _lastRow, HasVote) = (0, [], 0, false);
+            StartOver();
+        }
+    }
+
+    /// <summary>Stops reading while a file is damaged: SQLite would recover the files before the server sees them.</summary>
+    public void Suspend()
+    {
+        lock (_lock)
+        {
+            TryRead();
+            _isSuspended = true;
+        }
+    }
+
+    /// <summary>Reads again after <see cref="Suspend"/>.</summary>
+    /// <param name="isNew">
+    /// True if the server has begun another journal. Otherwise it may have dropped its last write as torn and reused the row
+    /// number, so all rows are read again.
+    /// </param>
+    public void Resume(bool isNew)
+    {
+        lock (_lock)
+        {
+            if (isNew) StartOver();
+            (_lastRow, HasVote, _isSuspended) = (0, false, false);
+            TryRead();
         }
     }
 
@@ -69,8 +96,24 @@ internal sealed class JournalCopy(int server, Func<DbConnection> connect)
         lock (_lock) ReadRows();
     }
 
+    void StartOver()
+    {
+        _earlier.Add(Present);
+        _read.Clear();
+        (_after, _batches, _lastRow, HasVote, _beganWithVote) = (0, [], 0, false, false);
+    }
+
+    /// <summary>Returns to the state before a row. Rows before it may have been deleted from the journal since.</summary>
+    void RewindTo(long number)
+    {
+        _read.RemoveAll(read => read.Number >= number);
+        (_after, _batches, HasVote) = (0, [], _beganWithVote);
+        foreach (var (_, row) in _read) Apply(row);
+    }
+
     void ReadRows()
     {
+        if (_isSuspended) return;
         using var connection = connect();
         connection.Open();
         using var command = connection.CreateCommand();
@@ -82,8 +125,11 @@ internal sealed class JournalCopy(int server, Func<DbConnection> connect)
         using var row = command.ExecuteReader();
         while (row.Read())
         {
-            Apply((HistoryEvent)_rows.FromBinary(row.GetFieldValue<byte[]>(1), row.GetString(2)));
+            var next = (HistoryEvent)_rows.FromBinary(row.GetFieldValue<byte[]>(1), row.GetString(2));
+            if (_lastRow == 0) RewindTo(row.GetInt64(0));
+            Apply(next);
             _lastRow = row.GetInt64(0);
+            _read.Add((_lastRow, next));
         }
     }
 

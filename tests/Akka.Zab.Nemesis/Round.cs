@@ -70,6 +70,8 @@ internal sealed class Round(int seed, TimeSpan faulty, string folder)
         }
         await copied.CancelAsync();
         await copying;
+        foreach (var server in servers.Where(server => _violations.Count == 0 && !server.Journal.HasVote))
+            Wrong("every server has its vote again", $"server {server.Id} has none after the calm:\n{server.Tail()}");
         if (_violations.Count == 0) Check(journals, large);
         Count(tally);
         foreach (var server in servers)

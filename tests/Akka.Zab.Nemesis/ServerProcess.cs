@@ -24,6 +24,8 @@ internal sealed class ServerProcess(
     public JournalCopy Journal { get; } =
         new(id, () => surroundings.ConnectTo(Path.Combine(folder, "data", "journal.db")));
 
+    string Data => Path.Combine(folder, "data");
+
     string Log => Path.Combine(folder, "server.log");
 
     public IPEndPoint Endpoint { get; } = new(Network.AddressOf(id), Surroundings.ClientPort);
@@ -43,7 +45,7 @@ internal sealed class ServerProcess(
         _process = Command.Start(
         [
             .. network.In(id), Command.DotNet, Program, "server",
-            "--config", Configuration(), "--data", Path.Combine(folder, "data"), "--log", Log, "--until-input-ends",
+            "--config", Configuration(), "--data", Data, "--log", Log, "--until-input-ends",
         ]);
         _process.ErrorDataReceived += (_, said) => _lastWords = said.Data ?? _lastWords;
         _process.OutputDataReceived += (_, _) => { };
@@ -68,7 +70,30 @@ internal sealed class ServerProcess(
         if (surroundings.Database is null) Journal.BeginAnew(Lose);
         else Lose();
 
-        void Lose() => Directory.Delete(Path.Combine(folder, "data"), recursive: true);
+        void Lose() => Directory.Delete(Data, recursive: true);
+    }
+
+    /// <summary>Damages one file of the stopped server, starts it, and waits until it has verified its data folder.</summary>
+    public async Task DamageAndStartAsync(DamageKind kind, Random random)
+    {
+        Journal.Suspend();
+        string? damage = null;
+        try
+        {
+            damage = FileDamage.Apply(Data, kind, random);
+        }
+        catch (IOException)
+        {
+            // A flip in a hole of a sparse file needs space, and the disk may be full.
+        }
+        Start();
+        // The client port opens after the verification.
+        await WaitForAnswerAsync("");
+        var setAside = Directory.Exists(Data) ? Directory.GetDirectories(Data, "damaged-*") : [];
+        // The disk is too small to keep them.
+        foreach (var files in setAside) Directory.Delete(files, recursive: true);
+        Journal.Resume(isNew: setAside.Length > 0);
+        if (damage is not null) Console.WriteLine($"  server {id}: {damage}: {(setAside.Length > 0 ? "repaired" : "harmless")}");
     }
 
     public void Pause() => Signal("STOP");
@@ -88,17 +113,20 @@ internal sealed class ServerProcess(
 
     /// <summary>Waits until it leads or follows, for two minutes at most.</summary>
     /// <returns>Whether it does.</returns>
-    public async Task<bool> ServesAgainAsync()
+    public Task<bool> ServesAgainAsync() => WaitForAnswerAsync("Mode: ");
+
+    async Task<bool> WaitForAnswerAsync(string text)
     {
         for (var began = Stopwatch.GetTimestamp(); Complaint is null; await Task.Delay(50))
         {
-            if (await ServesAsync()) return true;
+            if (await AnswersAsync(text)) return true;
             if (Stopwatch.GetElapsedTime(began) > _patience) break;
         }
         return false;
     }
 
-    async Task<bool> ServesAsync()
+    /// <summary>True if the server answers <c>srvr</c>, and the answer contains the text.</summary>
+    async Task<bool> AnswersAsync(string text)
     {
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(2));
@@ -107,7 +135,7 @@ internal sealed class ServerProcess(
             await socket.ConnectAsync(Endpoint, patience.Token);
             await socket.SendAsync("srvr"u8.ToArray(), patience.Token);
             using var reader = new StreamReader(new NetworkStream(socket));
-            return (await reader.ReadToEndAsync(patience.Token)).Contains("Mode: ", StringComparison.Ordinal);
+            return (await reader.ReadToEndAsync(patience.Token)).Contains(text, StringComparison.Ordinal);
         }
         catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
         {
