@@ -53,7 +53,8 @@ public static class ZabMemberServiceCollectionExtensions
             if (services.Any(static service => service.ServiceType == typeof(ActorSystem)))
                 throw new InvalidOperationException(
                     "ZabMemberOptions.Configuration cannot be used, because the services have an ActorSystem already. Put the settings into that system's configuration.");
-            services.AddSingleton(_ => ActorSystem.Create(options.SystemName, configuration.WithFallback(HostEndsIt)));
+            services.AddSingleton(_ => ActorSystem.Create(
+                options.SystemName, configuration.WithFallback(HostEndsIt).WithFallback(MemberRemoting.Adapter)));
         }
         services.AddSingleton(static all => Zab.Get(all.GetRequiredService<ActorSystem>()));
         services.AddSingleton(options);

@@ -108,7 +108,7 @@ internal static class ServerConfig
         complete = complete.WithFallback(Clock(settings));
         if (settings.Self.Address is null && !_remoting.Any(config.HasPath))
             return ConfigurationFactory.ParseString("akka.actor.provider = local").WithFallback(complete);
-        complete = complete.WithFallback(Patience(settings));
+        complete = Guard(config).WithFallback(complete).WithFallback(Patience(settings));
         if (settings.Self.Address is not { } self) return complete;
         // A server that is to join an ensemble joins its cluster, too; itself it would found one.
         var nodes = settings.Join.Count > 0 ? settings.Join : [.. settings.Members.Select(member => member.Address!)];
@@ -123,6 +123,24 @@ internal static class ServerConfig
             ? complete.WithFallback(ConfigurationFactory.ParseString(
                 $"akka.remote.dot-netty.tcp.public-hostname = \"{self.Host}\""))
             : complete;
+    }
+
+    /// <summary>
+    /// Applies the adapter that authenticates connections and filters messages, whichever transport and other adapters are set.
+    /// The last in the list is the nearest to the transport.
+    /// </summary>
+    static Config Guard(Config config)
+    {
+        var applied =
+            from transport in config.GetStringList("akka.remote.enabled-transports", ["akka.remote.dot-netty.tcp"])
+            let key = $"{transport}.applied-adapters"
+            let others = config.GetStringList(key, []).Where(name => name != "zab-guard").Select(name => $"\"{name}\", ")
+            select $"{key} = [{string.Concat(others)}zab-guard]";
+        // Akka.Remote cannot load an adapter whose type name has a space.
+        return ConfigurationFactory.ParseString($"""
+            akka.remote.adapters.zab-guard = "Akka.Zab.Remoting.ServerAdapter,Akka.Zab"
+            {string.Join('\n', applied)}
+            """);
     }
 
     /// <summary>

@@ -46,7 +46,7 @@ public sealed class StrangersTests : IDisposable
                 stranger.ActorSelection($"{server}{path}").Tell(PoisonPill.Instance);
             }
             stranger.ActorSelection($"{server}/user/*").Tell(PoisonPill.Instance);
-            await zab.LineAsync("A message in Akka.NET's JSON is refused");
+            await zab.LineAsync("is refused: that actor does not accept such a message");
 
             await using var client = await ZabClient.ConnectAsync(application, [server]);
             await client.CreateAsync("/still-here", [1]).WaitAsync(TimeSpan.FromSeconds(30));

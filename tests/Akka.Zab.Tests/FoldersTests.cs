@@ -7,7 +7,8 @@ public partial class FoldersTests
 {
     private static readonly Dictionary<string, string[]> MayUse = new()
     {
-        ["Hosting"] = ["Sessions", "Protocol", "History", "Replica", "Tree", "Journal", "Metrics"],
+        ["Hosting"] = ["Sessions", "Remoting", "Protocol", "History", "Replica", "Tree", "Journal", "Metrics"],
+        ["Remoting"] = ["Protocol"],
         ["Sessions"] = ["Protocol", "Replica", "Tree", "Metrics"],
         ["Protocol"] = ["History", "Replica", "Tree", "Metrics"],
         ["History"] = ["Replica", "Tree", "Metrics"],

@@ -22,6 +22,9 @@ internal sealed class Fields
     /// <summary>How deep messages may be in each other.</summary>
     private const int MaxDepth = 8;
 
+    /// <summary>Akka.NET resolves a path recursively, and caches it.</summary>
+    private const int LongestPath = 2048;
+
     private const int LengthBytes = sizeof(int);
 
     /// <summary>Each thread that writes messages keeps so much for the next one: a full batch of writes fits.</summary>
@@ -150,6 +153,7 @@ internal sealed class Fields
         var path = Text(_mode == Mode.Read ? null! : Serialization.Serialization.SerializedActorPath(value));
         return _mode != Mode.Read ? value
             : path is null ? ActorRefs.Nobody
+            : path.Length > LongestPath ? throw new SerializationException($"An actor's path has more than {LongestPath} characters.")
             : _catalogue.System!.Provider.ResolveActorRef(path);
     }
 

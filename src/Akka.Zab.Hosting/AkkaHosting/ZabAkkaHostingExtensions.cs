@@ -43,6 +43,7 @@ public static class ZabAkkaHostingExtensions
         return builder
             .AddHocon(options.ToHocon(), HoconAddMode.Prepend)
             .AddHocon(Remoting, HoconAddMode.Append)
+            .AddHocon(MemberRemoting.Adapter, HoconAddMode.Append)
             .AddHocon(Messages, HoconAddMode.Append)
             .AddHocon(ZabLeaseOption.Defaults, HoconAddMode.Append)
             .WithExtensions(typeof(ZabExtensionProvider))

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Zab.Protocol;
+using Akka.Zab.Remoting;
 
 namespace Akka.Zab.Hosting;
 
@@ -94,6 +95,7 @@ internal sealed class PeerDirectory : IPeerDirectory
         var servers = new Dictionary<Address, int>();
         foreach (var (server, address) in _addresses) servers[address] = server;
         _servers = servers;
+        GuardedTransport.GuardOf(_system)?.Protect(servers.Keys);
     }
 
     // A reference by path, without the incarnation: it holds across restarts of that server.

@@ -68,8 +68,9 @@ internal sealed class Reconnector : UntypedActor, IWithTimers
             case PeerStatus:
                 AskPeerLater();
                 break;
-            case ActorIdentity { MessageId: string address }:
-                _silent.Remove(Address.Parse(address));
+            // Any process can send this, with any id.
+            case ActorIdentity { MessageId: string id }:
+                if (_silent.Keys.FirstOrDefault(address => address.ToString() == id) is { } answered) _silent.Remove(answered);
                 break;
             case AnswersAreDue when _silent.Count > 0 && _asked < Questions:
                 AskSilent();

@@ -6,6 +6,7 @@ using Akka.Zab.Client.Remoting;
 using Akka.Zab.History;
 using Akka.Zab.Metrics;
 using Akka.Zab.Protocol;
+using Akka.Zab.Remoting;
 using Akka.Zab.Replica;
 using Akka.Zab.Sessions;
 
@@ -63,6 +64,12 @@ internal sealed class ZabSupervisor : UntypedActor
             _log.Warning(
                 "This server has no akka.zab.secret, so any process that reaches its port for Akka can act as a server of the "
                 + "ensemble. Give all servers the same: akka.zab.secret = \"16 characters or more\"");
+        }
+        else if (_settings.Members.Count > 1 && GuardedTransport.GuardOf(Context.System) is null)
+        {
+            _log.Warning(
+                "This member does not authenticate connections, so a process that claims another member's address can be sent "
+                + "that member's data. Add these settings: {0}", MemberAdapter.Settings.ReplaceLineEndings(", "));
         }
 
         var audit = _settings.Log.HasAudit ? new AuditLog(Logging.GetLogger(Context.System, "audit")) : null;

@@ -41,6 +41,17 @@ public sealed class ReconnectorTests : TestKit.Xunit2.TestKit
     }
 
     [Fact]
+    public void An_answer_that_was_not_asked_for_changes_nothing()
+    {
+        Say(ServerRole.Looking);
+        Answer(_well);
+        _reconnector.Tell(new ActorIdentity("hello", null));
+        Wait(Reconnector.Patience);
+        Wait(Reconnector.Patience);
+        Assert.Equal([Deaf], _ended.ExpectMsg<Address[]>());
+    }
+
+    [Fact]
     public void Connections_that_carry_an_answer_stay()
     {
         Say(ServerRole.Looking);

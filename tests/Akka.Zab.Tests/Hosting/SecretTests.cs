@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Zab.Client;
+using Akka.Zab.Remoting;
 
 namespace Akka.Zab.Tests.Hosting;
 
@@ -25,6 +26,22 @@ public sealed class SecretTests : IDisposable
         await _ensemble.AllServeAsync(1, 2, 3);
         await using var client = await ZabClient.ConnectAsync(_ensemble.Servers[leader], []);
         await client.CreateAsync("/a", []);
+    }
+
+    /// <summary>A member without the adapter behaves on the wire like a server of an earlier release.</summary>
+    [Fact]
+    public async Task Members_take_up_the_adapter_one_at_a_time_while_the_others_serve()
+    {
+        await _ensemble.StartAllAsync();
+        for (var id = 1; id <= 3; id++)
+        {
+            await _ensemble.StopAsync(id);
+            _ensemble.Servers[id] = ActorSystem.Create("zab", _ensemble.ConfigOf(id).WithFallback(MemberAdapter.Settings));
+            await _ensemble.AllServeAsync(1, 2, 3);
+            Assert.NotNull(GuardedTransport.GuardOf(_ensemble.Servers[id]));
+            await using var client = await ZabClient.ConnectAsync(_ensemble.Servers[id], []);
+            await client.CreateAsync($"/{id}", []);
+        }
     }
 
     [Theory]

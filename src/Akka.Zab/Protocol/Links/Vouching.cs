@@ -121,6 +121,23 @@ internal sealed class Vouching(string secret, Address self)
         return Credit.Good;
     }
 
+    /// <summary>A question that only a holder of the secret can answer. Like the next two, it changes no state.</summary>
+    public Vouched Challenge(Address to)
+    {
+        var nonce = RandomNumberGenerator.GetBytes(16);
+        return new Vouched(nonce, 0, [], Prove(Kind.Vouched, self, to, nonce, 0, []));
+    }
+
+    /// <summary>The answer to a <see cref="Challenge"/>; null if that was made with another secret.</summary>
+    public Introduction? Answer(Vouched challenge, Address from) =>
+        IsProven(challenge.Proof, Prove(Kind.Vouched, from, self, challenge.Life, 0, []))
+            ? new Introduction(challenge.Proof, life, 0, Prove(Kind.Introduction, self, from, life, 0, challenge.Proof))
+            : null;
+
+    /// <summary>Whether a holder of the secret has answered this challenge.</summary>
+    public bool IsAnswer(Introduction answer, Vouched challenge, Address from) =>
+        IsProven(answer.Proof, Prove(Kind.Introduction, from, self, answer.Life, answer.Number, challenge.Proof));
+
     private static bool IsProven(byte[]? proof, byte[] expected) => CryptographicOperations.FixedTimeEquals(proof, expected);
 
     private static string Name(Address address) => $"{address.System}@{address.Host}:{address.Port}";

@@ -1,0 +1,319 @@
+using Akka.Actor;
+using Akka.Remote.Transport;
+using Google.Protobuf;
+
+namespace Akka.Zab.Remoting;
+
+/// <summary>
+/// One connection as Akka.Remote sees it. An inbound one that claims the address of a server, or of a peer that is connected already,
+/// is hidden from Akka.Remote until it has proved that address. In both directions a message passes only if the peer has the
+/// <see cref="Trust"/> that it needs.
+/// </summary>
+internal sealed class GuardedConnection : AssociationHandle, IHandleEventListener
+{
+    /// <summary>Frames that arrive while this many bytes are held back are dropped, which Akka.Remote's senders must expect.</summary>
+    private const int MaxHeldBytes = 1 << 20;
+
+    /// <summary>A connection that has been silent for longer no longer keeps its address. Heartbeats come every 4 s.</summary>
+    private const int SilenceMs = 10_000;
+
+    private readonly PortGuard _guard;
+    private readonly AssociationHandle _inner;
+    private readonly Queue<(ByteString Frame, Trust Needs)> _held = new();
+    private IAssociationEventListener? _announceTo;
+    private IHandleEventListener? _reader;
+    private ConnectionEnds? _ends;
+    private Authentication? _authentication;
+    private Disassociated? _end;
+    private long _heldBytes;
+    private long _heardAt;
+    private bool _hasSpoken;
+    private bool _isDialBack;
+    private bool _carriesServerMessages;
+    private volatile bool _handshakeSent;
+    private volatile bool _isFlowing;
+    private volatile bool _isClosed;
+
+    private GuardedConnection(PortGuard guard, AssociationHandle inner, IAssociationEventListener? announceTo)
+        : base(inner.LocalAddress, inner.RemoteAddress)
+    {
+        (_guard, _inner, _announceTo, IsDialled) = (guard, inner, announceTo, announceTo is null);
+        _ = ReadAsync();
+    }
+
+    /// <summary>True if this process opened the connection, so that the peer listens at its address.</summary>
+    public bool IsDialled { get; }
+
+    public bool IsOpen => !_isClosed;
+
+    /// <summary>True if the address would be believed but for <see cref="HasRival"/>.</summary>
+    public bool IsOnlyContested => !_carriesServerMessages && !_guard.IsServer(_ends!.Peer);
+
+    /// <summary>Whether Akka.Remote has another live connection with the same address, which this one would replace.</summary>
+    public bool HasRival => _guard.With(_ends!.Peer).Any(other => !ReferenceEquals(other, this) && other._announceTo is null
+        && other._hasSpoken && Environment.TickCount64 - Volatile.Read(ref other._heardAt) < SilenceMs);
+
+    public static GuardedConnection Dialled(PortGuard guard, AssociationHandle inner, Address remote)
+    {
+        var connection = new GuardedConnection(guard, inner, null);
+        lock (guard.Gate) connection.Identify(remote);
+        inner.ReadHandlerSource.SetResult(connection);
+        return connection;
+    }
+
+    public static void Accept(PortGuard guard, AssociationHandle inner, IAssociationEventListener akka)
+    {
+        var connection = new GuardedConnection(guard, inner, akka);
+        inner.ReadHandlerSource.SetResult(connection);
+        _ = connection.LimitHandshakeAsync();
+    }
+
+    /// <summary>Returns false while a message must wait; Akka.Remote then buffers it and retries.</summary>
+    public override bool Write(ByteString payload)
+    {
+        var authentication = _authentication!;
+        if (_handshakeSent && authentication.Trust == Trust.Server) return _inner.Write(payload);
+        var frame = new Proto(payload.Memory);
+        if (ControlFrame.IsHandshake(frame))
+        {
+            lock (_guard.Gate) return _handshakeSent || (_handshakeSent = _inner.Write(payload));
+        }
+        if (Envelope.Read(frame) is not { } envelope) return _inner.Write(payload);
+        var needs = MemberFilter.Needs(envelope);
+        if (needs > Trust.None)
+        {
+            lock (_guard.Gate)
+            {
+                _carriesServerMessages = true;
+                Authenticate();
+                if (authentication.Trust < needs) return !authentication.IsPending;
+            }
+        }
+        return !authentication.IsBlocked && _inner.Write(payload);
+    }
+
+    [Obsolete("Akka.Remote calls it with a reason.")]
+    public override void Disassociate()
+    {
+        lock (_guard.Gate) Forget();
+        _inner.Disassociate();
+    }
+
+    public void Notify(IHandleEvent ev)
+    {
+        if (_isClosed) return;
+        try
+        {
+            if (ev is InboundPayload inbound) Receive(inbound);
+            else if (ev is not Disassociated end) _reader?.Notify(ev);
+            else lock (_guard.Gate) End(end);
+        }
+        catch (InvalidDataException malformed)
+        {
+            lock (_guard.Gate) Refuse($"it sent a malformed frame: {malformed.Message}");
+        }
+    }
+
+    /// <summary>Has the peer prove that it is a server. Like all methods below, it requires <see cref="PortGuard.Gate"/>.</summary>
+    public void Authenticate()
+    {
+        if (_hasSpoken && !_isClosed) _authentication!.Require(Trust.Server);
+    }
+
+    /// <summary>Sends a challenge or an answer, past Akka.Remote's queue.</summary>
+    public void Send(Envelope envelope)
+    {
+        if (_handshakeSent) _inner.Write(envelope.Write().ToByteString());
+    }
+
+    /// <summary>Closes the connections that have only claimed the address which this one has proved.</summary>
+    public void OnProved()
+    {
+        foreach (var other in _guard.With(_ends!.Peer))
+            if (other._authentication!.Trust == Trust.None && other._announceTo is null) other.Close();
+        Flush();
+    }
+
+    /// <summary>Passes on the frames that need not wait any longer. They overtake only messages that wait for the secret.</summary>
+    public void Flush()
+    {
+        var authentication = _authentication!;
+        if (_announceTo is { } akka)
+        {
+            if (_isClosed || authentication.IsBlocked) return;
+            _announceTo = null;
+            akka.Notify(new InboundAssociation(this));
+        }
+        if (_reader is null) return;
+        var isPending = authentication.IsPending && !_isClosed;
+        for (var left = authentication.IsBlocked ? 0 : _held.Count; left > 0 && _held.TryDequeue(out var next); left--)
+        {
+            if (next.Needs > authentication.Trust && isPending)
+            {
+                _held.Enqueue(next);
+                continue;
+            }
+            _heldBytes -= next.Frame.Length;
+            if (next.Needs <= authentication.Trust) _reader.Notify(new InboundPayload(next.Frame));
+            else Warn("secret", $"A message of servers from {_ends!.Peer} is dropped: that process has not proved that it has akka.zab.secret.");
+        }
+        _isFlowing = _held.Count == 0;
+        if (_end is not { } end) return;
+        _end = null;
+        _reader.Notify(end);
+    }
+
+    public void Close()
+    {
+        End(new Disassociated(DisassociateInfo.Unknown));
+        _inner.Disassociate("it was refused", _guard.Log);
+    }
+
+    public void Refuse(string reason)
+    {
+        Warn(reason, $"The connection with {RemoteAddress.Host}:{RemoteAddress.Port} is closed: {reason}.");
+        Close();
+    }
+
+    /// <summary>Logs one warning of a kind a minute for each host.</summary>
+    public void Warn(string kind, string text) => _guard.Warnings.Warn($"{RemoteAddress.Host} {kind}", text);
+
+    private void Receive(InboundPayload inbound)
+    {
+        Volatile.Write(ref _heardAt, Environment.TickCount64);
+        var (frame, needs) = (inbound.Payload, Trust.None);
+        if (!_hasSpoken)
+        {
+            lock (_guard.Gate) OnHandshake(frame);
+            return;
+        }
+        if (Envelope.Read(new Proto(frame.Memory)) is { } envelope)
+        {
+            if (_isDialBack || Challenge.IsReplyPath(envelope.Recipient) || Challenge.IsReplyPath(envelope.Sender))
+            {
+                lock (_guard.Gate) OnChallenge(envelope);
+                return;
+            }
+            if (envelope.Sequence is { } sequence && !_guard.IsPlausible(sequence))
+                throw new InvalidDataException($"the sequence number {sequence} is far ahead");
+            (needs, var refusal) = _guard.Filter(envelope, _ends!);
+            if (refusal is not null)
+            {
+                if (Drop(envelope, refusal) is not { } placeholder) return;
+                inbound = new InboundPayload(frame = placeholder);
+            }
+        }
+        if (_isDialBack) return;
+        var authentication = _authentication!;
+        if (_isFlowing && needs <= authentication.Trust && !authentication.IsBlocked) _reader!.Notify(inbound);
+        else lock (_guard.Gate) Hold(frame, needs);
+    }
+
+    private void OnHandshake(ByteString frame)
+    {
+        if (ControlFrame.Origin(new Proto(frame.Memory)) is not { } origin)
+        {
+            Refuse("it did not begin with a handshake that has a valid address");
+            return;
+        }
+        // The transport relies on the origin to tell which connections belong to the same process.
+        if (IsDialled && _guard.IsServer(origin) && Addresses.Endpoint(origin) != Addresses.Endpoint(_ends!.Peer))
+        {
+            Refuse($"it claims to be {Addresses.ForActors(origin)}");
+            return;
+        }
+        _hasSpoken = true;
+        _isDialBack = !IsDialled && DialBack.IsOne(origin);
+        if (_isDialBack || _isClosed) return;
+        if (!IsDialled) Identify(origin);
+        if (_guard.IsServer(_ends!.Peer)) Authenticate();
+        else if (!IsDialled && HasRival) _authentication!.Require(Trust.Address);
+        // The peer writes nothing, and so no answer, until it has a handshake.
+        if (_authentication!.IsBlocked) _handshakeSent = _inner.Write(ControlFrame.Handshake(_guard.Local, _guard.Uid).ToByteString());
+        Hold(frame, Trust.None);
+    }
+
+    private void OnChallenge(Envelope envelope)
+    {
+        if (_isDialBack) DialBack.Answer(_guard, envelope);
+        else if (Challenge.IsReplyPath(envelope.Recipient))
+        {
+            // Where both sides have dialled, each reads from one connection and writes to the other.
+            foreach (var asked in _guard.With(_ends!.Peer))
+                if (asked.IsDialled || ReferenceEquals(asked, this)) asked._authentication!.Hear(envelope);
+        }
+        else if (Challenge.Answer(envelope, _ends!.Peer, _guard.Vouching) is { } answer) Send(answer);
+    }
+
+    private void Identify(Address peer)
+    {
+        _ends = new ConnectionEnds(_guard.Self.ToString(), Addresses.ForActors(peer), _guard.IsServer);
+        _authentication = new Authentication(_guard, this, _ends.Peer);
+        _guard.Add(_ends.Peer, this);
+    }
+
+    private void Hold(ByteString frame, Trust needs)
+    {
+        if (_isClosed) return;
+        _isFlowing = false;
+        if (needs > Trust.None)
+        {
+            // Only a known server is asked for the secret: the question is an HMAC that would help to guess a weak one.
+            _carriesServerMessages = true;
+            _authentication!.Require(Trust.Address);
+        }
+        if (_heldBytes < MaxHeldBytes)
+        {
+            _held.Enqueue((frame, needs));
+            _heldBytes += frame.Length;
+        }
+        Flush();
+    }
+
+    /// <summary>Returns an empty message in place of a system message, whose sender quarantines a system that skips a number.</summary>
+    private ByteString? Drop(Envelope envelope, string reason)
+    {
+        var message = envelope.Content;
+        Warn(
+            reason,
+            $"A message from {_ends!.Peer} to {Printable(envelope.Recipient)} (serializer {message.Serializer}, manifest "
+            + $"\"{Printable(message.Manifest)}\") is refused: {reason}.");
+        return envelope.Sequence is null
+            ? null
+            : new Envelope($"{_ends.Self}/deadLetters", null, Payload.Empty, envelope.Sequence).Write().ToByteString();
+
+        static string Printable(string text) => string.Concat(text.Take(200).Select(static letter => char.IsControl(letter) ? '?' : letter));
+    }
+
+    private void End(Disassociated end)
+    {
+        if (_isClosed) return;
+        Forget();
+        _end = end;
+        if (_authentication is not null) Flush();
+    }
+
+    private void Forget()
+    {
+        _isClosed = true;
+        _authentication?.Stop();
+        if (_ends is not null) _guard.Remove(_ends.Peer, this);
+    }
+
+    private async Task ReadAsync()
+    {
+        var reader = await ReadHandlerSource.Task.ConfigureAwait(false);
+        lock (_guard.Gate)
+        {
+            _reader = reader;
+            Flush();
+        }
+    }
+
+    private async Task LimitHandshakeAsync()
+    {
+        await Task.Delay(_guard.Timeout).ConfigureAwait(false);
+        lock (_guard.Gate)
+            if (_ends is null && !_isClosed) Close();
+    }
+}

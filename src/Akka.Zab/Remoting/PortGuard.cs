@@ -1,0 +1,94 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Event;
+using Akka.Remote;
+using Akka.Remote.Transport;
+using Akka.Zab.Client.Remoting;
+using Akka.Zab.Protocol;
+
+namespace Akka.Zab.Remoting;
+
+/// <summary>What the connections of one actor system share: the addresses of servers, the secret, and each other.</summary>
+internal sealed class PortGuard
+{
+    /// <summary>How many system messages may be missing before the next one; well above the 20,000 that a sender buffers.</summary>
+    private const long LargestGap = 1 << 16;
+
+    private readonly ConcurrentDictionary<(string?, int?), bool> _servers = [];
+    private readonly Dictionary<(string?, int?), List<GuardedConnection>> _connections = [];
+    private long _systemMessages;
+
+    /// <param name="system">The actor system.</param>
+    /// <param name="transport">The transport below the adapter.</param>
+    /// <param name="local">Where that listens, with its own scheme.</param>
+    /// <param name="secret">The ensemble's secret; empty if there is none.</param>
+    /// <param name="filter">Decides about incoming messages.</param>
+    public PortGuard(ActorSystem system, Transport transport, Address local, string secret, MessageFilter filter)
+    {
+        (Transport, Local, Filter, Self) = (transport, local, filter, Addresses.ForActors(local));
+        Uid = AddressUidExtension.Uid(system);
+        Log = Logging.GetLogger(system, typeof(PortGuard));
+        Warnings = new LimitedLog(Log, TimeProvider.System);
+        Timeout = system.Settings.Config.GetTimeSpan("akka.remote.handshake-timeout", TimeSpan.FromSeconds(15));
+        if (secret.Length > 0) Vouching = new Vouching(secret, Self);
+        _servers[Addresses.Endpoint(local)] = true;
+    }
+
+    /// <summary>Guards the state of all connections. Messages on an established connection do not take it.</summary>
+    public Lock Gate { get; } = new();
+
+    public Transport Transport { get; }
+
+    /// <summary>This actor system's address with the transport's scheme.</summary>
+    public Address Local { get; }
+
+    /// <summary>This actor system's address as it appears in paths.</summary>
+    public Address Self { get; }
+
+    public int Uid { get; }
+
+    public MessageFilter Filter { get; }
+
+    /// <summary>Null without a secret.</summary>
+    public Vouching? Vouching { get; }
+
+    /// <summary>How long a handshake, and then authentication, may take.</summary>
+    public TimeSpan Timeout { get; }
+
+    public ILoggingAdapter Log { get; }
+
+    public LimitedLog Warnings { get; }
+
+    public bool IsServer(Address address) => _servers.ContainsKey(Addresses.Endpoint(address));
+
+    /// <summary>From now on a connection must prove these addresses, including one that is open already.</summary>
+    public void Protect(IEnumerable<Address> servers)
+    {
+        lock (Gate)
+        {
+            foreach (var server in servers)
+            {
+                if (!_servers.TryAdd(Addresses.Endpoint(server), true)) continue;
+                foreach (var connection in With(server)) connection.Authenticate();
+            }
+        }
+    }
+
+    /// <summary>
+    /// Counts a system message; false if its sequence number cannot be genuine. Akka.Remote lists every number that is missing
+    /// before it, so a huge one would exhaust the memory.
+    /// </summary>
+    public bool IsPlausible(ulong sequence) => sequence < (ulong)(Interlocked.Increment(ref _systemMessages) + LargestGap);
+
+    /// <summary>The open connections with an address. Like the next two, it requires <see cref="Gate"/>.</summary>
+    public GuardedConnection[] With(Address peer) => _connections.TryGetValue(Addresses.Endpoint(peer), out var open) ? [.. open] : [];
+
+    public void Add(Address peer, GuardedConnection connection) => _connections[Addresses.Endpoint(peer)] = [.. With(peer), connection];
+
+    public void Remove(Address peer, GuardedConnection connection)
+    {
+        if (!_connections.TryGetValue(Addresses.Endpoint(peer), out var open)) return;
+        open.RemoveAll(other => ReferenceEquals(other, connection));
+        if (open.Count == 0) _connections.Remove(Addresses.Endpoint(peer));
+    }
+}

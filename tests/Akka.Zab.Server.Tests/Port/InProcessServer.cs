@@ -1,0 +1,93 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Event;
+using Akka.Remote;
+using Akka.Zab.Server.Seats;
+using Akka.Zab.Server.Settings;
+
+namespace Akka.Zab.Server.Tests.Port;
+
+/// <summary>A server with the program's own configuration and a secret, in the test's process.</summary>
+internal sealed class InProcessServer : IAsyncDisposable
+{
+    readonly string _folder = Directory.CreateTempSubdirectory("zab-port-").FullName;
+    readonly ConcurrentDictionary<string, TaskCompletionSource> _awaited = [];
+    ServerSystem? _server;
+
+    public ExtendedActorSystem System { get; private set; } = null!;
+
+    public Address Address => System.Provider.DefaultAddress;
+
+    /// <summary>Warnings, errors, and the ends of associations.</summary>
+    public ConcurrentQueue<object> Events { get; } = [];
+
+    public static async Task<InProcessServer> StartAsync(int id, int[] ports, string settings = "")
+    {
+        var server = new InProcessServer();
+        var members = ports.Select((port, i) => $"{{ id = {i + 1}, address = \"akka.tcp://zab@127.0.0.1:{port}\" }}");
+        var file = Path.Combine(server._folder, "zab.conf");
+        await File.WriteAllTextAsync(file, $$"""
+            akka { loglevel = WARNING, stdout-loglevel = OFF, loggers = [] }
+            akka.extensions = ["{{typeof(Observer).FullName}}, {{typeof(Observer).Assembly.GetName().Name}}"]
+            akka.zab {
+              server-id = {{id}}
+              members = [{{string.Join(", ", members)}}]
+              secret = "only the servers know this"
+              client-port { host = "127.0.0.1", port = 0 }
+            }
+            {{settings}}
+            """);
+        var plan = ServerPlan.Read(new ServerOptions(file, Path.Combine(server._folder, "data"), [], null, false));
+        Observer.Starting.Value = server;
+        server._server = await ServerSystem.StartAsync(plan, ClusterPlan.Of(plan), new Acquaintances());
+        return server;
+    }
+
+    public Task ServingAsync() => Zab.Get(System).WhenServingAsync().WaitAsync(RawPeer.Timeout);
+
+    /// <summary>Completes when the log has a warning with this text, or had one.</summary>
+    public Task WarnsAsync(string text)
+    {
+        var warned = _awaited.GetOrAdd(text, _ => new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        foreach (var earlier in Events) Check(earlier);
+        return warned.Task.WaitAsync(RawPeer.Timeout);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (Interlocked.Exchange(ref _server, null) is not { } server) return;
+        await server.StopAsync();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    void Check(object happened)
+    {
+        foreach (var (text, warned) in _awaited)
+            if (happened is Warning warning && $"{warning.Message}".Contains(text, StringComparison.Ordinal)) warned.TrySetResult();
+    }
+
+    /// <summary>Gives the test the actor system, which the program keeps to itself.</summary>
+    internal sealed class Observer : ExtensionIdProvider<Observer>, IExtension
+    {
+        public static readonly AsyncLocal<InProcessServer> Starting = new();
+
+        public override Observer CreateExtension(ExtendedActorSystem system)
+        {
+            var server = Starting.Value!;
+            server.System = system;
+            var recorder = system.SystemActorOf(Props.Create(() => new Recorder(server)));
+            foreach (var type in (Type[])[typeof(Warning), typeof(Error), typeof(DisassociatedEvent), typeof(QuarantinedEvent)])
+                system.EventStream.Subscribe(recorder, type);
+            return this;
+        }
+    }
+
+    sealed class Recorder(InProcessServer server) : UntypedActor
+    {
+        protected override void OnReceive(object message)
+        {
+            server.Events.Enqueue(message);
+            server.Check(message);
+        }
+    }
+}
