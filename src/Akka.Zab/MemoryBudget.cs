@@ -1,6 +1,7 @@
 using System.Text;
 using Akka.Configuration;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Catalogue;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab;
@@ -35,6 +36,9 @@ internal sealed record MemoryBudget(long Available, int Members)
 
     /// <summary>Writes in flight of Akka clients; more than the window of one client.</summary>
     public long MaxAkkaWrites => Math.Max(Available / 16, 10 * MiB);
+
+    /// <summary>Requests, or replies, in flight of one Akka client in another process. A single one may be larger.</summary>
+    public int AkkaWindow => (int)Math.Clamp(Available / 512, 256 << 10, ClientLink.Window);
 
     /// <summary>Proposals that are not committed yet.</summary>
     public long MaxProposed => Share(64, 8 * MiB);

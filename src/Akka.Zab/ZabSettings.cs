@@ -178,6 +178,7 @@ internal sealed record ZabSettings
                 Sasl = sasl,
                 RequiredSchemes = ReadRequiredSchemes(reader, sasl),
                 AkkaWrites = new WriteBudget(memory.MaxAkkaWrites),
+                AkkaWindow = memory.AkkaWindow,
             },
             DataFolder = System.IO.Path.GetFullPath(reader.Text("data-dir")),
             ClientHost = reader.Host("client-port.host"),

@@ -22,7 +22,7 @@ internal static class ClientCatalogue
         Of<Connected>("connected/1", (f, m) => new(f.Int64(m.SessionId), f.Bytes(m.Secret), f.Int32(m.TimeoutMs), f.Actor(m.Session))
         {
             ReadOnly = f.Flag(m.ReadOnly), LastZxidSeen = f.Int64(m.LastZxidSeen), Version = f.Int32(m.Version),
-            Frame = f.Int32(m.Frame), Link = f.Int64(m.Link), LongestRequest = f.Int32(m.LongestRequest),
+            Frame = f.Int32(m.Frame), Link = f.Int64(m.Link), LongestRequest = f.Int32(m.LongestRequest), Window = f.Int32(m.Window),
         }),
         Of<ConnectRefused>("connect-refused/1", (f, m) => new(f.Choice(m.Reason))),
         Of<ClientRequests>("requests/1", (f, m) => new((NumberedRequest[])f.List(m.Requests, Request))

@@ -36,6 +36,9 @@ internal sealed class ClientLink(long id, MessageCatalogue catalogue, int frame,
     /// <summary>The longest request that the server takes, in bytes.</summary>
     public int LongestRequest { get; init; } = int.MaxValue;
 
+    /// <summary>The window of this connection, in bytes: less than <see cref="Window"/> if the server has little memory.</summary>
+    public int MaxInFlight { get; set; } = Window;
+
     /// <summary>The number of the last message that was sent.</summary>
     public long Sent { get; private set; }
 

@@ -14,7 +14,7 @@ internal sealed partial class ClientActor
     private long _bytesUnderWay;
     private bool _isToConfirm;
 
-    private bool IsWindowFull => _bytesUnderWay >= ClientLink.Window;
+    private bool IsWindowFull => _bytesUnderWay >= _link?.MaxInFlight;
 
     private ClientLink? LinkOf(Connected connected) => connected.Link == 0 ? null : new ClientLink(
         connected.Link,
@@ -23,6 +23,7 @@ internal sealed partial class ClientActor
         ClientLink.LongestReply + ClientLink.Batch)
     {
         LongestRequest = connected.LongestRequest,
+        MaxInFlight = connected.WindowInUse,
     };
 
     private bool IsTooLong(Request request) => _link?.IsLonger(request, _link.LongestRequest) == true;

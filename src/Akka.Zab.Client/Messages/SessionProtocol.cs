@@ -63,6 +63,12 @@ public sealed record Connected(long SessionId, byte[] Secret, int TimeoutMs, IAc
 
     /// <summary>The longest request that the server takes, in bytes.</summary>
     internal int LongestRequest { get; init; }
+
+    /// <summary>How many bytes may be in flight in each direction, given the server's memory; 0 if the server does not say.</summary>
+    internal int Window { get; init; }
+
+    /// <summary>The window that applies, in bytes.</summary>
+    internal int WindowInUse => Window > 0 ? Window : Catalogue.ClientLink.Window;
 }
 
 /// <summary>Why a server did not attach, or let go of, a client.</summary>

@@ -30,6 +30,7 @@ internal sealed class RemoteSink(IActorRef client, IActorRef gateway, ClientLink
     public void Connected(Connected connected)
     {
         _session = connected.Session;
+        link.MaxInFlight = connected.WindowInUse;
         gateway.Tell(new ClientAttached(client, _session));
         connected = connected with
         {
@@ -45,7 +46,7 @@ internal sealed class RemoteSink(IActorRef client, IActorRef gateway, ClientLink
     public void Deliver(ClientOutput[] outputs)
     {
         foreach (var output in outputs) _waiting.Enqueue(output);
-        SendOn(ClientLink.Window);
+        SendOn(link.MaxInFlight);
         if (_waiting.Count <= MaxWaiting) return;
         _waiting.Clear();
         _session.Tell(new ReleaseClient(DisconnectReason.MessageLost));
@@ -92,7 +93,7 @@ internal sealed class RemoteSink(IActorRef client, IActorRef gateway, ClientLink
     private void Taken(long number)
     {
         while (_underWay.TryPeek(out var oldest) && oldest.Number <= number) _bytesUnderWay -= _underWay.Dequeue().Bytes;
-        SendOn(ClientLink.Window);
+        SendOn(link.MaxInFlight);
     }
 
     private void SendOn(long window)
@@ -102,7 +103,7 @@ internal sealed class RemoteSink(IActorRef client, IActorRef gateway, ClientLink
         {
             outputs.Clear();
             var bytes = 0L;
-            while (bytes < ClientLink.Batch && _waiting.TryDequeue(out var next)) outputs.Add(Portable(next, ref bytes));
+            while (bytes < Math.Min(ClientLink.Batch, window) && _waiting.TryDequeue(out var next)) outputs.Add(Portable(next, ref bytes));
             _bytesUnderWay += bytes;
             _bytesToConfirm += bytes;
             var message = new ClientOutputs([.. outputs])
@@ -110,7 +111,7 @@ internal sealed class RemoteSink(IActorRef client, IActorRef gateway, ClientLink
                 Link = link.Id,
                 Number = link.Next(),
                 // Often enough for the next ones to leave before all of these have come.
-                IsToBeConfirmed = _bytesToConfirm >= ClientLink.Window / 4,
+                IsToBeConfirmed = _bytesToConfirm >= link.MaxInFlight / 4,
             };
             if (message.IsToBeConfirmed) _bytesToConfirm = 0;
             _underWay.Enqueue((message.Number, bytes));

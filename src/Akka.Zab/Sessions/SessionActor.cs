@@ -284,6 +284,7 @@ internal sealed partial class SessionActor : UntypedActor
             ReadOnly = _opening.ReadOnly,
             LastZxidSeen = _request.LastZxidSeen,
             Version = ClientVersion.InCommon(_request),
+            Window = _settings.AkkaWindow,
         });
     }
 

@@ -81,6 +81,9 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
     /// <summary>Bounds the writes in flight of all Akka clients; null for no bound.</summary>
     public WriteBudget? AkkaWrites { get; init; }
 
+    /// <summary>Bytes in flight between this server and one Akka client in another process; 0 for the protocol's default.</summary>
+    public int AkkaWindow { get; init; }
+
     /// <summary>What is told of clients that come and go.</summary>
     public MemberMetrics Metrics { get; init; } = MemberMetrics.None;
 

@@ -1,0 +1,41 @@
+using Akka.Zab.Client;
+using Akka.Zab.Client.Catalogue;
+using Akka.Zab.Sessions;
+using Akka.Zab.Tests.Hosting;
+
+namespace Akka.Zab.Tests.Sessions;
+
+/// <summary>A server with little memory has less in flight with each Akka client.</summary>
+public sealed class ClientWindowTests() : EnsembleTestKit("memory.available = 160MiB, tick-time = 2s")
+{
+    [Fact]
+    public async Task Clients_that_keep_to_the_servers_window_are_not_throttled()
+    {
+        await Ensemble.StartAllAsync();
+        var data = new byte[500_000];
+
+        // With the default window they would have 24 MB in flight; the server takes 10 MiB.
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(async i =>
+        {
+            await using var client = await ZabClient.ConnectAsync(Outside, [Addresses.First()]);
+            await client.CreateAsync($"/{i}", []);
+            await Task.WhenAll(Enumerable.Range(0, 16).Select(_ => client.SetDataAsync($"/{i}", data)));
+            var reads = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => client.GetDataAsync($"/{i}")));
+            Assert.All(reads, read => Assert.Equal((data.Length, 16), (read.Data!.Length, read.Stat.Version)));
+        })).WaitAsync(2 * Patience);
+    }
+
+    [Fact]
+    public void Replies_beyond_the_window_wait_until_the_client_confirms_earlier_ones()
+    {
+        var link = new ClientLink(1, ClientCatalogue.For(Outside), 1 << 20, 1 << 20);
+        var nobody = Outside.DeadLetters;
+        var sink = new RemoteSink(nobody, nobody, link, 1 << 20);
+        sink.Connected(new Connected(1, [], 5000, nobody) { Window = 150_000 });
+
+        sink.Deliver([.. Enumerable.Range(1, 4).Select(xid => new ClientOutput(xid, 1, new DataReply(new byte[100_000], default)))]);
+        Assert.Equal(1, link.Sent);
+        sink.Admit(new ClientRequests([]) { Link = 1, Number = 1, Taken = 1 }, nobody);
+        Assert.Equal(2, link.Sent);
+    }
+}
