@@ -178,6 +178,17 @@ public class LeadingTests : LeaderTest
     }
 
     [Fact]
+    public void A_journal_that_lags_behind_a_learner_does_not_make_the_leader_cut_its_history()
+    {
+        Elect(currentEpoch: 2, batches: [Batch(2, 1, 4)], tree: Trees.Large(Zxid.Of(1, 5), 0));
+        BeginEpoch(1, 1, Zxid.Of(1, 3));
+        Tell(new FoundInJournal(Link(1), new HistoryExtent(Zxid.Of(1, 1), 0, 0)));
+        Tell(new TreeSnapshot(Committed));
+
+        Assert.IsType<SyncSnapshot>(Server(1).ReceiveOne());
+    }
+
+    [Fact]
     public void A_learner_for_whom_memory_is_too_short_is_sent_the_tree_and_what_came_after_it()
     {
         var edit = ZnodeTree.Empty.Edit();
