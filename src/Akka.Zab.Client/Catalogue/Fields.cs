@@ -413,6 +413,6 @@ internal sealed class Fields
         }
 
         private static long Length(ReadOnlySpan<byte> value) =>
-            BinaryPrimitives.ReadInt32LittleEndian(value) is var length and >= 0 ? length + LengthBytes : long.MaxValue;
+            BinaryPrimitives.ReadInt32LittleEndian(value) is var length and >= 0 ? (long)length + LengthBytes : long.MaxValue;
     }
 }

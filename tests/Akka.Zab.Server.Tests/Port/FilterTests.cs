@@ -77,6 +77,14 @@ public sealed class FilterTests
     public void A_frame_with_a_field_twice_is_malformed() => Assert.Throws<InvalidDataException>(
         () => Remoting.Envelope.Read(Proto.Of(To("/user", _identify).Write(), To("/system/zab", _identify).Write())));
 
+    [Fact]
+    public void A_value_that_claims_the_greatest_length_is_malformed()
+    {
+        var bytes = Clients.Write(new SaslLogin([]));
+        BitConverter.GetBytes(int.MaxValue).CopyTo(bytes, bytes.Length - sizeof(int));
+        Assert.Throws<System.Runtime.Serialization.SerializationException>(() => Clients.Read(bytes));
+    }
+
     static Remoting.Envelope To(string path, Payload message, string sender = $"{Peer}/user/a") => new($"{Self}{path}", sender, message);
 
     static void AssertRefused(params Remoting.Envelope[] envelopes) =>
