@@ -1,7 +1,7 @@
-using System.Security.Cryptography;
-using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Event;
+using Akka.Zab.Client.Diagnostics;
 using Akka.Zab.Client.Transport;
 
 namespace Akka.Zab.Client;
@@ -9,7 +9,6 @@ namespace Akka.Zab.Client;
 /// <summary>How a session is opened.</summary>
 public sealed partial class ZabClient
 {
-    // Of a client that came without an actor system: nothing of it is seen outside.
     /// <summary>Opens a session.</summary>
     /// <param name="system">The actor system to connect from.</param>
     /// <param name="servers">
@@ -35,7 +34,7 @@ public sealed partial class ZabClient
         options ??= new ZabClientOptions();
         var rotation = new ServerRotation(Roots(system, servers), options.Shuffle ? options.Random : null);
         ZabMessageSerializer.Register(system);
-        return await ConnectAsync(system, new AkkaTransport(system, rotation, options), options, null, cancellation)
+        return await ConnectAsync(system, new AkkaTransport(system, rotation, options), options, cancellation)
             .ConfigureAwait(false);
     }
 
@@ -60,17 +59,7 @@ public sealed partial class ZabClient
         var parsed = ConnectString.Parse(connectString);
         options ??= new ZabClientOptions();
         if (parsed.Chroot.Length > 0) options = options with { Chroot = parsed.Chroot };
-        var own = OwnSystem.Shared.Take();
-        try
-        {
-            return await ConnectAsync(own.System, Wire(parsed.Servers, options), options, own, cancellation)
-                .ConfigureAwait(false);
-        }
-        catch
-        {
-            await own.DisposeAsync().ConfigureAwait(false);
-            throw;
-        }
+        return await ConnectOverTheWireAsync(parsed.Servers, options, null, cancellation).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -93,7 +82,7 @@ public sealed partial class ZabClient
     /// <summary>Opens a session as <c>akka.zab.client</c> of a configuration says.</summary>
     /// <param name="config">The configuration.</param>
     /// <param name="system">
-    /// The actor system to connect from; null, with <c>transport = wire</c>, for one of the client's own.
+    /// The actor system to connect from; with <c>transport = wire</c> it may be null.
     /// </param>
     /// <param name="cancellation">Gives the attempt up.</param>
     /// <exception cref="ConfigurationException">
@@ -115,52 +104,65 @@ public sealed partial class ZabClient
         }
         return system is null
             ? ConnectAsync(string.Join(',', settings.Servers), settings.Options, cancellation)
-            : ConnectAsync(
-                system, Wire(settings.Servers, settings.Options), settings.Options, null, cancellation);
+            : ConnectOverTheWireAsync(system, settings, cancellation);
     }
 
-    private static WireTransport Wire(IReadOnlyList<string> servers, ZabClientOptions options) =>
-        new(new ServerRotation(servers, options.Shuffle ? options.Random : null), options);
-
-    /// <summary>Opens a session over a transport.</summary>
-    internal static async Task<ZabClient> ConnectAsync(
-        ActorSystem system, ClientTransport transport, ZabClientOptions options, OwnSystem.Use? own,
-        CancellationToken cancellation)
+    /// <summary>Opens a session over Akka's messages.</summary>
+    internal static Task<ZabClient> ConnectAsync(
+        ActorSystem system, ClientTransport transport, ZabClientOptions options, CancellationToken cancellation)
     {
-        var connected = new TaskCompletionSource<long>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var hub = new WatchHub(options.Time);
-        var calls = new CallQueue();
-        // The application's actors may use the client until they have stopped, so it is none of them.
-        // Only the servers that it asks learn its name. Who does not know it cannot send it anything, nor act in its name.
-        var actor = ((ExtendedActorSystem)system).SystemActorOf(
-            Props.Create(() => new ClientActor(transport, options, calls, connected, hub)),
-            $"zab-client-{Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(16))}");
-        ZabClient client;
+        options.Validate();
+        var context = new ClientContext(options, transport.Telemetry);
+        return new ZabClient(ClientActor.Start(system, transport, context), context).OpenAsync(transport.Servers, cancellation);
+    }
+
+    /// <summary>Opens a session over ZooKeeper's protocol that writes to an actor system's log, and ends with it.</summary>
+    private static async Task<ZabClient> ConnectOverTheWireAsync(
+        ActorSystem system, ZabClientSettings settings, CancellationToken cancellation)
+    {
+        var log = Logging.GetLogger(system, typeof(ZabClient));
+        var client = await ConnectOverTheWireAsync(
+            settings.Servers, settings.Options,
+            (isWarning, text) => log.Log(isWarning ? LogLevel.WarningLevel : LogLevel.InfoLevel, null, "{0}", text),
+            cancellation).ConfigureAwait(false);
+        _ = Task.WhenAny(system.WhenTerminated, client._hub.Ended.Task).ContinueWith(_ => client.Abandon(), TaskScheduler.Default);
+        return client;
+    }
+
+    private static Task<ZabClient> ConnectOverTheWireAsync(
+        IReadOnlyList<string> servers, ZabClientOptions options, Action<bool, string>? log, CancellationToken cancellation)
+    {
+        options.Validate();
+        var rotation = new ServerRotation(servers, options.Shuffle ? options.Random : null);
+        var context = new ClientContext(options, new ClientTelemetry("zookeeper", options.Chroot));
+        var host = new WireHost(rotation, context, log);
+        host.Run(static machine => machine.Start());
+        return new ZabClient(host, context).OpenAsync(rotation, cancellation);
+    }
+
+    /// <summary>Waits for the first connection, and shows the credentials of the options.</summary>
+    private async Task<ZabClient> OpenAsync(ServerRotation? servers, CancellationToken cancellation)
+    {
         try
         {
-            await connected.Task.WaitAsync(options.ConnectTimeout, options.Time, cancellation).ConfigureAwait(false);
-            client = new ZabClient(
-                actor, calls, hub, options.AttemptTimeout, own, transport.Telemetry)
-            {
-                Signature = Encoding.UTF8.GetBytes(
-                    $"{Environment.MachineName}/{Environment.ProcessId} {options.Label}".TrimEnd()),
-            };
+            var connected = _hub.FirstConnection.Task.WaitAsync(_options.ConnectTimeout, _options.Time, cancellation);
+            if (await connected.ConfigureAwait(false) is { } failure) throw failure.ToException();
         }
         catch (Exception e)
         {
-            actor.Tell(new AbandonClient(), ActorRefs.NoSender);
-            if (e is TimeoutException) throw new OperationTimeoutException(transport.Vain, e);
+            Abandon();
+            if (e is TimeoutException) throw new OperationTimeoutException(servers, e);
             throw;
         }
         try
         {
-            foreach (var auth in options.Credentials)
-                await client.AddAuthAsync(auth.Scheme, auth.Credentials, cancellation).ConfigureAwait(false);
-            return client;
+            foreach (var auth in _options.Credentials)
+                await AddAuthAsync(auth.Scheme, auth.Credentials, cancellation).ConfigureAwait(false);
+            return this;
         }
         catch
         {
-            await client.DisposeAsync().ConfigureAwait(false);
+            await DisposeAsync().ConfigureAwait(false);
             throw;
         }
     }

@@ -10,7 +10,8 @@ public sealed partial class ZabClient
 
     /// <summary>Asks, and gives the answer as it comes.</summary>
     internal Task<Reply> CallAsync(Request request, CancellationToken cancellation) =>
-        ClientTelemetry.IsWanted ? MeasuredAsync(request, cancellation) : SendAsync(request, null, cancellation);
+        RequestValidation.Check(request) is { } refusal ? Task.FromResult<Reply>(refusal)
+        : ClientTelemetry.IsWanted ? MeasuredAsync(request, cancellation) : SendAsync(request, null, cancellation);
 
     private async Task<Reply> MeasuredAsync(Request request, CancellationToken cancellation)
     {

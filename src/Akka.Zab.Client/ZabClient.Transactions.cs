@@ -22,7 +22,11 @@ public sealed partial class ZabClient
         var multi = new Multi(operations);
         var reply = Expect<MultiReply>(await CallAsync(multi, cancellation).ConfigureAwait(false), null);
         if (reply.Error == ZabError.Ok) return reply.Results;
-        throw new ZabMultiException(reply.Error, reply.Results, FailedPath(multi, reply));
+        if (FailedOperation(multi, reply) is not { } failed) throw new ZabMultiException(reply.Error, reply.Results, null);
+        throw new ZabMultiException(reply.Error, reply.Results, RequestValidation.PathOf(failed))
+            .Because(reply.Error == ZabError.NoNode && await IsChrootMissingAsync(cancellation).ConfigureAwait(false)
+                ? ErrorDetails.MissingChroot(_options.Chroot)
+                : ErrorDetails.CauseOf(failed, reply.Error));
     }
 
     /// <summary>Several reads of one state of the tree.</summary>
@@ -37,20 +41,10 @@ public sealed partial class ZabClient
         return (await Ask<MultiReply>(new MultiRead(operations), null, cancellation).ConfigureAwait(false)).Results;
     }
 
-    private static string? FailedPath(Multi multi, MultiReply reply)
+    private static WriteRequest? FailedOperation(Multi multi, MultiReply reply)
     {
         for (var i = 0; i < reply.Results.Count && i < multi.Operations.Count; i++)
-        {
-            if (reply.Results[i] is not ErrorReply { Error: var error } || error != reply.Error) continue;
-            return multi.Operations[i] switch
-            {
-                Create create => create.Path,
-                Delete delete => delete.Path,
-                SetData set => set.Path,
-                Check check => check.Path,
-                _ => null,
-            };
-        }
+            if (reply.Results[i] is ErrorReply { Error: var error } && error == reply.Error) return multi.Operations[i];
         return null;
     }
 }

@@ -66,7 +66,7 @@ public sealed partial class ZabClient
     public void Subscribe(IActorRef subscriber)
     {
         ArgumentNullException.ThrowIfNull(subscriber);
-        _actor.Tell(new Subscribe(subscriber), ActorRefs.NoSender);
+        ActorSubscriber.Subscribe(subscriber, _hub);
     }
 
     /// <summary>

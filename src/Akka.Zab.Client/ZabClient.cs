@@ -1,6 +1,5 @@
 using System.Diagnostics;
-using Akka.Actor;
-using Akka.Zab.Client.Diagnostics;
+using System.Text;
 
 namespace Akka.Zab.Client;
 
@@ -13,7 +12,8 @@ namespace Akka.Zab.Client;
 /// <remarks>
 /// <para>
 /// What every call may throw, beside what it names itself: <see cref="SessionExpiredException"/>, once the session is
-/// over; <see cref="NoAuthException"/>; <see cref="BadArgumentsException"/>, for a path that is none; and
+/// over; <see cref="NoAuthException"/>; <see cref="BadArgumentsException"/>, for an invalid path;
+/// <see cref="ArgumentNullException"/>; and
 /// <see cref="OperationCanceledException"/>. A token that is cancelled stops the waiting, not the request: a write may
 /// still be done.
 /// </para>
@@ -22,7 +22,8 @@ namespace Akka.Zab.Client;
 /// that writes and was under way fails with <see cref="ConnectionLossException"/>: it may have been done, and nothing
 /// that writes is sent twice unless the call says that it does so, and why that is safe. What was called while there is
 /// no connection waits for the next one, which is sought at once and then again and again, with pauses that grow, until
-/// the servers say that the session has expired.
+/// the session has expired: the servers say so, or none has been reached for the session timeout
+/// (<see cref="ZabClientOptions.ExpireSessionLocally"/>).
 /// </para>
 /// <para>
 /// Writes are linearizable; a read shows a state at least as late as everything this client has seen, and after
@@ -36,22 +37,17 @@ namespace Akka.Zab.Client;
 /// </remarks>
 public sealed partial class ZabClient : IAsyncDisposable
 {
-    private readonly IActorRef _actor;
+    private readonly ISessionHost _host;
+    private readonly ZabClientOptions _options;
     private readonly CallQueue _calls;
     private readonly WatchHub _hub;
-    private readonly TimeSpan _closeTimeout;
-    private readonly OwnSystem.Use? _own;
+    private volatile bool _isChrootSeen;
 
-    private ZabClient(
-        IActorRef actor, CallQueue calls, WatchHub hub, TimeSpan closeTimeout, OwnSystem.Use? own,
-        ClientTelemetry telemetry)
+    private ZabClient(ISessionHost host, ClientContext context)
     {
-        Telemetry = telemetry;
-        _own = own;
-        _actor = actor;
-        _calls = calls;
-        _hub = hub;
-        _closeTimeout = closeTimeout;
+        _host = host;
+        (_options, _calls, _hub, Telemetry) = context;
+        _isChrootSeen = Chroot.At(_options.Chroot) is null;
     }
 
     /// <summary>The session's id; the owner of the ephemeral znodes that this client creates.</summary>
@@ -77,39 +73,50 @@ public sealed partial class ZabClient : IAsyncDisposable
     /// <remarks>Throws nothing.</remarks>
     public async ValueTask DisposeAsync()
     {
-        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        // Nobody answers any more when it is closed already.
-        if (State == ConnectionState.Closed) done.SetResult();
-        else _actor.Tell(new CloseClient(done), ActorRefs.NoSender);
-        try
-        {
-            await done.Task.WaitAsync(_closeTimeout, _hub.Time).ConfigureAwait(false);
-        }
-        catch (TimeoutException)
-        {
-            _actor.Tell(new AbandonClient(), ActorRefs.NoSender);
-        }
+        _host.Run(static machine => machine.Close());
+        await _hub.Ended.Task.WaitAsync(_options.AttemptTimeout, _hub.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Abandon();
         _hub.Complete();
-        if (_own is not null) await _own.DisposeAsync().ConfigureAwait(false);
     }
 
     /// <summary>Stops at once and leaves the session to its timeout, as a client does that dies.</summary>
-    internal void Abandon() => _actor.Tell(new AbandonClient(), ActorRefs.NoSender);
+    internal void Abandon() => _host.Run(static machine => machine.Abandon(ErrorDetails.Disposed));
 
-    /// <summary>How it names itself in places that it takes: machine, process, label.</summary>
-    internal byte[] Signature { get; private init; } = [];
+    /// <summary>How it names itself in the lock nodes that it creates: machine, process, label.</summary>
+    internal byte[] Signature =>
+        field ??= Encoding.UTF8.GetBytes($"{Environment.MachineName}/{Environment.ProcessId} {_options.Label}".TrimEnd());
 
     /// <summary>Watch events and changes of state, for whoever waits for them within this process.</summary>
     internal WatchHub Hub => _hub;
 
-    private async Task<T> Ask<T>(Request request, string? path, CancellationToken cancellation) where T : Reply =>
-        Expect<T>(await CallAsync(request, cancellation).ConfigureAwait(false), path);
+    /// <summary>Passes a call to the session without validating it.</summary>
+    internal void Send(ClientCall call)
+    {
+        if (_calls.Add(call)) _host.Signal();
+    }
+
+    private async Task<T> Ask<T>(Request request, string? path, CancellationToken cancellation) where T : Reply
+    {
+        var reply = await CallAsync(request, cancellation).ConfigureAwait(false);
+        if (reply is ErrorReply { Error: ZabError.NoNode } missing && await IsChrootMissingAsync(cancellation).ConfigureAwait(false))
+            reply = missing with { Detail = ErrorDetails.MissingChroot(_options.Chroot) };
+        return Expect<T>(reply, path);
+    }
+
+    /// <summary>Looks for the chroot until it has been seen once; a server reports a missing one as any missing znode.</summary>
+    private async Task<bool> IsChrootMissingAsync(CancellationToken cancellation)
+    {
+        if (_isChrootSeen) return false;
+        var root = await SendAsync(new Exists("/"), null, cancellation).ConfigureAwait(false);
+        _isChrootSeen = root is StatReply;
+        return root is ErrorReply { Error: ZabError.NoNode };
+    }
 
     private async Task<Reply> SendAsync(Request request, Activity? span, CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
         var call = new ClientCall(request, span);
-        _calls.Add(call, _actor);
+        Send(call);
         if (!cancellation.CanBeCanceled) return await call.Task.ConfigureAwait(false);
         using var _ = cancellation.UnsafeRegister(
             static (state, token) => ((ClientCall)state!).TrySetCanceled(token), call);
@@ -121,7 +128,7 @@ public sealed partial class ZabClient : IAsyncDisposable
     internal static T Expect<T>(Reply reply, string? path) where T : Reply => reply switch
     {
         T expected => expected,
-        ErrorReply error => throw ZabException.For(error.Error, path),
+        ErrorReply error => throw error.ToException(path),
         _ => throw ZabException.For(ZabError.MarshallingError, path),
     };
 }

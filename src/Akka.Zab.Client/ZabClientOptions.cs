@@ -13,6 +13,14 @@ public sealed record ZabClientOptions
     public TimeSpan SessionTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
+    /// True to expire the session by the client's own clock when no server could be reached for the session timeout. Pending
+    /// calls then fail with <see cref="SessionExpiredException"/>, so every call ends during an outage. With false, calls
+    /// wait until a server answers, however long that takes; the session can then outlast an outage of the whole ensemble.
+    /// Default true.
+    /// </summary>
+    public bool ExpireSessionLocally { get; init; } = true;
+
+    /// <summary>
     /// How long the first connection is tried for, altogether, over all servers. Default 30 s.
     /// </summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(30);
@@ -64,8 +72,8 @@ public sealed record ZabClientOptions
     public SaslCredentials? Sasl { get; init; }
 
     /// <summary>
-    /// Over ZooKeeper's protocol: the largest reply to accept, in bytes; a larger one ends the connection. Default 64
-    /// MiB.
+    /// Over ZooKeeper's protocol: the largest reply to accept, in bytes; the read that gets a larger one fails.
+    /// Default 64 MiB.
     /// </summary>
     public int MaxFrame { get; init; } = 64 * 1024 * 1024;
 
@@ -92,4 +100,15 @@ public sealed record ZabClientOptions
 
     /// <summary>The clock.</summary>
     internal TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <exception cref="ArgumentException">An option is null, or has a value with which no call could succeed.</exception>
+    internal void Validate()
+    {
+        Client.Chroot.Check(Chroot);
+        ArgumentNullException.ThrowIfNull(Credentials);
+        ArgumentOutOfRangeException.ThrowIfLessThan(MaxOutstandingRequests, 1);
+        ArgumentOutOfRangeException.ThrowIfLessThan(MaxFrame, 1);
+        ArgumentOutOfRangeException.ThrowIfLessThan(RetryPause, TimeSpan.Zero);
+        if (AttemptTimeout != Timeout.InfiniteTimeSpan) ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(AttemptTimeout, TimeSpan.Zero);
+    }
 }

@@ -6,6 +6,8 @@ namespace Akka.Zab.Client;
 /// </summary>
 public class ZabException : Exception
 {
+    private string? _detailedMessage;
+
     /// <summary>The failure of a request; see also <see cref="For"/>.</summary>
     /// <param name="error">Why.</param>
     /// <param name="path">The znode that the request was about, if it was about one.</param>
@@ -27,6 +29,9 @@ public class ZabException : Exception
 
     /// <summary>The znode that the request was about, if it was about one.</summary>
     public string? Path { get; }
+
+    /// <inheritdoc/>
+    public override string Message => _detailedMessage ?? base.Message;
 
     /// <summary>The exception of an error: the one place where these are made.</summary>
     /// <param name="error">Why.</param>
@@ -50,6 +55,14 @@ public class ZabException : Exception
         ZabError.ThrottledOp => new ThrottledException(path),
         _ => new ZabException(error, path),
     };
+
+    /// <summary>Replaces the general sentence of the error by one that names the cause, if there is one.</summary>
+    internal ZabException Because(string? cause)
+    {
+        if (cause is not null) _detailedMessage = base.Message.Replace(Describe(Error, null), cause, StringComparison.Ordinal);
+        (InnerException as ZabException)?.Because(cause);
+        return this;
+    }
 
     private protected static string Describe(ZabError error, string? path)
     {

@@ -1,5 +1,3 @@
-using Akka.Zab.Client.Transport;
-
 namespace Akka.Zab.Client;
 
 // The errors that a caller may want to catch by type; ZabException.For makes them.
@@ -64,8 +62,8 @@ public sealed class OperationTimeoutException : ZabException
     /// <summary>The failure to connect.</summary>
     /// <param name="servers">Every server, and why it did not take the client.</param>
     /// <param name="inner">What ended the waiting.</param>
-    internal OperationTimeoutException(VainAttempts? servers, Exception inner) : base(
-        ZabError.OperationTimeout, null, servers is null ? "No server answered in time." : $"No server answered in time: {servers}.", inner)
+    internal OperationTimeoutException(ServerRotation? servers, Exception inner) : base(
+        ZabError.OperationTimeout, null, servers is null ? "No server answered in time." : $"No server answered in time: {servers.DescribeFailures()}.", inner)
     {
     }
 }

@@ -54,7 +54,7 @@ public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect
         {
             ObjectDisposedException.ThrowIf(_closed is not null, this);
             if (IsAlive(_client)) return ValueTask.FromResult(_client!);
-            connecting = _connecting ??= Task.Run(ConnectAsync, CancellationToken.None);
+            connecting = _connecting ??= Observed(Task.Run(ConnectAsync, CancellationToken.None));
         }
         return new ValueTask<ZabClient>(connecting.WaitAsync(cancellation));
     }
@@ -111,7 +111,7 @@ public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect
     {
         try
         {
-            // What it held is gone; this stops its actor.
+            // What it held is gone; this ends the reading of its watch events.
             if (Last is { } over) await over.DisposeAsync().ConfigureAwait(false);
             var client = await connect(_stop.Token).ConfigureAwait(false);
             lock (_lock)
@@ -140,6 +140,15 @@ public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect
             await ((Task)connecting).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (Last is { } client) await client.DisposeAsync().ConfigureAwait(false);
         _stop.Dispose();
+    }
+
+    // Every caller may have stopped waiting when the attempt fails; LastFailure keeps the exception.
+    private static Task<ZabClient> Observed(Task<ZabClient> connecting)
+    {
+        _ = connecting.ContinueWith(
+            static failed => failed.Exception, CancellationToken.None,
+            TaskContinuationOptions.OnlyOnFaulted | TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+        return connecting;
     }
 
     private static bool IsAlive(ZabClient? client) =>

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.TestKit;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Client.Tests;
 
@@ -26,11 +27,19 @@ public abstract class ClientTestKit : TestKit.Xunit2.TestKit
     /// <summary>The session that it gets.</summary>
     protected TestProbe Session { get; }
 
-    private TestScheduler Scheduler => (TestScheduler)Sys.Scheduler;
+    /// <summary>The clock of the clients; it moves only when a test says so.</summary>
+    protected FakeTimeProvider Time { get; } = new();
+
+    /// <summary>Begins to connect a client that has the test's clock, unless the options name another.</summary>
+    protected Task<ZabClient> BeginConnect(ZabClientOptions? options = null)
+    {
+        options ??= new ZabClientOptions();
+        return ZabClient.ConnectAsync(Sys, [], options.Time == TimeProvider.System ? options with { Time = Time } : options);
+    }
 
     protected async Task<ZabClient> Connect(ZabClientOptions? options = null)
     {
-        var connecting = ZabClient.ConnectAsync(Sys, [], options);
+        var connecting = BeginConnect(options);
         Gateway.ExpectMsg<Connect>();
         Accept();
         return await connecting;
@@ -63,18 +72,30 @@ public abstract class ClientTestKit : TestKit.Xunit2.TestKit
     protected void Answer(List<NumberedRequest> requests, params Reply[] replies) => ToClient(
         new ClientOutputs([.. requests.Select((request, i) => new ClientOutput(request.Xid, 5, replies[i]))]));
 
-    protected void Advance(int ms) => Scheduler.Advance(TimeSpan.FromMilliseconds(ms));
+    /// <summary>Waits until the client's actor has handled what it has received so far.</summary>
+    protected void Settle()
+    {
+        var probe = CreateTestProbe();
+        Gateway.LastSender.Tell(new Identify(null), probe);
+        probe.ExpectMsg<ActorIdentity>();
+    }
+
+    protected void Advance(int ms)
+    {
+        Time.Advance(TimeSpan.FromMilliseconds(ms));
+        ((TestScheduler)Sys.Scheduler).Advance(TimeSpan.FromMilliseconds(ms));
+    }
 
     protected void Advance(int ms, Func<bool> until)
     {
-        Scheduler.Advance(TimeSpan.FromMilliseconds(ms));
+        Advance(ms);
         AwaitCondition(until);
     }
 
     // Before there is a session there is no message by which to know that the client has set its timer.
     protected void AdvanceUntil(int ms, Func<bool> until) => AwaitCondition(() =>
     {
-        Scheduler.Advance(TimeSpan.FromMilliseconds(ms));
+        Advance(ms);
         return until();
     });
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Akka.Zab.Client.Transport;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Client.Tests;
 
@@ -69,12 +70,19 @@ public sealed class ConnectStringTests : TestKit.Xunit2.TestKit
         using var silent = new TcpListener(IPAddress.Loopback, 0);
         silent.Start();
         var port = ((IPEndPoint)silent.LocalEndpoint).Port;
-        var time = new ManualTime();
+        var time = new FakeTimeProvider();
         var options = new ZabClientOptions { Time = time, Shuffle = false, AttemptTimeout = TimeSpan.FromHours(1) };
-        var transport = new WireTransport(new ServerRotation(["127.0.0.1:1", $"127.0.0.1:{port}"], null), options);
-        var connecting = ZabClient.ConnectAsync(Sys, transport, options, null, default);
+        var connecting = ZabClient.ConnectAsync($"127.0.0.1:1,127.0.0.1:{port}", options with { RetryPause = TimeSpan.Zero });
         // The second is only asked when the first has refused.
-        using var connection = await silent.AcceptSocketAsync().WaitAsync(Patience);
+        var accepting = silent.AcceptSocketAsync();
+        await AwaitConditionAsync(
+            () =>
+            {
+                time.Advance(TimeSpan.Zero);
+                return Task.FromResult(accepting.IsCompleted);
+            },
+            Patience);
+        using var connection = await accepting;
         time.Advance(options.ConnectTimeout);
         var failed = await Assert.ThrowsAsync<OperationTimeoutException>(() => connecting.WaitAsync(Patience));
         Assert.Equal(
@@ -84,12 +92,12 @@ public sealed class ConnectStringTests : TestKit.Xunit2.TestKit
     [Fact]
     public async Task So_does_one_among_actor_systems()
     {
-        var time = new ManualTime();
+        var time = new FakeTimeProvider();
         var options = new ZabClientOptions { Time = time, AttemptTimeout = TimeSpan.FromHours(1) };
         // Nobody serves in this actor system, so the question is a dead letter.
         var transport = new AkkaTransport(Sys, new ServerRotation([$"akka://{Sys.Name}"], null), options);
-        var connecting = ZabClient.ConnectAsync(Sys, transport, options, null, default);
-        await AwaitConditionAsync(() => Task.FromResult($"{transport.Vain}".Contains("cannot be reached", StringComparison.Ordinal)), Patience);
+        var connecting = ZabClient.ConnectAsync(Sys, transport, options, default);
+        await AwaitConditionAsync(() => Task.FromResult(transport.Servers.DescribeFailures().Contains("cannot be reached", StringComparison.Ordinal)), Patience);
         time.Advance(options.ConnectTimeout);
         var failed = await Assert.ThrowsAsync<OperationTimeoutException>(() => connecting.WaitAsync(Patience));
         Assert.Equal($"No server answered in time: akka://{Sys.Name} (its process cannot be reached).", failed.Message);

@@ -3,18 +3,15 @@ namespace Akka.Zab.Client.Tests;
 /// <summary>When a client pings, and when it gives up a server that does not answer. The session timeout is 10 s.</summary>
 public class HeartbeatTests : ClientTestKit
 {
-    private readonly ManualTime _time = new();
-
     [Fact]
     public async Task An_idle_client_pings_and_gives_a_silent_server_up_after_two_thirds_of_the_timeout()
     {
-        var client = await Connect();
+        await Connect();
         Advance(3334, () => Session.HasMessages);
         var ping = Sent();
         Assert.IsType<Ping>(ping.Operation);
         Answer([ping], DoneReply.Instance);
-        client.Subscribe(TestActor);
-        ExpectMsg<ConnectionStateChanged>();
+        Settle();
         Advance(3334, () => Session.HasMessages);
         Assert.IsType<Ping>(Sent().Operation);
         Advance(3334, () => Gateway.HasMessages); // what it was surely heard with last is two thirds ago
@@ -25,9 +22,9 @@ public class HeartbeatTests : ClientTestKit
     [Fact]
     public async Task A_slow_write_has_two_thirds_of_the_timeout_although_it_is_sent_just_before_a_beat()
     {
-        var (client, slow, request) = await WriteSlowlyAsync();
+        var (slow, request) = await WriteSlowlyAsync();
 
-        Pass(client, 3300);
+        Pass(3300);
         Answer([request], DoneReply.Instance);
         await slow;
     }
@@ -35,35 +32,32 @@ public class HeartbeatTests : ClientTestKit
     [Fact]
     public async Task A_busy_client_gives_a_silent_server_up_two_thirds_of_the_timeout_after_it_was_last_heard()
     {
-        var (client, slow, _) = await WriteSlowlyAsync();
+        var (slow, _) = await WriteSlowlyAsync();
 
-        Pass(client, 3334);
+        Pass(3334);
         await Assert.ThrowsAsync<ConnectionLossException>(() => slow);
     }
 
     /// <summary>One write is answered just before the first beat. The next has been under way for a third of the timeout.</summary>
-    private async Task<(ZabClient, Task, NumberedRequest)> WriteSlowlyAsync()
+    private async Task<(Task, NumberedRequest)> WriteSlowlyAsync()
     {
-        var client = await Connect(new ZabClientOptions { Time = _time });
-        Pass(client, 3233);
+        var client = await Connect();
+        Pass(3233);
         var quick = client.DeleteAsync("/quick");
         Answer(Receive(1), DoneReply.Instance);
         await quick;
         var slow = client.DeleteAsync("/slow");
         var request = Sent();
-        Pass(client, 100);
-        Pass(client, 3233);
+        Pass(100);
+        Pass(3233);
         Assert.IsType<Ping>(Sent().Operation);
-        return (client, slow, request);
+        return (slow, request);
     }
 
     /// <summary>Lets time pass, and waits until the client has done what was due.</summary>
-    private void Pass(ZabClient client, int ms)
+    private void Pass(int ms)
     {
-        _time.Advance(TimeSpan.FromMilliseconds(ms));
         Advance(ms);
-        var subscriber = CreateTestProbe();
-        client.Subscribe(subscriber);
-        subscriber.ExpectMsg<ConnectionStateChanged>();
+        Settle();
     }
 }

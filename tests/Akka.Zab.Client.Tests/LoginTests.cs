@@ -10,7 +10,7 @@ public class LoginTests : ClientTestKit
     [Fact]
     public async Task Who_has_credentials_logs_in_before_anything_else_on_each_connection()
     {
-        var connecting = ZabClient.ConnectAsync(Sys, [], WithLogin);
+        var connecting = BeginConnect(WithLogin);
         Gateway.ExpectMsg<Connect>();
         Accept();
         var server = LogIn();
@@ -34,7 +34,7 @@ public class LoginTests : ClientTestKit
     [Fact]
     public async Task A_server_that_closes_without_an_answer_to_the_login_is_tried_again_after_a_pause()
     {
-        var connecting = ZabClient.ConnectAsync(Sys, [], WithLogin);
+        var connecting = BeginConnect(WithLogin);
         Gateway.ExpectMsg<Connect>();
         Accept();
         Assert.IsType<SaslLogin>(Sent().Operation);
@@ -52,7 +52,7 @@ public class LoginTests : ClientTestKit
     [Theory, MemberData(nameof(Refusals))]
     public async Task To_connect_fails_when_the_login_is_refused_or_the_server_proves_nothing(string refusal)
     {
-        var connecting = ZabClient.ConnectAsync(Sys, [], WithLogin);
+        var connecting = BeginConnect(WithLogin);
         Gateway.ExpectMsg<Connect>();
         Accept();
         LogIn();
@@ -64,7 +64,7 @@ public class LoginTests : ClientTestKit
     [Theory, MemberData(nameof(Refusals))]
     public async Task Who_was_let_in_before_and_is_refused_tries_the_next_server_after_a_pause(string refusal)
     {
-        var connecting = ZabClient.ConnectAsync(Sys, [], WithLogin);
+        var connecting = BeginConnect(WithLogin);
         Gateway.ExpectMsg<Connect>();
         Accept();
         FinishLogin(LogIn());

@@ -10,21 +10,21 @@ public class ReattachTests : ClientTestKit
         ToClient(new Disconnected(DisconnectReason.NotServing));
         Gateway.ExpectMsg<Connect>();
         // The bound is 2 s, and a quarter of the session timeout of 10 s would be more.
-        foreach (var pause in new[] { 200, 400, 800, 1600, 2000, 2000 }) RefuseAndExpectNext(client, pause);
+        foreach (var pause in new[] { 200, 400, 800, 1600, 2000, 2000 }) RefuseAndExpectNext(pause);
         Accept();
         await WhenConnected(client);
         ToClient(new Disconnected(DisconnectReason.NotServing));
         Gateway.ExpectMsg<Connect>();
-        RefuseAndExpectNext(client, 200);
+        RefuseAndExpectNext(200);
     }
 
     [Fact]
     public async Task Chance_takes_up_to_half_of_a_pause_off()
     {
-        var client = await Connect(new ZabClientOptions { Random = new Fixed(0.5) });
+        await Connect(new ZabClientOptions { Random = new Fixed(0.5) });
         ToClient(new Disconnected(DisconnectReason.NotServing));
         Gateway.ExpectMsg<Connect>();
-        foreach (var pause in new[] { 150, 300, 600 }) RefuseAndExpectNext(client, pause);
+        foreach (var pause in new[] { 150, 300, 600 }) RefuseAndExpectNext(pause);
     }
 
     [Theory]
@@ -101,7 +101,7 @@ public class ReattachTests : ClientTestKit
         ToClient(new ConnectRefused(DisconnectReason.SessionExpired));
         AwaitCondition(() => client.State == ConnectionState.Expired);
         Advance(2000); // so long a server had to answer
-        Settled(client);
+        Settle();
         Sys.ActorSelection("/user/zab/clients").Tell("nothing else");
         Gateway.ExpectMsg("nothing else");
     }
@@ -109,7 +109,7 @@ public class ReattachTests : ClientTestKit
     [Fact]
     public async Task A_client_that_only_reads_stays_where_it_is_until_a_leader_is_found_that_is_not_behind()
     {
-        var connecting = ZabClient.ConnectAsync(Sys, [], new ZabClientOptions { AllowReadOnly = true });
+        var connecting = BeginConnect(new ZabClientOptions { AllowReadOnly = true });
         Gateway.ExpectMsg<Connect>();
         ToClient(new Connected(99, Secret, 10_000, Session) { LastZxidSeen = long.MaxValue, ReadOnly = true });
         var client = await connecting;
@@ -139,23 +139,15 @@ public class ReattachTests : ClientTestKit
         await Assert.ThrowsAsync<SessionExpiredException>(() => client.GetDataAsync("/a"));
     }
 
-    private void RefuseAndExpectNext(ZabClient client, int pauseMs)
+    private void RefuseAndExpectNext(int pauseMs)
     {
         Gateway.Reply(new ConnectRefused(DisconnectReason.NotServing));
-        Settled(client);
+        Settle();
         Advance(pauseMs - 1);
-        Settled(client);
+        Settle();
         Assert.False(Gateway.HasMessages);
         Advance(1);
         Gateway.ExpectMsg<Connect>();
-    }
-
-    // The client's actor has worked off what it got so far: it answers to a subscription.
-    private void Settled(ZabClient client)
-    {
-        var probe = CreateTestProbe();
-        client.Subscribe(probe);
-        probe.ExpectMsg<ConnectionStateChanged>();
     }
 
     private static async Task WhenConnected(ZabClient client)

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
-using Akka.Configuration;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Client.Tests;
 
@@ -11,24 +11,16 @@ public sealed class WireReattachTests : TestKit.Xunit2.TestKit
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
+    private readonly FakeTimeProvider _time = new();
 
-    public WireReattachTests() : base("akka.scheduler.implementation = \"Akka.TestKit.TestScheduler, Akka.TestKit\"") =>
-        _listener.Start();
-
-    private TestKit.TestScheduler Scheduler => (TestKit.TestScheduler)Sys.Scheduler;
+    public WireReattachTests() => _listener.Start();
 
     [Fact]
     public async Task It_tries_until_it_is_served_and_takes_its_session_along_when_the_server_goes()
     {
-        var config = ConfigurationFactory.ParseString($$"""
-            akka.zab.client {
-              transport = wire
-              servers = ["127.0.0.1:{{((IPEndPoint)_listener.LocalEndpoint).Port}}"]
-              attempt-timeout = 1h
-              connect-timeout = 1h
-            }
-            """);
-        var connecting = ZabClient.ConnectAsync(config, Sys);
+        var connecting = ZabClient.ConnectAsync(
+            $"127.0.0.1:{((IPEndPoint)_listener.LocalEndpoint).Port}",
+            new ZabClientOptions { Time = _time, AttemptTimeout = TimeSpan.FromHours(1), ConnectTimeout = TimeSpan.FromHours(1) });
         for (var i = 0; i < 5; i++)
         {
             using var refused = await NextConnectionAsync();
@@ -87,7 +79,7 @@ public sealed class WireReattachTests : TestKit.Xunit2.TestKit
         var accepting = _listener.AcceptTcpClientAsync();
         await AwaitConditionAsync(() =>
         {
-            Scheduler.Advance(TimeSpan.FromMilliseconds(200));
+            _time.Advance(TimeSpan.FromMilliseconds(200));
             return Task.FromResult(accepting.IsCompleted);
         }, Patience, TimeSpan.FromMilliseconds(5));
         return await accepting;

@@ -10,7 +10,7 @@ public class ZabClientTests : ClientTestKit
     [Fact]
     public async Task A_session_is_opened_and_closed()
     {
-        var connecting = ZabClient.ConnectAsync(Sys, []);
+        var connecting = BeginConnect();
         var connect = Gateway.ExpectMsg<Connect>();
         Assert.Equal((0L, 10_000, 0L), (connect.SessionId, connect.TimeoutMs, connect.LastZxidSeen));
         Accept();
@@ -33,7 +33,7 @@ public class ZabClientTests : ClientTestKit
     [Fact]
     public async Task A_server_that_refuses_or_is_silent_is_followed_by_the_next()
     {
-        var connecting = ZabClient.ConnectAsync(Sys, []);
+        var connecting = BeginConnect();
         Gateway.ExpectMsg<Connect>();
         Gateway.Reply(new ConnectRefused(DisconnectReason.NotServing));
         AdvanceUntil(200, () => Gateway.HasMessages);

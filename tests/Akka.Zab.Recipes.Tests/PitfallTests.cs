@@ -96,7 +96,9 @@ public class PitfallTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, Tim
     {
         var root = await Ensembles.RootAsync(Via.Wire);
         await using var proxy = FaultyProxy.Start(Ensembles.Address(Via.Wire));
-        await using var zab = await ZabClient.ConnectAsync($"127.0.0.1:{proxy.Port}{root}");
+        // On a busy machine no handshake may fit between two resets for a while; the servers then keep the session alive.
+        await using var zab = await ZabClient.ConnectAsync(
+            $"127.0.0.1:{proxy.Port}{root}", new ZabClientOptions { ExpireSessionLocally = false });
         using var enough = new CancellationTokenSource();
         var breaking = Task.Run(async () =>
         {

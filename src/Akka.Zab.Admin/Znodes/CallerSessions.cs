@@ -82,7 +82,7 @@ internal sealed class CallerSessions(ActorSystem system, MemberActors member) : 
             AllowReadOnly = true,
             Credentials = caller.Credentials is { } credentials ? [new AddAuth("digest", credentials)] : [],
         },
-        own: null, CancellationToken.None);
+        CancellationToken.None);
 
     void Leave(Session session)
     {

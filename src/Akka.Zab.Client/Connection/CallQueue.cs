@@ -1,44 +1,46 @@
 using System.Collections.Concurrent;
-using Akka.Actor;
+using System.Diagnostics.CodeAnalysis;
 
 namespace Akka.Zab.Client;
 
 /// <summary>
-/// The calls that a client's actor has not taken yet. They do not go through its mailbox, because what lies there when
-/// an actor stops is never answered.
+/// Passes calls from any thread to the session without a lock. They bypass an actor's mailbox, because messages that are
+/// in it when the actor stops are never answered.
 /// </summary>
 internal sealed class CallQueue
 {
-    private static readonly CallsWaiting Waiting = new();
-
     private readonly ConcurrentQueue<ClientCall> _calls = new();
-    private int _told;
-    private volatile bool _closed;
+    private int _isSignalled;
+    private volatile ErrorReply? _refusal;
 
-    /// <summary>Leaves a call for the actor, which is told unless it has been already.</summary>
-    public void Add(ClientCall call, IActorRef actor)
+    /// <summary>Adds a call. Returns true if the caller has to wake the session, which happens once per batch.</summary>
+    public bool Add(ClientCall call)
     {
+        if (_refusal is { } closed)
+        {
+            call.Complete(closed);
+            return false;
+        }
         _calls.Enqueue(call);
-        if (_closed) Refuse();
-        else if (Interlocked.Exchange(ref _told, 1) == 0) actor.Tell(Waiting, ActorRefs.NoSender);
+        var wasSignalled = Interlocked.Exchange(ref _isSignalled, 1) == 1;
+        if (_refusal is { } closedMeanwhile) Refuse(closedMeanwhile);
+        return !wasSignalled;
     }
 
-    /// <summary>The actor looks: whatever is added from now on, it is told of.</summary>
-    public void Look() => Interlocked.Exchange(ref _told, 0); // seen by others before the queue is looked at
+    /// <summary>Called before the calls are taken, so that a call that is added later wakes the session again.</summary>
+    public void ResetSignal() => Interlocked.Exchange(ref _isSignalled, 0);
 
-    /// <summary>Takes the next call.</summary>
-    public bool TryTake([System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out ClientCall? call) =>
-        _calls.TryDequeue(out call);
+    public bool TryTake([NotNullWhen(true)] out ClientCall? call) => _calls.TryDequeue(out call);
 
-    /// <summary>The actor has stopped: what is here and what comes is refused.</summary>
-    public void Close()
+    /// <summary>Fails the queued calls and all later ones.</summary>
+    public void Close(ErrorReply refusal)
     {
-        _closed = true;
-        Refuse();
+        Interlocked.Exchange(ref _refusal, refusal);
+        Refuse(refusal);
     }
 
-    private void Refuse()
+    private void Refuse(ErrorReply refusal)
     {
-        while (_calls.TryDequeue(out var call)) call.TrySetResult(new ErrorReply(ZabError.SessionExpired));
+        while (_calls.TryDequeue(out var call)) call.Complete(refusal);
     }
 }

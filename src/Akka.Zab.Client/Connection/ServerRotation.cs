@@ -6,6 +6,7 @@ namespace Akka.Zab.Client;
 internal sealed class ServerRotation
 {
     private readonly string[] _servers;
+    private readonly string?[] _failures;
     private int _next;
 
     /// <param name="servers">The servers; at least one.</param>
@@ -13,17 +14,24 @@ internal sealed class ServerRotation
     public ServerRotation(IReadOnlyList<string> servers, Random? shuffle)
     {
         _servers = [.. servers];
+        _failures = new string?[_servers.Length];
         shuffle?.Shuffle(_servers);
     }
-
-    /// <summary>All of them, in the order in which they are tried.</summary>
-    public IReadOnlyList<string> All => _servers;
 
     /// <summary>How many there are.</summary>
     public int Count => _servers.Length;
 
     /// <summary>The server that was tried last.</summary>
-    public string Last => _servers[(_next + _servers.Length - 1) % _servers.Length];
+    public string Last => _servers[LastIndex];
+
+    private int LastIndex => (_next + _servers.Length - 1) % _servers.Length;
+
+    /// <summary>Records why the server that was tried last did not accept the client.</summary>
+    public void Failed(string why) => Volatile.Write(ref _failures[LastIndex], why.Trim().TrimEnd('.'));
+
+    /// <summary>Every server with the reason of its last failure, for the end of a sentence. Thread-safe.</summary>
+    public string DescribeFailures() => string.Join(
+        ", ", _servers.Select((server, i) => $"{server} ({Volatile.Read(ref _failures[i]) ?? "no answer yet"})"));
 
     /// <summary>The next server to try.</summary>
     public string Next()

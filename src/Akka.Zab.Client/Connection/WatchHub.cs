@@ -4,7 +4,7 @@ namespace Akka.Zab.Client;
 
 /// <summary>
 /// Brings watch events and changes of the connection's state to those within this process who wait for them. The
-/// client's actor calls it before it completes the reply that shows the change.
+/// session calls it before it completes the reply that shows the change.
 /// </summary>
 /// <param name="time">The clock.</param>
 internal sealed class WatchHub(TimeProvider time)
@@ -13,6 +13,7 @@ internal sealed class WatchHub(TimeProvider time)
     private readonly Dictionary<string, List<WatchListener>> _listeners = new(StringComparer.Ordinal);
     private readonly List<WatchListener> _recursive = [];
     private readonly List<Action<ConnectionState>> _states = [];
+    private readonly List<Action<object>> _subscribers = [];
     private readonly Channel<WatchEvent> _events = Channel.CreateUnbounded<WatchEvent>();
     private volatile bool _eventsWanted;
     private volatile ConnectionState _state = ConnectionState.Disconnected;
@@ -37,8 +38,17 @@ internal sealed class WatchHub(TimeProvider time)
     /// <summary>The session that was opened last.</summary>
     public long SessionId { get; set; }
 
-    /// <summary>For how long it is certain that the session lives.</summary>
-    public SessionCertainty Certainty { get; } = new(time);
+    /// <summary>The time for which the session certainly lives.</summary>
+    public SessionLease Lease { get; } = new(time);
+
+    /// <summary>Why the connection was lost or the session has ended; null while connected, or if the servers ended it.</summary>
+    public string? Reason { get; private set; }
+
+    /// <summary>Completes with null at the first connection, or with the reason why there will be none.</summary>
+    public TaskCompletionSource<ErrorReply?> FirstConnection { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Completes when the session is over and all calls have ended.</summary>
+    public TaskCompletionSource Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>From now on <see cref="Events"/> are kept; before, nobody would have read them.</summary>
     public void KeepEvents() => _eventsWanted = true;
@@ -49,9 +59,13 @@ internal sealed class WatchHub(TimeProvider time)
     /// <summary>Listens to what the watches on a path tell.</summary>
     /// <param name="path">The path, as the client gives it to its calls.</param>
     /// <param name="recursive">Also to events below it.</param>
-    public WatchListener Listen(string path, bool recursive = false)
+    /// <param name="handle">
+    /// Called instead of queueing the event: on the session's thread and under the hub's lock, so it must not block.
+    /// </param>
+    public WatchListener Listen(string path, bool recursive = false, Action<WatchEvent?>? handle = null)
     {
-        var listener = new WatchListener(this, path, recursive);
+        ArgumentNullException.ThrowIfNull(path);
+        var listener = new WatchListener(this, path, recursive, handle);
         lock (_lock)
         {
             if (recursive) _recursive.Add(listener);
@@ -75,6 +89,24 @@ internal sealed class WatchHub(TimeProvider time)
         return new StateSubscription(this, told);
     }
 
+    /// <summary>Tells the present state, and then every watch event and state. Returns false if the session is over.</summary>
+    /// <param name="tell">Must not block.</param>
+    public bool Subscribe(Action<object> tell)
+    {
+        lock (_lock)
+        {
+            tell(new ConnectionStateChanged(State));
+            if (IsOver(State)) return false;
+            _subscribers.Add(tell);
+            return true;
+        }
+    }
+
+    public void Unsubscribe(Action<object> tell)
+    {
+        lock (_lock) _subscribers.Remove(tell);
+    }
+
     /// <summary>A watch has fired.</summary>
     public void Fired(WatchEvent fired)
     {
@@ -85,20 +117,24 @@ internal sealed class WatchHub(TimeProvider time)
                 foreach (var listener in listeners) listener.Tell(fired);
             foreach (var listener in _recursive)
                 if (listener.Covers(fired.Path)) listener.Tell(fired);
+            foreach (var tell in _subscribers) tell(fired);
         }
     }
 
     /// <summary>The connection's state has changed.</summary>
-    public void Changed(ConnectionState state)
+    public void Changed(ConnectionState state, string? reason = null)
     {
+        if (IsOver(state)) Lease.End();
         lock (_lock)
         {
+            Reason = reason;
             _state = state;
+            foreach (var tell in _subscribers) tell(new ConnectionStateChanged(state));
             foreach (var told in _states.ToArray()) told(state);
             // A recursive listener has to look for what it has missed; all have to learn that nothing more comes.
             foreach (var listener in _recursive) listener.Tell(null);
             if (!IsOver(state)) return;
-            Certainty.Over();
+            _subscribers.Clear();
             foreach (var listener in _listeners.Values.SelectMany(static on => on)) listener.Tell(null);
         }
     }
@@ -143,11 +179,13 @@ internal sealed class WatchListener : IDisposable
 {
     private readonly WatchHub _hub;
     private readonly bool _recursive;
+    private readonly Action<WatchEvent?>? _handle;
     private readonly Channel<WatchEvent?> _told;
 
-    internal WatchListener(WatchHub hub, string path, bool recursive)
+    internal WatchListener(WatchHub hub, string path, bool recursive, Action<WatchEvent?>? handle)
     {
         _hub = hub;
+        _handle = handle;
         Path = path;
         _recursive = recursive;
         // Who watches one znode reads it again anyway: that something happened is enough.
@@ -191,5 +229,9 @@ internal sealed class WatchListener : IDisposable
         _recursive && path.StartsWith(Path, StringComparison.Ordinal)
         && (Path.Length == 1 || path.Length == Path.Length || path[Path.Length] == '/');
 
-    internal void Tell(WatchEvent? fired) => _told.Writer.TryWrite(fired);
+    internal void Tell(WatchEvent? fired)
+    {
+        if (_handle is null) _told.Writer.TryWrite(fired);
+        else _handle(fired);
+    }
 }

@@ -5,7 +5,7 @@ using System.Net;
 
 namespace Akka.Zab.Client.Diagnostics;
 
-/// <summary>What one client tells of itself. Its actor calls it, and so do those who call the client.</summary>
+/// <summary>What one client tells of itself. Its session calls it, and so do those who call the client.</summary>
 /// <param name="system">The system that is spoken to, by the protocol that is spoken.</param>
 /// <param name="chroot">The client's root; empty for the real one.</param>
 internal sealed class ClientTelemetry(string system, string chroot)
@@ -58,7 +58,7 @@ internal sealed class ClientTelemetry(string system, string chroot)
     public void ConnectedTo(DnsEndPoint? server) =>
         _server = server is null ? null : Tuple.Create(server.Host, (object)server.Port);
 
-    /// <summary>The connection is in a state; called by the client's actor.</summary>
+    /// <summary>The connection is in a state; called by the client's session.</summary>
     public void Entered(ConnectionState state)
     {
         if (_state == state) return;

@@ -34,17 +34,8 @@ internal static class OperationNames
     };
 
     /// <summary>The znode that a request is about; null if it is about none, or several.</summary>
-    public static string? PathOf(Request request) => request switch
-    {
-        GetEphemerals or MultiRead or SetWatches => null,
-        ReadRequest read => read.Path,
-        SetData set => set.Path,
-        Create create => create.Path,
-        Delete delete => delete.Path,
-        Check check => check.Path,
-        SetAcl setAcl => setAcl.Path,
-        _ => null,
-    };
+    public static string? PathOf(Request request) =>
+        request is GetEphemerals or MultiRead or SetWatches or Sync ? null : RequestValidation.PathOf(request);
 
     /// <summary>How many requests are in this one; 1 for any but a batch.</summary>
     public static int SizeOf(Request request) => request switch

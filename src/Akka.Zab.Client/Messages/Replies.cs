@@ -5,7 +5,14 @@ public abstract record Reply : IZabMessage;
 
 /// <summary>The request failed and changed nothing.</summary>
 /// <param name="Error">Why.</param>
-public sealed record ErrorReply(ZabError Error) : Reply;
+public sealed record ErrorReply(ZabError Error) : Reply
+{
+    /// <summary>Sentences that name the cause, where the client knows more than the code; never sent.</summary>
+    internal string? Detail { get; init; }
+
+    /// <summary>The exception of this error.</summary>
+    internal ZabException ToException(string? path = null) => ZabException.For(Error, path).Because(Detail);
+}
 
 /// <summary>Done; there is nothing more to say.</summary>
 public sealed record DoneReply : Reply

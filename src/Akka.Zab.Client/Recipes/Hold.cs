@@ -18,7 +18,6 @@ public class Hold : ILead
     private readonly CancellationTokenSource _asked = new();
     private readonly IDisposable _held;
     private readonly WatchListener _own;
-    private readonly CancellationTokenSource _over = new();
     private MeasuredHold? _measured;
     private int _isLost;
     private int _disposed;
@@ -28,9 +27,9 @@ public class Hold : ILead
         _zab = zab;
         Path = path;
         FencingToken = fencingToken;
-        _held = zab.Hub.Certainty.Hold(Lose, () => zab.SyncAsync());
-        _own = zab.Hub.Listen(path);
-        _ = GuardAsync();
+        _held = zab.Hub.Lease.Hold(Lose, done => zab.Send(new InlineCall(new Sync("/"), _ => done())));
+        _own = zab.Hub.Listen(path, handle: OnEvent);
+        Guard();
     }
 
     /// <summary>The ephemeral znode that stands for it.</summary>
@@ -45,7 +44,7 @@ public class Hold : ILead
     /// Cancelled when the hold is lost, before anybody else can have it as far as this process is awake: the session
     /// has ended, the leader has answered nothing that was sent within the last half of the session timeout (while
     /// something is held it is asked six times in a timeout), or somebody has deleted the znode. Not cancelled by
-    /// disposal.
+    /// disposal. It needs no thread of the pool: its callbacks run on a thread of their own.
     /// </summary>
     public CancellationToken Lost => _lost.Token;
 
@@ -59,11 +58,11 @@ public class Hold : ILead
     /// Whether it is certainly held at this moment. A process that was stopped and goes on finds it false at once, when
     /// nobody has had the time yet to cancel <see cref="Lost"/>.
     /// </summary>
-    public bool IsHeld => _disposed == 0 && _isLost == 0 && _zab.Hub.Certainty.IsCertain;
+    public bool IsHeld => _disposed == 0 && !_lost.IsCancellationRequested && _zab.Hub.Lease.IsCertain;
 
     /// <summary>
-    /// Lets go. If the connection is broken it waits for the next one, or for the end of the session, which lets go
-    /// too.
+    /// Releases it. Without a connection this waits for the next one, or until the client expires the session, which
+    /// releases it too: for the session timeout at most, unless <see cref="ZabClientOptions.ExpireSessionLocally"/> is off.
     /// </summary>
     /// <exception cref="NoAuthException">
     /// The ACLs do not let this client delete what stands for it: it is held until the session ends.
@@ -73,7 +72,6 @@ public class Hold : ILead
         if (Interlocked.Exchange(ref _disposed, 1) != 0) return;
         _held.Dispose();
         _own.Dispose();
-        await _over.CancelAsync().ConfigureAwait(false);
         _measured?.Ended(isLoss: false);
         await ReleaseAsync().ConfigureAwait(false);
         GC.SuppressFinalize(this);
@@ -116,26 +114,21 @@ public class Hold : ILead
     /// </summary>
     internal static async Task EnsureAliveAsync(ZabClient zab, CancellationToken cancellation)
     {
-        if (!zab.Hub.Certainty.IsCertainToLast) await zab.SyncAsync(cancellation).ConfigureAwait(false);
-        while (!zab.Hub.Certainty.IsCertain) await zab.SyncAsync(cancellation).ConfigureAwait(false);
+        if (!zab.Hub.Lease.IsCertainToLast) await zab.SyncAsync(cancellation).ConfigureAwait(false);
+        while (!zab.Hub.Lease.IsCertain) await zab.SyncAsync(cancellation).ConfigureAwait(false);
     }
 
-    private async Task GuardAsync()
+    /// <summary>Watches the znode from the session's thread. Unlike Exists, GetData leaves no watch on a missing znode.</summary>
+    private void Guard() => _zab.Send(new InlineCall(new GetData(Path, Watch: true), reply =>
     {
-        try
-        {
-            // It leaves no watch when it is not there, as Exists would.
-            while (await _zab.CallAsync(new GetData(Path, Watch: true), _over.Token).ConfigureAwait(false) is DataReply there)
-            {
-                if (ReleaseRequest.Is(there.Data)) _ = _asked.CancelAsync();
-                await _own.NextAsync(_over.Token).ConfigureAwait(false);
-            }
-            Lose();
-        }
-        catch (OperationCanceledException)
-        {
-            // Let go before it was lost.
-        }
+        if (reply is not DataReply there) Lose();
+        else if (_disposed == 0 && ReleaseRequest.Is(there.Data)) ClientThreads.Cancel(_asked, _zab.Hub.Time);
+    }));
+
+    private void OnEvent(WatchEvent? fired)
+    {
+        if (fired is null or { Type: WatchEventType.NodeDeleted }) Lose();
+        else Guard();
     }
 
     /// <summary>Somebody wants to know what becomes of it.</summary>
@@ -147,9 +140,8 @@ public class Hold : ILead
 
     private void Lose()
     {
-        if (Interlocked.Exchange(ref _isLost, 1) != 0) return;
-        _measured?.Ended(isLoss: true);
-        // Whom it tells may call the client, which may be about to tell others: so not on this thread.
-        _ = _lost.CancelAsync();
+        if (_disposed != 0) return;
+        ClientThreads.Cancel(_lost, _zab.Hub.Time);
+        if (Interlocked.Exchange(ref _isLost, 1) == 0) _measured?.Ended(isLoss: true);
     }
 }

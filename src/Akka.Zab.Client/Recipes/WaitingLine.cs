@@ -159,7 +159,7 @@ internal sealed class WaitingLine(ZabClient zab, string path)
         using var listener = zab.Hub.Listen(at);
         // Not Exists: of a znode that is gone already that would leave a watch for ever.
         var reply = await zab.CallAsync(new GetData(at, Watch: true), cancellation).ConfigureAwait(false);
-        if (reply is ErrorReply { Error: not ZabError.NoNode } error) throw ZabException.For(error.Error, at);
+        if (reply is ErrorReply { Error: not ZabError.NoNode } error) throw error.ToException(at);
         if (reply is DataReply) await listener.NextAsync(cancellation).ConfigureAwait(false);
     }
 

@@ -38,7 +38,7 @@ public sealed class ZabBarrier(ZabClient zab, string path)
         {
             var reply = await zab.CallAsync(new GetData(_path, Watch: true), cancellation).ConfigureAwait(false);
             if (reply is ErrorReply { Error: ZabError.NoNode }) return;
-            if (reply is ErrorReply error) throw ZabException.For(error.Error, _path);
+            if (reply is ErrorReply error) throw error.ToException(_path);
             await listener.NextAsync(cancellation).ConfigureAwait(false);
         }
     }

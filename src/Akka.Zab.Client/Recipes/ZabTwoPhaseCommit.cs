@@ -73,7 +73,7 @@ public sealed class ZabTwoPhaseCommit(ZabClient zab, string path, TimeProvider? 
     {
         var reply = await zab.CallAsync(new GetData(At(id)), cancellation).ConfigureAwait(false);
         return reply is ErrorReply { Error: not ZabError.NoNode } error
-            ? throw ZabException.For(error.Error, At(id))
+            ? throw error.ToException(At(id))
             : (reply as DataReply)?.Data;
     }
 
@@ -203,7 +203,7 @@ public sealed class ZabTwoPhaseCommit(ZabClient zab, string path, TimeProvider? 
         var at = At(id) + "/decision";
         var reply = await zab.CallAsync(new Exists(at, Watch: true), cancellation).ConfigureAwait(false);
         if (reply is ErrorReply { Error: ZabError.NoNode }) return null;
-        if (reply is ErrorReply error) throw ZabException.For(error.Error, at);
+        if (reply is ErrorReply error) throw error.ToException(at);
         var data = await zab.GetDataAsync(at, false, cancellation).ConfigureAwait(false);
         return data.Data.AsSpan().SequenceEqual("commit"u8) ? Decision.Commit : Decision.Abort;
     }

@@ -149,7 +149,7 @@ public sealed class ZnodeCache : IAsyncDisposable
     {
         var watched = await _zab
             .CallAsync(new AddWatch(_path, AddWatchMode.PersistentRecursive), _stop.Token).ConfigureAwait(false);
-        if (watched is ErrorReply refused) throw ZabException.For(refused.Error, _path);
+        if (watched is ErrorReply refused) throw refused.ToException(_path);
         var tree = Empty.ToBuilder();
         HashSet<string> level = [_path];
         var dirty = new HashSet<string>(StringComparer.Ordinal);

@@ -19,11 +19,9 @@ internal sealed class AkkaTransport(ActorSystem system, ServerRotation servers, 
 
     public override int ServerCount => servers.Count;
 
-    public override VainAttempts Vain { get; } = new(servers.All);
+    public override ServerRotation Servers => servers;
 
-    public override void WasInVain(string why) => Vain.Add(servers.Last, why);
-
-    public override void WasRefused() => WasInVain("it does not serve clients, for instance because it has no leader");
+    public override bool IsRemote => LastServer is not null;
 
     public override IActorRef NextServer(IActorContext client) =>
         _try(client, ClientsOf(servers.Next(), ((ExtendedActorSystem)client.System).Provider));

@@ -31,7 +31,7 @@ internal sealed partial record ConnectString(IReadOnlyList<string> Servers, stri
         }
         var slash = text.IndexOf('/', StringComparison.Ordinal);
         var chroot = slash < 0 ? "" : text[slash..];
-        if (More().IsMatch(chroot))
+        if (chroot.Length > 0 && HasMore(chroot))
             throw new ArgumentException($"The chroot comes once, after the last server: {Form}. \"{text}\" has more after it.");
         var list = slash < 0 ? text : text[..slash];
         if (list.Contains(';', StringComparison.Ordinal))
@@ -73,6 +73,9 @@ internal sealed partial record ConnectString(IReadOnlyList<string> Servers, stri
         }
         return new DnsEndPoint(host.Trim('[', ']'), port);
     }
+
+    // A method of its own, so that a client without a chroot starts without loading regular expressions.
+    private static bool HasMore(string chroot) => More().IsMatch(chroot);
 
     // Something that only another server, or the end of a statement, can be.
     [GeneratedRegex(@",|;$|[;|\s]\s*[^/\s]+:\d")]

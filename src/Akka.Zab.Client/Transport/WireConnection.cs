@@ -1,210 +1,154 @@
 using System.Buffers;
-using System.Buffers.Binary;
 using System.Net;
-using Akka.Actor;
-using Akka.Event;
-using Akka.Zab.Client.Jute;
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
 
 namespace Akka.Zab.Client.Transport;
 
 /// <summary>
-/// One connection to a server that speaks ZooKeeper's protocol. To its client it is what a session's actor is: it takes
-/// <see cref="Connect"/> and <see cref="ClientRequests"/>, and gives <see cref="Connected"/> or
-/// <see cref="ConnectRefused"/>, then <see cref="ClientOutputs"/> and at the end <see cref="Disconnected"/>. It lives
-/// as long as its connection.
+/// One connection over ZooKeeper's protocol, with blocking I/O on two threads of its own: one connects and then reads, the
+/// other writes. So neither a full send buffer nor the state of the thread pool delays a reply or a timer.
 /// </summary>
-internal sealed class WireConnection : UntypedActor
+/// <remarks>The socket and the frame buffer belong to these threads; all other state is used within <see cref="WireHost.Run"/>.</remarks>
+internal sealed class WireConnection(WireHost host, DnsEndPoint server, Connect connect, ZabClientOptions options) : IServerConnection
 {
-    private sealed class UnderWay(int xid, int wireXid, Request request)
-    {
-        public int Xid => xid;
+    // Calls wait in the machine while this much is unwritten, so that a ping does not queue up behind all of them.
+    private const int MaxUnwritten = 1 << 20;
 
-        public int WireXid => wireXid;
-
-        public Request Request => request;
-
-        public long Zxid { get; set; }
-
-        public Reply? Reply { get; set; }
-    }
-
-    private readonly DnsEndPoint _server;
-    private readonly ZabClientOptions _options;
-    private readonly WireSocket _socket;
-    private readonly Action<string> _inVain;
-    private readonly Queue<UnderWay> _underWay = new();
+    private readonly WireSocket _socket = new();
+    private readonly FrameBuffer _frames = new(options.MaxFrame);
+    private readonly ManualResetEventSlim _hasWork = new(initialState: false, spinCount: 0);
     private readonly List<ClientOutput> _outputs = [];
-    private ArrayBufferWriter<byte> _gathering = new();
-    private ArrayBufferWriter<byte> _leaving = new();
-    private IActorRef _client = ActorRefs.Nobody;
-    private Connect? _connect;
-    private bool _open;
-    private bool _extended;
-    private bool _writing;
-    private bool _closed;
+    private ArrayBufferWriter<byte> _unwritten = new();
+    private ArrayBufferWriter<byte> _writing = new();
+    private WireCodec? _codec;
+    private volatile bool _isDetached;
 
-    /// <param name="server">The server.</param>
-    /// <param name="options">How to connect.</param>
-    /// <param name="inVain">Told why, if the connection ends before there is a session.</param>
-    public WireConnection(DnsEndPoint server, ZabClientOptions options, Action<string> inVain)
+    public bool IsDetached => _isDetached;
+
+    public int? RequestLimit => _codec?.RequestLimit;
+
+    public void Start() => StartThread(Read, "zab-client-read");
+
+    public void WakeWriter() => _hasWork.Set();
+
+    public bool IsFull(long bytesInFlight) => _unwritten.WrittenCount >= MaxUnwritten;
+
+    public ErrorReply? TryAdd(NumberedRequest request, out long bytes) => _codec!.TryWrite(_unwritten, request, out bytes);
+
+    public void Flush()
     {
-        _inVain = inVain;
-        _server = server;
-        _options = options;
-        _socket = new WireSocket(Self, options.MaxFrame);
+        if (_unwritten.WrittenCount > 0) WakeWriter();
     }
 
-    protected override void OnReceive(object message)
+    public void Detach()
     {
-        switch (message)
+        _isDetached = true;
+        _socket.Dispose();
+        WakeWriter();
+    }
+
+    public void Discard()
+    {
+        // The writer sends it, and then closes the socket.
+        TryAdd(new NumberedRequest(1, new CloseSession()), out _);
+        _isDetached = true;
+        WakeWriter();
+    }
+
+    private static void StartThread(ThreadStart work, string name) => new Thread(work) { IsBackground = true, Name = name }.UnsafeStart();
+
+    private void Read()
+    {
+        try
         {
-            case Connect connect when _connect is null:
-                _client = Sender;
-                _connect = connect;
-                _ = _socket.RunAsync(_server, _options.Tls);
-                break;
-            case WireSocket.Open:
-                WireRequests.Handshake(_gathering, _connect!);
-                Write();
-                break;
-            case WireSocket.Frames frames:
-                OnFrames(frames.Bytes.Span);
-                break;
-            case WireSocket.Written:
-                _writing = false;
-                Write();
-                break;
-            case WireSocket.Ended ended:
-                End(ended.Why);
-                break;
-            case ClientRequests requests when _open:
-                OnRequests(requests.Requests);
-                break;
-            case Detach:
-                Context.Stop(Self);
-                break;
+            var stream = _socket.Connect(server, options.Tls);
+            var handshake = new ArrayBufferWriter<byte>();
+            WireRequests.Handshake(handshake, connect);
+            stream.Write(handshake.WrittenSpan);
+            StartThread(() => Write(stream), "zab-client-write");
+            Action<SessionMachine> onFrames = OnFrames;
+            while (!_isDetached && _frames.Fill(stream)) host.Run(onFrames);
+            Fail("it closed the connection, for instance because it has no leader");
+        }
+        catch (Exception e)
+        {
+            // This includes exceptions of the application's TLS callbacks.
+            Fail(Describe(e));
         }
     }
 
-    protected override void PostStop() => _socket.Dispose();
-
-    private void OnRequests(NumberedRequest[] requests)
+    private void Write(Stream stream)
     {
-        var writer = new JuteWriter(_gathering);
-        foreach (var request in requests)
+        try
         {
-            var sent = new UnderWay(request.Xid, WireRequests.WireXid(request), request.Operation);
-            _underWay.Enqueue(sent);
-            if (WireRequests.Has(request.Operation, _extended)) WireRequests.Write(ref writer, request);
-            else sent.Reply = new ErrorReply(ZabError.Unimplemented);
+            Action<SessionMachine> takeOutput = TakeOutput;
+            for (var isLast = false; !isLast;)
+            {
+                _hasWork.Wait();
+                isLast = _isDetached;
+                host.Run(takeOutput);
+                if (_writing.WrittenCount == 0) continue;
+                stream.Write(_writing.WrittenSpan);
+                _writing = _writing.Capacity > 4 * MaxUnwritten ? new ArrayBufferWriter<byte>() : _writing;
+                _writing.ResetWrittenCount();
+            }
+            _socket.Dispose();
         }
-        writer.Flush();
-        Write();
-        Release();
-    }
-
-    private void Write()
-    {
-        if (_writing || _gathering.WrittenCount == 0) return;
-        (_gathering, _leaving) = (_leaving, _gathering);
-        _gathering.ResetWrittenCount();
-        _writing = true;
-        _ = _socket.WriteAsync(_leaving.WrittenMemory);
-    }
-
-    private void OnFrames(ReadOnlySpan<byte> frames)
-    {
-        while (frames.Length > 0)
+        catch (Exception e)
         {
-            var length = BinaryPrimitives.ReadInt32BigEndian(frames);
-            var frame = frames.Slice(sizeof(int), length);
-            frames = frames[(sizeof(int) + length)..];
-            if (_open ? OnFrame(frame) : OnHandshake(frame)) continue;
-            End("the server breaks ZooKeeper's protocol");
-            return;
+            Fail(Describe(e));
+            _socket.Dispose();
         }
-        Release();
     }
 
-    private bool OnHandshake(ReadOnlySpan<byte> frame)
+    private void TakeOutput(SessionMachine machine)
     {
-        var session = WireReplies.Handshake(frame, out _extended, out var malformed);
-        if (malformed) return false;
-        if (session is not var (id, secret, timeout, readOnly))
+        // Reset before the calls are taken: a later call sets it again.
+        if (!_isDetached) _hasWork.Reset();
+        if (!_isDetached && _codec is not null) machine.OnCalls();
+        (_unwritten, _writing) = (_writing, _unwritten);
+    }
+
+    private void OnFrames(SessionMachine machine)
+    {
+        if (_isDetached) return;
+        if (_codec is not null) machine.OnHeard();
+        var isValid = true;
+        while (isValid && !_isDetached && _frames.TryRead(out var frame, out var length))
+            isValid = _codec is null ? OnHandshake(machine, frame, length) : _codec.Read(frame, length, options.MaxFrame, _outputs);
+        if (_outputs.Count > 0 && !_isDetached) machine.OnOutputs(CollectionsMarshal.AsSpan(_outputs));
+        _outputs.Clear();
+        if (!isValid) End(machine, DisconnectReason.ProtocolError, "the server breaks ZooKeeper's protocol");
+        else if (_codec is { IsSessionClosed: true }) End(machine, DisconnectReason.Closed, "the session was closed");
+    }
+
+    private bool OnHandshake(SessionMachine machine, ReadOnlySpan<byte> frame, int length)
+    {
+        if (length != frame.Length || WireReplies.Handshake(frame) is not { } answer) return false;
+        if (answer.TimeoutMs <= 0)
         {
-            _client.Tell(new ConnectRefused(DisconnectReason.SessionExpired), Self);
-            _client = ActorRefs.Nobody;
-            Context.Stop(Self);
+            End(machine, DisconnectReason.SessionExpired, "it refused the session");
             return true;
         }
-        _open = true;
-        var connected = new Connected(id, secret, timeout, Self)
-        {
-            ReadOnly = readOnly,
-            LastZxidSeen = _connect!.LastZxidSeen,
-        };
-        _client.Tell(connected, Self);
+        _codec = new WireCodec(answer.HasExtensions, answer.RequestLimit);
+        host.Offer(new SessionGrant(answer.SessionId, answer.Secret, answer.TimeoutMs, answer.IsReadOnly, connect.LastZxidSeen), this);
         return true;
     }
 
-    private bool OnFrame(ReadOnlySpan<byte> frame)
+    private void Fail(string why) => host.Run(machine => End(machine, DisconnectReason.NotServing, why));
+
+    private void End(SessionMachine machine, DisconnectReason reason, string why)
     {
-        var reader = new JuteReader(frame);
-        var header = WireReplies.ReadHeader(ref reader);
-        if (header.Xid == WireRequests.EventXid)
-        {
-            _outputs.Add(new ClientOutput(-1, header.Zxid, WireReplies.Event(ref reader, header.Zxid)));
-            return !reader.Malformed;
-        }
-        if (Find(header.Xid) is not { } answered) return false;
-        answered.Reply = WireReplies.Read(ref reader, answered.Request, header.Error);
-        answered.Zxid = header.Zxid;
-        Advance();
-        return !reader.Malformed;
+        if (_isDetached) return;
+        Detach();
+        if (_codec is null) machine.OnRefused(reason, why);
+        else machine.OnDisconnected(reason, why);
     }
 
-    /// <summary>The request that a reply is for: the first; only credentials may be answered out of turn.</summary>
-    private UnderWay? Find(int wireXid)
-    {
-        foreach (var request in _underWay)
-        {
-            if (request.Reply is not null) continue;
-            if (request.WireXid == wireXid) return request;
-            if (wireXid != WireRequests.AuthXid && request.WireXid != WireRequests.AuthXid) return null;
-        }
-        return null;
-    }
-
-    /// <summary>Takes the answers whose turn it is, so that they stand in order with the events.</summary>
-    private void Advance()
-    {
-        while (_underWay.TryPeek(out var next) && next.Reply is { } reply)
-        {
-            _underWay.Dequeue();
-            _outputs.Add(new ClientOutput(next.Xid, next.Zxid, reply));
-            _closed |= next.Request is CloseSession;
-        }
-    }
-
-    private void Release()
-    {
-        Advance();
-        if (_outputs.Count == 0) return;
-        _client.Tell(new ClientOutputs(_outputs.ToArray()), Self);
-        _outputs.Clear();
-        if (_closed) End("the session was closed");
-    }
-
-    private void End(string why)
-    {
-        if (!_client.IsNobody())
-        {
-            Context.GetLogger().Debug("The connection to {0}:{1} has ended: {2}.", _server.Host, _server.Port, why);
-            var reason = _closed ? DisconnectReason.Closed : DisconnectReason.NotServing;
-            if (!_open) _inVain(why);
-            _client.Tell(_open ? new Disconnected(reason) : new ConnectRefused(reason), Self);
-        }
-        _client = ActorRefs.Nobody;
-        Context.Stop(Self);
-    }
+    // The message of a SocketException itself ends with the address.
+    private static string Describe(Exception e) =>
+        (e as SocketException ?? e.InnerException as SocketException) is { } socket
+            ? new SocketException((int)socket.SocketErrorCode).Message
+            : e.Message;
 }

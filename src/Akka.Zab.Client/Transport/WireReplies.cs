@@ -8,20 +8,19 @@ internal static class WireReplies
     /// <summary>The header of a reply or an event.</summary>
     public readonly record struct Header(int Xid, long Zxid, ZabError Error);
 
-    /// <summary>The answer to the handshake: a session, or null if the session is not, or no longer, valid.</summary>
-    /// <param name="frame">The answer.</param>
-    /// <param name="extended">Whether the server has our extensions of the protocol.</param>
-    /// <param name="malformed">Whether it is no answer.</param>
-    public static (long SessionId, byte[] Secret, int TimeoutMs, bool ReadOnly)? Handshake(
-        ReadOnlySpan<byte> frame, out bool extended, out bool malformed)
+    /// <summary>The answer to the handshake. A timeout of 0 says that the session is not, or no longer, valid.</summary>
+    public sealed record HandshakeAnswer(
+        bool HasExtensions, int TimeoutMs, long SessionId, byte[] Secret, bool IsReadOnly, int? RequestLimit);
+
+    /// <summary>Reads the answer to the handshake; null if the frame is none.</summary>
+    public static HandshakeAnswer? Handshake(ReadOnlySpan<byte> frame)
     {
         var reader = new JuteReader(frame);
-        extended = reader.ReadInt() == Extensions.Version;
-        var timeout = reader.ReadInt();
-        var session = reader.ReadLong();
-        var secret = reader.ReadBuffer() ?? [];
-        malformed = reader.Malformed;
-        return malformed || timeout <= 0 ? null : (session, secret, timeout, reader.Remaining > 0 && reader.ReadBool());
+        var hasExtensions = reader.ReadInt() == Extensions.Version;
+        var answer = new HandshakeAnswer(
+            hasExtensions, reader.ReadInt(), reader.ReadLong(), reader.ReadBuffer() ?? [], reader.Remaining > 0 && reader.ReadBool(),
+            hasExtensions && reader.Remaining >= sizeof(int) ? reader.ReadInt() : null);
+        return reader.Malformed ? null : answer;
     }
 
     /// <summary>Reads the header; what follows in <paramref name="reader"/> is the body.</summary>

@@ -80,11 +80,14 @@ internal static class WireRequests
         return code != OpCode.Error && (extended || !code.IsExtension());
     }
 
+    /// <summary>The size of a request's frame in bytes, or somewhat more if it has text.</summary>
+    public static int MaxSize(Request request) => Header + Size(request);
+
     /// <summary>Writes one frame.</summary>
     public static void Write(ref JuteWriter writer, in NumberedRequest request)
     {
         var operation = request.Operation;
-        writer.Begin(Header + Size(operation));
+        writer.Begin(MaxSize(operation));
         writer.Int(WireXid(request));
         writer.Int((int)Code(operation));
         Body(ref writer, operation);

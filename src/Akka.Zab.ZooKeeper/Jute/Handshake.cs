@@ -46,12 +46,15 @@ internal static class ConnectResponse
 {
     const int PasswordSize = 16;
 
-    /// <summary>The session is open.</summary>
+    /// <summary>
+    /// The session is open. A client that knows the extensions is also told the longest request, in bytes, unless that is 0;
+    /// earlier releases of the client ignore it.
+    /// </summary>
     public static void Accept(
-        IBufferWriter<byte> output, Connected connected, bool knowsReadOnly, bool knowsExtensions = false)
+        IBufferWriter<byte> output, Connected connected, bool knowsReadOnly, bool knowsExtensions = false, int maxRequest = 0)
         => Write(
             output, connected.TimeoutMs, connected.SessionId, connected.Secret, knowsReadOnly, connected.ReadOnly,
-            knowsExtensions ? Extensions.Version : 0);
+            knowsExtensions ? Extensions.Version : 0, knowsExtensions && knowsReadOnly ? maxRequest : 0);
 
     /// <summary>The session is not, or no longer, valid: a timeout of 0 says so.</summary>
     public static void Invalid(IBufferWriter<byte> output, bool knowsReadOnly)
@@ -59,15 +62,16 @@ internal static class ConnectResponse
 
     static void Write(
         IBufferWriter<byte> output, int timeout, long session, byte[] password, bool knowsReadOnly,
-        bool readOnly = false, int version = 0)
+        bool readOnly = false, int version = 0, int maxRequest = 0)
     {
         var writer = new JuteWriter(output);
-        writer.Begin(21 + password.Length);
+        writer.Begin(25 + password.Length);
         writer.Int(version);
         writer.Int(timeout);
         writer.Long(session);
         writer.Buffer(password);
         if (knowsReadOnly) writer.Bool(readOnly);
+        if (maxRequest > 0) writer.Int(maxRequest);
         writer.End();
         writer.Flush();
     }

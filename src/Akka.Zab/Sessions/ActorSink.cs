@@ -14,13 +14,16 @@ internal sealed class ActorSink(IActorRef client, IActorRef gateway) : IClientSi
     /// <summary>Whether the client itself sends its requests. Who speaks the first version by hand may leave it to others.</summary>
     public bool SendsItself { get; init; }
 
+    /// <summary>The longest request in bytes, which the client names in its errors; 0 if it is not told.</summary>
+    public int LongestRequest { get; init; }
+
     public object? Admit(object message, IActorRef sender) => !SendsItself || sender.Equals(client) ? message : null;
 
     public void Connected(Connected connected)
     {
         _session = connected.Session;
         gateway.Tell(new ClientAttached(client, connected.Session));
-        client.Tell(connected, _session);
+        client.Tell(connected with { LongestRequest = LongestRequest }, _session);
     }
 
     public void Refused(DisconnectReason reason) => client.Tell(new ConnectRefused(reason), gateway);

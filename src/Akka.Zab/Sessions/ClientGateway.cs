@@ -64,7 +64,8 @@ internal sealed class ClientGateway(IActorRef registry, int longestRequest) : Un
     private IClientSink SinkFor(IActorRef client, Connect connect)
     {
         var isNumbered = ClientVersion.InCommon(connect) >= ClientVersion.Numbered;
-        if (!isNumbered || client.Path.Address.HasLocalScope) return new ActorSink(client, Self) { SendsItself = isNumbered };
+        if (!isNumbered || client.Path.Address.HasLocalScope)
+            return new ActorSink(client, Self) { SendsItself = isNumbered, LongestRequest = isNumbered ? longestRequest : 0 };
         var frame = FrameSize.Of(Context.System);
         var link = new ClientLink(
             BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))) | 1,

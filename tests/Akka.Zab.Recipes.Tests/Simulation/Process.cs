@@ -55,7 +55,7 @@ internal sealed class Process : TimeProvider
                 AttemptTimeout = TimeSpan.FromSeconds(1),
                 Time = process,
                 Random = world.Chance,
-            }, null, default);
+            }, default);
         return process;
     }
 

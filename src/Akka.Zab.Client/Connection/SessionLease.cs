@@ -1,21 +1,21 @@
 namespace Akka.Zab.Client;
 
 /// <summary>
-/// For how long it is certain that the servers keep the session. What a server answers by itself, a ping or a read,
-/// says little: it may have lost its leader a while ago without knowing. So what counts is when something was sent that
-/// the leader has answered: a write that was done, or a sync. The clock is monotonic and goes on while the process is
-/// stopped, so one that wakes up late finds nothing certain any more.
+/// The time for which the servers certainly keep the session. A reply that a server gives by itself, to a ping or a read,
+/// proves little: the server may have lost its leader without knowing. So the lease counts from when a request was sent that
+/// the leader has answered: a successful write, or a sync. The clock is monotonic and runs on while the process is stopped,
+/// so a process that resumes late finds its lease expired.
 /// </summary>
 /// <remarks>
-/// Thread-safe. The leader hears of a session from its server twice in a tick, so its time may begin somewhat before
-/// what it has answered was sent: a third of the timeout, or half of it for a sync, is what certainly remains with
-/// timeouts of three ticks and more. While something is held, a sync is sent as soon as no more than a third is left.
+/// Thread-safe, and independent of the thread pool. The leader hears of a session from its server twice in a tick, so its
+/// timeout may start somewhat before the request was sent: a third of the timeout, or half of it for a sync, certainly
+/// remains with timeouts of three ticks and more. While something is held, a sync is sent when only a third is left.
 /// </remarks>
 /// <param name="time">The clock.</param>
-internal sealed class SessionCertainty(TimeProvider time)
+internal sealed class SessionLease(TimeProvider time)
 {
     private readonly Lock _lock = new();
-    private readonly List<Holder> _holders = [];
+    private readonly LinkedList<Holder> _holders = [];
     private ITimer? _timer;
     private long _third;
     private long _until = long.MinValue;
@@ -54,7 +54,7 @@ internal sealed class SessionCertainty(TimeProvider time)
     }
 
     /// <summary>The session is over, or about to be.</summary>
-    public void Over()
+    public void End()
     {
         lock (_lock)
         {
@@ -69,14 +69,14 @@ internal sealed class SessionCertainty(TimeProvider time)
     /// Called once, when it is not certain any more that it is held; at once if it is not even now. Must be quick, and
     /// must not call back.
     /// </param>
-    /// <param name="sync">Sends a sync.</param>
+    /// <param name="sync">Sends a sync, and calls its argument when that is answered or has failed.</param>
     /// <returns>What ends it.</returns>
-    public IDisposable Hold(Action lapsed, Func<Task> sync)
+    public IDisposable Hold(Action lapsed, Action<Action> sync)
     {
         var holder = new Holder(this, lapsed, sync);
         lock (_lock)
         {
-            _holders.Add(holder);
+            holder.Node = _holders.AddLast(holder);
             if (!IsCertain) Lapse();
             else if (_holders.Count == 1) Arm();
         }
@@ -85,7 +85,7 @@ internal sealed class SessionCertainty(TimeProvider time)
 
     private void Look()
     {
-        Func<Task>? sync = null;
+        Action<Action>? sync = null;
         lock (_lock)
         {
             if (!IsCertain) Lapse();
@@ -93,23 +93,15 @@ internal sealed class SessionCertainty(TimeProvider time)
             if (!_asking && Now >= _until - _third)
             {
                 _asking = true;
-                sync = _holders[0].Sync;
+                sync = _holders.First!.Value.Sync;
             }
             Arm();
         }
-        if (sync is not null) _ = AskAsync(sync);
+        sync?.Invoke(OnSyncEnded);
     }
 
-    private async Task AskAsync(Func<Task> sync)
+    private void OnSyncEnded()
     {
-        try
-        {
-            await sync().ConfigureAwait(false);
-        }
-        catch (ZabException)
-        {
-            // Then nothing is confirmed.
-        }
         lock (_lock)
         {
             _asking = false;
@@ -120,12 +112,8 @@ internal sealed class SessionCertainty(TimeProvider time)
     private void Arm()
     {
         var next = _asking ? _until : _until - _third;
-        var wait = TimeSpan.FromSeconds((double)(next - Now) / time.TimestampFrequency);
-        // A timer of whole milliseconds that fires too early would fire again and again.
-        wait = wait <= TimeSpan.Zero ? TimeSpan.Zero : TimeSpan.FromMilliseconds(Math.Ceiling(wait.TotalMilliseconds));
-        _timer ??= time.CreateTimer(
-            static state => ((SessionCertainty)state!).Look(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        _timer.Change(wait, Timeout.InfiniteTimeSpan);
+        _timer ??= ClientThreads.CreateTimer(time, Look);
+        _timer.Change(TimerDelay.Until(next, time), Timeout.InfiniteTimeSpan);
     }
 
     private void Lapse()
@@ -134,15 +122,17 @@ internal sealed class SessionCertainty(TimeProvider time)
         _holders.Clear();
     }
 
-    private sealed class Holder(SessionCertainty certainty, Action lapsed, Func<Task> sync) : IDisposable
+    private sealed class Holder(SessionLease lease, Action lapsed, Action<Action> sync) : IDisposable
     {
         public Action Lapsed => lapsed;
 
-        public Func<Task> Sync => sync;
+        public Action<Action> Sync => sync;
+
+        public LinkedListNode<Holder>? Node { get; set; }
 
         public void Dispose()
         {
-            lock (certainty._lock) certainty._holders.Remove(this);
+            lock (lease._lock) Node?.List?.Remove(Node);
         }
     }
 }

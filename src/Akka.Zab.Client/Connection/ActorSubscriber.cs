@@ -1,0 +1,47 @@
+using Akka.Actor;
+using Akka.Actor.Internal;
+
+namespace Akka.Zab.Client;
+
+/// <summary>Subscribes an actor to the events of a client, which may have no actor system of its own.</summary>
+internal sealed class ActorSubscriber : UntypedActor
+{
+    private readonly IActorRef _subscriber;
+    private readonly WatchHub _hub;
+    private readonly Action<object> _tell;
+
+    public ActorSubscriber(IActorRef subscriber, WatchHub hub, Action<object> tell) => (_subscriber, _hub, _tell) = (subscriber, hub, tell);
+
+    /// <summary>Tells the subscriber the present state and every later event, until it stops or the session ends.</summary>
+    public static void Subscribe(IActorRef subscriber, WatchHub hub)
+    {
+        Action<object> tell = message => subscriber.Tell(message, ActorRefs.NoSender);
+        if (!hub.Subscribe(tell) || SystemOf(subscriber) is not { } system) return;
+        try
+        {
+            system.SystemActorOf(Props.Create(() => new ActorSubscriber(subscriber, hub, tell)), $"zab-subscriber-{Guid.NewGuid():N}");
+        }
+        catch (InvalidOperationException)
+        {
+            // The subscriber's actor system is shutting down.
+            hub.Unsubscribe(tell);
+        }
+    }
+
+    protected override void PreStart()
+    {
+        Context.Watch(_subscriber);
+        _hub.Ended.Task.PipeTo(Self, success: static () => PoisonPill.Instance);
+    }
+
+    protected override void PostStop() => _hub.Unsubscribe(_tell);
+
+    protected override void OnReceive(object message)
+    {
+        if (message is Terminated) Context.Stop(Self);
+    }
+
+    private static ExtendedActorSystem? SystemOf(IActorRef actor) => actor is IInternalActorRef known and not Nobody
+        ? known.Provider?.Guardian?.Underlying.System as ActorSystemImpl
+        : null;
+}

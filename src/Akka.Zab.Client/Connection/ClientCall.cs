@@ -1,0 +1,26 @@
+using System.Diagnostics;
+
+namespace Akka.Zab.Client;
+
+/// <summary>A request that waits for its reply. The caller's continuation runs on the thread pool.</summary>
+/// <param name="request">The request.</param>
+/// <param name="span">The span that records retries; kept as the state of the task.</param>
+internal class ClientCall(Request request, Activity? span = null)
+    : TaskCompletionSource<Reply>(span, TaskCreationOptions.RunContinuationsAsynchronously)
+{
+    public Request Request => request;
+
+    /// <summary>Delivers the reply, unless the call was cancelled.</summary>
+    public virtual void Complete(Reply reply) => TrySetResult(reply);
+}
+
+/// <summary>A call of the client's own whose reply is handled on the session's thread, so that it needs no pool thread.</summary>
+/// <param name="request">The request.</param>
+/// <param name="handle">Must not block, and must not run user code.</param>
+internal sealed class InlineCall(Request request, Action<Reply> handle) : ClientCall(request)
+{
+    public override void Complete(Reply reply)
+    {
+        if (TrySetResult(reply)) handle(reply);
+    }
+}

@@ -1,0 +1,137 @@
+namespace Akka.Zab.Client;
+
+/// <summary>
+/// Timers and cancellation that work while the application's thread pool is starved. With a clock other than the system's,
+/// as in a simulation, both are left to that clock and the pool.
+/// </summary>
+internal static class ClientThreads
+{
+    /// <summary>Creates a one-shot timer that is not yet started.</summary>
+    /// <param name="time">The clock.</param>
+    /// <param name="callback">Must not block, throw or run user code: all clients of the process share its thread.</param>
+    public static ITimer CreateTimer(TimeProvider time, Action callback) => time == TimeProvider.System
+        ? new TimerThread.Entry(callback)
+        : time.CreateTimer(static state => ((Action)state!)(), callback, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+
+    /// <summary>
+    /// Cancels a token before it returns, and runs its callbacks on a new thread. So linked tokens follow without the pool, and
+    /// a callback that blocks delays neither the session nor other tokens.
+    /// </summary>
+    public static void Cancel(CancellationTokenSource source, TimeProvider time)
+    {
+        if (source.IsCancellationRequested) return;
+        if (time != TimeProvider.System || !TryCancelOnNewThread(source))
+        {
+            _ = source.CancelAsync();
+            return;
+        }
+        for (var spinner = default(SpinWait); !source.IsCancellationRequested;) spinner.SpinOnce();
+    }
+
+    private static bool TryCancelOnNewThread(CancellationTokenSource source)
+    {
+        try
+        {
+            new Thread(() =>
+            {
+                try
+                {
+                    source.Cancel();
+                }
+                catch (AggregateException)
+                {
+                    // An exception of the application's callback must not end the process; all callbacks have run.
+                }
+            })
+            { IsBackground = true, Name = "zab-cancel" }.UnsafeStart();
+            return true;
+        }
+        catch (OutOfMemoryException)
+        {
+            // The process may not start more threads.
+            return false;
+        }
+    }
+}
+
+/// <summary>The one thread that fires the timers of all clients. It ends when no timer is left.</summary>
+internal static class TimerThread
+{
+    private static readonly object Gate = new();
+    private static readonly SortedSet<Entry> Entries = new(
+        Comparer<Entry>.Create(static (a, b) => a.Due != b.Due ? a.Due.CompareTo(b.Due) : a.Id.CompareTo(b.Id)));
+
+    private static long _lastId;
+    private static bool _isRunning;
+
+    private static void Set(Entry entry, TimeSpan delay)
+    {
+        lock (Gate)
+        {
+            var wasFirst = Entries.Min == entry;
+            Entries.Remove(entry);
+            if (delay >= TimeSpan.Zero)
+            {
+                entry.Due = TimeProvider.System.GetTimestamp() + (long)(delay.TotalSeconds * TimeProvider.System.TimestampFrequency);
+                Entries.Add(entry);
+            }
+            if (_isRunning)
+            {
+                if (wasFirst || Entries.Min == entry) Monitor.Pulse(Gate);
+            }
+            else if (Entries.Count > 0)
+            {
+                new Thread(Run) { IsBackground = true, Name = "zab-timers" }.UnsafeStart();
+                _isRunning = true;
+            }
+        }
+    }
+
+    private static void Run()
+    {
+        while (TakeDue() is { } entry) entry.Callback();
+    }
+
+    private static Entry? TakeDue()
+    {
+        lock (Gate)
+        {
+            while (Entries.Min is { } first)
+            {
+                var delay = TimerDelay.Until(first.Due, TimeProvider.System);
+                if (delay == TimeSpan.Zero)
+                {
+                    Entries.Remove(first);
+                    return first;
+                }
+                Monitor.Wait(Gate, (int)Math.Min(delay.TotalMilliseconds, int.MaxValue));
+            }
+            _isRunning = false;
+            return null;
+        }
+    }
+
+    /// <summary>A one-shot timer; a period is ignored.</summary>
+    internal sealed class Entry(Action callback) : ITimer
+    {
+        public long Id { get; } = Interlocked.Increment(ref _lastId);
+
+        public long Due { get; set; }
+
+        public Action Callback => callback;
+
+        public bool Change(TimeSpan dueTime, TimeSpan period)
+        {
+            Set(this, dueTime);
+            return true;
+        }
+
+        public void Dispose() => Set(this, Timeout.InfiniteTimeSpan);
+
+        public ValueTask DisposeAsync()
+        {
+            Dispose();
+            return ValueTask.CompletedTask;
+        }
+    }
+}

@@ -1,0 +1,71 @@
+using System.Globalization;
+using Akka.Zab.Client.Transport;
+
+namespace Akka.Zab.Client;
+
+/// <summary>Sentences that name the cause of an error, where the protocol has only a code.</summary>
+internal static class ErrorDetails
+{
+    public const string Disposed = "The client was disposed, which closed its session. Use a new client.";
+
+    // The default of ZooKeeper's jute.maxbuffer.
+    private const int DefaultRequestLimit = (1 << 20) - 1;
+
+    /// <summary>Adds the likely cause to a server's refusal.</summary>
+    /// <param name="request">The request.</param>
+    /// <param name="reply">Its reply, which may be no refusal.</param>
+    /// <param name="requestLimit">The limit that the server has announced, in bytes; null for none.</param>
+    public static Reply Explain(Request request, Reply reply, int? requestLimit) => reply switch
+    {
+        ErrorReply { Detail: null } error when CauseOf(request, error.Error, requestLimit) is { } cause => error with { Detail = cause },
+        _ => reply,
+    };
+
+    /// <summary>The likely cause of a server's error code; null if the code says it all.</summary>
+    public static string? CauseOf(Request request, ZabError error, int? requestLimit = null) => error switch
+    {
+        ZabError.Unimplemented when HasTimeToLive(request) =>
+            "Znodes with a time to live are switched off on the servers. Set akka.zab.extended-types = on there "
+            + "(extendedTypesEnabled=true in a zoo.cfg).",
+        ZabError.BadArguments => RequestValidation.FaultOf(request),
+        ZabError.MarshallingError when WireRequests.MaxSize(request) is var size && size > (requestLimit ?? DefaultRequestLimit) =>
+            TooLarge(size, requestLimit).Detail,
+        _ => null,
+    };
+
+    public static ErrorReply TooLarge(long bytes, int? limit) => new(ZabError.MarshallingError)
+    {
+        Detail = Invariant($"The request has {bytes:N0} bytes, but the server accepts at most ")
+            + (limit is { } known ? Invariant($"{known:N0}") : Invariant($"{DefaultRequestLimit:N0} by default"))
+            + ". Store less in one request, or raise akka.zab.client-port.max-request (jute.maxbuffer) on the servers.",
+    };
+
+    /// <summary>The error of a request so large that ZooKeeper may have closed the connection for it; null for others.</summary>
+    public static ErrorReply? DroppedForSize(Request request, long bytes) => bytes <= DefaultRequestLimit ? null
+        : new ErrorReply(request.IsRepeatable ? ZabError.MarshallingError : ZabError.ConnectionLoss)
+        {
+            Detail = (request.IsRepeatable ? "" : "The request may or may not have been done. ")
+                + Invariant($"The connection was lost after a request of {bytes:N0} bytes. ZooKeeper closes it if a request ")
+                + Invariant($"exceeds jute.maxbuffer, {DefaultRequestLimit:N0} bytes by default."),
+        };
+
+    public static ErrorReply ReplyTooLarge(int bytes, int limit) => new(ZabError.MarshallingError)
+    {
+        Detail = Invariant($"The reply has {bytes:N0} bytes, but ZabClientOptions.MaxFrame allows {limit:N0}."),
+    };
+
+    public static ErrorReply NotEncodable(Exception cause) =>
+        new(ZabError.MarshallingError) { Detail = $"The request cannot be encoded, and was not sent: {cause.Message}" };
+
+    public static string ExpiredLocally(int timeoutMs, ServerRotation? servers) =>
+        Invariant($"The session has expired, because no server could be reached within its timeout of {timeoutMs / 1000.0:0.###} s")
+        + (servers is null ? "." : $": {servers.DescribeFailures()}.");
+
+    public static string MissingChroot(string chroot) =>
+        $"The client's chroot {chroot} does not exist. Create it with a client that has no chroot.";
+
+    private static bool HasTimeToLive(Request request) =>
+        request is Create create ? create.Mode.HasTimeToLive() : request is Multi multi && multi.Operations.Any(HasTimeToLive);
+
+    private static string Invariant(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
+}

@@ -1,0 +1,42 @@
+namespace Akka.Zab.Client;
+
+/// <summary>What the client does when its heartbeat timer fires.</summary>
+internal enum HeartbeatAction
+{
+    Wait,
+    Ping,
+    GiveUp,
+}
+
+/// <summary>
+/// Decides when to ping on one connection: a third of the session timeout after the server has surely heard from the client.
+/// After another third without an answer the client gives the server up, which leaves a third to find another.
+/// </summary>
+/// <param name="time">The clock.</param>
+/// <param name="timeoutMs">The session timeout, in milliseconds.</param>
+internal sealed class Heartbeat(TimeProvider time, int timeoutMs)
+{
+    private bool _isHeard = true;
+    private long? _answeredCallSentAt;
+
+    /// <summary>The delay of the first beat.</summary>
+    public TimeSpan Interval { get; } = TimeSpan.FromMilliseconds(Math.Max(1, timeoutMs / 3));
+
+    /// <summary>Records that something arrived from the server.</summary>
+    public void Heard() => _isHeard = true;
+
+    /// <summary>Records the reply to a call, which is as good as that to a ping.</summary>
+    public void Answered(long sentAt) => _answeredCallSentAt = sentAt;
+
+    /// <summary>Returns the action, and the delay of the next beat. After a late beat the server has the whole interval.</summary>
+    public (HeartbeatAction Action, TimeSpan Next) Beat()
+    {
+        if (!_isHeard) return (HeartbeatAction.GiveUp, TimeSpan.Zero);
+        // A ping is answered after the writes before it, so an early one would cut short the time that a slow write has.
+        var untilPing = _answeredCallSentAt is { } sentAt ? Interval - time.GetElapsedTime(sentAt) : TimeSpan.Zero;
+        _answeredCallSentAt = null;
+        if (untilPing > TimeSpan.Zero) return (HeartbeatAction.Wait, untilPing);
+        _isHeard = false;
+        return (HeartbeatAction.Ping, Interval);
+    }
+}

@@ -1,0 +1,94 @@
+namespace Akka.Zab.Client;
+
+/// <summary>Checks a request on the caller's thread, so that a bad one harms only its own call.</summary>
+internal static class RequestValidation
+{
+    /// <summary>
+    /// Returns the refusal of a request with an invalid path, or null. The operations of a multi are left to the server, which
+    /// answers each.
+    /// </summary>
+    /// <exception cref="ArgumentNullException">A required part of the request is null.</exception>
+    public static ErrorReply? Check(Request request)
+    {
+        ThrowIfIncomplete(request);
+        return FaultOf(request) is { } fault ? new ErrorReply(ZabError.BadArguments) { Detail = fault } : null;
+    }
+
+    /// <summary>A sentence that says what is wrong with a request's path; null if nothing is.</summary>
+    public static string? FaultOf(Request request) =>
+        PathOf(request) is { } path ? FaultOf(path, request is Create create && create.Mode.IsSequential()) : null;
+
+    /// <summary>The path that a request is about; null if it is about none.</summary>
+    public static string? PathOf(Request request) => request switch
+    {
+        ReadRequest read => read.Path,
+        Create create => create.Path,
+        SetData set => set.Path,
+        Delete delete => delete.Path,
+        SetAcl set => set.Path,
+        Check check => check.Path,
+        Sync sync => sync.Path,
+        _ => null,
+    };
+
+    private static string? FaultOf(string path, bool isSequential)
+    {
+        if (!path.StartsWith('/')) return path.Length == 0 ? "The path is empty." : $"A path must begin with a slash, as in /{path}.";
+        if (path.Contains("//", StringComparison.Ordinal)) return "A path must not contain two slashes in a row.";
+        // The counter completes the last name of a sequential znode.
+        if (path.Length > 1 && path[^1] == '/' && !isSequential) return "A path must not end with a slash.";
+        if (path.Contains("/.", StringComparison.Ordinal) && HasRelativeName(isSequential ? path : path + "/"))
+            return "A path must not contain the names . or ..";
+        foreach (var character in path)
+        {
+            if (character is <= '\u001f' or (>= '\u007f' and <= '\u009f') or (>= '\ud800' and <= '\uf8ff') or >= '\ufff0')
+                return $"A path must not contain the character U+{(int)character:X4}.";
+        }
+        return null;
+    }
+
+    private static bool HasRelativeName(string path) =>
+        path.Contains("/./", StringComparison.Ordinal) || path.Contains("/../", StringComparison.Ordinal);
+
+    private static void ThrowIfIncomplete(Request request)
+    {
+        switch (request)
+        {
+            case Multi multi:
+                ThrowIfIncomplete(multi.Operations);
+                break;
+            case MultiRead multi:
+                ThrowIfIncomplete(multi.Operations);
+                break;
+            case GetEphemerals read:
+                ArgumentNullException.ThrowIfNull(read.Prefix, "prefix");
+                break;
+            case AddAuth auth:
+                ArgumentNullException.ThrowIfNull(auth.Scheme, "scheme");
+                ArgumentNullException.ThrowIfNull(auth.Credentials, "credentials");
+                break;
+            case ReadRequest or Create or SetData or Delete or SetAcl or Client.Check or Sync:
+                ArgumentNullException.ThrowIfNull(PathOf(request), "path");
+                if (request is Create create) ThrowIfIncomplete(create.Acl);
+                else if (request is SetAcl set) ThrowIfIncomplete(set.Acl);
+                break;
+        }
+    }
+
+    private static void ThrowIfIncomplete(IReadOnlyList<Request> operations)
+    {
+        ArgumentNullException.ThrowIfNull(operations);
+        for (var i = 0; i < operations.Count; i++)
+            ThrowIfIncomplete(operations[i] ?? throw new ArgumentNullException(nameof(operations), $"Operation {i + 1} is null."));
+    }
+
+    private static void ThrowIfIncomplete(IReadOnlyList<Acl> acl)
+    {
+        ArgumentNullException.ThrowIfNull(acl);
+        for (var i = 0; i < acl.Count; i++)
+        {
+            if (acl[i] is not { Scheme: not null, Id: not null })
+                throw new ArgumentNullException(nameof(acl), $"Entry {i + 1} of the ACL lacks its scheme or its id.");
+        }
+    }
+}

@@ -1,0 +1,378 @@
+using System.Security.Cryptography;
+using Akka.Zab.Client.Diagnostics;
+using Akka.Zab.Client.Sasl;
+
+namespace Akka.Zab.Client;
+
+/// <summary>
+/// The client's side of a session, without I/O: finds a server, opens the session, reattaches it after a lost connection,
+/// and passes calls and watch events on. Its host calls it from one thread at a time.
+/// </summary>
+internal sealed class SessionMachine
+{
+    private readonly ISessionEnvironment _environment;
+    private readonly ZabClientOptions _options;
+    private readonly CallQueue _calls;
+    private readonly WatchHub _hub;
+    private readonly ClientTelemetry _telemetry;
+    private readonly Chroot? _chroot;
+    private readonly RequestPipeline _pipeline;
+    private readonly ReconnectPolicy _reconnects;
+    private readonly Deadlines _deadlines;
+    private readonly ConnectionSetup _setup = new();
+
+    // The session that was granted last; its id is 0 while there is none to reattach.
+    private SessionGrant _session;
+    private Attachment? _attached;
+    private long _lastZxid;
+    private bool _isClosing;
+
+    public SessionMachine(ISessionEnvironment environment, ClientContext context)
+    {
+        _environment = environment;
+        (_options, _calls, _hub, _telemetry) = context;
+        _chroot = Chroot.At(_options.Chroot);
+        _pipeline = new RequestPipeline(_options, _chroot, _telemetry);
+        _reconnects = new ReconnectPolicy(_options, environment.ServerCount);
+        _deadlines = new Deadlines(_options.Time, environment.WakeAfter);
+        var timeoutMs = (int)Math.Clamp(_options.SessionTimeout.TotalMilliseconds, 1, int.MaxValue);
+        _session = new SessionGrant(0, [], timeoutMs, IsReadOnly: false, 0);
+    }
+
+    private bool IsOver => _hub.State is ConnectionState.Expired or ConnectionState.Closed;
+
+    private bool IsSearching => _attached is null && !IsOver;
+
+    public void Start()
+    {
+        _telemetry.Entered(ConnectionState.Disconnected);
+        AskNextServer();
+    }
+
+    /// <summary>Takes new calls, and sends what the connection has room for.</summary>
+    public void OnCalls()
+    {
+        TakeCalls();
+        Send();
+    }
+
+    /// <summary>Handles a server's consent to an attempt, which may be one that was given up.</summary>
+    public void OnGranted(SessionGrant grant, IServerConnection connection)
+    {
+        // A server that is behind what the last one has shown would let reads go back in time.
+        var isCurrent = grant.LastZxidSeen >= _lastZxid;
+        if (IsSearching && isCurrent && (_session.SessionId == 0 || grant.SessionId == _session.SessionId))
+        {
+            Attach(grant, connection);
+        }
+        else if (_attached is not null && _session.IsReadOnly && !grant.IsReadOnly && isCurrent)
+        {
+            Detach();
+            Attach(grant, connection);
+        }
+        else if (grant.SessionId == _session.SessionId)
+        {
+            connection.Detach();
+        }
+        else
+        {
+            connection.Discard();
+        }
+    }
+
+    /// <summary>Handles a failed attempt. If it was an earlier one, trying the next server too soon does no harm.</summary>
+    public void OnRefused(DisconnectReason reason, string why)
+    {
+        if (!IsSearching) return;
+        if (reason == DisconnectReason.SessionExpired && _session.SessionId != 0)
+        {
+            End(ConnectionState.Expired, null);
+            return;
+        }
+        _environment.Servers?.Failed(why);
+        RetryAfter(_reconnects.AfterFailedAttempt(_session.TimeoutMs));
+    }
+
+    /// <summary>Records that part of a long message has arrived on the current connection.</summary>
+    public void OnHeard() => _attached?.Heartbeat.Heard();
+
+    /// <summary>Handles replies and watch events of the current connection.</summary>
+    public void OnOutputs(ReadOnlySpan<ClientOutput> outputs)
+    {
+        if (_attached is not { } attached) return;
+        attached.Heartbeat.Heard();
+        foreach (var output in outputs)
+        {
+            if (output.Zxid > _lastZxid) _hub.LastZxid = _lastZxid = output.Zxid;
+            if (output.Content is WatchEvent fired) OnEvent(fired);
+            else if (output.Content is Reply reply) OnReply(attached, output.Xid, reply);
+            if (_attached != attached) return;
+        }
+        Send();
+    }
+
+    /// <summary>Handles the end of the current connection.</summary>
+    public void OnDisconnected(DisconnectReason reason, string why)
+    {
+        if (_attached is null) return;
+        if (reason == DisconnectReason.Closed) End(ConnectionState.Closed, ErrorDetails.Disposed);
+        else if (reason == DisconnectReason.SessionExpired && !_session.IsReadOnly) End(ConnectionState.Expired, null);
+        else Lose(why);
+    }
+
+    public void OnTimer()
+    {
+        while (_deadlines.TakeDue() is { } timer)
+        {
+            switch (timer)
+            {
+                case SessionTimer.Expiry:
+                    End(ConnectionState.Expired, ErrorDetails.ExpiredLocally(_session.TimeoutMs, _environment.Servers));
+                    break;
+                case SessionTimer.Attempt:
+                    _environment.Servers?.Failed($"no answer within {_options.AttemptTimeout.TotalSeconds:0.###} s");
+                    AskNextServer();
+                    break;
+                case SessionTimer.Retry:
+                    AskNextServer();
+                    break;
+                case SessionTimer.Heartbeat:
+                    OnHeartbeat(_attached!);
+                    break;
+                case SessionTimer.Probe:
+                    _deadlines.Start(SessionTimer.Probe, _options.AttemptTimeout);
+                    _environment.Ask(new Connect(0, [], _session.TimeoutMs, _lastZxid));
+                    break;
+            }
+        }
+    }
+
+    /// <summary>Closes the session after the calls that were made before. Without a connection, it waits for the next one.</summary>
+    public void Close()
+    {
+        if (_isClosing || IsOver) return;
+        TakeCalls();
+        _isClosing = true;
+        _hub.Lease.End();
+        _calls.Close(SessionEnded(ErrorDetails.Disposed));
+        if (_attached is not { Login: null }) return;
+        _pipeline.Enqueue(new ClientCall(new CloseSession()));
+        Send();
+    }
+
+    /// <summary>Stops at once, and leaves the session to its timeout.</summary>
+    /// <param name="why">The sentence with which calls fail.</param>
+    public void Abandon(string why) => End(ConnectionState.Closed, why);
+
+    private static ErrorReply SessionEnded(string? why) => new(ZabError.SessionExpired) { Detail = why };
+
+    private void AskNextServer()
+    {
+        _deadlines.Cancel(SessionTimer.Retry);
+        _deadlines.Start(SessionTimer.Attempt, _options.AttemptTimeout);
+        _environment.Ask(
+            new Connect(_session.SessionId, _session.Secret, _session.TimeoutMs, _lastZxid) { ReadOnlyAllowed = _options.AllowReadOnly });
+    }
+
+    private void RetryAfter(TimeSpan pause)
+    {
+        _deadlines.Cancel(SessionTimer.Attempt);
+        _deadlines.Start(SessionTimer.Retry, pause);
+    }
+
+    private void Attach(SessionGrant grant, IServerConnection connection)
+    {
+        _environment.StopAsking();
+        _session = grant;
+        _attached = new Attachment(connection, new Heartbeat(_options.Time, grant.TimeoutMs));
+        _hub.SessionId = grant.SessionId;
+        _hub.Lease.Agreed(TimeSpan.FromMilliseconds(grant.TimeoutMs));
+        _setup.Attached(_lastZxid);
+        _deadlines.Cancel(SessionTimer.Attempt);
+        _deadlines.Cancel(SessionTimer.Retry);
+        _deadlines.Start(SessionTimer.Heartbeat, _attached.Heartbeat.Interval);
+        if (_options.Sasl is not { } credentials)
+        {
+            Establish(connection);
+            return;
+        }
+        // The login comes before anything else, so that a server that demands it has nothing to refuse.
+        _attached.Login = new DigestMd5Client(credentials, static bytes => RandomNumberGenerator.Fill(bytes));
+        _pipeline.SendOwn(connection, new SaslLogin([]));
+        Send();
+    }
+
+    private void Establish(IServerConnection connection)
+    {
+        _reconnects.Established();
+        _deadlines.Cancel(SessionTimer.Expiry);
+        foreach (var request in _setup.Requests(_lastZxid)) _pipeline.SendOwn(connection, request);
+        if (_isClosing) _pipeline.SendOwn(connection, new CloseSession());
+        if (_session.IsReadOnly) _deadlines.Start(SessionTimer.Probe, _options.AttemptTimeout);
+        OnCalls();
+        _telemetry.ConnectedTo(_environment.LastServer);
+        Enter(_session.IsReadOnly ? ConnectionState.ConnectedReadOnly : ConnectionState.Connected, null);
+        _hub.FirstConnection.TrySetResult(null);
+    }
+
+    private void OnLogin(Attachment attached, Reply reply)
+    {
+        var step = reply switch
+        {
+            SaslReply { Token: { } token } => attached.Login!.Take(token),
+            SaslReply => SaslStep.Fail("SASL is off on the server, or the user or the password is wrong"),
+            _ => SaslStep.Fail("the user or the password is wrong"),
+        };
+        switch (step.State)
+        {
+            case SaslState.GoesOn:
+                _pipeline.SendOwn(attached.Connection, new SaslLogin(step.Token!));
+                break;
+            case SaslState.Done:
+                attached.Login = null;
+                Establish(attached.Connection);
+                break;
+            default:
+                var failure = $"The SASL login of {_options.Sasl!.User} failed: {step.Text}.";
+                _environment.Log(isWarning: true, failure);
+                _environment.Servers?.Failed("the login was refused");
+                _hub.FirstConnection.TrySetResult(new ErrorReply(ZabError.AuthFailed) { Detail = failure });
+                // A client that was accepted before keeps trying: the servers may differ, or be about to get a new password.
+                Lose("the login was refused");
+                break;
+        }
+    }
+
+    private void TakeCalls()
+    {
+        _calls.ResetSignal();
+        while (_calls.TryTake(out var call)) _pipeline.Enqueue(call);
+    }
+
+    private void Send()
+    {
+        if (_attached is not { } attached) return;
+        if (attached.Login is null) _pipeline.SendWaiting(attached.Connection);
+        attached.Connection.Flush();
+    }
+
+    private void OnEvent(WatchEvent fired)
+    {
+        _setup.Fired(fired);
+        _telemetry.Fired(fired.Type);
+        _hub.Fired(_chroot?.OutOf(fired) ?? fired);
+    }
+
+    private void OnReply(Attachment attached, int xid, Reply reply)
+    {
+        if (!_pipeline.TryTake(xid, out var answered))
+        {
+            Lose("the server's replies are out of order");
+            return;
+        }
+        var (_, request, call, sentAt, _) = answered;
+        if (request is SaslLogin)
+        {
+            OnLogin(attached, reply);
+            return;
+        }
+        if (call is not null || request is Ping) _reconnects.Answered();
+        _setup.Answered(request, reply);
+        if (call is null) return;
+        attached.Heartbeat.Answered(sentAt);
+        if (request is WriteRequest && reply is not (ErrorReply or MultiReply { Error: not ZabError.Ok }))
+            _hub.Lease.Confirmed(sentAt, reply is SyncReply);
+        call.Complete(ErrorDetails.Explain(request, _chroot?.OutOf(reply) ?? reply, attached.Connection.RequestLimit));
+    }
+
+    private void OnHeartbeat(Attachment attached)
+    {
+        var (action, next) = attached.Heartbeat.Beat();
+        if (action == HeartbeatAction.GiveUp)
+        {
+            Lose("the server is silent", silentFor: attached.Heartbeat.Interval);
+            return;
+        }
+        _deadlines.Start(SessionTimer.Heartbeat, next);
+        if (action != HeartbeatAction.Ping || attached.Login is not null) return;
+        _pipeline.SendOwn(attached.Connection, new Ping());
+        Send();
+    }
+
+    /// <param name="why">Why the connection is lost.</param>
+    /// <param name="silentFor">How long the server has surely not answered; that time counts towards the session timeout.</param>
+    private void Lose(string why, TimeSpan silentFor = default)
+    {
+        _environment.Log(isWarning: false, $"The connection of session 0x{_session.SessionId:x} is lost: {why}.");
+        var wasLoggingIn = _attached!.Login is not null;
+        Detach();
+        if (_options.ExpireSessionLocally && _hub.FirstConnection.Task.IsCompleted && !_deadlines.IsRunning(SessionTimer.Expiry))
+            _deadlines.Start(SessionTimer.Expiry, TimeSpan.FromMilliseconds(_session.TimeoutMs) - silentFor);
+        var pause = wasLoggingIn
+            ? _reconnects.AfterFailedAttempt(_session.TimeoutMs)
+            : _reconnects.AfterLostConnection(_session.TimeoutMs);
+        if (pause > TimeSpan.Zero) RetryAfter(pause);
+        Enter(ConnectionState.Disconnected, why);
+        if (pause <= TimeSpan.Zero) AskNextServer();
+    }
+
+    private void Detach()
+    {
+        var connection = _attached!.Connection;
+        _attached = null;
+        _deadlines.Cancel(SessionTimer.Heartbeat);
+        _deadlines.Cancel(SessionTimer.Probe);
+        connection.Detach();
+        // The session of a server without a leader is of no use anywhere else; it owns nothing.
+        if (_session.IsReadOnly) _session = _session with { SessionId = 0, Secret = [] };
+        // Calls that were made before the loss must not overtake a write that is lost with it.
+        TakeCalls();
+        _pipeline.ConnectionLost(connection.RequestLimit);
+    }
+
+    private void End(ConnectionState state, string? why)
+    {
+        if (IsOver) return;
+        if (state == ConnectionState.Expired && why is not null) _environment.Log(isWarning: true, why);
+        _deadlines.CancelAll();
+        _environment.StopAsking();
+        _attached?.Connection.Detach();
+        _attached = null;
+        // Holds are lost first: a caller that learns of the end from a failed call must find nothing held.
+        Enter(state, why);
+        var reason = SessionEnded(why);
+        _pipeline.FailAll(reason);
+        _calls.Close(reason);
+        _hub.FirstConnection.TrySetResult(new ErrorReply(ZabError.ConnectionLoss) { Detail = why });
+        if (state == ConnectionState.Closed) _hub.Complete();
+        _hub.Ended.TrySetResult();
+        _environment.Stop();
+    }
+
+    private void Enter(ConnectionState state, string? why)
+    {
+        if (_hub.State == state) return;
+        _telemetry.Entered(state);
+        _hub.Changed(state, why);
+    }
+
+    /// <summary>The state of one connection.</summary>
+    private sealed class Attachment(IServerConnection connection, Heartbeat heartbeat)
+    {
+        public IServerConnection Connection => connection;
+
+        public Heartbeat Heartbeat => heartbeat;
+
+        /// <summary>The SASL login while it is in progress; calls wait meanwhile.</summary>
+        public DigestMd5Client? Login { get; set; }
+    }
+}
+
+/// <summary>What a <see cref="ZabClient"/> shares with its <see cref="SessionMachine"/>.</summary>
+internal sealed record ClientContext(ZabClientOptions Options, CallQueue Calls, WatchHub Hub, ClientTelemetry Telemetry)
+{
+    public ClientContext(ZabClientOptions options, ClientTelemetry telemetry)
+        : this(options, new CallQueue(), new WatchHub(options.Time), telemetry)
+    {
+    }
+}
