@@ -67,7 +67,7 @@ internal interface ISessionEnvironment
 /// <summary>Runs a <see cref="SessionMachine"/> so that one thread uses it at a time. Members are thread-safe.</summary>
 internal interface ISessionHost
 {
-    /// <summary>Makes the machine take the calls in its <see cref="CallQueue"/>. Takes no lock.</summary>
+    /// <summary>Makes the machine take the calls in its <see cref="CallQueue"/>. Never blocks.</summary>
     void Signal();
 
     /// <summary>Runs an action after the input that has arrived so far. After the end of the session it may be dropped.</summary>

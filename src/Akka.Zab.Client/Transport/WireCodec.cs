@@ -12,6 +12,9 @@ internal sealed class WireCodec(bool hasExtensions, int? requestLimit)
 
     public int? RequestLimit => requestLimit;
 
+    /// <summary>True if a request has not been answered yet.</summary>
+    public bool HasPending => _pending.Count > 0;
+
     /// <summary>True once the server has confirmed a <see cref="CloseSession"/>.</summary>
     public bool IsSessionClosed { get; private set; }
 

@@ -9,12 +9,19 @@ namespace Akka.Zab.Client.Transport;
 /// One connection over ZooKeeper's protocol, with blocking I/O on two threads of its own: one connects and then reads, the
 /// other writes. So neither a full send buffer nor the state of the thread pool delays a reply or a timer.
 /// </summary>
-/// <remarks>The socket and the frame buffer belong to these threads; all other state is used within <see cref="WireHost.Run"/>.</remarks>
+/// <remarks>
+/// The frame buffer belongs to the reader, and the bytes being written to the holder of the write lock. All other state is used
+/// within <see cref="WireHost.Run"/>.
+/// </remarks>
 internal sealed class WireConnection(WireHost host, DnsEndPoint server, Connect connect, ZabClientOptions options) : IServerConnection
 {
     // Calls wait in the machine while this much is unwritten, so that a ping does not queue up behind all of them.
     private const int MaxUnwritten = 1 << 20;
 
+    // This much fits into an empty send buffer on every platform, so writing it cannot block.
+    private const int MaxDirectWrite = 4 << 10;
+
+    private readonly Lock _writeLock = new();
     private readonly WireSocket _socket = new();
     private readonly FrameBuffer _frames = new(options.MaxFrame);
     private readonly ManualResetEventSlim _hasWork = new(initialState: false, spinCount: 0);
@@ -22,6 +29,7 @@ internal sealed class WireConnection(WireHost host, DnsEndPoint server, Connect 
     private ArrayBufferWriter<byte> _unwritten = new();
     private ArrayBufferWriter<byte> _writing = new();
     private WireCodec? _codec;
+    private Stream? _stream;
     private volatile bool _isDetached;
 
     public bool IsDetached => _isDetached;
@@ -30,7 +38,11 @@ internal sealed class WireConnection(WireHost host, DnsEndPoint server, Connect 
 
     public void Start() => StartThread(Read, "zab-client-read");
 
-    public void WakeWriter() => _hasWork.Set();
+    /// <summary>Sends the queued calls. A lone call is written on the caller's thread, which saves waking the writer.</summary>
+    public void SendCalls()
+    {
+        if (_codec is not { HasPending: false } || !TryWriteDirectly()) WakeWriter();
+    }
 
     public bool IsFull(long bytesInFlight) => _unwritten.WrittenCount >= MaxUnwritten;
 
@@ -38,7 +50,7 @@ internal sealed class WireConnection(WireHost host, DnsEndPoint server, Connect 
 
     public void Flush()
     {
-        if (_unwritten.WrittenCount > 0) WakeWriter();
+        if (_unwritten.WrittenCount > 0 && !_writeLock.IsHeldByCurrentThread) WakeWriter();
     }
 
     public void Detach()
@@ -58,15 +70,17 @@ internal sealed class WireConnection(WireHost host, DnsEndPoint server, Connect 
 
     private static void StartThread(ThreadStart work, string name) => new Thread(work) { IsBackground = true, Name = name }.UnsafeStart();
 
+    private void WakeWriter() => _hasWork.Set();
+
     private void Read()
     {
         try
         {
-            var stream = _socket.Connect(server, options.Tls);
+            var stream = _stream = _socket.Connect(server, options.Tls);
             var handshake = new ArrayBufferWriter<byte>();
             WireRequests.Handshake(handshake, connect);
             stream.Write(handshake.WrittenSpan);
-            StartThread(() => Write(stream), "zab-client-write");
+            StartThread(Write, "zab-client-write");
             Action<SessionMachine> onFrames = OnFrames;
             while (!_isDetached && _frames.Fill(stream)) host.Run(onFrames);
             Fail("it closed the connection, for instance because it has no leader");
@@ -78,7 +92,7 @@ internal sealed class WireConnection(WireHost host, DnsEndPoint server, Connect 
         }
     }
 
-    private void Write(Stream stream)
+    private void Write()
     {
         try
         {
@@ -86,28 +100,66 @@ internal sealed class WireConnection(WireHost host, DnsEndPoint server, Connect 
             for (var isLast = false; !isLast;)
             {
                 _hasWork.Wait();
+                // Reset before the calls are taken: a later call sets it again.
+                _hasWork.Reset();
                 isLast = _isDetached;
-                host.Run(takeOutput);
-                if (_writing.WrittenCount == 0) continue;
-                stream.Write(_writing.WrittenSpan);
-                _writing = _writing.Capacity > 4 * MaxUnwritten ? new ArrayBufferWriter<byte>() : _writing;
-                _writing.ResetWrittenCount();
+                lock (_writeLock)
+                {
+                    host.Run(takeOutput);
+                    // Calls may be waiting for the room that this write makes.
+                    if (_writing.WrittenCount >= MaxUnwritten) WakeWriter();
+                    WriteOutput();
+                }
             }
-            _socket.Dispose();
         }
         catch (Exception e)
         {
             Fail(Describe(e));
+        }
+        _socket.Dispose();
+    }
+
+    /// <summary>Takes no lock that it would have to wait for, because its caller may hold others.</summary>
+    private bool TryWriteDirectly()
+    {
+        if (_writeLock.IsHeldByCurrentThread || !_writeLock.TryEnter()) return false;
+        try
+        {
+            if (!host.TryRun(TakeLoneOutput) || _writing.WrittenCount == 0) return false;
+            WriteOutput();
+        }
+        catch (Exception e) when (e is IOException or ObjectDisposedException or InvalidOperationException)
+        {
+            // The reader then reports the loss.
             _socket.Dispose();
         }
+        finally
+        {
+            _writeLock.Exit();
+        }
+        return true;
     }
 
     private void TakeOutput(SessionMachine machine)
     {
-        // Reset before the calls are taken: a later call sets it again.
-        if (!_isDetached) _hasWork.Reset();
         if (!_isDetached && _codec is not null) machine.OnCalls();
         (_unwritten, _writing) = (_writing, _unwritten);
+    }
+
+    private void TakeLoneOutput(SessionMachine machine)
+    {
+        // With nothing in flight, the server has read all that was written, and the send buffer is empty.
+        if (_isDetached || _codec!.HasPending) return;
+        machine.OnCalls();
+        if (_unwritten.WrittenCount <= MaxDirectWrite) (_unwritten, _writing) = (_writing, _unwritten);
+    }
+
+    private void WriteOutput()
+    {
+        if (_writing.WrittenCount == 0) return;
+        _stream!.Write(_writing.WrittenSpan);
+        if (_writing.Capacity > 4 * MaxUnwritten) _writing = new ArrayBufferWriter<byte>();
+        else _writing.ResetWrittenCount();
     }
 
     private void OnFrames(SessionMachine machine)

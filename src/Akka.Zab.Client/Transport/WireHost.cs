@@ -34,7 +34,7 @@ internal sealed class WireHost : ISessionHost, ISessionEnvironment
     DnsEndPoint ISessionEnvironment.LastServer => ConnectString.ParseServer(_servers.Last);
 
     // Without a connection the calls stay in their queue; the machine takes them when it has one, or when the session ends.
-    public void Signal() => _attached?.WakeWriter();
+    public void Signal() => _attached?.SendCalls();
 
     public void Run(Action<SessionMachine> action)
     {
@@ -49,6 +49,21 @@ internal sealed class WireHost : ISessionHost, ISessionEnvironment
                 // An exception on one of the client's threads would end the process.
                 _machine.Abandon($"The client has failed: {e.Message}");
             }
+        }
+    }
+
+    /// <summary>Runs an action if no thread, including this one, is using the machine.</summary>
+    public bool TryRun(Action<SessionMachine> action)
+    {
+        if (_lock.IsHeldByCurrentThread || !_lock.TryEnter()) return false;
+        try
+        {
+            Run(action);
+            return true;
+        }
+        finally
+        {
+            _lock.Exit();
         }
     }
 
