@@ -98,6 +98,12 @@ public sealed record ZabClientOptions
     /// <summary>The source of the order of servers and of the length of pauses.</summary>
     internal Random Random { get; init; } = Random.Shared;
 
+    /// <summary>
+    /// Called before the first connection with each server's failure, once every server has failed, and after each further
+    /// attempt. It runs on the session's thread, so it must not block or throw.
+    /// </summary>
+    internal Action<string>? OnUnreachable { get; init; }
+
     /// <summary>The clock.</summary>
     internal TimeProvider Time { get; init; } = TimeProvider.System;
 

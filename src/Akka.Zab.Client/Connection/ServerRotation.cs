@@ -24,6 +24,9 @@ internal sealed class ServerRotation
     /// <summary>The server that was tried last.</summary>
     public string Last => _servers[LastIndex];
 
+    /// <summary>True if every server has failed at least once.</summary>
+    public bool HaveAllFailed => Array.IndexOf(_failures, null) < 0;
+
     private int LastIndex => (_next + _servers.Length - 1) % _servers.Length;
 
     /// <summary>Records why the server that was tried last did not accept the client.</summary>

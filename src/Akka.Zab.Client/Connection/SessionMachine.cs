@@ -89,7 +89,7 @@ internal sealed class SessionMachine
             End(ConnectionState.Expired, null);
             return;
         }
-        _environment.Servers?.Failed(why);
+        AttemptFailed(why);
         RetryAfter(_reconnects.AfterFailedAttempt(_session.TimeoutMs));
     }
 
@@ -130,7 +130,7 @@ internal sealed class SessionMachine
                     End(ConnectionState.Expired, ErrorDetails.ExpiredLocally(_session.TimeoutMs, _environment.Servers));
                     break;
                 case SessionTimer.Attempt:
-                    _environment.Servers?.Failed($"no answer within {_options.AttemptTimeout.TotalSeconds:0.###} s");
+                    AttemptFailed($"no answer within {_options.AttemptTimeout.TotalSeconds:0.###} s");
                     AskNextServer();
                     break;
                 case SessionTimer.Retry:
@@ -172,6 +172,13 @@ internal sealed class SessionMachine
         _deadlines.Start(SessionTimer.Attempt, _options.AttemptTimeout);
         _environment.Ask(
             new Connect(_session.SessionId, _session.Secret, _session.TimeoutMs, _lastZxid) { ReadOnlyAllowed = _options.AllowReadOnly });
+    }
+
+    private void AttemptFailed(string why)
+    {
+        if (_environment.Servers is not { } servers) return;
+        servers.Failed(why);
+        if (servers.HaveAllFailed && !_hub.FirstConnection.Task.IsCompleted) _options.OnUnreachable?.Invoke(servers.DescribeFailures());
     }
 
     private void RetryAfter(TimeSpan pause)
