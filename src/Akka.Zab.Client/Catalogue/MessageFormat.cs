@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 
 namespace Akka.Zab.Client.Catalogue;
@@ -7,6 +8,9 @@ namespace Akka.Zab.Client.Catalogue;
 /// <param name="type">The message's type in this program.</param>
 internal abstract class MessageFormat(string name, Type type)
 {
+    private const DynamicallyAccessedMemberTypes Constructors =
+        DynamicallyAccessedMemberTypes.PublicConstructors | DynamicallyAccessedMemberTypes.NonPublicConstructors;
+
     public const int MaxNameLength = 40;
 
     public string Name { get; } = name.Length <= MaxNameLength ? name : throw new ArgumentException($"{name} is no short name.");
@@ -21,9 +25,11 @@ internal abstract class MessageFormat(string name, Type type)
     /// <param name="fields">
     /// Makes the message anew from its fields, in an order that never changes. A new field comes last.
     /// </param>
-    public static MessageFormat Of<T>(string name, Func<Fields, T, T> fields) where T : class => new Record<T>(name, fields);
+    public static MessageFormat Of<[DynamicallyAccessedMembers(Constructors)] T>(string name, Func<Fields, T, T> fields)
+        where T : class => new Record<T>(name, fields);
 
-    private sealed class Record<T>(string name, Func<Fields, T, T> fields) : MessageFormat(name, typeof(T)) where T : class
+    private sealed class Record<[DynamicallyAccessedMembers(Constructors)] T>(string name, Func<Fields, T, T> fields)
+        : MessageFormat(name, typeof(T)) where T : class
     {
         // What a field is that the other side did not write.
         private readonly T _blank = (T)RuntimeHelpers.GetUninitializedObject(typeof(T));

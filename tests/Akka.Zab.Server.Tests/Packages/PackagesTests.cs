@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Akka.Zab.Server.Tests.Examples;
 
 namespace Akka.Zab.Server.Tests.Packages;
@@ -27,7 +28,7 @@ public sealed class PackagesTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public async Task The_installed_program_starts_three_servers_and_an_application_takes_a_lock()
+    public async Task The_installed_program_starts_three_servers_and_a_trimmed_application_takes_a_lock()
     {
         foreach (var project in new[] { "Akka.Zab.Client", "Akka.Zab.Server" }) await PackAsync(project);
         Assert.All(Directory.GetFiles(Source), file => Assert.Contains("-preview.", file));
@@ -43,6 +44,8 @@ public sealed class PackagesTests : IDisposable
             #:package Akka.Zab.Client@{{version}}
             #:property RestoreAdditionalProjectSources={{Source}}
             #:property TreatWarningsAsErrors=true
+            #:property PublishAot=false
+            #:property PublishTrimmed=true
             using Akka.Zab.Client;
             using Akka.Zab.Client.Recipes;
 
@@ -50,7 +53,9 @@ public sealed class PackagesTests : IDisposable
             await using var hold = await new ZabMutex(zab, "/locks/deploy").AcquireAsync();
             Console.WriteLine($"token {hold.FencingToken}");
             """);
-        Assert.Matches("token [0-9]+", await DotNet.RunAsync(_folder, _environment, "run", "lock.cs"));
+        await DotNet.RunAsync(_folder, _environment, "publish", "lock.cs", "--self-contained", "-o", "trimmed");
+        using var application = Process.Start(new ProcessStartInfo(Path.Combine(_folder, "trimmed", "lock")) { RedirectStandardOutput = true })!;
+        Assert.Matches("token [0-9]+", await application.StandardOutput.ReadToEndAsync());
     }
 
     Task PackAsync(string project)
