@@ -30,6 +30,12 @@ internal sealed class SessionLease(TimeProvider time)
     /// </summary>
     public bool IsCertainToLast => Now + (Volatile.Read(ref _third) / 2) < Volatile.Read(ref _until);
 
+    /// <summary>The clock's reading at which the lease ends unless it is renewed.</summary>
+    public long Until => Volatile.Read(ref _until);
+
+    /// <summary>The negotiated session timeout.</summary>
+    public TimeSpan SessionTimeout => time.GetElapsedTime(0, Volatile.Read(ref _third) * 3);
+
     /// <summary>The clock's reading, to be noted when something is sent.</summary>
     public long Now => time.GetTimestamp();
 
