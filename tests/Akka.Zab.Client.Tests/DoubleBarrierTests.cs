@@ -6,6 +6,7 @@ namespace Akka.Zab.Client.Tests;
 public class DoubleBarrierTests : ClientTestKit
 {
     private const string Inside = "/d/inside/";
+    private const string Other = "b-0123456789abcdef0123456789abcdef-0000000001";
     private string _mine = "";
 
     [Fact]
@@ -13,12 +14,12 @@ public class DoubleBarrierTests : ClientTestKit
     {
         var entering = new ZabDoubleBarrier(await Connect(), "/d", 2).EnterAsync();
         Join();
-        Look(isOpen: false, _mine, "b-2-0000000001");
+        Look(isOpen: false, _mine, Other);
         // Whoever is counted is marked, in the transaction that opens the door.
         var request = Sent();
         var operations = Assert.IsType<Multi>(request.Operation).Operations;
         Assert.Equal(
-            [Inside + _mine, Inside + "b-2-0000000001"],
+            [Inside + _mine, Inside + Other],
             operations.Take(2).Select(operation => Assert.IsType<SetData>(operation).Path));
         Assert.Equal("/d/ready", Assert.IsType<Create>(operations[2]).Path);
         Answer([request], Refused(ZabError.NoNode));
@@ -42,7 +43,7 @@ public class DoubleBarrierTests : ClientTestKit
         await impatience.CancelAsync();
         ExpectWithdrawal(new ErrorReply(ZabError.BadVersion));
         // Its own server may not show it yet.
-        Look(isOpen: false, _mine, "b-2-0000000001");
+        Look(isOpen: false, _mine, Other);
         Answer(Receive(1), Refused(ZabError.NodeExists));
         Look(isOpen: true);
         await entering;

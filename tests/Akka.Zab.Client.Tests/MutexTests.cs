@@ -5,7 +5,7 @@ namespace Akka.Zab.Client.Tests;
 /// <summary>What a lock asks the servers, and in which order.</summary>
 public class MutexTests : ClientTestKit
 {
-    private static readonly string[] Before = ["lock-a-0000000001"];
+    private static readonly string[] Before = ["lock-0000000001"];
 
     [Fact]
     public async Task Who_has_waited_until_his_session_is_hardly_certain_asks_the_leader_before_he_holds_it()

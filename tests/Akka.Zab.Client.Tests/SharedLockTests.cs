@@ -23,7 +23,7 @@ public class SharedLockTests : ClientTestKit
         var upgrading = reading.UpgradeAsync();
         var upgrade = Join(3);
         // The reader waits for a writer, and is not in the way.
-        Look(mine, "exclusive-a-0000000001", "shared-b-0000000002", upgrade);
+        Look(mine, $"exclusive-{Guid.Empty:N}-0000000001", $"shared-{Guid.Empty:N}-0000000002", upgrade);
         Assert.IsType<Multi>(Sent().Operation);
         LetGo();
         Accept();

@@ -122,12 +122,11 @@ internal sealed class RecordedClient(
 
     bool OnHandshake(Socket socket, byte[] frame)
     {
-        var session = WireReplies.Handshake(frame);
-        Assert.NotNull(session);
-        var (_, timeout, number, secret, _, _) = session;
+        var session = WireReplies.Handshake(frame, out _, out var malformed);
+        Assert.False(malformed);
         lock (_lock)
         {
-            if (timeout <= 0)
+            if (session is not var (number, secret, timeout, _))
             {
                 if (_session != 0) log.Add(at => new SessionExpired(at, id, _session));
                 Forget();

@@ -5,12 +5,14 @@ namespace Akka.Zab.Recipes.Tests;
 /// <summary>Whom a ticket waits for. A line is written as kinds and places: <c>s1 x2 s3</c>.</summary>
 public class LockRulesTests
 {
+    private const string Id = "0123456789abcdef0123456789abcdef";
+
     [Theory]
     [InlineData("x1", "x1", null)]
     [InlineData("x1 x2 x3", "x3", "x2")]
     [InlineData("x2 x3", "x2", null)]
     public void In_a_plain_line_each_waits_for_the_one_before(string line, string mine, string? before) =>
-        Assert.Equal(before, Waits(LockRules.First, line, mine));
+        Assert.Equal(before, Waits(line, mine));
 
     [Theory]
     [InlineData("s1 s2 s3", "s3", null)]
@@ -29,11 +31,17 @@ public class LockRulesTests
     [InlineData("u1 x2 s3 g4", "g4", null)]
     [InlineData("u1 x2 g3 g4", "g4", "g3")] // who upgrades twice waits for himself
     public void Readers_writers_and_those_who_may_become_writers(string line, string mine, string? before) =>
-        Assert.Equal(before, Waits(LockRules.SharedOrExclusive, line, mine));
+        Assert.Equal(before, Waits(line, mine));
 
     [Theory]
-    [InlineData("exclusive-0123-0000000007", "exclusive", 7)]
-    [InlineData("shared-0123--2147483648", "shared", int.MinValue)]
+    [InlineData($"exclusive-{Id}-0000000007", "exclusive", 7)]
+    [InlineData($"shared-{Id}--2147483648", "shared", int.MinValue)]
+    [InlineData($"shared-{Id}-__READ__-rlock--000000005", "shared", -5)]
+    [InlineData($"upgradeable-{Id}-__WRIT__0000000006-lock-0000000007", "upgradeable", 7)]
+    [InlineData("_c_5b1c04ff-5b0c-4c9b-9a8b-0123456789ab-lock-0000000012", "exclusive", 12)]
+    [InlineData("_c_5b1c04ff-5b0c-4c9b-9a8b-0123456789ab-__READ__0000000012", "shared", 12)]
+    [InlineData($"{Id}__rlock__-2147483648", "shared", int.MinValue)]
+    [InlineData("x-72057594037927936-0000000003", "exclusive", 3)]
     public void A_ticket_is_read_from_its_name(string name, string kind, int place) =>
         Assert.Equal(new Ticket(name, kind, place), Ticket.Parse(name));
 
@@ -41,19 +49,47 @@ public class LockRulesTests
     [InlineData("lock")]
     [InlineData("a-b-c")]
     [InlineData("-1")]
+    [InlineData("eu-west-1")]
+    [InlineData("2024-01-02")]
+    [InlineData("block-0000000001")]
+    [InlineData("shared-config-0000000001")]
+    [InlineData($"job-{Id}-0000000001")]
     public void What_is_no_ticket_is_passed_over(string name) => Assert.Null(Ticket.Parse(name));
 
     [Fact]
     public void A_line_whose_counter_has_run_over_stays_in_order() =>
         Assert.Equal(
-            ["x-a-2147483646", "x-b-2147483647", "x-c--2147483648"],
-            WaitingLine.Order(["x-c--2147483648", "x-a-2147483646", "other", "x-b-2147483647"])
+            ["x-1-2147483646", "x-2-2147483647", "x-3--2147483648"],
+            WaitingLine.Order(["x-3--2147483648", "x-1-2147483646", "other", "x-2-2147483647"])
                 .Select(ticket => ticket.Name));
 
-    private static string? Waits(WaitingLine.Rule rule, string text, string mine)
+    [Fact]
+    public void An_upgrade_does_not_wait_for_foreign_readers_that_wait_for_its_upgradeable_hold()
+    {
+        var line = WaitingLine.Order(
+            ["a__READ__0000000001", $"upgradeable-{Id}-0000000002", "b__READ__0000000003", $"upgrading-{Id}-0000000004"]);
+
+        Assert.Equal(line[0], LockRules.SharedOrExclusive(line, line[^1]));
+    }
+
+    [Theory]
+    [InlineData(9, null, true)]
+    [InlineData(3, null, false)]
+    [InlineData(3, 2, false)]
+    [InlineData(3, 3, true)]
+    [InlineData(3, 5, true)]
+    [InlineData(9, 6, false)]
+    public void A_sort_key_lies_between_Curators_earlier_nodes_and_the_own_sequence_number(int curator, int? key, bool isRight)
+    {
+        var mine = Ticket.Parse($"exclusive-{Id}-{NodeTags.Lock(NodeTags.Writer, key)}0000000005")!;
+
+        Assert.Equal(isRight, NodeTags.IsSortedRight(WaitingLine.Order([mine.Name, $"a__WRIT__{curator:D10}"]), mine, key));
+    }
+
+    private static string? Waits(string text, string mine)
     {
         var line = text.Split(' ').Select(static word => new Ticket(word, Kind(word[0]), word[1] - '0')).ToList();
-        return rule(line, line.Single(ticket => ticket.Name == mine))?.Name;
+        return LockRules.SharedOrExclusive(line, line.Single(ticket => ticket.Name == mine))?.Name;
     }
 
     private static string Kind(char letter) => letter switch

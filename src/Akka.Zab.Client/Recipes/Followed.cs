@@ -85,6 +85,6 @@ internal sealed class Followed<T>(T first) where T : class?
             foreach (var reader in _readers) reader.Writer.TryComplete(failure);
         }
         if (failure is null) _begun.TrySetCanceled();
-        else _begun.TrySetException(failure);
+        else if (_begun.TrySetException(failure)) Begun.Forget();
     }
 }

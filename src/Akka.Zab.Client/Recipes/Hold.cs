@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Akka.Zab.Client.Diagnostics;
 
 namespace Akka.Zab.Client.Recipes;
@@ -19,6 +20,7 @@ public class Hold : ILead
     private readonly IDisposable _held;
     private readonly WatchListener _own;
     private MeasuredHold? _measured;
+    private ImmutableList<CancellationTokenSource> _derived = [];
     private int _isLost;
     private int _disposed;
 
@@ -101,7 +103,7 @@ public class Hold : ILead
             {
                 return;
             }
-            catch (ZabException e) when (e.Error == ZabError.ConnectionLoss)
+            catch (ZabException e) when (e.Error is ZabError.ConnectionLoss or ZabError.ThrottledOp)
             {
                 // Deleted or not: to look tells.
             }
@@ -138,10 +140,22 @@ public class Hold : ILead
         if (_isLost != 0) measured.Ended(isLoss: true); // already
     }
 
+    /// <summary>
+    /// Cancels a source together with <see cref="Lost"/>. A linked source would follow later, and only after the application's
+    /// callbacks, which may block.
+    /// </summary>
+    /// <param name="source">Must never be disposed of.</param>
+    internal void CancelWhenLost(CancellationTokenSource source)
+    {
+        ImmutableInterlocked.Update(ref _derived, derived => derived.Add(source));
+        if (_lost.IsCancellationRequested) ClientThreads.Cancel(source, _zab.Hub.Time);
+    }
+
     private void Lose()
     {
         if (_disposed != 0) return;
         ClientThreads.Cancel(_lost, _zab.Hub.Time);
+        foreach (var source in Volatile.Read(ref _derived)) ClientThreads.Cancel(source, _zab.Hub.Time);
         if (Interlocked.Exchange(ref _isLost, 1) == 0) _measured?.Ended(isLoss: true);
     }
 }

@@ -9,52 +9,43 @@ internal static class LockRules
     public const string
         Exclusive = "exclusive", Shared = "shared", Upgradeable = "upgradeable", Upgrading = "upgrading";
 
-    /// <summary>The ticket just before: a plain line.</summary>
-    public static Ticket? First(IReadOnlyList<Ticket> line, Ticket mine)
-    {
-        Ticket? before = null;
-        foreach (var ticket in line)
-        {
-            if (ticket.Name == mine.Name) return before;
-            before = ticket;
-        }
-        return before;
-    }
-
     /// <summary>
     /// With shared holders: these wait for the nearest earlier writer, or one who is becoming a writer; one who may
     /// become a writer waits for his like too; a writer waits for everybody.
     /// </summary>
-    public static Ticket? SharedOrExclusive(IReadOnlyList<Ticket> line, Ticket mine) => mine.Kind switch
+    public static Ticket? SharedOrExclusive(IReadOnlyList<Ticket> line, Ticket mine)
     {
-        Shared => Before(line, mine, static kind => kind is Exclusive or Upgrading),
-        Upgradeable => Before(line, mine, static kind => kind is Exclusive or Upgradeable),
-        Upgrading => LastInTheWay(line, mine),
-        _ => First(line, mine),
-    };
-
-    private static Ticket? Before(IReadOnlyList<Ticket> line, Ticket mine, Func<string, bool> blocks)
-    {
+        if (mine.Kind == Upgrading) return LastInTheWay(line, mine);
         Ticket? before = null;
         foreach (var ticket in line)
         {
             if (ticket.Name == mine.Name) break;
-            if (blocks(ticket.Kind)) before = ticket;
+            if (Blocks(ticket.Kind, mine.Kind)) before = ticket;
         }
         return before;
     }
 
-    // Readers that stand behind a writer do not read yet, and he waits for the one who upgrades. Who upgrades twice
-    // waits for himself.
+    /// <summary>True if a node of one kind waits for an earlier node of another. Does not apply to upgrades.</summary>
+    public static bool Blocks(string earlier, string kind) => kind switch
+    {
+        Shared => earlier is Exclusive or Upgrading,
+        Upgradeable => earlier is Exclusive or Upgradeable,
+        _ => true,
+    };
+
+    // Readers behind a writer do not read yet, and the writer waits for the upgrader. Curator's and kazoo's readers take an
+    // upgradeable reader for a writer. A second upgrade waits for the first.
     private static Ticket? LastInTheWay(IReadOnlyList<Ticket> line, Ticket mine)
     {
         Ticket? last = null;
-        var readersRead = true;
+        var (readersRead, foreignReadersRead) = (true, true);
         foreach (var ticket in line)
         {
             if (ticket.Name == mine.Name) break;
             readersRead &= ticket.Kind != Exclusive;
-            if (ticket.Kind == Upgrading || (ticket.Kind == Shared && readersRead)) last = ticket;
+            foreignReadersRead &= ticket.Kind != Upgradeable;
+            var reads = ticket.Kind == Shared && readersRead && (foreignReadersRead || !ticket.IsForeignReader);
+            if (reads || ticket.Kind == Upgrading) last = ticket;
         }
         return last;
     }

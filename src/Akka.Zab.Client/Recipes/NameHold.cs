@@ -76,11 +76,12 @@ public sealed class NameHold : Hold
         }
         catch (OperationCanceledException)
         {
-            _ = creating.ContinueWith(
-                created => DeleteOwnAsync(zab, path, created.Result.Stat.CreatedZxid), CancellationToken.None,
-                TaskContinuationOptions.OnlyOnRanToCompletion, TaskScheduler.Default);
+            DeleteLaterAsync().Forget();
             throw;
         }
+
+        async Task DeleteLaterAsync() =>
+            await DeleteOwnAsync(zab, path, (await creating.ConfigureAwait(false)).Stat.CreatedZxid).ConfigureAwait(false);
     }
 
     /// <summary>Sets the data of a znode, if it is still the one that a transaction created.</summary>

@@ -1,25 +1,37 @@
+using System.Runtime.CompilerServices;
+
 namespace Akka.Zab.Client.Recipes;
 
 internal static class Paths
 {
     public static string Child(string parent, string name) => parent.Length == 1 ? parent + name : $"{parent}/{name}";
 
+    /// <summary>Validates the client and the path of a recipe.</summary>
+    /// <exception cref="ArgumentException">The client is null, or the path is invalid.</exception>
+    public static string Check(ZabClient zab, string path)
+    {
+        ArgumentNullException.ThrowIfNull(zab);
+        return Check(path);
+    }
+
     /// <summary>An absolute path that a recipe may have for its own.</summary>
     /// <exception cref="ArgumentException">It is none.</exception>
     public static string Check(string path)
     {
         ArgumentNullException.ThrowIfNull(path);
-        if (path.Length > 1 && path[0] == '/' && path[^1] != '/' && !path.Contains("//", StringComparison.Ordinal))
-            return path;
-        throw new ArgumentException($"\"{path}\" is not the absolute path of a znode below the root.", nameof(path));
+        var fault = RequestValidation.FaultOf(new Exists(path));
+        if (fault is null && path.Length > 1) return path;
+        throw new ArgumentException($"\"{path}\" is not the absolute path of a znode below the root. {fault}".TrimEnd(), nameof(path));
     }
 
     /// <summary>A name that is one component of a path.</summary>
     /// <exception cref="ArgumentException">It is none.</exception>
-    public static string CheckName(string name)
+    public static string CheckName(string name, [CallerArgumentExpression(nameof(name))] string? parameter = null)
     {
-        ArgumentNullException.ThrowIfNull(name);
-        if (name.Length > 0 && !name.Contains('/', StringComparison.Ordinal) && name is not ("." or "..")) return name;
-        throw new ArgumentException($"\"{name}\" is not one component of a path.", nameof(name));
+        ArgumentNullException.ThrowIfNull(name, parameter);
+        var isComponent = name.Length > 0 && !name.Contains('/', StringComparison.Ordinal);
+        var fault = isComponent ? RequestValidation.FaultOf(new Exists("/" + name)) : null;
+        if (isComponent && fault is null) return name;
+        throw new ArgumentException($"\"{name}\" is not one component of a path. {fault}".TrimEnd(), parameter);
     }
 }

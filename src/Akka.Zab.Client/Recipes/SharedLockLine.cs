@@ -20,61 +20,37 @@ internal sealed class SharedLockLine(ZabClient zab, string path)
     /// <summary>Takes a ticket and waits for its turn.</summary>
     /// <param name="kind">The kind of the ticket.</param>
     /// <param name="basis">The path of a ticket without which this one is worth nothing; null for none.</param>
-    /// <param name="cancellation">Leaves the line.</param>
-    /// <returns>The path of the ticket, and the fencing token.</returns>
-    public async Task<(string Path, long Token)> TakeAsync(string kind, string? basis, CancellationToken cancellation)
+    /// <param name="deadline">Ends the wait.</param>
+    /// <returns>The path of the ticket and the fencing token; null if others are still in the way after the timeout.</returns>
+    public async Task<(string Path, long Token)?> TakeAsync(string kind, string? basis, Deadline deadline)
     {
-        var (ticket, zxid) = await _line.JoinAsync(kind, [], cancellation).ConfigureAwait(false);
+        if (await _line.AcquireAsync(kind, NodeTags.MarkerOf(kind), [], deadline).ConfigureAwait(false) is not { } turn) return null;
+        var mine = turn.Ticket;
         try
         {
-            while (true)
+            for (; turn is not null; turn = await _line.WaitAsync(turn, deadline).ConfigureAwait(false))
             {
-                var state = await _line.WaitAsync(ticket, LockRules.SharedOrExclusive, cancellation)
-                    .ConfigureAwait(false);
-                var grant = await GrantAsync(state, ticket, zxid, basis, cancellation).ConfigureAwait(false);
-                if (grant.Token is { } token) return (_line.PathOf(ticket), token);
-                if (grant.Before is { } before)
-                    await WaitingLine.GoneAsync(zab, _line.PathOf(before), cancellation).ConfigureAwait(false);
+                var grant = await GrantAsync(turn, basis, deadline.Token).ConfigureAwait(false);
+                if (grant.Token is { } token) return (_line.PathOf(mine), token);
+                if (grant.Before is { } before && await _line.WatchAsync(before, deadline).ConfigureAwait(false) == NodeChange.None) break;
             }
         }
         catch
         {
-            _ = _line.LeaveAsync(ticket);
+            _line.LeaveAsync(mine).Forget();
             throw;
         }
+        await deadline.FinishAsync(_line.LeaveAsync(mine)).ConfigureAwait(false);
+        return null;
     }
 
     /// <summary>Asks those who are through to let go.</summary>
     /// <returns>Whether there was one.</returns>
     public async Task<bool> RequestReleaseAsync(CancellationToken cancellation)
     {
-        var line = await _line.TryReadAsync(cancellation).ConfigureAwait(false);
+        var line = await _line.ReadAsync(cancellation).ConfigureAwait(false);
         var through = line.Where(ticket => LockRules.SharedOrExclusive(line, ticket) is null);
         return await ReleaseRequest.WriteAsync(zab, _line, through, cancellation).ConfigureAwait(false);
-    }
-
-    /// <summary>Takes a ticket whose turn it is at once; null if there is none.</summary>
-    public async Task<(string Path, long Token)?> TryTakeAsync(string kind, CancellationToken cancellation)
-    {
-        var (ticket, zxid) = await _line.JoinAsync(kind, [], cancellation).ConfigureAwait(false);
-        try
-        {
-            while (true)
-            {
-                var state = await _line.LookAsync(cancellation).ConfigureAwait(false);
-                if (!state.Has(ticket) || LockRules.SharedOrExclusive(state.Line, ticket) is not null) break;
-                var grant = await GrantAsync(state, ticket, zxid, null, cancellation).ConfigureAwait(false);
-                if (grant.Token is { } token) return (_line.PathOf(ticket), token);
-                if (grant.Before is not null) break;
-            }
-        }
-        catch
-        {
-            _ = _line.LeaveAsync(ticket);
-            throw;
-        }
-        await _line.LeaveAsync(ticket).ConfigureAwait(false);
-        return null;
     }
 
     /// <summary>
@@ -85,12 +61,20 @@ internal sealed class SharedLockLine(ZabClient zab, string path)
     /// <returns>
     /// The token; or who is before this one after all; or neither, if the line has to be looked at anew.
     /// </returns>
-    private async Task<(long? Token, Ticket? Before)> GrantAsync(
-        LineState state, Ticket mine, long zxid, string? basis, CancellationToken cancellation)
+    private async Task<(long? Token, Ticket? Before)> GrantAsync(Turn turn, string? basis, CancellationToken cancellation)
     {
-        var isUpgraded = state.Line.Any(static ticket => ticket.Kind == LockRules.Upgrading);
+        var (mine, zxid, state) = turn;
+        var isUpgraded = state is not null && state.Line.Exists(static ticket => ticket.Kind == LockRules.Upgrading);
         var upgrades = mine.Kind == LockRules.Upgrading;
-        if (!upgrades)
+        if (state is null)
+        {
+            // No upgradeable reader is left before this node, so only an upgrade that is already granted can be in the way.
+            var data = await zab.GetDataAsync(path, false, cancellation).ConfigureAwait(false);
+            if (data.Stat.Version == 0) return (zxid, null);
+            if (Ticket.Parse(NameIn(data)) is { } upgrade && await _line.ExistsAsync(upgrade, cancellation).ConfigureAwait(false))
+                return (null, upgrade);
+        }
+        else if (!upgrades)
         {
             var isUndisturbed = state.Stat.ChildrenZxid == zxid;
             if (isUndisturbed || (!isUpgraded && state.Stat.Version == 0)) return (zxid, null);
@@ -104,8 +88,8 @@ internal sealed class SharedLockLine(ZabClient zab, string path)
             var done = await zab.MultiAsync(
                 [
                     new Check(_line.PathOf(mine)), new Check(basis ?? _line.PathOf(mine)),
-                    new SetData(path, name, isUpgraded ? state.Stat.Version : AnyVersion),
-                ], CancellationToken.None).ConfigureAwait(false);
+                    new SetData(path, name, isUpgraded ? state!.Stat.Version : AnyVersion),
+                ], cancellation).ConfigureAwait(false);
             return (ZabClient.Expect<StatReply>(done[^1], path).Stat.ModifiedZxid, null);
         }
         catch (ZabException e) when (e.Error is ZabError.BadVersion or ZabError.ConnectionLoss)

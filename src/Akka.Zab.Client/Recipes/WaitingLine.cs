@@ -1,228 +1,239 @@
-using System.Globalization;
-
 namespace Akka.Zab.Client.Recipes;
 
-/// <summary>A place in a line: an ephemeral sequential znode.</summary>
-/// <param name="Name">The name of the znode: kind, a unique id, and the place.</param>
-/// <param name="Kind">What it waits for.</param>
-/// <param name="Place">The earlier, the smaller.</param>
-internal sealed record Ticket(string Name, string Kind, int Place)
-{
-    /// <summary>The ticket of that name, or null if it is none.</summary>
-    public static Ticket? Parse(string name)
-    {
-        var dash = name.LastIndexOf('-');
-        // A counter that has run over is negative: then the dash is its sign.
-        if (dash > 0 && name[dash - 1] == '-') dash--;
-        var kind = name.IndexOf('-', StringComparison.Ordinal);
-        return kind > 0 && dash > kind
-            && int.TryParse(
-                name.AsSpan(dash + 1), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var place)
-            ? new Ticket(name, name[..kind], place)
-            : null;
-    }
-}
-
-/// <summary>A line at some time.</summary>
-/// <param name="Line">The tickets, in order of their places.</param>
-/// <param name="Stat">The stat of the znode that they are in.</param>
-internal readonly record struct LineState(IReadOnlyList<Ticket> Line, Stat Stat)
-{
-    /// <summary>Whether a ticket is in it.</summary>
-    public bool Has(Ticket ticket)
-    {
-        foreach (var other in Line)
-            if (other.Name == ticket.Name) return true;
-        return false;
-    }
-}
+/// <summary>The result of a wait that ended with the waiter's turn.</summary>
+/// <param name="Ticket">The waiter's lock node.</param>
+/// <param name="Zxid">The transaction that created it.</param>
+/// <param name="Listing">The listing that showed its turn; null if the <see cref="QueueCache"/> did.</param>
+internal sealed record Turn(Ticket Ticket, long Zxid, LineState? Listing = null);
 
 /// <summary>
-/// A line of clients that wait for their turn. Each watches only the one ticket that it waits for, so when one leaves,
-/// one is woken and not the whole herd.
+/// A wait queue of lock nodes. Each waiter watches only one node that it waits for, so a release wakes one waiter and not the
+/// whole herd.
 /// </summary>
 /// <param name="zab">The client.</param>
-/// <param name="path">The znode that the tickets are in; a container, made when needed.</param>
-internal sealed class WaitingLine(ZabClient zab, string path)
+/// <param name="path">The parent of the nodes; a container, created when needed.</param>
+/// <param name="parse">Recognises the nodes among its children; null for <see cref="Ticket.Parse"/>.</param>
+internal sealed class WaitingLine(ZabClient zab, string path, Func<string, Ticket?>? parse = null)
 {
-    /// <summary>
-    /// Whom a ticket waits for: one of the tickets, which are in order of their places; null for nobody.
-    /// </summary>
-    public delegate Ticket? Rule(IReadOnlyList<Ticket> line, Ticket mine);
+    private readonly ZabClient _zab = zab ?? throw new ArgumentNullException(nameof(zab));
+    private readonly Func<string, Ticket?> _parse = parse ?? Ticket.Parse;
+
+    private enum Outcome
+    {
+        Turn,
+        TimedOut,
+        SortedWrong,
+    }
 
     public string Path => path;
 
-    /// <summary>
-    /// Takes a ticket. Whatever breaks meanwhile, no ticket is left behind that nobody knows of: its name has an id by
-    /// which it is found again.
-    /// </summary>
-    /// <returns>The ticket, and the zxid of the transaction that created it.</returns>
-    public async Task<(Ticket Ticket, long Zxid)> JoinAsync(
-        string kind, byte[] data, CancellationToken cancellation)
+    /// <summary>The lock nodes among these names, in order.</summary>
+    public static List<Ticket> Order(IEnumerable<string> names, Func<string, Ticket?>? parse = null)
     {
-        // Operators want to know who stands there.
-        if (data.Length == 0) data = zab.Signature;
-        // The request is not taken back when the caller stops waiting, so the ticket is, when it comes.
-        var joining = JoinAsync(kind, data);
+        var line = names.Select(parse ?? Ticket.Parse).OfType<Ticket>().ToList();
+        line.Sort(Ticket.BySequence);
+        return line;
+    }
+
+    public string PathOf(Ticket ticket) => Paths.Child(path, ticket.Name);
+
+    /// <summary>Acquires an exclusive lock; null if another client holds it after the timeout.</summary>
+    public async Task<Hold?> HoldAsync(string marker, byte[] data, Deadline deadline) =>
+        await AcquireAsync(LockRules.Exclusive, marker, data, deadline).ConfigureAwait(false) is { } turn
+            ? new Hold(_zab, PathOf(turn.Ticket), turn.Zxid)
+            : null;
+
+    /// <summary>Joins the queue and waits for the turn. No node is left behind unless it returns one.</summary>
+    /// <param name="kind">The kind of the node.</param>
+    /// <param name="marker">The marker for Curator; null for none.</param>
+    /// <param name="data">The node's data; empty for the client's signature.</param>
+    /// <param name="deadline">Ends the wait.</param>
+    /// <returns>Null if another node was still in the way after the timeout.</returns>
+    /// <exception cref="NoNodeException">Somebody has deleted the node.</exception>
+    public async Task<Turn?> AcquireAsync(string kind, string? marker, byte[] data, Deadline deadline)
+    {
+        using var cache = QueueCache.Open(_zab, path, _parse);
+        int? sortKey = null;
+        var mine = await JoinAsync(kind, NodeTags.Lock(marker, sortKey), data, deadline.Token).ConfigureAwait(false);
+        try
+        {
+            while (true)
+            {
+                var (outcome, listing) = await WaitAsync(cache, mine.Ticket, marker is not null, sortKey, deadline).ConfigureAwait(false);
+                if (outcome == Outcome.Turn) return mine with { Listing = listing };
+                var replaced = mine.Ticket;
+                if (outcome == Outcome.SortedWrong)
+                {
+                    // The old node goes afterwards: an empty parent could be deleted, and its counter would start again.
+                    sortKey = unchecked(listing!.Line[^1].Place + 1);
+                    mine = await JoinAsync(kind, NodeTags.Lock(marker, sortKey), data, deadline.Token).ConfigureAwait(false);
+                }
+                await deadline.FinishAsync(LeaveAsync(replaced)).ConfigureAwait(false);
+                if (outcome == Outcome.TimedOut) return null;
+            }
+        }
+        catch
+        {
+            LeaveAsync(mine.Ticket).Forget();
+            throw;
+        }
+    }
+
+    /// <summary>Waits for the turn of a node, which stays in the queue whatever happens. Returns null after the timeout.</summary>
+    public async Task<Turn?> WaitAsync(Turn mine, Deadline deadline)
+    {
+        using var cache = QueueCache.Open(_zab, path, _parse);
+        var (outcome, listing) = await WaitAsync(cache, mine.Ticket, hasMarker: false, null, deadline).ConfigureAwait(false);
+        return outcome == Outcome.Turn ? mine with { Listing = listing } : null;
+    }
+
+    /// <summary>
+    /// Creates a node. After a lost connection it is found again by the id in its name; after a cancellation it is deleted.
+    /// </summary>
+    public async Task<Turn> JoinAsync(string kind, string tag, byte[] data, CancellationToken cancellation, string? id = null)
+    {
+        cancellation.ThrowIfCancellationRequested();
+        // Operators want to know who waits there.
+        var joining = CreateAsync($"{kind}-{id ?? Guid.NewGuid().ToString("N")}-{tag}", data.Length == 0 ? _zab.Signature : data);
         try
         {
             return await joining.WaitAsync(cancellation).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {
-            _ = LeaveLaterAsync(joining);
+            LeaveLaterAsync(joining).Forget();
             throw;
         }
     }
 
-    /// <summary>Takes a ticket whose turn it is at once; null if there is none.</summary>
-    public async Task<(Ticket Ticket, long Zxid)?> TryJoinAsync(
-        string kind, Rule rule, CancellationToken cancellation)
+    /// <summary>Deletes a node.</summary>
+    public Task LeaveAsync(Ticket ticket) => Hold.DeleteAsync(_zab, PathOf(ticket));
+
+    /// <summary>The nodes, in order; none if their parent is missing.</summary>
+    public async Task<List<Ticket>> ReadAsync(CancellationToken cancellation, bool watch = false) =>
+        await _zab.TryReadAsync<ChildrenReply>(new GetChildren(path, watch), cancellation).ConfigureAwait(false) is { } children
+            ? Order(children.Names, _parse)
+            : [];
+
+    /// <summary>Waits until a node is deleted or changed.</summary>
+    /// <returns>The event; <see cref="NodeChange.None"/> if the node is certainly still there after the timeout.</returns>
+    public async Task<NodeChange> WatchAsync(Ticket ticket, Deadline deadline)
     {
-        var (ticket, zxid) = await JoinAsync(kind, [], cancellation).ConfigureAwait(false);
-        try
+        var at = PathOf(ticket);
+        if (!deadline.IsExpired)
         {
-            var line = await ReadAsync(cancellation).ConfigureAwait(false);
-            if (line.Any(other => other.Name == ticket.Name) && rule(line, ticket) is null) return (ticket, zxid);
+            using var listener = _zab.Hub.Listen(at);
+            // Exists would leave a watch on a missing znode forever.
+            if (await _zab.TryReadAsync<DataReply>(new GetData(at, Watch: true), deadline.Token).ConfigureAwait(false) is null)
+                return NodeChange.AlreadyGone;
+            var next = listener.NextAsync(deadline.WaitToken).AsTask();
+            if (await deadline.WithinAsync(next).ConfigureAwait(false))
+                return await next.ConfigureAwait(false) is { Type: WatchEventType.NodeDeleted } ? NodeChange.Deleted : NodeChange.Other;
         }
-        catch
+        // The absence of an event proves nothing: the server may be unreachable, or cut off from its leader.
+        await _zab.SyncAsync(deadline.Token).ConfigureAwait(false);
+        return await ExistsAsync(ticket, deadline.Token).ConfigureAwait(false) ? NodeChange.None : NodeChange.AlreadyGone;
+    }
+
+    private async Task<(Outcome, LineState?)> WaitAsync(QueueCache cache, Ticket mine, bool hasMarker, int? sortKey, Deadline deadline)
+    {
+        cache.Add(mine);
+        for (var mustList = false; ;)
         {
-            _ = LeaveAsync(ticket);
-            throw;
-        }
-        await LeaveAsync(ticket).ConfigureAwait(false);
-        return null;
-    }
-
-    /// <summary>The tickets, in order of their places.</summary>
-    public async Task<IReadOnlyList<Ticket>> ReadAsync(CancellationToken cancellation) =>
-        (await LookAsync(cancellation).ConfigureAwait(false)).Line;
-
-    /// <summary>The tickets, in order of their places; none also when the line itself is gone.</summary>
-    public async Task<IReadOnlyList<Ticket>> TryReadAsync(CancellationToken cancellation)
-    {
-        var reply = await zab.CallAsync(new GetChildren(path), cancellation).ConfigureAwait(false);
-        return reply is ErrorReply { Error: ZabError.NoNode }
-            ? []
-            : Order(ZabClient.Expect<ChildrenReply>(reply, path).Names);
-    }
-
-    /// <summary>The tickets and the stat of the line's znode, of one time.</summary>
-    public async Task<LineState> LookAsync(CancellationToken cancellation)
-    {
-        var children = await zab.GetChildrenAsync(path, false, cancellation).ConfigureAwait(false);
-        return new LineState(Order(children.Names), children.Stat);
-    }
-
-    /// <summary>Gives a ticket back.</summary>
-    public Task LeaveAsync(Ticket ticket) => Hold.DeleteAsync(zab, PathOf(ticket));
-
-    public string PathOf(Ticket ticket) => Paths.Child(path, ticket.Name);
-
-    /// <summary>
-    /// Waits until it is this ticket's turn; if the caller stops waiting, or it fails, the ticket is given back.
-    /// </summary>
-    /// <returns>The line in which it was its turn.</returns>
-    /// <exception cref="ZabException">
-    /// <see cref="ZabError.SessionExpired"/>: the session is over; <see cref="ZabError.NoNode"/>: somebody deleted the
-    /// ticket.
-    /// </exception>
-    public async Task<LineState> WaitAsync(Ticket mine, Rule rule, CancellationToken cancellation)
-    {
-        try
-        {
-            while (true)
+            var wasExpired = deadline.IsExpired;
+            LineState? listing = null;
+            if (mustList || !cache.TryFindBlocker(mine, out var blocker))
             {
-                var state = await LookAsync(cancellation).ConfigureAwait(false);
-                if (!state.Has(mine))
-                    throw ZabException.For(ZabError.NoNode, PathOf(mine));
-                if (rule(state.Line, mine) is { } before)
-                {
-                    await GoneAsync(zab, PathOf(before), cancellation).ConfigureAwait(false);
-                    continue;
-                }
-                await Hold.EnsureAliveAsync(zab, cancellation).ConfigureAwait(false);
-                return state;
+                listing = await cache.ListAsync(deadline.Token).ConfigureAwait(false);
+                if (!listing.Has(mine)) throw Deleted(mine);
+                blocker = LockRules.SharedOrExclusive(listing.Line, mine);
+                if (blocker is not null && wasExpired) return (Outcome.TimedOut, null);
+                if (hasMarker && !NodeTags.IsSortedRight(listing.Line, mine, sortKey)) return (Outcome.SortedWrong, listing);
             }
-        }
-        catch
-        {
-            // Whoever waits no longer must not be waited for.
-            _ = LeaveAsync(mine);
-            throw;
+            if (blocker is null)
+            {
+                if (listing is null && !await ExistsAsync(mine, deadline.Token).ConfigureAwait(false)) throw Deleted(mine);
+                await Hold.EnsureAliveAsync(_zab, deadline.Token).ConfigureAwait(false);
+                return (Outcome.Turn, listing);
+            }
+            var wasListed = listing is not null;
+            // Thousands of waiters must not each keep a listing alive.
+            listing = null;
+            var change = await WatchAsync(blocker, deadline).ConfigureAwait(false);
+            if (change == NodeChange.None) return (Outcome.TimedOut, null);
+            if (change != NodeChange.Other) cache.Remove(blocker);
+            // One stale node in the cache suggests more, and finding them one by one would delay the hand-off.
+            mustList = change == NodeChange.AlreadyGone && !wasListed
+                && !await cache.TryPruneAsync(mine, deadline.Token).ConfigureAwait(false);
         }
     }
 
-    /// <summary>Waits until a znode that will not come again has changed, at once if it is gone.</summary>
-    internal static async Task GoneAsync(ZabClient zab, string at, CancellationToken cancellation)
-    {
-        using var listener = zab.Hub.Listen(at);
-        // Not Exists: of a znode that is gone already that would leave a watch for ever.
-        var reply = await zab.CallAsync(new GetData(at, Watch: true), cancellation).ConfigureAwait(false);
-        if (reply is ErrorReply { Error: not ZabError.NoNode } error) throw error.ToException(at);
-        if (reply is DataReply) await listener.NextAsync(cancellation).ConfigureAwait(false);
-    }
+    /// <summary>The failure of a waiter whose node is gone.</summary>
+    public ZabException Deleted(Ticket mine) =>
+        new NoNodeException(PathOf(mine)).Because("The lock node was deleted while it waited. Nothing was acquired; try again.");
 
-    private async Task<(Ticket, long)> JoinAsync(string kind, byte[] data)
+    /// <summary>True if the node exists.</summary>
+    public async Task<bool> ExistsAsync(Ticket ticket, CancellationToken cancellation) =>
+        await _zab.TryReadAsync<StatReply>(new Exists(PathOf(ticket)), cancellation).ConfigureAwait(false) is not null;
+
+    private async Task<Turn> CreateAsync(string stem, byte[] data)
     {
-        var id = Guid.NewGuid().ToString("N");
         while (true)
         {
-            try
+            // Without an exception for a missing parent, which thousands of waiters may find at once.
+            var create = new Create($"{path}/{stem}", data, Acl.Open, CreateMode.EphemeralSequential);
+            var reply = await _zab.CallAsync(create, CancellationToken.None).ConfigureAwait(false);
+            if (reply is ErrorReply { Error: ZabError.NoNode })
             {
-                var created = await zab.CreateAsync(
-                    $"{path}/{kind}-{id}-", data, CreateMode.EphemeralSequential).ConfigureAwait(false);
-                return (Ticket.Parse(created.Path[(path.Length + 1)..])!, created.Stat.CreatedZxid);
+                await _zab.CreatePathAsync(path, CreateMode.Container).ConfigureAwait(false);
             }
-            catch (ZabException e) when (e.Error == ZabError.NoNode)
+            else if (reply is not ErrorReply { Error: ZabError.ConnectionLoss })
             {
-                await zab.CreatePathAsync(path, CreateMode.Container).ConfigureAwait(false);
+                var created = ZabClient.Expect<CreatedReply>(reply, create.Path);
+                return new Turn(_parse(created.Path[(path.Length + 1)..])!, created.Stat.CreatedZxid);
             }
-            catch (ZabException e) when (e.Error == ZabError.ConnectionLoss)
+            else if (await FindAsync(stem).ConfigureAwait(false) is { } found)
             {
-                if (await FindAsync(id).ConfigureAwait(false) is { } found) return found;
+                return found;
             }
         }
     }
 
-    private async Task<(Ticket, long)?> FindAsync(string id)
+    private async Task<Turn?> FindAsync(string stem)
     {
+        using var cache = QueueCache.Open(_zab, path, _parse);
         // The next server may be behind the one that took the request.
-        await zab.SyncAsync().ConfigureAwait(false);
+        await _zab.SyncAsync().ConfigureAwait(false);
         try
         {
-            foreach (var ticket in await ReadAsync(default).ConfigureAwait(false))
-            {
-                if (ticket.Name.Contains(id, StringComparison.Ordinal)
-                    && await zab.ExistsAsync(PathOf(ticket)).ConfigureAwait(false) is { } stat)
-                    return (ticket, stat.CreatedZxid);
-            }
+            var listing = await cache.ListAsync(CancellationToken.None).ConfigureAwait(false);
+            return listing.Line.Find(ticket => ticket.Name.StartsWith(stem, StringComparison.Ordinal)) is { } mine
+                && await _zab.ExistsAsync(PathOf(mine)).ConfigureAwait(false) is { } stat
+                ? new Turn(mine, stat.CreatedZxid)
+                : null;
         }
-        catch (ZabException e) when (e.Error == ZabError.NoNode)
+        catch (NoNodeException)
         {
-            // Not even the line is there.
-        }
-        return null;
-    }
-
-    private async Task LeaveLaterAsync(Task<(Ticket Ticket, long)> joining)
-    {
-        try
-        {
-            await LeaveAsync((await joining.ConfigureAwait(false)).Ticket).ConfigureAwait(false);
-        }
-        catch (ZabException)
-        {
-            // The session is over, and the ticket with it.
+            return null;
         }
     }
 
-    /// <summary>The tickets among these names, in order of their places.</summary>
-    internal static IReadOnlyList<Ticket> Order(IEnumerable<string> names)
-    {
-        var line = names.Select(Ticket.Parse).OfType<Ticket>().ToList();
-        // The counter may have run over between two of them: then the difference says which is earlier.
-        line.Sort(static (a, b) => unchecked(a.Place - b.Place));
-        return line;
-    }
+    private async Task LeaveLaterAsync(Task<Turn> joining) =>
+        await LeaveAsync((await joining.ConfigureAwait(false)).Ticket).ConfigureAwait(false);
+}
+
+/// <summary>What happened to a watched lock node.</summary>
+internal enum NodeChange
+{
+    /// <summary>Nothing, until the timeout.</summary>
+    None,
+
+    /// <summary>It was gone before it could be watched.</summary>
+    AlreadyGone,
+
+    /// <summary>It was deleted while it was watched.</summary>
+    Deleted,
+
+    /// <summary>Its data has changed, or the session has ended.</summary>
+    Other,
 }

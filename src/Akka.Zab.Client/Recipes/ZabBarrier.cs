@@ -6,7 +6,7 @@ namespace Akka.Zab.Client.Recipes;
 /// <exception cref="ArgumentException">The path is not absolute, or the root.</exception>
 public sealed class ZabBarrier(ZabClient zab, string path)
 {
-    private readonly string _path = Paths.Check(path);
+    private readonly string _path = Paths.Check(zab, path);
 
     /// <summary>Closes it; it stays closed when this client goes. Closed already is no error.</summary>
     /// <param name="cancellation">Stops the waiting.</param>

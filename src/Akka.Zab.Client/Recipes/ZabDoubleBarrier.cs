@@ -33,7 +33,7 @@ public sealed class ZabDoubleBarrier
         ArgumentOutOfRangeException.ThrowIfLessThan(parties, 1);
         if (name is not null) Paths.CheckName(name);
         _zab = zab;
-        _inside = new WaitingLine(zab, Paths.Check(path) + "/inside");
+        _inside = new WaitingLine(zab, Paths.Check(path) + "/inside", Ticket.ParseOwn);
         _ready = path + "/ready";
         _parties = parties;
         // What a ticket is for ends with the first dash.
@@ -59,7 +59,7 @@ public sealed class ZabDoubleBarrier
         cancellation.ThrowIfCancellationRequested();
         using var listener = _zab.Hub.Listen(_ready);
         // Not cancelled: a ticket that nobody waits for would be counted all the same.
-        var (mine, _) = await _inside.JoinAsync(_kind, [], default).ConfigureAwait(false);
+        var (mine, _, _) = await _inside.JoinAsync(_kind, "", [], default).ConfigureAwait(false);
         _mine = mine;
         try
         {
@@ -84,7 +84,7 @@ public sealed class ZabDoubleBarrier
         catch (ZabException)
         {
             // Whoever does not begin must not be waited for.
-            _ = _inside.LeaveAsync(mine);
+            _inside.LeaveAsync(mine).Forget();
             _mine = null;
             throw;
         }
@@ -100,15 +100,17 @@ public sealed class ZabDoubleBarrier
     {
         var mine = _mine ?? throw new InvalidOperationException("This party has not entered the barrier.");
         _mine = null;
-        await _inside.LeaveAsync(mine).ConfigureAwait(false);
+        var leaving = _inside.LeaveAsync(mine);
+        leaving.Forget();
+        await leaving.WaitAsync(cancellation).ConfigureAwait(false);
         while (true)
         {
             // Who was counted was there before the door opened, and so is in everything that is read after it.
-            var line = await _inside.TryReadAsync(cancellation).ConfigureAwait(false);
+            var line = await _inside.ReadAsync(cancellation).ConfigureAwait(false);
             if (line.Count == 0) return;
             // Any one that is left will do: when it has gone, look again. Not all the same one, so that few are woken.
             var other = line[(int)((uint)(mine.Place * 0x9E3779B1L) % (uint)line.Count)];
-            await WaitingLine.GoneAsync(_zab, _inside.PathOf(other), cancellation).ConfigureAwait(false);
+            await _inside.WatchAsync(other, new Deadline(cancellation)).ConfigureAwait(false);
         }
     }
 

@@ -20,6 +20,7 @@ public sealed record Candidate(string Id, long FencingToken);
 public sealed class ZabElection(ZabClient zab, string path, string id)
 {
     private readonly WaitingLine _line = new(zab, Paths.Check(path));
+    private readonly byte[] _id = Encoding.UTF8.GetBytes(id ?? throw new ArgumentNullException(nameof(id)));
 
     /// <summary>Stands until it leads. Dispose of the result to step down.</summary>
     /// <param name="cancellation">Withdraws.</param>
@@ -33,13 +34,7 @@ public sealed class ZabElection(ZabClient zab, string path, string id)
         MeasuredHold.WaitAsync(
             zab, "election", path, this, static (election, cancelled) => election.StandAsync(cancelled), cancellation);
 
-    private async Task<Hold> StandAsync(CancellationToken cancellation)
-    {
-        var (ticket, zxid) = await _line
-            .JoinAsync(LockRules.Exclusive, Encoding.UTF8.GetBytes(id), cancellation).ConfigureAwait(false);
-        await _line.WaitAsync(ticket, LockRules.First, cancellation).ConfigureAwait(false);
-        return new Hold(zab, _line.PathOf(ticket), zxid);
-    }
+    private Task<Hold> StandAsync(CancellationToken cancellation) => _line.HoldAsync(NodeTags.Latch, _id, new Deadline(cancellation))!;
 
     /// <summary>
     /// Runs something whenever this client leads, again and again, until it is cancelled. When the lead is lost, what
@@ -78,7 +73,11 @@ public sealed class ZabElection(ZabClient zab, string path, string id)
         while (true)
         {
             await using var lead = await stand(cancellation).ConfigureAwait(false);
-            using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, lead.Lost);
+            // The source is not disposed of, because the loss may cancel it at any time.
+            var stop = new CancellationTokenSource();
+            (lead as Hold)?.CancelWhenLost(stop);
+            using var lost = lead is Hold ? default : lead.Lost.Register(stop.Cancel);
+            using var cancelled = cancellation.Register(stop.Cancel);
             try
             {
                 await work(lead, stop.Token).ConfigureAwait(false);
@@ -98,7 +97,7 @@ public sealed class ZabElection(ZabClient zab, string path, string id)
     /// <exception cref="NoAuthException">The ACLs do not let this client read who stands.</exception>
     public async Task<Candidate?> GetLeaderAsync(CancellationToken cancellation = default)
     {
-        foreach (var ticket in await _line.TryReadAsync(cancellation).ConfigureAwait(false))
+        foreach (var ticket in await _line.ReadAsync(cancellation).ConfigureAwait(false))
             if (await ReadAsync(ticket, watch: false, cancellation).ConfigureAwait(false) is { } leader) return leader;
         return null;
     }
@@ -110,7 +109,7 @@ public sealed class ZabElection(ZabClient zab, string path, string id)
     public async Task<IReadOnlyList<Candidate>> GetCandidatesAsync(CancellationToken cancellation = default)
     {
         var candidates = new List<Candidate>();
-        foreach (var ticket in await _line.TryReadAsync(cancellation).ConfigureAwait(false))
+        foreach (var ticket in await _line.ReadAsync(cancellation).ConfigureAwait(false))
             if (await ReadAsync(ticket, watch: false, cancellation).ConfigureAwait(false) is { } candidate)
                 candidates.Add(candidate);
         return candidates;
@@ -130,7 +129,7 @@ public sealed class ZabElection(ZabClient zab, string path, string id)
         (bool Told, Candidate? Leader) last = default;
         while (true)
         {
-            var line = await _line.TryReadAsync(cancellation).ConfigureAwait(false);
+            var line = await _line.ReadAsync(cancellation).ConfigureAwait(false);
             // While somebody leads, a newcomer stands behind him: nobody but him has to be watched.
             using var listener = zab.Hub.Listen(line.Count > 0 ? _line.PathOf(line[0]) : path);
             Candidate? leader = null;

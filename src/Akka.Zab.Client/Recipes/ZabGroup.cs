@@ -15,7 +15,7 @@ public sealed record GroupMember(string Name, byte[] Data, long FencingToken);
 /// <exception cref="ArgumentException">The path is not absolute, or the root.</exception>
 public sealed class ZabGroup(ZabClient zab, string path)
 {
-    private readonly string _path = Paths.Check(path);
+    private readonly string _path = Paths.Check(zab, path);
 
     /// <summary>Joins. Dispose of the result to leave.</summary>
     /// <param name="name">The member's name: one component of a path.</param>

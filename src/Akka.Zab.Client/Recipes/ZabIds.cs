@@ -15,7 +15,7 @@ namespace Akka.Zab.Client.Recipes;
 /// <exception cref="ArgumentException">The path is not absolute, or the root.</exception>
 public sealed class ZabIds(ZabClient zab, string path)
 {
-    private readonly string _path = Paths.Check(path);
+    private readonly string _path = Paths.Check(zab, path);
 
     /// <summary>The next number. A lost connection costs at most a number that nobody gets.</summary>
     /// <param name="cancellation">Stops the waiting.</param>

@@ -10,6 +10,8 @@ namespace Akka.Zab.Client.Recipes;
 /// </remarks>
 public sealed class ZabMultiLock
 {
+    private readonly ZabClient _zab;
+    private readonly string _paths;
     private readonly List<ZabMutex> _locks;
     private readonly TimeProvider _time;
 
@@ -22,8 +24,10 @@ public sealed class ZabMultiLock
         ArgumentNullException.ThrowIfNull(zab);
         ArgumentNullException.ThrowIfNull(paths);
         _time = time ?? TimeProvider.System;
-        _locks = [.. paths.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)
-            .Select(path => new ZabMutex(zab, path, time: _time))];
+        var ordered = paths.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal).ToList();
+        _zab = zab;
+        _paths = string.Join(", ", ordered);
+        _locks = ordered.ConvertAll(path => new ZabMutex(zab, path, time: _time));
         if (_locks.Count == 0) throw new ArgumentException("At least one lock is needed.", nameof(paths));
     }
 
@@ -35,30 +39,29 @@ public sealed class ZabMultiLock
     /// <exception cref="SessionExpiredException">The session is over; nothing is held.</exception>
     /// <exception cref="NoNodeException">Somebody has deleted a place in a line, or one of the locks was lost.</exception>
     /// <exception cref="NoAuthException">The ACLs do not let this client stand in a line.</exception>
-    public async Task<MultiHold> AcquireAsync(CancellationToken cancellation = default) =>
-        (await TakeAsync(async one => await one.AcquireAsync(cancellation).ConfigureAwait(false)).ConfigureAwait(false))!;
+    public Task<MultiHold> AcquireAsync(CancellationToken cancellation = default) =>
+        TryAcquireAsync(Timeout.InfiniteTimeSpan, cancellation)!;
 
     /// <summary>Takes all of them if that is possible within a time.</summary>
-    /// <param name="patience">How long to wait, for all together; zero to take them only if nobody has one.</param>
+    /// <param name="patience">
+    /// How long to wait for other holders, in all: zero for not at all, <see cref="Timeout.InfiniteTimeSpan"/> or
+    /// <see cref="TimeSpan.MaxValue"/> for ever. What is free is granted however short it is.
+    /// </param>
     /// <param name="cancellation">Stops waiting, and lets go of those that it has.</param>
     /// <returns>All of them, or null if somebody else has one.</returns>
     /// <remarks>
     /// A lost connection is no failure: it finds out over the next one where it stands in the lines.
     /// </remarks>
+    /// <exception cref="OperationTimeoutException">
+    /// No server was reachable when the timeout ended, so the holder is unknown; nothing is held.
+    /// </exception>
     /// <exception cref="SessionExpiredException">The session is over; nothing is held.</exception>
     /// <exception cref="NoNodeException">Somebody has deleted a place in a line, or one of the locks was lost.</exception>
     /// <exception cref="NoAuthException">The ACLs do not let this client stand in a line.</exception>
-    public Task<MultiHold?> TryAcquireAsync(TimeSpan patience, CancellationToken cancellation = default)
-    {
-        var began = _time.GetTimestamp();
-        return TakeAsync(one =>
-        {
-            var left = patience - _time.GetElapsedTime(began);
-            return one.TryAcquireAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, cancellation);
-        });
-    }
+    public Task<MultiHold?> TryAcquireAsync(TimeSpan patience, CancellationToken cancellation = default) =>
+        Deadline.RunAsync(_zab, _paths, patience, _time, TakeAsync, cancellation);
 
-    private async Task<MultiHold?> TakeAsync(Func<ZabMutex, Task<Hold?>> take)
+    private async Task<MultiHold?> TakeAsync(Deadline deadline)
     {
         var holds = new List<Hold>(_locks.Count);
         var isComplete = false;
@@ -66,17 +69,18 @@ public sealed class ZabMultiLock
         {
             foreach (var one in _locks)
             {
-                if (await take(one).ConfigureAwait(false) is not { } hold) return null;
+                if (await one.TakeAsync(deadline).ConfigureAwait(false) is not { } hold) return null;
                 holds.Add(hold);
             }
             // While it waited for the later ones it may have lost an earlier one.
-            if (holds.Find(static hold => !hold.IsHeld) is { } lost) throw ZabException.For(ZabError.NoNode, lost.Path);
+            if (holds.Find(static hold => !hold.IsHeld) is { } lost)
+                throw new NoNodeException(lost.Path).Because("The lock was lost while the others were acquired. Nothing is held; try again.");
             isComplete = true;
             return new MultiHold(holds);
         }
         finally
         {
-            if (!isComplete) await MultiHold.ReleaseAsync(holds).ConfigureAwait(false);
+            if (!isComplete) await deadline.FinishAsync(MultiHold.ReleaseAsync(holds)).ConfigureAwait(false);
         }
     }
 }
@@ -84,13 +88,12 @@ public sealed class ZabMultiLock
 /// <summary>Several locks that are held together.</summary>
 public sealed class MultiHold : IAsyncDisposable
 {
-    private readonly CancellationTokenSource _lost;
-
     internal MultiHold(IReadOnlyList<Hold> holds)
     {
         Holds = holds;
-        _lost = CancellationTokenSource.CreateLinkedTokenSource([.. holds.Select(static hold => hold.Lost)]);
-        Lost = _lost.Token;
+        var lost = new CancellationTokenSource();
+        foreach (var hold in holds) hold.CancelWhenLost(lost);
+        Lost = lost.Token;
     }
 
     /// <summary>The locks, in the order of their paths; each has its own fencing token.</summary>
@@ -106,11 +109,7 @@ public sealed class MultiHold : IAsyncDisposable
     /// <exception cref="NoAuthException">
     /// The ACLs do not let this client delete what stands for one of them: it is held until the session ends.
     /// </exception>
-    public async ValueTask DisposeAsync()
-    {
-        _lost.Dispose();
-        await ReleaseAsync(Holds).ConfigureAwait(false);
-    }
+    public ValueTask DisposeAsync() => new(ReleaseAsync(Holds));
 
     /// <summary>Lets go of each, whatever becomes of the others.</summary>
     internal static Task ReleaseAsync(IEnumerable<Hold> holds) =>

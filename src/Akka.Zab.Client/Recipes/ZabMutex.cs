@@ -15,7 +15,7 @@ public sealed class ZabMutex
     private readonly ZabClient _zab;
     private readonly WaitingLine _line;
     private readonly TimeProvider _time;
-    private readonly AsyncLocal<Reentry?>? _inside;
+    private readonly Reentry? _reentry;
 
     /// <param name="zab">The client. Its session holds the lock.</param>
     /// <param name="path">
@@ -24,6 +24,7 @@ public sealed class ZabMutex
     /// </param>
     /// <param name="reentrant">
     /// Whether an asynchronous flow that holds it gets it again at once; it is free when every hold is disposed of.
+    /// Parallel child tasks of the holder take turns. A hold that an <c>async</c> method returns needs <see cref="Adopt"/>.
     /// </param>
     /// <param name="time">The clock; null for the system's.</param>
     /// <exception cref="ArgumentException">The path is not absolute, or the root.</exception>
@@ -33,7 +34,7 @@ public sealed class ZabMutex
         _zab = zab;
         _line = new WaitingLine(zab, Paths.Check(path));
         _time = time ?? TimeProvider.System;
-        _inside = reentrant ? new AsyncLocal<Reentry?>() : null;
+        _reentry = reentrant ? new Reentry(zab) : null;
     }
 
     /// <summary>Waits for the lock.</summary>
@@ -44,33 +45,43 @@ public sealed class ZabMutex
     /// <exception cref="SessionExpiredException">The session is over, and the place in the line with it.</exception>
     /// <exception cref="NoNodeException">Somebody has deleted the place in the line.</exception>
     /// <exception cref="NoAuthException">The ACLs do not let this client stand in the line.</exception>
-    public Task<Hold> AcquireAsync(CancellationToken cancellation = default)
-    {
-        if (_inside is null) return AcquireNewAsync(cancellation);
-        // Not in an asynchronous method: what is noted there is not seen by the caller.
-        if (_inside.Value is { } inside && inside.TryEnter()) return inside.AgainAsync(_zab);
-        var entry = new Reentry();
-        _inside.Value = entry;
-        return entry.FirstAsync(AcquireNewAsync(cancellation), _zab);
-    }
+    public Task<Hold> AcquireAsync(CancellationToken cancellation = default) =>
+        TryAcquireAsync(Timeout.InfiniteTimeSpan, cancellation)!;
 
     /// <summary>Takes the lock if that is possible within a time.</summary>
-    /// <param name="patience">How long to wait; zero to take it only if nobody has it.</param>
+    /// <param name="patience">
+    /// How long to wait for other holders: zero for not at all, <see cref="Timeout.InfiniteTimeSpan"/> or
+    /// <see cref="TimeSpan.MaxValue"/> for ever. What is free is granted however short it is.
+    /// </param>
     /// <param name="cancellation">Leaves the line.</param>
     /// <returns>The hold, or null if somebody else has it.</returns>
     /// <remarks>
     /// A lost connection is no failure: it finds out over the next one whether it stands in the line.
     /// </remarks>
+    /// <exception cref="OperationTimeoutException">
+    /// No server was reachable when the timeout ended, so the holder is unknown; nothing is held.
+    /// </exception>
     /// <exception cref="SessionExpiredException">The session is over; nothing is held.</exception>
     /// <exception cref="NoNodeException">Somebody has deleted the place in the line.</exception>
     /// <exception cref="NoAuthException">The ACLs do not let this client stand in the line.</exception>
-    public Task<Hold?> TryAcquireAsync(TimeSpan patience, CancellationToken cancellation = default)
+    public Task<Hold?> TryAcquireAsync(TimeSpan patience, CancellationToken cancellation = default) =>
+        Deadline.RunAsync(_zab, _line.Path, patience, _time, _reentry?.Begin(TakeAsync) ?? TakeAsync, cancellation);
+
+    /// <summary>Makes the calling flow the owner of a hold of this re-entrant mutex, so that it can acquire it again.</summary>
+    /// <param name="hold">A hold that was acquired elsewhere, such as in an <c>async</c> helper method.</param>
+    /// <returns>The same hold.</returns>
+    /// <remarks>
+    /// .NET passes a flow's state down to the methods that it calls, but never up to its caller. Without this call, the
+    /// caller of a helper cannot be told from an unrelated task, and waits for the helper's hold like one.
+    /// </remarks>
+    /// <exception cref="ArgumentException">This object did not return the hold, or is not re-entrant.</exception>
+    public Hold Adopt(Hold hold)
     {
-        if (_inside is null) return TryAcquireNewAsync(patience, cancellation);
-        if (_inside.Value is { } inside && inside.TryEnter()) return inside.TryAgainAsync(_zab);
-        var entry = new Reentry();
-        _inside.Value = entry;
-        return entry.TryFirstAsync(TryAcquireNewAsync(patience, cancellation), _zab);
+        ArgumentNullException.ThrowIfNull(hold);
+        return _reentry?.TryAdopt(hold) == true
+            ? hold
+            : throw new ArgumentException(
+                $"{hold.Path} cannot be adopted: acquire it from this ZabMutex object, created with reentrant: true.", nameof(hold));
     }
 
     /// <summary>
@@ -83,81 +94,13 @@ public sealed class ZabMutex
     /// <exception cref="NoAuthException">The ACLs do not let this client ask.</exception>
     public async Task<bool> RequestReleaseAsync(CancellationToken cancellation = default)
     {
-        var line = await _line.TryReadAsync(cancellation).ConfigureAwait(false);
+        var line = await _line.ReadAsync(cancellation).ConfigureAwait(false);
         return await ReleaseRequest.WriteAsync(_zab, _line, line.Take(1), cancellation).ConfigureAwait(false);
     }
 
-    private Task<Hold?> TryAcquireNewAsync(TimeSpan patience, CancellationToken cancellation) =>
-        patience > TimeSpan.Zero
-            ? Patience.WithinAsync(AcquireNewAsync, patience, _time, cancellation)
-            : TryAcquireNowAsync(cancellation);
-
-    private Task<Hold?> TryAcquireNowAsync(CancellationToken cancellation) =>
+    /// <summary>Acquires the lock from the servers; null if another client holds it after the timeout.</summary>
+    internal Task<Hold?> TakeAsync(Deadline deadline) =>
         MeasuredHold.WaitAsync(
-            _zab, "mutex", _line.Path, this, static (mutex, cancelled) => mutex.TryTakeAsync(cancelled), cancellation);
-
-    private Task<Hold> AcquireNewAsync(CancellationToken cancellation) =>
-        MeasuredHold.WaitAsync(
-            _zab, "mutex", _line.Path, this, static (mutex, cancelled) => mutex.TakeAsync(cancelled), cancellation);
-
-    private async Task<Hold?> TryTakeAsync(CancellationToken cancellation)
-    {
-        var taken = await _line.TryJoinAsync(LockRules.Exclusive, LockRules.First, cancellation).ConfigureAwait(false);
-        return taken is var (ticket, zxid) ? new Hold(_zab, _line.PathOf(ticket), zxid) : null;
-    }
-
-    private async Task<Hold> TakeAsync(CancellationToken cancellation)
-    {
-        var (ticket, zxid) = await _line.JoinAsync(LockRules.Exclusive, [], cancellation).ConfigureAwait(false);
-        await _line.WaitAsync(ticket, LockRules.First, cancellation).ConfigureAwait(false);
-        return new Hold(_zab, _line.PathOf(ticket), zxid);
-    }
-
-    /// <summary>The holds of one asynchronous flow.</summary>
-    private sealed class Reentry
-    {
-        private Hold? _outer;
-        private int _depth = 1;
-
-        public bool TryEnter()
-        {
-            lock (this)
-            {
-                if (_depth == 0 || _outer is not { IsHeld: true }) return false;
-                _depth++;
-                return true;
-            }
-        }
-
-        public async Task<Hold> FirstAsync(Task<Hold> acquiring, ZabClient zab)
-        {
-            _outer = await acquiring.ConfigureAwait(false);
-            return new InnerHold(zab, _outer, LeaveAsync);
-        }
-
-        public async Task<Hold?> TryFirstAsync(Task<Hold?> acquiring, ZabClient zab)
-        {
-            _outer = await acquiring.ConfigureAwait(false);
-            return _outer is null ? null : new InnerHold(zab, _outer, LeaveAsync);
-        }
-
-        public Task<Hold> AgainAsync(ZabClient zab) =>
-            Task.FromResult<Hold>(new InnerHold(zab, _outer!, LeaveAsync));
-
-        public Task<Hold?> TryAgainAsync(ZabClient zab) =>
-            Task.FromResult<Hold?>(new InnerHold(zab, _outer!, LeaveAsync));
-
-        private Task LeaveAsync()
-        {
-            lock (this)
-                if (--_depth > 0) return Task.CompletedTask;
-            return _outer!.DisposeAsync().AsTask();
-        }
-    }
-
-    private sealed class InnerHold(ZabClient zab, Hold outer, Func<Task> leave)
-        : Hold(zab, outer.Path, outer.FencingToken)
-    {
-        private protected override Task ReleaseAsync() => leave();
-    }
+            _zab, "mutex", _line.Path, (Line: _line, Deadline: deadline),
+            static (attempt, _) => attempt.Line.HoldAsync(NodeTags.Writer, [], attempt.Deadline), deadline.Token);
 }

@@ -28,9 +28,9 @@ public sealed record NameOwner(string Name, string Owner, bool IsKept, long Fenc
 /// <exception cref="ArgumentException">The path is not absolute, or the root.</exception>
 public sealed class ZabNames(ZabClient zab, string path, string owner)
 {
-    private readonly string _names = Paths.Check(path) + "/names";
+    private readonly string _names = Paths.Check(zab, path) + "/names";
     private readonly string _numbers = path + "/numbers";
-    private readonly byte[] _owner = Encoding.UTF8.GetBytes(owner);
+    private readonly byte[] _owner = Encoding.UTF8.GetBytes(owner ?? throw new ArgumentNullException(nameof(owner)));
 
     /// <summary>Claims a name. Dispose of the result to give it back.</summary>
     /// <param name="name">The name: one component of a path.</param>

@@ -84,8 +84,12 @@ public sealed class ZabPresence : IAsyncDisposable
     /// <exception cref="ConnectionLossException">The data may have been changed: call it again.</exception>
     /// <exception cref="ZabException">The servers refuse it; the data stays as it was.</exception>
     /// <exception cref="ObjectDisposedException">This has been disposed of.</exception>
-    public Task SetDataAsync(byte[]? data, CancellationToken cancellation = default) =>
-        SetInTurnAsync([.. data ?? []]).WaitAsync(cancellation);
+    public Task SetDataAsync(byte[]? data, CancellationToken cancellation = default)
+    {
+        var setting = SetInTurnAsync([.. data ?? []]);
+        setting.Forget();
+        return setting.WaitAsync(cancellation);
+    }
 
     /// <summary>Deletes the znode, for good.</summary>
     /// <remarks>

@@ -50,7 +50,7 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
         ArgumentNullException.ThrowIfNull(data);
         ArgumentOutOfRangeException.ThrowIfNegative(priority);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(priority, MaxPriority);
-        var due = delay > TimeSpan.Zero ? (_time.GetUtcNow() + delay).ToUnixTimeMilliseconds() : 0;
+        var due = delay > TimeSpan.Zero ? _time.GetUtcNow().ToUnixTimeMilliseconds() + (long)Math.Ceiling(delay.TotalMilliseconds) : 0;
         var id = Guid.NewGuid().ToString("N");
         // By itself the item would not tell, after a lost connection, that it was added: it may be done with by then.
         var receipt = Paths.Child(_sent, id);
@@ -77,7 +77,7 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
                 if (await zab.ExistsAsync(receipt, false, cancellation).ConfigureAwait(false) is not null) break;
             }
         }
-        _ = Hold.DeleteAsync(zab, receipt);
+        Hold.DeleteAsync(zab, receipt).Forget();
     }
 
     /// <summary>Waits for an item and takes it.</summary>
@@ -91,7 +91,20 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
     public async Task<QueueItem> TakeAsync(CancellationToken cancellation = default)
     {
         // One taker at a time looks, so one is woken when something comes.
-        await using var turn = await _takers.AcquireAsync(cancellation).ConfigureAwait(false);
+        var turn = await _takers.AcquireAsync(cancellation).ConfigureAwait(false);
+        try
+        {
+            return await TakeNextAsync(cancellation).ConfigureAwait(false);
+        }
+        finally
+        {
+            // During an outage the release must delay neither a cancellation nor an item that is already claimed.
+            turn.DisposeAsync().AsTask().Forget();
+        }
+    }
+
+    private async Task<QueueItem> TakeNextAsync(CancellationToken cancellation)
+    {
         await zab.CreatePathAsync(_items, CreateMode.Persistent, cancellation).ConfigureAwait(false);
         await zab.CreatePathAsync(_claims, CreateMode.Persistent, cancellation).ConfigureAwait(false);
         using var items = zab.Hub.Listen(_items);
@@ -121,7 +134,7 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
     /// <exception cref="SessionExpiredException">The session is over.</exception>
     /// <exception cref="NoAuthException">The ACLs do not let this client read it.</exception>
     public async Task<int> CountAsync(CancellationToken cancellation = default) =>
-        await zab.ExistsAsync(_items, false, cancellation).ConfigureAwait(false) is { } stat ? stat.ChildCount : 0;
+        (await zab.TryReadAsync<ChildrenReply>(new GetChildren(_items), cancellation).ConfigureAwait(false))?.Names.Count(IsItem) ?? 0;
 
     private async Task<QueueItem?> ClaimAsync(string name)
     {
@@ -164,7 +177,7 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
     private async Task<HashSet<string>> NamesAsync(string at, CancellationToken cancellation)
     {
         var reply = await zab.CallAsync(new GetChildren(at, Watch: true), cancellation).ConfigureAwait(false);
-        return [.. ZabClient.Expect<ChildrenReply>(reply, at).Names];
+        return [.. ZabClient.Expect<ChildrenReply>(reply, at).Names.Where(IsItem)];
     }
 
     private async Task ChangeAsync(
@@ -183,6 +196,11 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
             // Something is due.
         }
     }
+
+    /// <summary>True for <c>PRIORITY-DUE-ID-SEQUENCE</c>; other children are not items.</summary>
+    private static bool IsItem(string name) =>
+        name.Length >= 63 && name[3] == '-' && name[19] == '-' && name[52] == '-'
+        && !name.AsSpan(0, 3).ContainsAnyExceptInRange('0', '9') && !name.AsSpan(4, 15).ContainsAnyExceptInRange('0', '9');
 
     private static long DueOf(string name) =>
         name.Split('-') is [_, var due, ..]

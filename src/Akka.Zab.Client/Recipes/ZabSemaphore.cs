@@ -11,14 +11,14 @@ namespace Akka.Zab.Client.Recipes;
 /// A znode for this semaphore alone; created when missing, gone some time after its last use.
 /// </param>
 /// <param name="permits">
-/// How many permits there are; at least 1, and the same for all who use it: each client goes by its own number.
+/// How many permits there are; at least 1, and the same for all who use it. It can change only while no permit is held.
 /// </param>
 /// <param name="time">The clock; null for the system's.</param>
 /// <exception cref="ArgumentException">The path is not absolute, or the root; there is no permit.</exception>
 public sealed class ZabSemaphore(ZabClient zab, string path, int permits, TimeProvider? time = null)
 {
-    private readonly WaitingLine _waiting = new(zab, Paths.Check(path) + "/waiting");
-    private readonly WaitingLine _given = new(zab, path + "/given");
+    private readonly WaitingLine _waiting = new(zab, Paths.Check(path) + "/waiting", Ticket.ParseOwn);
+    private readonly WaitingLine _given = new(zab, path + "/given", Ticket.ParseOwn);
     private readonly int _permits = permits > 0
         ? permits
         : throw new ArgumentOutOfRangeException(nameof(permits), permits, "There must be at least one permit.");
@@ -32,90 +32,117 @@ public sealed class ZabSemaphore(ZabClient zab, string path, int permits, TimePr
     /// <exception cref="SessionExpiredException">The session is over, and the place in the line with it.</exception>
     /// <exception cref="NoNodeException">Somebody has deleted the place in the line.</exception>
     /// <exception cref="NoAuthException">The ACLs do not let this client stand in the line.</exception>
+    /// <exception cref="InvalidOperationException">The holders use another number of permits.</exception>
     public Task<Hold> AcquireAsync(CancellationToken cancellation = default) =>
-        MeasuredHold.WaitAsync(
-            zab, "semaphore", path, this, static (semaphore, cancelled) => semaphore.TakeAsync(cancelled),
-            cancellation);
-
-    private async Task<Hold> TakeAsync(CancellationToken cancellation)
-    {
-        var (turn, _) = await _waiting.JoinAsync(LockRules.Exclusive, [], cancellation).ConfigureAwait(false);
-        try
-        {
-            await _waiting.WaitAsync(turn, LockRules.First, cancellation).ConfigureAwait(false);
-            var (permit, zxid) = await _given.JoinAsync(LockRules.Shared, [], cancellation).ConfigureAwait(false);
-            try
-            {
-                await FreeAsync(cancellation).ConfigureAwait(false);
-                await Hold.EnsureAliveAsync(zab, cancellation).ConfigureAwait(false);
-                return new Hold(zab, _given.PathOf(permit), zxid);
-            }
-            catch
-            {
-                _ = _given.LeaveAsync(permit);
-                throw;
-            }
-        }
-        finally
-        {
-            // Nobody has to wait for that: with the connection broken it may take long.
-            _ = _waiting.LeaveAsync(turn);
-        }
-    }
+        TryAcquireAsync(Timeout.InfiniteTimeSpan, cancellation)!;
 
     /// <summary>Takes a permit if that is possible within a time.</summary>
-    /// <param name="patience">How long to wait; zero to take it only if it is to be had at once.</param>
+    /// <param name="patience">
+    /// How long to wait for other holders: zero for not at all, <see cref="Timeout.InfiniteTimeSpan"/> or
+    /// <see cref="TimeSpan.MaxValue"/> for ever. What is free is granted however short it is.
+    /// </param>
     /// <param name="cancellation">Leaves the line.</param>
     /// <returns>The hold, or null if others are in the way.</returns>
     /// <remarks>
     /// A lost connection is no failure: it finds out over the next one whether it stands in the line.
     /// </remarks>
+    /// <exception cref="OperationTimeoutException">
+    /// No server was reachable when the timeout ended, so the holder is unknown; nothing is held.
+    /// </exception>
     /// <exception cref="SessionExpiredException">The session is over; nothing is held.</exception>
     /// <exception cref="NoNodeException">Somebody has deleted the place in the line.</exception>
     /// <exception cref="NoAuthException">The ACLs do not let this client stand in the line.</exception>
+    /// <exception cref="InvalidOperationException">The holders use another number of permits.</exception>
     public Task<Hold?> TryAcquireAsync(TimeSpan patience, CancellationToken cancellation = default) =>
-        patience > TimeSpan.Zero
-            ? Patience.WithinAsync(AcquireAsync, patience, _time, cancellation)
-            : MeasuredHold.WaitAsync(
-                zab, "semaphore", path, this, static (semaphore, cancelled) => semaphore.TryTakeAsync(cancelled),
-                cancellation);
+        MeasuredHold.WaitAsync(
+            zab, "semaphore", path, this,
+            (semaphore, cancelled) => Deadline.RunAsync(zab, path, patience, _time, semaphore.TakeAsync, cancelled), cancellation);
 
     /// <summary>How many permits are out, or asked for by the one whose turn it is.</summary>
     /// <param name="cancellation">Stops the waiting.</param>
     /// <exception cref="SessionExpiredException">The session is over.</exception>
     /// <exception cref="NoAuthException">The ACLs do not let this client read it.</exception>
     public async Task<int> CountAsync(CancellationToken cancellation = default) =>
-        await zab.ExistsAsync(_given.Path, false, cancellation).ConfigureAwait(false) is { } stat ? stat.ChildCount : 0;
+        (await _given.ReadAsync(cancellation).ConfigureAwait(false)).Count;
 
-    private async Task<Hold?> TryTakeAsync(CancellationToken cancellation)
+    private async Task<Hold?> TakeAsync(Deadline deadline)
     {
-        var first = await _waiting.TryJoinAsync(LockRules.Exclusive, LockRules.First, cancellation)
-            .ConfigureAwait(false);
-        if (first is not var (turn, _)) return null;
+        await ReadPermitsAsync(watch: false, deadline.Token).ConfigureAwait(false);
+        var turn = await _waiting.JoinAsync(LockRules.Exclusive, "", [], deadline.Token).ConfigureAwait(false);
+        Hold? hold = null;
         try
         {
-            var given = await _given.TryJoinAsync(LockRules.Shared, Busy, cancellation).ConfigureAwait(false);
-            return given is var (permit, zxid) ? new Hold(zab, _given.PathOf(permit), zxid) : null;
+            if (await WaitForTurnAsync(turn, deadline).ConfigureAwait(false))
+                hold = await TakePermitAsync(turn.Ticket.Id, deadline).ConfigureAwait(false);
         }
-        finally
+        catch
         {
-            // Nobody has to wait for that: with the connection broken it may take long.
-            _ = _waiting.LeaveAsync(turn);
+            _waiting.LeaveAsync(turn.Ticket).Forget();
+            throw;
         }
+        var leaving = _waiting.LeaveAsync(turn.Ticket);
+        if (hold is null) await deadline.FinishAsync(leaving).ConfigureAwait(false);
+        else leaving.Forget();
+        return hold;
     }
 
-    private Ticket? Busy(IReadOnlyList<Ticket> permits, Ticket mine) => permits.Count > _permits ? permits[0] : null;
+    /// <summary>Waits until a node is the first in the queue. Returns false if no permit is left for it after the timeout.</summary>
+    private async Task<bool> WaitForTurnAsync(Turn turn, Deadline deadline)
+    {
+        if (await _waiting.WaitAsync(turn, deadline).ConfigureAwait(false) is not null) return true;
+        if ((await ReadPermitsAsync(watch: false, deadline.Token).ConfigureAwait(false)).Count >= _permits) return false;
+        // Earlier waiters may be just passing through. Each has the same id in both queues, and so is counted once.
+        var waiters = await _waiting.ReadAsync(deadline.Token).ConfigureAwait(false);
+        var permits = await ReadPermitsAsync(watch: false, deadline.Token).ConfigureAwait(false);
+        var taken = waiters.TakeWhile(waiter => waiter != turn.Ticket).Concat(permits).DistinctBy(static ticket => ticket.Id).Count();
+        return taken < _permits && await _waiting.WaitAsync(turn, new Deadline(deadline.Token)).ConfigureAwait(false) is not null;
+    }
 
-    private async Task FreeAsync(CancellationToken cancellation)
+    private async Task<Hold?> TakePermitAsync(string id, Deadline deadline)
+    {
+        var (permit, zxid, _) = await _given.JoinAsync(LockRules.Shared, NodeTags.Permit(_permits), [], deadline.Token, id)
+            .ConfigureAwait(false);
+        try
+        {
+            if (await WaitForPermitAsync(permit, deadline).ConfigureAwait(false))
+            {
+                await Hold.EnsureAliveAsync(zab, deadline.Token).ConfigureAwait(false);
+                return new Hold(zab, _given.PathOf(permit), zxid);
+            }
+        }
+        catch
+        {
+            _given.LeaveAsync(permit).Forget();
+            throw;
+        }
+        await deadline.FinishAsync(_given.LeaveAsync(permit)).ConfigureAwait(false);
+        return null;
+    }
+
+    private async Task<bool> WaitForPermitAsync(Ticket permit, Deadline deadline)
     {
         using var listener = zab.Hub.Listen(_given.Path);
         while (true)
         {
-            var reply = await zab.CallAsync(new GetChildren(_given.Path, Watch: true), cancellation)
-                .ConfigureAwait(false);
-            var children = ZabClient.Expect<ChildrenReply>(reply, _given.Path);
-            if (WaitingLine.Order(children.Names).Count <= _permits) return;
-            await listener.NextAsync(cancellation).ConfigureAwait(false);
+            var isLast = deadline.IsExpired;
+            var permits = await ReadPermitsAsync(watch: !isLast, deadline.Token).ConfigureAwait(false);
+            if (!permits.Contains(permit)) throw _given.Deleted(permit);
+            if (permits.Count <= _permits) return true;
+            if (isLast) return false;
+            if (!await deadline.WithinAsync(listener.NextAsync(deadline.WaitToken).AsTask()).ConfigureAwait(false))
+                await zab.SyncAsync(deadline.Token).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Reads the permits. The oldest one that states their number decides it, so that a newcomer cannot fail others.</summary>
+    private async Task<List<Ticket>> ReadPermitsAsync(bool watch, CancellationToken cancellation)
+    {
+        var permits = await _given.ReadAsync(cancellation, watch).ConfigureAwait(false);
+        var stated = permits.Select(NodeTags.PermitsOf).FirstOrDefault(static count => count is not null) ?? _permits;
+        return stated == _permits
+            ? permits
+            : throw new InvalidOperationException(
+                $"The semaphore {path} is held with a permit count of {stated}, but this client uses {_permits}. "
+                + "Use the same count everywhere, or change it while no permit is held.");
     }
 }

@@ -10,7 +10,7 @@ namespace Akka.Zab.Client.Recipes;
 /// <exception cref="ArgumentException">The path is not absolute, or the root.</exception>
 public sealed class ZabServiceRegistry(ZabClient zab, string path, TimeProvider? time = null)
 {
-    private readonly string _path = Paths.Check(path);
+    private readonly string _path = Paths.Check(zab, path);
     private readonly TimeProvider _time = time ?? TimeProvider.System;
 
     /// <summary>Lists an instance. Dispose of the result to take it off the list.</summary>
@@ -36,6 +36,11 @@ public sealed class ZabServiceRegistry(ZabClient zab, string path, TimeProvider?
         TimeSpan? interval = null, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(instance);
+        if (health is not null && interval is { } every && every != Timeout.InfiniteTimeSpan)
+        {
+            ArgumentOutOfRangeException.ThrowIfLessThan(every, TimeSpan.FromMilliseconds(1), nameof(interval));
+            ArgumentOutOfRangeException.ThrowIfGreaterThan(every, TimeSpan.FromMilliseconds(uint.MaxValue - 1L), nameof(interval));
+        }
         var group = Group(service);
         if (health is not null)
         {

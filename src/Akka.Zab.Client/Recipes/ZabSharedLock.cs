@@ -24,26 +24,26 @@ public sealed class ZabSharedLock(ZabClient zab, string path, TimeProvider? time
     /// <exception cref="NoNodeException">Somebody has deleted the place in the line.</exception>
     /// <exception cref="NoAuthException">The ACLs do not let this client stand in the line.</exception>
     public Task<Hold> AcquireSharedAsync(CancellationToken cancellation = default) =>
-        MeasuredHold.WaitAsync(
-            zab, "lock.shared", path, this, static (self, cancelled) => self.HoldAsync(LockRules.Shared, cancelled),
-            cancellation);
+        TryAcquireSharedAsync(Timeout.InfiniteTimeSpan, cancellation)!;
 
     /// <summary>Reads, along with others, if that is possible within a time.</summary>
-    /// <param name="patience">How long to wait; zero to take it only if it is to be had at once.</param>
+    /// <param name="patience">
+    /// How long to wait for other holders: zero for not at all, <see cref="Timeout.InfiniteTimeSpan"/> or
+    /// <see cref="TimeSpan.MaxValue"/> for ever. What is free is granted however short it is.
+    /// </param>
     /// <param name="cancellation">Leaves the line.</param>
     /// <returns>The hold, or null if others are in the way.</returns>
     /// <remarks>
     /// A lost connection is no failure: it finds out over the next one whether it stands in the line.
     /// </remarks>
+    /// <exception cref="OperationTimeoutException">
+    /// No server was reachable when the timeout ended, so the holder is unknown; nothing is held.
+    /// </exception>
     /// <exception cref="SessionExpiredException">The session is over; nothing is held.</exception>
     /// <exception cref="NoNodeException">Somebody has deleted the place in the line.</exception>
     /// <exception cref="NoAuthException">The ACLs do not let this client stand in the line.</exception>
     public Task<Hold?> TryAcquireSharedAsync(TimeSpan patience, CancellationToken cancellation = default) =>
-        patience > TimeSpan.Zero
-            ? Patience.WithinAsync(AcquireSharedAsync, patience, _time, cancellation)
-            : MeasuredHold.WaitAsync(
-                zab, "lock.shared", path, this,
-                static (self, cancelled) => self.TryHoldAsync(LockRules.Shared, cancelled), cancellation);
+        TryAcquireAsync("lock.shared", LockRules.Shared, patience, cancellation);
 
     /// <summary>Waits to write, alone.</summary>
     /// <param name="cancellation">Leaves the line.</param>
@@ -54,26 +54,26 @@ public sealed class ZabSharedLock(ZabClient zab, string path, TimeProvider? time
     /// <exception cref="NoNodeException">Somebody has deleted the place in the line.</exception>
     /// <exception cref="NoAuthException">The ACLs do not let this client stand in the line.</exception>
     public Task<Hold> AcquireExclusiveAsync(CancellationToken cancellation = default) =>
-        MeasuredHold.WaitAsync(
-            zab, "lock.exclusive", path, this,
-            static (self, cancelled) => self.HoldAsync(LockRules.Exclusive, cancelled), cancellation);
+        TryAcquireExclusiveAsync(Timeout.InfiniteTimeSpan, cancellation)!;
 
     /// <summary>Writes, alone, if that is possible within a time.</summary>
-    /// <param name="patience">How long to wait; zero to take it only if it is to be had at once.</param>
+    /// <param name="patience">
+    /// How long to wait for other holders: zero for not at all, <see cref="Timeout.InfiniteTimeSpan"/> or
+    /// <see cref="TimeSpan.MaxValue"/> for ever. What is free is granted however short it is.
+    /// </param>
     /// <param name="cancellation">Leaves the line.</param>
     /// <returns>The hold, or null if others are in the way.</returns>
     /// <remarks>
     /// A lost connection is no failure: it finds out over the next one whether it stands in the line.
     /// </remarks>
+    /// <exception cref="OperationTimeoutException">
+    /// No server was reachable when the timeout ended, so the holder is unknown; nothing is held.
+    /// </exception>
     /// <exception cref="SessionExpiredException">The session is over; nothing is held.</exception>
     /// <exception cref="NoNodeException">Somebody has deleted the place in the line.</exception>
     /// <exception cref="NoAuthException">The ACLs do not let this client stand in the line.</exception>
     public Task<Hold?> TryAcquireExclusiveAsync(TimeSpan patience, CancellationToken cancellation = default) =>
-        patience > TimeSpan.Zero
-            ? Patience.WithinAsync(AcquireExclusiveAsync, patience, _time, cancellation)
-            : MeasuredHold.WaitAsync(
-                zab, "lock.exclusive", path, this,
-                static (self, cancelled) => self.TryHoldAsync(LockRules.Exclusive, cancelled), cancellation);
+        TryAcquireAsync("lock.exclusive", LockRules.Exclusive, patience, cancellation);
 
     /// <summary>
     /// Waits to read with the right to write later without letting go. Readers may hold it at the same time, but only
@@ -103,21 +103,18 @@ public sealed class ZabSharedLock(ZabClient zab, string path, TimeProvider? time
     public Task<bool> RequestReleaseAsync(CancellationToken cancellation = default) =>
         _line.RequestReleaseAsync(cancellation);
 
-    private async Task<Hold> HoldAsync(string kind, CancellationToken cancellation)
-    {
-        var (ticket, token) = await _line.TakeAsync(kind, null, cancellation).ConfigureAwait(false);
-        return new Hold(zab, ticket, token);
-    }
+    private Task<Hold?> TryAcquireAsync(string recipe, string kind, TimeSpan timeout, CancellationToken cancellation) =>
+        MeasuredHold.WaitAsync(
+            zab, recipe, path, this,
+            (self, cancelled) => Deadline.RunAsync(zab, path, timeout, _time, deadline => self.HoldAsync(kind, deadline), cancelled),
+            cancellation);
 
-    private async Task<Hold?> TryHoldAsync(string kind, CancellationToken cancellation)
-    {
-        var taken = await _line.TryTakeAsync(kind, cancellation).ConfigureAwait(false);
-        return taken is var (ticket, token) ? new Hold(zab, ticket, token) : null;
-    }
+    private async Task<Hold?> HoldAsync(string kind, Deadline deadline) =>
+        await _line.TakeAsync(kind, null, deadline).ConfigureAwait(false) is var (ticket, token) ? new Hold(zab, ticket, token) : null;
 
     private async Task<UpgradeableHold> HoldUpgradeableAsync(CancellationToken cancellation)
     {
-        var (ticket, token) = await _line.TakeAsync(LockRules.Upgradeable, null, cancellation).ConfigureAwait(false);
+        var (ticket, token) = (await _line.TakeAsync(LockRules.Upgradeable, null, new Deadline(cancellation)).ConfigureAwait(false))!.Value;
         return new UpgradeableHold(zab, _line, ticket, token);
     }
 }
@@ -156,7 +153,7 @@ public sealed class UpgradeableHold : Hold
     private async Task<Hold> TakeAsync(CancellationToken cancellation)
     {
         if (!IsHeld) throw new InvalidOperationException("The lock cannot be upgraded, because it is not held.");
-        var (ticket, token) = await _line.TakeAsync(LockRules.Upgrading, Path, cancellation).ConfigureAwait(false);
+        var (ticket, token) = (await _line.TakeAsync(LockRules.Upgrading, Path, new Deadline(cancellation)).ConfigureAwait(false))!.Value;
         var writing = new Hold(_zab, ticket, token);
         _writing = writing;
         if (IsHeld) return writing;

@@ -26,7 +26,7 @@ public enum Decision
 /// <exception cref="ArgumentException">The path is not absolute, or the root.</exception>
 public sealed class ZabTwoPhaseCommit(ZabClient zab, string path, TimeProvider? time = null)
 {
-    private readonly string _path = Paths.Check(path);
+    private readonly string _path = Paths.Check(zab, path);
     private readonly TimeProvider _time = time ?? TimeProvider.System;
 
     /// <summary>Begins a transaction: from now on its participants may vote.</summary>
@@ -51,7 +51,7 @@ public sealed class ZabTwoPhaseCommit(ZabClient zab, string path, TimeProvider? 
     {
         ArgumentNullException.ThrowIfNull(participants);
         if (participants.Count == 0 || participants.Distinct(StringComparer.Ordinal).Count() != participants.Count
-            || participants.Any(static name => name.Length == 0 || name.Contains('\n', StringComparison.Ordinal)))
+            || participants.Any(static name => string.IsNullOrEmpty(name) || name.Contains('\n', StringComparison.Ordinal)))
         {
             throw new ArgumentException("A transaction needs participants with different names.", nameof(participants));
         }
@@ -153,23 +153,17 @@ public sealed class ZabTwoPhaseCommit(ZabClient zab, string path, TimeProvider? 
     private async Task<Decision> DecideAsync(
         string id, int participants, TimeSpan patience, CancellationToken cancellation)
     {
-        using var impatience = new CancellationTokenSource(patience, _time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, impatience.Token);
+        // Only the servers can decide, so an outage is waited out for as long as the session lives.
+        using var deadline = new Deadline(patience, _time, hub: null, cancellation);
         using var decided = zab.Hub.Listen(At(id) + "/decision");
         using var voted = zab.Hub.Listen(At(id) + "/votes");
-        try
+        while (true)
         {
-            while (true)
-            {
-                if (await ReadDecisionAsync(id, either.Token).ConfigureAwait(false) is { } decision) return decision;
-                if (await CountAsync(id, participants, either.Token).ConfigureAwait(false) is { } due)
-                    return await SettleAsync(id, due, cancellation).ConfigureAwait(false);
-                await WatchListener.EitherAsync(decided, voted, either.Token).ConfigureAwait(false);
-            }
-        }
-        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
-        {
-            return await SettleAsync(id, Decision.Abort, cancellation).ConfigureAwait(false);
+            var isLast = deadline.IsExpired;
+            if (await ReadDecisionAsync(id, cancellation).ConfigureAwait(false) is { } decision) return decision;
+            var due = await CountAsync(id, participants, cancellation).ConfigureAwait(false);
+            if (due is not null || isLast) return await SettleAsync(id, due ?? Decision.Abort, cancellation).ConfigureAwait(false);
+            await deadline.WithinAsync(WatchListener.EitherAsync(decided, voted, deadline.WaitToken)).ConfigureAwait(false);
         }
     }
 
@@ -178,13 +172,14 @@ public sealed class ZabTwoPhaseCommit(ZabClient zab, string path, TimeProvider? 
     {
         var list = new GetChildren(At(id) + "/votes", Watch: true);
         var reply = await zab.CallAsync(list, cancellation).ConfigureAwait(false);
-        var votes = ZabClient.Expect<ChildrenReply>(reply, At(id));
-        foreach (var vote in votes.Names)
+        var votes = ZabClient.Expect<ChildrenReply>(reply, At(id)).Names
+            .Intersect(Enumerable.Range(0, participants).Select(static voter => $"{voter}"), StringComparer.Ordinal).ToList();
+        foreach (var vote in votes)
         {
             var data = await zab.GetDataAsync($"{At(id)}/votes/{vote}", false, cancellation).ConfigureAwait(false);
             if (!data.Data.AsSpan().SequenceEqual("yes"u8)) return Decision.Abort;
         }
-        return votes.Names.Count == participants ? Decision.Commit : null;
+        return votes.Count == participants ? Decision.Commit : null;
     }
 
     // Whoever comes first decides; for a commit all votes are there and cannot be taken back, so the order of the two
@@ -235,5 +230,5 @@ public sealed class ZabTwoPhaseCommit(ZabClient zab, string path, TimeProvider? 
         }
     }
 
-    private string At(string id) => Paths.Child(_path, id);
+    private string At(string id) => Paths.Child(_path, Paths.CheckName(id));
 }

@@ -6,7 +6,7 @@ namespace Akka.Zab.Client.Recipes;
 /// <exception cref="ArgumentException">The path is not absolute, or the root.</exception>
 public sealed class ZabValue(ZabClient zab, string path)
 {
-    private readonly string _path = Paths.Check(path);
+    private readonly string _path = Paths.Check(zab, path);
 
     /// <summary>The value, as this client's server knows it; null if it was never set.</summary>
     /// <param name="cancellation">Stops the waiting.</param>
@@ -15,13 +15,8 @@ public sealed class ZabValue(ZabClient zab, string path)
     /// <exception cref="NoAuthException">The ACLs do not let this client read it.</exception>
     public async Task<ZnodeState> GetAsync(CancellationToken cancellation = default)
     {
-        var reply = await zab.CallAsync(new GetData(_path), cancellation).ConfigureAwait(false);
-        return reply switch
-        {
-            DataReply data => new ZnodeState(data.Data, data.Stat),
-            ErrorReply { Error: ZabError.NoNode } => new ZnodeState(null, null),
-            _ => throw ZabException.For((reply as ErrorReply)?.Error ?? ZabError.MarshallingError, _path),
-        };
+        var data = await zab.TryReadAsync<DataReply>(new GetData(_path), cancellation).ConfigureAwait(false);
+        return new ZnodeState(data?.Data, data?.Stat);
     }
 
     /// <summary>

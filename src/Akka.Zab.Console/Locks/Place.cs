@@ -25,30 +25,17 @@ internal sealed partial record Place(Ticket Ticket, LineKind Kind)
     /// <summary>Reads a name; null if it is no place in a line.</summary>
     public static Place? Parse(string name)
     {
-        if (Ours().Match(name) is { Success: true } ours) return Of(ours, ours.Groups["kind"].Value);
-        if (Kazoo().Match(name) is { Success: true } kazoo)
-            return Of(kazoo, kazoo.Groups["kind"].Value == "__rlock__" ? LockRules.Shared : LockRules.Exclusive);
-        if (Curator().Match(name) is not { Success: true } curator) return null;
-        return curator.Groups["kind"].Value switch
+        if (Lease().Match(name) is { Success: true } lease
+            && int.TryParse(lease.Groups["place"].ValueSpan, CultureInfo.InvariantCulture, out var place))
         {
-            "__READ__" => Of(curator, LockRules.Shared),
-            "latch-" => Of(curator, LockRules.Exclusive, LineKind.Election),
-            "lease-" => Of(curator, LockRules.Shared, LineKind.Semaphore),
-            _ => Of(curator, LockRules.Exclusive),
-        };
+            return new Place(new Ticket(name, LockRules.Shared, place), LineKind.Semaphore);
+        }
+        return Ticket.Parse(name) is { } ticket
+            ? new Place(ticket, name.Contains(NodeTags.Latch, StringComparison.Ordinal) ? LineKind.Election : LineKind.Lock)
+            : null;
     }
 
-    static Place Of(Match name, string kind, LineKind line = LineKind.Lock) => new(
-        new Ticket(name.Value, kind, int.Parse(name.Groups["place"].ValueSpan, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture)),
-        line);
-
-    [GeneratedRegex("^(?<kind>exclusive|shared|upgradeable|upgrading)-[0-9a-f]{32}-(?<place>-?[0-9]{9,10})$")]
-    private static partial Regex Ours();
-
-    // The usual client for Go names them the same.
-    [GeneratedRegex("^(_c_[0-9a-f-]+-)?(?<kind>lock-|latch-|lease-|__READ__|__WRIT__)(?<place>-?[0-9]{9,10})$")]
-    private static partial Regex Curator();
-
-    [GeneratedRegex("^[0-9a-f]{32}(?<kind>__lock__|__rlock__)(?<place>-?[0-9]{9,10})$")]
-    private static partial Regex Kazoo();
+    // A permit of Curator's semaphore.
+    [GeneratedRegex("^(_c_[0-9a-f-]+-)?lease-(?<place>-?[0-9]{9,10})$")]
+    private static partial Regex Lease();
 }

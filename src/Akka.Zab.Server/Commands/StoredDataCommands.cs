@@ -21,8 +21,6 @@ internal static class StoredDataCommands
         A missing server that comes back does not start until its data folder is moved away.
         """;
 
-    const string BeginName = "begin";
-
     const string Effects = "All sessions end, fencing tokens skip ahead, and the members are taken from this server's settings.";
 
     public static Command Begin()
@@ -30,7 +28,7 @@ internal static class StoredDataCommands
         var yes = new Option<bool>("--yes") { Description = "Do not ask for confirmation." };
         var jump = new JumpOptions();
         return Create(
-            BeginName,
+            "begin",
             "Lets an ensemble start although servers are missing or have lost their data. Writes may be lost. " + Effects,
             async (stored, settings, parsed, stop) =>
             {
@@ -114,7 +112,7 @@ internal static class StoredDataCommands
                 UntilInputEnds: false));
             try
             {
-                await using var stored = await StoredData.OpenAsync(plan.Config, salvages: name == BeginName, stop);
+                await using var stored = await StoredData.OpenAsync(plan.Config, stop);
                 Console.WriteLine(
                     $"{ServerSummary.Name(plan.Settings)}, data in {plan.Settings.DataFolder}: " + (stored.History.LastZxid == 0
                         ? "no history"

@@ -9,6 +9,10 @@ public sealed class LineTests
 {
     [Theory]
     [InlineData("exclusive-0123456789abcdef0123456789abcdef-0000000007", "Lock", "exclusive", 7)]
+    [InlineData("exclusive-0123456789abcdef0123456789abcdef-__WRIT__-lock-0000000007", "Lock", "exclusive", 7)]
+    [InlineData("shared-0123456789abcdef0123456789abcdef-__READ__0000000006-rlock-0000000007", "Lock", "shared", 7)]
+    [InlineData("exclusive-0123456789abcdef0123456789abcdef-latch--lock-0000000007", "Election", "exclusive", 7)]
+    [InlineData("shared-0123456789abcdef0123456789abcdef-of3-0000000007", "Lock", "shared", 7)]
     [InlineData("upgradeable-0123456789abcdef0123456789abcdef-0000000007", "Lock", "upgradeable", 7)]
     [InlineData("_c_5b1c04ff-5b0c-4c9b-9a8b-0123456789ab-lock-0000000012", "Lock", "exclusive", 12)]
     [InlineData("_c_5b1c04ff-5b0c-4c9b-9a8b-0123456789ab-latch-0000000012", "Election", "exclusive", 12)]

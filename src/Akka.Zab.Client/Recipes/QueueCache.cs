@@ -1,0 +1,165 @@
+using System.Runtime.CompilerServices;
+
+namespace Akka.Zab.Client.Recipes;
+
+/// <summary>A wait queue as one listing showed it.</summary>
+/// <param name="Line">The lock nodes, in order.</param>
+/// <param name="Stat">The stat of their parent.</param>
+internal sealed record LineState(List<Ticket> Line, Stat Stat)
+{
+    public bool Has(Ticket ticket) => Line.BinarySearch(ticket, Ticket.BySequence) is >= 0 and var at && Line[at] == ticket;
+}
+
+/// <summary>
+/// What the waiters of one client know about one wait queue. They share it so that each need not list the whole queue when it
+/// joins and whenever it is woken, which costs quadratic time and memory.
+/// </summary>
+/// <remarks>
+/// No node can be created before an existing one. So a listing that contains a node also contains all that it will ever wait
+/// for, and a node leaves the cache only when a server has shown it to be gone.
+/// </remarks>
+internal sealed class QueueCache : IDisposable
+{
+    // Listing a queue this short costs no more than probing its nodes.
+    private const int ShortQueue = 32;
+
+    // A probe costs about as much as this many names in a listing.
+    private const int NamesPerProbe = 8;
+
+    private static readonly ConditionalWeakTable<ZabClient, Dictionary<string, QueueCache>> Caches = [];
+
+    private readonly Lock _lock = new();
+    private readonly ZabClient _zab;
+    private readonly string _path;
+    private readonly Func<string, Ticket?> _parse;
+    private List<Ticket> _known = [];
+    private LineState? _listed;
+    private TaskCompletionSource<(Reply Reply, LineState? State)>? _nextListing;
+    private bool _isListing;
+    private bool _hasSortKeyReaders;
+    private int _users;
+
+    private QueueCache(ZabClient zab, string path, Func<string, Ticket?> parse) => (_zab, _path, _parse) = (zab, path, parse);
+
+    /// <summary>Returns the cache of a queue, which is kept until all its users have disposed of it.</summary>
+    public static QueueCache Open(ZabClient zab, string path, Func<string, Ticket?> parse)
+    {
+        var caches = Caches.GetValue(zab, static _ => new Dictionary<string, QueueCache>(StringComparer.Ordinal));
+        lock (caches)
+        {
+            if (!caches.TryGetValue(path, out var cache)) caches.Add(path, cache = new QueueCache(zab, path, parse));
+            cache._users++;
+            return cache;
+        }
+    }
+
+    /// <summary>Records a node that this client has created, for later waiters to wait for.</summary>
+    public void Add(Ticket ticket)
+    {
+        lock (_lock)
+            if (_known.BinarySearch(ticket, Ticket.BySequence) is < 0 and var at) _known.Insert(~at, ticket);
+    }
+
+    /// <summary>Records that a node is gone.</summary>
+    public void Remove(Ticket ticket)
+    {
+        lock (_lock)
+            if (IndexOf(ticket) is >= 0 and var at) _known.RemoveAt(at);
+    }
+
+    /// <summary>Finds the node to wait for without a listing. Returns false if a listing is needed.</summary>
+    /// <param name="mine">The waiter's node.</param>
+    /// <param name="blocker">An earlier node, which may be gone by now; null if there is certainly none to wait for.</param>
+    public bool TryFindBlocker(Ticket mine, out Ticket? blocker)
+    {
+        blocker = null;
+        lock (_lock)
+        {
+            if (_known.Count <= ShortQueue || _hasSortKeyReaders || mine.Kind == LockRules.Upgrading) return false;
+            var at = _known.BinarySearch(mine, Ticket.BySequence);
+            var isUpgradePossible = false;
+            for (var i = (at < 0 ? ~at : at) - 1; i >= 0; i--)
+            {
+                if (LockRules.Blocks(_known[i].Kind, mine.Kind))
+                {
+                    blocker = _known[i];
+                    return true;
+                }
+                // An upgrade overtakes readers with a later node, which only a new listing shows.
+                isUpgradePossible |= _known[i].Kind == LockRules.Upgradeable;
+            }
+            return !isUpgradePossible && _listed?.Has(mine) == true;
+        }
+    }
+
+    /// <summary>Removes the earlier nodes that are gone. Returns false without doing so if a listing is cheaper.</summary>
+    public async Task<bool> TryPruneAsync(Ticket mine, CancellationToken cancellationToken)
+    {
+        List<Ticket> earlier;
+        lock (_lock)
+        {
+            var count = IndexOf(mine);
+            if (count < 0 || count > _known.Count / NamesPerProbe) return false;
+            earlier = _known[..count];
+        }
+        var replies = await Task.WhenAll(earlier.Select(
+            ticket => _zab.CallAsync(new Exists(Paths.Child(_path, ticket.Name)), cancellationToken))).ConfigureAwait(false);
+        for (var i = 0; i < replies.Length; i++)
+            if (replies[i] is ErrorReply { Error: ZabError.NoNode }) Remove(earlier[i]);
+        return true;
+    }
+
+    /// <summary>Lists the queue with a request that is sent after this call. Concurrent callers share one request.</summary>
+    public async Task<LineState> ListAsync(CancellationToken cancellationToken)
+    {
+        Task<(Reply Reply, LineState? State)> listing;
+        bool isFirst;
+        lock (_lock)
+        {
+            listing = (_nextListing ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+            (isFirst, _isListing) = (!_isListing, true);
+        }
+        if (isFirst) ListWhileWantedAsync().Forget();
+        var (reply, state) = await listing.WaitAsync(cancellationToken).ConfigureAwait(false);
+        ZabClient.Expect<ChildrenReply>(reply, _path);
+        return state!;
+    }
+
+    public void Dispose()
+    {
+        Caches.TryGetValue(_zab, out var caches);
+        lock (caches!)
+            if (--_users == 0) caches.Remove(_path);
+    }
+
+    private int IndexOf(Ticket ticket) =>
+        _known.BinarySearch(ticket, Ticket.BySequence) is >= 0 and var at && _known[at] == ticket ? at : -1;
+
+    private async Task ListWhileWantedAsync()
+    {
+        while (true)
+        {
+            TaskCompletionSource<(Reply, LineState?)>? callers;
+            lock (_lock)
+            {
+                (callers, _nextListing) = (_nextListing, null);
+                _isListing = callers is not null;
+            }
+            if (callers is null) return;
+            var reply = await _zab.CallAsync(new GetChildren(_path), CancellationToken.None).ConfigureAwait(false);
+            callers.SetResult((reply, reply is ChildrenReply children ? Replace(children) : null));
+        }
+    }
+
+    private LineState Replace(ChildrenReply children)
+    {
+        var state = new LineState(WaitingLine.Order(children.Names, _parse), children.Stat);
+        lock (_lock)
+        {
+            _listed = state;
+            _known = [.. state.Line];
+            _hasSortKeyReaders = state.Line.Exists(static ticket => ticket.ReadsSortKeys);
+        }
+        return state;
+    }
+}

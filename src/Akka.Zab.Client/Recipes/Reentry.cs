@@ -1,0 +1,133 @@
+namespace Akka.Zab.Client.Recipes;
+
+/// <summary>
+/// The nested holds of a re-entrant mutex. Each hold admits one nested hold at a time, so a flow gets the lock again at once,
+/// while parallel child tasks take turns.
+/// </summary>
+/// <param name="zab">The client.</param>
+internal sealed class Reentry(ZabClient zab)
+{
+    private readonly AsyncLocal<Level?> _current = new();
+
+    /// <summary>Starts an acquisition. Not asynchronous, because the caller would not see a value set by such a method.</summary>
+    /// <returns>The attempt, given the function that acquires the lock from the servers.</returns>
+    public Func<Deadline, Task<Hold?>> Begin(Func<Deadline, Task<Hold?>> acquire)
+    {
+        var previous = _current.Value;
+        while (previous is { IsOver: true }) previous = previous.Previous;
+        var level = _current.Value = new Level(this, previous);
+        return deadline => EnterAsync(level, acquire, deadline);
+    }
+
+    /// <summary>Makes the calling flow the owner of a hold. Returns false if it is not one of this mutex.</summary>
+    public bool TryAdopt(Hold hold)
+    {
+        if (hold is not NestedHold nested || nested.Level.Owner != this) return false;
+        _current.Value = nested.Level;
+        return true;
+    }
+
+    private async Task<Hold?> EnterAsync(Level level, Func<Deadline, Task<Hold?>> acquire, Deadline deadline)
+    {
+        try
+        {
+            var parent = level.Previous;
+            while (parent is not null && !parent.TryRetain()) parent = parent.Previous;
+            if (parent is not null)
+            {
+                if (!await parent.AdmitAsync(deadline).ConfigureAwait(false)) return null;
+                if (parent.Lock is { IsHeld: true } held) return new NestedHold(zab, held, level.Open(held, parent));
+                await deadline.FinishAsync(parent.DismissAsync()).ConfigureAwait(false);
+            }
+            return await acquire(deadline).ConfigureAwait(false) is { } hold ? new NestedHold(zab, hold, level.Open(hold, null)) : null;
+        }
+        finally
+        {
+            if (level.Lock is null) level.IsOver = true;
+        }
+    }
+
+    /// <summary>One acquisition. It keeps its parent's gate, or the lock, until it and all nested in it have ended.</summary>
+    private sealed class Level(Reentry owner, Level? previous)
+    {
+        private readonly SemaphoreSlim _gate = new(1);
+        private readonly Lock _sync = new();
+        private volatile Hold? _lock;
+        private volatile bool _isOver;
+        private Level? _parent;
+        private int _users = 1;
+
+        public Reentry Owner => owner;
+
+        /// <summary>The acquisition that the flow had started before this one.</summary>
+        public Level? Previous => previous;
+
+        /// <summary>The hold of the lock node; null until this level is granted.</summary>
+        public Hold? Lock => _lock;
+
+        /// <summary>True if it has failed or was released.</summary>
+        public bool IsOver
+        {
+            get => _isOver;
+            set => _isOver = value;
+        }
+
+        public Level Open(Hold hold, Level? parent)
+        {
+            _parent = parent;
+            _lock = hold;
+            return this;
+        }
+
+        public bool TryRetain()
+        {
+            lock (_sync)
+            {
+                if (_isOver || _lock is not { IsHeld: true }) return false;
+                _users++;
+                return true;
+            }
+        }
+
+        /// <summary>Waits for the gate after <see cref="TryRetain"/>, which it undoes if it fails.</summary>
+        public async Task<bool> AdmitAsync(Deadline deadline)
+        {
+            var isAdmitted = false;
+            try
+            {
+                return isAdmitted = _gate.Wait(0, CancellationToken.None)
+                    || await deadline.WithinAsync(_gate.WaitAsync(deadline.WaitToken)).ConfigureAwait(false);
+            }
+            finally
+            {
+                if (!isAdmitted) ReleaseAsync().Forget();
+            }
+        }
+
+        public Task DismissAsync()
+        {
+            _gate.Release();
+            return ReleaseAsync();
+        }
+
+        public Task CloseAsync()
+        {
+            _isOver = true;
+            return ReleaseAsync();
+        }
+
+        private Task ReleaseAsync()
+        {
+            lock (_sync)
+                if (--_users > 0) return Task.CompletedTask;
+            return _parent?.DismissAsync() ?? _lock!.DisposeAsync().AsTask();
+        }
+    }
+
+    private sealed class NestedHold(ZabClient zab, Hold outer, Level level) : Hold(zab, outer.Path, outer.FencingToken)
+    {
+        public Level Level => level;
+
+        private protected override Task ReleaseAsync() => level.CloseAsync();
+    }
+}
