@@ -2,9 +2,13 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using Akka.Zab.Server;
 using Akka.Zab.Server.Commands;
+using Akka.Zab.Server.Commands.Locks;
 using Akka.Zab.Server.Commands.Znodes;
 using Akka.Zab.Server.Logs;
 using Spectre.Console;
+
+args = RawArguments.Recover(args);
+if (args is [Supervisor.Verb, .. var supervised]) return Supervisor.Run(supervised);
 
 if (Console.IsOutputRedirected)
 {
@@ -41,7 +45,7 @@ var root = new RootCommand("Akka.Zab: a coordination service that speaks ZooKeep
 
 root.Options.OfType<VersionOption>().Single().Action = new VersionAction();
 
-var parsed = root.Parse(args);
+var parsed = CommandLineParser.Parse(root, args);
 if (parsed.Errors.Count > 0 && parsed.Action is not HelpAction)
 {
     foreach (var error in UsageErrors.Of(parsed)) Console.Error.WriteLine($"zab: {error}");
@@ -58,5 +62,11 @@ try
 catch (RefusedException refused)
 {
     Console.Error.WriteLine($"zab: {refused.Message}");
+    return refused.Code;
+}
+catch (IOException e) when (args is not ["server" or "dev", ..])
+{
+    // For instance, standard output is a file on a full disk.
+    Console.Error.WriteLine($"zab: {Refusals.Sentence(e)}");
     return ExitCode.Refused;
 }

@@ -55,6 +55,10 @@ internal sealed class ZabProcess : IAsyncDisposable
     public static ZabProcess StartWithOutput(string file, params string[] arguments)
         => Launch(["/bin/bash", "-c", "exec \"$@\" >\"$0\"", file, Host, Program], arguments);
 
+    /// <summary>Starts a bash script, in which <c>$ZAB</c> runs the program with these servers.</summary>
+    public static ZabProcess StartScript(string servers, string script) => Launch(
+        ["/bin/bash", "-c", script], [], new Dictionary<string, string> { ["ZAB"] = $"{Host} {Program}", ["ZAB_SERVERS"] = servers });
+
     /// <summary>Starts a copy that has been installed elsewhere.</summary>
     public static ZabProcess StartProgram(string program, params string[] arguments) => Launch([program], arguments);
 
@@ -118,6 +122,9 @@ internal sealed class ZabProcess : IAsyncDisposable
 
     /// <summary>Asks it to stop, as a terminal or a service manager would.</summary>
     public void Terminate() => Signal(_process.Id, "TERM");
+
+    /// <summary>Writes to its standard input.</summary>
+    public void Type(string text) => _process.StandardInput.Write(text);
 
     /// <summary>Ends its standard input, as the death of this process would.</summary>
     public void EndInput() => _process.StandardInput.Close();

@@ -7,7 +7,8 @@ namespace Akka.Zab.Server.Commands;
 /// <summary>What the commands that ask the ensemble for something have in common: where it is, and who asks.</summary>
 internal sealed class EnsembleSession
 {
-    static readonly TimeSpan _patience = TimeSpan.FromSeconds(15);
+    /// <summary>How long a command tries to connect, and by default how long it may take after that.</summary>
+    public static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(15);
 
     readonly Option<string> _servers = new("--servers")
     {
@@ -41,16 +42,18 @@ internal sealed class EnsembleSession
     /// <param name="ask">What is to be done.</param>
     /// <param name="stop">Ends it early.</param>
     /// <param name="patience">How long it may take once there is a session; by default 15 seconds.</param>
+    /// <param name="options">The client's timeouts, if they are not the defaults.</param>
     public async Task<int> RunAsync(
-        ParseResult parsed, Func<ZabClient, Task> ask, CancellationToken stop, TimeSpan? patience = null)
+        ParseResult parsed, Func<ZabClient, Task> ask, CancellationToken stop, TimeSpan? patience = null,
+        ZabClientOptions? options = null)
     {
         var servers = parsed.GetRequiredValue(_servers);
-        var options = new ZabClientOptions { ConnectTimeout = _patience, Sasl = Login(parsed.GetValue(_sasl)) };
+        options = (options ?? new() { ConnectTimeout = DefaultTimeout }) with { Sasl = Login(parsed.GetValue(_sasl)) };
         try
         {
             await using var client = await ZabClient.ConnectAsync(servers, options, stop);
             if (parsed.GetValue(_auth) is { } auth) await client.AddAuthAsync("digest", Encoding.UTF8.GetBytes(auth), stop);
-            await ask(client).WaitAsync(patience ?? _patience, stop);
+            await ask(client).WaitAsync(patience ?? DefaultTimeout, stop);
             return ExitCode.Ok;
         }
         catch (ZabException e) when (e.Error == ZabError.NoAuth)
@@ -69,7 +72,7 @@ internal sealed class EnsembleSession
         }
         catch (ArgumentException e)
         {
-            throw new RefusedException(e.Message);
+            throw new RefusedException(e.Message.Replace($" (Parameter '{e.ParamName}')", "", StringComparison.Ordinal));
         }
         catch (TimeoutException)
         {

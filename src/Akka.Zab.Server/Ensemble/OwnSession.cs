@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-
 namespace Akka.Zab.Server.Ensemble;
 
 /// <summary>
@@ -11,10 +9,6 @@ internal static class OwnSession
     /// <summary>Does nothing where there are no sessions, or where the process has one of its own already.</summary>
     public static void Begin()
     {
-        if (OperatingSystem.IsLinux()) _ = SetSession();
+        if (OperatingSystem.IsLinux()) _ = Libc.setsid();
     }
-
-    [DllImport("libc", EntryPoint = "setsid")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    static extern int SetSession();
 }

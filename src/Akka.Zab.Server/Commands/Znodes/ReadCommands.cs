@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using Akka.Zab.Admin.Znodes;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
@@ -10,7 +11,7 @@ namespace Akka.Zab.Server.Commands.Znodes;
 internal static class ReadCommands
 {
     public static Command Get() => new ZnodeCommand("get", "Prints the data of a znode.", "zab get /config")
-        .Asks(async (client, request, stop) =>
+        .Reads(async (client, request, stop) =>
         {
             var reply = await client.GetDataAsync(request.Path, ReadConsistency.Linearizable, cancellation: stop);
             if (request.Json) ZnodePrint.Print(writer => ZnodeJson.Write(writer, request.Path, reply.Data, reply.Stat));
@@ -18,7 +19,7 @@ internal static class ReadCommands
         });
 
     public static Command Stat() => new ZnodeCommand("stat", "Prints the versions, times and sizes of a znode.", "zab stat /config")
-        .Asks(async (client, request, stop) =>
+        .Reads(async (client, request, stop) =>
         {
             var stat = await client.ExistsAsync(request.Path, ReadConsistency.Linearizable, cancellation: stop)
                 ?? throw new NoNodeException(request.Path);
@@ -31,19 +32,26 @@ internal static class ReadCommands
         var recursive = new Option<bool>("--recursive", "-R") { Description = "List all znodes below it, with their paths." };
         var command = new ZnodeCommand("ls", "Lists the children of a znode.", "zab ls -R /services");
         command.Command.Options.Add(recursive);
-        return command.Asks(async (client, request, stop) =>
+        return command.Reads(async (client, request, stop) =>
         {
             await client.SyncAsync(stop);
             var names = request.Line.GetValue(recursive)
-                ? await BelowAsync(client, request.Path, stop)
-                : (await client.GetChildrenAsync(request.Path, cancellation: stop)).Names.Order(StringComparer.Ordinal);
-            if (request.Json) ZnodePrint.Print(writer => ZnodeJson.Write(writer, names));
-            else foreach (var name in names) Console.WriteLine(name);
+                ? BelowAsync(client, request.Path, stop)
+                : (await client.GetChildrenAsync(request.Path, cancellation: stop)).Names.Order(StringComparer.Ordinal).ToAsyncEnumerable();
+            if (request.Json)
+            {
+                var all = await names.ToListAsync(stop);
+                ZnodePrint.Print(writer => ZnodeJson.Write(writer, all));
+            }
+            else
+            {
+                await foreach (var name in names) Console.WriteLine(name);
+            }
         });
     }
 
     public static Command Watch() => new ZnodeCommand(
-        "watch", "Prints a znode and all below it, and then every change until Ctrl-C.", "zab watch /config")
+        "watch", "Prints a znode and all below it, and then every change until Ctrl-C, or until its reader or the session ends.", "zab watch /config")
         .Follows(async (client, request, stop) =>
         {
             await foreach (var changes in client.WatchSubtreeAsync(request.Path, stop))
@@ -60,13 +68,12 @@ internal static class ReadCommands
         _ => "set",
     };
 
-    static async Task<IEnumerable<string>> BelowAsync(ZabClient client, string path, CancellationToken stop)
+    static async IAsyncEnumerable<string> BelowAsync(ZabClient client, string path, [EnumeratorCancellation] CancellationToken stop)
     {
-        var found = new List<string>();
         var left = new Stack<string>([path]);
         while (left.TryPop(out var parent))
         {
-            if (parent != path) found.Add(parent);
+            if (parent != path) yield return parent;
             ChildrenReply reply;
             try
             {
@@ -79,7 +86,6 @@ internal static class ReadCommands
             foreach (var child in reply.Names.OrderDescending(StringComparer.Ordinal))
                 left.Push(parent == "/" ? $"/{child}" : $"{parent}/{child}");
         }
-        return found;
     }
 
     static void Print(byte[] data)

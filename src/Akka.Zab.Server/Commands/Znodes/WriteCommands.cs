@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text;
 using Akka.Zab.Admin.Znodes;
 using Akka.Zab.Client;
 
@@ -10,18 +9,16 @@ internal static class WriteCommands
 {
     public static Command Create()
     {
-        var text = TextArgument();
         var sequential = new Option<bool>("--sequential", "-s") { Description = "Append a unique, increasing number to the name." };
         var parents = new Option<bool>("--parents", "-p") { Description = "Create missing parents, too." };
         var command = new ZnodeCommand("create", "Creates a znode and prints its path.", "zab create -p /config/port 8080");
-        command.Command.Arguments.Add(text);
         command.Command.Options.Add(sequential);
         command.Command.Options.Add(parents);
-        return command.Asks(async (client, request, stop) =>
+        return command.Writes(new ValueArgument(isRequired: false), async (client, request, data, stop) =>
         {
             var created = await client.CreateAsync(
                 request.Path,
-                Data(request.Line.GetValue(text)),
+                data,
                 new CreateOptions
                 {
                     Mode = request.Line.GetValue(sequential) ? CreateMode.PersistentSequential : CreateMode.Persistent,
@@ -35,15 +32,12 @@ internal static class WriteCommands
 
     public static Command Set()
     {
-        var text = TextArgument();
         var version = VersionOption();
         var command = new ZnodeCommand("set", "Sets the data of a znode.", "zab set /config/port 8081");
-        command.Command.Arguments.Add(text);
         command.Command.Options.Add(version);
-        return command.Asks(async (client, request, stop) =>
+        return command.Writes(new ValueArgument(isRequired: true), async (client, request, data, stop) =>
         {
-            var stat = await client.SetDataAsync(
-                request.Path, Data(request.Line.GetValue(text)), request.Line.GetValue(version), stop);
+            var stat = await client.SetDataAsync(request.Path, data, request.Line.GetValue(version), stop);
             if (request.Json) ZnodePrint.Print(writer => ZnodeJson.Write(writer, request.Path, stat));
         });
     }
@@ -55,16 +49,20 @@ internal static class WriteCommands
         var command = new ZnodeCommand("delete", "Deletes a znode.", "zab delete -R /config");
         command.Command.Options.Add(version);
         command.Command.Options.Add(recursive);
-        return command.Asks((client, request, stop) => request.Line.GetValue(recursive)
-            ? client.DeleteAsync(request.Path, recursive: true, stop)
-            : client.DeleteAsync(request.Path, request.Line.GetValue(version), stop));
+        return command.Asks(async (client, request, stop) =>
+        {
+            var expected = request.Line.GetValue(version);
+            if (!request.Line.GetValue(recursive))
+            {
+                await client.DeleteAsync(request.Path, expected, stop);
+                return;
+            }
+            // A subtree may take several transactions to delete, so the version is checked once, before the first.
+            if (expected != -1 && await client.ExistsAsync(request.Path, ReadConsistency.Linearizable, cancellation: stop) is { } stat
+                && stat.Version != expected) throw ZabException.For(ZabError.BadVersion, request.Path);
+            await client.DeleteAsync(request.Path, recursive: true, stop);
+        });
     }
-
-    static Argument<string?> TextArgument() => new("text")
-    {
-        Description = "Data of the znode, as UTF-8 text. \"-\" reads it from standard input. Default: no data.",
-        Arity = ArgumentArity.ZeroOrOne,
-    };
 
     static Option<int> VersionOption() => new("--version-is")
     {
@@ -72,13 +70,4 @@ internal static class WriteCommands
         HelpName = "N",
         DefaultValueFactory = _ => -1,
     };
-
-    static byte[] Data(string? text)
-    {
-        if (text != "-") return Encoding.UTF8.GetBytes(text ?? "");
-        using var input = Console.OpenStandardInput();
-        using var all = new MemoryStream();
-        input.CopyTo(all);
-        return all.ToArray();
-    }
 }

@@ -25,29 +25,56 @@ internal sealed class ZnodeCommand
     /// <summary>Has the command ask the ensemble once.</summary>
     public Command Asks(Func<ZabClient, ZnodeRequest, CancellationToken, Task> ask)
     {
-        Command.SetAction((parsed, stop) =>
-            _session.RunAsync(parsed, client => ask(client, Request(parsed), stop), stop));
+        Command.SetAction((parsed, stop) => RunAsync(parsed, ask, stop));
         return Command;
     }
 
-    /// <summary>Has the command go on until it is stopped.</summary>
+    /// <summary>Has the command write a value. It is read before connecting, so bad or slow input involves no session.</summary>
+    public Command Writes(ValueArgument value, Func<ZabClient, ZnodeRequest, byte[], CancellationToken, Task> write)
+    {
+        Command.Arguments.Add(value.Argument);
+        Command.SetAction((parsed, stop) =>
+        {
+            var data = value.Read(parsed);
+            return RunAsync(parsed, (client, request, _) => write(client, request, data, stop), stop);
+        });
+        return Command;
+    }
+
+    /// <summary>Has the command read and print, and end early if nobody reads its output any more.</summary>
+    public Command Reads(Func<ZabClient, ZnodeRequest, CancellationToken, Task> read)
+    {
+        Command.SetAction((parsed, stop) => ReadAsync(parsed, read, stop));
+        return Command;
+    }
+
+    /// <summary>As <see cref="Reads"/>, for a command that goes on until it is stopped.</summary>
     public Command Follows(Func<ZabClient, ZnodeRequest, CancellationToken, Task> follow)
     {
         Command.SetAction(async (parsed, _) =>
         {
             using var signal = new StopSignal();
-            try
-            {
-                return await _session.RunAsync(
-                    parsed, client => follow(client, Request(parsed), signal.Token), signal.Token, Timeout.InfiniteTimeSpan);
-            }
-            catch (OperationCanceledException) when (signal.Token.IsCancellationRequested)
-            {
-                return ExitCode.Ok;
-            }
+            return await ReadAsync(parsed, follow, signal.Token);
         });
         return Command;
     }
+
+    async Task<int> ReadAsync(ParseResult parsed, Func<ZabClient, ZnodeRequest, CancellationToken, Task> read, CancellationToken stop)
+    {
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop, OutputReader.WatchForClose());
+        try
+        {
+            return await RunAsync(parsed, read, either.Token);
+        }
+        catch (OperationCanceledException) when (either.IsCancellationRequested)
+        {
+            return ExitCode.Ok;
+        }
+    }
+
+    /// <summary>Runs without a time limit: a tree may be large and a reader slow, and an outage ends the session.</summary>
+    Task<int> RunAsync(ParseResult parsed, Func<ZabClient, ZnodeRequest, CancellationToken, Task> ask, CancellationToken stop)
+        => _session.RunAsync(parsed, client => ask(client, Request(parsed), stop), stop, Timeout.InfiniteTimeSpan);
 
     ZnodeRequest Request(ParseResult parsed) => new(parsed.GetRequiredValue(_path), parsed.GetValue(_json), parsed);
 }

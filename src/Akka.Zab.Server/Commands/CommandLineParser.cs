@@ -1,0 +1,32 @@
+using System.CommandLine;
+using System.CommandLine.Help;
+
+namespace Akka.Zab.Server.Commands;
+
+/// <summary>Parses the command line, without the parser's conventions that would take a path or a value for something else.</summary>
+internal static class CommandLineParser
+{
+    public static ParseResult Parse(RootCommand root, string[] arguments)
+    {
+        var configuration = new ParserConfiguration();
+        if (arguments is ["create" or "set" or "lock", ..])
+        {
+            // "@daily" is a value here, not a file with more arguments; "-server" is a value, not "-s erver".
+            configuration.ResponseFileTokenReplacer = null;
+            configuration.EnablePosixBundling = false;
+        }
+        if (arguments is ["create", ..])
+        {
+            var options = arguments.TakeWhile(argument => argument != "--").ToArray();
+            arguments = [.. options.SelectMany(option => option is "-sp" or "-ps" ? ["-s", "-p"] : new[] { option }), .. arguments[options.Length..]];
+        }
+        if (arguments is ["create" or "set" or "lock" or "get" or "ls" or "stat" or "watch" or "delete", ..])
+        {
+            // "/h" and "/?" are znodes here.
+            var help = root.Options.OfType<HelpOption>().Single();
+            help.Aliases.Remove("/h");
+            help.Aliases.Remove("/?");
+        }
+        return root.Parse(arguments, configuration);
+    }
+}

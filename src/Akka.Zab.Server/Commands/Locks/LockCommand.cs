@@ -1,0 +1,113 @@
+using System.CommandLine;
+using Akka.Zab.Client;
+using Akka.Zab.Client.Recipes;
+
+namespace Akka.Zab.Server.Commands.Locks;
+
+/// <summary><c>zab lock</c>: runs a program while it holds a lock.</summary>
+internal sealed class LockCommand
+{
+    /// <summary>The variable in which the program finds its fencing token.</summary>
+    public const string TokenVariable = "ZAB_FENCING_TOKEN";
+
+    /// <summary>The longest time that timers and the wire protocol take: about 24 days.</summary>
+    const int MaxSeconds = int.MaxValue / 1000;
+
+    /// <summary>How long a release waits for a connection. After that, the end of the session frees the lock.</summary>
+    static readonly TimeSpan _releaseTimeout = TimeSpan.FromSeconds(3);
+
+    readonly EnsembleSession _session = new();
+
+    readonly Argument<string> _path = new("path") { Description = "Znode of the lock, such as /deploy. It is created if it does not exist." };
+
+    readonly Argument<string[]> _program = new("program")
+    {
+        Description = "Program to run and its arguments, after \"--\".",
+        Arity = ArgumentArity.OneOrMore,
+    };
+
+    readonly Option<double?> _wait = Seconds(
+        "--wait", "Give up after this many seconds, with exit code 1. Default: wait until the lock is free.",
+        double.NegativeInfinity, double.PositiveInfinity);
+
+    readonly Option<double?> _killAfter = Seconds(
+        "--kill-after", "Time that the program has to stop after a signal, before it gets SIGKILL. The lock is held meanwhile. Default: 10.",
+        0, MaxSeconds);
+
+    readonly Option<double?> _sessionTimeout = Seconds(
+        "--session-timeout",
+        "Session timeout to ask for. Without servers, the program gets SIGTERM after half of it at the latest, "
+        + "and SIGKILL a quarter of it later. Default: 10.",
+        0.001, MaxSeconds);
+
+    public static Command Create()
+    {
+        var self = new LockCommand();
+        var command = new Command(
+            "lock",
+            "Takes a lock, runs a program, and holds the lock until the program and all its child processes have ended. "
+            + "If the lock is lost, they are stopped before the session can expire. Signals are passed on. "
+            + "The exit code is the program's; 128+N after signal N, 126 or 127 if it cannot be run, 1 if the lock was not acquired or was lost. "
+            + $"The environment variable {TokenVariable} tells the program its fencing token. Example: zab lock /deploy -- ./deploy.sh")
+        {
+            self._path, self._program, self._wait, self._killAfter, self._sessionTimeout,
+        };
+        foreach (var option in self._session.Options) command.Options.Add(option);
+        command.SetAction((parsed, _) => self.RunAsync(parsed));
+        return command;
+    }
+
+    async Task<int> RunAsync(ParseResult parsed)
+    {
+        var path = parsed.GetRequiredValue(_path);
+        var wait = parsed.GetValue(_wait) ?? double.PositiveInfinity;
+        var run = new LockedRun(path, parsed.GetRequiredValue(_program), TimeSpan.FromSeconds(parsed.GetValue(_killAfter) ?? 10));
+        var options = new ZabClientOptions
+        {
+            SessionTimeout = TimeSpan.FromSeconds(parsed.GetValue(_sessionTimeout) ?? 10),
+            ConnectTimeout = TimeSpan.FromSeconds(Math.Clamp(wait, 5, EnsembleSession.DefaultTimeout.TotalSeconds)),
+        };
+        using var signals = new LockSignals();
+        var outcome = new Message(MessageKind.Cancelled);
+        try
+        {
+            await _session.RunAsync(parsed, HoldAsync, signals.Waiting, Timeout.InfiniteTimeSpan, options);
+        }
+        catch (OperationCanceledException) when (signals.Waiting.IsCancellationRequested)
+        {
+            // The outcome says so.
+        }
+        catch (RefusedException e) when (outcome.Kind == MessageKind.Cancelled)
+        {
+            throw new RefusedException($"{e.Message.TrimEnd('.')}; the program was not run.");
+        }
+        var (exitCode, error) = run.Explain(outcome);
+        return error is null ? exitCode : throw new RefusedException(error, exitCode);
+
+        async Task HoldAsync(ZabClient client)
+        {
+            var mutex = new ZabMutex(client, path);
+            var hold = wait > MaxSeconds
+                ? await mutex.AcquireAsync(signals.Waiting)
+                : await mutex.TryAcquireAsync(TimeSpan.FromSeconds(Math.Max(0, wait)), signals.Waiting)
+                    ?? throw new RefusedException($"The lock {path} is held by another client.");
+            signals.EndWaiting();
+            outcome = await Task.Factory.StartNew(() => run.Run(client.Hub.Lease, hold, signals), TaskCreationOptions.LongRunning);
+            // A failed release must not replace the outcome; closing the session releases the lock too.
+            if (hold.IsHeld) await hold.DisposeAsync().AsTask().WaitAsync(_releaseTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    static Option<double?> Seconds(string name, string description, double min, double max) => new(name)
+    {
+        Description = description,
+        HelpName = "SECONDS",
+        CustomParser = result =>
+        {
+            var text = result.Tokens[0].Value;
+            if (double.TryParse(text, out var seconds) && seconds >= min && seconds <= max) return seconds;
+            result.AddError($"{name} must be a number of seconds{(double.IsFinite(max) ? $" from {min} to {max}" : "")}, not {text}.");
+            return null;
+        },
+    };
+}

@@ -1,0 +1,68 @@
+using System.Collections.Concurrent;
+using System.Runtime.InteropServices;
+
+namespace Akka.Zab.Server.Commands.Locks;
+
+/// <summary>The signals that <c>zab lock</c> receives. They cancel the wait for the lock, and later go to the program.</summary>
+internal sealed class LockSignals : IDisposable
+{
+    readonly Lock _lock = new();
+    readonly CancellationTokenSource _waiting = new();
+    readonly ConcurrentQueue<Message> _messages = [];
+    readonly List<PosixSignalRegistration> _registrations = [];
+    bool _isWaiting = true;
+
+    public LockSignals()
+    {
+        Register(PosixSignal.SIGHUP, () => new(MessageKind.Stop, Libc.SIGHUP));
+        Register(PosixSignal.SIGTERM, () => new(MessageKind.Stop, Libc.SIGTERM));
+        Register(PosixSignal.SIGINT, () => FromKeyboard(Libc.SIGINT));
+        Register(PosixSignal.SIGQUIT, () => FromKeyboard(Libc.SIGQUIT));
+        if (OperatingSystem.IsWindows()) return;
+        Register((PosixSignal)Libc.SIGUSR1, () => new(MessageKind.Forward, Libc.SIGUSR1));
+        Register((PosixSignal)Libc.SIGUSR2, () => new(MessageKind.Forward, Libc.SIGUSR2));
+    }
+
+    /// <summary>Cancelled by a signal before <see cref="EndWaiting"/>, and never after it.</summary>
+    public CancellationToken Waiting => _waiting.Token;
+
+    /// <exception cref="OperationCanceledException">A signal has come first.</exception>
+    public void EndWaiting()
+    {
+        lock (_lock)
+        {
+            Waiting.ThrowIfCancellationRequested();
+            _isWaiting = false;
+        }
+    }
+
+    public bool TryTake(out Message message) => _messages.TryDequeue(out message);
+
+    public void Dispose() => _registrations.ForEach(registration => registration.Dispose());
+
+    /// <summary>
+    /// A terminal signals its whole foreground job, so the program has this signal already and decides what it means. .NET does
+    /// not say who sent a signal, so in the foreground every SIGINT and SIGQUIT counts as the terminal's.
+    /// </summary>
+    static Message FromKeyboard(int signal) => new(IsInForeground() ? MessageKind.Interrupted : MessageKind.Stop, signal);
+
+    static bool IsInForeground()
+    {
+        if (OperatingSystem.IsWindows()) return true;
+        var terminal = Libc.open("/dev/tty\0"u8.ToArray(), 0);
+        if (terminal < 0) return false;
+        var isInForeground = Libc.tcgetpgrp(terminal) == Libc.getpgrp();
+        _ = Libc.close(terminal);
+        return isInForeground;
+    }
+
+    void Register(PosixSignal signal, Func<Message> message) => _registrations.Add(PosixSignalRegistration.Create(signal, context =>
+    {
+        context.Cancel = true;
+        lock (_lock)
+        {
+            if (_isWaiting) _ = _waiting.CancelAsync();
+            else _messages.Enqueue(message());
+        }
+    }));
+}

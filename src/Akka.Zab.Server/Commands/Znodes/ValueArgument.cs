@@ -1,0 +1,45 @@
+using System.CommandLine;
+
+namespace Akka.Zab.Server.Commands.Znodes;
+
+/// <summary>The value of <c>zab create</c> and <c>zab set</c>: an argument or standard input, byte for byte.</summary>
+/// <param name="isRequired">True if a missing value is an error; otherwise it means no data.</param>
+internal sealed class ValueArgument(bool isRequired)
+{
+    /// <summary>The client's largest frame. It keeps endless input from filling the memory.</summary>
+    const int MaxInput = 64 * 1024 * 1024;
+
+    public Argument<string?> Argument { get; } = new("text")
+    {
+        Description = "Data of the znode, stored as given. \"-\" reads it from standard input. Put \"--\" before a value that looks like an option. "
+            + (isRequired ? "Required; \"\" empties the znode." : "Default: no data."),
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+
+    /// <exception cref="RefusedException">The value is missing, damaged or too large.</exception>
+    public byte[] Read(ParseResult parsed) => parsed.GetValue(Argument) switch
+    {
+        null when isRequired => throw new RefusedException(
+            "The value is missing. Give it as an argument, \"-\" to read it from standard input, or \"\" to empty the znode.", ExitCode.Usage),
+        "-" => ReadInput(),
+        { } text when RawArguments.IsDamaged(text) => throw new RefusedException(
+            "The value is not valid UTF-8. Pass it on standard input, with \"-\" as the argument."),
+        var text => RawArguments.Encode(text),
+    };
+
+    static byte[] ReadInput()
+    {
+        // An inherited descriptor is never close-on-exec. Such a one is the runtime's own, and a read would wait forever.
+        if (!OperatingSystem.IsWindows() && Libc.fcntl(0, Libc.F_GETFD) != 0) throw new RefusedException("Standard input is closed. Nothing was changed.");
+        using var input = Console.OpenStandardInput();
+        using var all = new MemoryStream();
+        var buffer = new byte[64 * 1024];
+        while (input.Read(buffer) is var count and > 0)
+        {
+            all.Write(buffer, 0, count);
+            if (all.Length > MaxInput)
+                throw new RefusedException($"Standard input has more than {MaxInput} bytes, which is too large for a znode. Nothing was changed.");
+        }
+        return all.ToArray();
+    }
+}
