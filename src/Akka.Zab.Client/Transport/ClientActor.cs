@@ -11,9 +11,6 @@ namespace Akka.Zab.Client.Transport;
 /// <summary>Hosts a <see cref="SessionMachine"/> that speaks Akka's messages.</summary>
 internal sealed class ClientActor : UntypedActor, ISessionEnvironment
 {
-    // It has threads of its own, like Akka.Remote, so a starved thread pool does not stop the pings.
-    private const string InternalDispatcher = "akka.actor.internal-dispatcher";
-
     private static readonly Input TakeCalls = new(static machine => machine.OnCalls());
     private static readonly Input Wake = new(static machine => machine.OnTimer());
 
@@ -45,10 +42,12 @@ internal sealed class ClientActor : UntypedActor, ISessionEnvironment
     public static ISessionHost Start(ActorSystem system, ClientTransport transport, ClientContext context)
     {
         var props = Props.Create(() => new ClientActor(transport, context));
+        // With remoting's dispatcher, the pings survive a starved thread pool whenever remoting does.
+        if (transport.IsRemote && system.Settings.Config.GetString("akka.remote.use-dispatcher", "") is { Length: > 0 } dispatcher)
+            props = props.WithDispatcher(dispatcher);
         // Only the servers that it asks learn the random name, so nobody else can send to it or act in its name.
         return new Host(((ExtendedActorSystem)system).SystemActorOf(
-            transport.IsRemote ? props.WithDispatcher(InternalDispatcher) : props,
-            $"zab-client-{Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(16))}"));
+            props, $"zab-client-{Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(16))}"));
     }
 
     void ISessionEnvironment.Ask(Connect connect)
