@@ -1,8 +1,11 @@
+using System.Buffers.Binary;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Coordination;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Coordination;
+using Akka.Zab.Client.Recipes;
+using Akka.Zab.Recipes.Tests.Processes;
 
 namespace Akka.Zab.Recipes.Tests;
 
@@ -63,12 +66,71 @@ public sealed class LeaseTests(Ensembles ensembles) : IAsyncLifetime, IClassFixt
         Assert.True(await lease.Acquire());
     }
 
+    [Theory, MemberData(nameof(All))]
+    public async Task A_delayed_takeover_or_release_does_not_delete_the_lease_of_the_next_owner(Via via)
+    {
+        const string Znode = "/leases/shard%2F1";
+        var root = await ensembles.RootAsync(via);
+        await using var proxy = FaultyProxy.Start(ensembles.Address(via));
+        await using var other = await ensembles.ConnectAsync(via, root);
+        var lease = Lease($"127.0.0.1:{proxy.Port}{root}", "/leases", "a", "20s");
+        await other.CreatePathAsync("/leases");
+        await other.CreateAsync(Znode, "a"u8.ToArray(), CreateMode.Ephemeral);
+        Assert.False(await ReplacedDuringAsync(lease.Acquire));
+
+        await other.DeleteAsync(Znode);
+        Assert.True(await lease.Acquire());
+        Assert.True(await ReplacedDuringAsync(lease.Release));
+
+        // The next owner creates a plain ephemeral znode, as every release of the client does.
+        async Task<bool> ReplacedDuringAsync(Func<Task<bool>> call)
+        {
+            var stalled = proxy.StallAt(DeletesLease);
+            var calling = call();
+            await stalled.WaitAsync(Patience);
+            await other.DeleteAsync(Znode);
+            var next = await other.CreateAsync(Znode, "b"u8.ToArray(), CreateMode.Ephemeral);
+            proxy.Become(Fault.None);
+            var result = await calling;
+            Assert.Equal(next.Stat, await other.ExistsAsync(Znode));
+            return result;
+        }
+    }
+
+    [Theory, MemberData(nameof(All))]
+    public async Task Many_leases_in_one_znode_are_taken_over_and_released_at_once(Via via)
+    {
+        var root = await ensembles.RootAsync(via);
+        await using var earlier = await ensembles.ConnectAsync(via, root);
+        await earlier.CreatePathAsync("/leases");
+        var names = Enumerable.Range(0, 40).Select(static i => $"shard{i}").ToArray();
+        foreach (var name in names) await earlier.CreateAsync($"/leases/{name}", "a"u8.ToArray(), CreateMode.Ephemeral);
+        Lease(via, root, "a");
+        var leases = names.Select(name => LeaseProvider.Get(_systems[0]).GetLease(name, "my-lease", "a")).ToArray();
+        Assert.All(await Task.WhenAll(leases.Select(static lease => lease.Acquire())), Assert.True);
+        Assert.All(await Task.WhenAll(leases.Select(static lease => lease.Release())), Assert.True);
+        await earlier.SyncAsync();
+        Assert.Empty((await earlier.GetChildrenAsync("/leases")).Names);
+    }
+
     [Fact]
     public async Task Without_a_server_it_fails_in_time_and_is_not_held()
     {
         var lease = Lease("127.0.0.1:1", "/leases", "a", "200ms");
         await Assert.ThrowsAsync<LeaseTimeoutException>(lease.Acquire);
         Assert.False(lease.CheckLease());
+    }
+
+    /// <summary>True if one of these frames is a delete (2) or a transaction (14) that names the lease.</summary>
+    private static bool DeletesLease(byte[] frames)
+    {
+        for (var rest = frames.AsSpan(); rest.Length >= 12;)
+        {
+            var frame = rest[..Math.Clamp(4 + BinaryPrimitives.ReadInt32BigEndian(rest), 12, rest.Length)];
+            if (BinaryPrimitives.ReadInt32BigEndian(frame[8..]) is 2 or 14 && frame.IndexOf("shard"u8) >= 0) return true;
+            rest = rest[frame.Length..];
+        }
+        return false;
     }
 
     private Lease Lease(Via via, string root, string owner) =>

@@ -24,7 +24,8 @@ namespace Akka.Zab.Client.Coordination;
 /// certainly held: not any more when the session has ended, when the leader has answered nothing that was sent within
 /// the last half of the session timeout, or when somebody has deleted the znode. A process that was stopped for longer
 /// finds it false at once when it goes on. An owner that was started again takes its lease over from its earlier run:
-/// so no two processes that run may have the same owner's name.
+/// so no two processes that run may have the same owner's name. Neither <see cref="CheckLease"/> nor the callback for a
+/// lost lease needs the thread pool.
 /// <para>
 /// All leases of an actor system that name the same servers share one session, which is closed with the actor system.
 /// <c>heartbeat-timeout</c> and <c>heartbeat-interval</c> have no effect: the session has its own. Timeouts of three of
@@ -37,7 +38,7 @@ public sealed class ZabLease : Lease
     private readonly ILoggingAdapter _log;
     private readonly SemaphoreSlim _one = new(1);
     private readonly string _path;
-    private volatile NameHold? _hold;
+    private volatile LeaseHold? _hold;
     private Action<Exception?>? _lost;
 
     /// <summary>
@@ -55,7 +56,7 @@ public sealed class ZabLease : Lease
         _sessions = SharedClients.Get(system).SessionsOf(settings.LeaseConfig);
         // A name may be an address or have slashes in it.
         _path = Paths.Child(folder, Uri.EscapeDataString(settings.LeaseName));
-        _ = TryAsync(folder);
+        TryAsync(folder).Forget();
     }
 
     /// <inheritdoc/>
@@ -91,6 +92,7 @@ public sealed class ZabLease : Lease
         // Not held any more as far as this owner is concerned, whenever the ensemble learns it.
         if (Interlocked.Exchange(ref _hold, null) is not { } hold) return true;
         var releasing = ReleaseInTurnAsync(hold);
+        releasing.Forget();
         try
         {
             await releasing.WaitAsync(Settings.TimeoutSettings.OperationTimeout).ConfigureAwait(false);
@@ -110,6 +112,7 @@ public sealed class ZabLease : Lease
     {
         var attempt = new Attempt();
         var acquiring = TakeAsync(lost, attempt);
+        acquiring.Forget();
         try
         {
             return await acquiring.WaitAsync(Settings.TimeoutSettings.OperationTimeout).ConfigureAwait(false);
@@ -140,7 +143,7 @@ public sealed class ZabLease : Lease
             // What was lost may still be there, if nobody but the clock has taken it away.
             await ReleaseAsync(Interlocked.Exchange(ref _hold, null)).ConfigureAwait(false);
             var zab = await _sessions.GetAsync().ConfigureAwait(false);
-            if (await TakeNameAsync(zab).ConfigureAwait(false) is not { } hold) return false;
+            if (await TakeNameAsync(zab, attempt).ConfigureAwait(false) is not { } hold) return false;
             if (!attempt.Succeed())
             {
                 // Nobody knows that it is held.
@@ -157,7 +160,7 @@ public sealed class ZabLease : Lease
         }
     }
 
-    private async Task ReleaseInTurnAsync(NameHold hold)
+    private async Task ReleaseInTurnAsync(LeaseHold hold)
     {
         await _one.WaitAsync().ConfigureAwait(false);
         try
@@ -170,45 +173,36 @@ public sealed class ZabLease : Lease
         }
     }
 
-    private static Task ReleaseAsync(NameHold? hold) => hold?.DisposeAsync().AsTask() ?? Task.CompletedTask;
+    private static Task ReleaseAsync(LeaseHold? hold) => hold?.DisposeAsync().AsTask() ?? Task.CompletedTask;
 
     private void OnLost(object? hold)
     {
         if (ReferenceEquals(_hold, hold)) _lost?.Invoke(null);
     }
 
-    /// <summary>Creates the znode; null if another owner has it.</summary>
-    private async Task<NameHold?> TakeNameAsync(ZabClient zab)
+    /// <summary>Creates the znode; null if another owner has it, or the caller has stopped waiting.</summary>
+    private async Task<LeaseHold?> TakeNameAsync(ZabClient zab, Attempt attempt)
     {
         var owner = Encoding.UTF8.GetBytes(Settings.OwnerName);
-        while (true)
+        while (!attempt.IsGivenUp)
         {
             try
             {
-                return await NameHold.TakeAsync(zab, _path, owner, default, MissingParents.Create).ConfigureAwait(false);
+                var created = await NameHold.CreateAsync(zab, _path, owner, default, MissingParents.Create).ConfigureAwait(false);
+                return new LeaseHold(zab, _path, created);
             }
             catch (NodeExistsException)
             {
                 var reply = await zab.CallAsync(new GetData(_path), default).ConfigureAwait(false);
-                if (reply is not DataReply there) continue;
-                if (there.Stat.EphemeralOwner == zab.SessionId) return new NameHold(zab, _path, there.Stat.CreatedZxid);
+                if (reply is ErrorReply { Error: ZabError.NoNode }) continue;
+                var there = ZabClient.Expect<DataReply>(reply, _path);
+                if (there.Stat.EphemeralOwner == zab.SessionId) return new LeaseHold(zab, _path, there.Stat.CreatedZxid);
                 if (!there.Data.AsSpan().SequenceEqual(owner)) return null;
-                await TakeOverAsync(zab, there.Stat).ConfigureAwait(false);
+                // It is from an earlier session of this owner, which the servers have not expired yet.
+                await LeaseHold.TryDeleteAsync(zab, _path, there.Stat.CreatedZxid).ConfigureAwait(false);
             }
         }
-    }
-
-    // From an earlier run of this owner, whose session has not expired yet.
-    private async Task TakeOverAsync(ZabClient zab, Stat earlier)
-    {
-        try
-        {
-            await zab.DeleteAsync(_path, earlier.Version).ConfigureAwait(false);
-        }
-        catch (ZabException e) when (e.Error is ZabError.NoNode or ZabError.BadVersion or ZabError.ConnectionLoss)
-        {
-            // Look again.
-        }
+        return null;
     }
 
     private async Task TryAsync(string folder)

@@ -30,6 +30,7 @@ internal sealed class FaultyProxy : IAsyncDisposable
     private readonly int _port;
     private TaskCompletionSource _healed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Fault _fault;
+    private (Predicate<byte[]> IsMatch, TaskCompletionSource Stalled)? _trigger;
 
     private FaultyProxy(string server)
     {
@@ -61,6 +62,14 @@ internal sealed class FaultyProxy : IAsyncDisposable
             if (fault == Fault.Reset || before == Fault.Drop) ResetAll();
             if (fault != Fault.Stall) _healed.TrySetResult();
         }
+    }
+
+    /// <summary>Stalls before the first bytes from a client that match, and completes then.</summary>
+    public Task StallAt(Predicate<byte[]> isMatch)
+    {
+        var stalled = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        lock (_lock) _trigger = (isMatch, stalled);
+        return stalled.Task;
     }
 
     public async ValueTask DisposeAsync()
@@ -107,7 +116,7 @@ internal sealed class FaultyProxy : IAsyncDisposable
         try
         {
             await server.ConnectAsync(_host, _port);
-            await Task.WhenAny(PumpAsync(client, server), PumpAsync(server, client));
+            await Task.WhenAny(PumpAsync(client, server, isRequest: true), PumpAsync(server, client, isRequest: false));
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
@@ -120,7 +129,7 @@ internal sealed class FaultyProxy : IAsyncDisposable
         }
     }
 
-    private async Task PumpAsync(Socket from, Socket to)
+    private async Task PumpAsync(Socket from, Socket to, bool isRequest)
     {
         var buffer = new byte[16 * 1024];
         try
@@ -131,6 +140,12 @@ internal sealed class FaultyProxy : IAsyncDisposable
                 lock (_lock)
                 {
                     if (_fault == Fault.Drop) continue;
+                    if (isRequest && _trigger is var (isMatch, stalled) && isMatch(buffer[..count]))
+                    {
+                        _trigger = null;
+                        Become(Fault.Stall);
+                        stalled.SetResult();
+                    }
                     healed = _healed.Task;
                 }
                 await healed;
@@ -150,7 +165,7 @@ internal sealed class FaultyProxy : IAsyncDisposable
 
     private void Close(Socket socket)
     {
-        _sockets.Remove(socket);
+        if (!_sockets.Remove(socket)) return;
         socket.LingerState = new LingerOption(true, 0);
         socket.Dispose();
     }
