@@ -9,20 +9,28 @@ namespace Akka.Zab.Recipes.Tests.Processes;
 /// <summary>
 /// The program <c>contend RECIPE SERVER TIMEOUT-MS</c>: takes the same thing again and again until it is killed, and
 /// says on its output what it does. SERVER is a connect string, or the address of an actor system, a slash and the
-/// chroot. <c>use TOKEN</c> is said only by one who believes to hold it.
+/// chroot. <c>use TOKEN</c> is said only by one who believes to hold it. After a line on its input, it blocks its thread
+/// pool when it next holds it, says <c>starve</c>, and goes on using it until a token linked to <c>Lost</c> is cancelled.
 /// </summary>
 internal static class Contender
 {
     private const int Uses = 5;
+
+    private static int _starvations;
 
     public static async Task<int> RunAsync(string[] arguments)
     {
         var options = new ZabClientOptions
         {
             SessionTimeout = TimeSpan.FromMilliseconds(int.Parse(arguments[2], CultureInfo.InvariantCulture)),
-            ConnectTimeout = TimeSpan.FromMinutes(2),
+            ConnectTimeout = TimeSpan.FromSeconds(10),
             AttemptTimeout = TimeSpan.FromMilliseconds(500),
         };
+        new Thread(static () =>
+        {
+            while (Console.ReadLine() is not null) Interlocked.Increment(ref _starvations);
+        })
+        { IsBackground = true }.Start();
         var connect = Connecting(arguments[1], options);
         while (true)
         {
@@ -63,12 +71,23 @@ internal static class Contender
             _ => throw new ArgumentException($"{recipe} is no recipe.", nameof(recipe)),
         };
         Say("take", hold.FencingToken);
+        if (Interlocked.Exchange(ref _starvations, 0) > 0)
+            await Task.Factory.StartNew(() => UseStarved(hold), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         for (var use = 0; use < Uses && hold.IsHeld; use++)
         {
             Say("use", hold.FencingToken);
             await Task.Delay(20);
         }
         Say(hold.IsHeld ? "leave" : "lose", hold.FencingToken);
+    }
+
+    private static void UseStarved(Hold hold)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(hold.Lost);
+        using var pool = new StarvedPool();
+        Say("starve", hold.FencingToken);
+        while (!stop.Token.WaitHandle.WaitOne(20)) Say("use", hold.FencingToken);
+        Say(pool.IsStarved ? "lose" : "not-starved", hold.FencingToken);
     }
 
     private static void Say(string what, long number) =>

@@ -72,6 +72,26 @@ internal sealed class Contest : IAsyncDisposable
         }
     }
 
+    /// <summary>Waits until the first contender holds it with a starved thread pool, which lasts until it has lost it.</summary>
+    /// <returns>Who it is.</returns>
+    public async Task<int> StarveHolderAsync()
+    {
+        await _processes[0].StandardInput.WriteLineAsync();
+        while (await NextAsync() is not { What: "starve" })
+        {
+            // The others take their turns.
+        }
+        return 0;
+    }
+
+    /// <summary>Waits until each contender has said something.</summary>
+    public async Task AllSayAsync(string what)
+    {
+        var said = new HashSet<int>();
+        while (said.Count < _processes.Count)
+            if (await NextAsync() is var next && next.What == what) said.Add(next.Who);
+    }
+
     /// <summary>With SIGKILL.</summary>
     public void Kill(int who) => _processes[who].Kill();
 
@@ -108,6 +128,7 @@ internal sealed class Contest : IAsyncDisposable
     private void Judge(Said said)
     {
         _log.Add($"{said.Who} {said.What} {said.Number:x}");
+        Assert.NotEqual("not-starved", said.What);
         if (said.What is not ("take" or "use")) return;
         // Never may two come with the same token.
         Assert.True(

@@ -1,6 +1,6 @@
 namespace Akka.Zab.Recipes.Tests.Processes;
 
-/// <summary>Holders that a proxy cuts off.</summary>
+/// <summary>Holders that a proxy cuts off, alone or all at once, and with a starved thread pool.</summary>
 public class CutOffHolderTests(Ensembles ensembles) : ContestTests(ensembles)
 {
     [Theory, MemberData(nameof(OverTheWire))]
@@ -11,7 +11,7 @@ public class CutOffHolderTests(Ensembles ensembles) : ContestTests(ensembles)
         {
             foreach (var fault in new[] { Fault.Reset, Fault.Stall, Fault.Drop })
             {
-                var holder = await contest.TakenAsync(_ => true);
+                var holder = fault == Fault.Drop ? await contest.StarveHolderAsync() : await contest.TakenAsync(_ => true);
                 contest.Proxies[holder].Become(fault);
                 var others = Task.Delay(SessionTimeout * 1.5);
                 do await contest.TakenAsync(who => who != holder);
@@ -19,6 +19,12 @@ public class CutOffHolderTests(Ensembles ensembles) : ContestTests(ensembles)
                 contest.Proxies[holder].Become(Fault.None);
                 await contest.TakenAsync(who => who == holder);
             }
+            // An outage that lasts until every contender's call has ended with its session.
+            await contest.StarveHolderAsync();
+            foreach (var proxy in contest.Proxies) proxy.Become(Fault.Reset);
+            await contest.AllSayAsync("again");
+            foreach (var proxy in contest.Proxies) proxy.Become(Fault.None);
+            await contest.AllSayAsync("take");
         }
         AssertFew(contest.Refused);
     }

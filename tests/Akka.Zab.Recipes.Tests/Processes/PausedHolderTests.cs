@@ -1,6 +1,6 @@
 namespace Akka.Zab.Recipes.Tests.Processes;
 
-/// <summary>Holders that are stopped, and go on.</summary>
+/// <summary>Holders that are stopped, and go on; those of a mutex or an election have a starved thread pool.</summary>
 public class PausedHolderTests(Ensembles ensembles) : ContestTests(ensembles)
 {
     [Theory, MemberData(nameof(Contests))]
@@ -9,7 +9,7 @@ public class PausedHolderTests(Ensembles ensembles) : ContestTests(ensembles)
         await using var contest = await StartAsync(via, recipe);
         for (var round = 0; round < Rounds; round++)
         {
-            var holder = await contest.TakenAsync(_ => true);
+            var holder = recipe is "mutex" or "election" ? await contest.StarveHolderAsync() : await contest.TakenAsync(_ => true);
             contest.Pause(holder);
             // The others get it all the same, which they can only when the session is over, or it was let go just before.
             var others = Task.Delay(SessionTimeout * 1.5);

@@ -30,7 +30,7 @@ internal sealed class Faults(World world, Ensemble ensemble, long sessionTimeout
         var server = ensemble.Servers[world.Chance.Next(Ensemble.ServerCount)];
         var alive = ensemble.Processes.Where(static process => !process.IsGone).ToArray();
         var process = alive.Length == 0 ? null : alive[world.Chance.Next(alive.Length)];
-        switch (world.Chance.Next(10))
+        switch (world.Chance.Next(12))
         {
             case 0:
                 server.Fall(world.Spread(10_000, sessionTimeout));
@@ -57,6 +57,13 @@ internal sealed class Faults(World world, Ensemble ensemble, long sessionTimeout
                 break;
             case 9:
                 server.Lag = world.Spread(0, 1_500_000);
+                break;
+            case 10:
+                world.Note("outage");
+                ensemble.Elect(world.Spread(sessionTimeout * 4 / 3, 3 * sessionTimeout));
+                break;
+            case 11:
+                world.Starve(world.Spread(sessionTimeout / 3, 3 * sessionTimeout));
                 break;
         }
     }

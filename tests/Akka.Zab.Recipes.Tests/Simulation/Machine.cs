@@ -45,7 +45,7 @@ public sealed class OrderedDispatcherConfigurator : MessageDispatcherConfigurato
     public override MessageDispatcher Dispatcher() => _dispatcher;
 }
 
-/// <summary>Puts every mailbox at the end of the thread pool's queue.</summary>
+/// <summary>Puts every mailbox at the end of the thread pool's queue, unless the pool is starved.</summary>
 public sealed class OrderedDispatcher : MessageDispatcher
 {
     public OrderedDispatcher(MessageDispatcherConfigurator configurator)
@@ -55,8 +55,11 @@ public sealed class OrderedDispatcher : MessageDispatcher
         ThroughputDeadlineTime = null;
     }
 
-    protected override void ExecuteTask(IRunnable run) =>
-        ThreadPool.UnsafeQueueUserWorkItem(static mailbox => mailbox.Run(), run, preferLocal: false);
+    protected override void ExecuteTask(IRunnable run)
+    {
+        if (World.Current is { IsStarved: true } world) world.RunOutsidePool(run.Run);
+        else ThreadPool.UnsafeQueueUserWorkItem(static mailbox => mailbox.Run(), run, preferLocal: false);
+    }
 
     protected override void Shutdown()
     {

@@ -110,7 +110,12 @@ internal sealed class Process : TimeProvider
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
-        var timer = new Timer(_world, this, () => callback(state));
+        var timer = new Timer(_world, this, () =>
+        {
+            // The client's own timers, whose state is their action, are the only ones that need no pool thread.
+            if (_world.IsStarved && state is not Action) ThreadPool.UnsafeQueueUserWorkItem(callback.Invoke, state, preferLocal: false);
+            else callback(state);
+        });
         timer.Change(dueTime, period);
         return timer;
     }

@@ -5,7 +5,8 @@ namespace Akka.Zab.Recipes.Tests.Simulation;
 /// <summary>
 /// The recipes on simulated servers, in virtual time: connections break, answers of writes that were done get lost,
 /// sessions expire, processes and servers stop for longer than a session lasts, servers lose their leader and do not
-/// know it. A seed is a run, event by event: <c>RECIPE_SEED</c> is the first, <c>RECIPE_SEEDS</c> how many there are of
+/// know it, all servers are down for longer than a session lasts, and the thread pool is starved. A seed is a run, event by
+/// event: <c>RECIPE_SEED</c> is the first, <c>RECIPE_SEEDS</c> how many there are of
 /// each scenario, <c>RECIPE_SECONDS</c> for how long there are faults.
 /// </summary>
 public class SimulationTests

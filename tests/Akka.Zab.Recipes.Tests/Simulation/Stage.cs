@@ -26,6 +26,7 @@ internal sealed class Stage
         _faults = new Faults(World, Ensemble, World.Micros(SessionTimeout));
         _faultsEnd = World.Micros(faults);
         World.Invariants.Add(HoldersAreFew);
+        World.Invariants.Add(ExpiredHoldsAreLost);
         if (faults <= TimeSpan.Zero)
         {
             World.IsFaulty = false;
@@ -131,6 +132,15 @@ internal sealed class Stage
                 if (!server.Tree.TryGet(path, out _))
                     throw new InvalidOperationException($"A watch on {path} is left.");
             }
+        }
+    }
+
+    private void ExpiredHoldsAreLost()
+    {
+        foreach (var (hold, process, what, _) in _held)
+        {
+            if (!process.IsPaused && !hold.Lost.IsCancellationRequested && HasExpired(process))
+                throw new InvalidOperationException($"The session of {process.Name} has expired, but it is not told that {what} is lost.");
         }
     }
 

@@ -12,6 +12,8 @@ internal sealed class World(int seed)
     private readonly PriorityQueue<(Action Action, Process? Owner), (long At, long Order)> _events = new();
     private readonly ManualResetEventSlim _ended = new();
     private readonly List<string> _trace = [];
+    private readonly Queue<Action> _ownThreads = [];
+    private long _starvedUntil;
     private long _order;
     private long _limit;
     private Task? _scenario;
@@ -41,6 +43,9 @@ internal sealed class World(int seed)
     /// <summary>Whether there are faults at this time.</summary>
     public bool IsFaulty { get; set; } = true;
 
+    /// <summary>True while the thread pool runs nothing.</summary>
+    public bool IsStarved { get; private set; }
+
     public static long Micros(TimeSpan time) => (long)time.TotalMicroseconds;
 
     /// <summary>Something that happens later; in a process that is paused then, when it goes on.</summary>
@@ -48,6 +53,21 @@ internal sealed class World(int seed)
     {
         _events.Enqueue((action, owner), (Now + Math.Max(0, micros), _order++));
     }
+
+    /// <summary>
+    /// Blocks the pool's one thread for a while, in all processes. Events go on, and so does what has threads of its own in
+    /// a real process: the clients' actors and timers.
+    /// </summary>
+    public void Starve(long micros)
+    {
+        Note("the pool is starved");
+        IsStarved = true;
+        _starvedUntil = Math.Max(_starvedUntil, Now + micros);
+        After(micros, () => IsStarved = Now < _starvedUntil);
+    }
+
+    /// <summary>Runs work during a starvation, before the next event.</summary>
+    public void RunOutsidePool(Action work) => _ownThreads.Enqueue(work);
 
     /// <summary>A number of microseconds, mostly near the lower end.</summary>
     public long Spread(long from, long to)
@@ -94,7 +114,12 @@ internal sealed class World(int seed)
         {
             try
             {
-                Next();
+                do
+                {
+                    Next();
+                    while (_ownThreads.TryDequeue(out var work)) work();
+                }
+                while (IsStarved && Failure is null);
             }
             catch (Exception e)
             {

@@ -151,7 +151,7 @@ internal static class Locks
                 {
                     // Lost a moment ago.
                 }
-                catch (ZabException e) when (e.Error is ZabError.SessionExpired
+                catch (ZabException e) when (e.Error is ZabError.SessionExpired or ZabError.OperationTimeout
                     || (e.Error == ZabError.ConnectionLoss && process.IsGone)
                     || (e.Error == ZabError.NoNode && stage.HasExpired(process)))
                 {
