@@ -1,3 +1,5 @@
+using Akka.Zab.Client.Recipes;
+
 namespace Akka.Zab.Client;
 
 /// <summary>
@@ -6,7 +8,8 @@ namespace Akka.Zab.Client;
 /// </summary>
 /// <remarks>
 /// Ask whenever you need a client, and keep it only for as long as what you hold in it. Do not dispose of it: that is done
-/// when its session has ended, or with this.
+/// when its session has ended, or with this. A session also ends when its client has reached no server for the session
+/// timeout (<see cref="ZabClientOptions.ExpireSessionLocally"/>); the next one is then opened as soon as a server answers.
 /// </remarks>
 /// <param name="connect">
 /// Opens a session, such as <c>cancellation => ZabClient.ConnectAsync("host1:2181,host2:2181", null, cancellation)</c>.
@@ -40,9 +43,6 @@ public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect
         }
     }
 
-    /// <summary>Why the last attempt came to nothing; null if it did not.</summary>
-    internal Exception? LastFailure { get; private set; }
-
     /// <summary>A client whose session has not ended; it is connected now, if there is none.</summary>
     /// <param name="cancellation">Stops the waiting; the connection is still made for others.</param>
     /// <exception cref="ObjectDisposedException">This has been disposed of.</exception>
@@ -54,9 +54,13 @@ public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect
         {
             ObjectDisposedException.ThrowIf(_closed is not null, this);
             if (IsAlive(_client)) return ValueTask.FromResult(_client!);
-            connecting = _connecting ??= Observed(Task.Run(ConnectAsync, CancellationToken.None));
+            connecting = _connecting ??= Task.Run(ConnectAsync, CancellationToken.None);
         }
-        return new ValueTask<ZabClient>(connecting.WaitAsync(cancellation));
+        var waiting = connecting.WaitAsync(cancellation);
+        // Every caller may have stopped waiting when the attempt fails, with or without its token.
+        connecting.Forget();
+        waiting.Forget();
+        return new ValueTask<ZabClient>(waiting);
     }
 
     /// <summary>Closes the session of the moment, which deletes its ephemeral znodes; there is none after it.</summary>
@@ -116,7 +120,6 @@ public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect
             var client = await connect(_stop.Token).ConfigureAwait(false);
             lock (_lock)
             {
-                LastFailure = null;
                 _client = client;
                 _connecting = null;
             }
@@ -126,8 +129,9 @@ public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect
         {
             lock (_lock)
             {
-                LastFailure = e;
                 _connecting = null;
+                // Nobody's own token was cancelled.
+                ObjectDisposedException.ThrowIf(e is OperationCanceledException && _closed is not null, this);
             }
             throw;
         }
@@ -140,15 +144,6 @@ public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect
             await ((Task)connecting).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (Last is { } client) await client.DisposeAsync().ConfigureAwait(false);
         _stop.Dispose();
-    }
-
-    // Every caller may have stopped waiting when the attempt fails; LastFailure keeps the exception.
-    private static Task<ZabClient> Observed(Task<ZabClient> connecting)
-    {
-        _ = connecting.ContinueWith(
-            static failed => failed.Exception, CancellationToken.None,
-            TaskContinuationOptions.OnlyOnFaulted | TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
-        return connecting;
     }
 
     private static bool IsAlive(ZabClient? client) =>

@@ -28,6 +28,13 @@ public sealed class ZabOptions
     /// <summary>The session timeout to ask for, at least 1 ms. Default 10 s.</summary>
     public TimeSpan SessionTimeout { get; set; } = Defaults.SessionTimeout;
 
+    /// <summary>
+    /// True to expire the session when no server could be reached for <see cref="SessionTimeout"/>, so that every call ends
+    /// during an outage; the next session is opened when a server answers. With false, calls wait for a server however
+    /// long that takes. Default true.
+    /// </summary>
+    public bool ExpireSessionLocally { get; set; } = Defaults.ExpireSessionLocally;
+
     /// <summary>How long a connection is tried for before those who wait for it are told. Default 30 s.</summary>
     public TimeSpan ConnectTimeout { get; set; } = Defaults.ConnectTimeout;
 
@@ -98,6 +105,7 @@ public sealed class ZabOptions
         var options = new ZabClientOptions
         {
             SessionTimeout = SessionTimeout,
+            ExpireSessionLocally = ExpireSessionLocally,
             ConnectTimeout = ConnectTimeout,
             AttemptTimeout = AttemptTimeout,
             RetryPause = RetryPause,

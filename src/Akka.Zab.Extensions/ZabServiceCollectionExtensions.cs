@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Akka.Zab.Client;
 using Akka.Zab.Extensions;
@@ -6,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 
 namespace Microsoft.Extensions.DependencyInjection;
@@ -13,6 +15,8 @@ namespace Microsoft.Extensions.DependencyInjection;
 /// <summary>Registers a client of the ensemble, and what works with one.</summary>
 public static class ZabServiceCollectionExtensions
 {
+    private static readonly TimeSpan MemberStartTime = TimeSpan.FromSeconds(5);
+
     /// <summary>
     /// Adds a client: an <see cref="IZabClientProvider"/> and an <see cref="IZabLockProvider"/>. It connects when the
     /// host starts, without keeping it waiting, and its session is closed when the host stops.
@@ -46,6 +50,12 @@ public static class ZabServiceCollectionExtensions
     /// <param name="services">The services.</param>
     /// <param name="name">The name, which is the key; empty for the one without a key.</param>
     /// <param name="configuration">The section that its <see cref="ZabOptions"/> are bound from.</param>
+    [DynamicDependency(DynamicallyAccessedMemberTypes.All, typeof(ZabOptions))]
+    [DynamicDependency(DynamicallyAccessedMemberTypes.All, typeof(ZabSaslOptions))]
+    [DynamicDependency(DynamicallyAccessedMemberTypes.PublicMethods, typeof(ICollection<string>))]
+    [DynamicDependency(DynamicallyAccessedMemberTypes.PublicParameterlessConstructor, typeof(List<string>))]
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "The dependencies keep every type that is bound.")]
+    [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "The only generic type that is bound is a list of strings.")]
     public static OptionsBuilder<ZabOptions> AddKeyedZabClient(
         this IServiceCollection services, string name, IConfiguration configuration)
     {
@@ -87,7 +97,7 @@ public static class ZabServiceCollectionExtensions
     /// <param name="id">What this process calls itself; null for its machine and number.</param>
     /// <param name="client">The name of the client; empty for the one without a key.</param>
     /// <exception cref="ArgumentException">The path is not absolute, or the root.</exception>
-    public static IServiceCollection AddLeaderService<T>(
+    public static IServiceCollection AddLeaderService<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] T>(
         this IServiceCollection services, string path, string? id = null, string client = "")
         where T : class, IHostedService
     {
@@ -124,7 +134,8 @@ public static class ZabServiceCollectionExtensions
 
     /// <summary>
     /// Adds a check of a client: healthy while it is connected, degraded while it looks for another server, unhealthy
-    /// before the first connection and when its session has ended. It asks nobody.
+    /// before the first connection, when its session has ended, and when it has reached no server for the session timeout.
+    /// It asks nobody.
     /// </summary>
     /// <param name="checks">The health checks.</param>
     /// <param name="name">The name of the check.</param>
@@ -137,8 +148,10 @@ public static class ZabServiceCollectionExtensions
     {
         ArgumentNullException.ThrowIfNull(checks);
         return checks.Add(new HealthCheckRegistration(
-            name, all => new ZabHealthCheck(all.GetRequiredKeyedService<ZabClientProvider>(client)), failureStatus,
-            tags));
+            name,
+            all => new ZabHealthCheck(
+                all.GetRequiredKeyedService<ZabClientProvider>(client), OptionsOf(all, client).ToClientOptions().SessionTimeout),
+            failureStatus, tags));
     }
 
     private static OptionsBuilder<ZabOptions> Add(IServiceCollection services, string name, string section)
@@ -151,11 +164,14 @@ public static class ZabServiceCollectionExtensions
             return builder; // only its options are set, again
         services.AddSingleton<IValidateOptions<ZabOptions>>(all => new ZabOptionsValidator(
             name, section, () => all.GetService<IServiceProviderIsService>()?.IsService(typeof(ActorSystem)) == true));
-        services.AddKeyedSingleton(name, (all, _) => new ZabClientProvider(Connecting(all, name)));
+        services.AddKeyedSingleton(name, (all, _) => Clients(all, name));
         services.AddKeyedSingleton<IZabClientProvider>(
             name, static (all, key) => all.GetRequiredKeyedService<ZabClientProvider>(key));
         services.AddKeyedSingleton<IZabLockProvider>(name, (all, key) => new ZabLockProvider(
-            all.GetRequiredKeyedService<IZabClientProvider>(key), OptionsOf(all, name).LockPath, TimeOf(all)));
+            new LockSessions(
+                all.GetRequiredKeyedService<IZabClientProvider>(key), all.GetRequiredKeyedService<ZabClientProvider>(key).Monitor,
+                OptionsOf(all, name).ToClientOptions().ConnectTimeout, TimeOf(all)),
+            OptionsOf(all, name).LockPath, TimeOf(all)));
         services.AddSingleton<IHostedService>(all => new ZabClientService(
             all.GetRequiredKeyedService<ZabClientProvider>(name), OptionsOf(all, name), section, TimeOf(all),
             all.GetRequiredService<ILogger<ZabClientService>>()));
@@ -167,16 +183,34 @@ public static class ZabServiceCollectionExtensions
         return builder.ValidateOnStart();
     }
 
-    private static Func<CancellationToken, Task<ZabClient>> Connecting(IServiceProvider all, string name) =>
-        cancellation =>
+    private static ZabClientProvider Clients(IServiceProvider all, string name)
+    {
+        var time = TimeOf(all);
+        var monitor = new ConnectionMonitor(time, all.GetService<ILogger<ZabClientService>>() ?? NullLogger<ZabClientService>.Instance);
+        long? firstAttempt = null;
+        return new ZabClientProvider(ConnectAsync, monitor);
+
+        Task<ZabClient> ConnectAsync(CancellationToken cancellation)
         {
             var options = OptionsOf(all, name);
+            var isOverAkka = string.IsNullOrWhiteSpace(options.ConnectionString);
+            var isMember = isOverAkka && options.Servers.Count == 0;
+            var started = firstAttempt ??= time.GetTimestamp();
             var how = options.ToClientOptions();
-            how = how with { Label = how.Label ?? all.GetService<IHostEnvironment>()?.ApplicationName };
-            return string.IsNullOrWhiteSpace(options.ConnectionString)
+            how = how with
+            {
+                Label = how.Label ?? all.GetService<IHostEnvironment>()?.ApplicationName,
+                OnUnreachable = servers =>
+                {
+                    // The member in this process starts with the host, and refuses clients until its election: no outage.
+                    if (!isMember || time.GetElapsedTime(started) > MemberStartTime) monitor.OnUnreachable(servers);
+                },
+            };
+            return isOverAkka
                 ? ZabClient.ConnectAsync(all.GetRequiredService<ActorSystem>(), options.Servers, how, cancellation)
-                : ZabClient.ConnectAsync(options.ConnectionString, how, cancellation);
-        };
+                : ZabClient.ConnectAsync(options.ConnectionString!, how, cancellation);
+        }
+    }
 
     private static ZabOptions OptionsOf(IServiceProvider all, string name) =>
         all.GetRequiredService<IOptionsMonitor<ZabOptions>>().Get(name);

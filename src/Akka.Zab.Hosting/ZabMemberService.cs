@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Zab.Client.Recipes;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -23,8 +24,9 @@ internal sealed partial class ZabMemberService(
         if (options.StartTimeout == TimeSpan.Zero) return;
         try
         {
-            await Task.WhenAny(member.WhenServingAsync(cancellationToken), watching)
-                .WaitAsync(options.StartTimeout, cancellationToken).ConfigureAwait(false);
+            var serving = member.WhenServingAsync(cancellationToken);
+            serving.Forget();
+            await Task.WhenAny(serving, watching).WaitAsync(options.StartTimeout, cancellationToken).ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();
         }
         catch (TimeoutException)

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Text;
 using Akka.Zab.Client;
 using Microsoft.Extensions.Configuration;
@@ -6,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 
 namespace Akka.Zab.Extensions.Tests;
@@ -293,7 +293,7 @@ public class ClientTests(OneServer server)
             attempts++;
             await gate.Task.WaitAsync(cancellation);
             return await ZabClient.ConnectAsync(root, null, cancellation);
-        });
+        }, new ConnectionMonitor(TimeProvider.System, NullLogger.Instance));
         using var impatience = new CancellationTokenSource();
         var impatient = clients.GetAsync(impatience.Token).AsTask();
         var patient = clients.GetAsync().AsTask();
@@ -306,24 +306,4 @@ public class ClientTests(OneServer server)
 
     private static Task<HealthReport> HealthAsync(IHost host) =>
         host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
-
-    /// <summary>Everything that is logged, at whatever level.</summary>
-    private sealed class LogOfAll : ILoggerProvider, ILogger
-    {
-        public ConcurrentQueue<string> Lines { get; } = [];
-
-        public ILogger CreateLogger(string categoryName) => this;
-
-        public IDisposable? BeginScope<TState>(TState state) where TState : notnull => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(
-            LogLevel logLevel, EventId eventId, TState state, Exception? exception,
-            Func<TState, Exception?, string> formatter) => Lines.Enqueue($"{formatter(state, exception)} {exception}");
-
-        public void Dispose()
-        {
-        }
-    }
 }

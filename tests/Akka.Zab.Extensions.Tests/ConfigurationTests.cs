@@ -1,6 +1,7 @@
 using System.Text;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
+using Akka.Zab.Recipes.Tests.Processes;
 using Microsoft.Extensions.Configuration;
 
 namespace Akka.Zab.Extensions.Tests;
@@ -168,6 +169,39 @@ public class ConfigurationTests(OneServer server)
         Assert.Null(configuration["Name"]);
         Assert.Throws<ArgumentException>(() => new ConfigurationBuilder().AddZab("a:x", "/config").Build());
         Assert.Throws<ArgumentException>(() => new ConfigurationBuilder().AddZab("a:1", "config").Build());
+    }
+
+    [Theory, InlineData(Fault.Reset, "no server can be reached: 127.0.0.1:"), InlineData(Fault.Drop, "no server answered within 00:00:03.")]
+    internal async Task Optional_values_do_not_delay_the_start_during_an_outage_and_come_after_it(Fault fault, string reason)
+    {
+        var root = (await server.RootAsync())[server.Address.Length..];
+        await using var zab = await ZabClient.ConnectAsync(server.Address + root);
+        await SetAsync(zab, "/config/Name", "orders");
+        await using var proxy = FaultyProxy.Start(server.Address);
+        proxy.Become(fault);
+        Exception? first = null;
+        using var configuration = (ConfigurationRoot)new ConfigurationBuilder().AddZab(options =>
+        {
+            options.ConnectionString = $"127.0.0.1:{proxy.Port}{root}";
+            options.ClientOptions = new ZabClientOptions { AttemptTimeout = OneServer.Patience };
+            options.Path = "/config";
+            options.Optional = true;
+            options.OnError = e => first ??= e;
+        }).Build();
+        Assert.Contains(reason, first!.Message, StringComparison.Ordinal);
+        Assert.Null(configuration["Name"]);
+        proxy.Become(Fault.None);
+        await OneServer.UntilAsync(() => configuration["Name"] == "orders");
+    }
+
+    [Fact]
+    public async Task Optional_values_are_there_at_the_start_if_a_server_answers()
+    {
+        var root = await server.RootAsync();
+        await using var zab = await ZabClient.ConnectAsync(root);
+        await SetAsync(zab, "/config/Name", "orders");
+        using var configuration = (ConfigurationRoot)new ConfigurationBuilder().AddZab(root, "/config", optional: true).Build();
+        Assert.Equal("orders", configuration["Name"]);
     }
 
     [Fact]

@@ -3,6 +3,7 @@ using Akka.Zab.Client.Recipes;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Akka.Zab.Extensions.Tests;
 
@@ -115,7 +116,7 @@ public class HostedServiceTests(OneServer server)
         var attempts = 0;
         await using var clients = new ZabClientProvider(cancellation => attempts++ == 0
             ? throw new InvalidOperationException("The actor system is ending.")
-            : ZabClient.ConnectAsync(root, null, cancellation));
+            : ZabClient.ConnectAsync(root, null, cancellation), new ConnectionMonitor(TimeProvider.System, NullLogger.Instance));
         var journal = new Journal { Id = "a" };
         await using var services = new ServiceCollection().AddSingleton(journal).AddLogging()
             .AddLeaderService<Work>("/leader").AddKeyedSingleton<IZabClientProvider>("", clients).BuildServiceProvider();

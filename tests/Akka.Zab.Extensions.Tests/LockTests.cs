@@ -92,14 +92,55 @@ public sealed class LockTests(OneServer server) : IAsyncLifetime
     {
         var attempts = 0;
         var orders = new ZabLock(
-            "orders", _host.Services.GetRequiredService<IZabClientProvider>(),
-            (zab, cancellation) => attempts++ == 0
+            "orders", Sessions(), TimeProvider.System,
+            (zab, timeout, cancellation) => attempts++ == 0
                 ? throw new SessionExpiredException(null)
-                : new ZabMutex(zab, "/m").AcquireAsync(cancellation),
-            (_, _, _) => Task.FromResult<Hold?>(null));
+                : new ZabMutex(zab, "/m").TryAcquireAsync(timeout, cancellation));
         await using var handle = await orders.AcquireAsync();
         Assert.Equal(2, attempts);
         Assert.Null(await orders.TryAcquireAsync());
+    }
+
+    [Fact]
+    public async Task A_retry_in_the_next_session_keeps_the_original_deadline()
+    {
+        var time = new SteppedTime();
+        var timeouts = new List<double>();
+        var orders = new ZabLock("orders", Sessions(), time, (_, timeout, _) =>
+        {
+            timeouts.Add(timeout.TotalSeconds);
+            time.Seconds += 40;
+            return timeouts.Count < 3 ? throw new SessionExpiredException() : Task.FromResult<Hold?>(null);
+        });
+        Assert.Null(await orders.TryAcquireAsync(TimeSpan.FromSeconds(60)));
+        Assert.Equal([60, 20, 0], timeouts);
+    }
+
+    [Theory, InlineData(0), InlineData(1)]
+    public async Task A_free_lock_is_granted_however_short_the_timeout_even_before_the_first_connection(int ticks)
+    {
+        var root = await server.RootAsync();
+        await using var services = new ServiceCollection().AddZabClient(root).Services.BuildServiceProvider();
+        var locks = services.GetRequiredService<IZabLockProvider>();
+        IZabLock[] all = [locks.CreateLock("a"), locks.CreateSemaphore("a", 1), locks.CreateReaderWriterLock("a").Writer];
+        foreach (var each in all)
+        {
+            await using var handle = await each.TryAcquireAsync(TimeSpan.FromTicks(ticks));
+            Assert.NotNull(handle);
+        }
+    }
+
+    [Theory, InlineData(-TimeSpan.TicksPerMillisecond), InlineData(long.MaxValue), InlineData(long.MaxValue / 2)]
+    public async Task An_infinite_or_huge_timeout_waits_for_the_holder(long ticks)
+    {
+        var orders = Locks.CreateLock("orders");
+        var zab = await _host.Services.GetRequiredService<IZabClientProvider>().GetAsync();
+        var holder = await orders.AcquireAsync();
+        var waiter = orders.TryAcquireAsync(TimeSpan.FromTicks(ticks));
+        await OneServer.UntilAsync(async () => waiter.IsCompleted || (await zab.GetChildrenAsync("/locks/mutex/orders")).Names.Count == 2);
+        await holder.DisposeAsync();
+        await using var handle = await waiter;
+        Assert.NotNull(handle);
     }
 
     [Fact]
@@ -111,5 +152,20 @@ public sealed class LockTests(OneServer server) : IAsyncLifetime
         Assert.Equal(names.Length, paths.Distinct(StringComparer.Ordinal).Count());
         Assert.All(paths, path => Assert.Equal(3, path.Count(character => character == '/')));
         Assert.All(paths, path => Assert.DoesNotContain("/.", path, StringComparison.Ordinal));
+    }
+
+    private LockSessions Sessions()
+    {
+        var clients = _host.Services.GetRequiredKeyedService<ZabClientProvider>("");
+        return new LockSessions(clients, clients.Monitor, OneServer.Patience, TimeProvider.System);
+    }
+
+    private sealed class SteppedTime : TimeProvider
+    {
+        public long Seconds { get; set; }
+
+        public override long TimestampFrequency => 1;
+
+        public override long GetTimestamp() => Seconds;
     }
 }

@@ -1,6 +1,16 @@
+using System.Globalization;
 using Akka.Zab.Extensions.Tests.Clusters;
+using Akka.Zab.Extensions.Tests.Outages;
 
 // The tests start this assembly as a program where they need a process of its own.
-if (args is not ["node", var servers, var port, var seed]) return 64;
-await Node.RunAsync(servers, int.Parse(port, System.Globalization.CultureInfo.InvariantCulture), seed);
-return 0;
+switch (args)
+{
+    case ["node", var servers, var port, var seed]:
+        await Node.RunAsync(servers, int.Parse(port, CultureInfo.InvariantCulture), seed);
+        return 0;
+    case ["starve", var server, var executor]:
+        StarvedHolder.Run(server, executor);
+        return 0;
+    default:
+        return 64;
+}

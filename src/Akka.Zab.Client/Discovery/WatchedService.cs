@@ -4,8 +4,7 @@ namespace Akka.Zab.Client.Discovery;
 
 /// <summary>The instances of one service, kept up to date from when somebody first asks.</summary>
 /// <param name="watch">
-/// The instances as they are, and again whenever they change; it fails when the session is over, and is begun anew when
-/// somebody asks after that.
+/// The instances as they are, and again whenever they change; it fails when the session is over, and is then started again.
 /// </param>
 internal sealed class WatchedService(Func<IAsyncEnumerable<IReadOnlyList<ServiceInstance>>> watch)
 {
@@ -22,6 +21,7 @@ internal sealed class WatchedService(Func<IAsyncEnumerable<IReadOnlyList<Service
             if (_latest is not null) return _latest;
             first = new(TaskCreationOptions.RunContinuationsAsynchronously);
             _latest = first.Task;
+            _latest.Forget();
         }
         _ = FollowAsync(first);
         return first.Task;
@@ -31,10 +31,9 @@ internal sealed class WatchedService(Func<IAsyncEnumerable<IReadOnlyList<Service
     {
         try
         {
-            await foreach (var instances in watch().ConfigureAwait(false))
+            while (await FollowSessionAsync(first).ConfigureAwait(false))
             {
-                lock (_lock) _latest = Task.FromResult(instances);
-                first.TrySetResult(instances);
+                // The last instances remain the answer until the next session has read them.
             }
             first.TrySetCanceled();
         }
@@ -47,6 +46,24 @@ internal sealed class WatchedService(Func<IAsyncEnumerable<IReadOnlyList<Service
         finally
         {
             lock (_lock) _latest = null;
+        }
+    }
+
+    /// <summary>Returns true if the session has expired, or no server could be reached to open one.</summary>
+    private async Task<bool> FollowSessionAsync(TaskCompletionSource<IReadOnlyList<ServiceInstance>> first)
+    {
+        try
+        {
+            await foreach (var instances in watch().ConfigureAwait(false))
+            {
+                lock (_lock) _latest = Task.FromResult(instances);
+                first.TrySetResult(instances);
+            }
+            return false;
+        }
+        catch (Exception e) when (e is SessionExpiredException or OperationTimeoutException)
+        {
+            return true;
         }
     }
 }

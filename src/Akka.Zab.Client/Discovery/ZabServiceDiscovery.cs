@@ -34,8 +34,9 @@ namespace Akka.Zab.Client.Discovery;
 /// no other (<c>protocol</c> in their metadata).
 /// <para>
 /// The first look-up of a service reads it and leaves watches, by which later ones are answered at once; while the
-/// connection is broken, with what was last seen. Nothing of that name is an empty answer; a look-up that gets none in
-/// its time fails with <see cref="TimeoutException"/>, and one that the servers refuse with a <see cref="ZabException"/>.
+/// servers are unreachable, even for longer than the session, with what was last seen. Nothing of that name is an empty
+/// answer; a look-up that gets none in its time fails with <see cref="TimeoutException"/>, and one that the servers
+/// refuse with a <see cref="ZabException"/>.
 /// Leases and discovery that name the same servers share one session, which is closed with the actor system.
 /// </para>
 /// </remarks>
@@ -102,13 +103,13 @@ public sealed class ZabServiceDiscovery : ServiceDiscovery
     private static async Task LogAsync(
         ZabPresence listing, string service, ServiceInstance instance, ILoggingAdapter log)
     {
-        var told = "";
+        Type? told = null;
         await foreach (var (isThere, failure) in listing.ReadStatesAsync().ConfigureAwait(false))
         {
             if (isThere) log.Info("{0} is registered as instance {1} of the service {2}.", instance.Address, instance.Id, service);
-            else if (failure is not null && failure.Message != told)
+            else if (failure is not null && failure.GetType() != told)
                 log.Warning("Instance {0} is not registered in the service {1} yet: {2}", instance.Id, service, failure.Message);
-            told = failure?.Message ?? "";
+            told = failure?.GetType();
         }
     }
 }

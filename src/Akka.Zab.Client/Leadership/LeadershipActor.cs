@@ -97,8 +97,14 @@ internal sealed class LeadershipActor : UntypedActor, IWithTimers
         // Else nobody was told, so there is nothing to take back.
         if (!lead.IsHeld || over.IsCancellationRequested) return;
         _candidate.Tell(new BecomeLeader(_path, lead.FencingToken), _self);
-        await Task.Delay(Timeout.Infinite, over).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _candidate.Tell(new LostLeadership(_path, lead.FencingToken), _self);
+        var told = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        // The callback sends the message, because a continuation would need a pool thread.
+        using var registration = over.UnsafeRegister(_ =>
+        {
+            _candidate.Tell(new LostLeadership(_path, lead.FencingToken), _self);
+            told.SetResult();
+        }, null);
+        await told.Task.ConfigureAwait(false);
         if (lead.Lost.IsCancellationRequested)
             _log.Info("This process has lost the lead of {0} (fencing token {1}).", _path, lead.FencingToken);
     }

@@ -11,6 +11,10 @@ namespace Akka.Zab.Client.Leadership;
 /// After <see cref="LostLeadership"/> it stands again by itself, with a new token, unless it was told
 /// <see cref="Resign"/>. When your actor dies, the lead is given up. The election is that of <see cref="ZabElection"/>:
 /// actors and others may stand in it together.
+/// <para>
+/// <see cref="LostLeadership"/> reaches your actor's mailbox without the thread pool. Akka.NET's default dispatcher needs
+/// the pool to deliver it, so give an actor that must react while the pool is starved a pinned dispatcher.
+/// </para>
 /// </remarks>
 public static class ZabLeadership
 {

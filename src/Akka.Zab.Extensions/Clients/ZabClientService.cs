@@ -24,7 +24,9 @@ internal sealed partial class ZabClientService(
     {
         foreach (var key in options.Misspelt) IsMisspelt(log, ZabOptionsValidator.Misspelt(section, key));
         if (!options.ConnectOnStart) return;
-        _running = ZabSessions.RepeatAsync(clients.GetAsync, KeepAsync, IsPassing, options.RetryPause, time, _stop.Token);
+        // Every failure is retried; the connection monitor logs it.
+        _running = ZabSessions.RepeatAsync(
+            clients.GetAsync, ZabSessions.WhenOverAsync, static _ => true, options.RetryPause, time, _stop.Token);
         if (options.StartTimeout == TimeSpan.Zero) return;
         try
         {
@@ -72,29 +74,6 @@ internal sealed partial class ZabClientService(
         LeavesSession(log, SecondsToLetGo);
         clients.Current?.Abandon();
     }
-
-    private async Task KeepAsync(ZabClient client, CancellationToken stopping)
-    {
-        IsConnected(log, client.SessionId);
-        await ZabSessions.WhenOverAsync(client, stopping).ConfigureAwait(false);
-        IsOver(log, client.SessionId);
-    }
-
-    private bool IsPassing(Exception failure)
-    {
-        // Whatever it is, the ensemble may be back later.
-        CannotConnect(log, failure.Message);
-        return true;
-    }
-
-    [LoggerMessage(LogLevel.Information, "Session 0x{Session:x} with the ensemble is open.")]
-    private static partial void IsConnected(ILogger log, long session);
-
-    [LoggerMessage(LogLevel.Warning, "Session 0x{Session:x} has ended, and with it its locks and ephemeral znodes. A new session is opened.")]
-    private static partial void IsOver(ILogger log, long session);
-
-    [LoggerMessage(LogLevel.Warning, "No session with the ensemble yet: {Reason}")]
-    private static partial void CannotConnect(ILogger log, string reason);
 
     [LoggerMessage(
         LogLevel.Warning, "This host stops without a connection, after {Seconds} s. Its locks are free when its session expires.")]

@@ -5,10 +5,10 @@ namespace Akka.Zab.Extensions;
 
 /// <summary>
 /// Healthy while the client is connected; degraded while it looks for another server and its session may live;
-/// unhealthy before the first connection and when the session has ended. It asks nobody: the client knows by its
-/// heartbeats.
+/// unhealthy before the first connection, when the session has ended, and when no server has been reached for the
+/// session timeout. It asks nobody: the client knows by its heartbeats.
 /// </summary>
-internal sealed class ZabHealthCheck(ZabClientProvider clients) : IHealthCheck
+internal sealed class ZabHealthCheck(ZabClientProvider clients, TimeSpan sessionTimeout) : IHealthCheck
 {
     public Task<HealthCheckResult> CheckHealthAsync(
         HealthCheckContext context, CancellationToken cancellationToken = default)
@@ -18,8 +18,8 @@ internal sealed class ZabHealthCheck(ZabClientProvider clients) : IHealthCheck
         {
             return Result(
                 context.Registration.FailureStatus,
-                clients.Sessions.LastFailure is { } failure
-                    ? $"No connection to the ensemble: {failure.Message}"
+                clients.Monitor.Failure is { } failure
+                    ? $"No connection to the ensemble: {failure}"
                     : "No connection to the ensemble yet.");
         }
         var state = client.State;
@@ -31,10 +31,14 @@ internal sealed class ZabHealthCheck(ZabClientProvider clients) : IHealthCheck
             ConnectionState.Connected => Result(HealthStatus.Healthy, "Connected to the ensemble."),
             ConnectionState.ConnectedReadOnly => Result(
                 HealthStatus.Degraded, "Connected to a server that has no leader; it answers reads only."),
+            // Only a client that does not expire its session by itself stays disconnected for so long.
+            ConnectionState.Disconnected when clients.Monitor.DisconnectedFor > sessionTimeout => Result(
+                context.Registration.FailureStatus, $"No server has been reached for the session timeout of {sessionTimeout:c}."),
             ConnectionState.Disconnected => Result(
                 HealthStatus.Degraded, "The connection is lost. The client looks for another server, and its session may still be alive."),
             ConnectionState.Expired => Result(
-                context.Registration.FailureStatus, "The session has expired, and with it its locks and ephemeral znodes."),
+                context.Registration.FailureStatus,
+                $"The session has expired, and with it its locks and ephemeral znodes. {clients.Monitor.Failure}".TrimEnd()),
             _ => Result(context.Registration.FailureStatus, "The client is closed."),
         };
 

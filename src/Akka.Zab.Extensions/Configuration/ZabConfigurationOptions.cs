@@ -18,6 +18,8 @@ public enum ZabConfigurationFormat
 /// <summary>What <c>AddZab</c> adds to an application's configuration.</summary>
 public sealed class ZabConfigurationOptions
 {
+    private TimeSpan? _loadTimeout;
+
     /// <summary>
     /// The servers as ZooKeeper's clients name them, such as <c>host1:2181,host2:2181/app</c>. Required, unless
     /// <see cref="Connect"/> is set.
@@ -41,7 +43,7 @@ public sealed class ZabConfigurationOptions
 
     /// <summary>
     /// Whether the application starts without it, when the znode does not exist, cannot be read, or no server answers
-    /// within <see cref="LoadTimeout"/>. Default false: it does not start, with a sentence that says why.
+    /// (see <see cref="LoadTimeout"/>). Default false: it does not start, with a sentence that says why.
     /// </summary>
     public bool Optional { get; set; }
 
@@ -51,12 +53,23 @@ public sealed class ZabConfigurationOptions
     /// </summary>
     public bool ReloadOnChange { get; set; } = true;
 
-    /// <summary>How long the first values are waited for. Default 15 s.</summary>
-    public TimeSpan LoadTimeout { get; set; } = TimeSpan.FromSeconds(15);
+    /// <summary>
+    /// How long the first values are waited for. Default 15 s. Unless it is set, an <see cref="Optional"/> configuration
+    /// does not wait out an outage: the application starts as soon as every server has failed, or after 3 s without a
+    /// connection.
+    /// </summary>
+    public TimeSpan LoadTimeout
+    {
+        get => _loadTimeout ?? TimeSpan.FromSeconds(15);
+        set => _loadTimeout = value;
+    }
 
     /// <summary>
     /// Told what keeps later values from coming: a lost session, a document that is none. The last values stay. It may
     /// be called by any thread.
     /// </summary>
     public Action<Exception>? OnError { get; set; }
+
+    /// <summary>True if loading waits for servers that cannot be reached.</summary>
+    internal bool WaitsForServers => !Optional || _loadTimeout is not null;
 }

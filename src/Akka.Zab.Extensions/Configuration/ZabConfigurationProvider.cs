@@ -8,24 +8,36 @@ namespace Akka.Zab.Extensions;
 /// Configuration that follows znodes. It has a client of its own, as configuration is there before any service is. What
 /// it has read last it keeps, whatever becomes of the connection, of the session, or of a document that is none.
 /// </summary>
+/// <param name="options">What to read.</param>
+/// <param name="connect">Opens a session, and calls its first argument if every server has failed meanwhile.</param>
 internal sealed class ZabConfigurationProvider(
-    ZabConfigurationOptions options, Func<CancellationToken, Task<ZabClient>> connect)
+    ZabConfigurationOptions options, Func<Action<string>, CancellationToken, Task<ZabClient>> connect)
     : ConfigurationProvider, IDisposable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
+    // Long enough to try a second server if the first is silent.
+    private static readonly TimeSpan OptionalConnectTimeout = TimeSpan.FromSeconds(3);
+
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource _first = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    // Completes with null when a session is open, or with each server's failure.
+    private TaskCompletionSource<string?> _contact = new();
     private Task? _following;
     private Exception? _lastFailure;
 
     public override void Load()
     {
         if (_following is { IsCompleted: false }) return; // it is up to date
+        _contact = new(TaskCreationOptions.RunContinuationsAsynchronously);
         _following = Task.Run(() => options.ReloadOnChange ? FollowAsync() : ReadOnceAsync());
+        _following.Forget();
+        _first.Task.Forget();
+        var loaded = options.ReloadOnChange ? _first.Task : _following;
         try
         {
-            (options.ReloadOnChange ? _first.Task : _following).WaitAsync(options.LoadTimeout).GetAwaiter().GetResult();
+            if (!options.WaitsForServers) WaitForConnection(loaded);
+            loaded.WaitAsync(options.LoadTimeout).GetAwaiter().GetResult();
         }
         catch (Exception e) when (options.Optional)
         {
@@ -41,9 +53,26 @@ internal sealed class ZabConfigurationProvider(
     /// <summary>Ends it, and its session with it; who disposes of a configuration does not wait for servers.</summary>
     public void Dispose() => _stop.Cancel();
 
+    /// <exception cref="TimeoutException">No server can be reached.</exception>
+    private void WaitForConnection(Task loaded)
+    {
+        if (Task.WaitAny([loaded, _contact.Task], OptionalConnectTimeout) < 0)
+            throw new TimeoutException($"The configuration at {options.Path} is not loaded: no server answered within {OptionalConnectTimeout:c}.");
+        if (_contact.Task is { IsCompleted: true, Result: { } servers })
+            throw new TimeoutException($"The configuration at {options.Path} is not loaded: no server can be reached: {servers}.");
+    }
+
+    private async Task<ZabClient> ConnectAsync(CancellationToken cancellationToken)
+    {
+        var contact = _contact;
+        var zab = await connect(servers => contact.TrySetResult(servers), cancellationToken).ConfigureAwait(false);
+        contact.TrySetResult(null);
+        return zab;
+    }
+
     private async Task ReadOnceAsync()
     {
-        var zab = await connect(_stop.Token).ConfigureAwait(false);
+        var zab = await ConnectAsync(_stop.Token).ConfigureAwait(false);
         await using var _ = zab.ConfigureAwait(false);
         await foreach (var values in ReadAsync(zab).ConfigureAwait(false))
         {
@@ -54,7 +83,7 @@ internal sealed class ZabConfigurationProvider(
 
     private async Task FollowAsync()
     {
-        var sessions = new ZabSessions(connect);
+        var sessions = new ZabSessions(ConnectAsync);
         await using var _ = sessions.ConfigureAwait(false);
         await ZabSessions.RepeatAsync(
             sessions.GetAsync, TakeAllAsync, IsPassing, Pause, TimeProvider.System, _stop.Token).ConfigureAwait(false);

@@ -35,7 +35,8 @@ internal sealed class DistributedLock(IZabLock inner, int maxCount = 1) : IDistr
     {
         public CancellationToken HandleLostToken => inner.HandleLost;
 
-        public void Dispose() => Task.Run(() => inner.DisposeAsync().AsTask()).GetAwaiter().GetResult();
+        // The release is sent from this thread, so that a starved pool does not keep others waiting.
+        public void Dispose() => inner.DisposeAsync().AsTask().GetAwaiter().GetResult();
 
         public ValueTask DisposeAsync() => inner.DisposeAsync();
     }

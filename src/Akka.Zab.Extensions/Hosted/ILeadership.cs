@@ -13,7 +13,10 @@ public interface ILeadership
     /// <exception cref="InvalidOperationException">This is not within a service that runs while it leads.</exception>
     long FencingToken { get; }
 
-    /// <summary>Cancelled when the lead is lost; the service's own stopping token is cancelled with it.</summary>
+    /// <summary>
+    /// Cancelled when the lead is lost; the service's own stopping token is cancelled with it, and its <c>StopAsync</c> is
+    /// called. None of that needs a thread of the pool.
+    /// </summary>
     /// <exception cref="InvalidOperationException">This is not within a service that runs while it leads.</exception>
     CancellationToken Lost { get; }
 }

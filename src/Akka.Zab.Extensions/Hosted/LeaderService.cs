@@ -22,6 +22,7 @@ internal sealed partial class LeaderService<T>(
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
     private bool _serviceFailed;
+    private Type? _loggedFailure;
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
         ZabSessions.RepeatAsync(clients.GetAsync, StandAsync, IsPassing, Pause, time, stoppingToken);
@@ -33,12 +34,16 @@ internal sealed partial class LeaderService<T>(
     {
         // Whatever else fails is the way to the ensemble, such as an actor system that is just ending.
         if (_serviceFailed || failure is OperationCanceledException) return false;
+        // The connection monitor logs outages and expired sessions.
+        if (failure is OperationTimeoutException or SessionExpiredException || failure.GetType() == _loggedFailure) return true;
+        _loggedFailure = failure.GetType();
         StandsAgain(log, path, failure.Message);
         return true;
     }
 
     private async Task LeadAsync(Hold lead, CancellationToken stop)
     {
+        _loggedFailure = null;
         Leads(log, path, lead.FencingToken);
         try
         {
@@ -53,7 +58,8 @@ internal sealed partial class LeaderService<T>(
         }
         finally
         {
-            LeadsNoMore(log, path);
+            if (lead.Lost.IsCancellationRequested) HasLostLead(log, path);
+            else LeadsNoMore(log, path);
         }
     }
 
@@ -63,10 +69,11 @@ internal sealed partial class LeaderService<T>(
         await using var _ = scope.ConfigureAwait(false);
         scope.ServiceProvider.GetRequiredService<Leadership>().Lead = lead;
         var service = scope.ServiceProvider.GetRequiredService<T>();
+        // Callbacks run in reverse order, so this one follows those of the service.
+        var stopped = WhenStopped(lead, stop);
         try
         {
             await service.StartAsync(stop).ConfigureAwait(false);
-            var stopped = Task.Delay(Timeout.InfiniteTimeSpan, time, stop);
             // One that has nothing more to do keeps the lead, as it would stay in a host; one that fails does not.
             if (service is BackgroundService { ExecuteTask: { } running }
                 && await Task.WhenAny(running, stopped).ConfigureAwait(false) == running)
@@ -80,11 +87,29 @@ internal sealed partial class LeaderService<T>(
         }
     }
 
+    /// <summary>
+    /// Is cancelled with the token. After a loss it continues on the thread of the token's callbacks, so that the service's
+    /// <c>StopAsync</c> needs no pool thread; the thread that stops the host is not borrowed.
+    /// </summary>
+    private static Task WhenStopped(Hold lead, CancellationToken stop)
+    {
+        var stopped = new TaskCompletionSource();
+        stop.UnsafeRegister(_ =>
+        {
+            if (lead.Lost.IsCancellationRequested) stopped.SetCanceled(stop);
+            else ThreadPool.QueueUserWorkItem(_ => stopped.SetCanceled(stop));
+        }, null);
+        return stopped.Task;
+    }
+
     [LoggerMessage(LogLevel.Information, "This process leads at {Path}, with fencing token {FencingToken}.")]
     private static partial void Leads(ILogger log, string path, long fencingToken);
 
     [LoggerMessage(LogLevel.Information, "This process no longer leads at {Path}.")]
     private static partial void LeadsNoMore(ILogger log, string path);
+
+    [LoggerMessage(LogLevel.Warning, "This process has lost the lead at {Path}, and its service has stopped.")]
+    private static partial void HasLostLead(ILogger log, string path);
 
     [LoggerMessage(LogLevel.Warning, "The service that led at {Path} failed after it had lost the lead.")]
     private static partial void FailedAfterLoss(ILogger log, Exception e, string path);

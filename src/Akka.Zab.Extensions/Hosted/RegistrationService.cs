@@ -49,11 +49,13 @@ internal sealed partial class RegistrationService(
             listing.SetDataAsync, listing, CancellationToken.None, instance, health, options.HealthInterval, time);
         await using var _ = registration.ConfigureAwait(false);
         var wasThere = false;
+        Type? loggedFailure = null;
         await foreach (var (isThere, failure) in listing.ReadStatesAsync(stopping).ConfigureAwait(false))
         {
             if (isThere) Listed(log, instance.Id, options.Service);
             else if (wasThere) Lost(log, instance.Id, options.Service);
-            if (failure is not null) NotListed(log, instance.Id, options.Service, failure.Message);
+            if (failure is not null && failure.GetType() != loggedFailure) NotListed(log, instance.Id, options.Service, failure.Message);
+            loggedFailure = failure?.GetType();
             wasThere = isThere;
         }
     }

@@ -28,16 +28,18 @@ public interface IZabLock
 
     /// <summary>Waits for the lock. Dispose of the result to let go.</summary>
     /// <param name="timeout">
-    /// How long to wait while others have it; null for as long as it takes. A connection that has to be made first has
-    /// a time of its own, <see cref="ZabOptions.ConnectTimeout"/>.
+    /// How long to wait while others have it, or while no server can be reached; it covers every session that the call
+    /// needs. Null, <see cref="Timeout.InfiniteTimeSpan"/> and <see cref="TimeSpan.MaxValue"/> wait for a holder forever.
+    /// A free lock is granted however short the timeout, also while the first connection is still being made.
     /// </param>
     /// <param name="cancellation">Stops waiting, and leaves the line.</param>
     /// <remarks>
     /// A lost connection is no failure, nor is a session that ends while it waits: then it waits with the next one.
     /// </remarks>
-    /// <exception cref="TimeoutException">Others had it for all that time.</exception>
+    /// <exception cref="TimeoutException">Someone else holds it, and the timeout has passed.</exception>
     /// <exception cref="Client.OperationTimeoutException">
-    /// No server was serving within <see cref="ZabOptions.ConnectTimeout"/>.
+    /// No server could be reached, so it is unknown who holds the lock. Thrown when the timeout has passed, or after
+    /// <see cref="ZabOptions.ConnectTimeout"/> without a session.
     /// </exception>
     /// <exception cref="Client.NoNodeException">Somebody has deleted the place in the line.</exception>
     /// <exception cref="Client.NoAuthException">The ACLs do not let this client stand in the line.</exception>
@@ -52,7 +54,8 @@ public interface IZabLock
     /// A lost connection is no failure, nor is a session that ends while it waits: then it waits with the next one.
     /// </remarks>
     /// <exception cref="Client.OperationTimeoutException">
-    /// No server was serving within <see cref="ZabOptions.ConnectTimeout"/>.
+    /// No server could be reached, so it is unknown who holds the lock. Thrown when the timeout has passed, or after
+    /// <see cref="ZabOptions.ConnectTimeout"/> without a session.
     /// </exception>
     /// <exception cref="Client.NoNodeException">Somebody has deleted the place in the line.</exception>
     /// <exception cref="Client.NoAuthException">The ACLs do not let this client stand in the line.</exception>
@@ -84,7 +87,7 @@ public interface IZabLockHandle : IAsyncDisposable
 
     /// <summary>
     /// Cancelled when the lock is lost: the session has ended, or was not heard of for so long that it may end. Stop
-    /// what the lock protects. Not cancelled by disposal.
+    /// what the lock protects. Not cancelled by disposal. It needs no thread of the pool, nor do tokens that are linked to it.
     /// </summary>
     CancellationToken HandleLost { get; }
 }

@@ -7,11 +7,11 @@ namespace Akka.Zab.Extensions;
 /// A lock that waits for a session first, and for another one if that has ended before it had the lock.
 /// </summary>
 /// <param name="name">Its name.</param>
-/// <param name="clients">Where sessions come from.</param>
-/// <param name="take">Waits for it.</param>
-/// <param name="tryTake">Waits for it, but not for ever.</param>
+/// <param name="sessions">Where sessions come from.</param>
+/// <param name="time">The clock.</param>
+/// <param name="tryTake">Waits for it in one session; <see cref="TimeSpan.MaxValue"/> is no limit.</param>
 internal sealed class ZabLock(
-    string name, IZabClientProvider clients, Func<ZabClient, CancellationToken, Task<Hold>> take,
+    string name, LockSessions sessions, TimeProvider time,
     Func<ZabClient, TimeSpan, CancellationToken, Task<Hold?>> tryTake) : IZabLock
 {
     public string Name => name;
@@ -19,7 +19,7 @@ internal sealed class ZabLock(
     public async Task<IZabLockHandle> AcquireAsync(
         TimeSpan? timeout = null, CancellationToken cancellation = default) =>
         await TakeAsync(timeout ?? Timeout.InfiniteTimeSpan, cancellation).ConfigureAwait(false)
-        ?? throw new TimeoutException($"The lock \"{name}\" could not be taken within {timeout:c}, because another process holds it.");
+        ?? throw new TimeoutException($"The lock \"{name}\" could not be taken within {timeout:c}, because someone else holds it.");
 
     public Task<IZabLockHandle?> TryAcquireAsync(
         TimeSpan timeout = default, CancellationToken cancellation = default) =>
@@ -29,21 +29,25 @@ internal sealed class ZabLock(
     {
         if (timeout < TimeSpan.Zero && timeout != Timeout.InfiniteTimeSpan)
             throw new ArgumentOutOfRangeException(nameof(timeout), timeout, "A timeout is zero or more, or infinite.");
+        var isEndless = timeout == Timeout.InfiniteTimeSpan || timeout == TimeSpan.MaxValue;
+        var started = time.GetTimestamp();
         while (true)
         {
-            var zab = await clients.GetAsync(cancellation).ConfigureAwait(false);
+            var zab = await sessions.GetAsync(name, Remaining(), cancellation).ConfigureAwait(false);
             try
             {
-                var hold = timeout == Timeout.InfiniteTimeSpan
-                    ? await take(zab, cancellation).ConfigureAwait(false)
-                    : await tryTake(zab, timeout, cancellation).ConfigureAwait(false);
-                return hold is null ? null : new Handle(hold);
+                if (await tryTake(zab, Remaining(), cancellation).ConfigureAwait(false) is not { } hold) return null;
+                hold.Lost.UnsafeRegister(_ => sessions.Monitor.OnLockLost(name, zab), null);
+                return new Handle(hold);
             }
             catch (ZabException e) when (e.Error == ZabError.SessionExpired)
             {
                 // It had a place in the line at most, and that is gone: again, with the next session.
             }
         }
+
+        TimeSpan Remaining() =>
+            isEndless ? TimeSpan.MaxValue : TimeSpan.FromTicks(Math.Max(0, (timeout - time.GetElapsedTime(started)).Ticks));
     }
 
     private sealed class Handle(Hold hold) : IZabLockHandle

@@ -1,17 +1,15 @@
-using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
 
 namespace Akka.Zab.Extensions;
 
 /// <summary>The recipes, by name and over whatever session there is.</summary>
-internal sealed class ZabLockProvider(IZabClientProvider clients, string path, TimeProvider time) : IZabLockProvider
+internal sealed class ZabLockProvider(LockSessions sessions, string path, TimeProvider time) : IZabLockProvider
 {
     public IZabLock CreateLock(string name)
     {
         var at = PathOf("mutex", name);
         return new ZabLock(
-            name, clients,
-            (zab, cancellation) => new ZabMutex(zab, at, time: time).AcquireAsync(cancellation),
+            name, sessions, time,
             (zab, patience, cancellation) => new ZabMutex(zab, at, time: time).TryAcquireAsync(patience, cancellation));
     }
 
@@ -21,13 +19,11 @@ internal sealed class ZabLockProvider(IZabClientProvider clients, string path, T
         return new ReaderWriterLock(
             name,
             new ZabLock(
-                name, clients,
-                (zab, cancellation) => new ZabSharedLock(zab, at, time).AcquireSharedAsync(cancellation),
+                name, sessions, time,
                 (zab, patience, cancellation) =>
                     new ZabSharedLock(zab, at, time).TryAcquireSharedAsync(patience, cancellation)),
             new ZabLock(
-                name, clients,
-                (zab, cancellation) => new ZabSharedLock(zab, at, time).AcquireExclusiveAsync(cancellation),
+                name, sessions, time,
                 (zab, patience, cancellation) =>
                     new ZabSharedLock(zab, at, time).TryAcquireExclusiveAsync(patience, cancellation)));
     }
@@ -37,8 +33,7 @@ internal sealed class ZabLockProvider(IZabClientProvider clients, string path, T
         ArgumentOutOfRangeException.ThrowIfLessThan(permits, 1);
         var at = PathOf("semaphore", name);
         return new ZabLock(
-            name, clients,
-            (zab, cancellation) => new ZabSemaphore(zab, at, permits, time).AcquireAsync(cancellation),
+            name, sessions, time,
             (zab, patience, cancellation) =>
                 new ZabSemaphore(zab, at, permits, time).TryAcquireAsync(patience, cancellation));
     }
