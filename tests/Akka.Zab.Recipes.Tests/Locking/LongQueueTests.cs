@@ -1,0 +1,135 @@
+using System.Net;
+using System.Net.Sockets;
+using Akka.Zab.Client;
+using Akka.Zab.Client.Recipes;
+using static Akka.Zab.Recipes.Tests.Locking.LockRecipes;
+
+namespace Akka.Zab.Recipes.Tests.Locking;
+
+/// <summary>Queues long enough for their waiters to rely on the client's cache of them.</summary>
+public class LongQueueTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(90))
+{
+    private const int Waiters = 300;
+
+    // A listing on joining and another on waking would be some 20,000 bytes.
+    private const int MostBytesPerWaiter = 3_000;
+
+    [Theory]
+    [InlineData("mutex", 1), InlineData("mutex", 3), InlineData("read", 1), InlineData("upgradeable", 1)]
+    [InlineData("election", 1), InlineData("semaphore", 1)]
+    public async Task Each_waiter_costs_the_same_however_many_there_are(string recipe, int clients)
+    {
+        var direct = await Client(Via.Wire);
+        using var relay = new CountingRelay(IPEndPoint.Parse(Ensembles.Address(Via.Wire)));
+        var zabs = await Task.WhenAll(Enumerable.Range(0, clients).Select(_ => ZabClient.ConnectAsync(relay.Address + Root)));
+        var first = await AcquireAsync(direct, BlockerOf(recipe), "/l", Patient);
+        var (inside, overlaps) = (1, 0);
+        async Task WaitAsync(ZabClient zab)
+        {
+            await using var hold = await AcquireAsync(zab, recipe, "/l", Patient);
+            if (Interlocked.Increment(ref inside) > 1 && recipe != "read") Interlocked.Increment(ref overlaps);
+            await zab.ExistsAsync("/l");
+            Interlocked.Decrement(ref inside);
+        }
+        var waiters = new List<Task>();
+        for (var i = 0; i < Waiters; i++)
+        {
+            // One by one, so that they cannot simply share the reply to one listing.
+            waiters.Add(WaitAsync(zabs[i % clients]));
+            await zabs[i % clients].SyncAsync(Patient);
+        }
+        Assert.DoesNotContain(waiters, static waiter => waiter.IsCompleted);
+
+        Interlocked.Decrement(ref inside);
+        await first.DisposeAsync();
+        await Task.WhenAll(waiters);
+
+        foreach (var zab in zabs) await zab.DisposeAsync();
+        Assert.Equal(0, overlaps);
+        Assert.InRange(relay.BytesReceived / Waiters, 1, MostBytesPerWaiter);
+    }
+
+    [Fact]
+    public async Task Waiters_that_give_up_admit_nobody_and_a_deleted_node_gets_no_lock()
+    {
+        var (zab, holder) = (await Client(Via.Wire), await Client(Via.Wire));
+        var mutex = new ZabMutex(zab, "/l");
+        var first = await new ZabMutex(holder, "/l").AcquireAsync(Patient);
+        using var giveUp = new CancellationTokenSource();
+        var leaving = Enumerable.Range(0, 50).Select(_ => mutex.AcquireAsync(giveUp.Token)).ToList();
+        var staying = Enumerable.Range(0, 50).Select(_ => mutex.AcquireAsync(Patient)).ToList();
+        await Children(zab, "/l", 101);
+        await giveUp.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.WhenAll(leaving));
+        await Children(zab, "/l", 51);
+        Assert.Null(await mutex.TryAcquireAsync(TimeSpan.Zero, Patient));
+        Assert.DoesNotContain(staying, static waiter => waiter.IsCompleted);
+
+        await holder.DeleteAsync($"/l/{WaitingLine.Order((await zab.GetChildrenAsync("/l")).Names)[1].Name}");
+        await first.DisposeAsync();
+
+        await Assert.ThrowsAsync<NoNodeException>(() => staying[0]);
+        foreach (var waiter in staying.Skip(1)) await (await waiter).DisposeAsync();
+    }
+
+    [Fact]
+    public async Task Readers_whose_writer_gives_up_wait_for_an_upgrade_that_has_overtaken_them()
+    {
+        var zab = await Client(Via.Wire);
+        var shared = new ZabSharedLock(zab, "/l");
+        var reading = await new ZabSharedLock(await Client(Via.Wire), "/l").AcquireUpgradeableAsync(Patient);
+        using var giveUp = new CancellationTokenSource();
+        var writer = shared.AcquireExclusiveAsync(giveUp.Token);
+        var readers = Enumerable.Range(0, 50).Select(_ => shared.AcquireSharedAsync(Patient)).ToList();
+        await Children(zab, "/l", 52);
+        var writing = await reading.UpgradeAsync(Patient);
+
+        await giveUp.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => writer);
+        await Children(zab, "/l", 52);
+        Assert.Null(await shared.TryAcquireSharedAsync(TimeSpan.Zero, Patient));
+        Assert.DoesNotContain(readers, static reader => reader.IsCompleted);
+
+        await reading.DisposeAsync();
+        Assert.All(await Task.WhenAll(readers), hold => Assert.True(hold.FencingToken > writing.FencingToken));
+    }
+
+    /// <summary>Forwards connections to a server and counts what the server sends.</summary>
+    private sealed class CountingRelay : IDisposable
+    {
+        private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
+        private long _bytes;
+
+        public CountingRelay(IPEndPoint server)
+        {
+            _listener.Start();
+            AcceptAsync(server).Forget();
+        }
+
+        public string Address => $"{_listener.LocalEndpoint}";
+
+        public long BytesReceived => Interlocked.Read(ref _bytes);
+
+        public void Dispose() => _listener.Dispose();
+
+        private async Task AcceptAsync(IPEndPoint server)
+        {
+            while (true) ForwardAsync(await _listener.AcceptTcpClientAsync(), server).Forget();
+        }
+
+        private async Task ForwardAsync(TcpClient accepted, IPEndPoint address)
+        {
+            using var client = accepted;
+            using var server = new TcpClient();
+            client.NoDelay = server.NoDelay = true;
+            await server.ConnectAsync(address);
+            client.GetStream().CopyToAsync(server.GetStream()).Forget();
+            var buffer = new byte[64 * 1024];
+            while (await server.GetStream().ReadAsync(buffer) is > 0 and var count)
+            {
+                Interlocked.Add(ref _bytes, count);
+                await client.GetStream().WriteAsync(buffer.AsMemory(0, count));
+            }
+        }
+    }
+}
