@@ -19,6 +19,7 @@ const string usage = """
       stages [SECS=8] [LOAD...]                  processor time of an operation by stage: get, mixed, set, create
       http-port ROUNDS SECS [BEFORE]             what the HTTP port costs, beside a zab.dll without it; see the script http-port
       snapshots [ZNODES=1000000] [BYTES=128]     single requests while a snapshot is taken, and the start on its data
+      waiters [COUNT...]                         what a client allocates for that many waiters on one lock
     Needs gcc and libzookeeper-st-dev for the load generators in Load. Data go to a folder in WORK_DIR, by default /tmp.
     """;
 
@@ -39,6 +40,10 @@ static async Task<int> RunAsync(string[] args)
     {
         case ["snapshots", .. var rest] when rest.Length <= 2:
             await SnapshotBenchmark.RunAsync(Number(rest, 0, 1_000_000), Number(rest, 1, 128));
+            return 0;
+        case ["waiters", .. var rest]:
+            await InFolderAsync(work => WaitersBenchmark.RunAsync(
+                rest.Length > 0 ? [.. rest.Select(count => Number([count], 0, 0))] : [100, 1000, 3000], work));
             return 0;
         case ["recover", var folder]:
             await SnapshotBenchmark.RecoverAsync(folder);

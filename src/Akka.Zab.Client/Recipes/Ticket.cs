@@ -53,6 +53,13 @@ internal sealed record Ticket(string Name, string Kind, int Place)
     public static Ticket? ParseOwn(string name) =>
         KindLength(Split(name, out var place)) is > 0 and var length ? new Ticket(name, name[..length], place) : null;
 
+    /// <summary>Parses the name of a lease of Curator's semaphore, or of our mirror of a permit; null for any other child.</summary>
+    public static Ticket? ParseLease(string name)
+    {
+        var stem = Split(name, out var place);
+        return stem is "lease-" || stem.EndsWith("-lease-") ? new Ticket(name, LockRules.Shared, place) : ParseOwn(name);
+    }
+
     private static string? ForeignKind(ReadOnlySpan<char> stem)
     {
         if (stem.EndsWith(NodeTags.Reader) || stem.EndsWith("__rlock__")) return LockRules.Shared;

@@ -18,7 +18,8 @@ namespace Akka.Zab.Client.Recipes;
 public sealed class ZabSemaphore(ZabClient zab, string path, int permits, TimeProvider? time = null)
 {
     private readonly WaitingLine _waiting = new(zab, Paths.Check(path) + "/waiting", Ticket.ParseOwn);
-    private readonly WaitingLine _given = new(zab, path + "/given", Ticket.ParseOwn);
+    private readonly PermitSet _given = new(zab, path + "/given", permits, Ticket.ParseOwn);
+    private readonly CuratorLeases _leases = new(zab, path, permits);
     private readonly int _permits = permits > 0
         ? permits
         : throw new ArgumentOutOfRangeException(nameof(permits), permits, "There must be at least one permit.");
@@ -63,17 +64,40 @@ public sealed class ZabSemaphore(ZabClient zab, string path, int permits, TimePr
     /// <exception cref="SessionExpiredException">The session is over.</exception>
     /// <exception cref="NoAuthException">The ACLs do not let this client read it.</exception>
     public async Task<int> CountAsync(CancellationToken cancellation = default) =>
-        (await _given.ReadAsync(cancellation).ConfigureAwait(false)).Count;
+        (await _given.Nodes.ReadAsync(cancellation).ConfigureAwait(false)).Count;
 
     private async Task<Hold?> TakeAsync(Deadline deadline)
     {
-        await ReadPermitsAsync(watch: false, deadline.Token).ConfigureAwait(false);
+        if (await TakePermitAsync(deadline).ConfigureAwait(false) is not { } permit) return null;
+        string? lease = null;
+        try
+        {
+            lease = await _leases.TakeAsync(permit.Ticket.Id, deadline).ConfigureAwait(false);
+            if (lease is not null)
+            {
+                await Hold.EnsureAliveAsync(zab, deadline.Token).ConfigureAwait(false);
+                return new Permit(zab, _given.Nodes.PathOf(permit.Ticket), lease, permit.Zxid);
+            }
+        }
+        catch
+        {
+            Permit.DeleteAsync(zab, _given.Nodes.PathOf(permit.Ticket), lease).Forget();
+            throw;
+        }
+        await deadline.FinishAsync(_given.Nodes.LeaveAsync(permit.Ticket)).ConfigureAwait(false);
+        return null;
+    }
+
+    private async Task<Turn?> TakePermitAsync(Deadline deadline)
+    {
+        // A wrong permit count fails before the wait.
+        await _given.ReadAsync(deadline.Token).ConfigureAwait(false);
         var turn = await _waiting.JoinAsync(LockRules.Exclusive, "", [], deadline.Token).ConfigureAwait(false);
-        Hold? hold = null;
+        Turn? permit = null;
         try
         {
             if (await WaitForTurnAsync(turn, deadline).ConfigureAwait(false))
-                hold = await TakePermitAsync(turn.Ticket.Id, deadline).ConfigureAwait(false);
+                permit = await _given.TakeAsync(turn.Ticket.Id, deadline).ConfigureAwait(false);
         }
         catch
         {
@@ -81,68 +105,31 @@ public sealed class ZabSemaphore(ZabClient zab, string path, int permits, TimePr
             throw;
         }
         var leaving = _waiting.LeaveAsync(turn.Ticket);
-        if (hold is null) await deadline.FinishAsync(leaving).ConfigureAwait(false);
+        if (permit is null) await deadline.FinishAsync(leaving).ConfigureAwait(false);
         else leaving.Forget();
-        return hold;
+        return permit;
     }
 
     /// <summary>Waits until a node is the first in the queue. Returns false if no permit is left for it after the timeout.</summary>
     private async Task<bool> WaitForTurnAsync(Turn turn, Deadline deadline)
     {
         if (await _waiting.WaitAsync(turn, deadline).ConfigureAwait(false) is not null) return true;
-        if ((await ReadPermitsAsync(watch: false, deadline.Token).ConfigureAwait(false)).Count >= _permits) return false;
+        if ((await _given.ReadAsync(deadline.Token).ConfigureAwait(false)).Count >= _permits) return false;
         // Earlier waiters may be just passing through. Each has the same id in both queues, and so is counted once.
         var waiters = await _waiting.ReadAsync(deadline.Token).ConfigureAwait(false);
-        var permits = await ReadPermitsAsync(watch: false, deadline.Token).ConfigureAwait(false);
+        var permits = await _given.ReadAsync(deadline.Token).ConfigureAwait(false);
         var taken = waiters.TakeWhile(waiter => waiter != turn.Ticket).Concat(permits).DistinctBy(static ticket => ticket.Id).Count();
         return taken < _permits && await _waiting.WaitAsync(turn, new Deadline(deadline.Token)).ConfigureAwait(false) is not null;
     }
 
-    private async Task<Hold?> TakePermitAsync(string id, Deadline deadline)
+    private sealed class Permit(ZabClient zab, string path, string lease, long zxid) : Hold(zab, path, zxid)
     {
-        var (permit, zxid, _) = await _given.JoinAsync(LockRules.Shared, NodeTags.Permit(_permits), [], deadline.Token, id)
-            .ConfigureAwait(false);
-        try
-        {
-            if (await WaitForPermitAsync(permit, deadline).ConfigureAwait(false))
-            {
-                await Hold.EnsureAliveAsync(zab, deadline.Token).ConfigureAwait(false);
-                return new Hold(zab, _given.PathOf(permit), zxid);
-            }
-        }
-        catch
-        {
-            _given.LeaveAsync(permit).Forget();
-            throw;
-        }
-        await deadline.FinishAsync(_given.LeaveAsync(permit)).ConfigureAwait(false);
-        return null;
-    }
+        private readonly ZabClient _zab = zab;
 
-    private async Task<bool> WaitForPermitAsync(Ticket permit, Deadline deadline)
-    {
-        using var listener = zab.Hub.Listen(_given.Path);
-        while (true)
-        {
-            var isLast = deadline.IsExpired;
-            var permits = await ReadPermitsAsync(watch: !isLast, deadline.Token).ConfigureAwait(false);
-            if (!permits.Contains(permit)) throw _given.Deleted(permit);
-            if (permits.Count <= _permits) return true;
-            if (isLast) return false;
-            if (!await deadline.WithinAsync(listener.NextAsync(deadline.WaitToken).AsTask()).ConfigureAwait(false))
-                await zab.SyncAsync(deadline.Token).ConfigureAwait(false);
-        }
-    }
+        // The lease goes first, so that the next holder of the permit finds one free.
+        public static Task DeleteAsync(ZabClient zab, string path, string? lease) =>
+            Task.WhenAll(string.IsNullOrEmpty(lease) ? Task.CompletedTask : DeleteAsync(zab, lease), DeleteAsync(zab, path));
 
-    /// <summary>Reads the permits. The oldest one that states their number decides it, so that a newcomer cannot fail others.</summary>
-    private async Task<List<Ticket>> ReadPermitsAsync(bool watch, CancellationToken cancellation)
-    {
-        var permits = await _given.ReadAsync(cancellation, watch).ConfigureAwait(false);
-        var stated = permits.Select(NodeTags.PermitsOf).FirstOrDefault(static count => count is not null) ?? _permits;
-        return stated == _permits
-            ? permits
-            : throw new InvalidOperationException(
-                $"The semaphore {path} is held with a permit count of {stated}, but this client uses {_permits}. "
-                + "Use the same count everywhere, or change it while no permit is held.");
+        private protected override Task ReleaseAsync() => DeleteAsync(_zab, Path, lease);
     }
 }

@@ -89,6 +89,8 @@ internal sealed partial record LockBoard(ImmutableArray<Line> Lines, ImmutableAr
     {
         var (above, last) = (parent[..Math.Max(0, parent.LastIndexOf('/'))], parent[(parent.LastIndexOf('/') + 1)..]);
         if (last == "waiting") return null;
+        // Our semaphore mirrors each permit by a lease for Curator.
+        if (last == "leases" && NodeTags.PermitsOf(place.Ticket) is not null) return null;
         if ((last == "given" && place.Ticket.Kind == LockRules.Shared) || last == "leases") return (above, LineKind.Semaphore);
         if (place.Kind != LineKind.Lock) return (parent, place.Kind);
         // A candidate of ours says its name, who wants a lock its process. Others use the same names for both.

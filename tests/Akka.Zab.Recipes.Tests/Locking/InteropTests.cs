@@ -22,7 +22,7 @@ public class InteropTests(Ensembles ensembles, OtherClients others)
     [InstalledTheory(OtherClients.Javac, OtherClients.CuratorJar)]
     [InlineData("read", "read", true, true)]
     [InlineData("upgradeable", "read", false, true)]
-    [InlineData("semaphore", "semaphore", true, true)]
+    [InlineData("semaphore", "semaphore", false, false)]
     [InlineData("mutex", "latch", true, false)]
     public Task Curator_and_this_client_overlap_as_documented(string ours, string theirs, bool theyEnter, bool weEnter) =>
         OverlapAsync(ours, "curator", theirs, theyEnter, weEnter);
@@ -30,9 +30,30 @@ public class InteropTests(Ensembles ensembles, OtherClients others)
     [InstalledTheory(OtherClients.Kazoo)]
     [InlineData("write", "read", false, false)]
     [InlineData("read", "read", true, true)]
+    [InlineData("semaphore", "semaphore", true, true)]
     [InlineData("mutex", "plain", true, false)]
     public Task Kazoo_and_this_client_overlap_as_documented(string ours, string theirs, bool theyEnter, bool weEnter) =>
         OverlapAsync(ours, "kazoo", theirs, theyEnter, weEnter);
+
+    [InstalledTheory(OtherClients.Javac, OtherClients.CuratorJar)]
+    [InlineData("curator")]
+    public async Task A_permit_goes_from_this_client_to_a_waiting_one_and_back(string client)
+    {
+        var zab = await Client(Via.Wire);
+        var first = await AcquireAsync(zab, "semaphore", "/l", Patient);
+        await AskAsync(client, $"start semaphore {Root}/l");
+        await Children(zab, "/l/leases", 2);
+        var next = AcquireAsync(zab, "semaphore", "/l", Patient);
+
+        await first.DisposeAsync();
+        Assert.True(await AskAsync(client, "await"));
+        await Children(zab, "/l/locks", 1);
+        Assert.False(next.IsCompleted);
+
+        await AskAsync(client, "release");
+        await (await next).DisposeAsync();
+        foreach (var parent in new[] { "given", "waiting", "leases", "locks" }) await Children(zab, $"/l/{parent}", 0);
+    }
 
     [InstalledTheory(OtherClients.Javac, OtherClients.CuratorJar)]
     [InlineData("curator")]

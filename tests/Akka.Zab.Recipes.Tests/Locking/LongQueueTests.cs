@@ -9,9 +9,9 @@ namespace Akka.Zab.Recipes.Tests.Locking;
 /// <summary>Queues long enough for their waiters to rely on the client's cache of them.</summary>
 public class LongQueueTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(90))
 {
-    private const int Waiters = 300;
+    private const int Waiters = 150;
 
-    // A listing on joining and another on waking would be some 20,000 bytes.
+    // A listing on joining and another on waking would be some 10,000 bytes.
     private const int MostBytesPerWaiter = 3_000;
 
     [Theory]

@@ -14,7 +14,7 @@ public class MisuseTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, Time
     [InlineData("semaphore"), InlineData("multi")]
     public async Task Other_children_keep_nobody_waiting(string recipe)
     {
-        var zab = await WithOtherChildrenAsync("/l", "/l/given", "/l/waiting");
+        var zab = await WithOtherChildrenAsync("/l", "/l/given", "/l/waiting", "/l/leases");
 
         Assert.NotNull(await TryAsync(zab, recipe, "/l", TimeSpan.Zero, Patient));
     }
@@ -53,6 +53,19 @@ public class MisuseTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, Time
             Assert.Equal(1, await two.CountAsync(Patient));
         }
         Assert.NotNull(await five.TryAcquireAsync(TimeSpan.Zero, Patient));
+    }
+
+    [Fact]
+    public async Task A_semaphore_works_where_only_the_znodes_of_released_clients_are_writable()
+    {
+        var zab = await Client(Via.Wire);
+        await zab.CreatePathAsync("/s/given");
+        await zab.CreatePathAsync("/s/waiting");
+        await zab.SetAclAsync("/s", Acl.ReadOnly);
+
+        await using var hold = await new ZabSemaphore(zab, "/s", 1).AcquireAsync(Patient);
+
+        Assert.True(hold.IsHeld);
     }
 
     [Fact]

@@ -96,6 +96,7 @@ public sealed class OtherClients : IDisposable
             "write": lambda path: zk.WriteLock(path, extra_lock_patterns=["lock-"]),
             "read": lambda path: zk.ReadLock(path, extra_lock_patterns=["-lock-"]),
             "plain": zk.Lock,
+            "semaphore": lambda path: zk.Semaphore(path, max_leases=5),
         }
         pool = ThreadPoolExecutor(1)
         for line in sys.stdin:

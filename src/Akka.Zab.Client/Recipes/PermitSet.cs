@@ -1,0 +1,59 @@
+namespace Akka.Zab.Client.Recipes;
+
+/// <summary>A znode whose children are the permits of a semaphore. A client adds its own, and holds it once there are few enough.</summary>
+/// <param name="zab">The client.</param>
+/// <param name="path">The parent of the permits.</param>
+/// <param name="permits">How many may be held.</param>
+/// <param name="parse">Recognises the permits among the children.</param>
+internal sealed class PermitSet(ZabClient zab, string path, int permits, Func<string, Ticket?> parse)
+{
+    public WaitingLine Nodes { get; } = new(zab, path, parse);
+
+    /// <summary>Reads the permits. The oldest one that states their number decides it, so that a newcomer cannot fail others.</summary>
+    /// <exception cref="InvalidOperationException">The holders use another number of permits.</exception>
+    public async Task<List<Ticket>> ReadAsync(CancellationToken cancellationToken, bool watch = false)
+    {
+        var nodes = await Nodes.ReadAsync(cancellationToken, watch).ConfigureAwait(false);
+        var stated = nodes.Select(NodeTags.PermitsOf).FirstOrDefault(static count => count is not null) ?? permits;
+        return stated == permits
+            ? nodes
+            : throw new InvalidOperationException(
+                $"{path}: The semaphore is held with a permit count of {stated}, but this client uses {permits}. "
+                + "Use the same count everywhere, or change it while no permit is held.");
+    }
+
+    /// <summary>Adds a permit and waits until it is held. No node is left behind unless it returns one.</summary>
+    /// <param name="id">The id in the node's name.</param>
+    /// <param name="deadline">Ends the wait.</param>
+    /// <param name="wait">False to give up at once if there are too many. Two clients that both wait would block each other.</param>
+    public async Task<Turn?> TakeAsync(string id, Deadline deadline, bool wait = true)
+    {
+        var permit = await Nodes.JoinAsync(LockRules.Shared, NodeTags.Permit(permits), [], deadline.Token, id).ConfigureAwait(false);
+        try
+        {
+            if (await WaitAsync(permit.Ticket, deadline, wait).ConfigureAwait(false)) return permit;
+        }
+        catch
+        {
+            Nodes.LeaveAsync(permit.Ticket).Forget();
+            throw;
+        }
+        await deadline.FinishAsync(Nodes.LeaveAsync(permit.Ticket)).ConfigureAwait(false);
+        return null;
+    }
+
+    private async Task<bool> WaitAsync(Ticket permit, Deadline deadline, bool wait)
+    {
+        using var listener = zab.Hub.Listen(path);
+        while (true)
+        {
+            var isLast = !wait || deadline.IsExpired;
+            var nodes = await ReadAsync(deadline.Token, watch: !isLast).ConfigureAwait(false);
+            if (!nodes.Contains(permit)) throw Nodes.Deleted(permit);
+            if (nodes.Count <= permits) return true;
+            if (isLast) return false;
+            if (!await deadline.WithinAsync(listener.NextAsync(deadline.WaitToken).AsTask()).ConfigureAwait(false))
+                await zab.SyncAsync(deadline.Token).ConfigureAwait(false);
+        }
+    }
+}
