@@ -44,6 +44,8 @@ internal sealed class PermitSet(ZabClient zab, string path, int permits, Func<st
 
     private async Task<bool> WaitAsync(Ticket permit, Deadline deadline, bool wait)
     {
+        // The parent is often deleted between two holders. Its first child has none before it, so no listing is needed.
+        if (!wait && permit.Place == 0) return true;
         using var listener = zab.Hub.Listen(path);
         while (true)
         {

@@ -117,6 +117,31 @@ public class MisuseTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, Time
         await Assert.ThrowsAsync<SessionExpiredException>(() => running);
     }
 
+    [Fact]
+    public async Task A_refused_cleanup_in_the_background_leaves_no_unobserved_exception()
+    {
+        var zab = await Client(Via.Wire);
+        var unobserved = 0;
+        void Count(object? sender, UnobservedTaskExceptionEventArgs e) =>
+            Interlocked.Add(ref unobserved, e.Exception.Message.Contains("/undeletable", StringComparison.Ordinal) ? 1 : 0);
+        var mutex = new ZabMutex(zab, "/undeletable");
+        await mutex.AcquireAsync(Patient);
+        using var giveUp = new CancellationTokenSource();
+        var waiters = Task.WhenAll(Enumerable.Range(0, 20).Select(_ => mutex.AcquireAsync(giveUp.Token)));
+        await Children(zab, "/undeletable", 21);
+        await zab.SetAclAsync("/undeletable", Acl.ReadOnly);
+        TaskScheduler.UnobservedTaskException += Count;
+
+        await giveUp.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiters);
+        await zab.SyncAsync(Patient);
+        GC.Collect();
+        GC.WaitForPendingFinalizers();
+
+        TaskScheduler.UnobservedTaskException -= Count;
+        Assert.Equal(0, unobserved);
+    }
+
     private async Task<ZabClient> WithOtherChildrenAsync(params string[] parents)
     {
         var zab = await Client(Via.Wire);
