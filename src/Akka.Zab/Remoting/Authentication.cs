@@ -11,7 +11,7 @@ internal sealed class Authentication
     /// <summary>How long messages of servers wait for the proof of the secret. Later ones are dropped until it arrives.</summary>
     private static readonly TimeSpan SecretWait = TimeSpan.FromSeconds(3);
 
-    /// <summary>When an unconfirmed address is logged. A clone gives up and reconnects long before the timeout.</summary>
+    /// <summary>When a clone is logged. It gives up and reconnects long before the timeout.</summary>
     private static readonly TimeSpan Suspicious = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan FirstRetry = TimeSpan.FromMilliseconds(100), LongestRetry = TimeSpan.FromSeconds(1);
@@ -117,10 +117,12 @@ internal sealed class Authentication
         }
         if (IsBlocked && _dialBack is not null && (isLate || elapsed > Suspicious))
         {
-            _connection.Warn(
-                "unconfirmed",
-                $"A connection from {_connection.RemoteAddress.Host} claims to be {_peer}, but the process that listens there has not "
-                + "confirmed it, so it is ignored. If it comes from a clone of that machine, stop the clone.");
+            var claim = $"A connection from {_connection.RemoteAddress.Host} claims to be {_peer}, but the process that listens there has "
+                + "not confirmed it";
+            if (_connection.IsDouble)
+                _connection.Warn("clone", $"{claim}, so it is ignored. Two processes use that address: if one is a clone, stop the clone.");
+            else if (isLate)
+                _connection.Warn("unconfirmed", $"{claim} in {_guard.Timeout.TotalSeconds:0.#} s, so it is closed. That server may be overloaded.");
             if (isLate) _connection.Close();
         }
         if (!isLate) Ask();

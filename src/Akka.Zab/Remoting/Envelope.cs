@@ -64,6 +64,9 @@ internal static class ControlFrame
 
     public static bool IsHandshake(Proto frame) => frame[2].Int32(1) == Associate;
 
+    /// <summary>The uid that a handshake claims.</summary>
+    public static ulong Uid(Proto handshake) => handshake[2][2].Fixed(2);
+
     /// <summary>The address that a handshake claims; null if the frame is not a handshake or the address is not valid.</summary>
     /// <exception cref="InvalidDataException">The frame is malformed.</exception>
     public static Address? Origin(Proto frame) => IsHandshake(frame) ? Addresses.Read(frame[2][2][1]) : null;

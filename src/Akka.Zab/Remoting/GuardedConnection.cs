@@ -20,6 +20,7 @@ internal sealed class GuardedConnection : AssociationHandle, IHandleEventListene
     private readonly PortGuard _guard;
     private readonly AssociationHandle _inner;
     private readonly Queue<(ByteString Frame, Trust Needs)> _held = new();
+    private readonly long _openedAt = Environment.TickCount64;
     private IAssociationEventListener? _announceTo;
     private IHandleEventListener? _reader;
     private ConnectionEnds? _ends;
@@ -27,6 +28,7 @@ internal sealed class GuardedConnection : AssociationHandle, IHandleEventListene
     private Disassociated? _end;
     private long _heldBytes;
     private long _heardAt;
+    private ulong _uid;
     private bool _hasSpoken;
     private bool _isDialBack;
     private bool _carriesServerMessages;
@@ -52,6 +54,14 @@ internal sealed class GuardedConnection : AssociationHandle, IHandleEventListene
     /// <summary>Whether Akka.Remote has another live connection with the same address, which this one would replace.</summary>
     public bool HasRival => _guard.With(_ends!.Peer).Any(other => !ReferenceEquals(other, this) && other._announceTo is null
         && other._hasSpoken && Environment.TickCount64 - Volatile.Read(ref other._heardAt) < SilenceMs);
+
+    /// <summary>
+    /// True if another process has proved this connection's address, and the two have run at the same time: each was heard after
+    /// the other had connected. A server that is slow or has restarted does not look like that.
+    /// </summary>
+    public bool IsDouble => _guard.With(_ends!.Peer).Any(other => other._hasSpoken && other._uid != _uid
+        && other._authentication!.Trust > Trust.None
+        && Volatile.Read(ref other._heardAt) > _openedAt && Volatile.Read(ref _heardAt) >= other._openedAt);
 
     public static GuardedConnection Dialled(PortGuard guard, AssociationHandle inner, Address remote)
     {
@@ -222,7 +232,7 @@ internal sealed class GuardedConnection : AssociationHandle, IHandleEventListene
             Refuse($"it claims to be {Addresses.ForActors(origin)}");
             return;
         }
-        _hasSpoken = true;
+        (_hasSpoken, _uid) = (true, ControlFrame.Uid(new Proto(frame.Memory)));
         _isDialBack = !IsDialled && DialBack.IsOne(origin);
         if (_isDialBack || _isClosed) return;
         if (!IsDialled) Identify(origin);

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Configuration;
@@ -58,8 +60,24 @@ public sealed class AuthenticationTests : IAsyncLifetime
         var clone = await StartAsync(2, ports, $"akka.remote.dot-netty.tcp {{ port = {FreePorts.One()}, public-port = {ports[1]} }}");
 
         await first.WarnsAsync($"claims to be {second.Address}, but the process that listens there has not confirmed it");
+        await first.WarnsAsync("stop the clone");
         Assert.False(Zab.Get(clone.System).WhenServingAsync().IsCompleted);
         Assert.Equal((true, epoch), await Zab.Get(second.System).StatusAsync() is var status ? (status.Serving, status.Epoch) : default);
+    }
+
+    [Fact]
+    public async Task A_member_that_is_too_busy_to_confirm_its_address_is_not_called_a_clone()
+    {
+        var ports = FreePorts.Of(2);
+        // A server that is starting or stopping listens, and does not answer.
+        using var busy = new TcpListener(IPAddress.Loopback, ports[1]);
+        busy.Start();
+        var server = await StartAsync(1, ports, "akka.remote.handshake-timeout = 3s");
+
+        using var peer = await RawPeer.ConnectAsync(server.Address, server.Address.WithPort(ports[1]));
+
+        await server.WarnsAsync("has not confirmed it");
+        Assert.DoesNotContain(server.Events, logged => logged.ToString()!.Contains("clone", StringComparison.Ordinal));
     }
 
     [Fact]
