@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Client;
+using Akka.Zab.Tree;
 
 namespace Akka.Zab.Server.Tests;
 
@@ -66,6 +67,54 @@ public sealed class RestoreCommandTests : IDisposable
         Assert.Equal(2, exitCode);
         Assert.Contains($"{option} must be a whole number", output);
         Assert.False(Directory.Exists(Data));
+    }
+
+    [Theory]
+    [InlineData("missing", "missing")]
+    [InlineData(".", "is a folder, not a snapshot file")]
+    [InlineData("empty", "The snapshot is empty")]
+    [InlineData("large", "does not fit in the memory")]
+    public async Task A_refused_restore_says_why_and_leaves_no_files(string name, string error)
+    {
+        var backup = Path.Combine(_folder, name);
+        if (name is "empty" or "large")
+        {
+            var tree = ZnodeTree.Empty.Edit();
+            var value = new byte[1_000_000];
+            for (var i = 1; name == "large" && i <= 80; i++)
+                tree.Apply(new LoggedTxn(new TxnHeader(Zxid.Of(1, 0) + i, 0, 0, 0), new CreateTxn($"/{i}", value, Acl.Open, 0, i)));
+            await using var file = File.Create(backup);
+            await SnapshotFile.WriteAsync(tree.Commit(), file, default);
+        }
+
+        await using var restore = ZabProcess.StartWith(
+            new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = "0x4000000" }, [.. Line("restore"), backup]);
+
+        Assert.Equal(ExitCode.Refused, await restore.ExitAsync());
+        Assert.Contains(error, restore.Output);
+        Assert.False(Directory.Exists(Data));
+    }
+
+    [Fact]
+    public async Task Rejoin_refuses_a_folder_that_does_not_exist()
+    {
+        var (exitCode, output) = await ZabProcess.RunAsync(Line("rejoin"));
+
+        Assert.Equal(ExitCode.Refused, exitCode);
+        Assert.Contains($"The folder {Data} does not exist", output);
+        Assert.False(Directory.Exists(Data));
+    }
+
+    [Fact]
+    public async Task Begin_warns_of_a_new_folder_a_running_ensemble_and_a_jump_of_zero()
+    {
+        var (exitCode, output) = await ZabProcess.RunAsync([.. Line("begin"), "--yes", "--epoch-jump", "0"]);
+
+        Assert.True(exitCode == 0, output);
+        Assert.Contains($"warning: the folder {Data} did not exist", output);
+        Assert.Contains("even if the other servers are serving", output);
+        Assert.Contains("may repeat those of the lost history", output);
+        Assert.DoesNotContain("continue above", output);
     }
 
     static async Task StopAsync(ZabProcess server)

@@ -28,7 +28,12 @@ internal sealed class JumpOptions
     public void Report(ParseResult parsed, int skipped)
     {
         var jump = Read(parsed);
-        Console.WriteLine($"Zxids, and so fencing tokens and ZabIds, continue above {Zxid.Text(Zxid.Of(skipped + 1, 0))} (epoch {skipped + 1}).");
+        var start = $"{Zxid.Text(Zxid.Of(skipped + 1, 0))} (epoch {skipped + 1})";
+        Console.WriteLine(jump.Epochs == 0
+            ? $"warning: no epochs were skipped. Zxids, and so fencing tokens and ZabIds, start at {start}, and may repeat those of the lost history."
+            : $"Zxids, and so fencing tokens and ZabIds, continue above {start}.");
+        if (jump.Epochs > 0)
+            Console.WriteLine($"They exceed those of the lost history only if it has used at most {jump.Epochs} more epochs than this data.");
         if (jump.Epochs is null && skipped > EpochClock.At(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()))
         {
             Console.WriteLine(

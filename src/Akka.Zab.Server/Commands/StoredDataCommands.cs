@@ -19,6 +19,8 @@ internal static class StoredDataCommands
         Servers without a history count towards that majority. Writes that only missing or emptied servers hold are lost,
         even if they were acknowledged. All sessions end, with their ephemeral znodes and locks.
         A missing server that comes back does not start until its data folder is moved away.
+        This happens even if the other servers are serving: when this one starts, it forces an election and ends every session.
+        A server that only has to catch up with a running ensemble needs 'zab rejoin', or no command.
         """;
 
     const string Effects = "All sessions end, fencing tokens skip ahead, and the members are taken from this server's settings.";
@@ -29,7 +31,16 @@ internal static class StoredDataCommands
         var jump = new JumpOptions();
         return Create(
             "begin",
-            "Lets an ensemble start although servers are missing or have lost their data. Writes may be lost. " + Effects,
+            "Lets an ensemble start although servers are missing or have lost their data. Do not use it on a healthy ensemble. "
+            + "Writes may be lost. " + Effects,
+            (_, folder) =>
+            {
+                if (folder is { IsMissing: true })
+                {
+                    Console.WriteLine(
+                        $"warning: the folder {folder.Path} did not exist. That is right for a new server; otherwise check --data and akka.zab.data-dir.");
+                }
+            },
             async (stored, settings, parsed, stop) =>
             {
                 Console.WriteLine(Costs);
@@ -44,6 +55,15 @@ internal static class StoredDataCommands
     public static Command Rejoin() => Create(
         "rejoin",
         "Prepares a server whose data folder was restored from an older copy. It has no vote until the others have brought it up to date.",
+        (_, folder) =>
+        {
+            if (folder is { IsMissing: true })
+            {
+                throw new RefusedException(
+                    $"The folder {folder.Path} does not exist. Check --data and akka.zab.data-dir. If the data is in another database, "
+                    + "create the folder first; a server that has lost its data needs no command.");
+            }
+        },
         async (stored, _, _, stop) =>
         {
             if (stored.History.IsAlone)
@@ -56,12 +76,13 @@ internal static class StoredDataCommands
     {
         var file = new Argument<string>("SNAPSHOT") { Description = "Snapshot file, as downloaded from /commands/snapshot." };
         var jump = new JumpOptions();
+        var tree = ZnodeTree.Empty;
         var command = Create(
             "restore",
             "Restores an ensemble from a snapshot, into the empty data folder of one of its servers. " + Effects,
+            (parsed, _) => tree = Read(parsed.GetRequiredValue(file)),
             async (stored, _, parsed, stop) =>
             {
-                var tree = Read(parsed.GetRequiredValue(file));
                 var epoch = await stored.RestoreAsync(tree, jump.Read(parsed), stop);
                 Console.WriteLine(
                     $"Restored {tree.Count} znodes, as of transaction 0x{tree.LastZxid:x}. The snapshot's {tree.SessionCount} sessions "
@@ -85,6 +106,8 @@ internal static class StoredDataCommands
 
     static ZnodeTree Read(string path)
     {
+        if (Directory.Exists(path))
+            throw new RefusedException($"{path} is a folder, not a snapshot file. To use a copy of a data folder, put it in place and run 'zab begin'.");
         try
         {
             using var file = File.OpenRead(path);
@@ -96,9 +119,10 @@ internal static class StoredDataCommands
         }
     }
 
+    /// <summary>Creates a command that runs <paramref name="prepare"/> before it touches the data folder, and then the change.</summary>
     static Command Create(
-        string name, string description, Func<StoredData, ZabSettings, ParseResult, CancellationToken, Task> change,
-        params Option[] options)
+        string name, string description, Action<ParseResult, UnusedFolder?> prepare,
+        Func<StoredData, ZabSettings, ParseResult, CancellationToken, Task> change, params Option[] options)
     {
         var config = ServerCommand.ConfigOption();
         var data = ServerCommand.DataOption();
@@ -110,9 +134,12 @@ internal static class StoredDataCommands
             var plan = ServerPlan.Read(new ServerOptions(
                 parsed.GetRequiredValue(config), parsed.GetValue(data), parsed.GetValue(sets) ?? [], Log: null,
                 UntilInputEnds: false));
+            var unused = UnusedFolder.Find(plan.Settings.DataFolder);
+            StoredData? opened = null;
             try
             {
-                await using var stored = await StoredData.OpenAsync(plan.Config, stop);
+                prepare(parsed, unused);
+                await using var stored = opened = await StoredData.OpenAsync(plan.Config, stop);
                 Console.WriteLine(
                     $"{ServerSummary.Name(plan.Settings)}, data in {plan.Settings.DataFolder}: " + (stored.History.LastZxid == 0
                         ? "no history"
@@ -125,6 +152,16 @@ internal static class StoredDataCommands
             catch (ConfigurationException e)
             {
                 throw new RefusedException(plan.Given.WithPlace(Refusals.Sentence(e)));
+            }
+            catch (OutOfMemoryException)
+            {
+                throw new RefusedException(
+                    $"The data does not fit in the memory of this process, whose heap is limited to {GC.GetGCMemoryInfo().TotalAvailableMemoryBytes >> 20} MB. "
+                    + "Raise the container's memory limit or DOTNET_GCHeapHardLimit, for the servers too, and run the command again.");
+            }
+            finally
+            {
+                if (opened is { IsChanged: false }) unused?.Reset();
             }
         });
         return command;

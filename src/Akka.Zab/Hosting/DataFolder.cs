@@ -6,7 +6,8 @@ namespace Akka.Zab.Hosting;
 /// <summary>The folder in which a server keeps what must survive. Held by one server at a time.</summary>
 internal sealed class DataFolder : IDisposable
 {
-    private const string LockFile = "lock";
+    /// <summary>The name of the file by which the folder is held.</summary>
+    public const string LockFile = "lock";
 
     private readonly FileStream _lock;
 

@@ -59,6 +59,9 @@ internal sealed class StoredData : IAsyncDisposable
     /// <summary>A sentence about rows that the journal has lost; null if it is intact.</summary>
     public string? Damage { get; private init; }
 
+    /// <summary>True once a change was given to the journal.</summary>
+    public bool IsChanged => lastCommand != 0;
+
     /// <summary>Takes hold of the data of a server, and reads its journal.</summary>
     /// <param name="config">The configuration of the server's actor system.</param>
     /// <param name="cancellation">Stops the reading.</param>
