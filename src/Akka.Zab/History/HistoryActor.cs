@@ -146,7 +146,8 @@ internal sealed partial class HistoryActor : UntypedPersistentActor
                 Open();
                 break;
             case FindInJournal find:
-                Sender.Tell(new FoundInJournal(find.Link, state.Index.After(find.Zxid)));
+                var extent = state.Index.After(find.Zxid);
+                Sender.Tell(new FoundInJournal(find.Link, extent, state.Index.ChecksumAt(extent.Floor)));
                 break;
             case ReadJournal read:
                 Read(read);
@@ -273,7 +274,7 @@ internal sealed partial class HistoryActor : UntypedPersistentActor
         settings.Metrics.Start.End(startBegan);
         peer.Tell(new Recovered(
             state.AcceptedEpoch, state.CurrentEpoch, tree, replayed ?? state.TakeBatches(tree.LastZxid), state.Committed, state.Vote,
-            state.VoteRow?.EnsembleId ?? 0));
+            state.VoteRow?.EnsembleId ?? 0, state.Index.ChecksumAt(tree.LastZxid)));
         (tree, replayed) = (null, null);
     }
 

@@ -16,9 +16,10 @@ internal sealed record OpenHistory;
 /// <param name="Committed">Up to here is known to be committed; the end of a batch or of the tree.</param>
 /// <param name="Vote">What this server's word counts for.</param>
 /// <param name="EnsembleId">The ensemble that the history is of; 0 if that is not known yet.</param>
+/// <param name="Checksum">The <see cref="BatchChecksum"/> of the last batch in the tree.</param>
 internal sealed record Recovered(
     int AcceptedEpoch, int CurrentEpoch, ZnodeTree Tree, TxnBatch[] Batches, long Committed,
-    VoteState Vote = VoteState.Held, long EnsembleId = 0);
+    VoteState Vote = VoteState.Held, long EnsembleId = 0, long Checksum = BatchChecksum.Unknown);
 
 /// <summary>Peer to history: something to be made durable.</summary>
 /// <param name="Number">Counts up.</param>
@@ -66,7 +67,8 @@ internal sealed record FindInJournal(long Link, long Zxid);
 /// <summary>History to leader's peer.</summary>
 /// <param name="Link">The learner's link.</param>
 /// <param name="Extent">What there is.</param>
-internal sealed record FoundInJournal(long Link, HistoryExtent Extent);
+/// <param name="Checksum">The <see cref="BatchChecksum"/> of the batch that ends at the extent's floor.</param>
+internal sealed record FoundInJournal(long Link, HistoryExtent Extent, long Checksum = BatchChecksum.Unknown);
 
 /// <summary>
 /// Leader's peer to history: the next batches of the journal. Answered by <see cref="JournalPart"/>; meanwhile the

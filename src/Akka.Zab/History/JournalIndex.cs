@@ -24,7 +24,7 @@ internal sealed class JournalIndex
     // What the first batch follows; unknown if rows before it were deleted in an earlier life.
     private long? start;
 
-    private readonly record struct Entry(long Row, long FirstZxid, long LastZxid, int Length, BatchAppended? Batch);
+    private readonly record struct Entry(long Row, long FirstZxid, long LastZxid, int Length, long Checksum, BatchAppended? Batch);
 
     public int Count => entries.Count;
 
@@ -38,7 +38,8 @@ internal sealed class JournalIndex
 
     public void Append(long row, BatchAppended batch, bool keep)
     {
-        entries.Add(new Entry(row, batch.FirstZxid, batch.LastZxid, batch.Bytes.Length, keep ? batch : null));
+        entries.Add(new Entry(
+            row, batch.FirstZxid, batch.LastZxid, batch.Bytes.Length, BatchChecksum.Of(batch.Bytes.Span), keep ? batch : null));
         Txns += batch.LastZxid - batch.FirstZxid + 1;
         Bytes += batch.Bytes.Length;
     }
@@ -167,6 +168,10 @@ internal sealed class JournalIndex
             rows[i] = new JournalRow(entries[first + i].Row, entries[first + i].FirstZxid, entries[first + i].LastZxid);
         return rows;
     }
+
+    /// <summary>The checksum of the batch that ends at <paramref name="zxid"/>; <see cref="BatchChecksum.Unknown"/> if there is none.</summary>
+    public long ChecksumAt(long zxid) =>
+        FirstAfter(zxid) - 1 is >= 0 and var at && entries[at].LastZxid == zxid ? entries[at].Checksum : BatchChecksum.Unknown;
 
     private long EndBefore(int position)
     {

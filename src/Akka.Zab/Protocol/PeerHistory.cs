@@ -23,6 +23,7 @@ internal sealed class PeerHistory(
     private bool isMarked;
     private bool founds;
     private bool grows;
+    private bool hasFreshSnapshot;
     private long ensembleId;
 
     /// <summary>The latest epoch that this server has promised itself to.</summary>
@@ -58,6 +59,14 @@ internal sealed class PeerHistory(
 
     public long LastZxid => Log.Last;
 
+    /// <summary>
+    /// What a leader can compare with its own history. A snapshot that was just installed is not compared again: a learner whose
+    /// link expired while it wrote a large one would otherwise be sent it forever.
+    /// </summary>
+    public LearnerChecksums Checksums => hasFreshSnapshot && Log.ChecksumAt(LastZxid) == BatchChecksum.Unknown
+        ? default
+        : new(Compares: true, Committed, Log.ChecksumAt(Committed), Log.ChecksumAt(LastZxid));
+
     /// <summary>When the latest batches came.</summary>
     public BatchTimes Times { get; } = new(metrics.Commit);
 
@@ -70,7 +79,7 @@ internal sealed class PeerHistory(
         ensembleId = recovered.EnsembleId;
         if (AwaitsRecovery)
             membership.Pin();
-        Log.Reset(recovered.Tree.LastZxid);
+        Log.Reset(recovered.Tree.LastZxid, recovered.Checksum);
         membership.Reset(recovered.Tree);
         foreach (var batch in recovered.Batches)
             Add(batch);
@@ -109,6 +118,7 @@ internal sealed class PeerHistory(
     /// <summary>A quorum holds the epoch, and with it the vote.</summary>
     public void HasBegun()
     {
+        hasFreshSnapshot = false;
         if (vote == VoteState.Begins)
             ChangeVote(VoteState.Held);
     }
@@ -170,6 +180,7 @@ internal sealed class PeerHistory(
         if (sync.Tree is { } tree)
         {
             Replace(tree);
+            hasFreshSnapshot = true;
         }
         else
         {

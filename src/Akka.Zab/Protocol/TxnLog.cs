@@ -17,6 +17,7 @@ internal sealed class TxnLog(long keepBytes, int keepBatches = 0, long neededByt
     private readonly List<KeptBatch> batches = [];
     private readonly BatchRing ring = new();
     private int start;
+    private long baseChecksum;
 
     // The batches before this one are committed, seldom asked for, and with the ring.
     private int firstWhole;
@@ -34,8 +35,11 @@ internal sealed class TxnLog(long keepBytes, int keepBatches = 0, long neededByt
     public long Bytes { get; private set; }
 
     /// <summary>Starts anew after <paramref name="zxid"/>.</summary>
-    public void Reset(long zxid)
+    /// <param name="zxid">The end of a batch or of a snapshot.</param>
+    /// <param name="checksum">The <see cref="BatchChecksum"/> of the batch that ends there.</param>
+    public void Reset(long zxid, long checksum = BatchChecksum.Unknown)
     {
+        baseChecksum = checksum;
         batches.Clear();
         ring.Clear();
         start = firstWhole = 0;
@@ -67,6 +71,10 @@ internal sealed class TxnLog(long keepBytes, int keepBatches = 0, long neededByt
 
     /// <summary>Whether a batch that is held ends here, or the first begins after it.</summary>
     public bool EndsBatch(long zxid) => zxid == FloorOf(zxid);
+
+    /// <summary>The checksum of the batch that ends at <paramref name="zxid"/>; <see cref="BatchChecksum.Unknown"/> if there is none.</summary>
+    public long ChecksumAt(long zxid) =>
+        zxid == Base ? baseChecksum : zxid > Base && EndsBatch(zxid) ? batches[FirstAfter(zxid) - 1].Checksum : BatchChecksum.Unknown;
 
     /// <summary>
     /// The greatest end of a batch that is not after <paramref name="zxid"/>; -1 if that is before <see
@@ -127,7 +135,7 @@ internal sealed class TxnLog(long keepBytes, int keepBatches = 0, long neededByt
         while (Bytes > keepBytes && Count > keepBatches && batches[start].LastZxid <= committed
             && (batches[start].LastZxid <= needed || Bytes > neededBytes))
         {
-            Base = batches[start].LastZxid;
+            (Base, baseChecksum) = (batches[start].LastZxid, batches[start].Checksum);
             Bytes -= batches[start].Length;
             ring.Forget(batches[start]);
             batches[start++] = default;

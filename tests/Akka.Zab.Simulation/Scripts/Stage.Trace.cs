@@ -10,6 +10,9 @@ internal sealed partial class Stage
 {
     private readonly List<(string Line, bool Notable)> trace = [];
     private readonly SortedDictionary<long, string> committed = [];
+
+    // Zxids that a script has given to two transactions on purpose.
+    private readonly HashSet<long> reused = [];
     private readonly Dictionary<int, (int Server, int Life)> leaders = [];
 
     /// <summary>The servers that have stopped because they found something wrong, and what.</summary>
@@ -92,7 +95,7 @@ internal sealed partial class Stage
         var content = $"{txn.Header.SessionId:x}/{txn.Header.RequestId:x} {txn.Body}";
         var isNew = committed.TryAdd(zxid, content);
         Assert.True(
-            committed[zxid] == content, $"server {server.Id} commits something else as {ScriptText.Of(zxid)}");
+            committed[zxid] == content || reused.Contains(zxid), $"server {server.Id} commits something else as {ScriptText.Of(zxid)}");
         Assert.True(
             !isNew || committed.Keys.Last() == zxid, $"{ScriptText.Of(zxid)} was left out by others");
     }

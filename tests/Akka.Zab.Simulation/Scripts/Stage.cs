@@ -109,8 +109,10 @@ internal sealed partial class Stage : IDisposable
         for (var i = 0; i < history.Length; i++)
         {
             var txn = new LoggedTxn(
-                new TxnHeader(ScriptText.Zxid(history[i]), 0, 0, 0),
+                new TxnHeader(ScriptText.Zxid(history[i].TrimEnd('\'')), 0, 0, 0),
                 new CreateTxn($"/{history[i]}", [], Acl.Open, 0, i + 1));
+            if (history[i].EndsWith('\''))
+                reused.Add(txn.Header.Zxid);
             if (txn.Header.Zxid <= snapshotZxid)
             {
                 edit.Apply(txn);

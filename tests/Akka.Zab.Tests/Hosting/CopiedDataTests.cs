@@ -100,8 +100,10 @@ public sealed class CopiedDataTests : IDisposable
         await CreateAsync(3, "/again");
     }
 
-    [Fact]
-    public async Task A_server_that_has_committed_what_the_leader_lacks_stops_with_one_error_and_keeps_its_data()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(5)]
+    public async Task A_server_that_has_committed_what_the_leader_lacks_stops_with_one_error_and_keeps_its_data(int writesSince)
     {
         await _ensemble.StartAllAsync();
         for (var id = 1; id <= 3; id++) await _ensemble.StopAsync(id);
@@ -112,6 +114,8 @@ public sealed class CopiedDataTests : IDisposable
         for (var id = 1; id <= 2; id++) CopyFiles(_ensemble.DataOf(id) + "-old", _ensemble.DataOf(id));
         for (var id = 1; id <= 2; id++) _ensemble.Start(id);
         await _ensemble.AllServeAsync(1, 2);
+        // These writes reuse the zxids that server 3 has.
+        for (var i = 0; i < writesSince; i++) await CreateAsync(1, $"/other{i}");
 
         var system = _ensemble.Servers[3] =
             ActorSystem.Create("zab", ConfigurationFactory.ParseString(KeptLog.Hocon).WithFallback(_ensemble.ConfigOf(3)));

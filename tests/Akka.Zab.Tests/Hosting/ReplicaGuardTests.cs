@@ -36,7 +36,8 @@ public sealed class ReplicaGuardTests : IDisposable
             await Task.Delay(50, timeout.Token);
         Assert.Equal(0, await MismatchesAsync(right));
         await _ensemble.StopAsync(wrong);
-        Assert.Contains(KeptLog.Of(system), line => line.Contains("digest mismatch at zxid", StringComparison.Ordinal));
+        Assert.Contains(KeptLog.Of(system), line => line.Contains("digest mismatch at zxid", StringComparison.Ordinal)
+            && line.Contains("only copy of acknowledged writes", StringComparison.Ordinal));
     }
 
     [Fact]

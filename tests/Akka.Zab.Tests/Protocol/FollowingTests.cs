@@ -20,7 +20,8 @@ public class FollowingTests : FollowerTest
         Assert.Empty(Told(Leader));
         MakeDurable();
 
-        Assert.Equal(new AckEpoch(link, 2, 4, Zxid.Of(4, 2), true), Assert.Single(Told(Leader)));
+        var checksums = new LearnerChecksums(true, 0, BatchChecksum.Unknown, BatchChecksum.Of(Batch(4, 1, 2).Bytes));
+        Assert.Equal(new AckEpoch(link, 2, 4, Zxid.Of(4, 2), true) { Checksums = checksums }, Assert.Single(Told(Leader)));
     }
 
     [Fact]

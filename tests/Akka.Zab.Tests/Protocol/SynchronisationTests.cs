@@ -48,6 +48,25 @@ public class SynchronisationTests : LeaderTest
         AssertAsked(2, journal[1].LastZxid);
     }
 
+    [Theory]
+    [InlineData(77, typeof(SyncDiff))]
+    [InlineData(55, typeof(SyncSnapshot))]
+    public void A_cheaper_snapshot_is_sent_only_if_the_checksums_agree(long learners, Type expected)
+    {
+        var last = Serving(batches: 10)[2].LastZxid;
+        Join(2, 1);
+        From(2, new AckEpoch(Link(2), Number(2), 1, last, true) { Checksums = new(true, last, learners, learners) });
+        Journal.ExpectMsg<FindInJournal>();
+        Told(2);
+
+        Tell(new FoundInJournal(Link(2), new HistoryExtent(last, 1000, 40 << 20), Checksum: 55));
+        GiveTree();
+
+        var first = Told(2)[0];
+        Assert.IsType(expected, first);
+        Assert.True(first is not SyncDiff { Checksum: not 55 });
+    }
+
     [Fact]
     public void Writes_go_on_meanwhile_and_reach_the_learner_in_their_place()
     {

@@ -40,6 +40,18 @@ public class TreeConflictTests
         Assert.Contains($"a committed change of {path}.", Refusal(committed, After(Common, 2, (Txn)since)));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_change_with_a_reused_zxid_differs_in_its_time(bool creates)
+    {
+        Txn txn = creates ? Create("/a/c", 2) : new SetDataTxn("/a/b", [], 1);
+        var other = Common.Edit();
+        other.Apply(new LoggedTxn(new TxnHeader(Common.LastZxid + 1, 2000, 7, 1), txn));
+
+        Assert.Equal(creates ? "/a/c" : "/a/b", TreeConflict.Find(After(Common, 1, txn), other.Commit()));
+    }
+
     [Fact]
     public void A_snapshot_that_ends_before_the_committed_history_is_refused() =>
         Assert.Contains("snapshot ends at 0x100000002", Refusal(After(Common, 1, Nothing), Common));

@@ -7,6 +7,20 @@ namespace Akka.Zab.Tests.Protocol;
 public class TxnLogTests
 {
     [Fact]
+    public void The_checksum_of_the_last_trimmed_batch_is_kept()
+    {
+        var log = new TxnLog(keepBytes: 0);
+        TxnBatch[] batches = [Batches.Batch(1, 1, 1), Batches.Batch(1, 2, 2), Batches.Batch(1, 3, 4)];
+        Array.ForEach(batches, log.Append);
+
+        log.Trim(committed: Zxid.Of(1, 2));
+
+        Assert.Equal(
+            [BatchChecksum.Unknown, BatchChecksum.Of(batches[1].Bytes), BatchChecksum.Unknown, BatchChecksum.Of(batches[2].Bytes)],
+            Enumerable.Range(1, 4).Select(counter => log.ChecksumAt(Zxid.Of(1, (uint)counter))));
+    }
+
+    [Fact]
     public void Batches_follow_each_other_without_a_gap_within_an_epoch()
     {
         var log = Log(Batch(1, 1, 3), Batch(1, 4, 4), Batch(3, 1, 2));

@@ -80,7 +80,8 @@ internal sealed class DigestComparison(Peer peer)
         peer.Log.Error(
             "Server {0}: digest mismatch at zxid {1}: its tree has the digest {2:x16}, that of server {3} has {4:x16}. The replicas "
             + "have diverged. If only one follower logs this, its tree is the wrong one; if all do, the leader's is. Stop that server, "
-            + "move its data folder aside, and start it again: it then copies the tree from the others.",
+            + "move its data folder aside, and start it again: it then copies the tree from the others. Do not delete that folder: "
+            + "it may hold the only copy of acknowledged writes.",
             peer.World.Self, Zxid.Text(zxid), own, server, digest);
     }
 }

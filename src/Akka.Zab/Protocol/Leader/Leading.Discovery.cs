@@ -114,6 +114,7 @@ internal sealed partial class Leading
         Claim.Holds(
             Zxid.Epoch(ack.LastZxid) <= ack.CurrentEpoch, "history is not ahead of its epoch", ack.LastZxid, ack.CurrentEpoch);
         learner.LastZxid = ack.LastZxid;
+        learner.Checksums = ack.Checksums;
         learner.SnapshotHeld = ack.SnapshotHeld;
         learner.ChunksHeld = ack.ChunksHeld;
         learner.Phase = LearnerPhase.Promised;

@@ -33,13 +33,14 @@ internal sealed partial class Leading
         learner.SyncBegan = Peer.Metrics.FollowerSync.Begin();
         learner.Sync = new OutgoingSync(MaxUntaken);
         var memory = History.Log.After(learner.LastZxid);
+        var checksum = History.Log.ChecksumAt(memory.Floor);
         // A restored tree may differ from this history at the same zxid: its sequence numbers may have been raised.
         if (established && restored.Contains(learner.Server))
             ChooseFor(learner, HistoryExtent.None);
         else if (SyncPlan.Quick(learner.LastZxid, memory) is { } plan)
-            Begin(learner, plan, null);
+            Begin(learner, plan, null, checksum);
         else if (memory.Exists)
-            ChooseFor(learner, memory);
+            ChooseFor(learner, memory, checksum);
         else
             Context.History.Tell(new FindInJournal(learner.Link, learner.LastZxid), Peer.Me);
     }
@@ -50,34 +51,60 @@ internal sealed partial class Leading
             return;
         // A journal that lags behind the learner does not show where the two histories part.
         var lags = found.Extent.Rows == 0 && found.Extent.Floor < learner.LastZxid;
-        ChooseFor(learner, journalFails || lags ? HistoryExtent.None : found.Extent);
+        ChooseFor(learner, journalFails || lags ? HistoryExtent.None : found.Extent, found.Checksum);
     }
 
-    private void ChooseFor(LearnerLink learner, HistoryExtent history) => Peer.AskTree(tree =>
+    /// <param name="learner">The learner.</param>
+    /// <param name="history">What memory or the journal has for it.</param>
+    /// <param name="checksum">The checksum at the floor of that history.</param>
+    private void ChooseFor(LearnerLink learner, HistoryExtent history, long checksum = BatchChecksum.Unknown) => Peer.AskTree(tree =>
     {
         if (!links.ContainsKey(learner.Link))
             return;
+        // A new leader may know less to be committed than its learner does, and the learner would refuse an older tree.
+        if (!history.Exists && tree.LastZxid < learner.Checksums.Committed)
+        {
+            if (tree.LastZxid < History.Log.Base)
+            {
+                // More was committed and left the memory while the tree was fetched.
+                ChooseFor(learner, history);
+                return;
+            }
+
+            tree = ForcedRecovery.Replay(tree, History.Log.Between(tree.LastZxid, learner.Checksums.Committed));
+        }
+
         var begun = learner.SnapshotHeld > learner.LastZxid ? Shelf.Find(learner.SnapshotHeld) : null;
         var held = begun is null ? 0 : learner.ChunksHeld;
-        var plan = SyncPlan.Choose(learner.LastZxid, history, SnapshotExtent.Of(begun ?? tree, held));
+        // A snapshot might hide a conflict that the checksums show.
+        var plan = history.Exists && BatchChecksum.Differ(checksum, learner.Checksums.OfLast)
+            ? SyncPlan.Along(learner.LastZxid, history)
+            : SyncPlan.Choose(learner.LastZxid, history, SnapshotExtent.Of(begun ?? tree, held));
         learner.ChunksHeld = held;
-        Begin(learner, plan, begun ?? tree);
+        Begin(learner, plan, begun ?? tree, checksum);
     });
 
-    private void Begin(LearnerLink learner, SyncPlan plan, ZnodeTree? tree)
+    private void Begin(LearnerLink learner, SyncPlan plan, ZnodeTree? tree, long checksum)
     {
         // A server that has lost its vote may hold what is proposed and not committed, and would take it for committed.
         if (!learner.Votes && plan.Kind != SyncKind.Snap && plan.After > History.Committed)
-            plan = new SyncPlan(SyncKind.Trunc, History.Committed);
+            (plan, checksum) = (new SyncPlan(SyncKind.Trunc, History.Committed), History.Log.ChecksumAt(History.Committed));
+        if (plan.Kind != SyncKind.Snap && learner.Checksums.NeedSnapshot(plan.After, checksum))
+        {
+            ChooseFor(learner, HistoryExtent.None);
+            return;
+        }
+
+        checksum = learner.Checksums.Compares ? checksum : BatchChecksum.Unknown;
         learner.SentUpTo = plan.After;
         (plan.Kind == SyncKind.Snap ? Peer.Metrics.Snaps : Peer.Metrics.Diffs).Add(1);
         switch (plan.Kind)
         {
             case SyncKind.Diff:
-                learner.Send(new SyncDiff(learner.Link, learner.Next(), plan.After));
+                learner.Send(new SyncDiff(learner.Link, learner.Next(), plan.After, checksum));
                 break;
             case SyncKind.Trunc:
-                learner.Send(new SyncTrunc(learner.Link, learner.Next(), plan.After));
+                learner.Send(new SyncTrunc(learner.Link, learner.Next(), plan.After, checksum));
                 break;
             case SyncKind.Snap:
                 SendSnapshot(learner, tree!);

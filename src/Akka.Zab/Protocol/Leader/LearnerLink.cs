@@ -52,6 +52,9 @@ internal sealed class LearnerLink(int server, MemberRole role, long link, IActor
     /// <summary>Whether it knows the id of the ensemble.</summary>
     public bool KnowsEnsemble { get; init; } = true;
 
+    /// <summary>What identifies the content of its history, as it promised itself.</summary>
+    public LearnerChecksums Checksums { get; set; }
+
     public long Link => link;
 
     public LearnerPhase Phase { get; set; } = LearnerPhase.Informed;

@@ -75,7 +75,8 @@ internal sealed partial class Learner
         sync = new IncomingSync(History.Log, committed, partial, leader) { IsRestored = History.AwaitsRecovery };
         Send(new AckEpoch(
             output.Link, output.Next(), History.CurrentEpoch, History.LastZxid, Peer.PromisedTo == leader, partial.Zxid,
-            partial.Count));
+            partial.Count)
+        { Checksums = History.Checksums });
     }
 
     private void OnNewLeader(NewLeader newLeader)

@@ -199,10 +199,10 @@ internal sealed partial class Learner(Peer peer, int leader) : PeerRole(peer)
                 OnLeaderInfo(info);
                 break;
             case SyncDiff diff when phase == Phase.CatchingUp:
-                sync!.Diff(diff.After);
+                sync!.Diff(diff.After, diff.Checksum);
                 break;
             case SyncTrunc trunc when phase == Phase.CatchingUp:
-                sync!.Trunc(trunc.To);
+                sync!.Trunc(trunc.To, trunc.Checksum);
                 break;
             case SyncSnapshot snapshot when phase == Phase.CatchingUp:
                 progress = heard;

@@ -92,15 +92,21 @@ internal sealed record LeaderInfo(long Link, long Number, int Version, int Epoch
 /// <param name="ChunksHeld">How many chunks of that tree it holds.</param>
 internal sealed record AckEpoch(
     long Link, long Number, int CurrentEpoch, long LastZxid, bool Counts, long SnapshotHeld = 0, int ChunksHeld = 0)
-    : LinkMessage(Link, Number);
+    : LinkMessage(Link, Number)
+{
+    /// <summary>What identifies the content of that history.</summary>
+    public LearnerChecksums Checksums { get; init; }
+}
 
 /// <summary>Leader: the learner's history is a part of the leader's; what follows is to be added to it. DIFF.</summary>
 /// <param name="After">The learner's last transaction.</param>
-internal sealed record SyncDiff(long Link, long Number, long After) : LinkMessage(Link, Number);
+/// <param name="Checksum">The leader's <c>BatchChecksum</c> there; 0 if none is compared.</param>
+internal sealed record SyncDiff(long Link, long Number, long After, long Checksum = 0) : LinkMessage(Link, Number);
 
 /// <summary>Leader: the learner is to forget what comes after this; what follows is to be added then. TRUNC.</summary>
 /// <param name="To">The last transaction that stays.</param>
-internal sealed record SyncTrunc(long Link, long Number, long To) : LinkMessage(Link, Number);
+/// <param name="Checksum">The leader's <c>BatchChecksum</c> there; 0 if none is compared.</param>
+internal sealed record SyncTrunc(long Link, long Number, long To, long Checksum = 0) : LinkMessage(Link, Number);
 
 /// <summary>
 /// Leader: a part of the tree that replaces everything the learner has; what follows is to be added then. SNAP.

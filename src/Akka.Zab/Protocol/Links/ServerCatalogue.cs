@@ -37,9 +37,14 @@ internal static class ServerCatalogue
 
         Of<AckEpoch>("ack-epoch/1", (f, m) => new(
             f.Int64(m.Link), f.Int64(m.Number), f.Int32(m.CurrentEpoch), f.Int64(m.LastZxid), f.Flag(m.Counts), f.Int64(m.SnapshotHeld),
-            f.Int32(m.ChunksHeld))),
-        Of<SyncDiff>("diff/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.After))),
-        Of<SyncTrunc>("trunc/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.To))),
+            f.Int32(m.ChunksHeld))
+            {
+                Checksums = new(
+                    f.Flag(m.Checksums.Compares), f.Int64(m.Checksums.Committed), f.Int64(m.Checksums.OfCommitted),
+                    f.Int64(m.Checksums.OfLast)),
+            }),
+        Of<SyncDiff>("diff/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.After), f.Int64(m.Checksum))),
+        Of<SyncTrunc>("trunc/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.To), f.Int64(m.Checksum))),
         Of<SyncSnapshot>("snap/1", (f, m) => new(
             f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.Zxid), f.Flag(m.Last), f.Bytes(m.Chunk))),
         Of<SyncSnapshotTaken>("snap-taken/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number))),

@@ -32,20 +32,20 @@ internal sealed class IncomingSync(TxnLog log, ZnodeTree committed, PartialSnaps
     /// <summary>The batches so far.</summary>
     public TxnBatch[] Batches => [.. batches];
 
-    public void Diff(long after)
+    /// <exception cref="HistoryConflictException">The leader has another batch there.</exception>
+    public void Diff(long after, long checksum = BatchChecksum.Unknown)
     {
         Claim.Holds(
             !HasBase && after == log.Last, "a DIFF goes on where the learner's history ends", after, log.Last);
+        Compare(after, checksum);
         Begin(after);
     }
 
     /// <exception cref="HistoryConflictException">The leader lacks what the learner has committed.</exception>
-    public void Trunc(long to)
+    public void Trunc(long to, long checksum = BatchChecksum.Unknown)
     {
         Claim.Holds(!HasBase && to <= log.Last, "history is cut once, and before its end", to, log.Last);
-        // Batches end at the same zxids on every server, unless two leaders have used the same epoch.
-        if (to >= committed.LastZxid && !log.EndsBatch(to))
-            throw Conflict($"the two have different transactions at {Zxid.Text(to)}");
+        Compare(to, checksum);
         Begin(to);
     }
 
@@ -84,6 +84,13 @@ internal sealed class IncomingSync(TxnLog log, ZnodeTree committed, PartialSnaps
         Claim.Holds(HasBase && last == lastZxid, "a learner ends up with the leader's history", last, lastZxid);
         var snapshot = Tree is null ? null : new InstalledSnapshot(Tree.LastZxid, chunks);
         return new EstablishEpoch(number, epoch, snapshot, KeepUpTo, Batches);
+    }
+
+    /// <summary>Batches are the same on every server, and end at the same zxids, unless two leaders have used the same epoch.</summary>
+    private void Compare(long zxid, long checksum)
+    {
+        if ((zxid >= committed.LastZxid && !log.EndsBatch(zxid)) || BatchChecksum.Differ(log.ChecksumAt(zxid), checksum))
+            throw Conflict($"the two have different transactions at {Zxid.Text(zxid)}, so each has writes that the other lacks");
     }
 
     private void RefuseCutOfCommitted()

@@ -73,7 +73,8 @@ internal readonly record struct SyncPlan(SyncKind Kind, long After)
             : Along(learnerLast, history);
     }
 
-    private static SyncPlan Along(long learnerLast, in HistoryExtent history) =>
+    /// <summary>DIFF or TRUNC, whatever it costs.</summary>
+    public static SyncPlan Along(long learnerLast, in HistoryExtent history) =>
         new(history.Floor == learnerLast ? SyncKind.Diff : SyncKind.Trunc, history.Floor);
 
     private static long CostOf(in HistoryExtent history) =>

@@ -5,8 +5,8 @@ namespace Akka.Zab.Protocol;
 
 /// <summary>
 /// Checks that a leader's snapshot can have evolved from a learner's committed tree. A later zxid does not prove it, since
-/// the leader may have lost transactions and started a new epoch. The zxids and counters of the znodes show such a loss,
-/// unless later changes have hidden every trace of it.
+/// the leader may have lost transactions and started a new epoch. The zxids, times and counters of the znodes show such a
+/// loss, unless later changes have hidden every trace of it.
 /// </summary>
 internal static class TreeConflict
 {
@@ -47,8 +47,9 @@ internal static class TreeConflict
             return true;
         if (own is not { Stat: var earlier } znode)
             return false;
-        return later.CreatedZxid == earlier.CreatedZxid
-            && (later.ModifiedZxid > committed || later.ModifiedZxid == earlier.ModifiedZxid)
+        var (their, mine) = (theirs.Head.Unpack(), znode.Head.Unpack());
+        return later.CreatedZxid == earlier.CreatedZxid && their.CreatedTime == mine.CreatedTime
+            && (later.ModifiedZxid > committed || (later.ModifiedZxid == earlier.ModifiedZxid && their.ModifiedTime == mine.ModifiedTime))
             && (later.ChildrenZxid > committed || later.ChildrenZxid == earlier.ChildrenZxid)
             && !WentBack(earlier.Version, later.Version)
             && !WentBack(earlier.AclVersion, later.AclVersion)

@@ -6,12 +6,14 @@ namespace Akka.Zab.Tree;
 /// <param name="Length">How many bytes it has.</param>
 /// <param name="Whole">The batch; null if its bytes are in the ring.</param>
 /// <param name="At">How many bytes the ring took before these.</param>
-internal readonly record struct KeptBatch(long FirstZxid, long LastZxid, int Length, TxnBatch? Whole, long At)
+/// <param name="Checksum">Its <see cref="BatchChecksum"/>.</param>
+internal readonly record struct KeptBatch(long FirstZxid, long LastZxid, int Length, TxnBatch? Whole, long At, long Checksum)
 {
     /// <summary>How many transactions there are.</summary>
     public int Count => (int)(LastZxid - FirstZxid) + 1;
 
-    public static KeptBatch Of(TxnBatch batch) => new(batch.FirstZxid, batch.LastZxid, batch.Bytes.Length, batch, 0);
+    public static KeptBatch Of(TxnBatch batch) =>
+        new(batch.FirstZxid, batch.LastZxid, batch.Bytes.Length, batch, 0, BatchChecksum.Of(batch.Bytes));
 }
 
 /// <summary>
