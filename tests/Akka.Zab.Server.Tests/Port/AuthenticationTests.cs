@@ -66,15 +66,17 @@ public sealed class AuthenticationTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_member_that_is_too_busy_to_confirm_its_address_is_not_called_a_clone()
+    public async Task A_server_that_is_too_busy_to_confirm_its_address_is_not_called_a_clone()
     {
         var ports = FreePorts.Of(2);
         // A server that is starting or stopping listens, and does not answer.
         using var busy = new TcpListener(IPAddress.Loopback, ports[1]);
         busy.Start();
-        var server = await StartAsync(1, ports, "akka.remote.handshake-timeout = 3s");
+        // It is no member: the timeout of a connection that was dialled to it could end the claim before the warning.
+        var server = await StartAsync(1, [ports[0]], "akka.remote.handshake-timeout = 3s");
 
         using var peer = await RawPeer.ConnectAsync(server.Address, server.Address.WithPort(ports[1]));
+        peer.Tell("/user/zab/standing", Messages.Of(new HowDoYouStand(0)));
 
         await server.WarnsAsync("has not confirmed it");
         Assert.DoesNotContain(server.Events, logged => logged.ToString()!.Contains("clone", StringComparison.Ordinal));
