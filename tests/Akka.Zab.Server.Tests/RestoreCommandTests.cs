@@ -72,16 +72,17 @@ public sealed class RestoreCommandTests : IDisposable
     [Theory]
     [InlineData("missing", "missing")]
     [InlineData(".", "is a folder, not a snapshot file")]
-    [InlineData("empty", "The snapshot is empty")]
-    [InlineData("large", "does not fit in the memory")]
-    public async Task A_refused_restore_says_why_and_leaves_no_files(string name, string error)
+    [InlineData("backup", "The snapshot is empty", 0)]
+    [InlineData("backup", "does not fit in the memory", 56)]
+    [InlineData("backup", "does not fit in the memory", 80)]
+    public async Task A_refused_restore_says_why_and_leaves_no_files(string name, string error, int megabytes = 0)
     {
         var backup = Path.Combine(_folder, name);
-        if (name is "empty" or "large")
+        if (name == "backup")
         {
             var tree = ZnodeTree.Empty.Edit();
             var value = new byte[1_000_000];
-            for (var i = 1; name == "large" && i <= 80; i++)
+            for (var i = 1; i <= megabytes; i++)
                 tree.Apply(new LoggedTxn(new TxnHeader(Zxid.Of(1, 0) + i, 0, 0, 0), new CreateTxn($"/{i}", value, Acl.Open, 0, i)));
             await using var file = File.Create(backup);
             await SnapshotFile.WriteAsync(tree.Commit(), file, default);

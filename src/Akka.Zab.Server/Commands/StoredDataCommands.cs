@@ -25,6 +25,11 @@ internal static class StoredDataCommands
 
     const string Effects = "All sessions end, fencing tokens skip ahead, and the members are taken from this server's settings.";
 
+    /// <summary>What the actor system and the database need beside the data.</summary>
+    const long WorkingBytes = 24 << 20;
+
+    static long HeapLimit => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+
     public static Command Begin()
     {
         var yes = new Option<bool>("--yes") { Description = "Do not ask for confirmation." };
@@ -104,6 +109,10 @@ internal static class StoredDataCommands
     static string Addresses(Protocol.Ensemble ensemble) =>
         string.Join(", ", ensemble.Members.OrderBy(member => member.Id).Select(member => $"{member.Id} at {member.Host}:{member.Port}"));
 
+    static RefusedException TooLarge() => new(
+        $"The data does not fit in the memory of this process, whose heap is limited to {HeapLimit >> 20} MB. "
+        + "Raise the container's memory limit or DOTNET_GCHeapHardLimit, for the servers too, and run the command again.");
+
     static ZnodeTree Read(string path)
     {
         if (Directory.Exists(path))
@@ -111,7 +120,10 @@ internal static class StoredDataCommands
         try
         {
             using var file = File.OpenRead(path);
-            return SnapshotFile.Read(file);
+            var tree = SnapshotFile.Read(file);
+            // The tree is encoded again for the database. If memory ran out inside the actor system, the command would hang.
+            var needed = SnapshotFile.LengthOf(tree) + GC.GetTotalMemory(forceFullCollection: true) + WorkingBytes;
+            return needed <= HeapLimit ? tree : throw TooLarge();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
         {
@@ -155,9 +167,7 @@ internal static class StoredDataCommands
             }
             catch (OutOfMemoryException)
             {
-                throw new RefusedException(
-                    $"The data does not fit in the memory of this process, whose heap is limited to {GC.GetGCMemoryInfo().TotalAvailableMemoryBytes >> 20} MB. "
-                    + "Raise the container's memory limit or DOTNET_GCHeapHardLimit, for the servers too, and run the command again.");
+                throw TooLarge();
             }
             finally
             {
