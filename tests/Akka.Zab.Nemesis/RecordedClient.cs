@@ -122,11 +122,12 @@ internal sealed class RecordedClient(
 
     bool OnHandshake(Socket socket, byte[] frame)
     {
-        var session = WireReplies.Handshake(frame, out _, out var malformed);
-        Assert.False(malformed);
+        var session = WireReplies.Handshake(frame);
+        Assert.NotNull(session);
+        var (_, timeout, number, secret, _, _) = session;
         lock (_lock)
         {
-            if (session is not var (number, secret, timeout, _))
+            if (timeout <= 0)
             {
                 if (_session != 0) log.Add(at => new SessionExpired(at, id, _session));
                 Forget();
