@@ -48,6 +48,8 @@ internal static class ServerSummary
         yield return Line("data", $"{settings.DataFolder}{(settings.Journal.ConnectionString.Length == 0 ? "" : $", and {Secrets.Shown(settings.Journal.ConnectionString)}")}");
         if (settings.Sessions.RequiredSchemes.Count > 0)
             yield return Line("login required", string.Join(" or ", settings.Sessions.RequiredSchemes));
+        if (settings.Peer.Rules.MaxBytes is var limit and < long.MaxValue)
+            yield return Line("tree", FormattableString.Invariant($"up to {limit / 1048576.0:0.##} MiB"));
         yield return Line("superusers", Superusers(plan));
         yield return $"  tick {settings.TickMs} ms, init-limit {settings.Peer.InitLimit}, sync-limit {settings.Peer.SyncLimit}, "
             + $"session timeout {settings.Sessions.MinTimeoutMs} to {settings.Sessions.MaxTimeoutMs} ms";

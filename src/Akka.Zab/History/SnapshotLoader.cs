@@ -75,6 +75,12 @@ internal sealed class SnapshotLoader : UntypedActor
             Context.Parent.Tell(new Loaded(snapshot, tree));
             Context.Stop(Self);
         }
+        catch (OutOfMemoryException)
+        {
+            Context.Parent.Tell(new Failed(
+                snapshot, "The tree does not fit into this server's memory. Its data is intact: start it with more memory."));
+            Context.Stop(Self);
+        }
         catch (Exception damaged)
         {
             Fail(damaged.Message);

@@ -85,6 +85,7 @@ public class TreeLimitTests
     {
         Overfill();
         Assert.Equal(ZabError.SystemError, _edits.Fail(new Create("/e", new byte[4096], Acl.Open, CreateMode.Ephemeral)));
+        Assert.IsType<CreatedReply>(_edits.Create("/locks", CreateMode.Container));
         var locks = Enumerable.Range(0, 100).Count(i => _edits.Create($"/lock{i}", CreateMode.Ephemeral) is CreatedReply);
         Assert.InRange(locks, 10, 30);
     }

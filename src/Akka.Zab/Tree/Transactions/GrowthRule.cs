@@ -6,7 +6,7 @@ namespace Akka.Zab.Tree;
 /// </summary>
 internal static class GrowthRule
 {
-    /// <summary>Small ephemeral znodes may exceed the limit by this part of it, so that locks and elections keep working.</summary>
+    /// <summary>Small ephemeral znodes and their containers may exceed the limit by this part of it, so that locks keep working.</summary>
     private const int EphemeralReserve = 16;
 
     private const int SmallEphemeralBytes = 4096;
@@ -38,7 +38,7 @@ internal static class GrowthRule
 
     private static bool AddsOnlyEphemerals(Txn txn) => txn switch
     {
-        CreateTxn create => create.EphemeralOwner != 0,
+        CreateTxn create => create.EphemeralOwner != 0 || create.Lifetime == HeadStat.Container,
         MultiTxn multi => Array.TrueForAll(multi.Parts, AddsOnlyEphemerals),
         _ => Footprint.MostAddedBy(txn) == 0,
     };
