@@ -23,6 +23,8 @@ internal static class StoredDataCommands
         A server that only has to catch up with a running ensemble needs 'zab rejoin', or no command.
         """;
 
+    const string BeginName = "begin";
+
     const string Effects = "All sessions end, fencing tokens skip ahead, and the members are taken from this server's settings.";
 
     /// <summary>What the actor system and the database need beside the data.</summary>
@@ -35,7 +37,7 @@ internal static class StoredDataCommands
         var yes = new Option<bool>("--yes") { Description = "Do not ask for confirmation." };
         var jump = new JumpOptions();
         return Create(
-            "begin",
+            BeginName,
             "Lets an ensemble start although servers are missing or have lost their data. Do not use it on a healthy ensemble. "
             + "Writes may be lost. " + Effects,
             (_, folder) =>
@@ -151,7 +153,7 @@ internal static class StoredDataCommands
             try
             {
                 prepare(parsed, unused);
-                await using var stored = opened = await StoredData.OpenAsync(plan.Config, stop);
+                await using var stored = opened = await StoredData.OpenAsync(plan.Config, salvages: name == BeginName, stop);
                 Console.WriteLine(
                     $"{ServerSummary.Name(plan.Settings)}, data in {plan.Settings.DataFolder}: " + (stored.History.LastZxid == 0
                         ? "no history"

@@ -57,6 +57,9 @@ internal sealed class HighWaterMark : IDisposable
     /// <summary>The content at the time the mark was opened.</summary>
     public MarkValue Initial { get; }
 
+    /// <summary>True if no row had been recorded when the mark was opened.</summary>
+    public bool IsNew => Initial.Row == 0;
+
     /// <summary>Reads a mark; null if it is missing (earlier releases wrote none), unreadable or another server's.</summary>
     public static MarkValue? Read(string path, int server)
     {

@@ -215,6 +215,13 @@ internal sealed partial class HistoryActor : UntypedPersistentActor
         var damage = mark.Repair ?? (shortfall is null ? null : $"The data of '{PersistenceId}' is damaged: {shortfall}.");
         if (damage is null)
         {
+            if (settings.Mark is { IsNew: true } && LastSequenceNr > 0)
+            {
+                log.Info(
+                    "The data of '{0}' had no valid high-water mark, as is normal after an upgrade. This start cannot verify that the "
+                    + "end of the journal is there; later ones can.", PersistenceId);
+            }
+
             loader.Tell(new TreeLoader.Want(state.Snapshot));
         }
         else if (settings.CanCatchUp)

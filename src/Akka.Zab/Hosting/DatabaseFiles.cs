@@ -53,6 +53,24 @@ internal sealed record DatabaseFiles(string Journal, string Snapshots)
     /// <summary>Copies the files into a new folder beside each.</summary>
     public void CopyTo(string name) => SetAside(name, static (from, to) => File.Copy(from, to));
 
+    /// <summary>The files as they were set aside under a name.</summary>
+    public DatabaseFiles In(string name) => new(
+        Path.Combine(FolderFor(Journal, name), Path.GetFileName(Journal)), Path.Combine(FolderFor(Snapshots, name), Path.GetFileName(Snapshots)));
+
+    /// <summary>Replaces the files by copies of others.</summary>
+    public void ReplaceWith(DatabaseFiles source)
+    {
+        foreach (var (from, to) in new[] { (source.Snapshots, Snapshots), (source.Journal, Journal) }.Distinct())
+        {
+            foreach (var suffix in Suffixes)
+            {
+                File.Delete(to + suffix);
+                if (File.Exists(from + suffix))
+                    File.Copy(from + suffix, to + suffix);
+            }
+        }
+    }
+
     /// <summary>Closes the connections that an earlier member of this process has left in the pool.</summary>
     public static void ClosePooledConnections(ZabSettings settings, DataFolder folder)
     {

@@ -9,7 +9,11 @@ namespace Akka.Zab.Hosting;
 /// <summary>What is wrong with a server's files.</summary>
 /// <param name="Reason">A clause that names the file, row or frame.</param>
 /// <param name="ReadableRows">If only the end of the journal is lost, the last row before the loss; otherwise 0.</param>
-internal sealed record Damage(string Reason, long ReadableRows = 0);
+internal sealed record Damage(string Reason, long ReadableRows = 0)
+{
+    /// <summary>True if only the snapshots' file is damaged, and the journal has the whole history without it.</summary>
+    public bool IsInUnusedSnapshots { get; init; }
+}
 
 /// <summary>
 /// Verifies, without changing them, that a server's files hold everything that it has acknowledged: SQLite's structures, the
@@ -24,33 +28,55 @@ internal sealed class StorageCheck(ZabSettings settings, Config config, Database
     private bool hasSnapshots;
     private SnapshotRef newestSnapshot;
 
+    /// <summary>After <see cref="Run"/>: the last row of the journal.</summary>
+    public long LastRow => lastRow;
+
+    /// <summary>After <see cref="Run"/>: the last transaction of the journal; 0 if it has none.</summary>
+    public long LastZxid => state.LastZxid;
+
     /// <summary>Runs the check once; null if the files are intact or new.</summary>
     /// <param name="mark">The server's high-water mark; null if it has none.</param>
     /// <exception cref="ConfigurationException">The files are another server's, or cannot be opened.</exception>
     public Damage? Run(MarkValue? mark)
     {
-        if ((ReadOnlyDatabase.FindFileDamage(files.Journal) ?? ReadOnlyDatabase.FindFileDamage(files.Snapshots)) is { } invalid)
+        if (ReadOnlyDatabase.FindFileDamage(files.Journal) is { } invalid)
             return new Damage(invalid);
-        // The snapshots are the larger file, so their pages are checked on another core.
-        var pages = Task.Factory.StartNew(
-            () => Inspect(files.Snapshots, static database => database.FindPageDamage()), CancellationToken.None,
-            TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        var log = WriteAheadLog.Of(files.Journal);
+        // SQLite deletes the index of a log before the log. Data of a release without the mark has only this sign.
+        var isLogDeleted = mark is null && !File.Exists(log) && File.Exists(files.Journal + "-shm");
+        var snapshots = CheckSnapshotPagesAsync();
         string? hiddenTail, unreadable;
         try
         {
-            hiddenTail = WriteAheadLog.FindDamage(WriteAheadLog.Of(files.Journal));
+            hiddenTail = isLogDeleted
+                ? $"{Path.GetFileName(log)} is missing, although its index shows that it was in use" : WriteAheadLog.FindDamage(log);
             unreadable = Inspect(files.Journal, database => database.FindPageDamage() ?? CheckJournal(database));
         }
         finally
         {
-            Task.WaitAny(pages);
+            Task.WaitAny(snapshots);
+            // Reading has created an empty log, which would hide the loss from the next check.
+            if (isLogDeleted)
+                File.Delete(log);
         }
 
-        unreadable ??= pages.GetAwaiter().GetResult() ?? Inspect(files.Snapshots, CheckSnapshots) ?? CheckSnapshotExists();
         if (unreadable is not null)
             return new Damage(hiddenTail ?? unreadable);
+        var inSnapshots = snapshots.GetAwaiter().GetResult() ?? Inspect(files.Snapshots, CheckSnapshots) ?? CheckFilesExist();
         var loss = hiddenTail ?? (mark is null ? ShortfallBySnapshot() : HighWaterMark.Shortfall(mark.Row, lastRow));
-        return loss is null ? null : new Damage(loss, lastRow);
+        return inSnapshots is not null
+            ? new Damage(hiddenTail ?? inSnapshots) { IsInUnusedSnapshots = loss is null && lastRow > 0 && state.Snapshot.Number == 0 }
+            : loss is null ? null : new Damage(loss, lastRow);
+    }
+
+    /// <summary>The snapshots are the larger file, so their pages are checked on another core.</summary>
+    private Task<string?> CheckSnapshotPagesAsync()
+    {
+        // The header is read before the journal is opened, which may be the same file.
+        var invalid = ReadOnlyDatabase.FindFileDamage(files.Snapshots);
+        return Task.Factory.StartNew(
+            () => invalid ?? Inspect(files.Snapshots, static database => database.FindPageDamage()), CancellationToken.None,
+            TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
     private static string? Inspect(string path, Func<ReadOnlyDatabase, string?> check)
@@ -153,9 +179,17 @@ internal sealed class StorageCheck(ZabSettings settings, Config config, Database
         }
     }
 
-    private string? CheckSnapshotExists() => state.Snapshot.Number > 0 && !hasSnapshots
-        ? $"{Path.GetFileName(files.Snapshots)} is missing or empty, but the journal continues from snapshot {state.Snapshot.Number}"
-        : null;
+    private string? CheckFilesExist()
+    {
+        var (journal, snapshots) = (Path.GetFileName(files.Journal), Path.GetFileName(files.Snapshots));
+        if (state.Snapshot.Number > 0 && !hasSnapshots)
+            return $"{snapshots} is missing or empty, but the journal continues from snapshot {state.Snapshot.Number}";
+        // In the data folder, a new server writes the journal's header first.
+        return settings.Journal.ConnectionString.Length == 0 && settings.Snapshots.ConnectionString.Length == 0
+            && ReadOnlyDatabase.IsEmpty(files.Journal) && !ReadOnlyDatabase.IsEmpty(files.Snapshots)
+            ? $"{journal} is missing or empty, but {snapshots} exists"
+            : null;
+    }
 
     /// <summary>For data without a mark: the newest snapshot is recorded only after the journal's row about it is durable.</summary>
     private string? ShortfallBySnapshot() => newestSnapshot.Zxid > state.LastZxid

@@ -10,6 +10,8 @@ internal sealed class DamagedDataException(string message) : ConfigurationExcept
 /// <summary>Decides what happens to damaged files before a database connection can change them.</summary>
 internal static class StorageRepair
 {
+    private const string AsidePrefix = "damaged-";
+
     /// <summary>True if the settings name another server that could bring this one up to date.</summary>
     public static bool CanCatchUp(ZabSettings settings) =>
         settings.Join.Count > 0 || settings.Members.Any(member => member.Id != settings.ServerId && !member.IsObserver);
@@ -28,7 +30,7 @@ internal static class StorageRepair
         if (!CanCatchUp(settings))
             throw new DamagedDataException($"{Describe(folder, damage)} {AdviceForSingleServer(settings, damage)}");
         var name = UnusedName(files);
-        var moved = $"Its files were moved to {files.FolderFor(name)}; you can delete them when this server is up to date.";
+        var moved = $"Its files were moved to {files.FolderFor(name)}; keep them until you have checked that the ensemble has its data.";
         using var mark = folder.OpenMark(settings.ServerId);
         mark.Reset(new MarkValue(0, mark.Initial.Repair ?? $"{Describe(folder, damage)} {moved}"));
         files.MoveTo(name);
@@ -39,12 +41,13 @@ internal static class StorageRepair
     /// used; it is copied first, and counts as damaged until <see cref="AfterChange"/>.
     /// </summary>
     /// <param name="config">The configuration of the actor system.</param>
+    /// <param name="salvages">True to go back to the files that were moved aside, if the server has got no history since.</param>
     /// <returns>A sentence about the loss; null if the files are intact.</returns>
     /// <exception cref="ConfigurationException">The files are damaged beyond that, or cannot be used.</exception>
-    public static string? BeforeChange(ZabSettings settings, Config config, DataFolder folder) => folder.Access(() =>
+    public static string? BeforeChange(ZabSettings settings, Config config, DataFolder folder, bool salvages) => folder.Access(() =>
     {
         if (FindDamage(settings, config, folder) is not var (files, damage))
-            return null;
+            return salvages ? Salvage(settings, config.WithFallback(ZabSettings.Reference), folder) : null;
         if (damage.ReadableRows == 0)
         {
             var advice = CanCatchUp(settings)
@@ -68,8 +71,42 @@ internal static class StorageRepair
         if (!File.Exists(folder.Mark))
             return;
         using var mark = folder.OpenMark(settings.ServerId);
-        mark.Reset(new MarkValue(0));
+        // The change has written a row; the next acknowledgement records the exact one.
+        mark.Reset(new MarkValue(1));
     });
+
+    /// <summary>If all servers were damaged, what is readable in their old files is the best history there is.</summary>
+    private static string? Salvage(ZabSettings settings, Config config, DataFolder folder)
+    {
+        if (DatabaseFiles.Of(settings, config, folder) is not { } files
+            || Directory.GetDirectories(files.FolderFor(""), $"{AsidePrefix}*").Select(Path.GetFileName).Max(StringComparer.Ordinal) is not { } name)
+        {
+            return null;
+        }
+
+        try
+        {
+            var (current, old) = (new StorageCheck(settings, config, files), new StorageCheck(settings, config, files.In(name)));
+            if (current.Run(new MarkValue(0)) is not null || current.LastZxid != 0)
+                return null;
+            if (old.Run(new MarkValue(0)) is { ReadableRows: 0 } || old.LastZxid == 0)
+            {
+                return $"This server has no history, and none can be read from its damaged files in {files.FolderFor(name)}. If no other "
+                    + "server has the data, the ensemble begins with an empty tree: restore a backup instead.";
+            }
+
+            // The files count as damaged until the change is made.
+            using (var mark = folder.OpenMark(settings.ServerId))
+                mark.Reset(new MarkValue(old.LastRow + 1));
+            files.ReplaceWith(files.In(name));
+            return $"This is the readable part of the damaged files in {files.FolderFor(name)}, which stay there. Later writes are "
+                + "lost, unless another server has them.";
+        }
+        catch (UnverifiableException)
+        {
+            return null;
+        }
+    }
 
     private static (DatabaseFiles, Damage)? FindDamage(ZabSettings settings, Config config, DataFolder folder)
     {
@@ -92,13 +129,15 @@ internal static class StorageRepair
 
     private static string AdviceForSingleServer(ZabSettings settings, Damage damage) =>
         "No other server can bring it up to date, and nothing was changed. "
+        + (damage.IsInUnusedSnapshots
+            ? "The journal has the whole history: move the snapshots' file away, with its -wal and -shm, and start again. " : "")
         + (damage.ReadableRows > 0 ? "To continue without the lost writes, run 'zab begin'. " : "")
         + (settings.Reconfigurable ? "If servers were added to the ensemble, list them in akka.zab.members. " : "")
         + "To use a backup, move the folder away and run 'zab restore'. With an empty folder the server starts with an empty tree.";
 
     private static string UnusedName(DatabaseFiles files)
     {
-        var name = string.Create(CultureInfo.InvariantCulture, $"damaged-{DateTime.UtcNow:yyyyMMdd'T'HHmmss'Z'}");
+        var name = string.Create(CultureInfo.InvariantCulture, $"{AsidePrefix}{DateTime.UtcNow:yyyyMMdd'T'HHmmss'Z'}");
         return Enumerable.Range(1, int.MaxValue).Select(count => count == 1 ? name : $"{name}-{count}")
             .First(candidate => !Path.Exists(files.FolderFor(candidate)));
     }

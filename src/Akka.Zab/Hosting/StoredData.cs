@@ -64,11 +64,12 @@ internal sealed class StoredData : IAsyncDisposable
 
     /// <summary>Takes hold of the data of a server, and reads its journal.</summary>
     /// <param name="config">The configuration of the server's actor system.</param>
+    /// <param name="salvages">True to go back to files that were moved aside as damaged, if there is no other history.</param>
     /// <param name="cancellation">Stops the reading.</param>
     /// <exception cref="ConfigurationException">
     /// The data cannot be used, is another server's, or its server runs.
     /// </exception>
-    public static async Task<StoredData> OpenAsync(Config config, CancellationToken cancellation = default)
+    public static async Task<StoredData> OpenAsync(Config config, bool salvages = false, CancellationToken cancellation = default)
     {
         var settings = ZabSettings.Read(config);
         var folder = DataFolder.Open(settings.DataFolder);
@@ -76,7 +77,7 @@ internal sealed class StoredData : IAsyncDisposable
         try
         {
             // Opening the database would checkpoint a damaged write-ahead log away.
-            var damage = StorageRepair.BeforeChange(settings, config, folder);
+            var damage = StorageRepair.BeforeChange(settings, config, folder, salvages);
             system = ActorSystem.Create("zab-vote", ConfigurationFactory.ParseString(ByItself)
                 .WithFallback(config).WithFallback(MemberSystem.Configuration(settings, folder)));
             var history = system.ActorOf(Reader.Props(settings));

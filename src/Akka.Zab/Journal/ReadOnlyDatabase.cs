@@ -27,7 +27,10 @@ internal sealed class ReadOnlyDatabase : IDisposable
 
     /// <summary>Opens a file; null if it is missing or empty, in which case SQLite would delete its write-ahead log.</summary>
     /// <exception cref="SqliteException">The file cannot be opened.</exception>
-    public static ReadOnlyDatabase? Open(string path) => Length(path) > 1 ? new ReadOnlyDatabase(path) : null;
+    public static ReadOnlyDatabase? Open(string path) => IsEmpty(path) ? null : new ReadOnlyDatabase(path);
+
+    /// <summary>True if SQLite takes a file for a new database, which includes one of a single byte.</summary>
+    public static bool IsEmpty(string path) => Length(path) <= 1;
 
     /// <summary>
     /// Describes damage that SQLite would not report when it reads the file; null if there is none. No connection of this

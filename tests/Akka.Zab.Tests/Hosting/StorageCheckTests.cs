@@ -56,6 +56,28 @@ public sealed class StorageCheckTests(CrashImage image, ITestOutputHelper output
     }
 
     [Fact]
+    public void A_deleted_log_is_found_by_its_index_without_the_mark_at_every_check()
+    {
+        var folder = image.Folder();
+        File.Delete(Path.Combine(folder, "high-water-mark"));
+        File.Move(Path.Combine(folder, "journal.db-wal"), Path.Combine(folder, "journal.db-shm"));
+
+        Assert.StartsWith("journal.db-wal is missing", Check(folder)?.Reason);
+        Assert.StartsWith("journal.db-wal is missing", Check(folder)?.Reason);
+    }
+
+    [Fact]
+    public void A_deleted_journal_is_found_before_the_first_snapshot_without_the_mark()
+    {
+        var folder = image.Folder(crashed: false);
+        Ask(folder, "snapshots.db", "DELETE FROM snapshot");
+        File.Delete(Path.Combine(folder, "high-water-mark"));
+        File.Delete(Path.Combine(folder, "journal.db"));
+
+        Assert.Equal("journal.db is missing or empty, but snapshots.db exists", Check(folder)?.Reason);
+    }
+
+    [Fact]
     public void A_torn_last_write_is_damage_only_if_it_was_acknowledged()
     {
         var folder = image.Folder();

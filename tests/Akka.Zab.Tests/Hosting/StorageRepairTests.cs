@@ -56,6 +56,49 @@ public sealed class StorageRepairTests(CrashImage image) : IClassFixture<CrashIm
     }
 
     [Fact]
+    public async Task A_forced_recovery_goes_back_to_what_is_readable_in_the_files_that_were_moved_aside()
+    {
+        using var ensemble = new LocalEnsemble();
+        await WriteAndStopAsync(ensemble);
+        SqliteRows.Of(
+            $"Data Source={Path.Combine(ensemble.DataOf(2), "journal.db")};Pooling=False",
+            "DELETE FROM journal WHERE ordering = (SELECT max(ordering) FROM journal)");
+        Directory.Delete(ensemble.DataOf(1), recursive: true);
+        ensemble.Start(2);
+        await VoteIsLostAsync(ensemble.Servers[2]);
+        await ensemble.StopAsync(2);
+
+        await using (var stored = await StoredData.OpenAsync(ensemble.ConfigOf(2), salvages: true))
+        {
+            Assert.Contains("the readable part of the damaged files", stored.Damage);
+            await stored.BeginAsync(new Jump());
+        }
+
+        ensemble.Start(2);
+        ensemble.Start(1);
+        await AssertHasEverythingAsync(ensemble.Servers[1]);
+    }
+
+    [Fact]
+    public async Task A_single_server_whose_journal_needs_no_snapshot_is_told_to_move_the_damaged_snapshots_away()
+    {
+        var folder = Path.Combine(image.Folder(), "new");
+        var system = ActorSystem.Create("zab", CrashImage.ConfigOf(folder));
+        await using (var client = await ZabClient.ConnectAsync(system, []))
+            await client.CreateAsync("/kept", "the-value"u8.ToArray());
+        await system.Terminate();
+        CrashImage.FlipBit(Path.Combine(folder, "snapshots.db"), "SQLite format");
+
+        Assert.Contains("The journal has the whole history", await FailureAsync(CrashImage.ConfigOf(folder)));
+
+        foreach (var file in Directory.GetFiles(folder, "snapshots.db*"))
+            File.Delete(file);
+        system = ActorSystem.Create("zab", CrashImage.ConfigOf(folder));
+        await AssertHasEverythingAsync(system);
+        await system.Terminate();
+    }
+
+    [Fact]
     public async Task A_member_whose_shared_database_has_lost_rows_gives_up_its_vote_and_leaves_the_database_in_place()
     {
         using var ensemble = new LocalEnsemble();
