@@ -11,6 +11,14 @@ namespace Akka.Zab.Nemesis;
 public sealed class NemesisTests(ITestOutputHelper output)
 {
     [NemesisFact]
+    public void A_start_waits_for_room_wherever_the_disk_runs_out_of_it()
+    {
+        var folder = Directory.CreateTempSubdirectory("zab-nemesis-").FullName;
+        Command.Run([.. NemesisFactAttribute.Namespaces, Command.DotNet, typeof(NemesisTests).Assembly.Location, FullDiskStart.Mode, folder]);
+        Directory.Delete(folder, recursive: true);
+    }
+
+    [NemesisFact]
     public async Task Clients_get_what_they_were_promised_whatever_happens_to_the_servers()
     {
         var minutes = int.Parse(

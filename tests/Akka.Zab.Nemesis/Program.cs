@@ -3,6 +3,12 @@ using System.Globalization;
 using Akka.Zab.Nemesis;
 using Akka.Zab.Simulation.Checking;
 
+if (args is [FullDiskStart.Mode, var disk])
+{
+    await FullDiskStart.RunAsync(disk);
+    return 0;
+}
+
 // SEED SECONDS FOLDER: a run, in namespaces of its own. It ends with its input, and all that it made ends with it.
 var seed = int.Parse(args[0], CultureInfo.InvariantCulture);
 var whole = TimeSpan.FromSeconds(int.Parse(args[1], CultureInfo.InvariantCulture));

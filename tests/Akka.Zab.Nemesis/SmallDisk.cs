@@ -4,16 +4,16 @@ namespace Akka.Zab.Nemesis;
 internal sealed class SmallDisk
 {
     const int MiB = 1 << 20;
-    const int Size = 192;
 
     readonly string _folder;
 
     /// <param name="folder">Where it is mounted, for the processes of this run only.</param>
-    public SmallDisk(string folder)
+    /// <param name="sizeMiB">Its size.</param>
+    public SmallDisk(string folder, int sizeMiB = 192)
     {
         _folder = folder;
         Directory.CreateDirectory(folder);
-        Command.Run("mount", "-t", "tmpfs", "-o", $"size={Size}m", "tmpfs", folder);
+        Command.Run("mount", "-t", "tmpfs", "-o", $"size={sizeMiB}m", "tmpfs", folder);
     }
 
     string Ballast => Path.Combine(_folder, "ballast");
@@ -38,6 +38,13 @@ internal sealed class SmallDisk
 
     /// <summary>There is room again.</summary>
     public void Free() => File.Delete(Ballast);
+
+    /// <summary>Makes room for so many bytes on a disk that was filled.</summary>
+    public void Free(int bytes)
+    {
+        using var ballast = File.OpenWrite(Ballast);
+        ballast.SetLength(ballast.Length - bytes);
+    }
 
     /// <summary>Ends it; what is on it is lost, or copied.</summary>
     /// <param name="copy">Where to, or null.</param>

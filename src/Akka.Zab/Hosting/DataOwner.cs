@@ -24,12 +24,20 @@ internal static class DataOwner
     /// <summary>Refuses a file that has rows of another server, and none of this one.</summary>
     /// <param name="path">The file; it is there.</param>
     /// <param name="serverId">This server.</param>
-    /// <exception cref="ConfigurationException">It is another server's.</exception>
+    /// <exception cref="ConfigurationException">It is another server's, or cannot be read.</exception>
     public static void Verify(string path, int serverId)
     {
-        using var connection = new SqliteConnection(SqliteFile.ConnectionString(path));
-        connection.Open();
-        Verify(connection, serverId);
+        try
+        {
+            using var connection = new SqliteConnection(SqliteFile.ConnectionString(path));
+            connection.Open();
+            Verify(connection, serverId);
+        }
+        catch (SqliteException e)
+        {
+            // The first read of a new file needs room for the index of its write-ahead log.
+            throw SqliteFile.Unusable(path, e);
+        }
     }
 
     /// <summary>The same for an open file; returns true if it has rows of this server.</summary>

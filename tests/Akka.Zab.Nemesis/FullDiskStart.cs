@@ -1,0 +1,43 @@
+using Akka.Configuration;
+using Akka.Zab.Hosting;
+
+namespace Akka.Zab.Nemesis;
+
+/// <summary>Prepares a new data folder with every amount of free space, so that each step of the start runs out of it once.</summary>
+internal static class FullDiskStart
+{
+    public const string Mode = "full-disk-start";
+
+    const int Page = 4096;
+
+    /// <exception cref="Exception">A start has failed instead of waiting, or did not succeed once there was room.</exception>
+    public static async Task RunAsync(string folder)
+    {
+        var disk = new SmallDisk(folder, sizeMiB: 1);
+        var waits = 0;
+        for (var pages = 0; pages <= 40; pages++)
+        {
+            var config = ConfigurationFactory.ParseString($"akka.zab.data-dir = \"{folder}/data\"");
+            var settings = ZabSettings.Read(config);
+            disk.Fill();
+            disk.Free(pages * Page);
+            using var waiting = new CancellationTokenSource();
+            try
+            {
+                Assert.NotNull(await MemberSystem.WaitForStoresAsync(settings, config, _ => waiting.Cancel(), waiting.Token));
+            }
+            catch (OperationCanceledException)
+            {
+                waits++;
+            }
+
+            disk.Free();
+            Assert.NotNull(await MemberSystem.WaitForStoresAsync(settings, config, Assert.Fail, CancellationToken.None));
+            using (var held = DataFolder.Open(settings.DataFolder))
+                DatabaseFiles.ClosePooledConnections(settings, held);
+            Directory.Delete(settings.DataFolder, recursive: true);
+        }
+
+        Assert.InRange(waits, 1, 40);
+    }
+}
