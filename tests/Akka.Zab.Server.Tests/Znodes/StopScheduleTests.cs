@@ -22,6 +22,13 @@ public sealed class StopScheduleTests
     }
 
     [Fact]
+    public void A_program_that_is_found_ended_after_the_lease_did_not_provably_end_under_the_lock()
+    {
+        Assert.Equal(MessageKind.Exited, _schedule.Outcome(At(9.9)));
+        Assert.Equal(MessageKind.EndedUnconfirmed, _schedule.Outcome(At(10)));
+    }
+
+    [Fact]
     public void A_supervisor_that_wakes_up_late_kills_at_once() => Assert.Equal([Kill], Due(16));
 
     [Theory]

@@ -55,6 +55,10 @@ internal sealed class LockedRun(string path, string[] program, TimeSpan killAfte
             ExitCode.Refused,
             $"The lock {path} was lost, and the program was stopped. The session was not confirmed in time: "
             + "the servers were unreachable or had no leader, or zab lock was suspended."),
+        MessageKind.EndedUnconfirmed => (
+            ExitCode.Refused,
+            $"The lock {path} was lost while zab lock was suspended. The program ended with exit code {outcome.Value}, "
+            + "and may have run beside the next holder."),
         MessageKind.Revoked => (
             ExitCode.Refused, $"The lock {path} was lost, and the program was stopped. Its lock node was deleted, or its session was closed."),
         MessageKind.SupervisorDied => (

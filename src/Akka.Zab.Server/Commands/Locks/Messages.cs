@@ -47,6 +47,9 @@ internal enum MessageKind
     /// <summary>Outcome: all processes were stopped because the lock was taken away.</summary>
     Revoked,
 
+    /// <summary>Outcome: the program was found ended after the lease had run out; the value is its exit code.</summary>
+    EndedUnconfirmed,
+
     /// <summary>Outcome: the supervisor died with this exit code, and all processes were killed.</summary>
     SupervisorDied,
 

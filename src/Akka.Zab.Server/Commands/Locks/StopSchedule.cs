@@ -72,6 +72,12 @@ internal sealed class StopSchedule(LockTimes times)
         return due;
     }
 
+    /// <summary>
+    /// The outcome when the last process is found gone. After the end of the lease, as when the supervisor itself was
+    /// suspended, nothing shows that the program ended under the lock.
+    /// </summary>
+    public MessageKind Outcome(TimeSpan now) => Loss ?? (now >= _leaseEnd ? MessageKind.EndedUnconfirmed : MessageKind.Exited);
+
     void Lose(MessageKind loss, TimeSpan killAt, TimeSpan now)
     {
         Loss = loss;

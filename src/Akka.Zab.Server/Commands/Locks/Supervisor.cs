@@ -71,7 +71,7 @@ internal static class Supervisor
             return new(MessageKind.StartFailed, e.NativeErrorCode);
         }
         AwaitAll(channel, schedule, tree);
-        return new(schedule.Loss ?? MessageKind.Exited, tree.ExitCode!.Value);
+        return new(schedule.Outcome(MonotonicClock.Now), tree.ExitCode!.Value);
     }
 
     /// <summary>Starts the program. One that is not in the PATH is also looked for beside zab and in the working directory.</summary>
@@ -95,7 +95,12 @@ internal static class Supervisor
         while (true)
         {
             var messages = Receive(channel, Tick);
-            if (tree.Reap()) return;
+            if (tree.Reap())
+            {
+                foreach (var renewal in messages.Where(static message => message.Kind == MessageKind.Lease))
+                    schedule.Receive(renewal, MonotonicClock.Now);
+                return;
+            }
             var now = MonotonicClock.Now;
             foreach (var message in messages)
             {
