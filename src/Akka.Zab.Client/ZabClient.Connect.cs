@@ -145,7 +145,7 @@ public sealed partial class ZabClient
     {
         try
         {
-            var connected = _hub.FirstConnection.Task.WaitAsync(_options.ConnectTimeout, _options.Time, cancellation);
+            var connected = _hub.FirstConnection.Task.WaitAsync(TimerDelay.OrNever(_options.ConnectTimeout), _options.Time, cancellation);
             if (await connected.ConfigureAwait(false) is { } failure) throw failure.ToException();
         }
         catch (Exception e)

@@ -70,8 +70,8 @@ public sealed partial class ZabClient
     }
 
     /// <summary>
-    /// The watch events as they come, from the first that was not read yet, until the client is closed. Events are
-    /// shared among those who read at the same time: let one reader be enough.
+    /// The watch events as they come, from the first that was not read yet, until the session has expired or is closed.
+    /// Events are shared among those who read at the same time: let one reader be enough.
     /// </summary>
     /// <param name="cancellation">Ends the reading.</param>
     /// <exception cref="OperationCanceledException">It was cancelled. It throws nothing else.</exception>

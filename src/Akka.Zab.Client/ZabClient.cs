@@ -74,9 +74,9 @@ public sealed partial class ZabClient : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _host.Run(static machine => machine.Close());
-        await _hub.Ended.Task.WaitAsync(_options.AttemptTimeout, _hub.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _hub.Ended.Task.WaitAsync(TimerDelay.OrNever(_options.AttemptTimeout), _hub.Time)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Abandon();
-        _hub.Complete();
     }
 
     /// <summary>Stops at once and leaves the session to its timeout, as a client does that dies.</summary>

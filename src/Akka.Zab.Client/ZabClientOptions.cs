@@ -115,6 +115,7 @@ public sealed record ZabClientOptions
         ArgumentOutOfRangeException.ThrowIfLessThan(MaxOutstandingRequests, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(MaxFrame, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(RetryPause, TimeSpan.Zero);
+        if (ConnectTimeout != Timeout.InfiniteTimeSpan) ArgumentOutOfRangeException.ThrowIfLessThan(ConnectTimeout, TimeSpan.Zero);
         if (AttemptTimeout != Timeout.InfiniteTimeSpan) ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(AttemptTimeout, TimeSpan.Zero);
     }
 }

@@ -115,8 +115,6 @@ public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect
     {
         try
         {
-            // What it held is gone; this ends the reading of its watch events.
-            if (Last is { } over) await over.DisposeAsync().ConfigureAwait(false);
             var client = await connect(_stop.Token).ConfigureAwait(false);
             lock (_lock)
             {

@@ -6,6 +6,22 @@ namespace Akka.Zab.Client.Tests;
 public class PresenceTests : ClientTestKit
 {
     [Fact]
+    public async Task Setting_data_ends_when_no_session_can_be_opened_and_waiting_ends_when_the_servers_refuse()
+    {
+        var failures = System.Threading.Channels.Channel.CreateUnbounded<Exception>();
+        await using var presence = new ZabPresence(async cancellation => throw await failures.Reader.ReadAsync(cancellation), "/w", null, Time);
+        var (there, set) = (presence.WhenThereAsync(), presence.SetDataAsync([1]));
+
+        failures.Writer.TryWrite(new OperationTimeoutException());
+        await Assert.ThrowsAsync<OperationTimeoutException>(() => set);
+        Assert.False(there.IsCompleted);
+
+        failures.Writer.TryWrite(new NoAuthException());
+        AdvanceUntil(1000, () => there.IsCompleted);
+        await Assert.ThrowsAsync<NoAuthException>(() => there);
+    }
+
+    [Fact]
     public async Task What_is_being_created_when_it_ends_is_deleted_before_it_has_ended()
     {
         var zab = await Connect();

@@ -24,14 +24,12 @@ internal enum SessionTimer
 /// <param name="wakeAfter">Requests the wake-up.</param>
 internal sealed class Deadlines(TimeProvider time, Action<TimeSpan> wakeAfter)
 {
-    private static readonly TimeSpan Longest = TimeSpan.FromDays(24);
-
     private readonly long?[] _due = new long?[(int)SessionTimer.Probe + 1];
 
     /// <summary>Starts or restarts a timer. A negative delay means never.</summary>
     public void Start(SessionTimer timer, TimeSpan delay)
     {
-        _due[(int)timer] = delay < TimeSpan.Zero || delay > Longest
+        _due[(int)timer] = TimerDelay.OrNever(delay) < TimeSpan.Zero
             ? null
             : time.GetTimestamp() + (long)(delay.Ticks * ((double)time.TimestampFrequency / TimeSpan.TicksPerSecond));
         RequestWakeUp();
@@ -68,6 +66,9 @@ internal sealed class Deadlines(TimeProvider time, Action<TimeSpan> wakeAfter)
 /// <summary>Converts a deadline into the delay of a timer.</summary>
 internal static class TimerDelay
 {
+    /// <summary>Maps a delay that is too long for a timer, such as <see cref="TimeSpan.MaxValue"/>, to an infinite one.</summary>
+    public static TimeSpan OrNever(TimeSpan delay) => delay.TotalMilliseconds > int.MaxValue ? Timeout.InfiniteTimeSpan : delay;
+
     /// <summary>Rounds up to whole milliseconds, because a timer that fires early would be set again and again.</summary>
     public static TimeSpan Until(long timestamp, TimeProvider time)
     {

@@ -30,6 +30,9 @@ internal sealed class SessionLease(TimeProvider time)
     /// </summary>
     public bool IsCertainToLast => Now + (Volatile.Read(ref _third) / 2) < Volatile.Read(ref _until);
 
+    /// <summary>True once the session is over or being closed, which can be before its state says so.</summary>
+    public bool HasEnded => Volatile.Read(ref _over);
+
     /// <summary>The clock's reading at which the lease ends unless it is renewed.</summary>
     public long Until => Volatile.Read(ref _until);
 

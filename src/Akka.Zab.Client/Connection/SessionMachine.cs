@@ -243,7 +243,7 @@ internal sealed class SessionMachine
                 var failure = $"The SASL login of {_options.Sasl!.User} failed: {step.Text}.";
                 _environment.Log(isWarning: true, failure);
                 _environment.Servers?.Failed("the login was refused");
-                _hub.FirstConnection.TrySetResult(new ErrorReply(ZabError.AuthFailed) { Detail = failure });
+                _hub.FirstConnection.TrySetResult(new ErrorReply(ZabError.AuthFailed) { Detail = $"The credentials were refused. {failure}" });
                 // A client that was accepted before keeps trying: the servers may differ, or be about to get a new password.
                 Lose("the login was refused");
                 break;
@@ -351,7 +351,7 @@ internal sealed class SessionMachine
         _pipeline.FailAll(reason);
         _calls.Close(reason);
         _hub.FirstConnection.TrySetResult(new ErrorReply(ZabError.ConnectionLoss) { Detail = why });
-        if (state == ConnectionState.Closed) _hub.Complete();
+        _hub.Complete();
         _hub.Ended.TrySetResult();
         _environment.Stop();
     }

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.ExceptionServices;
 
 namespace Akka.Zab.Client.Recipes;
 
@@ -72,16 +73,20 @@ public sealed class ZabPresence : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until the znode is there.</summary>
+    /// <summary>Waits until the znode is there: through an outage, and while another session has the name.</summary>
     /// <param name="cancellation">Stops the waiting.</param>
+    /// <exception cref="ZabException">
+    /// The servers refuse it, for its size, its ACL or a missing chroot. It is still tried again in the background.
+    /// </exception>
     /// <exception cref="ObjectDisposedException">This has been disposed of.</exception>
-    public Task WhenThereAsync(CancellationToken cancellation = default) => ThereAsync(cancellation);
+    public Task WhenThereAsync(CancellationToken cancellation = default) => ThereAsync(IsRefusal, cancellation);
 
     /// <summary>Changes the data, of the znode that is there and of those that follow.</summary>
     /// <param name="data">The data; null for none.</param>
     /// <param name="cancellation">Stops the waiting; it is changed nevertheless.</param>
     /// <returns>Done when a znode is there that has the data.</returns>
     /// <exception cref="ConnectionLossException">The data may have been changed: call it again.</exception>
+    /// <exception cref="OperationTimeoutException">No session could be opened; the data stays as it was.</exception>
     /// <exception cref="ZabException">The servers refuse it; the data stays as it was.</exception>
     /// <exception cref="ObjectDisposedException">This has been disposed of.</exception>
     public Task SetDataAsync(byte[]? data, CancellationToken cancellation = default)
@@ -150,12 +155,17 @@ public sealed class ZabPresence : IAsyncDisposable
         before.Follow(_now);
     }
 
-    private async Task<Moment> ThereAsync(CancellationToken cancellation)
+    private static bool IsRefusal(ZabError error) =>
+        error is ZabError.MarshallingError or ZabError.NoNode or ZabError.NoAuth or ZabError.NoChildrenForEphemerals;
+
+    /// <summary>Waits for the znode, or for the next failure that the caller does not want to wait out.</summary>
+    private async Task<Moment> ThereAsync(Func<ZabError, bool> endsWaiting, CancellationToken cancellation)
     {
         for (var moment = _now; moment is not null;)
         {
             if (moment.Znode is not null) return moment;
             moment = await moment.Next.WaitAsync(cancellation).ConfigureAwait(false);
+            if (moment?.State.Failure is ZabException failure && endsWaiting(failure.Error)) ExceptionDispatchInfo.Throw(failure);
         }
         throw new ObjectDisposedException(nameof(ZabPresence));
     }
@@ -187,7 +197,8 @@ public sealed class ZabPresence : IAsyncDisposable
     /// <summary>Sets the data of the znode that is there; false if it is gone.</summary>
     private async Task<bool> IsSetAsync(byte[] data)
     {
-        var there = await ThereAsync(CancellationToken.None).ConfigureAwait(false);
+        var there = await ThereAsync(static error => error == ZabError.OperationTimeout || IsRefusal(error), CancellationToken.None)
+            .ConfigureAwait(false);
         var znode = there.Znode!;
         if (ReferenceEquals(znode.Data, data)) return true;
         try

@@ -83,7 +83,9 @@ internal sealed class WireConnection(WireHost host, DnsEndPoint server, Connect 
             StartThread(Write, "zab-client-write");
             Action<SessionMachine> onFrames = OnFrames;
             while (!_isDetached && _frames.Fill(stream)) host.Run(onFrames);
-            Fail("it closed the connection, for instance because it has no leader");
+            Fail(_codec is null
+                ? "it closed the connection, for instance because it has no leader"
+                : "the server closed the connection: it has stopped, or lost its leader");
         }
         catch (Exception e)
         {
@@ -200,7 +202,7 @@ internal sealed class WireConnection(WireHost host, DnsEndPoint server, Connect 
 
     // The message of a SocketException itself ends with the address.
     private static string Describe(Exception e) =>
-        (e as SocketException ?? e.InnerException as SocketException) is { } socket
+        (e as SocketException ?? (e as IOException)?.InnerException as SocketException) is { } socket
             ? new SocketException((int)socket.SocketErrorCode).Message
             : e.Message;
 }

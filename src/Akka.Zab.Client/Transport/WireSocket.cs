@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Authentication;
 
 namespace Akka.Zab.Client.Transport;
 
@@ -71,8 +72,15 @@ internal sealed class WireSocket : IDisposable
     private static SslStream Encrypt(Stream stream, DnsEndPoint server, SslClientAuthenticationOptions tls)
     {
         var encrypted = new SslStream(stream, leaveInnerStreamOpen: false);
-        encrypted.AuthenticateAsClient(For(server, tls));
-        return encrypted;
+        try
+        {
+            encrypted.AuthenticateAsClient(For(server, tls));
+            return encrypted;
+        }
+        catch (IOException e)
+        {
+            throw new AuthenticationException("it closed the connection during the TLS handshake; check that this port has TLS", e);
+        }
     }
 
     /// <summary>

@@ -75,6 +75,7 @@ internal sealed partial class ConnectionMonitor(TimeProvider time, ILogger log)
         {
             ConnectionState.Expired => "its session has expired",
             ConnectionState.Closed => "its session was closed",
+            _ when client.Hub.Lease.HasEnded => "its session has ended",
             _ when client.Hub.Lease.IsCertain => "its znode was deleted",
             _ => "the servers have not confirmed its session in time",
         };

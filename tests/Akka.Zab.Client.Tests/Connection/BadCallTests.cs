@@ -45,6 +45,17 @@ public class BadCallTests : ClientTestKit
         Assert.Null(RequestValidation.Check(new Create(path, [], Acl.Open, CreateMode.PersistentSequential)));
 
     [Fact]
+    public async Task The_longest_timeouts_mean_never()
+    {
+        var client = await Connect(new ZabClientOptions { ConnectTimeout = TimeSpan.MaxValue, AttemptTimeout = TimeSpan.MaxValue });
+
+        var closing = client.DisposeAsync();
+        Assert.IsType<CloseSession>(Sent().Operation);
+        ToClient(new Disconnected(DisconnectReason.Closed));
+        await closing;
+    }
+
+    [Fact]
     public async Task A_missing_chroot_is_named()
     {
         var client = await Connect(new ZabClientOptions { Chroot = "/app" });
