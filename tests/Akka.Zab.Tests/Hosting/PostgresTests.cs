@@ -35,7 +35,7 @@ public sealed class PostgresTests : IDisposable
         var system = Start();
         await using (var client = await ZabClient.ConnectAsync(system, [])) await client.CreateAsync("/a", [1, 2]);
         await system.Terminate().WaitAsync(Patience);
-        Assert.Equal(["lock"], Directory.GetFiles(_folder).Select(Path.GetFileName));
+        Assert.Equal(["high-water-mark", "lock"], Directory.GetFiles(_folder).Select(Path.GetFileName).Order());
 
         system = Start();
         await using (var client = await ZabClient.ConnectAsync(system, []))
@@ -130,7 +130,7 @@ public sealed class PostgresTests : IDisposable
         var settings = ZabSettings.Read(Configuration());
         _server.Value.Stop();
         var said = new TaskCompletionSource<string>();
-        var waiting = MemberSystem.WaitForStoresAsync(settings, ZabSettings.Reference, said.SetResult, CancellationToken.None);
+        var waiting = MemberSystem.WaitForStoresAsync(settings, Configuration(), said.SetResult, CancellationToken.None);
         Assert.Contains("akka.zab.journal.connection-string cannot be used", await said.Task.WaitAsync(Patience));
         Assert.False(waiting.IsCompleted);
 
