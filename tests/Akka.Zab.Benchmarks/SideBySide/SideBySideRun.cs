@@ -32,7 +32,7 @@ internal static class SideBySideRun
         await using var ours = new ZabEnsemble(Path.Combine(work, "zab"));
         await using Ensemble theirs = otherBuild is null
             ? new ZooKeeperEnsemble(Path.Combine(work, "zookeeper"))
-            : new ZabEnsemble(Path.Combine(work, "other"), otherBuild);
+            : new ZabEnsemble(Path.Combine(work, "other"), otherBuild, shift: 100);
         var samples = new Samples(file);
         Bench[] Wanted(string name, Ensemble ensemble) => systems.Contains(name) ? [new(settings, ensemble, tools, samples)] : [];
         Bench[] both = [.. Wanted("zookeeper", theirs), .. Wanted("zab", ours)];
