@@ -1,7 +1,7 @@
 using System.Text;
 using Akka.Configuration;
 using Akka.Zab.Client;
-using Akka.Zab.Client.Catalogue;
+using Akka.Zab.Client.Codecs;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab;

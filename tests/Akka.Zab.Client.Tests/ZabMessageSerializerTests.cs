@@ -1,6 +1,6 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
-using Akka.Zab.Client.Catalogue;
+using Akka.Zab.Client.Codecs;
 
 namespace Akka.Zab.Client.Tests;
 
@@ -43,14 +43,14 @@ public class ZabMessageSerializerTests : TestKit.Xunit2.TestKit
     {
         foreach (var message in Messages.Where(message => message is not Connected))
             Assert.Equivalent(message, _serializer.FromBinary(_serializer.ToBinary(message), message.GetType()), strict: true);
-        Assert.Empty(ClientCatalogue.Formats.Select(format => format.Type).Except(Messages.Select(message => message.GetType())));
+        Assert.Empty(ClientMessageRegistry.Formats.Select(format => format.Type).Except(Messages.Select(message => message.GetType())));
     }
 
     [Fact]
     public void The_size_of_a_message_is_never_taken_for_less_than_it_is()
     {
-        var catalogue = new MessageCatalogue((ExtendedActorSystem)Sys, ClientCatalogue.Formats);
-        foreach (var message in Messages) Assert.InRange(_serializer.ToBinary(message).Length, 1, catalogue.Measure(message));
+        var registry = new MessageRegistry((ExtendedActorSystem)Sys, ClientMessageRegistry.Formats);
+        foreach (var message in Messages) Assert.InRange(_serializer.ToBinary(message).Length, 1, registry.Measure(message));
     }
 
     [Fact]

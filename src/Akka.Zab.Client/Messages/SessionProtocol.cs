@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Zab.Client.Catalogue;
+using Akka.Zab.Client.Codecs;
 
 namespace Akka.Zab.Client;
 
@@ -68,7 +68,7 @@ public sealed record Connected(long SessionId, byte[] Secret, int TimeoutMs, IAc
     internal int Window { get; init; }
 
     /// <summary>The window that applies, in bytes.</summary>
-    internal int WindowInUse => Window > 0 ? Window : Catalogue.ClientLink.Window;
+    internal int WindowInUse => Window > 0 ? Window : ClientLink.Window;
 }
 
 /// <summary>Why a server did not attach, or let go of, a client.</summary>

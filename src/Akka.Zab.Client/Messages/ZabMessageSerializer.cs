@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Serialization;
-using Akka.Zab.Client.Catalogue;
+using Akka.Zab.Client.Codecs;
 
 namespace Akka.Zab.Client;
 
@@ -13,7 +13,7 @@ namespace Akka.Zab.Client;
 /// <param name="system">The actor system.</param>
 public sealed class ZabMessageSerializer(ExtendedActorSystem system) : HyperionSerializer(system)
 {
-    private readonly MessageCatalogue _catalogue = ClientCatalogue.For(system);
+    private readonly MessageRegistry _registry = ClientMessageRegistry.For(system);
 
     /// <summary>Stands on the wire for this serializer; the same in every release.</summary>
     public override int Identifier => 2181;
@@ -21,7 +21,7 @@ public sealed class ZabMessageSerializer(ExtendedActorSystem system) : HyperionS
     /// <summary>The message as bytes.</summary>
     /// <param name="obj">The message.</param>
     /// <exception cref="ArgumentException">It is none that a client and a server exchange.</exception>
-    public override byte[] ToBinary(object obj) => _catalogue.Write(obj);
+    public override byte[] ToBinary(object obj) => _registry.Write(obj);
 
     /// <summary>The message of these bytes.</summary>
     /// <param name="bytes">The bytes.</param>
@@ -29,7 +29,7 @@ public sealed class ZabMessageSerializer(ExtendedActorSystem system) : HyperionS
     /// <exception cref="System.Runtime.Serialization.SerializationException">
     /// They make no sense, or are no message that a client and a server exchange.
     /// </exception>
-    public override object FromBinary(byte[] bytes, Type type) => _catalogue.Read(bytes);
+    public override object FromBinary(byte[] bytes, Type type) => _registry.Read(bytes);
 
     /// <summary>Adds the serializer and its binding to an actor system that does not have them.</summary>
     /// <param name="system">The actor system.</param>

@@ -1,6 +1,6 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
-using Akka.Zab.Client.Catalogue;
+using Akka.Zab.Client.Codecs;
 
 namespace Akka.Zab.Client.Transport;
 
@@ -15,7 +15,7 @@ internal sealed class ActorConnection(IActorContext context, Connected connected
     private readonly List<(NumberedRequest Request, long Bytes)> _outgoing = [];
 
     private readonly ClientLink? _link = connected.Link == 0 ? null : new ClientLink(
-        connected.Link, ClientCatalogue.For(context.System), Math.Min(FrameSize.Of(context.System), connected.Frame),
+        connected.Link, ClientMessageRegistry.For(context.System), Math.Min(FrameSize.Of(context.System), connected.Frame),
         ClientLink.LongestReply + ClientLink.Batch);
 
     private bool _isConfirmationDue;

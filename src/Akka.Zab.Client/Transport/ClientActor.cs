@@ -4,7 +4,7 @@ using Akka.Actor;
 using Akka.Dispatch.SysMsg;
 using Akka.Event;
 using Akka.Remote;
-using Akka.Zab.Client.Catalogue;
+using Akka.Zab.Client.Codecs;
 
 namespace Akka.Zab.Client.Transport;
 

@@ -1,7 +1,7 @@
 using System.Data.Common;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Zab.Client.Catalogue;
+using Akka.Zab.Client.Codecs;
 using Akka.Zab.History;
 using Akka.Zab.Journal;
 using Akka.Zab.Protocol;

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Zab.Client.Catalogue;
+using Akka.Zab.Client.Codecs;
 using Akka.Zab.Metrics;
 
 namespace Akka.Zab.Protocol;

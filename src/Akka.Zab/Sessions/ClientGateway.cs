@@ -3,7 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
 using Akka.Zab.Client;
-using Akka.Zab.Client.Catalogue;
+using Akka.Zab.Client.Codecs;
 using Akka.Zab.Client.Remoting;
 
 namespace Akka.Zab.Sessions;
@@ -69,7 +69,7 @@ internal sealed class ClientGateway(IActorRef registry, int longestRequest) : Un
         var frame = FrameSize.Of(Context.System);
         var link = new ClientLink(
             BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))) | 1,
-            ClientCatalogue.For(Context.System),
+            ClientMessageRegistry.For(Context.System),
             Math.Min(frame, connect.Frame),
             longestRequest + ClientLink.Batch)
         {

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Zab.Client;
-using Akka.Zab.Client.Catalogue;
+using Akka.Zab.Client.Codecs;
 using Akka.Zab.Protocol;
 using Akka.Zab.Replica;
 using Akka.Zab.Tree;

@@ -2,7 +2,7 @@ using System.Reflection;
 using Akka.Actor;
 using Akka.Serialization;
 using Akka.Zab.Client;
-using Akka.Zab.Client.Catalogue;
+using Akka.Zab.Client.Codecs;
 using Akka.Zab.Protocol;
 using Akka.Zab.Remoting;
 using static Akka.Zab.Server.Tests.Port.Messages;

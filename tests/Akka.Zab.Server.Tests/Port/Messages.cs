@@ -1,7 +1,7 @@
 using System.Text;
 using Akka.Actor;
 using Akka.Zab.Client;
-using Akka.Zab.Client.Catalogue;
+using Akka.Zab.Client.Codecs;
 using Akka.Zab.Protocol;
 using Akka.Zab.Remoting;
 
@@ -12,7 +12,7 @@ internal static class Messages
 {
     const int ChildName = 2, ChildPattern = 3, Parent = 1;
 
-    public static MessageCatalogue Clients { get; } = new(null, ClientCatalogue.Formats);
+    public static MessageRegistry Clients { get; } = new(null, ClientMessageRegistry.Formats);
 
     public static Payload Text(string text) => new(SerializerId.Primitive, "S", new Proto(Encoding.UTF8.GetBytes(text)));
 

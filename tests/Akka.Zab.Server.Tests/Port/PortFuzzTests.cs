@@ -5,7 +5,7 @@ using Akka.Configuration;
 using Akka.Event;
 using Akka.Remote.Transport;
 using Akka.Zab.Client;
-using Akka.Zab.Client.Catalogue;
+using Akka.Zab.Client.Codecs;
 using Akka.Zab.Client.Remoting;
 using Akka.Zab.Remoting;
 
@@ -129,7 +129,7 @@ public sealed class PortFuzzTests : IAsyncLifetime
     }
 
     object? Read(Remoting.Envelope envelope) => envelope.Message.Serializer == SerializerId.Client
-        ? ClientCatalogue.For(_server.System).Read(envelope.Message.Body.Bytes.ToArray())
+        ? ClientMessageRegistry.For(_server.System).Read(envelope.Message.Body.Bytes.ToArray())
         : null;
 
     async Task<string> OpenSessionAsync()

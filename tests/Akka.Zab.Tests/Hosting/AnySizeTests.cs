@@ -1,6 +1,6 @@
 using System.Text;
 using Akka.Zab.Client;
-using Akka.Zab.Client.Catalogue;
+using Akka.Zab.Client.Codecs;
 using Akka.Zab.Hosting;
 using Akka.Zab.Protocol;
 using Akka.Zab.Tests.Remoting;

@@ -1,5 +1,5 @@
 using Akka.Zab.Client;
-using Akka.Zab.Client.Catalogue;
+using Akka.Zab.Client.Codecs;
 using Akka.Zab.History;
 using Akka.Zab.Protocol;
 using Akka.Zab.Replica;

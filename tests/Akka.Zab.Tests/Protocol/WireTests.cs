@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.TestKit;
 using Akka.Zab.Client;
-using Akka.Zab.Client.Catalogue;
+using Akka.Zab.Client.Codecs;
 using Akka.Zab.Protocol;
 
 namespace Akka.Zab.Tests.Protocol;
@@ -78,7 +78,7 @@ public sealed class WireTests : TestKit.Xunit2.TestKit
     [Fact]
     public void No_client_has_a_message_of_servers_and_no_server_one_of_clients()
     {
-        var clients = new MessageCatalogue(null, ClientCatalogue.Formats);
+        var clients = new MessageRegistry(null, ClientMessageRegistry.Formats);
         Assert.All(ServerMessages.All, message => Assert.Throws<ArgumentException>(() => clients.Write(message)));
         Assert.Throws<ArgumentException>(() => ServerCatalogue.Messages.Write(new Ping()));
     }

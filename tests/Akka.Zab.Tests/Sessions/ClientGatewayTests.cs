@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.TestKit;
 using Akka.Zab.Client;
-using Akka.Zab.Client.Catalogue;
+using Akka.Zab.Client.Codecs;
 using Akka.Zab.Sessions;
 using Akka.Zab.Tree;
 

@@ -1,5 +1,5 @@
 using Akka.Zab.Client;
-using Akka.Zab.Client.Catalogue;
+using Akka.Zab.Client.Codecs;
 using Akka.Zab.Sessions;
 using Akka.Zab.Tests.Hosting;
 
@@ -28,7 +28,7 @@ public sealed class ClientWindowTests() : EnsembleTestKit("memory.available = 16
     [Fact]
     public void Replies_beyond_the_window_wait_until_the_client_confirms_earlier_ones()
     {
-        var link = new ClientLink(1, ClientCatalogue.For(Outside), 1 << 20, 1 << 20);
+        var link = new ClientLink(1, ClientMessageRegistry.For(Outside), 1 << 20, 1 << 20);
         var nobody = Outside.DeadLetters;
         var sink = new RemoteSink(nobody, nobody, link, 1 << 20);
         sink.Connected(new Connected(1, [], 5000, nobody) { Window = 150_000 });

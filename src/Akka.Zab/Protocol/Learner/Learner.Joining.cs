@@ -1,5 +1,5 @@
 using Akka.Event;
-using Akka.Zab.Client.Catalogue;
+using Akka.Zab.Client.Codecs;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Protocol;

@@ -1,7 +1,7 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Event;
-using Akka.Zab.Client.Catalogue;
+using Akka.Zab.Client.Codecs;
 using Akka.Zab.History;
 using Akka.Zab.Replica;
 using Akka.Zab.Tree;

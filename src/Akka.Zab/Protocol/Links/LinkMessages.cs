@@ -1,4 +1,4 @@
-using Akka.Zab.Client.Catalogue;
+using Akka.Zab.Client.Codecs;
 using Akka.Zab.History;
 
 namespace Akka.Zab.Protocol;

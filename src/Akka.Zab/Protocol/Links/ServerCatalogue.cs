@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Serialization;
-using Akka.Zab.Client.Catalogue;
-using static Akka.Zab.Client.Catalogue.MessageFormat;
+using Akka.Zab.Client.Codecs;
+using static Akka.Zab.Client.Codecs.MessageFormat;
 
 namespace Akka.Zab.Protocol;
 
@@ -17,7 +17,7 @@ internal static class ServerCatalogue
     /// <summary>The longest message that a server takes from another. The journal could not hold more in one row.</summary>
     public const int MaxBytes = 1_000_000_000;
 
-    public static MessageCatalogue Messages { get; } = new(null,
+    public static MessageRegistry Messages { get; } = new(null,
     [
         Of<Notification>("vote/1", (f, m) => new(
             f.Int32(m.Sender), f.Choice(m.State), f.Int64(m.Round), f.Group(m.Vote, Vote), f.Int64(m.Version), f.TextOrNull(m.Config),
@@ -91,7 +91,7 @@ internal static class ServerCatalogue
             f.List(m.Due, static (f, one) => f.Group(one, static (f, one) => new SessionDue(f.Int64(one.Session), f.Int64(one.InMs)))))),
     ]);
 
-    private static Vote Vote(Fields f, Vote m) => new(f.Int32(m.Leader), f.Int64(m.Zxid), f.Int32(m.Epoch));
+    private static Vote Vote(FieldCodec f, Vote m) => new(f.Int32(m.Leader), f.Int64(m.Zxid), f.Int32(m.Epoch));
 }
 
 /// <summary>Gives Akka.Remote the names and the bytes of <see cref="ServerCatalogue"/>.</summary>

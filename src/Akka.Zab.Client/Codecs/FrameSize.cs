@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 
-namespace Akka.Zab.Client.Catalogue;
+namespace Akka.Zab.Client.Codecs;
 
 /// <summary>How much Akka.Remote carries at once: <c>maximum-frame-size</c> of its transport. It drops what is larger.</summary>
 internal static class FrameSize

@@ -1,14 +1,14 @@
 using System.Runtime.Serialization;
 
-namespace Akka.Zab.Client.Catalogue;
+namespace Akka.Zab.Client.Codecs;
 
 /// <summary>
 /// Puts the messages of one conversation together that were cut by <see cref="PartSender"/>. It holds one that is not
 /// complete, at most. If a part is missing the message is lost, as any message may be.
 /// </summary>
-/// <param name="catalogue">What may arrive.</param>
+/// <param name="registry">What may arrive.</param>
 /// <param name="maxBytes">The longest message; no room is made for a longer one.</param>
-internal sealed class PartAssembler(MessageCatalogue catalogue, int maxBytes)
+internal sealed class PartAssembler(MessageRegistry registry, int maxBytes)
 {
     private readonly List<byte[]> _parts = [];
     private int _number;
@@ -37,7 +37,7 @@ internal sealed class PartAssembler(MessageCatalogue catalogue, int maxBytes)
             at += piece.Length;
         }
         Clear();
-        return catalogue.Read(whole);
+        return registry.Read(whole);
     }
 
     private void Begin(MessagePart part)

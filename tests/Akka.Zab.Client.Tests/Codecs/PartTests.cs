@@ -1,14 +1,14 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
-using Akka.Zab.Client.Catalogue;
+using Akka.Zab.Client.Codecs;
 
-namespace Akka.Zab.Client.Tests.Catalogue;
+namespace Akka.Zab.Client.Tests.Codecs;
 
 public class PartTests
 {
     private const int Room = FrameSize.Least - FrameSize.Envelope;
 
-    private static readonly MessageCatalogue Messages = new(null, ClientCatalogue.Formats);
+    private static readonly MessageRegistry Messages = new(null, ClientMessageRegistry.Formats);
 
     private readonly Postbox _postbox = new();
     private readonly PartSender _sender = new(Messages, 5);

@@ -1,6 +1,6 @@
 using Akka.Actor;
 
-namespace Akka.Zab.Client.Catalogue;
+namespace Akka.Zab.Client.Codecs;
 
 /// <summary>
 /// Sends the messages of one conversation to an actor in another process, and cuts those that are larger than a frame.
@@ -10,9 +10,9 @@ namespace Akka.Zab.Client.Catalogue;
 /// Akka.Delivery's chunks are not used: its controllers are two more actors on the way of every message, and send again
 /// what was lost, where a conversation between servers has to end.
 /// </remarks>
-/// <param name="catalogue">What the receiver understands.</param>
+/// <param name="registry">What the receiver understands.</param>
 /// <param name="stream">What both sides know the conversation by.</param>
-internal sealed class PartSender(MessageCatalogue catalogue, long stream)
+internal sealed class PartSender(MessageRegistry registry, long stream)
 {
     private int _number;
 
@@ -22,12 +22,12 @@ internal sealed class PartSender(MessageCatalogue catalogue, long stream)
     public void Send(ICanTell to, object message, IActorRef from)
     {
         var room = Frame - FrameSize.Envelope;
-        if (to is IActorRefScope { IsLocal: true } || catalogue.Measure(message) <= room)
+        if (to is IActorRefScope { IsLocal: true } || registry.Measure(message) <= room)
         {
             to.Tell(message, from);
             return;
         }
-        var bytes = catalogue.Write(message);
+        var bytes = registry.Write(message);
         _number++;
         for (var at = 0; at < bytes.Length; at += room)
         {

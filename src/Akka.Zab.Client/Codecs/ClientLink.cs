@@ -1,7 +1,7 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
 
-namespace Akka.Zab.Client.Catalogue;
+namespace Akka.Zab.Client.Codecs;
 
 /// <summary>
 /// One end of the connection between an Akka client and its session in another process. Akka.Remote may lose messages without
@@ -11,10 +11,10 @@ namespace Akka.Zab.Client.Catalogue;
 /// <param name="id">
 /// What both ends know the connection by. The server has drawn it: nobody else can speak on the connection.
 /// </param>
-/// <param name="catalogue">What both ends understand.</param>
+/// <param name="registry">What both ends understand.</param>
 /// <param name="frame">The smaller of both sides' <c>maximum-frame-size</c>, in bytes.</param>
 /// <param name="longest">The longest message to take, in bytes.</param>
-internal sealed class ClientLink(long id, MessageCatalogue catalogue, int frame, int longest)
+internal sealed class ClientLink(long id, MessageRegistry registry, int frame, int longest)
 {
     /// <summary>About how much goes into one message, in bytes.</summary>
     public const int Batch = 1 << 20;
@@ -28,8 +28,8 @@ internal sealed class ClientLink(long id, MessageCatalogue catalogue, int frame,
     /// <summary>The longest reply, in bytes.</summary>
     public const int LongestReply = 512 << 20;
 
-    private readonly PartSender _sender = new(catalogue, id) { Frame = frame };
-    private readonly PartAssembler _parts = new(catalogue, longest);
+    private readonly PartSender _sender = new(registry, id) { Frame = frame };
+    private readonly PartAssembler _parts = new(registry, longest);
 
     public long Id => id;
 
@@ -67,9 +67,9 @@ internal sealed class ClientLink(long id, MessageCatalogue catalogue, int frame,
     };
 
     /// <summary>About how many bytes a request, a reply or an event takes; never fewer than it does.</summary>
-    public long Measure(IZabMessage content) => catalogue.Measure(content);
+    public long Measure(IZabMessage content) => registry.Measure(content);
 
     /// <summary>Whether it takes more bytes than that.</summary>
     public bool IsLonger(IZabMessage content, long bytes) =>
-        catalogue.Measure(content) > bytes && catalogue.Write(content).Length > bytes;
+        registry.Measure(content) > bytes && registry.Write(content).Length > bytes;
 }

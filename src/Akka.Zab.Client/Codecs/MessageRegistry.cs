@@ -2,7 +2,7 @@ using System.Collections.Frozen;
 using System.Runtime.Serialization;
 using Akka.Actor;
 
-namespace Akka.Zab.Client.Catalogue;
+namespace Akka.Zab.Client.Codecs;
 
 /// <summary>
 /// The messages of one conversation between processes. What is not in it is neither sent nor taken: no name of a .NET
@@ -10,7 +10,7 @@ namespace Akka.Zab.Client.Catalogue;
 /// </summary>
 /// <param name="system">Where the actors that messages refer to are looked up; null if no message refers to one.</param>
 /// <param name="formats">Each kind of message.</param>
-internal sealed class MessageCatalogue(ExtendedActorSystem? system, IReadOnlyList<MessageFormat> formats)
+internal sealed class MessageRegistry(ExtendedActorSystem? system, IReadOnlyList<MessageFormat> formats)
 {
     private readonly FrozenDictionary<Type, MessageFormat> _byType = formats.ToFrozenDictionary(static format => format.Type);
     private readonly FrozenDictionary<string, MessageFormat> _byName = formats.ToFrozenDictionary(static format => format.Name);
@@ -30,19 +30,19 @@ internal sealed class MessageCatalogue(ExtendedActorSystem? system, IReadOnlyLis
         : throw new SerializationException($"This program knows no message \"{name}\" here.");
 
     /// <summary>No fewer bytes than the message has as bytes. Cheap.</summary>
-    public long Measure(object message) => Fields.Measure(this, Of(message), message);
+    public long Measure(object message) => FieldCodec.Measure(this, Of(message), message);
 
     /// <summary>The message with its name, as bytes.</summary>
-    public byte[] Write(object message) => Fields.Write(this, Of(message), message, named: true);
+    public byte[] Write(object message) => FieldCodec.Write(this, Of(message), message, named: true);
 
     /// <summary>The message of the bytes that <see cref="Write(object)"/> made.</summary>
     /// <exception cref="SerializationException">They make no sense, or nothing travels under that name.</exception>
-    public object Read(byte[] bytes) => Fields.Read(this, null, bytes);
+    public object Read(byte[] bytes) => FieldCodec.Read(this, null, bytes);
 
     /// <summary>The message without its name, which travels beside it.</summary>
-    public byte[] WriteBody(object message) => Fields.Write(this, Of(message), message, named: false);
+    public byte[] WriteBody(object message) => FieldCodec.Write(this, Of(message), message, named: false);
 
     /// <summary>The message of a name and the bytes that <see cref="WriteBody"/> made.</summary>
     /// <exception cref="SerializationException">They make no sense, or nothing travels under that name.</exception>
-    public object ReadBody(string name, byte[] bytes) => Fields.Read(this, Named(name), bytes);
+    public object ReadBody(string name, byte[] bytes) => FieldCodec.Read(this, Named(name), bytes);
 }

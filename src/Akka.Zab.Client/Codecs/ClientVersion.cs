@@ -1,4 +1,4 @@
-namespace Akka.Zab.Client.Catalogue;
+namespace Akka.Zab.Client.Codecs;
 
 /// <summary>
 /// The versions of the conversation between Akka clients and servers that this program speaks. Client and server use the

@@ -1,16 +1,16 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
-using static Akka.Zab.Client.Catalogue.MessageFormat;
+using static Akka.Zab.Client.Codecs.MessageFormat;
 
-namespace Akka.Zab.Client.Catalogue;
+namespace Akka.Zab.Client.Codecs;
 
 /// <summary>
 /// What Akka clients and servers say to each other. A field that is added comes last in its line; a message that means
 /// something else from now on gets the next version in its name, beside the old one.
 /// </summary>
-internal static class ClientCatalogue
+internal static class ClientMessageRegistry
 {
-    private static readonly ConditionalWeakTable<ActorSystem, MessageCatalogue> Known = [];
+    private static readonly ConditionalWeakTable<ActorSystem, MessageRegistry> Known = [];
 
     public static IReadOnlyList<MessageFormat> Formats { get; } =
     [
@@ -83,23 +83,23 @@ internal static class ClientCatalogue
     ];
 
     /// <summary>The same for the processes that an actor system speaks with.</summary>
-    public static MessageCatalogue For(ActorSystem system) => Known.GetValue(
-        system, static system => new MessageCatalogue((ExtendedActorSystem)system, Formats));
+    public static MessageRegistry For(ActorSystem system) => Known.GetValue(
+        system, static system => new MessageRegistry((ExtendedActorSystem)system, Formats));
 
-    private static string Text(Fields f, string value) => f.Text(value);
+    private static string Text(FieldCodec f, string value) => f.Text(value);
 
-    private static T Message<T>(Fields f, T value) where T : class => f.Message(value);
+    private static T Message<T>(FieldCodec f, T value) where T : class => f.Message(value);
 
-    private static NumberedRequest Request(Fields f, NumberedRequest m) => new(f.Int32(m.Xid), f.Message(m.Operation));
+    private static NumberedRequest Request(FieldCodec f, NumberedRequest m) => new(f.Int32(m.Xid), f.Message(m.Operation));
 
-    private static ClientOutput Output(Fields f, ClientOutput m) => new(f.Int32(m.Xid), f.Int64(m.Zxid), f.Message(m.Content));
+    private static ClientOutput Output(FieldCodec f, ClientOutput m) => new(f.Int32(m.Xid), f.Int64(m.Zxid), f.Message(m.Content));
 
-    private static Identity Identity(Fields f, Identity m) => new(f.Text(m.Scheme), f.Text(m.Id));
+    private static Identity Identity(FieldCodec f, Identity m) => new(f.Text(m.Scheme), f.Text(m.Id));
 
-    private static Acl Entry(Fields f, Acl? m) => new(
+    private static Acl Entry(FieldCodec f, Acl? m) => new(
         f.Choice(m?.Permissions ?? default), f.Text(m?.Scheme!), f.Text(m?.Id!));
 
-    private static Stat Stat(Fields f, Stat m) => new(
+    private static Stat Stat(FieldCodec f, Stat m) => new(
         f.Int64(m.CreatedZxid), f.Int64(m.ModifiedZxid), f.Int64(m.CreatedTime), f.Int64(m.ModifiedTime), f.Int32(m.Version),
         f.Int32(m.ChildrenVersion), f.Int32(m.AclVersion), f.Int64(m.EphemeralOwner), f.Int32(m.DataLength), f.Int32(m.ChildCount),
         f.Int64(m.ChildrenZxid));

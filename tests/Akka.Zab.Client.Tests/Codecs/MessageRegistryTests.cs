@@ -1,9 +1,9 @@
 using System.Runtime.Serialization;
-using Akka.Zab.Client.Catalogue;
+using Akka.Zab.Client.Codecs;
 
-namespace Akka.Zab.Client.Tests.Catalogue;
+namespace Akka.Zab.Client.Tests.Codecs;
 
-public class MessageCatalogueTests
+public class MessageRegistryTests
 {
     private sealed record Before(int Count, Inner? Part);
 
@@ -16,14 +16,14 @@ public class MessageCatalogueTests
 
     private sealed record Nested(int Depth, Nested? In);
 
-    private static readonly MessageCatalogue Earlier = new(null,
+    private static readonly MessageRegistry Earlier = new(null,
     [
         MessageFormat.Of<Before>("it/1", (f, m) => new(f.Int32(m.Count), f.Message(m.Part!))),
         MessageFormat.Of<Inner>("inner/1", (f, m) => new(f.Int64(m.Number))),
         MessageFormat.Of<Nested>("nested/1", (f, m) => new(f.Int32(m.Depth), f.Message(m.In!))),
     ]);
 
-    private static readonly MessageCatalogue Later = new(null,
+    private static readonly MessageRegistry Later = new(null,
     [
         MessageFormat.Of<After>("it/1", (f, m) => new(
             f.Int32(m.Count), f.Message(m.Part!), f.TextOrNull(m.Text), f.List(m.More!, static (f, text) => f.Text(text)))),
@@ -46,10 +46,10 @@ public class MessageCatalogueTests
     }
 
     [Fact]
-    public void A_name_that_is_not_in_the_catalogue_is_refused()
+    public void A_name_that_is_not_in_the_registry_is_refused()
     {
-        var catalogue = new MessageCatalogue(null, [MessageFormat.Of<Inner>("other/1", (f, m) => new(f.Int64(m.Number)))]);
-        var refusal = Assert.Throws<SerializationException>(() => Earlier.Read(catalogue.Write(new Inner(1))));
+        var registry = new MessageRegistry(null, [MessageFormat.Of<Inner>("other/1", (f, m) => new(f.Int64(m.Number)))]);
+        var refusal = Assert.Throws<SerializationException>(() => Earlier.Read(registry.Write(new Inner(1))));
         Assert.Contains("other/1", refusal.Message);
         Assert.Throws<SerializationException>(() => Earlier.ReadBody("other/1", []));
     }
@@ -72,15 +72,15 @@ public class MessageCatalogueTests
         foreach (var message in ZabMessageSerializerTests.Messages)
         {
             if (message is Connected) continue;
-            var catalogue = new MessageCatalogue(null, ClientCatalogue.Formats);
-            var bytes = catalogue.Write(message);
+            var registry = new MessageRegistry(null, ClientMessageRegistry.Formats);
+            var bytes = registry.Write(message);
             for (var i = 0; i < 300; i++)
             {
                 var changed = bytes[..random.Next(Math.Max(1, bytes.Length - 20), bytes.Length + 1)];
                 for (var n = random.Next(4); n > 0; n--) changed[random.Next(changed.Length)] = (byte)random.Next(256);
                 try
                 {
-                    catalogue.Read(changed);
+                    registry.Read(changed);
                 }
                 catch (SerializationException)
                 {

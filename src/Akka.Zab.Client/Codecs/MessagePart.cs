@@ -1,4 +1,4 @@
-namespace Akka.Zab.Client.Catalogue;
+namespace Akka.Zab.Client.Codecs;
 
 /// <summary>A part of a message that is larger than a frame of Akka.Remote. Belongs to every conversation.</summary>
 /// <param name="Stream">What sender and receiver know their conversation by.</param>

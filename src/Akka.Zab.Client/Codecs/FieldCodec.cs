@@ -6,7 +6,7 @@ using Akka.Actor;
 using Hyperion;
 using Hyperion.ValueSerializers;
 
-namespace Akka.Zab.Client.Catalogue;
+namespace Akka.Zab.Client.Codecs;
 
 /// <summary>
 /// The body of a message: its fields, one after the other. One description of a message serves for both directions: it
@@ -17,7 +17,7 @@ namespace Akka.Zab.Client.Catalogue;
 /// type. A message in a message has its length before it. A reader therefore skips what a later version has appended, and
 /// returns the given value, a default, for what an earlier version did not write.
 /// </remarks>
-internal sealed class Fields
+internal sealed class FieldCodec
 {
     /// <summary>How deep messages may be in each other.</summary>
     private const int MaxDepth = 8;
@@ -42,13 +42,13 @@ internal sealed class Fields
     private static readonly Kind Nothing = new(null);
 
     [ThreadStatic]
-    private static Fields? _idle;
+    private static FieldCodec? _idle;
 
     private readonly SerializerSession _written = Hyperion.GetSerializerSession();
     private readonly DeserializerSession _read = Hyperion.GetDeserializerSession();
     private readonly List<MessageFormat> _formats = [];
     private Mode _mode;
-    private MessageCatalogue _catalogue = null!;
+    private MessageRegistry _registry = null!;
     private MemoryStream _stream = new();
     private byte[] _bytes = [];
     private int _end;
@@ -63,9 +63,9 @@ internal sealed class Fields
     }
 
     /// <summary>The message as bytes, with its name if the bytes have to say it themselves.</summary>
-    public static byte[] Write(MessageCatalogue catalogue, MessageFormat format, object message, bool named)
+    public static byte[] Write(MessageRegistry registry, MessageFormat format, object message, bool named)
     {
-        var fields = Begin(Mode.Write, catalogue);
+        var fields = Begin(Mode.Write, registry);
         fields._stream.SetLength(0);
         if (named) fields.WriteMessage(message, format);
         else format.Write(fields, message);
@@ -75,9 +75,9 @@ internal sealed class Fields
     }
 
     /// <summary>No fewer bytes than <see cref="Write"/> would make. Cheap: no value is written.</summary>
-    public static long Measure(MessageCatalogue catalogue, MessageFormat format, object message)
+    public static long Measure(MessageRegistry registry, MessageFormat format, object message)
     {
-        var fields = Begin(Mode.Measure, catalogue);
+        var fields = Begin(Mode.Measure, registry);
         fields._size = 1 + LengthBytes + MessageFormat.MaxNameLength;
         format.Write(fields, message);
         fields.End(0);
@@ -85,13 +85,13 @@ internal sealed class Fields
     }
 
     /// <summary>The message of these bytes.</summary>
-    /// <param name="catalogue">What may be in them.</param>
+    /// <param name="registry">What may be in them.</param>
     /// <param name="format">What they are; null if they say so themselves.</param>
     /// <param name="bytes">The bytes.</param>
-    /// <exception cref="SerializationException">They make no sense, or are not in the catalogue.</exception>
-    public static object Read(MessageCatalogue catalogue, MessageFormat? format, byte[] bytes)
+    /// <exception cref="SerializationException">They make no sense, or are not in the registry.</exception>
+    public static object Read(MessageRegistry registry, MessageFormat? format, byte[] bytes)
     {
-        var fields = Begin(Mode.Read, catalogue);
+        var fields = Begin(Mode.Read, registry);
         (fields._bytes, fields._end) = (bytes, bytes.Length);
         var kept = fields._stream;
         fields._stream = new MemoryStream(bytes, writable: false);
@@ -154,10 +154,10 @@ internal sealed class Fields
         return _mode != Mode.Read ? value
             : path is null ? ActorRefs.Nobody
             : path.Length > LongestPath ? throw new SerializationException($"An actor's path has more than {LongestPath} characters.")
-            : _catalogue.System!.Provider.ResolveActorRef(path);
+            : _registry.System!.Provider.ResolveActorRef(path);
     }
 
-    /// <summary>A message of the catalogue, or null.</summary>
+    /// <summary>A message of the registry, or null.</summary>
     public T Message<T>(T value) where T : class
     {
         switch (_mode)
@@ -165,12 +165,12 @@ internal sealed class Fields
             case Mode.Measure:
                 _size += 1 + LengthBytes;
                 if (value is null) return value!;
-                var format = _catalogue.Of(value);
+                var format = _registry.Of(value);
                 _size += MessageFormat.MaxNameLength;
                 format.Write(this, value);
                 return value;
             case Mode.Write:
-                WriteMessage(value, value is null ? null : _catalogue.Of(value));
+                WriteMessage(value, value is null ? null : _registry.Of(value));
                 return value!;
             default:
                 if (IsAtEnd) return value;
@@ -184,7 +184,7 @@ internal sealed class Fields
     }
 
     /// <summary>Several fields that may get more of them in a later version.</summary>
-    public T Group<T>(T value, Func<Fields, T, T> fields)
+    public T Group<T>(T value, Func<FieldCodec, T, T> fields)
     {
         switch (_mode)
         {
@@ -206,7 +206,7 @@ internal sealed class Fields
     }
 
     /// <summary>A list; null stays null. What is read is an array.</summary>
-    public IReadOnlyList<T> List<T>(IReadOnlyList<T> value, Func<Fields, T, T> item)
+    public IReadOnlyList<T> List<T>(IReadOnlyList<T> value, Func<FieldCodec, T, T> item)
     {
         if (_mode == Mode.Read && IsAtEnd) return value ?? Array.Empty<T>();
         var count = Int32(value?.Count ?? -1);
@@ -229,11 +229,11 @@ internal sealed class Fields
 
     private bool IsAtEnd => _stream.Position >= _end;
 
-    private static Fields Begin(Mode mode, MessageCatalogue catalogue)
+    private static FieldCodec Begin(Mode mode, MessageRegistry registry)
     {
-        var fields = _idle ?? new Fields();
+        var fields = _idle ?? new FieldCodec();
         _idle = null;
-        (fields._mode, fields._catalogue, fields._depth) = (mode, catalogue, 0);
+        (fields._mode, fields._registry, fields._depth) = (mode, registry, 0);
         fields._formats.Clear();
         return fields;
     }
@@ -325,7 +325,7 @@ internal sealed class Fields
         var number = Byte();
         if (number == 0) return null;
         if (number > _formats.Count + 1) throw new SerializationException("A message has no name.");
-        if (number > _formats.Count) _formats.Add(_catalogue.Named(Name()));
+        if (number > _formats.Count) _formats.Add(_registry.Named(Name()));
         var format = _formats[number - 1];
         if (++_depth > MaxDepth) throw new SerializationException("Messages are too deep in each other.");
         var outer = EnterLength();
