@@ -1,7 +1,6 @@
 using System.Net;
 using Akka.Actor;
 using Akka.Zab.Client.Diagnostics;
-using Akka.Zab.Client.Remoting;
 
 namespace Akka.Zab.Client.Transport;
 
@@ -12,7 +11,7 @@ namespace Akka.Zab.Client.Transport;
 internal sealed class AkkaTransport(ActorSystem system, ServerRotation servers, ZabClientOptions options)
     : ClientTransport(new ClientTelemetry("akka.zab", options.Chroot))
 {
-    private readonly Func<IActorContext, IActorRef, IActorRef> _try = HandshakeTrial.For(system);
+    private readonly Func<IActorContext, IActorRef, IActorRef> _try = TlsProbeActor.For(system);
 
     public override DnsEndPoint? LastServer =>
         Address.Parse(servers.Last) is { Host: { } host, Port: { } port } ? new DnsEndPoint(host, port) : null;

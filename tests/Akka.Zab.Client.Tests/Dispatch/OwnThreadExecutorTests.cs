@@ -5,7 +5,7 @@ namespace Akka.Zab.Client.Tests.Dispatch;
 
 public sealed class OwnThreadExecutorTests
 {
-    static readonly TimeSpan _patience = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(30);
 
     [Fact]
     public async Task Everything_runs_in_order_on_one_thread_which_ends_when_it_is_stopped()
@@ -25,11 +25,28 @@ public sealed class OwnThreadExecutorTests
         }
         executor.Execute(new ActionRunnable(last.SetResult));
         executor.Shutdown();
-        await last.Task.WaitAsync(_patience);
+        await last.Task.WaitAsync(_timeout);
 
         Assert.Equal(Enumerable.Range(0, 100), ran);
         var thread = Assert.Single(threads);
         Assert.Equal("own", thread.Name);
-        Assert.True(thread.Join(_patience));
+        Assert.True(thread.Join(_timeout));
+    }
+
+    [Fact]
+    public async Task Executors_that_wake_each_other_miss_no_signal()
+    {
+        OwnThreadExecutor[] executors = [new("ping"), new("pong")];
+        var done = new TaskCompletionSource();
+        void pass(int left)
+        {
+            if (left == 0) done.SetResult();
+            else executors[left % 2].Execute(new ActionRunnable(() => pass(left - 1)));
+        }
+
+        pass(20_000);
+
+        await done.Task.WaitAsync(_timeout);
+        foreach (var executor in executors) executor.Shutdown();
     }
 }

@@ -30,7 +30,7 @@ public sealed class PackagesTests : IDisposable
     [Fact]
     public async Task The_installed_program_starts_three_servers_and_a_trimmed_application_takes_a_lock()
     {
-        foreach (var project in new[] { "Akka.Zab.Client", "Akka.Zab.Server" }) await PackAsync(project);
+        foreach (var project in new[] { "Akka.Zab.Runtime", "Akka.Zab.Client", "Akka.Zab.Server" }) await PackAsync(project);
         Assert.All(Directory.GetFiles(Source), file => Assert.Contains("-preview.", file));
 
         var tools = Path.Combine(_folder, "tools");

@@ -5,7 +5,7 @@ using Akka.Dispatch;
 namespace Akka.Zab.Client.Dispatch;
 
 /// <summary>
-/// Makes the executor of a dispatcher with a thread of its own, for actors that wait for a disk:
+/// Creates an executor with a dedicated thread, for actors that block on disk I/O:
 /// <c>executor = "Akka.Zab.Client.Dispatch.OwnThreadExecutorConfigurator, Akka.Zab.Client"</c>.
 /// </summary>
 internal sealed class OwnThreadExecutorConfigurator(Config config, IDispatcherPrerequisites prerequisites)
@@ -16,16 +16,16 @@ internal sealed class OwnThreadExecutorConfigurator(Config config, IDispatcherPr
 }
 
 /// <summary>
-/// Runs actors on one thread, which sleeps when it has nothing to do. The thread of Akka's pinned dispatcher looks for
-/// work for a while before it sleeps; that took a fifth of the processor time of a write that comes alone.
+/// Runs actors on one thread that blocks as soon as it is idle. The thread of Akka.NET's pinned dispatcher spins first, which
+/// costs CPU time on every single write.
 /// </summary>
 internal sealed class OwnThreadExecutor : ExecutorService
 {
-    private readonly ConcurrentQueue<IRunnable> _waiting = new();
-    private readonly Doorbell _bell = new();
+    private readonly ConcurrentQueue<IRunnable> _queue = new();
+    private readonly ManualResetEventSlim _signal = new(initialState: false, spinCount: 0);
     private volatile bool _stopped;
 
-    /// <param name="id">The dispatcher's id, by which the thread is named.</param>
+    /// <param name="id">The dispatcher's id, which becomes the thread's name.</param>
     public OwnThreadExecutor(string id)
         : base(id)
     {
@@ -35,26 +35,27 @@ internal sealed class OwnThreadExecutor : ExecutorService
     /// <inheritdoc/>
     public override void Execute(IRunnable run)
     {
-        _waiting.Enqueue(run);
-        _bell.Ring();
+        _queue.Enqueue(run);
+        _signal.Set();
     }
 
-    /// <summary>The thread ends when it has done what was given to it.</summary>
+    /// <summary>Ends the thread after it has run the work that is already queued.</summary>
     public override void Shutdown()
     {
         _stopped = true;
-        _bell.Ring();
+        _signal.Set();
     }
 
     private void Work()
     {
         while (true)
         {
-            // Asked first: what was given before the stop is done.
+            // The signal is reset and the flag is read before the queue is drained, so that no work is missed.
+            _signal.Reset();
             var stopped = _stopped;
-            while (_waiting.TryDequeue(out var run)) run.Run();
+            while (_queue.TryDequeue(out var run)) run.Run();
             if (stopped) return;
-            _bell.Wait();
+            _signal.Wait();
         }
     }
 }
