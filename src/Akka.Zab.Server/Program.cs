@@ -1,10 +1,9 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using Akka.Zab.Server;
-using Akka.Zab.Server.Commands;
-using Akka.Zab.Server.Commands.Locks;
-using Akka.Zab.Server.Commands.Znodes;
-using Akka.Zab.Server.Logs;
+using Akka.Zab.Server.Cli;
+using Akka.Zab.Server.Cli.Locks;
+using Akka.Zab.Server.Host.Logs;
 using Spectre.Console;
 
 args = RawArguments.Recover(args);
@@ -20,32 +19,7 @@ if (Console.IsOutputRedirected)
     AnsiConsole.Profile.Capabilities.ColorSystem = ColorSystem.NoColors;
 }
 
-var root = new RootCommand("Akka.Zab: a coordination service that speaks ZooKeeper's protocol.")
-{
-    ServerCommand.Create(),
-    CheckCommand.Create(),
-    ConfigCommand.Create(),
-    ServiceCommand.Create(),
-    DevCommand.Create(),
-    StatusCommand.Create(),
-    MembersCommand.Create(),
-    LeadCommand.Create(),
-    ReadCommands.Get(),
-    ReadCommands.List(),
-    ReadCommands.Stat(),
-    ReadCommands.Watch(),
-    WriteCommands.Create(),
-    WriteCommands.Set(),
-    WriteCommands.Delete(),
-    LockCommand.Create(),
-    StoredDataCommands.Begin(),
-    StoredDataCommands.Rejoin(),
-    StoredDataCommands.Restore(),
-};
-
-root.Options.OfType<VersionOption>().Single().Action = new VersionAction();
-
-var parsed = CommandLineParser.Parse(root, args);
+var parsed = CommandLineParser.Parse(ZabCommand.Create(), args);
 if (parsed.Errors.Count > 0 && parsed.Action is not HelpAction)
 {
     foreach (var error in UsageErrors.Of(parsed)) Console.Error.WriteLine($"zab: {error}");

@@ -4,7 +4,7 @@ public sealed class CollectorThreadTests
 {
     const long Heap = 250L << 20;
 
-    readonly CollectorThread _thread = new();
+    readonly BackgroundGcThread _thread = new();
 
     [Fact]
     public void It_is_kept_while_the_server_works()

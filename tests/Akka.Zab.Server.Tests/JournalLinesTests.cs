@@ -1,4 +1,4 @@
-using Akka.Zab.Server.Logs;
+using Akka.Zab.Server.Host.Logs;
 
 namespace Akka.Zab.Server.Tests;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Akka.Event;
-using Akka.Zab.Server.Logs;
+using Akka.Zab.Server.Host.Logs;
 
 namespace Akka.Zab.Server.Tests;
 

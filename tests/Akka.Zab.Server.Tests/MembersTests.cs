@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Akka.Zab.Client;
-using Akka.Zab.Server.Commands;
 
 namespace Akka.Zab.Server.Tests;
 

@@ -20,6 +20,12 @@ public sealed class ServerConfigTests
         Assert.Equal(milliseconds, complete.GetTimeSpan("akka.scheduler.tick-duration").TotalMilliseconds);
     }
 
+    [Theory]
+    [InlineData("Akka.Zab.Server.Logs.JsonLogger, zab")]
+    [InlineData("Akka.Zab.Server.Logs.JsonStartLogger, zab")]
+    [InlineData("Akka.Zab.Server.Seats.ServerClusterActorRefProvider, zab")]
+    public void Released_type_strings_resolve(string name) => Assert.NotNull(Type.GetType(name));
+
     /// <summary>Other servers speak to it as soon as its port is open, which is before it is a member.</summary>
     [Fact]
     public async Task What_servers_say_to_each_other_is_understood_from_the_beginning()

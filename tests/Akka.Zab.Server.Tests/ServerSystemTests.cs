@@ -3,8 +3,7 @@ using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Journal;
-using Akka.Zab.Server.Seats;
-using Akka.Zab.Server.Settings;
+using Akka.Zab.Server.Host.ClusterMembership;
 
 namespace Akka.Zab.Server.Tests;
 
@@ -36,7 +35,7 @@ public sealed class ServerSystemTests : IDisposable
         for (var attempt = 1; attempt <= 2; attempt++)
         {
             var failure = await Assert.ThrowsAsync<ConfigurationException>(
-                () => ServerSystem.StartAsync(plan, ClusterPlan.Of(plan), new Acquaintances()));
+                () => ServerSystem.StartAsync(plan, ClusterPlan.Of(plan), new KnownNodes()));
             Assert.True(DatabaseLoss.Passes(failure));
         }
     }

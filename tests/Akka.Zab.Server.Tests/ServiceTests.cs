@@ -4,7 +4,6 @@ using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Akka.Zab.Extensions.Tests;
-using Akka.Zab.Server.Service;
 
 namespace Akka.Zab.Server.Tests;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
-using Akka.Zab.Server.Settings;
+using Akka.Zab.Server.Configuration;
 
-namespace Akka.Zab.Server.Commands;
+namespace Akka.Zab.Server.Cli;
 
 /// <summary><c>zab check</c>: what a server would be with a file, without starting it.</summary>
 internal static class CheckCommand
@@ -30,7 +30,7 @@ internal static class CheckCommand
         }
         var differences = Differences.Of(check.Given.Settings).ToArray();
         if (differences.Length > 0) Console.WriteLine($"{(check.Plan is null ? "" : "\n")}changed from the defaults:");
-        foreach (var (name, value, place) in differences) Console.WriteLine($"  {name} = {value}   ({place.Short})");
+        foreach (var (name, value, location) in differences) Console.WriteLine($"  {name} = {value}   ({location.Short})");
         foreach (var warning in check.Warnings) Console.WriteLine($"warning: {warning}");
         foreach (var problem in check.Problems) Console.Error.WriteLine($"zab: {problem}");
         return check.Problems.Count == 0 ? ExitCode.Ok : ExitCode.Refused;

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 
-namespace Akka.Zab.Server.Commands;
+namespace Akka.Zab.Server.Cli;
 
 /// <summary>Parses the command line, without the parser's conventions that would take a path or a value for something else.</summary>
 internal static class CommandLineParser

@@ -1,8 +1,9 @@
 using System.CommandLine;
-using Akka.Zab.Server.Hocon;
-using Akka.Zab.Server.Settings;
+using Akka.Zab.Server.Configuration;
+using Akka.Zab.Server.Configuration.Hocon;
+using Akka.Zab.Server.Configuration.ZooCfg;
 
-namespace Akka.Zab.Server.Commands;
+namespace Akka.Zab.Server.Cli;
 
 /// <summary><c>zab config</c>: the settings for a server that takes the place of a ZooKeeper.</summary>
 internal static class ConfigCommand

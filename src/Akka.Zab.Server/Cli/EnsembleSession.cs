@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Text;
 using Akka.Zab.Client;
 
-namespace Akka.Zab.Server.Commands;
+namespace Akka.Zab.Server.Cli;
 
 /// <summary>What the commands that ask the ensemble for something have in common: where it is, and who asks.</summary>
 internal sealed class EnsembleSession
@@ -41,10 +41,10 @@ internal sealed class EnsembleSession
     /// <param name="parsed">What was typed.</param>
     /// <param name="ask">What is to be done.</param>
     /// <param name="stop">Ends it early.</param>
-    /// <param name="patience">How long it may take once there is a session; by default 15 seconds.</param>
+    /// <param name="timeout">How long it may take once there is a session; by default 15 seconds.</param>
     /// <param name="options">The client's timeouts, if they are not the defaults.</param>
     public async Task<int> RunAsync(
-        ParseResult parsed, Func<ZabClient, Task> ask, CancellationToken stop, TimeSpan? patience = null,
+        ParseResult parsed, Func<ZabClient, Task> ask, CancellationToken stop, TimeSpan? timeout = null,
         ZabClientOptions? options = null)
     {
         var servers = parsed.GetRequiredValue(_servers);
@@ -53,7 +53,7 @@ internal sealed class EnsembleSession
         {
             await using var client = await ZabClient.ConnectAsync(servers, options, stop);
             if (parsed.GetValue(_auth) is { } auth) await client.AddAuthAsync("digest", Encoding.UTF8.GetBytes(auth), stop);
-            await ask(client).WaitAsync(patience ?? DefaultTimeout, stop);
+            await ask(client).WaitAsync(timeout ?? DefaultTimeout, stop);
             return ExitCode.Ok;
         }
         catch (ZabException e) when (e.Error == ZabError.NoAuth)

@@ -3,7 +3,7 @@ using Akka.Zab.Hosting;
 using Akka.Zab.Protocol;
 using Akka.Zab.Tree;
 
-namespace Akka.Zab.Server.Commands;
+namespace Akka.Zab.Server.Cli;
 
 /// <summary>The options of <c>zab restore</c> and <c>zab begin</c> that say how far to skip ahead of the lost history.</summary>
 internal sealed class JumpOptions

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Akka.Zab.Client;
 
-namespace Akka.Zab.Server.Commands;
+namespace Akka.Zab.Server.Cli;
 
 /// <summary><c>zab lead</c>: hands the lead over to a named server.</summary>
 internal static class LeadCommand

@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Text;
 using Akka.Zab.Client;
 
-namespace Akka.Zab.Server.Commands;
+namespace Akka.Zab.Server.Cli;
 
 /// <summary><c>zab members</c>: who the ensemble is, and how to change it while it runs.</summary>
 internal static class MembersCommand

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text;
 
-namespace Akka.Zab.Server;
+namespace Akka.Zab.Server.Cli;
 
 /// <summary>
 /// Keeps command-line arguments that are not UTF-8 intact. .NET replaces their invalid bytes with U+FFFD; here each such byte

@@ -1,6 +1,8 @@
 using System.CommandLine;
+using Akka.Zab.Server.Configuration;
+using Akka.Zab.Server.Host;
 
-namespace Akka.Zab.Server.Commands;
+namespace Akka.Zab.Server.Cli;
 
 /// <summary><c>zab server</c>: one server of an ensemble.</summary>
 internal static class ServerCommand

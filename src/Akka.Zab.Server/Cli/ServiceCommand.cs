@@ -1,8 +1,7 @@
 using System.CommandLine;
-using Akka.Zab.Server.Service;
-using Akka.Zab.Server.Settings;
+using Akka.Zab.Server.Configuration;
 
-namespace Akka.Zab.Server.Commands;
+namespace Akka.Zab.Server.Cli;
 
 /// <summary><c>zab service</c>: the unit by which systemd runs a server.</summary>
 internal static class ServiceCommand
@@ -39,7 +38,7 @@ internal static class ServiceCommand
             throw new RefusedException($"--user must be the name of an account, not \"{user.ReplaceLineEndings("\\n")}\".");
         var plan = ServerPlan.Read(options);
         if (GivenFiles.Relative(plan.Given.Settings).FirstOrDefault() is { } name)
-            throw new RefusedException(plan.Given.WithPlace($"{name} must be an absolute path, because a service has no working folder."));
+            throw new RefusedException(plan.Given.WithLocation($"{name} must be an absolute path, because a service has no working folder."));
         string[] command =
         [
             .. ThisProgram.Command, "server", "--config", options.ConfigFile, "--data", Path.GetFullPath(plan.Settings.DataFolder),

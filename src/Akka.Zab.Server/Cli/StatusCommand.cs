@@ -4,12 +4,12 @@ using System.Text.Json;
 using Akka.Zab.Client.Transport;
 using Spectre.Console;
 
-namespace Akka.Zab.Server.Commands;
+namespace Akka.Zab.Server.Cli;
 
 /// <summary><c>zab status</c>: what the servers say of themselves.</summary>
 internal static class StatusCommand
 {
-    static readonly TimeSpan _patience = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(2);
 
     public static Command Create()
     {
@@ -31,7 +31,7 @@ internal static class StatusCommand
     static async Task<int> RunAsync(string servers, bool json, CancellationToken stop)
     {
         var addresses = Addresses(servers);
-        var reports = await Task.WhenAll(addresses.Select(address => ServerReport.AskAsync(address, _patience, stop)));
+        var reports = await Task.WhenAll(addresses.Select(address => ServerReport.AskAsync(address, _timeout, stop)));
 
         if (json) WriteJson(reports);
         else WriteTable(reports);

@@ -3,10 +3,10 @@ using Akka.Configuration;
 using Akka.Zab.History;
 using Akka.Zab.Hosting;
 using Akka.Zab.Protocol;
-using Akka.Zab.Server.Settings;
+using Akka.Zab.Server.Configuration;
 using Akka.Zab.Tree;
 
-namespace Akka.Zab.Server.Commands;
+namespace Akka.Zab.Server.Cli;
 
 /// <summary>
 /// <c>zab begin</c> and <c>zab rejoin</c>: what a person has to say of a server's data because no server can know it; and
@@ -165,7 +165,7 @@ internal static class StoredDataCommands
             }
             catch (ConfigurationException e)
             {
-                throw new RefusedException(plan.Given.WithPlace(Refusals.Sentence(e)));
+                throw new RefusedException(plan.Given.WithLocation(Refusals.Sentence(e)));
             }
             catch (OutOfMemoryException)
             {

@@ -1,4 +1,4 @@
-namespace Akka.Zab.Server;
+namespace Akka.Zab.Server.Cli;
 
 /// <summary>How to run this program again.</summary>
 internal static class ThisProgram

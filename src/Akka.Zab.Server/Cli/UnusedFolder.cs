@@ -1,7 +1,7 @@
 using Akka.Configuration;
 using Akka.Zab.Hosting;
 
-namespace Akka.Zab.Server.Commands;
+namespace Akka.Zab.Server.Cli;
 
 /// <summary>A data folder that was missing or empty before a command opened it, so that a refusal can leave it that way.</summary>
 /// <param name="Path">The folder.</param>

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Akka.Zab.Client;
 
-namespace Akka.Zab.Server.Commands;
+namespace Akka.Zab.Server.Cli;
 
 /// <summary>Says what is wrong with a command line, and what was probably meant.</summary>
 internal static class UsageErrors

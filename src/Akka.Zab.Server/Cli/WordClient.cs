@@ -1,17 +1,17 @@
 using System.Net.Sockets;
 using System.Text;
 
-namespace Akka.Zab.Server;
+namespace Akka.Zab.Server.Cli;
 
 /// <summary>Asks a server one of ZooKeeper's four-letter words.</summary>
 internal static class WordClient
 {
     /// <summary>The answer, or null if there was none in time.</summary>
     public static async Task<string?> AskAsync(
-        string host, int port, string word, TimeSpan patience, CancellationToken stop)
+        string host, int port, string word, TimeSpan timeout, CancellationToken stop)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(patience);
+        limit.CancelAfter(timeout);
         try
         {
             using var client = new TcpClient { NoDelay = true };

@@ -1,8 +1,8 @@
 using System.Globalization;
 using Akka.Zab.Client;
-using Akka.Zab.Server.Hocon;
+using Akka.Zab.Server.Configuration.Hocon;
 
-namespace Akka.Zab.Server.Settings;
+namespace Akka.Zab.Server.Configuration;
 
 /// <summary>What a value of Akka.NET's has to be.</summary>
 /// <param name="Expected">The same for people.</param>

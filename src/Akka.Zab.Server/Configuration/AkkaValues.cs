@@ -1,7 +1,7 @@
 using Akka.Zab.Client;
-using Akka.Zab.Server.Hocon;
+using Akka.Zab.Server.Configuration.Hocon;
 
-namespace Akka.Zab.Server.Settings;
+namespace Akka.Zab.Server.Configuration;
 
 /// <summary>
 /// Writes the values of Akka.NET's own settings as Akka.NET reads them: it takes a text where a list belongs for an empty
@@ -28,7 +28,7 @@ internal sealed class AkkaValues(IReadOnlySet<string> referred)
 
     SectionSetting FitSection(SectionSetting settings, IReadOnlyList<string> path)
     {
-        var fitted = SectionSetting.Empty(settings.Place);
+        var fitted = SectionSetting.Empty(settings.Location);
         foreach (var (name, item) in settings.Items)
         {
             List<string> here = [.. path, name];
@@ -36,7 +36,7 @@ internal sealed class AkkaValues(IReadOnlySet<string> referred)
                 ?? (path.Count == 0 && referred.Contains(name) ? null : MisplacedSettings.TooShallow(item, here));
             if (wrong is not null)
             {
-                _problems.Add($"{item.Place}: {wrong}");
+                _problems.Add($"{item.Location}: {wrong}");
                 continue;
             }
             // An empty text where that is the default says nothing; Akka.NET would take it for a value.
@@ -57,10 +57,10 @@ internal sealed class AkkaValues(IReadOnlySet<string> referred)
             // A slip in the settings of the port would open another, or leave encryption out.
             if (path is ["akka", "zab", ..] || (path is ["akka", "remote", "dot-netty", "tcp", ..] && unknown.EndsWith('?')))
                 return Wrong(item, unknown);
-            _warnings.Add($"{item.Place}: {unknown}");
+            _warnings.Add($"{item.Location}: {unknown}");
         }
         if (path[0] != "akka") return item;
-        foreach (var type in TypeNames.Missing(item, path)) _warnings.Add($"{type.Place}: {string.Join('.', path)}: there is no type {type.Text} on this machine.");
+        foreach (var type in TypeNames.Missing(item, path)) _warnings.Add($"{type.Location}: {string.Join('.', path)}: there is no type {type.Text} on this machine.");
         if (path is ["akka", "cluster", "seed-nodes"] && AkkaRules.WrongSeedNode(item) is { } wrong)
             return Wrong(wrong, path, $"must be a list of addresses such as \"akka.tcp://zab@server1:4051\", not {Shown(wrong.Text)}");
         return (item, known) switch
@@ -68,7 +68,7 @@ internal sealed class AkkaValues(IReadOnlySet<string> referred)
             (SectionSetting section, null or SectionSetting) => FitSection(section, path),
             (TextSetting text, ListSetting) => text.Text.Length > 0 && text.Text.AsSpan().IndexOfAny(", ;") < 0
                 || TypeNames.IsOne(text.Text)
-                ? new ListSetting(text.Place, [text])
+                ? new ListSetting(text.Location, [text])
                 : Wrong(text, path, "must be a list such as [one, two], or [] for none"),
             (TextSetting or ListSetting, SectionSetting { Items.Count: > 0 }) =>
                 Wrong(item, path, "is a section and cannot be set to a value"),
@@ -112,7 +112,7 @@ internal sealed class AkkaValues(IReadOnlySet<string> referred)
 
     TextSetting? Wrong(Setting item, string sentence)
     {
-        _problems.Add($"{item.Place}: {sentence}");
+        _problems.Add($"{item.Location}: {sentence}");
         return null;
     }
 

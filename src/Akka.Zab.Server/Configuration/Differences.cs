@@ -1,15 +1,15 @@
 using Akka.Zab.Client;
-using Akka.Zab.Server.Hocon;
+using Akka.Zab.Server.Configuration.Hocon;
 
-namespace Akka.Zab.Server.Settings;
+namespace Akka.Zab.Server.Configuration;
 
 /// <summary>Finds the settings that were given and differ from their defaults.</summary>
 internal static class Differences
 {
     /// <summary>Each with its name, its value as it may be shown, and where it was set.</summary>
-    public static IEnumerable<(string Name, string Value, Place Place)> Of(SectionSetting settings) => Of(settings, []);
+    public static IEnumerable<(string Name, string Value, Location Location)> Of(SectionSetting settings) => Of(settings, []);
 
-    static IEnumerable<(string Name, string Value, Place Place)> Of(SectionSetting settings, IReadOnlyList<string> path)
+    static IEnumerable<(string Name, string Value, Location Location)> Of(SectionSetting settings, IReadOnlyList<string> path)
     {
         foreach (var (name, item) in settings.Items)
         {
@@ -19,7 +19,7 @@ internal static class Differences
                 foreach (var difference in Of(section, here)) yield return difference;
             }
             else if (KnownSettings.Find(here) is not { } known || !IsSame(item, known))
-                yield return (string.Join('.', here), Secrets.Shown(name, item), item.Place);
+                yield return (string.Join('.', here), Secrets.Shown(name, item), item.Location);
         }
     }
 

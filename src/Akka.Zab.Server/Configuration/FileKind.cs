@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Akka.Zab.Server.Settings;
+namespace Akka.Zab.Server.Configuration;
 
 /// <summary>Tells what a file is that is no configuration of a server.</summary>
 internal static partial class FileKind

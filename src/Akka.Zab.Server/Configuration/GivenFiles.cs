@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
 using Akka.Configuration;
-using Akka.Zab.Server.Hocon;
+using Akka.Zab.Server.Configuration.Hocon;
 
-namespace Akka.Zab.Server.Settings;
+namespace Akka.Zab.Server.Configuration;
 
 /// <summary>The settings that name files and folders.</summary>
 internal static partial class GivenFiles
@@ -33,7 +33,7 @@ internal static partial class GivenFiles
     /// else of them, or a blank or a line end is in them.
     /// </summary>
     /// <exception cref="ConfigurationException">There is one.</exception>
-    public static void RefuseWhatNobodyMeans(SectionSetting settings)
+    public static void RefuseLikelyMistakes(SectionSetting settings)
     {
         foreach (var name in _all)
             if (Text(settings, name) is { Length: > 0 } path && Why(path) is { } why)

@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
 using Akka.Configuration;
-using Akka.Zab.Server.Hocon;
+using Akka.Zab.Server.Configuration.Hocon;
 
-namespace Akka.Zab.Server.Settings;
+namespace Akka.Zab.Server.Configuration;
 
 /// <summary>
 /// What a server was given: its file, and the options of the command line over it. Each setting knows where it was set.
@@ -37,7 +37,7 @@ internal sealed partial record GivenSettings(
     public Config ToConfig() => Settings.ToConfig();
 
     /// <summary>A sentence that names a setting, with the place where that is set.</summary>
-    public string WithPlace(string sentence) => PlaceOf(sentence) is { } place ? $"{place}: {sentence}" : sentence;
+    public string WithLocation(string sentence) => LocationOf(sentence) is { } location ? $"{location}: {sentence}" : sentence;
 
     /// <summary>The settings and sections that a sentence names, of those that were set.</summary>
     public IEnumerable<string> NamesIn(string sentence) => Names(sentence).Select(found => found.Name);
@@ -73,9 +73,9 @@ internal sealed partial record GivenSettings(
         }
     }
 
-    Place? PlaceOf(string sentence) => Names(sentence).Select(found => found.Place).FirstOrDefault();
+    Location? LocationOf(string sentence) => Names(sentence).Select(found => found.Location).FirstOrDefault();
 
-    IEnumerable<(string Name, Place Place)> Names(string sentence)
+    IEnumerable<(string Name, Location Location)> Names(string sentence)
     {
         foreach (Match match in Name().Matches(sentence))
         {
@@ -83,7 +83,7 @@ internal sealed partial record GivenSettings(
             if (Settings.Find(name.Split('.')) is not { } found) continue;
             var isEntry = int.TryParse(match.Groups["entry"].Value, out var entry);
             yield return (name, found is ListSetting list && isEntry && entry <= list.Elements.Count
-                ? list.Elements[entry - 1].Place : found.Place);
+                ? list.Elements[entry - 1].Location : found.Location);
         }
     }
 
@@ -93,22 +93,22 @@ internal sealed partial record GivenSettings(
         var equals = set.IndexOf('=');
         var (name, value) = (set[..equals].Trim(), set[(equals + 1)..].Trim());
         // The value may be a secret.
-        var place = new Place($"--set {name}", 0, 0);
+        var location = new Location($"--set {name}", 0, 0);
         return new MemberSyntax(
-            HoconParser.ParsePath(name, place),
+            HoconParser.ParsePath(name, location),
             value is ['[' or '{' or '"', ..]
-                ? HoconParser.ParseValue(value, place.Source)
-                : new ValueSyntax(place, [new TextPiece(place, value, IsQuoted: true)]),
-            IsAppended: false, place);
+                ? HoconParser.ParseValue(value, location.Source)
+                : new ValueSyntax(location, [new TextPiece(location, value, IsQuoted: true)]),
+            IsAppended: false, location);
     }
 
     static MemberSyntax DataFolder(string folder)
     {
-        var place = new Place("--data", 0, 0);
+        var location = new Location("--data", 0, 0);
         if (string.IsNullOrWhiteSpace(folder)) throw new RefusedException("--data needs the name of a folder.");
         return new MemberSyntax(
-            ["akka", "zab", "data-dir"], new ValueSyntax(place, [new TextPiece(place, Path.GetFullPath(folder), IsQuoted: true)]),
-            IsAppended: false, place);
+            ["akka", "zab", "data-dir"], new ValueSyntax(location, [new TextPiece(location, Path.GetFullPath(folder), IsQuoted: true)]),
+            IsAppended: false, location);
     }
 
     [GeneratedRegex(@"(?:[Ee]ntry (?<entry>\d+) of )?(?<path>akka(?:\.[\w-]+)+)")]

@@ -4,9 +4,9 @@ using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Akka.Remote;
 using Akka.Zab.Client;
-using Akka.Zab.Server.Hocon;
+using Akka.Zab.Server.Configuration.Hocon;
 
-namespace Akka.Zab.Server.Settings;
+namespace Akka.Zab.Server.Configuration;
 
 /// <summary>The defaults of everything that a file may set: those of Akka.Zab and those of Akka.NET.</summary>
 internal static class KnownSettings
@@ -20,7 +20,7 @@ internal static class KnownSettings
         }
         """;
 
-    static readonly Place _default = new("the defaults", 0, 0);
+    static readonly Location _default = new("the defaults", 0, 0);
 
     static readonly Lazy<SectionSetting> _all = new(ReadAll);
 

@@ -1,6 +1,6 @@
-using Akka.Zab.Server.Hocon;
+using Akka.Zab.Server.Configuration.Hocon;
 
-namespace Akka.Zab.Server.Settings;
+namespace Akka.Zab.Server.Configuration;
 
 /// <summary>Tells of settings that a "}" too many or too few has moved into another section.</summary>
 internal static class MisplacedSettings

@@ -1,7 +1,7 @@
 using System.Data.Common;
-using Akka.Zab.Server.Hocon;
+using Akka.Zab.Server.Configuration.Hocon;
 
-namespace Akka.Zab.Server.Settings;
+namespace Akka.Zab.Server.Configuration;
 
 /// <summary>What may be shown of a setting.</summary>
 internal static class Secrets

@@ -1,7 +1,7 @@
 using Akka.Configuration;
-using Akka.Zab.Server.Hocon;
+using Akka.Zab.Server.Configuration.Hocon;
 
-namespace Akka.Zab.Server.Settings;
+namespace Akka.Zab.Server.Configuration;
 
 /// <summary>Everything that is wrong with what a server is given, and what may be missing on this machine only.</summary>
 /// <param name="Given">What it was given.</param>
@@ -36,7 +36,7 @@ internal sealed record ServerCheck(
                 var name = rest.NamesIn(sentence).FirstOrDefault();
                 // What only follows from something that was left out is none of its own.
                 if (!leftOut.Any(left => given.NamesIn(sentence).Any(named => $"{left}.".StartsWith($"{named}.", StringComparison.Ordinal))))
-                    (name is not null && GivenFiles.IsMissing(given.Settings, name) ? warnings : problems).Add(given.WithPlace(sentence));
+                    (name is not null && GivenFiles.IsMissing(given.Settings, name) ? warnings : problems).Add(given.WithLocation(sentence));
                 if (name is null) break;
                 leftOut.Add(name);
                 rest = rest with { Settings = Without(rest.Settings, name.Split('.')) };
@@ -44,12 +44,12 @@ internal sealed record ServerCheck(
         }
         if (plan is not null)
         {
-            warnings.AddRange(plan.Doubts);
+            warnings.AddRange(plan.Warnings);
             if (problems.Count == 0 && given.Settings.Find("akka", "zab", "data-dir") is not null && !Directory.Exists(plan.Settings.DataFolder))
-                warnings.Add(given.WithPlace(
+                warnings.Add(given.WithLocation(
                     $"akka.zab.data-dir: the folder {plan.Settings.DataFolder} does not exist on this machine yet; the server creates it."));
             warnings.AddRange(GivenFiles.Unread.Where(file => GivenFiles.IsMissing(given.Settings, file)).Select(file =>
-                given.WithPlace($"{file}: this file does not exist on this machine.")));
+                given.WithLocation($"{file}: this file does not exist on this machine.")));
         }
         return new ServerCheck(given, problems.Count == 0 ? plan : null, problems, warnings);
     }

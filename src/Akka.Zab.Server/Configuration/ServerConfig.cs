@@ -2,76 +2,13 @@ using Akka.Configuration;
 using Akka.Zab.Client;
 using Akka.Zab.Server.Logs;
 
-namespace Akka.Zab.Server;
+namespace Akka.Zab.Server.Configuration;
 
 /// <summary>What a server needs besides the settings that it is given.</summary>
 internal static class ServerConfig
 {
-    /// <summary>What every server has unless its file says otherwise.</summary>
-    const string Defaults = """
-        akka {
-          loglevel = INFO
-          stdout-loglevel = WARNING
-          log-dead-letters = off
-          log-dead-letters-during-shutdown = off
-          # It sleeps until something is due.
-          scheduler.implementation = "Akka.Zab.Client.Dispatch.DueScheduler, Akka.Zab.Client"
-
-          actor {
-            provider = cluster
-
-            # A message passes the cluster's actors on one thread. The default dispatcher stays as it is: it has the logger
-            # and the actors of snapshots, and whatever shared a thread with those would wait for them.
-            internal-dispatcher.executor = "Akka.Zab.Client.Dispatch.HandOverExecutorConfigurator, Akka.Zab.Client"
-
-            # Akka.NET's own would make any .NET type that a stranger names, and stop any actor for him.
-            serializers {
-              json = "Akka.Zab.Client.Remoting.NoJsonSerializer, Akka.Zab.Client"
-              proto = "Akka.Zab.Client.Remoting.NoProtobufSerializer, Akka.Zab.Client"
-              daemon-create = "Akka.Zab.Client.Remoting.NoDeploymentSerializer, Akka.Zab.Client"
-              akka-misc = "Akka.Zab.Client.Remoting.IdentifySerializer, Akka.Zab.Client"
-              akka-system-msg = "Akka.Zab.Client.Remoting.WatchSerializer, Akka.Zab.Client"
-            }
-          }
-          cluster.roles = [znode]
-          remote {
-            # Nobody from outside stops an actor, starts one, or finds one by a pattern; these may be asked for by path.
-            untrusted-mode = on
-            trusted-selection-paths = [
-              "/user/zab/clients"
-              "/user/zab/standing"
-              "/user/zab-figures"
-              "/system/cluster/core/daemon"
-              "/system/cluster/heartbeatReceiver"
-              "/system/remote-watcher"
-            ]
-
-            # Four actors look twice in this time, whether there is anything to acknowledge or not: with all else, once a second.
-            system-message-ack-piggyback-timeout = 2s
-
-            # A server that was away is heard again as soon as it is back.
-            retry-gate-closed-for = 200ms
-
-            # A message passes remoting's actors on the thread that received it, or that sends it.
-            default-remote-dispatcher {
-              type = Dispatcher
-              executor = "Akka.Zab.Client.Dispatch.HandOverExecutorConfigurator, Akka.Zab.Client"
-            }
-
-            # A batch or a chunk of a snapshot travels as one frame.
-            dot-netty.tcp {
-              # Akka.NET's own is "Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote".
-              transport-class = "Akka.Zab.Client.Remoting.SocketTransport, Akka.Zab.Client"
-              maximum-frame-size = 4MiB
-              send-buffer-size = 4MiB
-              receive-buffer-size = 4MiB
-
-              # Akka.NET would share a port that another process has, on Linux, and each would get half of the messages.
-              tcp-reuse-addr = off
-            }
-          }
-        }
-        """;
+    /// <summary>The embedded <c>defaults.conf</c>.</summary>
+    const string Defaults = "Akka.Zab.Server.defaults.conf";
 
     /// <summary>
     /// What every server has, whatever its file says: the program sees to signals and to the end of the process, and its
@@ -101,14 +38,14 @@ internal static class ServerConfig
         var complete = ConfigurationFactory.ParseString(Fixed)
             .WithFallback(config)
             .WithFallback(settings.Log.IsJson ? ConfigurationFactory.ParseString(JsonLogger.Settings) : ConfigurationFactory.Empty)
-            .WithFallback(ConfigurationFactory.ParseString(Defaults))
+            .WithFallback(ConfigurationFactory.FromResource(Defaults, typeof(ServerConfig).Assembly))
             .WithFallback(ConfigurationFactory.FromResource(
                 "Akka.Zab.Client.reference.conf", typeof(ZabMessageSerializer).Assembly))
             .WithFallback(ZabSettings.Messages);
-        complete = complete.WithFallback(Clock(settings));
+        complete = complete.WithFallback(SchedulerTick(settings));
         if (settings.Self.Address is null && !_remoting.Any(config.HasPath))
             return ConfigurationFactory.ParseString("akka.actor.provider = local").WithFallback(complete);
-        complete = Guard(config).WithFallback(complete).WithFallback(Patience(settings));
+        complete = Guard(config).WithFallback(complete).WithFallback(FailureDetectors(settings));
         if (settings.Self.Address is not { } self) return complete;
         // A server that is to join an ensemble joins its cluster, too; itself it would found one.
         var nodes = settings.Join.Count > 0 ? settings.Join : [.. settings.Members.Select(member => member.Address!)];
@@ -147,14 +84,14 @@ internal static class ServerConfig
     /// How late the scheduler may be, so that an idle server does several things at once. All that the ensemble measures is a
     /// part of <c>tick-time</c>.
     /// </summary>
-    static Config Clock(ZabSettings settings) => ConfigurationFactory.ParseString(
+    static Config SchedulerTick(ZabSettings settings) => ConfigurationFactory.ParseString(
         $"akka.scheduler.tick-duration = {Math.Clamp(settings.TickMs / 20, 10, 100)}ms");
 
     /// <summary>
     /// Neither the cluster nor remoting gives a silent server up before the ensemble does. The cluster's own heartbeats are
     /// a good part of what an idle server does, so they come no more often than that needs.
     /// </summary>
-    static Config Patience(ZabSettings settings)
+    static Config FailureDetectors(ZabSettings settings)
     {
         var silence = (long)settings.TickMs * settings.Peer.SyncLimit;
         return ConfigurationFactory.ParseString($"""

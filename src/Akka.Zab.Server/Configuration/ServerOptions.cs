@@ -1,4 +1,4 @@
-namespace Akka.Zab.Server;
+namespace Akka.Zab.Server.Configuration;
 
 /// <summary>What <c>zab server</c> was asked for.</summary>
 /// <param name="ConfigFile">The HOCON file.</param>

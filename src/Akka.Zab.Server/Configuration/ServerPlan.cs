@@ -2,11 +2,11 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Client;
 using Akka.Zab.Hosting;
-using Akka.Zab.Server.Hocon;
+using Akka.Zab.Server.Configuration.Hocon;
 using Akka.Zab.ZooKeeper.Connections;
 using Akka.Zab.ZooKeeper.Words;
 
-namespace Akka.Zab.Server.Settings;
+namespace Akka.Zab.Server.Configuration;
 
 /// <summary>What a server is to be, as it follows from what it was given. Nothing is started or written yet.</summary>
 /// <param name="Given">What it was given.</param>
@@ -59,7 +59,7 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
         }
         catch (ConfigurationException e)
         {
-            throw new RefusedException(given.WithPlace(Refusals.Sentence(e)));
+            throw new RefusedException(given.WithLocation(Refusals.Sentence(e)));
         }
     }
 
@@ -72,7 +72,7 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
         RefuseUnknownWords(settings.FourLetterWords);
         RefuseUnknownDatabase(settings.Journal);
         RefuseUnknownDatabase(settings.Snapshots);
-        GivenFiles.RefuseWhatNobodyMeans(given.Settings);
+        GivenFiles.RefuseLikelyMistakes(given.Settings);
         RefuseZooKeepersData(settings.DataFolder);
         var plan = new ServerPlan(given, settings, ServerConfig.Complete(config, settings));
         MemberSystem.Check(plan.Address, plan.Config, settings);
@@ -81,20 +81,20 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
     }
 
     /// <summary>What is probably not meant.</summary>
-    public IEnumerable<string> Doubts => Strangers.Concat(Idle);
+    public IEnumerable<string> Warnings => MismatchedMembers.Concat(UnusedTlsSettings);
 
     /// <summary>Other servers that are not reached like this one.</summary>
-    IEnumerable<string> Strangers =>
+    IEnumerable<string> MismatchedMembers =>
         from member in Settings.Members.Index()
         let own = Settings.Self.Address
         let other = member.Item.Address
         where own is not null && other is not null && (own.Protocol != other.Protocol || own.System != other.System)
-        select Given.WithPlace(
+        select Given.WithLocation(
             $"Entry {member.Index + 1} of {ZabSettings.Path}.members has the address {other}, but this server has {own}: "
             + $"did you mean {own.Protocol}://{own.System}@{other.Host}:{other.Port}?");
 
     /// <summary>Settings for TLS where nothing is encrypted.</summary>
-    IEnumerable<string> Idle =>
+    IEnumerable<string> UnusedTlsSettings =>
         from port in ((string Settings, string Switch, bool IsOn)[])
         [
             ($"{Tcp}.ssl", $"{Tcp}.enable-ssl", IsEncrypted || Settings.TlsPort is not null || !HasRemoting),
@@ -103,7 +103,7 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
         where !port.IsOn
         let set = Differences.Of(Given.Settings).FirstOrDefault(setting => setting.Name.StartsWith($"{port.Settings}.", StringComparison.Ordinal))
         where set.Name is not null
-        select $"{set.Place}: {set.Name} has no effect, because {port.Switch} is off.";
+        select $"{set.Location}: {set.Name} has no effect, because {port.Switch} is off.";
 
     void RefuseMissingCertificate()
     {

@@ -1,6 +1,6 @@
 using Akka.Actor;
 
-namespace Akka.Zab.Server.Settings;
+namespace Akka.Zab.Server.Configuration;
 
 /// <summary>Where a server that runs is reached, with the ports that it took.</summary>
 /// <param name="Akka">Its actor system.</param>

@@ -1,7 +1,8 @@
 using Akka.Zab.Client;
-using Akka.Zab.Server.Hocon;
+using Akka.Zab.Server.Configuration.Hocon;
+using Akka.Zab.Server.Configuration.ZooCfg;
 
-namespace Akka.Zab.Server.Settings;
+namespace Akka.Zab.Server.Configuration;
 
 /// <summary>The file that a server is given: HOCON, or the zoo.cfg of a ZooKeeper.</summary>
 /// <param name="Name">The file.</param>
@@ -36,7 +37,7 @@ internal sealed record SettingsFile(string Name, IReadOnlyList<MemberSyntax> Mem
                 ? ZooKeeperFile.Read(text, file)
                 : new SettingsFile(file, HoconFile.Parse(text, file), []) { Text = text };
         }
-        catch (HoconException e) when (e.Place.Source == file && FileKind.Of(text, file) is { } kind)
+        catch (HoconException e) when (e.Location.Source == file && FileKind.Of(text, file) is { } kind)
         {
             throw new RefusedException($"{file} seems to be {kind}, and is not valid HOCON: {e.Message}");
         }
@@ -50,15 +51,15 @@ internal sealed record SettingsFile(string Name, IReadOnlyList<MemberSyntax> Mem
         var sections = Sections(Members, []).ToArray();
         if (IsForClients) return $"{Name} has settings for clients only (akka.zab.client); a server needs others of akka.zab.";
         if (Members.Count == 0) return $"The file {Name} has no settings; {needed}";
-        foreach (var (path, place) in sections)
+        foreach (var (path, location) in sections)
         {
-            if (IsMisspelt(path)) return $"{place}: {string.Join('.', path)} is not a setting; did you mean akka.zab?";
+            if (IsMisspelt(path)) return $"{location}: {string.Join('.', path)} is not a setting; did you mean akka.zab?";
             if (path is [.. var outer, "zab"])
-                return $"{place}: this is the section {string.Join('.', path)}, but {needed} "
+                return $"{location}: this is the section {string.Join('.', path)}, but {needed} "
                     + (outer.Length == 0 ? "Write akka.zab." : $"Is a \"}}\" missing before it, after {string.Join('.', outer)}?");
         }
-        foreach (var (path, place) in sections)
-            if (UnknownKeys.DotsWithin(path) is { } dots) return $"{place}: {dots}";
+        foreach (var (path, location) in sections)
+            if (UnknownKeys.DotsWithin(path) is { } dots) return $"{location}: {dots}";
         if (FileKind.Of(Text, Name) is { } kind) return $"{Name} seems to be {kind}; {needed}";
         var known = string.Join(", ", sections.Where(section => section.Path.Length == 1).Select(section => section.Path[0]).Distinct().Take(5));
         return $"{Name} has settings of {known}, but none of akka.zab; {needed}";
@@ -69,12 +70,12 @@ internal sealed record SettingsFile(string Name, IReadOnlyList<MemberSyntax> Mem
         (path.Length == 2 || (path.Length == 1 && path[0].Length > 4)) && Suggestion.For(string.Join('.', path), ["akka.zab"]) is not null;
 
     /// <summary>The path of everything down to the second level, and of every section named zab.</summary>
-    static IEnumerable<(string[] Path, Place Place)> Sections(IReadOnlyList<MemberSyntax> members, string[] within)
+    static IEnumerable<(string[] Path, Location Location)> Sections(IReadOnlyList<MemberSyntax> members, string[] within)
     {
         foreach (var member in members)
         {
             string[] path = [.. within, .. member.Path];
-            for (var length = within.Length + 1; length <= path.Length; length++) yield return (path[..length], member.Place);
+            for (var length = within.Length + 1; length <= path.Length; length++) yield return (path[..length], member.Location);
             foreach (var piece in member.Value.Pieces.OfType<SectionPiece>())
                 foreach (var section in Sections(piece.Members, path)) yield return section;
         }

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Akka.Zab.Server;
+namespace Akka.Zab.Server.Configuration;
 
 /// <summary>
 /// Reads text as people save it: UTF-8 with or without a byte-order mark, UTF-16 and UTF-32 as Windows writes them. What

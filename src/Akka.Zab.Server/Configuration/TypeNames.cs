@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using Akka.Zab.Server.Hocon;
+using Akka.Zab.Server.Configuration.Hocon;
 
-namespace Akka.Zab.Server.Settings;
+namespace Akka.Zab.Server.Configuration;
 
 /// <summary>Settings that name types of .NET, such as extensions and serializers.</summary>
 internal static partial class TypeNames

@@ -1,7 +1,7 @@
 using Akka.Zab.Client;
-using Akka.Zab.Server.Hocon;
+using Akka.Zab.Server.Configuration.Hocon;
 
-namespace Akka.Zab.Server.Settings;
+namespace Akka.Zab.Server.Configuration;
 
 /// <summary>Tells which setting was probably meant by one that nobody reads.</summary>
 internal static class UnknownKeys

@@ -4,7 +4,7 @@ using Akka.Zab.Admin;
 using Akka.Zab.Admin.Metrics;
 using Akka.Zab.Pages.Site;
 
-namespace Akka.Zab.Server;
+namespace Akka.Zab.Server.Host;
 
 /// <summary>
 /// The HTTP port of a server that has one. Nothing else of the program names what is behind it, so a server without one

@@ -3,7 +3,7 @@ using OpenTelemetry;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
 
-namespace Akka.Zab.Server;
+namespace Akka.Zab.Server.Host;
 
 /// <summary>
 /// Sends a server's metrics to an OpenTelemetry collector, if one is named. Otherwise nothing of OpenTelemetry is loaded.
@@ -25,7 +25,7 @@ internal static class MetricsExport
     [MethodImpl(MethodImplOptions.NoInlining)]
     static Exporter Export(int server) => new(Sdk.CreateMeterProviderBuilder()
         .ConfigureResource(resource => resource
-            .AddService("zab", serviceVersion: Version.Own, serviceInstanceId: $"{server}").AddEnvironmentVariableDetector())
+            .AddService("zab", serviceVersion: ProgramVersion.Own, serviceInstanceId: $"{server}").AddEnvironmentVariableDetector())
         .AddMeter(ZabMetrics.MeterName, "System.Runtime")
         .AddOtlpExporter()
         .Build());
@@ -33,11 +33,11 @@ internal static class MetricsExport
     sealed class Exporter(MeterProvider provider) : IDisposable
     {
         /// <summary>A collector that does not answer keeps no server from ending.</summary>
-        const int PatienceMs = 1000;
+        const int TimeoutMs = 1000;
 
         public void Dispose()
         {
-            provider.Shutdown(PatienceMs);
+            provider.Shutdown(TimeoutMs);
             provider.Dispose();
         }
     }

@@ -2,15 +2,13 @@ using System.Diagnostics;
 using Akka.Configuration;
 using Akka.Zab.Hosting;
 using Akka.Zab.Journal;
-using Akka.Zab.Server.Ensemble;
-using Akka.Zab.Server.Logs;
-using Akka.Zab.Server.Seats;
-using Akka.Zab.Server.Service;
-using Akka.Zab.Server.Settings;
+using Akka.Zab.Server.Configuration;
+using Akka.Zab.Server.Host.ClusterMembership;
+using Akka.Zab.Server.Host.Logs;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
-namespace Akka.Zab.Server;
+namespace Akka.Zab.Server.Host;
 
 /// <summary>
 /// One server in this process, until it is asked to stop or fails: its actor systems, one after the other, and its orderly
@@ -18,10 +16,10 @@ namespace Akka.Zab.Server;
 /// </summary>
 internal static class ServerHost
 {
-    static readonly TimeSpan _stopPatience = TimeSpan.FromSeconds(4);
+    static readonly TimeSpan _stopTimeout = TimeSpan.FromSeconds(4);
 
     // An actor system that did not last this long is followed by the next only after a pause.
-    static readonly TimeSpan _lastedWell = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan _stableUptime = TimeSpan.FromSeconds(10);
     static readonly TimeSpan _pause = TimeSpan.FromSeconds(5);
 
     /// <summary>Runs a server in a .NET host, which ends with it.</summary>
@@ -39,14 +37,14 @@ internal static class ServerHost
         ServerLog.Open(plan.Settings.Log, options.Log, plan.Settings.DataFolder);
 
         // Nothing of the environment or the working folder has a say in this.
-        var builder = Host.CreateEmptyApplicationBuilder(null);
+        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddSingleton<IHostLifetime>(all => new SignalLifetime(signal, all.GetRequiredService<IHostApplicationLifetime>()));
         builder.Services.AddSingleton(all => new ServerService(
             stop => ServeAsync(plan, signal, hasLog: options.Log is not null || plan.Settings.Log.File.Length > 0, stop),
             all.GetRequiredService<IHostApplicationLifetime>()));
         builder.Services.AddHostedService(static all => all.GetRequiredService<ServerService>());
         // The signal ends the process before that.
-        builder.Services.Configure<HostOptions>(static host => host.ShutdownTimeout = 2 * StopSignal.Patience);
+        builder.Services.Configure<HostOptions>(static host => host.ShutdownTimeout = 2 * StopSignal.ShutdownTimeout);
         using var host = builder.Build();
         var server = host.Services.GetRequiredService<ServerService>();
         await host.RunAsync().ConfigureAwait(false);
@@ -57,12 +55,12 @@ internal static class ServerHost
     {
         try
         {
-            Console.WriteLine($"zab {Version.Own}, {ServerSummary.Name(plan.Settings)}, on {Version.Engine}");
+            Console.WriteLine($"zab {ProgramVersion.Own}, {ServerSummary.Name(plan.Settings)}, on {ProgramVersion.Engine}");
             SocketThreads.Choose(plan.Settings);
             using var export = MetricsExport.Start(plan.Settings);
             var cluster = ClusterPlan.Of(plan);
-            var acquaintances = new Acquaintances();
-            var server = await StartAsync(plan, cluster, acquaintances, isFirst: true, stop).ConfigureAwait(false);
+            var knownNodes = new KnownNodes();
+            var server = await StartAsync(plan, cluster, knownNodes, isFirst: true, stop).ConfigureAwait(false);
             Introduce(plan, server.Addresses);
 
             var asked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -79,8 +77,8 @@ internal static class ServerHost
                 Console.WriteLine("This server restarts with a new actor system.");
                 cluster = cluster with { Config = server.Ports.WithFallback(cluster.Config) };
                 await server.StopAsync().ConfigureAwait(false);
-                if (Stopwatch.GetElapsedTime(began) < _lastedWell) await Task.Delay(_pause, stop).ConfigureAwait(false);
-                server = await StartAsync(plan, cluster, acquaintances, isFirst: false, stop).ConfigureAwait(false);
+                if (Stopwatch.GetElapsedTime(began) < _stableUptime) await Task.Delay(_pause, stop).ConfigureAwait(false);
+                server = await StartAsync(plan, cluster, knownNodes, isFirst: false, stop).ConfigureAwait(false);
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -90,7 +88,7 @@ internal static class ServerHost
         catch (Exception e)
         {
             if (hasLog) Console.WriteLine(e);
-            throw new RefusedException(plan.Given.WithPlace(Refusals.Sentence(e)));
+            throw new RefusedException(plan.Given.WithLocation(Refusals.Sentence(e)));
         }
     }
 
@@ -99,7 +97,7 @@ internal static class ServerHost
     /// too: what is missing now, such as the network, was there before.
     /// </summary>
     static async Task<ServerSystem> StartAsync(
-        ServerPlan plan, ClusterPlan cluster, Acquaintances acquaintances, bool isFirst, CancellationToken stop)
+        ServerPlan plan, ClusterPlan cluster, KnownNodes knownNodes, bool isFirst, CancellationToken stop)
     {
         while (true)
         {
@@ -108,7 +106,7 @@ internal static class ServerHost
             var tree = stores is null ? null : MemberSystem.ReadTree(plan.Settings, cluster.Config.WithFallback(stores));
             try
             {
-                var server = await ServerSystem.StartAsync(plan, cluster, acquaintances, tree).ConfigureAwait(false);
+                var server = await ServerSystem.StartAsync(plan, cluster, knownNodes, tree).ConfigureAwait(false);
                 _ = TellWhenServingAsync(server, stop);
                 return server;
             }
@@ -126,20 +124,20 @@ internal static class ServerHost
 
     static async Task TellWhenServingAsync(ServerSystem server, CancellationToken stop)
     {
-        ServiceManager.Own.Waits();
+        SystemdNotifier.Own.Waits();
         await server.WhenServingAsync(stop).ConfigureAwait(false);
-        ServiceManager.Own.Serves();
+        SystemdNotifier.Own.Serves();
     }
 
     static async Task<int> StopAsync(ServerSystem server, string reason)
     {
         // The other servers are not to wait for a reader of this one's output.
         var said = Task.Run(() => Console.WriteLine($"This server stops: {reason}."));
-        await said.WaitAsync(StopSignal.OutputPatience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        ServiceManager.Own.Stops();
+        await said.WaitAsync(StopSignal.OutputTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        SystemdNotifier.Own.Stops();
         try
         {
-            await server.StopAsync().WaitAsync(_stopPatience).ConfigureAwait(false);
+            await server.StopAsync().WaitAsync(_stopTimeout).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {
@@ -152,6 +150,6 @@ internal static class ServerHost
     static void Introduce(ServerPlan plan, ServerAddresses addresses)
     {
         foreach (var line in ServerSummary.Of(plan, addresses)) Console.WriteLine(line);
-        foreach (var note in plan.Given.Notes.Concat(plan.Doubts)) Console.WriteLine($"note: {note}");
+        foreach (var note in plan.Given.Notes.Concat(plan.Warnings)) Console.WriteLine($"note: {note}");
     }
 }

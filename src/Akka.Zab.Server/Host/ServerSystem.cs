@@ -6,11 +6,11 @@ using Akka.Configuration;
 using Akka.Zab.History;
 using Akka.Zab.Hosting;
 using Akka.Zab.Journal;
-using Akka.Zab.Server.Seats;
-using Akka.Zab.Server.Settings;
+using Akka.Zab.Server.Configuration;
+using Akka.Zab.Server.Host.ClusterMembership;
 using Akka.Zab.ZooKeeper;
 
-namespace Akka.Zab.Server;
+namespace Akka.Zab.Server.Host;
 
 /// <summary>
 /// One actor system of a server, with the member of the ensemble, the port for ZooKeeper clients and the place in the
@@ -20,37 +20,37 @@ internal sealed class ServerSystem
 {
     const string Tcp = "akka.remote.dot-netty.tcp";
 
-    static readonly TimeSpan _stopPatience = TimeSpan.FromSeconds(4);
+    static readonly TimeSpan _stopTimeout = TimeSpan.FromSeconds(4);
 
     readonly ActorSystem _system;
     readonly ZooKeeperPort _port;
     readonly Task<string?> _stopped;
-    readonly Task _anew;
+    readonly Task _restartRequested;
     readonly HttpPort? _http;
 
-    ServerSystem(ActorSystem system, ZooKeeperPort port, Task<string?> stopped, Task anew, HttpPort? http) =>
-        (_system, _port, _stopped, _anew, _http) = (system, port, stopped, anew, http);
+    ServerSystem(ActorSystem system, ZooKeeperPort port, Task<string?> stopped, Task restartRequested, HttpPort? http) =>
+        (_system, _port, _stopped, _restartRequested, _http) = (system, port, stopped, restartRequested, http);
 
     /// <summary>Starts everything.</summary>
     /// <param name="plan">What the server is to be.</param>
     /// <param name="cluster">The configuration of this actor system, and how it is in a cluster.</param>
-    /// <param name="acquaintances">Whom the server knows from the cluster.</param>
+    /// <param name="knownNodes">Whom the server knows from the cluster.</param>
     /// <param name="tree">The tree that it had last, if that is being read.</param>
     public static async Task<ServerSystem> StartAsync(
-        ServerPlan plan, ClusterPlan cluster, Acquaintances acquaintances, EarlyTree? tree = null)
+        ServerPlan plan, ClusterPlan cluster, KnownNodes knownNodes, EarlyTree? tree = null)
     {
         var figures = plan.Settings.Admin is null ? null : HttpPort.Listen(plan.Settings);
         ActorSystem? system = null;
         try
         {
             system = Create(plan, cluster.Config, tree);
-            CollectorThread.Start(system.Scheduler);
+            BackgroundGcThread.Start(system.Scheduler);
             var member = Zab.Get(system);
             var port = ZooKeeperPort.Get(system);
             var actors = await member.Actors.ConfigureAwait(false);
-            var anew = cluster.TakeSeat(system, actors, acquaintances);
+            var restartRequested = cluster.StartMembership(system, actors, knownNodes);
             var http = figures is null ? null : await HttpPort.OpenAsync(system, figures).ConfigureAwait(false);
-            return new ServerSystem(system, port, member.WhenStopped, anew, http);
+            return new ServerSystem(system, port, member.WhenStopped, restartRequested, http);
         }
         catch (Exception e)
         {
@@ -59,7 +59,7 @@ internal sealed class ServerSystem
             if (system is null) throw;
             // The next try needs the ports; who gives up does not wait for long.
             var ended = system.Terminate();
-            await (DatabaseLoss.Passes(e) ? ended : Task.WhenAny(ended, Task.Delay(_stopPatience))).ConfigureAwait(false);
+            await (DatabaseLoss.Passes(e) ? ended : Task.WhenAny(ended, Task.Delay(_stopTimeout))).ConfigureAwait(false);
             throw;
         }
     }
@@ -90,9 +90,9 @@ internal sealed class ServerSystem
     /// <exception cref="RefusedException">The member has failed, which another actor system does not mend.</exception>
     public async Task EndAsync()
     {
-        await Task.WhenAny(_stopped, _anew).ConfigureAwait(false);
+        await Task.WhenAny(_stopped, _restartRequested).ConfigureAwait(false);
         if (!_stopped.IsCompleted || await _stopped.ConfigureAwait(false) is not { } failure) return;
-        await Task.WhenAny(StopAsync(), Task.Delay(_stopPatience)).ConfigureAwait(false);
+        await Task.WhenAny(StopAsync(), Task.Delay(_stopTimeout)).ConfigureAwait(false);
         throw new RefusedException(failure);
     }
 

@@ -1,4 +1,4 @@
-namespace Akka.Zab.Server;
+namespace Akka.Zab.Server.Host;
 
 /// <summary>Where a server does what follows when something has come over a connection.</summary>
 internal static class SocketThreads

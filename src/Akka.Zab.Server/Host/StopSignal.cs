@@ -1,18 +1,18 @@
 using System.Runtime.InteropServices;
 
-namespace Akka.Zab.Server;
+namespace Akka.Zab.Server.Host;
 
 /// <summary>
 /// Becomes cancelled when the process is asked to stop: Ctrl-C, SIGTERM, or the end of standard input if that is
-/// watched. A process that is still there <see cref="Patience"/> later ends all the same, whatever it waits for.
+/// watched. A process that is still there <see cref="ShutdownTimeout"/> later ends all the same, whatever it waits for.
 /// </summary>
 internal sealed class StopSignal : IDisposable
 {
     /// <summary>Longer than an orderly end takes, and less than the 10 s after which containers are killed.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(8);
+    public static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(8);
 
     /// <summary>How long a process that stops waits for its output: that may be a pipe that nobody reads.</summary>
-    public static readonly TimeSpan OutputPatience = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan OutputTimeout = TimeSpan.FromSeconds(1);
 
     readonly CancellationTokenSource _stop = new();
     readonly PosixSignalRegistration[] _signals;
@@ -60,7 +60,7 @@ internal sealed class StopSignal : IDisposable
     void Request(string reason)
     {
         if (Reason.Length == 0) Reason = reason;
-        _end.Change(Patience - OutputPatience, Timeout.InfiniteTimeSpan);
+        _end.Change(ShutdownTimeout - OutputTimeout, Timeout.InfiniteTimeSpan);
         _stop.Cancel();
     }
 
@@ -68,7 +68,7 @@ internal sealed class StopSignal : IDisposable
     {
         var lastWords = new Thread(() => Console.WriteLine("The shutdown took too long: stopped without waiting for the rest."));
         lastWords.Start();
-        lastWords.Join(OutputPatience);
+        lastWords.Join(OutputTimeout);
         Environment.Exit(ExitCode.Ok);
     }
 }

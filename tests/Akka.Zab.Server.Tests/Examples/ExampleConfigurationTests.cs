@@ -1,5 +1,3 @@
-using Akka.Zab.Server.Settings;
-
 namespace Akka.Zab.Server.Tests.Examples;
 
 public class ExampleConfigurationTests

@@ -2,8 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote;
-using Akka.Zab.Server.Seats;
-using Akka.Zab.Server.Settings;
+using Akka.Zab.Server.Host.ClusterMembership;
 
 namespace Akka.Zab.Server.Tests.Port;
 
@@ -39,7 +38,7 @@ internal sealed class InProcessServer : IAsyncDisposable
             """);
         var plan = ServerPlan.Read(new ServerOptions(file, Path.Combine(server._folder, "data"), [], null, false));
         Observer.Starting.Value = server;
-        server._server = await ServerSystem.StartAsync(plan, ClusterPlan.Of(plan), new Acquaintances());
+        server._server = await ServerSystem.StartAsync(plan, ClusterPlan.Of(plan), new KnownNodes());
         return server;
     }
 

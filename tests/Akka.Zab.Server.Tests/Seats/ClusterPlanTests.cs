@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Zab.Server.Seats;
+using Akka.Zab.Server.Host.ClusterMembership;
 using Akka.Zab.Server.Tests.Settings;
 
 namespace Akka.Zab.Server.Tests.Seats;
@@ -50,7 +50,7 @@ public sealed class ClusterPlanTests : IDisposable
     public void The_ensemble_founds_the_cluster_unless_an_application_does(string more, int seeds, bool founds)
     {
         var plan = ClusterPlan.Of(FolderOfFiles.Read(_files.Write("zab.conf", $"{Three}\n{more}")));
-        Assert.Equal((seeds, founds), (plan.Seeds.Length, plan.Founds));
+        Assert.Equal((seeds, founds), (plan.Seeds.Length, plan.Bootstraps));
         Assert.Empty(plan.Config.GetStringList("akka.cluster.seed-nodes"));
     }
 

@@ -1,5 +1,4 @@
 using System.Text;
-using Akka.Zab.Server.Settings;
 
 namespace Akka.Zab.Server.Tests.Settings;
 

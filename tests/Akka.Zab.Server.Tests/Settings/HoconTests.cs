@@ -1,4 +1,4 @@
-using Akka.Zab.Server.Hocon;
+using Akka.Zab.Server.Configuration.Hocon;
 
 namespace Akka.Zab.Server.Tests.Settings;
 
@@ -88,7 +88,7 @@ public class HoconTests
     public void What_does_not_close_or_means_nothing_is_refused_with_its_line(string hocon, int line, string why)
     {
         var refusal = Assert.Throws<HoconException>(() => Read(hocon));
-        Assert.Equal(line, refusal.Place.Line);
+        Assert.Equal(line, refusal.Location.Line);
         Assert.Contains(why, refusal.Why);
     }
 

@@ -1,5 +1,3 @@
-using Akka.Zab.Server.Settings;
-
 namespace Akka.Zab.Server.Tests.Settings;
 
 /// <summary>Files as people write them: each is read as it was meant, or refused by its cause.</summary>

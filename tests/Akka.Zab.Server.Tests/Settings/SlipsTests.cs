@@ -1,5 +1,3 @@
-using Akka.Zab.Server.Settings;
-
 namespace Akka.Zab.Server.Tests.Settings;
 
 /// <summary>Slips of the pen: each is refused by its cause, with its line, or told where it only changes nothing.</summary>
@@ -157,7 +155,7 @@ public sealed class SlipsTests : IDisposable
               { id = 2, address = "akka.tcp://zba@b:1" }
             ]
             """);
-        var doubt = Assert.Single(FolderOfFiles.Read(file).Doubts);
+        var doubt = Assert.Single(FolderOfFiles.Read(file).Warnings);
         Assert.Contains("zab.conf, line 3", doubt);
         Assert.Contains("did you mean akka.tcp://zab@b:1?", doubt);
     }
@@ -167,7 +165,7 @@ public sealed class SlipsTests : IDisposable
     [InlineData("akka.remote.dot-netty.tcp { port = 1, ssl.certificate.path = \"/a.p12\" }", "akka.remote.dot-netty.tcp.enable-ssl is off")]
     public void TLS_that_is_set_up_but_off_is_told(string line, string cause)
     {
-        var doubt = Assert.Single(FolderOfFiles.Read(_files.Write("zab.conf", $"akka.zab.server-id = 1\n{line}\n")).Doubts);
+        var doubt = Assert.Single(FolderOfFiles.Read(_files.Write("zab.conf", $"akka.zab.server-id = 1\n{line}\n")).Warnings);
         Assert.Contains("zab.conf, line 2", doubt);
         Assert.Contains(cause, doubt);
     }

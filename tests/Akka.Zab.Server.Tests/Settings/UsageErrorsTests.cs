@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Akka.Zab.Server.Commands;
+using Akka.Zab.Server.Cli.Dev;
 
 namespace Akka.Zab.Server.Tests.Settings;
 

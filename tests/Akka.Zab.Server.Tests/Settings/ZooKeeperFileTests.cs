@@ -1,5 +1,3 @@
-using Akka.Zab.Server.Settings;
-
 namespace Akka.Zab.Server.Tests.Settings;
 
 /// <summary>The configuration of a ZooKeeper, given to a server in its place.</summary>

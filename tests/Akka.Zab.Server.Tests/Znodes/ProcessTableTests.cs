@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Akka.Zab.Server.Commands.Locks;
+using Akka.Zab.Server.Cli.Locks;
 
 namespace Akka.Zab.Server.Tests.Znodes;
 

@@ -1,4 +1,4 @@
-using Akka.Zab.Server.Commands.Locks;
+using Akka.Zab.Server.Cli.Locks;
 
 namespace Akka.Zab.Server.Tests.Znodes;
 

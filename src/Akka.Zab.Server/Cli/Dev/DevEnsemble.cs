@@ -3,22 +3,23 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Configuration;
 using Akka.Zab.Hosting;
+using Akka.Zab.Server.Host;
 using Spectre.Console;
 
-namespace Akka.Zab.Server.Ensemble;
+namespace Akka.Zab.Server.Cli.Dev;
 
 /// <summary>
 /// Starts the servers of a development ensemble, tells when it serves and who leads, and keeps it running.
 /// </summary>
 internal sealed class DevEnsemble(DevOptions options)
 {
-    static readonly TimeSpan _stopPatience = TimeSpan.FromSeconds(5);
-    static readonly TimeSpan _wordPatience = TimeSpan.FromMilliseconds(500);
+    static readonly TimeSpan _stopTimeout = TimeSpan.FromSeconds(5);
+    static readonly TimeSpan _statusTimeout = TimeSpan.FromMilliseconds(500);
     static readonly TimeSpan _soon = TimeSpan.FromMilliseconds(25);
     static readonly TimeSpan _oftenEnough = TimeSpan.FromSeconds(1);
 
     // A server that lasted this long is started again at once; one that did not, only after a pause.
-    static readonly TimeSpan _lastedWell = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan _stableUptime = TimeSpan.FromSeconds(10);
     static readonly TimeSpan _longestPause = TimeSpan.FromSeconds(10);
 
     readonly ServerProcess[] _servers = [.. options.Ids.Select(id => new ServerProcess(options, id))];
@@ -54,7 +55,7 @@ internal sealed class DevEnsemble(DevOptions options)
         {
             await stop.CancelAsync();
             Say("stopping");
-            await Task.WhenAll(_servers.Select(server => server.StopAsync(_stopPatience)));
+            await Task.WhenAll(_servers.Select(server => server.StopAsync(_stopTimeout)));
             foreach (var server in _servers) server.Dispose();
         }
     }
@@ -163,7 +164,7 @@ internal sealed class DevEnsemble(DevOptions options)
                 Say($"server {server.Id} ended with exit code {exitCode}");
                 return;
             }
-            pause = DateTime.UtcNow - server.StartedAt > _lastedWell ? _soon : pause;
+            pause = DateTime.UtcNow - server.StartedAt > _stableUptime ? _soon : pause;
             Say($"server {server.Id} ended with exit code {exitCode}; starting it again");
             await Task.Delay(pause, stop);
             pause = TimeSpan.FromTicks(Math.Min(pause.Ticks * 4, _longestPause.Ticks));
@@ -183,7 +184,7 @@ internal sealed class DevEnsemble(DevOptions options)
         {
             var starts = _servers.Select(server => server.Starts).ToArray();
             var reports = await Task.WhenAll(_servers.Select(server =>
-                ServerReport.AskAsync(options.ClientAddress(server.Id), _wordPatience, stop)));
+                ServerReport.AskAsync(options.ClientAddress(server.Id), _statusTimeout, stop)));
 
             var leading = Array.FindIndex(reports, report => report.Leads);
             if (leading >= 0)

@@ -1,4 +1,4 @@
-namespace Akka.Zab.Server.Ensemble;
+namespace Akka.Zab.Server.Cli.Dev;
 
 /// <summary>What <c>zab dev</c> was asked for.</summary>
 /// <param name="Servers">How many servers.</param>

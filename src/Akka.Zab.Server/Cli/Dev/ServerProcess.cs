@@ -2,9 +2,9 @@ using System.Diagnostics;
 using System.Globalization;
 using Akka.Configuration;
 using Akka.Zab.Hosting;
-using Akka.Zab.Server.Settings;
+using Akka.Zab.Server.Configuration;
 
-namespace Akka.Zab.Server.Ensemble;
+namespace Akka.Zab.Server.Cli.Dev;
 
 /// <summary>One server of a development ensemble: a process that runs this same program.</summary>
 internal sealed class ServerProcess(DevOptions options, int id) : IDisposable
@@ -101,14 +101,14 @@ internal sealed class ServerProcess(DevOptions options, int id) : IDisposable
         return _process.ExitCode;
     }
 
-    /// <summary>Asks it to stop, and ends it if it has not after <paramref name="patience"/>.</summary>
-    public async Task StopAsync(TimeSpan patience)
+    /// <summary>Asks it to stop, and ends it if it has not after <paramref name="timeout"/>.</summary>
+    public async Task StopAsync(TimeSpan timeout)
     {
         if (_process is null) return;
         try
         {
             _process.StandardInput.Close();
-            using var limit = new CancellationTokenSource(patience);
+            using var limit = new CancellationTokenSource(timeout);
             await _process.WaitForExitAsync(limit.Token);
         }
         catch (OperationCanceledException)

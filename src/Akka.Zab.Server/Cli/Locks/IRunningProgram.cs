@@ -1,4 +1,4 @@
-namespace Akka.Zab.Server.Commands.Locks;
+namespace Akka.Zab.Server.Cli.Locks;
 
 /// <summary>A program that runs under a lock, with every process that it starts.</summary>
 internal interface IRunningProgram : IDisposable

@@ -2,7 +2,7 @@ using System.CommandLine;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
 
-namespace Akka.Zab.Server.Commands.Locks;
+namespace Akka.Zab.Server.Cli.Locks;
 
 /// <summary><c>zab lock</c>: runs a program while it holds a lock.</summary>
 internal sealed class LockCommand

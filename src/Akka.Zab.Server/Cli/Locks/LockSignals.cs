@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
+using Akka.Zab.Server.Host;
 
-namespace Akka.Zab.Server.Commands.Locks;
+namespace Akka.Zab.Server.Cli.Locks;
 
 /// <summary>The signals that <c>zab lock</c> receives. They cancel the wait for the lock, and later go to the program.</summary>
 internal sealed class LockSignals : IDisposable

@@ -1,8 +1,9 @@
 using System.Runtime.InteropServices;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
+using Akka.Zab.Server.Host;
 
-namespace Akka.Zab.Server.Commands.Locks;
+namespace Akka.Zab.Server.Cli.Locks;
 
 /// <summary>Runs a program while a lock is held: passes on the lease, its loss and signals, and words the outcome.</summary>
 /// <param name="path">The lock.</param>

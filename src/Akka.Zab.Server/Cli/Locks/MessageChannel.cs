@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
+using Akka.Zab.Server.Host;
 
-namespace Akka.Zab.Server.Commands.Locks;
+namespace Akka.Zab.Server.Cli.Locks;
 
 /// <summary>One end of the socket pair between <c>zab lock</c> and its supervisor. It closes when its process dies.</summary>
 internal sealed class MessageChannel(int descriptor) : IDisposable

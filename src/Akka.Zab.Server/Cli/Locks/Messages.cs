@@ -1,4 +1,4 @@
-namespace Akka.Zab.Server.Commands.Locks;
+namespace Akka.Zab.Server.Cli.Locks;
 
 /// <summary>What <c>zab lock</c> and the supervisor of its program tell each other.</summary>
 internal readonly record struct Message(MessageKind Kind, long Value = 0);

@@ -1,7 +1,8 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
+using Akka.Zab.Server.Host;
 
-namespace Akka.Zab.Server.Commands.Locks;
+namespace Akka.Zab.Server.Cli.Locks;
 
 /// <summary>A process. Its start time tells it from a later process with the same pid.</summary>
 internal readonly record struct ProcessId(int Pid, long StartTime);

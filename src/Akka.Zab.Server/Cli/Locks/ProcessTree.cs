@@ -1,4 +1,6 @@
-namespace Akka.Zab.Server.Commands.Locks;
+using Akka.Zab.Server.Host;
+
+namespace Akka.Zab.Server.Cli.Locks;
 
 /// <summary>
 /// A child process and all its descendants. On Linux this process adopts the orphans among them, so neither a double fork nor

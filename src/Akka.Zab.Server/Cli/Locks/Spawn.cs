@@ -1,7 +1,8 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
+using Akka.Zab.Server.Host;
 
-namespace Akka.Zab.Server.Commands.Locks;
+namespace Akka.Zab.Server.Cli.Locks;
 
 /// <summary>
 /// Starts a process with posix_spawn. Unlike Process.Start, this resets the signals that .NET ignores, passes arguments and

@@ -1,4 +1,6 @@
-namespace Akka.Zab.Server.Commands.Locks;
+using Akka.Zab.Server.Host;
+
+namespace Akka.Zab.Server.Cli.Locks;
 
 /// <summary>Decides when the processes under a lock get which signal. It does no I/O and reads no clock.</summary>
 internal sealed class StopSchedule(LockTimes times)

@@ -1,6 +1,7 @@
 using System.ComponentModel;
+using Akka.Zab.Server.Host;
 
-namespace Akka.Zab.Server.Commands.Locks;
+namespace Akka.Zab.Server.Cli.Locks;
 
 /// <summary>
 /// A program on Unix, run by a <see cref="Supervisor"/>. The two processes guard each other: a stopped supervisor is resumed,

@@ -1,7 +1,8 @@
 using System.ComponentModel;
 using System.Globalization;
+using Akka.Zab.Server.Host;
 
-namespace Akka.Zab.Server.Commands.Locks;
+namespace Akka.Zab.Server.Cli.Locks;
 
 /// <summary>
 /// The second process of <c>zab lock</c> on Unix, and the parent of the program. It lets the program run only while

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
+using Akka.Zab.Server.Host;
 
-namespace Akka.Zab.Server.Commands.Znodes;
+namespace Akka.Zab.Server.Cli.Znodes;
 
 /// <summary>The reader of standard output. .NET ignores SIGPIPE and hides EPIPE, so a writer never learns that it is gone.</summary>
 internal static class OutputReader

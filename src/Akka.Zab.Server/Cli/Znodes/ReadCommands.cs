@@ -5,7 +5,7 @@ using Akka.Zab.Admin.Znodes;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
 
-namespace Akka.Zab.Server.Commands.Znodes;
+namespace Akka.Zab.Server.Cli.Znodes;
 
 /// <summary><c>zab get</c>, <c>ls</c>, <c>stat</c> and <c>watch</c>.</summary>
 internal static class ReadCommands

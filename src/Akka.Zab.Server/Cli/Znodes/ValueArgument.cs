@@ -1,6 +1,7 @@
 using System.CommandLine;
+using Akka.Zab.Server.Host;
 
-namespace Akka.Zab.Server.Commands.Znodes;
+namespace Akka.Zab.Server.Cli.Znodes;
 
 /// <summary>The value of <c>zab create</c> and <c>zab set</c>: an argument or standard input, byte for byte.</summary>
 /// <param name="isRequired">True if a missing value is an error; otherwise it means no data.</param>

@@ -2,7 +2,7 @@ using System.CommandLine;
 using Akka.Zab.Admin.Znodes;
 using Akka.Zab.Client;
 
-namespace Akka.Zab.Server.Commands.Znodes;
+namespace Akka.Zab.Server.Cli.Znodes;
 
 /// <summary><c>zab create</c>, <c>set</c> and <c>delete</c>.</summary>
 internal static class WriteCommands

@@ -1,7 +1,8 @@
 using System.CommandLine;
 using Akka.Zab.Client;
+using Akka.Zab.Server.Host;
 
-namespace Akka.Zab.Server.Commands.Znodes;
+namespace Akka.Zab.Server.Cli.Znodes;
 
 /// <summary>What the commands about one znode have in common.</summary>
 internal sealed class ZnodeCommand

@@ -2,7 +2,7 @@ using System.Text.Json;
 using Akka.Zab.Admin.Znodes;
 using Akka.Zab.Client.Recipes;
 
-namespace Akka.Zab.Server.Commands.Znodes;
+namespace Akka.Zab.Server.Cli.Znodes;
 
 /// <summary>Prints znodes as JSON.</summary>
 internal static class ZnodePrint

@@ -1,4 +1,4 @@
-namespace Akka.Zab.Server.Hocon;
+namespace Akka.Zab.Server.Configuration.Hocon;
 
 /// <summary>
 /// Reads a file of settings with what it includes. An included file is looked for beside the one that includes it, and
@@ -20,20 +20,20 @@ internal static class HoconFile
         return Parse(text, file, [], [Path.GetFullPath(file)]);
 
         IReadOnlyList<MemberSyntax> Parse(string text, string file, IReadOnlyList<string> within, string[] open) =>
-            HoconParser.Parse(text, file, (name, section, place) => Include(name, section, place, open), within);
+            HoconParser.Parse(text, file, (name, section, location) => Include(name, section, location, open), within);
 
-        IReadOnlyList<MemberSyntax> Include(string name, IReadOnlyList<string> within, Place place, string[] open)
+        IReadOnlyList<MemberSyntax> Include(string name, IReadOnlyList<string> within, Location location, string[] open)
         {
             var path = Find(Path.GetFullPath(name, Path.GetDirectoryName(open[^1])!));
-            if (open.Contains(path)) throw new HoconException(place, $"{path} includes itself.");
-            if (++files > MostFiles) throw new HoconException(place, $"more than {MostFiles} files are included.");
+            if (open.Contains(path)) throw new HoconException(location, $"{path} includes itself.");
+            if (++files > MostFiles) throw new HoconException(location, $"more than {MostFiles} files are included.");
             try
             {
                 return Parse(TextFile.Read(path), path, within, [.. open, path]);
             }
             catch (RefusedException e)
             {
-                throw new HoconException(place, e.Message);
+                throw new HoconException(location, e.Message);
             }
         }
     }

@@ -1,9 +1,8 @@
 using System.Buffers;
 using System.Globalization;
 using System.Text;
-using Akka.Zab.Server.Settings;
 
-namespace Akka.Zab.Server.Hocon;
+namespace Akka.Zab.Server.Configuration.Hocon;
 
 internal enum TokenKind
 {
@@ -29,15 +28,15 @@ internal enum TokenKind
 
 /// <param name="Kind">What it is.</param>
 /// <param name="Text">The text, without quotation marks and escapes.</param>
-/// <param name="Place">Where it begins.</param>
+/// <param name="Location">Where it begins.</param>
 /// <param name="Indent">The column of the first character of its line that is no blank.</param>
-internal readonly record struct Token(TokenKind Kind, string Text, Place Place, int Indent)
+internal readonly record struct Token(TokenKind Kind, string Text, Location Location, int Indent)
 {
     /// <summary>Of a reference that may stand for nothing: <c>${?...}</c>.</summary>
     public bool IsOptional { get; init; }
 
     /// <summary>Whether it is the first of its line.</summary>
-    public bool IsFirst => Indent == Place.Column;
+    public bool IsFirst => Indent == Location.Column;
 }
 
 /// <summary>
@@ -96,22 +95,22 @@ internal sealed class HoconLexer(string text, string source)
     public bool IsBeforeBlank => _at >= text.Length || LineEnd(_at) > 0 || IsBlank(text[_at]);
 
     /// <summary>The word around a place, as it might have been meant within quotation marks.</summary>
-    public string WordAt(Place place)
+    public string WordAt(Location location)
     {
-        var lineStart = _lineStarts[place.Line - 1];
-        var at = Math.Min(lineStart + place.Column - 1, text.Length);
+        var lineStart = _lineStarts[location.Line - 1];
+        var at = Math.Min(lineStart + location.Column - 1, text.Length);
         var (start, end) = (at, at);
         while (start > lineStart && !IsBlank(text[start - 1]) && !"=,[{\"".Contains(text[start - 1])) start--;
         while (end < text.Length && LineEnd(end) == 0 && !IsBlank(text[end]) && !",]}\"".Contains(text[end])) end++;
-        return Shown(place, text[start..end].Replace('\\', '/'));
+        return Shown(location, text[start..end].Replace('\\', '/'));
     }
 
     /// <summary>What a message may show of a place: no word that follows the name of a secret in its line.</summary>
-    public string Shown(Place place, string word)
+    public string Shown(Location location, string word)
     {
-        var start = _lineStarts[place.Line - 1];
+        var start = _lineStarts[location.Line - 1];
         return (source.StartsWith("--", StringComparison.Ordinal) && Secrets.IsNamedIn(source))
-            || Secrets.IsNamedIn(text[start..Math.Min(start + place.Column - 1, text.Length)]) ? "..." : word;
+            || Secrets.IsNamedIn(text[start..Math.Min(start + location.Column - 1, text.Length)]) ? "..." : word;
     }
 
     Token Make(TokenKind kind, string value, int length)
@@ -197,7 +196,7 @@ internal sealed class HoconLexer(string text, string source)
                     throw Invisible(at);
                 case var c when _hardBlanks.Contains(c):
                     throw Wrong(
-                        at, $"this blank is not a plain one but U+{(int)c:X4}; type it anew, or write \\u{(int)c:x4} if it is meant.");
+                        at, $"this blank is not a plain one but U+{(int)c:X4}; type it again, or write \\u{(int)c:x4} if it is meant.");
                 case var c:
                     value.Append(c);
                     break;
@@ -294,7 +293,7 @@ internal sealed class HoconLexer(string text, string source)
 
     char At(int at) => at < text.Length ? text[at] : '\0';
 
-    Place Here(int at) => new(source, Line, at - LineStart + 1);
+    Location Here(int at) => new(source, Line, at - LineStart + 1);
 
     HoconException Wrong(int at, string why) => new(Here(at), why);
 

@@ -1,10 +1,10 @@
-namespace Akka.Zab.Server.Hocon;
+namespace Akka.Zab.Server.Configuration.Hocon;
 
 /// <summary>Reads the file that an <c>include</c> names, as if it stood there.</summary>
 /// <param name="name">The name as it is written.</param>
 /// <param name="within">The section in which the include stands.</param>
-/// <param name="place">Where it stands.</param>
-internal delegate IReadOnlyList<MemberSyntax> Include(string name, IReadOnlyList<string> within, Place place);
+/// <param name="location">Where it stands.</param>
+internal delegate IReadOnlyList<MemberSyntax> Include(string name, IReadOnlyList<string> within, Location location);
 
 /// <summary>
 /// Reads HOCON, and is strict about its structure: whatever does not close, or is no setting, is refused where it stands.
@@ -53,21 +53,21 @@ internal sealed class HoconParser
     public static ValueSyntax ParseValue(string text, string source)
     {
         var parser = new HoconParser(
-            text, source, (_, _, place) => throw new HoconException(place, "an include is not possible here."), []);
+            text, source, (_, _, location) => throw new HoconException(location, "an include is not possible here."), []);
         parser.Skip(TokenKind.Blank);
         var value = parser.Value([], isElement: false);
         return parser._token.Kind == TokenKind.End ? value : throw Wrong(parser._token, "the value has ended before this.");
     }
 
     /// <summary>Reads a key, and cuts it at its dots.</summary>
-    public static IReadOnlyList<string> ParsePath(string text, Place place)
+    public static IReadOnlyList<string> ParsePath(string text, Location location)
     {
-        var parser = new HoconParser(text, place.Source, (_, _, _) => [], []);
+        var parser = new HoconParser(text, location.Source, (_, _, _) => [], []);
         parser.Skip(TokenKind.Blank);
         return parser._token.Kind is TokenKind.Text or TokenKind.Quoted && parser.Path() is var path
             && parser._token.Kind == TokenKind.End
             ? path
-            : throw new HoconException(place, $"\"{text}\" is no name of a setting.");
+            : throw new HoconException(location, $"\"{text}\" is no name of a setting.");
     }
 
     List<MemberSyntax> Members(IReadOnlyList<string> within, TokenKind close)
@@ -99,12 +99,12 @@ internal sealed class HoconParser
                 case TokenKind.OpenObject:
                     throw Wrong(_token, "there is a \"{\" too many, or the name before it is missing.");
                 case not (TokenKind.Text or TokenKind.Quoted):
-                    throw Wrong(_token, $"the name of a setting should stand here, not \"{_lexer.Shown(_token.Place, _token.Text)}\".");
+                    throw Wrong(_token, $"the name of a setting should stand here, not \"{_lexer.Shown(_token.Location, _token.Text)}\".");
             }
             if (_token is { Kind: TokenKind.Text, Text: "include" } && Included(within) is { } included)
                 members.AddRange(included);
             else
-                members.Add(Member(within, comma?.Place.Line == _token.Place.Line));
+                members.Add(Member(within, comma?.Location.Line == _token.Location.Line));
             isSeparated = false;
         }
     }
@@ -119,12 +119,12 @@ internal sealed class HoconParser
         switch (separator.Kind)
         {
             case TokenKind.OpenObject:
-                return new MemberSyntax(path, Value(full, isElement: false), false, key.Place);
+                return new MemberSyntax(path, Value(full, isElement: false), false, key.Location);
             case TokenKind.Equals or TokenKind.Colon or TokenKind.Append:
                 Take();
                 break;
             default:
-                throw Wrong(key, $"{_lexer.Shown(key.Place, string.Join('.', path))} has no value: " + (isAfterComma
+                throw Wrong(key, $"{_lexer.Shown(key.Location, string.Join('.', path))} has no value: " + (isAfterComma
                     ? "a comma ends a setting. Text with a comma needs quotation marks, several values stand in [brackets]."
                     : "a name is followed by \"=\" or \"{\"."));
         }
@@ -140,7 +140,7 @@ internal sealed class HoconParser
             throw Wrong(_token, $"there is a \"{_token.Text[..1]}\" too many.");
         if (_token.Kind is TokenKind.End or TokenKind.Comma or TokenKind.CloseObject or TokenKind.CloseList)
             throw Wrong(separator, $"{string.Join('.', path)} has no value; an empty text is \"\".");
-        return new MemberSyntax(path, Value(full, isElement: false), separator.Kind == TokenKind.Append, key.Place);
+        return new MemberSyntax(path, Value(full, isElement: false), separator.Kind == TokenKind.Append, key.Location);
     }
 
     List<string> Path()
@@ -195,7 +195,7 @@ internal sealed class HoconParser
             throw Wrong(file, "after the name of the included file stand as many \")\" as \"(\" before it, and nothing else.");
         if (_token.Kind is not (TokenKind.NewLine or TokenKind.Comma or TokenKind.CloseObject or TokenKind.End))
             throw Wrong(_token, "a new line or a comma is missing after the include.");
-        return _include(file.Text, within, include.Place);
+        return _include(file.Text, within, include.Location);
     }
 
     /// <summary>Takes all text without quotation marks that stands here, without the blanks in it.</summary>
@@ -213,7 +213,7 @@ internal sealed class HoconParser
         var members = Members(within, TokenKind.CloseObject);
         _open.Close(_token);
         Take();
-        return new SectionPiece(start.Place, members);
+        return new SectionPiece(start.Location, members);
     }
 
     ListPiece List()
@@ -230,7 +230,7 @@ internal sealed class HoconParser
                 case TokenKind.CloseList:
                     _open.Close(_token);
                     Take();
-                    return new ListPiece(start.Place, elements);
+                    return new ListPiece(start.Location, elements);
                 case TokenKind.Comma when !isSeparated:
                     isSeparated = true;
                     Take();
@@ -238,7 +238,7 @@ internal sealed class HoconParser
                 case TokenKind.Comma:
                     throw Wrong(_token, "there is a comma too many.");
                 case TokenKind.CloseObject when !isSeparated && !_token.IsFirst && elements[^1].Pieces[^1] is SectionPiece:
-                    throw Wrong(_token, $"there is a \"}}\" too many: it closes nothing in the list of line {start.Place.Line}.");
+                    throw Wrong(_token, $"there is a \"}}\" too many: it closes nothing in the list of line {start.Location.Line}.");
                 case TokenKind.End or TokenKind.CloseObject:
                     throw Wrong(start, "a \"]\" is missing: the list that begins here does not end.");
             }
@@ -263,14 +263,14 @@ internal sealed class HoconParser
             switch (_token.Kind)
             {
                 case TokenKind.Blank:
-                    pieces.Add(new TextPiece(_token.Place, " ", IsQuoted: false));
+                    pieces.Add(new TextPiece(_token.Location, " ", IsQuoted: false));
                     Take();
                     continue;
                 case TokenKind.Equals or TokenKind.Colon or TokenKind.Append:
                     throw MisplacedSeparator(start, pieces, isElement);
                 case TokenKind.NewLine or TokenKind.Comma or TokenKind.CloseObject or TokenKind.CloseList or TokenKind.End:
                     if (pieces[^1] is TextPiece { IsBlank: true }) pieces.RemoveAt(pieces.Count - 1);
-                    return new ValueSyntax(start.Place, pieces);
+                    return new ValueSyntax(start.Location, pieces);
             }
             var token = _token;
             PieceSyntax piece = token.Kind switch
@@ -278,24 +278,24 @@ internal sealed class HoconParser
                 TokenKind.OpenObject => Section(within),
                 TokenKind.OpenList => List(),
                 TokenKind.Reference => new ReferencePiece(
-                    token.Place, token.Text, ParsePath(token.Text, token.Place), token.IsOptional, _includedIn),
-                _ => new TextPiece(token.Place, token.Text, token.Kind == TokenKind.Quoted),
+                    token.Location, token.Text, ParsePath(token.Text, token.Location), token.IsOptional, _includedIn),
+                _ => new TextPiece(token.Location, token.Text, token.Kind == TokenKind.Quoted),
             };
-            RefuseWhatNobodyMeans(pieces, piece, isElement);
+            RefuseLikelyMistakes(pieces, piece, isElement);
             pieces.Add(piece);
             if (token.Kind is TokenKind.Text or TokenKind.Quoted or TokenKind.Reference) Take();
         }
     }
 
     // HOCON joins what stands side by side: [{ id = 1 } { id = 2 }] would be a list of one.
-    static void RefuseWhatNobodyMeans(List<PieceSyntax> before, PieceSyntax piece, bool isElement)
+    static void RefuseLikelyMistakes(List<PieceSyntax> before, PieceSyntax piece, bool isElement)
     {
         if (before.Count == 0) return;
         var isApart = before[^1] is TextPiece { IsBlank: true };
         var last = isApart ? before[^2] : before[^1];
         if (!isApart && last is TextPiece one && piece is TextPiece other && one.IsQuoted != other.IsQuoted)
             throw new HoconException(
-                piece.Place, "a quotation mark is missing or too many: quoted text and other text touch here.");
+                piece.Location, "a quotation mark is missing or too many: quoted text and other text touch here.");
         var isBracket = piece is SectionPiece or ListPiece;
         var isMissing = last switch
         {
@@ -303,22 +303,22 @@ internal sealed class HoconParser
             TextPiece text => isBracket || (isElement && isApart && !char.IsAsciiDigit(text.Text.FirstOrDefault())),
             _ => isElement || (piece is not ReferencePiece && piece.GetType() != last.GetType()),
         };
-        if (isMissing) throw new HoconException(piece.Place, "a comma or a new line is missing before this.");
+        if (isMissing) throw new HoconException(piece.Location, "a comma or a new line is missing before this.");
     }
 
     /// <summary>Says what a "=" or ":" within a value comes from.</summary>
     HoconException MisplacedSeparator(Token start, List<PieceSyntax> pieces, bool isElement)
     {
         var separator = _token;
-        var word = _lexer.WordAt(separator.Place);
+        var word = _lexer.WordAt(separator.Location);
         var isText = separator.Kind == TokenKind.Colon && !_lexer.IsBeforeBlank;
-        if (!isText && isElement && _open.Last is { } list && list.Line != separator.Place.Line)
+        if (!isText && isElement && _open.Last is { } list && list.Line != separator.Location.Line)
             return new HoconException(
-                list, $"a \"]\" is missing: the list that begins here does not end before line {separator.Place.Line}, "
+                list, $"a \"]\" is missing: the list that begins here does not end before line {separator.Location.Line}, "
                 + "or a \"{\" is missing there.");
         var name = pieces.FindLastIndex(piece => piece is not TextPiece { IsBlank: true });
         return !isText && name > 0 && pieces[name - 1] is TextPiece { IsBlank: true }
-            ? new HoconException(pieces[name].Place, "a comma or a new line is missing before this.")
+            ? new HoconException(pieces[name].Location, "a comma or a new line is missing before this.")
             : Wrong(start, $"text with a \"{separator.Text}\" needs quotation marks: \"{word}\".");
     }
 
@@ -329,5 +329,5 @@ internal sealed class HoconParser
 
     void Take() => _token = _lexer.Next();
 
-    static HoconException Wrong(Token token, string why) => new(token.Place, why);
+    static HoconException Wrong(Token token, string why) => new(token.Location, why);
 }

@@ -1,4 +1,4 @@
-namespace Akka.Zab.Server.Hocon;
+namespace Akka.Zab.Server.Configuration.Hocon;
 
 /// <summary>
 /// Puts settings together in the order in which they were written: a later one counts, sections are joined, and
@@ -12,8 +12,8 @@ internal sealed class HoconResolver(
     // A few lines in which each names the one before twice would stand for more than any memory holds.
     const int MostWork = 1_000_000;
 
-    readonly Section _root = new(new Place("", 0, 0));
-    readonly Stack<(Field Field, int Layer)> _underWay = new();
+    readonly Section _root = new(new Location("", 0, 0));
+    readonly Stack<(Field Field, int Layer)> _inProgress = new();
     readonly HashSet<string> _referred = new(StringComparer.Ordinal);
     int _work;
 
@@ -32,17 +32,17 @@ internal sealed class HoconResolver(
         foreach (var member in members)
         {
             var into = section;
-            for (var i = 0; i < member.Path.Count - 1; i++) into = into.FieldOf(member.Path[i]).SectionOnTop(member.Place);
+            for (var i = 0; i < member.Path.Count - 1; i++) into = into.FieldOf(member.Path[i]).SectionOnTop(member.Location);
             var field = into.FieldOf(member.Path[^1]);
             if (member is { IsAppended: false, Value.Pieces: [SectionPiece piece] })
-                Add(piece.Members, field.SectionOnTop(member.Place));
-            else field.Layers.Add(new Written(member.Place, member.Value, member.IsAppended));
+                Add(piece.Members, field.SectionOnTop(member.Location));
+            else field.Layers.Add(new Written(member.Location, member.Value, member.IsAppended));
         }
     }
 
     SectionSetting Resolve(Section section)
     {
-        var setting = SectionSetting.Empty(section.Place);
+        var setting = SectionSetting.Empty(section.Location);
         foreach (var (name, field) in section.Fields)
             if (Resolve(field, field.Layers.Count) is { } value and not Nothing) setting.Items.Add(name, value);
         return setting;
@@ -64,8 +64,8 @@ internal sealed class HoconResolver(
 
     Setting? Resolve(Field field, int index, Layer layer)
     {
-        Spend(1, layer.Place);
-        _underWay.Push((field, index));
+        Spend(1, layer.Location);
+        _inProgress.Push((field, index));
         try
         {
             return layer switch
@@ -78,7 +78,7 @@ internal sealed class HoconResolver(
         }
         finally
         {
-            _underWay.Pop();
+            _inProgress.Pop();
         }
     }
 
@@ -89,14 +89,14 @@ internal sealed class HoconResolver(
         var before = Resolve(field, index) ?? defaults(field.Path);
         return before is null or Nothing or ListSetting
             ? new ListSetting(
-                written.Place,
+                written.Location,
                 [.. (before as ListSetting)?.Elements ?? [], .. value is ListSetting more ? more.Elements : [value]])
-            : throw new HoconException(written.Place, $"{string.Join('.', field.Path)} is no list, so nothing can be added to it.");
+            : throw new HoconException(written.Location, $"{string.Join('.', field.Path)} is no list, so nothing can be added to it.");
     }
 
     Setting? Resolve(ValueSyntax value)
     {
-        if (value.Pieces is [TextPiece { IsQuoted: false, Text: "null" }]) return new Nothing(value.Place);
+        if (value.Pieces is [TextPiece { IsQuoted: false, Text: "null" }]) return new Nothing(value.Location);
         if (value.Pieces is [var only]) return Resolve(only);
         Setting? joined = null;
         var blank = "";
@@ -112,10 +112,10 @@ internal sealed class HoconResolver(
             {
                 (_, null or Nothing) => joined,
                 (null or Nothing, _) => next,
-                (TextSetting one, TextSetting two) => new TextSetting(value.Place, one.Text + blank + two.Text),
-                (ListSetting one, ListSetting two) => new ListSetting(value.Place, [.. one.Elements, .. two.Elements]),
+                (TextSetting one, TextSetting two) => new TextSetting(value.Location, one.Text + blank + two.Text),
+                (ListSetting one, ListSetting two) => new ListSetting(value.Location, [.. one.Elements, .. two.Elements]),
                 (SectionSetting one, SectionSetting two) => two.Over(one),
-                _ => throw new HoconException(piece.Place, "a text, a list and a section cannot be joined."),
+                _ => throw new HoconException(piece.Location, "a text, a list and a section cannot be joined."),
             };
             blank = "";
             Spend(joined switch
@@ -124,15 +124,15 @@ internal sealed class HoconResolver(
                 ListSetting list => list.Elements.Count,
                 SectionSetting section => section.Items.Count,
                 _ => 0,
-            }, piece.Place);
+            }, piece.Location);
         }
         return joined;
     }
 
-    void Spend(int work, Place place)
+    void Spend(int work, Location location)
     {
         _work += work;
-        if (_work > MostWork) throw new HoconException(place, "the variables here expand to more than a configuration can hold.");
+        if (_work > MostWork) throw new HoconException(location, "the variables here expand to more than a configuration can hold.");
     }
 
     Setting? Resolve(PieceSyntax piece)
@@ -140,12 +140,12 @@ internal sealed class HoconResolver(
         switch (piece)
         {
             case TextPiece text:
-                return new TextSetting(text.Place, text.Text);
+                return new TextSetting(text.Location, text.Text);
             case ListPiece list:
                 return new ListSetting(
-                    list.Place, [.. list.Elements.Select(Resolve).OfType<Setting>().Where(element => element is not Nothing)]);
+                    list.Location, [.. list.Elements.Select(Resolve).OfType<Setting>().Where(element => element is not Nothing)]);
             case SectionPiece section:
-                var own = new Section(section.Place);
+                var own = new Section(section.Location);
                 Add(section.Members, own);
                 return Resolve(own);
             case ReferencePiece reference:
@@ -165,11 +165,11 @@ internal sealed class HoconResolver(
             return found;
         }
         // A secret that was read from a file often has that file's last line end.
-        if (environment(reference.Name) is { } value) return new TextSetting(reference.Place, value.TrimEnd('\r', '\n'));
+        if (environment(reference.Name) is { } value) return new TextSetting(reference.Location, value.TrimEnd('\r', '\n'));
         return reference.IsOptional
             ? null
             : throw new HoconException(
-                reference.Place, $"{reference.Name} is neither a setting nor an environment variable. "
+                reference.Location, $"{reference.Name} is neither a setting nor an environment variable. "
                 + $"If it is optional, write ${{?{reference.Name}}}.");
     }
 
@@ -180,7 +180,7 @@ internal sealed class HoconResolver(
     {
         // A setting that refers to itself means what it was before.
         var layers = field.Layers.Count;
-        foreach (var (other, layer) in _underWay)
+        foreach (var (other, layer) in _inProgress)
             if (other == field && (depth == path.Count || other.Layers[layer] is Written)) layers = Math.Min(layers, layer);
         if (depth == path.Count) return Resolve(field, layers);
 
@@ -193,7 +193,7 @@ internal sealed class HoconResolver(
                 {
                     null => null,
                     SectionSetting found => found.Find([.. path.Skip(depth)]),
-                    _ => new Nothing(field.Layers[i].Place),
+                    _ => new Nothing(field.Layers[i].Location),
                 };
             if (value is null) continue;
             if (value is not SectionSetting part) return above ?? (value is Nothing ? null : value);
@@ -209,21 +209,21 @@ internal sealed class HoconResolver(
 
         public List<Layer> Layers { get; } = [];
 
-        public Section SectionOnTop(Place place)
+        public Section SectionOnTop(Location location)
         {
             if (Layers is [.., Section top]) return top;
-            var section = new Section(place) { Path = path };
+            var section = new Section(location) { Path = path };
             Layers.Add(section);
             return section;
         }
     }
 
-    abstract class Layer(Place place)
+    abstract class Layer(Location location)
     {
-        public Place Place => place;
+        public Location Location => location;
     }
 
-    sealed class Section(Place place) : Layer(place)
+    sealed class Section(Location location) : Layer(location)
     {
         public IReadOnlyList<string> Path { get; init; } = [];
 
@@ -238,7 +238,7 @@ internal sealed class HoconResolver(
         }
     }
 
-    sealed class Written(Place place, ValueSyntax value, bool isAppended) : Layer(place)
+    sealed class Written(Location location, ValueSyntax value, bool isAppended) : Layer(location)
     {
         public ValueSyntax Value => value;
 
@@ -246,7 +246,7 @@ internal sealed class HoconResolver(
     }
 
     /// <summary><c>null</c>: what was set before does not hold any more, so the default does.</summary>
-    sealed record Nothing(Place Place) : Setting(Place)
+    sealed record Nothing(Location Location) : Setting(Location)
     {
         public override Akka.Configuration.Hocon.HoconValue ToAkka() => new();
     }

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Akka.Zab.Server.Hocon;
+namespace Akka.Zab.Server.Configuration.Hocon;
 
 /// <summary>Writes settings as HOCON that leaves nothing to chance: every text in quotation marks.</summary>
 internal static class HoconWriter

@@ -1,4 +1,4 @@
-namespace Akka.Zab.Server.Hocon;
+namespace Akka.Zab.Server.Configuration.Hocon;
 
 /// <summary>
 /// The brackets that are open where the parser reads. What does not match shows at the end of the file only; the
@@ -13,14 +13,14 @@ internal sealed class OpenBrackets
     public int Count => _open.Count;
 
     /// <summary>The innermost; null if none is open.</summary>
-    public Place? Last => _open.TryPeek(out var last) ? last.Place : null;
+    public Location? Last => _open.TryPeek(out var last) ? last.Location : null;
 
     public void Open(Token bracket) => _open.Push(bracket);
 
     public void Close(Token bracket)
     {
         var opened = _open.Pop();
-        if (!bracket.IsFirst || bracket.Place.Line == opened.Place.Line) return;
+        if (!bracket.IsFirst || bracket.Location.Line == opened.Location.Line) return;
         if (bracket.Indent > opened.Indent) _tooEarly ??= bracket;
         if (bracket.Indent < opened.Indent) _notClosed ??= opened;
     }
@@ -28,12 +28,12 @@ internal sealed class OpenBrackets
     /// <summary>A "}" closes nothing.</summary>
     public HoconException TooMany(Token bracket) => _tooEarly is { } early
         ? new HoconException(
-            early.Place, $"there is a \"}}\" too many: this one, it seems, for that of line {bracket.Place.Line} closes nothing.")
-        : new HoconException(bracket.Place, "there is a \"}\" too many: it closes nothing.");
+            early.Location, $"there is a \"}}\" too many: this one, it seems, for that of line {bracket.Location.Line} closes nothing.")
+        : new HoconException(bracket.Location, "there is a \"}\" too many: it closes nothing.");
 
     /// <summary>The file ends before everything is closed.</summary>
     public HoconException Missing(Token end) => new(
-        end.Place,
-        $"a \"}}\" is missing at the end of the file, or before: the \"{{\" of line {(_notClosed ?? _open.Peek()).Place.Line} "
+        end.Location,
+        $"a \"}}\" is missing at the end of the file, or before: the \"{{\" of line {(_notClosed ?? _open.Peek()).Location.Line} "
         + "is not closed.");
 }

@@ -1,11 +1,11 @@
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 
-namespace Akka.Zab.Server.Hocon;
+namespace Akka.Zab.Server.Configuration.Hocon;
 
 /// <summary>A setting as it stands when everything is put together: a text, a list, or a section of others.</summary>
-/// <param name="Place">Where it was set.</param>
-internal abstract record Setting(Place Place)
+/// <param name="Location">Where it was set.</param>
+internal abstract record Setting(Location Location)
 {
     /// <summary>
     /// The same for Akka.NET, as a tree and not as text, so that nothing of it is read a second time.
@@ -20,12 +20,12 @@ internal abstract record Setting(Place Place)
     }
 }
 
-internal sealed record TextSetting(Place Place, string Text) : Setting(Place)
+internal sealed record TextSetting(Location Location, string Text) : Setting(Location)
 {
     public override HoconValue ToAkka() => Value(new HoconLiteral { Value = Text });
 }
 
-internal sealed record ListSetting(Place Place, IReadOnlyList<Setting> Elements) : Setting(Place)
+internal sealed record ListSetting(Location Location, IReadOnlyList<Setting> Elements) : Setting(Location)
 {
     public override HoconValue ToAkka()
     {
@@ -35,11 +35,11 @@ internal sealed record ListSetting(Place Place, IReadOnlyList<Setting> Elements)
     }
 }
 
-/// <param name="Place">Where it was opened first.</param>
+/// <param name="Location">Where it was opened first.</param>
 /// <param name="Items">What is in it, in the order of the file.</param>
-internal sealed record SectionSetting(Place Place, OrderedDictionary<string, Setting> Items) : Setting(Place)
+internal sealed record SectionSetting(Location Location, OrderedDictionary<string, Setting> Items) : Setting(Location)
 {
-    public static SectionSetting Empty(Place place) => new(place, new OrderedDictionary<string, Setting>(StringComparer.Ordinal));
+    public static SectionSetting Empty(Location location) => new(location, new OrderedDictionary<string, Setting>(StringComparer.Ordinal));
 
     public override HoconValue ToAkka()
     {
@@ -68,6 +68,6 @@ internal sealed record SectionSetting(Place Place, OrderedDictionary<string, Set
                 ? section.Over(below)
                 : item;
         }
-        return new SectionSetting(other.Place, items);
+        return new SectionSetting(other.Location, items);
     }
 }

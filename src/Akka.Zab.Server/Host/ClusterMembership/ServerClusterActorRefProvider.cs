@@ -4,6 +4,7 @@ using Akka.Cluster;
 using Akka.Event;
 using Akka.Remote;
 
+// A released HOCON type string names this namespace, so it does not follow the folder.
 namespace Akka.Zab.Server.Seats;
 
 /// <summary>
@@ -30,7 +31,7 @@ internal sealed class ServerClusterActorRefProvider(string name, Akka.Actor.Sett
         ActorSystemImpl system, Props props, IInternalActorRef supervisor, ActorPath path, bool systemService, Deploy deploy,
         bool lookupDeploy, bool async)
     {
-        if (IsOfTheCluster(path)) props = props.WithDispatcher(_dispatcher);
+        if (IsClusterActor(path)) props = props.WithDispatcher(_dispatcher);
         return ActorOf(system, props, supervisor, path, systemService, deploy, lookupDeploy, async);
     }
 
@@ -39,6 +40,6 @@ internal sealed class ServerClusterActorRefProvider(string name, Akka.Actor.Sett
         // Nothing of a server relies on the death of an actor elsewhere, for which others need this.
     }
 
-    static bool IsOfTheCluster(ActorPath path) =>
+    static bool IsClusterActor(ActorPath path) =>
         path.Depth >= 2 && path.ParentOf(2) is { Name: "cluster" or "remote-watcher", Parent.Name: "system" };
 }

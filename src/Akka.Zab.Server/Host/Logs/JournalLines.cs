@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Akka.Zab.Server.Logs;
+namespace Akka.Zab.Server.Host.Logs;
 
 /// <summary>
 /// Tells systemd's journal the level of each line, so that <c>journalctl -p warning</c> finds it: as <c>&lt;4&gt;</c> before

@@ -5,7 +5,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using Akka.Event;
 
-namespace Akka.Zab.Server.Logs;
+namespace Akka.Zab.Server.Host.Logs;
 
 /// <summary>
 /// Writes each entry of the log as an object of JSON on a line of its own: <c>time</c>, <c>level</c>, <c>message</c>, and where

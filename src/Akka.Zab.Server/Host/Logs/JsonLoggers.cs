@@ -1,7 +1,9 @@
 using Akka.Actor;
 using Akka.Dispatch;
 using Akka.Event;
+using Akka.Zab.Server.Host.Logs;
 
+// Released HOCON type strings name this namespace, so it does not follow the folder.
 namespace Akka.Zab.Server.Logs;
 
 /// <summary>Akka.NET's log, given to <see cref="JsonLines"/> entry by entry.</summary>

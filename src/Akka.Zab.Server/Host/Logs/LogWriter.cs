@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Akka.Zab.Server.Logs;
+namespace Akka.Zab.Server.Host.Logs;
 
 /// <summary>
 /// Where a program that serves writes its log: a file, or what its output was directed to. Where that cannot be written,

@@ -1,4 +1,4 @@
-namespace Akka.Zab.Server.Logs;
+namespace Akka.Zab.Server.Host.Logs;
 
 /// <summary>
 /// A log file that never becomes longer than it may: it is renamed before that, and a new one is begun. The latest of the

@@ -1,4 +1,4 @@
-namespace Akka.Zab.Server.Logs;
+namespace Akka.Zab.Server.Host.Logs;
 
 /// <summary>Puts what a server prints where its settings want it.</summary>
 internal static class ServerLog

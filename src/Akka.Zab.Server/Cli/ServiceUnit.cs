@@ -1,6 +1,7 @@
 using System.Globalization;
+using Akka.Zab.Server.Host;
 
-namespace Akka.Zab.Server.Service;
+namespace Akka.Zab.Server.Cli;
 
 /// <summary>The unit by which systemd runs a server.</summary>
 /// <param name="Name">Which server it is.</param>
@@ -37,8 +38,8 @@ internal sealed record ServiceUnit(string Name, string User, IReadOnlyList<strin
 
         # The server is ready when it serves clients. That takes more than half of the servers, so it may wait for the others.
         TimeoutStartSec=infinity
-        # The server ends within {StopSignal.Patience.TotalSeconds} seconds of SIGTERM.
-        TimeoutStopSec={StopSignal.Patience.TotalSeconds + 2}
+        # The server ends within {StopSignal.ShutdownTimeout.TotalSeconds} seconds of SIGTERM.
+        TimeoutStopSec={StopSignal.ShutdownTimeout.TotalSeconds + 2}
         Restart=always
         RestartSec=2
         # A wrong command line is not tried again.

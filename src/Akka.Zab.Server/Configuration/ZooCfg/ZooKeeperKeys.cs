@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Akka.Zab.Server.Settings;
+namespace Akka.Zab.Server.Configuration.ZooCfg;
 
 /// <summary>How a key of a zoo.cfg is read.</summary>
 /// <param name="Expected">What its value has to be.</param>

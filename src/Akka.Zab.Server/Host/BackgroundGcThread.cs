@@ -1,13 +1,13 @@
 using Akka.Actor;
 
-namespace Akka.Zab.Server;
+namespace Akka.Zab.Server.Host;
 
 /// <summary>
 /// Keeps the thread on which .NET collects everything while the server goes on. .NET ends it after 20 s without such a
 /// collection. Until a new one has begun its work, the next collection may stop the whole server instead: with a million
 /// znodes for 200 to 500 ms. .NET 11 waits for the new thread.
 /// </summary>
-internal sealed class CollectorThread
+internal sealed class BackgroundGcThread
 {
     /// <summary>A smaller heap is collected in a moment; for a larger one it would take too much of a processor.</summary>
     const long Small = 100L << 20, Large = 1L << 30;
@@ -25,7 +25,7 @@ internal sealed class CollectorThread
     public static void Start(IScheduler scheduler)
     {
         if (Environment.Version.Major > 10) return;
-        var thread = new CollectorThread();
+        var thread = new BackgroundGcThread();
         scheduler.Advanced.ScheduleRepeatedly(_look, _look, Look);
 
         void Look()

@@ -1,4 +1,4 @@
-namespace Akka.Zab.Server.Ensemble;
+namespace Akka.Zab.Server.Host;
 
 /// <summary>
 /// Takes a server of a development ensemble out of the terminal's session. Linux shares the processors among sessions, not

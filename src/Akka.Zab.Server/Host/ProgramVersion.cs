@@ -1,15 +1,13 @@
-using System.CommandLine;
-using System.CommandLine.Invocation;
 using System.Reflection;
 using Akka.Actor;
 
-namespace Akka.Zab.Server;
+namespace Akka.Zab.Server.Host;
 
 /// <summary>Which versions run in this process.</summary>
-internal static class Version
+internal static class ProgramVersion
 {
     /// <summary>The program's, with the commit from which it was built, such as <c>0.1.0+d436d59</c>.</summary>
-    public static string Build { get; } = Of(typeof(Version).Assembly);
+    public static string Build { get; } = Of(typeof(ProgramVersion).Assembly);
 
     /// <summary>The program's, such as <c>0.1.0</c>.</summary>
     public static string Own { get; } = Build.Split('+')[0];
@@ -19,14 +17,4 @@ internal static class Version
 
     static string Of(Assembly assembly)
         => assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion;
-}
-
-/// <summary>The answer to <c>zab --version</c>.</summary>
-internal sealed class VersionAction : SynchronousCommandLineAction
-{
-    public override int Invoke(ParseResult parseResult)
-    {
-        parseResult.InvocationConfiguration.Output.WriteLine($"{Version.Build} on {Version.Engine}");
-        return ExitCode.Ok;
-    }
 }

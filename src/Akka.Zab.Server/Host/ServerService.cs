@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Hosting;
 
-namespace Akka.Zab.Server.Service;
+namespace Akka.Zab.Server.Host;
 
 /// <summary>The server as a service of its host. When it has ended, the host ends.</summary>
 /// <param name="serve">Runs the server until it is asked to stop or fails; returns the program's exit code.</param>

@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Akka.Zab.Protocol;
-using Akka.Zab.Server.Hocon;
-using Line = Akka.Zab.Server.Settings.ZooKeeperLine;
+using Akka.Zab.Server.Configuration.Hocon;
+using Line = Akka.Zab.Server.Configuration.ZooCfg.ZooKeeperLine;
 
-namespace Akka.Zab.Server.Settings;
+namespace Akka.Zab.Server.Configuration.ZooCfg;
 
 /// <summary>
 /// A <c>zoo.cfg</c>, ZooKeeper's own configuration, read as the settings of the server that it describes. What has no
@@ -48,9 +48,9 @@ internal sealed partial class ZooKeeperFile
         }
         if (key.Read(line.Value) is { } values)
         {
-            foreach (var (path, value) in values) Set(line.Place, path, value);
+            foreach (var (path, value) in values) Set(line.Location, path, value);
         }
-        else throw new HoconException(line.Place, $"{line.Key} must be {key.Expected}, not \"{line.Value}\".");
+        else throw new HoconException(line.Location, $"{line.Key} must be {key.Expected}, not \"{line.Value}\".");
     }
 
     void AddServers()
@@ -59,7 +59,7 @@ internal sealed partial class ZooKeeperFile
         if (servers.Length == 0)
         {
             // A ZooKeeper by itself has no port for others.
-            Set(new Place(_file, 0, 0), "akka.actor.provider", new TextPiece(new Place(_file, 0, 0), "local", IsQuoted: false));
+            Set(new Location(_file, 0, 0), "akka.actor.provider", new TextPiece(new Location(_file, 0, 0), "local", IsQuoted: false));
             return;
         }
         var secure = IsOn("sslQuorum");
@@ -67,20 +67,20 @@ internal sealed partial class ZooKeeperFile
         {
             if (line.Key.StartsWith("server.", StringComparison.Ordinal)
                 && !EnsembleText.TryParseServer($"{line.Key}={line.Value}", out _))
-                throw new HoconException(line.Place, $"{line.Key} must be HOST:PORT:PORT, not \"{line.Value}\".");
+                throw new HoconException(line.Location, $"{line.Key} must be HOST:PORT:PORT, not \"{line.Value}\".");
         }
         var text = string.Join('\n', servers.Select(line => $"{line.Key}={line.Value}"));
         if (!EnsembleText.TryParse(text, out var ensemble))
-            throw new HoconException(servers[0].Place, "the lines server, group and weight contradict each other, or name a server twice.");
+            throw new HoconException(servers[0].Location, "the lines server, group and weight contradict each other, or name a server twice.");
 
-        var (id, idPlace) = OwnId();
-        Set(idPlace, "akka.zab.server-id", new TextPiece(idPlace, id, IsQuoted: false));
-        var place = servers[0].Place;
-        Set(place, "akka.zab.members", new ListPiece(place, [.. ensemble.Members.Select(Member)]));
+        var (id, idLocation) = OwnId();
+        Set(idLocation, "akka.zab.server-id", new TextPiece(idLocation, id, IsQuoted: false));
+        var location = servers[0].Location;
+        Set(location, "akka.zab.members", new ListPiece(location, [.. ensemble.Members.Select(Member)]));
 
         ValueSyntax Member(Member member)
         {
-            var where = servers.First(line => line.Key == $"server.{member.Id}").Place;
+            var where = servers.First(line => line.Key == $"server.{member.Id}").Location;
             if (member.Host is "0.0.0.0" or "::")
                 throw new HoconException(where, $"server.{member.Id} needs the name by which the others reach it, not {member.Host}.");
             var client = member.Client.Replace("0.0.0.0:", $"{member.Host}:", StringComparison.Ordinal);
@@ -103,14 +103,14 @@ internal sealed partial class ZooKeeperFile
     {
         const string section = "akka.zab.client-port";
         var own = _lines.FindLast(line => line.Key.Split('.') is ["server", var number] && number.TrimStart('0') == id.TrimStart('0'));
-        if (own is not null && IsOn("quorumListenOnAllIPs")) Set(own.Place, "akka.remote.dot-netty.tcp.hostname", "0.0.0.0");
+        if (own is not null && IsOn("quorumListenOnAllIPs")) Set(own.Location, "akka.remote.dot-netty.tcp.hostname", "0.0.0.0");
 
         var (plain, secure) = (ZooKeeperListener.Plain(_lines, own), ZooKeeperListener.Secure(_lines, own));
-        if (plain is null) Set(new Place(_file, 0, 0), $"{section}.enabled", "off");
+        if (plain is null) Set(new Location(_file, 0, 0), $"{section}.enabled", "off");
         else Listen(section, plain);
         if (secure is not null)
         {
-            Set(secure.Port.Place, $"{section}.tls.enabled", "on");
+            Set(secure.Port.Location, $"{section}.tls.enabled", "on");
             Listen($"{section}.tls", secure);
         }
         else if (plain is null)
@@ -120,8 +120,8 @@ internal sealed partial class ZooKeeperFile
 
         void Listen(string path, ZooKeeperListener listener)
         {
-            if (listener.Host is { } host) Set(host.Place, $"{path}.host", host.Value);
-            Set(listener.Port.Place, $"{path}.port", listener.Port.Value);
+            if (listener.Host is { } host) Set(host.Location, $"{path}.host", host.Value);
+            Set(listener.Port.Location, $"{path}.port", listener.Port.Value);
         }
     }
 
@@ -133,7 +133,7 @@ internal sealed partial class ZooKeeperFile
     {
         var (port, enabled) = (Find("admin.serverPort"), Find("admin.enableServer"));
         if ((port ?? enabled) is not { } named || (enabled is not null && ZooKeeperKeys.IsFlag(enabled.Value) == false)) return;
-        Set(named.Place, "akka.zab.admin.port", new TextPiece(named.Place, port?.Value ?? "8080", IsQuoted: false));
+        Set(named.Location, "akka.zab.admin.port", new TextPiece(named.Location, port?.Value ?? "8080", IsQuoted: false));
         if (Find("admin.serverAddress") is null)
             Tell(named, "opens the HTTP port to this machine only; admin.serverAddress=0.0.0.0 opens it to others, who need TLS and a login");
     }
@@ -146,18 +146,18 @@ internal sealed partial class ZooKeeperFile
     const string DefaultSystem = "zab";
 
     /// <summary>ZooKeeper keeps a server's own id in the file myid of its data folder.</summary>
-    (string Id, Place Place) OwnId()
+    (string Id, Location Location) OwnId()
     {
         var data = _lines.LastOrDefault(line => line.Key == "dataDir");
-        if (data is null) return ("unknown, because there is no dataDir with a file myid", new Place(_file, 0, 0));
+        if (data is null) return ("unknown, because there is no dataDir with a file myid", new Location(_file, 0, 0));
         var file = Path.Combine(data.Value, "myid");
         try
         {
-            return (TextFile.Read(file).Trim(), new Place(file, 1, 1));
+            return (TextFile.Read(file).Trim(), new Location(file, 1, 1));
         }
         catch (RefusedException)
         {
-            return ($"unknown, because there is no file {file}", data.Place);
+            return ($"unknown, because there is no file {file}", data.Location);
         }
     }
 
@@ -171,18 +171,18 @@ internal sealed partial class ZooKeeperFile
         }
         catch (RefusedException e)
         {
-            throw new HoconException(named.Place, e.Message);
+            throw new HoconException(named.Location, e.Message);
         }
     }
 
-    void Set(Place place, string path, PieceSyntax value) =>
-        _members.Add(new MemberSyntax(path.Split('.'), new ValueSyntax(place, [value]), IsAppended: false, place));
+    void Set(Location location, string path, PieceSyntax value) =>
+        _members.Add(new MemberSyntax(path.Split('.'), new ValueSyntax(location, [value]), IsAppended: false, location));
 
-    void Set(Place place, string path, object value) => Set(place, path, value is IEnumerable<string> texts
-        ? new ListPiece(place, [.. texts.Select(text => new ValueSyntax(place, [new TextPiece(place, text, IsQuoted: true)]))])
-        : new TextPiece(place, string.Create(CultureInfo.InvariantCulture, $"{value}"), IsQuoted: true));
+    void Set(Location location, string path, object value) => Set(location, path, value is IEnumerable<string> texts
+        ? new ListPiece(location, [.. texts.Select(text => new ValueSyntax(location, [new TextPiece(location, text, IsQuoted: true)]))])
+        : new TextPiece(location, string.Create(CultureInfo.InvariantCulture, $"{value}"), IsQuoted: true));
 
-    void Tell(Line line, string what) => _notes.Add($"{line.Place.Source}, line {line.Place.Line}: {line.Key} {what}.");
+    void Tell(Line line, string what) => _notes.Add($"{line.Location.Source}, line {line.Location.Line}: {line.Key} {what}.");
 
     /// <summary>The lines of Java's properties: <c>key=value</c>, with comments, and a backslash before a line that goes on.</summary>
     static List<Line> Lines(string text, string file)
@@ -191,22 +191,22 @@ internal sealed partial class ZooKeeperFile
         var rows = text.ReplaceLineEndings("\n").Split('\n');
         for (var i = 0; i < rows.Length; i++)
         {
-            var place = new Place(file, i + 1, 1);
+            var location = new Location(file, i + 1, 1);
             var row = rows[i].Trim();
             if (row.Length == 0 || row[0] is '#' or '!') continue;
             while (row.EndsWith('\\') && i + 1 < rows.Length) row = row[..^1] + rows[++i].Trim();
             var separator = row.IndexOfAny(['=', ':', ' ', '\t']);
-            if (separator <= 0) throw new HoconException(place, $"\"{row}\" is not of the form key=value, as the lines of a zoo.cfg are.");
+            if (separator <= 0) throw new HoconException(location, $"\"{row}\" is not of the form key=value, as the lines of a zoo.cfg are.");
             var key = row[..separator];
             if (key.StartsWith("zookeeper.", StringComparison.Ordinal)) key = key["zookeeper.".Length..];
             var value = row[separator..].TrimStart().TrimStart('=', ':').Trim().Replace("\\\\", "\\").Replace("\\:", ":");
             key = ZooKeeperKeys.NameOf(key);
             // ZooKeeper would take both for a part of the value.
-            if (value is ['"', .., '"'] or ['\'', .., '\'']) throw new HoconException(place, $"remove the quotation marks around the value of {key}: zoo.cfg has none.");
+            if (value is ['"', .., '"'] or ['\'', .., '\'']) throw new HoconException(location, $"remove the quotation marks around the value of {key}: zoo.cfg has none.");
             if (value.Contains(" #", StringComparison.Ordinal) && !Secrets.IsNamedIn(key))
-                throw new HoconException(place, $"a comment needs a line of its own: move the one after {key}.");
+                throw new HoconException(location, $"a comment needs a line of its own: move the one after {key}.");
             lines.RemoveAll(line => line.Key == key);
-            lines.Add(new Line(key, value, place));
+            lines.Add(new Line(key, value, location));
         }
         return lines;
     }

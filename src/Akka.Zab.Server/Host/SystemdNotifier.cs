@@ -1,15 +1,15 @@
 using System.Net.Sockets;
 using System.Text;
 
-namespace Akka.Zab.Server.Service;
+namespace Akka.Zab.Server.Host;
 
 /// <summary>
 /// Tells systemd how far the server is: a line for each fact, to the socket that NOTIFY_SOCKET names. Without one nobody is told.
 /// </summary>
-internal sealed class ServiceManager(string? socket)
+internal sealed class SystemdNotifier(string? socket)
 {
     /// <summary>The one that started this process.</summary>
-    public static ServiceManager Own { get; } = new(Environment.GetEnvironmentVariable("NOTIFY_SOCKET"));
+    public static SystemdNotifier Own { get; } = new(Environment.GetEnvironmentVariable("NOTIFY_SOCKET"));
 
     /// <summary>The server waits for a leader.</summary>
     public void Waits() => Tell("STATUS=Waiting for a leader");

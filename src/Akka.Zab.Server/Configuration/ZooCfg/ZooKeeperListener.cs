@@ -1,7 +1,7 @@
 using System.Net;
-using Akka.Zab.Server.Hocon;
+using Akka.Zab.Server.Configuration.Hocon;
 
-namespace Akka.Zab.Server.Settings;
+namespace Akka.Zab.Server.Configuration.ZooCfg;
 
 /// <summary>
 /// A client port that a zoo.cfg names: with keys such as <c>clientPort</c> and <c>clientPortAddress</c>, after a semicolon
@@ -33,7 +33,7 @@ internal sealed record ZooKeeperListener(ZooKeeperLine? Host, ZooKeeperLine Port
         if (inline is null)
         {
             if (port is not null) return new ZooKeeperListener(host, port);
-            return host is null ? null : throw new HoconException(host.Place, $"{host.Key} is set, but {key} is not: add {key}, or remove this line.");
+            return host is null ? null : throw new HoconException(host.Location, $"{host.Key} is set, but {key} is not: add {key}, or remove this line.");
         }
 
         if (port is not null && Number(port) != Number(inline.Port)) throw Conflict(port, inline.Port);
@@ -50,7 +50,7 @@ internal sealed record ZooKeeperListener(ZooKeeperLine? Host, ZooKeeperLine Port
         if (own?.Value.Split(';', StringSplitOptions.TrimEntries).ElementAtOrDefault(field) is not { Length: > 0 } text) return null;
         var colon = text.LastIndexOf(':');
         var port = own with { Value = text[(colon + 1)..] };
-        if (Number(port) == "") throw new HoconException(own.Place, $"{own.Key} needs a port from 1 to 65535 after the semicolon, not \"{text}\".");
+        if (Number(port) == "") throw new HoconException(own.Location, $"{own.Key} needs a port from 1 to 65535 after the semicolon, not \"{text}\".");
         return new ZooKeeperListener(colon < 0 ? null : own with { Value = text[..colon].Trim('[', ']') }, port);
     }
 
@@ -62,5 +62,5 @@ internal sealed record ZooKeeperListener(ZooKeeperLine? Host, ZooKeeperLine Port
         host is null || IPAddress.Any.Equals(AddressOf(host)) || IPAddress.IPv6Any.Equals(AddressOf(host));
 
     static HoconException Conflict(ZooKeeperLine line, ZooKeeperLine inline) => new(
-        line.Place, $"{line.Key} is {line.Value}, but {inline.Key} ({inline.Place}) has {inline.Value} for the same listener: remove one of them.");
+        line.Location, $"{line.Key} is {line.Value}, but {inline.Key} ({inline.Location}) has {inline.Value} for the same listener: remove one of them.");
 }

@@ -1,7 +1,6 @@
 using System.CommandLine;
-using Akka.Zab.Server.Ensemble;
 
-namespace Akka.Zab.Server.Commands;
+namespace Akka.Zab.Server.Cli.Dev;
 
 /// <summary><c>zab dev</c>: an ensemble of processes on this machine.</summary>
 internal static class DevCommand

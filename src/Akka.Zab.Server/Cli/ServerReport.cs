@@ -1,7 +1,7 @@
 using System.Globalization;
 using Akka.Zab.Client.Transport;
 
-namespace Akka.Zab.Server;
+namespace Akka.Zab.Server.Cli;
 
 /// <summary>What a server says of itself in its answers to <c>srvr</c> and <c>mntr</c>.</summary>
 /// <param name="Address">Host and port that were asked.</param>
@@ -32,14 +32,14 @@ internal sealed record ServerReport(string Address, string Role)
     public bool Leads => Role is "leader" or "standalone";
 
     /// <summary>Asks the server at <paramref name="address"/>.</summary>
-    public static async Task<ServerReport> AskAsync(string address, TimeSpan patience, CancellationToken stop)
+    public static async Task<ServerReport> AskAsync(string address, TimeSpan timeout, CancellationToken stop)
     {
         var server = ConnectString.ParseServer(address);
-        var srvr = await WordClient.AskAsync(server.Host, server.Port, "srvr", patience, stop);
+        var srvr = await WordClient.AskAsync(server.Host, server.Port, "srvr", timeout, stop);
         if (srvr is null) return new ServerReport(address, Unreachable);
         var report = FromSrvr(address, srvr);
         if (!report.Serves) return report;
-        var mntr = await WordClient.AskAsync(server.Host, server.Port, "mntr", patience, stop);
+        var mntr = await WordClient.AskAsync(server.Host, server.Port, "mntr", timeout, stop);
         return mntr is null ? report : report.WithMntr(mntr);
     }
 

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 [assembly: DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
 
-namespace Akka.Zab.Server;
+namespace Akka.Zab.Server.Host;
 
 /// <summary>The C library's process control, which .NET does not expose. Constants are those of Linux and macOS.</summary>
 internal static class Libc

@@ -1,10 +1,10 @@
-namespace Akka.Zab.Server.Hocon;
+namespace Akka.Zab.Server.Configuration.Hocon;
 
 /// <summary>Where something stands in what the program was given.</summary>
 /// <param name="Source">A file, or an option of the command line.</param>
 /// <param name="Line">1 for the first; 0 where there are no lines.</param>
 /// <param name="Column">1 for the first character.</param>
-internal sealed record Place(string Source, int Line, int Column)
+internal sealed record Location(string Source, int Line, int Column)
 {
     /// <summary>The same without the column.</summary>
     public string Short => Line == 0 ? Source : $"{Source}, line {Line}";
@@ -13,9 +13,9 @@ internal sealed record Place(string Source, int Line, int Column)
 }
 
 /// <summary>What the program was given is not HOCON. The message says where, and why.</summary>
-internal sealed class HoconException(Place place, string why) : Exception($"{place}: {why}")
+internal sealed class HoconException(Location location, string why) : Exception($"{location}: {why}")
 {
-    public Place Place => place;
+    public Location Location => location;
 
     /// <summary>The message without the place.</summary>
     public string Why => why;

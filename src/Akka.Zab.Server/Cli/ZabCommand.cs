@@ -1,0 +1,38 @@
+using System.CommandLine;
+using Akka.Zab.Server.Cli.Dev;
+using Akka.Zab.Server.Cli.Locks;
+using Akka.Zab.Server.Cli.Znodes;
+
+namespace Akka.Zab.Server.Cli;
+
+/// <summary>The root command, <c>zab</c>, with all its subcommands.</summary>
+internal static class ZabCommand
+{
+    public static RootCommand Create()
+    {
+        var root = new RootCommand("Akka.Zab: a coordination service that speaks ZooKeeper's protocol.")
+        {
+            ServerCommand.Create(),
+            CheckCommand.Create(),
+            ConfigCommand.Create(),
+            ServiceCommand.Create(),
+            DevCommand.Create(),
+            StatusCommand.Create(),
+            MembersCommand.Create(),
+            LeadCommand.Create(),
+            ReadCommands.Get(),
+            ReadCommands.List(),
+            ReadCommands.Stat(),
+            ReadCommands.Watch(),
+            WriteCommands.Create(),
+            WriteCommands.Set(),
+            WriteCommands.Delete(),
+            LockCommand.Create(),
+            StoredDataCommands.Begin(),
+            StoredDataCommands.Rejoin(),
+            StoredDataCommands.Restore(),
+        };
+        root.Options.OfType<VersionOption>().Single().Action = new VersionAction();
+        return root;
+    }
+}

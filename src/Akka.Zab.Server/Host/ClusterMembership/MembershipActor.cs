@@ -1,0 +1,168 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Event;
+using Akka.Zab.Hosting;
+using Akka.Zab.Protocol;
+
+namespace Akka.Zab.Server.Host.ClusterMembership;
+
+/// <summary><c>/user/seat</c>: keeps this server in the Akka cluster, as <see cref="MembershipState"/> has it.</summary>
+internal sealed class MembershipActor : ReceiveActor, IWithTimers
+{
+    /// <summary>So often in a row the others must say that their cluster is without this server, which may be joining.</summary>
+    const int MissingThreshold = 4;
+
+    static readonly TimeSpan _fastInterval = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan _suspectInterval = TimeSpan.FromSeconds(3);
+    static readonly TimeSpan _slowInterval = TimeSpan.FromSeconds(10);
+
+    readonly Cluster.Cluster _cluster = Cluster.Cluster.Get(Context.System);
+    readonly ILoggingAdapter _log = Context.GetLogger();
+    readonly ClusterPlan _plan;
+    readonly MemberActors _server;
+    readonly KnownNodes _knownNodes;
+    readonly TaskCompletionSource _restartRequested;
+
+    (bool Serves, bool Leads) _role;
+    TimeSpan _since = Now;
+    TimeSpan _nextRestartCheck;
+    int _missing;
+    bool _wasRemoved;
+    ImmutableArray<Address> _seeds = [];
+
+    public MembershipActor(ClusterPlan plan, MemberActors server, KnownNodes knownNodes, TaskCompletionSource restartRequested)
+    {
+        (_plan, _server, _knownNodes, _restartRequested) = (plan, server, knownNodes, restartRequested);
+        Receive<Tick>(_ => _server.Peer.Tell(new GetPeerStatus()));
+        Receive<PeerStatus>(OnStatus);
+        Receive<ClusterEvent.IMemberEvent>(OnMember);
+        Receive<VisibilityChecked>(visibility => _missing = visibility.IsMissing ? _missing + 1 : 0);
+        Receive<RestartChecked>(restart =>
+        {
+            if (restart.IsSafe) Restart();
+            else _server.Standing.Tell(new StandingActor.Stay());
+        });
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    protected override void PreStart()
+    {
+        var self = Self;
+        _cluster.Subscribe(self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
+        _cluster.RegisterOnMemberRemoved(() => self.Tell(new Tick()));
+        self.Tell(new Tick());
+    }
+
+    protected override void PostStop() => _cluster.Unsubscribe(Self);
+
+    static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
+
+    NodeState Node => _cluster.IsTerminated ? NodeState.Removed
+        : _cluster.SelfMember.Status == MemberStatus.Removed ? NodeState.NotJoined : NodeState.Joined;
+
+    void OnStatus(PeerStatus status)
+    {
+        var node = Node;
+        Timers.StartSingleTimer(nameof(Tick), new Tick(), node != NodeState.Joined ? _fastInterval : _missing > 0 ? _suspectInterval : _slowInterval);
+        var role = (status.Serving, status.Serving && status.Role == ServerRole.Leading);
+        if (role != _role) (_role, _since) = (role, Now);
+        var allSynced = status.SyncedFollowers + status.SyncedObservers + 1 >= status.Ensemble.Members.Count;
+        var state = new MembershipState(node, _missing >= MissingThreshold, _role.Serves, _role.Leads, allSynced, Now - _since);
+        switch (state.Next)
+        {
+            case MembershipAction.None when node == NodeState.Joined:
+                if (status.Serving) CheckVisibilityAsync(Context.System, status, _cluster.SelfUniqueAddress.Uid).PipeTo(Self);
+                break;
+            case MembershipAction.Join:
+                JoinCluster(status, bootstraps: false);
+                break;
+            case MembershipAction.Bootstrap:
+                JoinCluster(status, _plan.Bootstraps);
+                break;
+            case MembershipAction.Leave:
+                _log.Info("This server is in another Akka cluster than the other servers; it leaves its own to join theirs");
+                _cluster.Down(_cluster.SelfAddress);
+                break;
+            case MembershipAction.Restart:
+                Restart();
+                break;
+            case MembershipAction.RollingRestart when Now >= _nextRestartCheck:
+                // Two that try at the same moment find each other gone, and try again at different ones.
+                _nextRestartCheck = Now + (3 * _fastInterval) + (status.ServerId * TimeSpan.FromMilliseconds(370));
+                _server.Standing.Tell(new StandingActor.Withdraw());
+                CheckRestartAsync(Context.System, status).PipeTo(Self);
+                break;
+        }
+    }
+
+    /// <summary>Remembers who is in the cluster with this server; from its removal on, who was.</summary>
+    void OnMember(ClusterEvent.IMemberEvent change)
+    {
+        var isGone = change is ClusterEvent.MemberDowned or ClusterEvent.MemberRemoved;
+        _wasRemoved |= isGone && change.Member.UniqueAddress.Equals(_cluster.SelfUniqueAddress);
+        if (_wasRemoved) return;
+        var known = _knownNodes.Known;
+        _knownNodes.Known = isGone ? known.Remove(change.Member.Address) : known.Add(change.Member.Address);
+    }
+
+    /// <summary>Asks for a cluster until one lets this server in, with itself first if it may found one.</summary>
+    void JoinCluster(PeerStatus status, bool bootstraps)
+    {
+        var self = _cluster.SelfAddress;
+        var others = _plan.Seeds
+            .Concat(Others(status).Select(member => StandingActor.AddressOf(member, Context.System)))
+            .Concat(_knownNodes.Known).Where(address => !address.Equals(self)).Distinct();
+        ImmutableArray<Address> seeds = bootstraps ? [self, .. others] : [.. others];
+        if (_plan.Seeds.IsEmpty || seeds.IsEmpty || seeds.SequenceEqual(_seeds)) return;
+        _seeds = seeds;
+        _cluster.JoinSeedNodes(seeds);
+    }
+
+    static Protocol.Member[] Others(PeerStatus status) =>
+        [.. status.Ensemble.Members.Where(member => member.Id != status.ServerId && member.Host.Length > 0)];
+
+    /// <summary>Whether the cluster in which the others are has this server's node. The leader decides, or a quorum.</summary>
+    static async Task<VisibilityChecked> CheckVisibilityAsync(ActorSystem system, PeerStatus status, int node)
+    {
+        var others = await StandingActor.AskAsync(system, Others(status), node, _fastInterval);
+        var without = Matching(others, other => other.InCluster && !other.SeesNode);
+        return new VisibilityChecked(IsMissing: without.Contains(status.Leader) || status.Ensemble.Quorum.IsReachedBy(without));
+    }
+
+    /// <summary>Whether the others can do without this server for a moment.</summary>
+    static async Task<RestartChecked> CheckRestartAsync(ActorSystem system, PeerStatus status)
+    {
+        var (quorum, others) = (status.Ensemble.Quorum, Others(status));
+        // Where the quorum needs every server, there is no better time.
+        if (!quorum.IsReachedBy(new ServerSet([.. others.Select(other => other.Id)]))) return new RestartChecked(IsSafe: true);
+        var serving = Matching(await StandingActor.AskAsync(system, others, node: 0, _fastInterval), other => other.Serves);
+        return new RestartChecked(quorum.IsReachedBy(serving));
+    }
+
+    static ServerSet Matching(Dictionary<int, Standing> servers, Func<Standing, bool> predicate) =>
+        new([.. servers.Where(server => predicate(server.Value)).Select(server => server.Key)]);
+
+    void Restart()
+    {
+        _log.Info("The Akka cluster has removed this server; it restarts its actor system to join again");
+        _restartRequested.TrySetResult();
+        Context.Stop(Self);
+    }
+
+    /// <summary>Time to see how things stand.</summary>
+    sealed record Tick;
+
+    /// <summary>Whether the others' cluster is without this server.</summary>
+    sealed record VisibilityChecked(bool IsMissing);
+
+    /// <summary>Whether it is this server's turn to begin anew.</summary>
+    sealed record RestartChecked(bool IsSafe);
+}
+
+/// <summary>Whom a server knows from the Akka cluster, from one of its actor systems to the next.</summary>
+internal sealed class KnownNodes
+{
+    public ImmutableHashSet<Address> Known { get; set; } = [];
+}
