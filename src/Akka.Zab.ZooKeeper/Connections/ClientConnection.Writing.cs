@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.IO.Pipelines;
+using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Zab.Client;
 using Akka.Zab.Sessions;
@@ -255,7 +256,7 @@ internal sealed partial class ClientConnection
         {
             if (!flush.GetAwaiter().GetResult().IsCompleted) return true;
         }
-        catch (Exception e) when (e is IOException or OperationCanceledException or InvalidOperationException)
+        catch (Exception e) when (e is IOException or SocketException or OperationCanceledException or InvalidOperationException)
         {
             // As good as completed. Nobody above could do anything about it, and it would end the process.
         }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Diagnostics;
 using System.IO.Pipelines;
+using System.Net.Sockets;
 using System.Text;
 using Akka.Actor;
 using Akka.Zab.Client;
@@ -20,8 +21,8 @@ internal sealed partial class ClientConnection : IClientSink
 {
     const int MaxBatch = 1024;
 
-    // A client that always has more leaves the thread to other connections after so many reads.
-    const int MostInARow = 8;
+    // The transport calls the read loop inline for as long as data arrives. Yielding frees its thread for other sockets.
+    const int ReadsPerYield = 128;
 
     // More than a client's usual run of small writes.
     const int Much = 16 << 10;
@@ -103,7 +104,7 @@ internal sealed partial class ClientConnection : IClientSink
         {
             if (await OpenAsync().ConfigureAwait(false)) await ServeAsync().ConfigureAwait(false);
         }
-        catch (Exception e) when (e is IOException or OperationCanceledException)
+        catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)
         {
             // The client went away in the middle of something.
         }
@@ -197,9 +198,10 @@ internal sealed partial class ClientConnection : IClientSink
 
     async Task ServeAsync()
     {
-        int inARow = 0, nextLength = 0;
-        while (true)
+        var nextLength = 0;
+        for (var reads = 1; ; reads++)
         {
+            if (reads % ReadsPerYield == 0) await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
             if (_reservation is null)
             {
                 if (!MayRead())
@@ -208,14 +210,7 @@ internal sealed partial class ClientConnection : IClientSink
             }
             if (IsOver()) return;
 
-            var read = _input.ReadAsync();
-            inARow = read.IsCompleted ? inARow + 1 : 0;
-            var result = await read.ConfigureAwait(false);
-            if (inARow == MostInARow)
-            {
-                inARow = 0;
-                await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-            }
+            var result = await _input.ReadAsync().ConfigureAwait(false);
             if (IsOver()) return;
             var stop = Dispatch(AnswerDirectly(result.Buffer), out var rest);
             if (rest.Length < result.Buffer.Length) EndReservation();
@@ -326,8 +321,8 @@ internal sealed partial class ClientConnection : IClientSink
             session = _session!;
         }
         // The session runs on this thread, then the replica with its reads, and then the session with the replies. After
-        // much there is likely more to come; the session runs elsewhere then, and finds all of it.
-        var isOpen = received.Length < Much && HandOver.Open(HandOver.Usual);
+        // much, or half a frame, more is coming; the session runs elsewhere then, and finds all of it.
+        var isOpen = received.Length < Much && rest.IsEmpty && HandOver.Open(HandOver.Usual);
         session.Tell(requests, ActorRefs.NoSender);
         if (isOpen) HandOver.Close();
         return stop;

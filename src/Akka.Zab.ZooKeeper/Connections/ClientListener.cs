@@ -4,31 +4,34 @@ using Microsoft.AspNetCore.Connections;
 
 namespace Akka.Zab.ZooKeeper.Connections;
 
-/// <summary>The listener has each connection served that its socket takes, and closes it afterwards.</summary>
+/// <summary>Runs the accept loop of one socket: serves each connection, then closes it.</summary>
 internal sealed class ClientListener : IAsyncDisposable
 {
-    static readonly TimeSpan _moment = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan _shutdownTimeout = TimeSpan.FromSeconds(1);
 
     readonly GuardedListener _socket;
     readonly Func<ConnectionContext, Task> _serve;
     readonly Action<Exception> _onFault;
+    readonly TimeSpan _closeTimeout;
     readonly ConcurrentDictionary<ConnectionContext, Task> _open = new();
     readonly Task _accepting;
 
-    /// <param name="socket">Where connections come from. It ends with the listener.</param>
+    /// <param name="socket">The source of connections. It is disposed with the listener.</param>
     /// <param name="serve">Runs for each connection.</param>
-    /// <param name="onFault">Told what that has thrown. The other connections go on.</param>
-    public ClientListener(GuardedListener socket, Func<ConnectionContext, Task> serve, Action<Exception> onFault)
+    /// <param name="onFault">Receives the exceptions of <paramref name="serve"/>. Other connections are not affected.</param>
+    /// <param name="closeTimeout">How long a client may take to read the remaining output when its connection closes.</param>
+    public ClientListener(
+        GuardedListener socket, Func<ConnectionContext, Task> serve, Action<Exception> onFault, TimeSpan closeTimeout)
     {
-        (_socket, _serve, _onFault) = (socket, serve, onFault);
-        // A connection is no part of what the caller is doing, such as a trace.
+        (_socket, _serve, _onFault, _closeTimeout) = (socket, serve, onFault, closeTimeout);
+        // Connections must not inherit the caller's ambient state, such as a trace.
         using (ExecutionContext.SuppressFlow()) _accepting = Task.Run(AcceptAsync);
     }
 
     /// <inheritdoc cref="GuardedListener.Endpoint"/>
     public IPEndPoint Endpoint => _socket.Endpoint;
 
-    /// <summary>Accepts no more, and closes the connections that do not end by themselves within a moment.</summary>
+    /// <summary>Stops accepting, and aborts the connections that do not close within a second.</summary>
     public async ValueTask DisposeAsync()
     {
         _socket.Unbind();
@@ -48,11 +51,18 @@ internal sealed class ClientListener : IAsyncDisposable
     {
         var closed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _open[connection] = closed.Task;
-        // The thread that accepts may have the connections with other servers to see to.
+        // The accepting thread may be a socket thread that also carries the traffic between servers.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         try
         {
-            await using (connection.ConfigureAwait(false)) await _serve(connection).ConfigureAwait(false);
+            try
+            {
+                await _serve(connection).ConfigureAwait(false);
+            }
+            finally
+            {
+                await KestrelTransport.CloseAsync(connection, _closeTimeout).ConfigureAwait(false);
+            }
         }
         catch (Exception e)
         {
@@ -66,5 +76,5 @@ internal sealed class ClientListener : IAsyncDisposable
     }
 
     async Task WaitForConnectionsAsync() =>
-        await Task.WhenAll(_open.Values).WaitAsync(_moment).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(_open.Values).WaitAsync(_shutdownTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 }

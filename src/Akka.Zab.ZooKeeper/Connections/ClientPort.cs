@@ -128,7 +128,8 @@ internal sealed class ClientPort : IAsyncDisposable
                         tls is null
                             ? context => AdmitAsync(context, remote => ServeAsync(context, context.Transport, remote, null))
                             : context => AdmitAsync(context, remote => ServeSecureAsync(context, remote, tls)),
-                        fault => _log.Error(fault, "A client's connection is closed after an internal error")));
+                        fault => _log.Error(fault, "A client's connection is closed after an internal error"),
+                        _limits.TimeWithoutSession));
                 }
                 catch (SocketException e) when (!IsTaken(e) && (opened.Count > 0 || i < addresses.Length - 1))
                 {

@@ -1,46 +1,42 @@
 using System.Net;
 using System.Net.Sockets;
-using Akka.Zab.ZooKeeper.Sockets;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Akka.Zab.ZooKeeper.Connections;
 
 /// <summary>
-/// One socket that listens. It closes at once what is refused: before anything is spent on it, and before the next connection
-/// is taken, so that any number of clients at once cannot use up what the server needs.
+/// A listening socket with admission control. A refused connection is closed before it gets buffers and before the next one
+/// is accepted, so a burst of clients cannot exhaust the server's file descriptors or memory.
 /// </summary>
 internal sealed class GuardedListener : IDisposable
 {
     /// <summary>How many connections may wait to be accepted.</summary>
     public const int Backlog = 1024;
 
-    // Where the machine has no files or memory left for a connection, to try again at once would cost a core.
-    static readonly TimeSpan _pause = TimeSpan.FromMilliseconds(100);
+    // Retrying at once would spin a core while the machine is out of file descriptors or memory.
+    static readonly TimeSpan _retryDelay = TimeSpan.FromMilliseconds(100);
 
     readonly Socket _socket;
     readonly Func<Socket, bool> _admits;
     readonly Action<Exception> _failed;
+    readonly SocketConnectionContextFactory _transport;
 
-    // Kestrel's connections, where there are no loops of our own.
-    readonly SocketConnectionContextFactory? _others;
-
-    /// <param name="endpoint">Where. Every address of IPv6 takes connections to those of IPv4, too.</param>
-    /// <param name="admits">Whether a connection is taken.</param>
-    /// <param name="failed">Told when none can be taken at the moment.</param>
-    /// <exception cref="SocketException">The port is taken, or the address is not this machine's.</exception>
+    /// <param name="endpoint">The address to listen on. The IPv6 wildcard also accepts IPv4 connections.</param>
+    /// <param name="admits">Decides whether to keep an accepted connection.</param>
+    /// <param name="failed">Called when accepting fails. The listener then retries.</param>
+    /// <exception cref="SocketException">The port is in use, or the address is not local.</exception>
     public GuardedListener(IPEndPoint endpoint, Func<Socket, bool> admits, Action<Exception> failed)
     {
         (_socket, _admits, _failed) = (Listen(endpoint), admits, failed);
         Endpoint = (IPEndPoint)_socket.LocalEndPoint!;
-        if (!SystemCalls.AreThere) _others = KestrelsConnections();
+        _transport = KestrelTransport.CreateFactory();
     }
 
-    /// <summary>Where it listens; the port is the real one also where 0 was asked for.</summary>
+    /// <summary>The bound address, with the actual port if 0 was requested.</summary>
     public IPEndPoint Endpoint { get; }
 
-    /// <summary>The next connection that is taken; null when this listens no longer.</summary>
+    /// <summary>Returns the next admitted connection, or null once the listener is unbound.</summary>
     public async ValueTask<ConnectionContext?> AcceptAsync()
     {
         while (true)
@@ -52,7 +48,7 @@ internal sealed class GuardedListener : IDisposable
                 if (_admits(accepted))
                 {
                     accepted.NoDelay = true;
-                    return _others is null ? new LoopConnection(accepted) : _others.Create(accepted);
+                    return _transport.Create(accepted);
                 }
                 accepted.Dispose();
             }
@@ -63,27 +59,27 @@ internal sealed class GuardedListener : IDisposable
             }
             catch (SocketException e) when (e.SocketErrorCode is SocketError.ConnectionReset or SocketError.ConnectionAborted)
             {
-                // The client has gone while it waited.
+                // The client disconnected while it was in the backlog.
                 accepted?.Dispose();
             }
             catch (Exception e)
             {
-                // Whatever it is: a port that is open and accepts nobody any more would let every client wait in vain.
+                // No error may end the loop: clients would hang on a port that is open but never accepts.
                 accepted?.Dispose();
                 _failed(e);
-                await Task.Delay(_pause).ConfigureAwait(false);
+                await Task.Delay(_retryDelay).ConfigureAwait(false);
             }
         }
     }
 
-    /// <summary>Listens no longer. The connections go on.</summary>
+    /// <summary>Stops listening. Existing connections stay open.</summary>
     public void Unbind() => _socket.Dispose();
 
-    /// <summary>Listens no longer, and gives back what its connections have used.</summary>
+    /// <summary>Stops listening and releases the transport's buffer pools.</summary>
     public void Dispose()
     {
         Unbind();
-        _others?.Dispose();
+        _transport.Dispose();
     }
 
     static Socket Listen(IPEndPoint endpoint)
@@ -102,15 +98,4 @@ internal sealed class GuardedListener : IDisposable
             throw;
         }
     }
-
-    // A connection's frames are decoded where they are received, and replies are sent by whoever flushes: both are short and
-    // never wait, and each thread saved is a wake-up saved.
-    static SocketConnectionContextFactory KestrelsConnections() => new(
-        new SocketConnectionFactoryOptions
-        {
-            MaxReadBufferSize = 2 << 20,
-            MaxWriteBufferSize = 1 << 20,
-            UnsafePreferInlineScheduling = true,
-        },
-        NullLogger.Instance);
 }

@@ -6,16 +6,16 @@ using Microsoft.AspNetCore.Connections;
 
 namespace Akka.Zab.ZooKeeper.Connections;
 
-/// <summary>A connection's pipes with TLS between them and the client.</summary>
+/// <summary>Adds TLS to a connection's pipes.</summary>
 internal sealed class TlsTransport : IDuplexPipe, IAsyncDisposable
 {
     readonly SslStream _stream;
     readonly ConnectionContext _connection;
-    readonly TimeSpan _patience;
+    readonly TimeSpan _timeout;
 
-    TlsTransport(SslStream stream, ConnectionContext connection, TimeSpan patience)
+    TlsTransport(SslStream stream, ConnectionContext connection, TimeSpan timeout)
     {
-        (_stream, _connection, _patience) = (stream, connection, patience);
+        (_stream, _connection, _timeout) = (stream, connection, timeout);
         Input = PipeReader.Create(stream, new StreamPipeReaderOptions(bufferSize: 16 * 1024, leaveOpen: true));
         Output = PipeWriter.Create(stream, new StreamPipeWriterOptions(leaveOpen: true));
     }
@@ -24,26 +24,28 @@ internal sealed class TlsTransport : IDuplexPipe, IAsyncDisposable
 
     public PipeWriter Output { get; }
 
-    /// <summary>The client's certificate, which was checked; null if it has shown none.</summary>
+    /// <summary>The client's validated certificate; null if it presented none.</summary>
     public X509Certificate2? ClientCertificate => _stream.RemoteCertificate as X509Certificate2;
 
-    /// <summary>Shakes hands; null if the client does not, or has not the right certificate.</summary>
+    /// <summary>Performs the TLS handshake. Returns null if it fails or the client's certificate is rejected.</summary>
     /// <param name="connection">The connection without TLS.</param>
-    /// <param name="options">Who is let in.</param>
-    /// <param name="peer">What the log calls the client.</param>
-    /// <param name="patience">How long the client may take to shake hands, and in the end to take what is left.</param>
+    /// <param name="options">The server's certificate and the rules for client certificates.</param>
+    /// <param name="peer">The client's name in the log.</param>
+    /// <param name="timeout">Limits the handshake, and later the TLS shutdown.</param>
     public static async Task<TlsTransport?> AcceptAsync(
-        ConnectionContext connection, TlsOptions options, string peer, TimeSpan patience)
+        ConnectionContext connection, TlsOptions options, string peer, TimeSpan timeout)
     {
         var closed = connection.ConnectionClosed;
-        var stream = new SslStream(new PipeStream(connection.Transport));
+        var pipes = new PipeStream(connection.Transport) { IsHandshaking = true };
+        var stream = new SslStream(pipes);
         string? refusal = null;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(closed);
-        limit.CancelAfter(patience);
+        limit.CancelAfter(timeout);
         try
         {
             await stream.AuthenticateAsServerAsync(options.ForHandshake(why => refusal = why), limit.Token).ConfigureAwait(false);
-            return new TlsTransport(stream, connection, patience);
+            pipes.IsHandshaking = false;
+            return new TlsTransport(stream, connection, timeout);
         }
         catch (Exception e) when (e is AuthenticationException or IOException or OperationCanceledException
             or InvalidOperationException or System.ComponentModel.Win32Exception)
@@ -56,15 +58,15 @@ internal sealed class TlsTransport : IDuplexPipe, IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        var farewell = SayFarewellAsync();
-        // A client that takes nothing is not waited for.
-        await farewell.WaitAsync(_patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!farewell.IsCompleted) _connection.Abort();
-        await farewell.ConfigureAwait(false);
+        var shutdown = ShutDownAsync();
+        // The shutdown never completes if the client does not read.
+        await shutdown.WaitAsync(_timeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!shutdown.IsCompleted) _connection.Abort();
+        await shutdown.ConfigureAwait(false);
         await _stream.DisposeAsync().ConfigureAwait(false);
     }
 
-    async Task SayFarewellAsync()
+    async Task ShutDownAsync()
     {
         try
         {
@@ -74,7 +76,7 @@ internal sealed class TlsTransport : IDuplexPipe, IAsyncDisposable
         }
         catch (Exception)
         {
-            // The client has gone already. OpenSSL's own exception for that is of no public type.
+            // The client has already disconnected. The exception that OpenSSL causes then has no public type.
         }
     }
 
@@ -83,6 +85,12 @@ internal sealed class TlsTransport : IDuplexPipe, IAsyncDisposable
     {
         readonly Stream _input = transport.Input.AsStream(leaveOpen: true);
         readonly Stream _output = transport.Output.AsStream(leaveOpen: true);
+
+        /// <summary>
+        /// True while reads continue on the thread pool. A handshake takes milliseconds of CPU time, and must not stall a socket
+        /// thread that also carries the traffic between servers.
+        /// </summary>
+        public bool IsHandshaking { get; set; }
 
         public override bool CanRead => true;
 
@@ -99,7 +107,7 @@ internal sealed class TlsTransport : IDuplexPipe, IAsyncDisposable
         }
 
         public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
-            => _input.ReadAsync(buffer, cancellationToken);
+            => IsHandshaking ? ReadAndYieldAsync(buffer, cancellationToken) : _input.ReadAsync(buffer, cancellationToken);
 
         public override ValueTask WriteAsync(
             ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
@@ -116,5 +124,12 @@ internal sealed class TlsTransport : IDuplexPipe, IAsyncDisposable
         public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
 
         public override void SetLength(long value) => throw new NotSupportedException();
+
+        async ValueTask<int> ReadAndYieldAsync(Memory<byte> buffer, CancellationToken cancellationToken)
+        {
+            var length = await _input.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
+            await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            return length;
+        }
     }
 }

@@ -6,10 +6,10 @@ using Microsoft.AspNetCore.Connections;
 
 namespace Akka.Zab.ZooKeeper.Tests.Connections;
 
-/// <summary>The listener closes every connection that it has taken, whatever became of it.</summary>
+/// <summary>The listener closes every connection that it has accepted, however its handler ends.</summary>
 public sealed class ClientListenerTests
 {
-    static readonly TimeSpan _patience = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(30);
 
     readonly Channel<Exception> _faults = Channel.CreateUnbounded<Exception>();
 
@@ -22,19 +22,19 @@ public sealed class ClientListenerTests
     }
 
     [Fact]
-    public async Task A_fault_is_told_and_ends_its_own_connection_only()
+    public async Task A_handler_exception_is_reported_and_closes_only_its_own_connection()
     {
         await using var listener = Listen(static _ => throw new InvalidOperationException("It fails."));
         for (var i = 0; i < 3; i++)
         {
             using var client = await DialAsync(listener);
             Assert.Equal("", await AllAsync(client));
-            Assert.Equal("It fails.", (await _faults.Reader.ReadAsync().AsTask().WaitAsync(_patience)).Message);
+            Assert.Equal("It fails.", (await _faults.Reader.ReadAsync().AsTask().WaitAsync(_timeout)).Message);
         }
     }
 
     [Fact]
-    public async Task Its_end_closes_a_connection_that_does_not_end_by_itself_and_the_port()
+    public async Task Disposing_resets_a_connection_that_stays_open_and_closes_the_port()
     {
         var served = new TaskCompletionSource();
         var listener = Listen(async connection =>
@@ -43,16 +43,16 @@ public sealed class ClientListenerTests
             await connection.Transport.Input.ReadAsync();
         });
         using var client = await DialAsync(listener);
-        await served.Task.WaitAsync(_patience);
+        await served.Task.WaitAsync(_timeout);
 
-        await listener.DisposeAsync().AsTask().WaitAsync(_patience);
+        await listener.DisposeAsync().AsTask().WaitAsync(_timeout);
 
-        Assert.Equal("", await AllAsync(client));
+        await Assert.ThrowsAsync<IOException>(() => AllAsync(client));
         await Assert.ThrowsAsync<SocketException>(() => DialAsync(listener));
     }
 
     [Fact]
-    public async Task A_fault_in_accepting_is_told_and_ends_its_own_connection_only()
+    public async Task An_accept_error_is_reported_and_closes_only_its_own_connection()
     {
         var asked = 0;
         var socket = new GuardedListener(
@@ -60,10 +60,10 @@ public sealed class ClientListenerTests
             _ => asked++ > 0 ? true : throw new InvalidOperationException("It fails."),
             e => _faults.Writer.TryWrite(e));
         await using var listener = new ClientListener(
-            socket, async connection => await connection.Transport.Output.WriteAsync("imok"u8.ToArray()), static _ => { });
+            socket, async connection => await connection.Transport.Output.WriteAsync("imok"u8.ToArray()), static _ => { }, _timeout);
 
         using var first = await DialAsync(listener);
-        Assert.Equal("It fails.", (await _faults.Reader.ReadAsync().AsTask().WaitAsync(_patience)).Message);
+        Assert.Equal("It fails.", (await _faults.Reader.ReadAsync().AsTask().WaitAsync(_timeout)).Message);
         Assert.Equal("", await AllAsync(first));
 
         using var second = await DialAsync(listener);
@@ -71,20 +71,20 @@ public sealed class ClientListenerTests
     }
 
     [Fact]
-    public async Task It_ends_although_a_fault_in_accepting_could_not_be_told()
+    public async Task Disposing_completes_although_reporting_an_accept_error_failed()
     {
-        var told = new TaskCompletionSource();
+        var reported = new TaskCompletionSource();
         var socket = new GuardedListener(
-            new IPEndPoint(IPAddress.Loopback, 0), static _ => throw new InvalidOperationException("It fails."), FailToTell);
-        var listener = new ClientListener(socket, static _ => Task.CompletedTask, static _ => { });
+            new IPEndPoint(IPAddress.Loopback, 0), static _ => throw new InvalidOperationException("It fails."), FailToReport);
+        var listener = new ClientListener(socket, static _ => Task.CompletedTask, static _ => { }, _timeout);
         using var client = await DialAsync(listener);
-        await told.Task.WaitAsync(_patience);
+        await reported.Task.WaitAsync(_timeout);
 
-        Assert.Null(await Record.ExceptionAsync(() => listener.DisposeAsync().AsTask().WaitAsync(_patience)));
+        Assert.Null(await Record.ExceptionAsync(() => listener.DisposeAsync().AsTask().WaitAsync(_timeout)));
 
-        void FailToTell(Exception fault)
+        void FailToReport(Exception fault)
         {
-            told.SetResult();
+            reported.SetResult();
             throw new IOException("The log fails, too.");
         }
     }
@@ -92,7 +92,8 @@ public sealed class ClientListenerTests
     ClientListener Listen(Func<ConnectionContext, Task> serve) => new(
         new GuardedListener(new IPEndPoint(IPAddress.Loopback, FreePorts.One()), _ => true, e => _faults.Writer.TryWrite(e)),
         serve,
-        e => _faults.Writer.TryWrite(e));
+        e => _faults.Writer.TryWrite(e),
+        _timeout);
 
     static async Task<TcpClient> DialAsync(ClientListener listener)
     {
@@ -104,6 +105,6 @@ public sealed class ClientListenerTests
     static async Task<string> AllAsync(TcpClient client)
     {
         using var text = new StreamReader(client.GetStream());
-        return await text.ReadToEndAsync().WaitAsync(_patience);
+        return await text.ReadToEndAsync().WaitAsync(_timeout);
     }
 }
