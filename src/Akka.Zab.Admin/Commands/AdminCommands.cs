@@ -53,7 +53,8 @@ internal static class AdminCommands
         new("zabstate", [], FourLetterWord.Isro, ServerAnswers.State, false),
     ];
 
-    static readonly Dictionary<string, AdminCommand> _byName =
+    /// <summary>The commands by name and by alias.</summary>
+    public static IReadOnlyDictionary<string, AdminCommand> ByName { get; } =
         _all.SelectMany(static command => command.Aliases.Append(command.Name).Select(name => (name, command)))
             .ToDictionary(static pair => pair.name, static pair => pair.command, StringComparer.Ordinal);
 
@@ -61,13 +62,12 @@ internal static class AdminCommands
     public static IEnumerable<string> Names => _all.Select(static command => command.Name);
 
     /// <summary>The answer to a command.</summary>
-    /// <param name="name">Its name, or one of its aliases.</param>
+    /// <param name="command">The command.</param>
     /// <param name="argument">The value of a parameter; null if it is not given.</param>
     /// <param name="port">Tells how the server is.</param>
-    /// <param name="figures">What it has measured.</param>
-    public static async Task<CommandAnswer> RunAsync(string name, Func<string, string?> argument, ClientPort port, Figures figures)
+    /// <param name="metrics">What it has measured.</param>
+    public static async Task<CommandAnswer> RunAsync(AdminCommand command, Func<string, string?> argument, ClientPort port, MetricsRegistry metrics)
     {
-        if (!_byName.TryGetValue(name, out var command)) return Unknown(name);
         if (command.Word is FourLetterWord.Gtmk or FourLetterWord.Stmk) return await TraceMaskAsync(command, argument, port).ConfigureAwait(false);
         var server = await port.DescribeAsync(command.Word).ConfigureAwait(false);
         if (server is null || (command.NeedsServing && !server.AnswersWords))
@@ -78,8 +78,8 @@ internal static class AdminCommands
         var answer = CommandAnswer.Ok(command.Name);
         var json = answer.Json;
         command.Write(server, json);
-        if (command.Word == FourLetterWord.Mntr) figures.Tell((figure, value) => json.TryAdd(figure, ServerAnswers.Number(value)));
-        if (command.Word is FourLetterWord.Srvr or FourLetterWord.Stat) ServerAnswers.Measured(figures, json);
+        if (command.Word == FourLetterWord.Mntr) metrics.Tell((figure, value) => json.TryAdd(figure, ServerAnswers.Number(value)));
+        if (command.Word is FourLetterWord.Srvr or FourLetterWord.Stat) ServerAnswers.Measured(metrics, json);
         return answer;
     }
 
@@ -112,10 +112,10 @@ internal static class AdminCommands
     /// ZooKeeper keeps the status 200 for an unknown command, for its existing clients. A misspelt <c>snapshot</c> gets 404,
     /// so that the error text is not saved as a backup.
     /// </summary>
-    static CommandAnswer Unknown(string name)
+    public static CommandAnswer Unknown(string name)
     {
         const string snapshot = "snapshot";
-        var meant = name.StartsWith("snap", StringComparison.OrdinalIgnoreCase) ? snapshot : Suggestion.For(name, _byName.Keys.Append(snapshot));
+        var meant = name.StartsWith("snap", StringComparison.OrdinalIgnoreCase) ? snapshot : Suggestion.For(name, ByName.Keys.Append(snapshot));
         return CommandAnswer.Of(
             meant == snapshot ? StatusCodes.Status404NotFound : StatusCodes.Status200OK, name,
             $"Unknown command: {name}{(meant is null ? "" : $"; did you mean {meant}?")}");

@@ -64,10 +64,10 @@ internal static class ServerAnswers
     }
 
     /// <summary>What of the statistics is measured, not asked for.</summary>
-    public static void Measured(Figures figures, JsonObject json)
+    public static void Measured(MetricsRegistry metrics, JsonObject json)
     {
         var values = new Dictionary<string, double>(StringComparer.Ordinal);
-        figures.Tell((name, value) => values[name] = value);
+        metrics.Tell((name, value) => values[name] = value);
         var stats = json["server_stats"]!;
         stats["provider_null"] = false;
         stats["fsync_threshold_exceed_count"] = read("fsync_threshold_exceed_count");

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Akka.Actor;
-using Akka.Zab.Admin.Guards;
 using Akka.Zab.History;
 using Akka.Zab.Replica;
 using Akka.Zab.Tree;
@@ -22,15 +21,15 @@ internal sealed class SnapshotCommand(Zab member, TimeSpan interval, TimeProvide
     readonly Lock _lock = new();
     long? _last;
 
-    /// <summary>Why it is refused, and with which status; null once it was answered.</summary>
-    public async Task<(int Status, string Error)?> AnswerAsync(HttpContext http, Caller caller)
+    public async Task RunAsync(HttpContext http)
     {
-        if (!caller.IsSuper)
-        {
-            return caller.Credentials is null && caller.Certificate is null
-                ? (StatusCodes.Status401Unauthorized, "Log in as the superuser: a snapshot contains the data of all znodes.")
-                : (StatusCodes.Status403Forbidden, "Only the superuser gets a snapshot, because it contains the data of all znodes.");
-        }
+        if (await TrySendAsync(http).ConfigureAwait(false) is var (status, error))
+            await CommandAnswer.Of(status, "snapshot", error).WriteAsync(http).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns null if the file was sent; otherwise the status and the error of a JSON response.</summary>
+    async Task<(int Status, string? Error)?> TrySendAsync(HttpContext http)
+    {
         if (member.WhenStopped.IsCompleted || !member.WhenServingAsync().IsCompletedSuccessfully)
             return (StatusCodes.Status503ServiceUnavailable, $"{AdminCommands.NotServing}: it has no leader. Ask another server, or retry later.");
         if (!Admits(out var wait))
@@ -48,7 +47,7 @@ internal sealed class SnapshotCommand(Zab member, TimeSpan interval, TimeProvide
         if (bool.TryParse(http.Request.Query["streaming"], out var streams) && !streams)
         {
             return await IsStoredAsync(actors.History, tree, http.RequestAborted).ConfigureAwait(false)
-                ? (StatusCodes.Status200OK, "")
+                ? (StatusCodes.Status200OK, null)
                 : (StatusCodes.Status500InternalServerError, "The snapshot is not written yet. If it cannot be, this server's log says why.");
         }
         http.Response.ContentType = "application/octet-stream";

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Akka.Zab.Admin.Guards;
+using Akka.Zab.Admin.Security;
 using Akka.Zab.Client;
 using Akka.Zab.Hosting;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using Akka.Actor;
-using Akka.Zab.Admin.Guards;
+using Akka.Zab.Admin.Security;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Diagnostics;
 using Akka.Zab.Client.Transport;

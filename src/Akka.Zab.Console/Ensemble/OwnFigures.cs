@@ -7,7 +7,7 @@ using Akka.Zab.ZooKeeper.Words;
 namespace Akka.Zab.Pages.Ensemble;
 
 /// <summary>What this server says of itself.</summary>
-internal sealed class OwnFigures(PagesContext context)
+internal sealed class OwnFigures(PortContext context)
 {
     /// <summary>Of so many clients another server is told; nobody reads more of them.</summary>
     const int MostClients = 10_000;
@@ -29,15 +29,15 @@ internal sealed class OwnFigures(PagesContext context)
     /// <summary>Measures what has come since the last time.</summary>
     public void Measure()
     {
-        var latency = context.Figures.TakeLatest("readlatency", "updatelatency");
+        var latency = context.Metrics.TakeLatest("readlatency", "updatelatency");
         (P99, P50) = (Quantiles.Read(latency, 0.99), Quantiles.Read(latency, 0.5));
-        Flush = Quantiles.Read(context.Figures.TakeLatest("fsynctime"), 0.99);
+        Flush = Quantiles.Read(context.Metrics.TakeLatest("fsynctime"), 0.99);
         if (DateTimeOffset.UtcNow - _disk.At > _diskLasts) _disk = MeasureDisk(context.Member.Settings.DataFolder);
     }
 
     /// <summary>How long this server has been without a leader since it was last asked; null if it never was.</summary>
     public TimeSpan? TakeElection() =>
-        Quantiles.Read(context.Figures.TakeLatest("election_time"), 1) is { } length ? TimeSpan.FromMilliseconds(length) : null;
+        Quantiles.Read(context.Metrics.TakeLatest("election_time"), 1) is { } length ? TimeSpan.FromMilliseconds(length) : null;
 
     /// <summary>How it is now; null if its actors do not answer.</summary>
     public async Task<(ServerFigures Figures, ServerSnapshot Server)?> TellAsync()

@@ -23,7 +23,7 @@ internal sealed class Recorder : IAsyncDisposable
     static readonly TimeSpan _patience = TimeSpan.FromSeconds(2);
     static readonly TimeSpan _glance = TimeSpan.FromMilliseconds(250);
 
-    readonly PagesContext _context;
+    readonly PortContext _context;
     readonly OwnFigures _own;
     readonly IActorRef _actor;
     readonly CancellationTokenSource _stop = new();
@@ -41,7 +41,7 @@ internal sealed class Recorder : IAsyncDisposable
 
     ImmutableList<Action> _lookers = [];
 
-    public Recorder(PagesContext context)
+    public Recorder(PortContext context)
     {
         _context = context;
         _own = new OwnFigures(context);

@@ -2,9 +2,8 @@ using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Zab.Admin;
-using Akka.Zab.Admin.Guards;
+using Akka.Zab.Admin.Security;
 using Akka.Zab.Client;
-using Akka.Zab.Pages.Site;
 using Akka.Zab.Protocol;
 using Akka.Zab.Replica;
 using Akka.Zab.Sessions;
@@ -14,7 +13,7 @@ using Microsoft.AspNetCore.Components.Authorization;
 namespace Akka.Zab.Pages.Frame;
 
 /// <summary>Who has opened a page. What he reads and writes is judged by the ACLs as for any client.</summary>
-internal sealed class Visitor(PagesContext context, AuthenticationStateProvider login)
+internal sealed class Visitor(PortContext context, AuthenticationStateProvider login)
 {
     const string NoAnswer = "There was no answer in time. It may still be done.";
 
@@ -64,7 +63,7 @@ internal sealed class Visitor(PagesContext context, AuthenticationStateProvider 
                 return (string?)null;
             }).ConfigureAwait(false);
         }
-        catch (NoAuthException e) when (_caller is { Credentials: null, Certificate: null })
+        catch (NoAuthException e) when (_caller is { IsAnonymous: true })
         {
             return $"{e.Message} You have not logged in.";
         }

@@ -8,9 +8,6 @@ namespace Akka.Zab.Pages.Site;
 /// <summary>The style sheets and scripts of the pages, from this assembly. A browser keeps them until they change.</summary>
 internal static class Assets
 {
-    /// <summary>Where they are.</summary>
-    public const string Path = "/console/";
-
     static readonly ConcurrentDictionary<string, Asset?> _assets = new(StringComparer.Ordinal);
 
     sealed record Asset(byte[] Packed, string Tag, string Type);
@@ -18,7 +15,7 @@ internal static class Assets
     public static async Task AnswerAsync(HttpContext http)
     {
         var (request, response) = (http.Request, http.Response);
-        if (_assets.GetOrAdd(request.Path.Value![Path.Length..], Load) is not { } asset)
+        if (_assets.GetOrAdd($"{request.RouteValues["name"]}", Load) is not { } asset)
         {
             response.StatusCode = StatusCodes.Status404NotFound;
             return;

@@ -1,61 +1,50 @@
 using Akka.Zab.Admin;
-using Akka.Zab.Admin.Guards;
+using Akka.Zab.Admin.Security;
 using Akka.Zab.Pages.Ensemble;
+using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
 
 namespace Akka.Zab.Pages.Site;
 
 /// <summary>
-/// The console of a server. What its pages need is loaded when somebody opens the first one; until then a few numbers are
-/// kept every five seconds, so that there is a last quarter of an hour to look at.
+/// A server's console. Blazor is loaded only when the first page is opened, to keep startup fast. Until then the recorder takes
+/// a sample every five seconds, so that the charts already have a history.
 /// </summary>
 internal sealed class ConsolePages : IPages
 {
-    /// <summary>Where a browser is asked for a user and a password also if the port does without them: ACLs may want them.</summary>
-    const string Login = "/login";
-
-    static readonly HashSet<string> _paths = new(["", "/tree", "/sessions", "/locks", Login], StringComparer.Ordinal);
-
     readonly Recorder _recorder;
     readonly Lazy<Task<PageServer>> _server;
 
-    ConsolePages(PagesContext context)
+    ConsolePages(PortContext context)
     {
         _recorder = new Recorder(context);
         _server = new Lazy<Task<PageServer>>(() => PageServer.StartAsync(context, _recorder));
     }
 
-    /// <summary>For the port.</summary>
-    public static IPages Open(PagesContext context) => new ConsolePages(context);
+    public static IPages Open(PortContext context) => new ConsolePages(context);
 
-    public bool Has(string path) => _paths.Contains(path)
-        || path.StartsWith("/_blazor", StringComparison.Ordinal) || path.StartsWith(Assets.Path, StringComparison.Ordinal);
-
-    public async Task AnswerAsync(HttpContext http, Caller caller)
+    public void Map(IEndpointRouteBuilder routes)
     {
-        if (http.Request.Path.Value!.StartsWith(Assets.Path, StringComparison.Ordinal))
-        {
-            await Assets.AnswerAsync(http).ConfigureAwait(false);
-            return;
-        }
-        if (http.Request.Path == Login)
-        {
-            AskWho(http, caller);
-            return;
-        }
-        var server = await _server.Value.ConfigureAwait(false);
-        await server.AnswerAsync(http, caller).ConfigureAwait(false);
+        var console = routes.MapGroup("").RequireAuthorization(Policies.Read).WithMetadata(new LinkTarget());
+        foreach (var path in (string[])["/", "/tree", "/sessions", "/locks", "/_blazor/{**path}"]) console.Map(path, ForwardAsync);
+        console.Map("/console/{**name:required}", Assets.AnswerAsync);
+        console.Map("/login", LogInAsync);
     }
 
-    static void AskWho(HttpContext http, Caller caller)
+    async Task ForwardAsync(HttpContext http)
     {
-        if (caller.Credentials is not null)
-        {
-            http.Response.Redirect("/");
-            return;
-        }
-        http.Response.StatusCode = StatusCodes.Status401Unauthorized;
-        http.Response.Headers.WWWAuthenticate = "Basic realm=\"zab\", charset=\"UTF-8\"";
+        var server = await _server.Value.ConfigureAwait(false);
+        await server.ForwardAsync(http).ConfigureAwait(false);
+    }
+
+    /// <summary>Makes the browser ask for a password even on a port that needs none, because ACLs may require one.</summary>
+    static Task LogInAsync(HttpContext http)
+    {
+        if (CallerIdentity.Of(http.User).Credentials is null) return http.ChallengeAsync();
+        http.Response.Redirect("/");
+        return Task.CompletedTask;
     }
 
     public async ValueTask DisposeAsync()

@@ -1,6 +1,4 @@
-using System.Security.Claims;
 using Akka.Zab.Admin;
-using Akka.Zab.Admin.Guards;
 using Akka.Zab.Pages.Ensemble;
 using Akka.Zab.Pages.Frame;
 using Akka.Zab.Pages.Locks;
@@ -29,7 +27,7 @@ internal sealed class PageServer : IAsyncDisposable
 
     PageServer(WebApplication web, Door door) => (_web, _door) = (web, door);
 
-    public static async Task<PageServer> StartAsync(PagesContext context, Recorder recorder)
+    public static async Task<PageServer> StartAsync(PortContext context, Recorder recorder)
     {
         var door = new Door();
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
@@ -58,9 +56,11 @@ internal sealed class PageServer : IAsyncDisposable
         return new PageServer(web, door);
     }
 
-    public Task AnswerAsync(HttpContext http, Caller caller)
+    public Task ForwardAsync(HttpContext http)
     {
-        http.User = new ClaimsPrincipal(new CallerIdentity(caller));
+        // Routing skips a request that already has an endpoint, and would run the port's endpoint again.
+        http.SetEndpoint(null);
+        http.Request.RouteValues = [];
         http.Response.Headers.ContentSecurityPolicy =
             "default-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' data:; frame-ancestors 'none'; base-uri 'self'; form-action 'self'";
         return _door.AnswerAsync(http.Features);

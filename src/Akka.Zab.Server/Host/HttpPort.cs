@@ -16,7 +16,7 @@ internal sealed record HttpPort(string Address, IAsyncDisposable Port)
 {
     /// <summary>Listens to the metrics of the member that is about to be started.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
-    public static IDisposable Listen(ZabSettings settings) => new Figures(settings.ServerId);
+    public static IDisposable Listen(ZabSettings settings) => new MetricsRegistry(settings.ServerId);
 
     /// <summary>Opens the port; null, and a warning, if it cannot be opened.</summary>
     /// <param name="system">The member's actor system.</param>
@@ -26,7 +26,7 @@ internal sealed record HttpPort(string Address, IAsyncDisposable Port)
     {
         try
         {
-            var port = await AdminPort.OpenAsync(system, (Figures)figures, ConsolePages.Open).ConfigureAwait(false);
+            var port = await AdminPort.OpenAsync(system, (MetricsRegistry)figures, ConsolePages.Open).ConfigureAwait(false);
             return new HttpPort(port.Address, port);
         }
         catch (IOException e)

@@ -31,8 +31,8 @@ internal sealed class AdminServer : IAsyncDisposable
     /// <summary>Where ZooKeeper's clients connect.</summary>
     public string Clients => $"{ZooKeeperPort.Get(_system).Endpoint}";
 
-    /// <summary>What the console's pages know of it, but for figures and the sessions of callers.</summary>
-    public PagesContext Pages => new(
+    /// <summary>What the console's pages know of it, but for metrics and the sessions of callers.</summary>
+    public PortContext Pages => new(
         _system, Zab.Get(_system), ZooKeeperPort.Get(_system), null!, null!, Logging.GetLogger(_system, typeof(AdminServer)));
 
     /// <summary>On loopback at the port that it took.</summary>
@@ -42,12 +42,14 @@ internal sealed class AdminServer : IAsyncDisposable
     /// <param name="settings">HOCON, over the test's own.</param>
     /// <param name="hasPages">Whether it has the console, too.</param>
     /// <param name="serves">False if the settings keep it from serving; then it is not waited for.</param>
-    public static async Task<AdminServer> StartAsync(string settings = "", bool hasPages = false, bool serves = true)
+    /// <param name="pages">Creates pages in place of the console.</param>
+    public static async Task<AdminServer> StartAsync(
+        string settings = "", bool hasPages = false, bool serves = true, Func<PortContext, IPages>? pages = null)
     {
         var folder = Directory.CreateTempSubdirectory("zab-admin-").FullName;
         // The metrics of several members in one process are told apart by their ids.
         var id = Interlocked.Increment(ref _lastId);
-        var figures = new Figures(id);
+        var metrics = new MetricsRegistry(id);
         var system = ActorSystem.Create("zab", ConfigurationFactory.ParseString(settings).WithFallback(ConfigurationFactory.ParseString(
             $$"""
               akka.loglevel = WARNING
@@ -61,7 +63,7 @@ internal sealed class AdminServer : IAsyncDisposable
         {
             if (serves) await Zab.Get(system).WhenServingAsync().WaitAsync(_patience);
             _ = ZooKeeperPort.Get(system);
-            return new AdminServer(folder, system, await AdminPort.OpenAsync(system, figures, hasPages ? ConsolePages.Open : null));
+            return new AdminServer(folder, system, await AdminPort.OpenAsync(system, metrics, hasPages ? ConsolePages.Open : pages));
         }
         catch
         {

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text;
-using Akka.Zab.Admin.Guards;
+using Akka.Zab.Admin.Security;
 
 namespace Akka.Zab.Server.Tests.Admin;
 

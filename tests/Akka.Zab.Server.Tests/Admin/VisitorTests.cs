@@ -1,8 +1,7 @@
 using System.Security.Claims;
-using Akka.Zab.Admin.Guards;
+using Akka.Zab.Admin.Security;
 using Akka.Zab.Client;
 using Akka.Zab.Pages.Frame;
-using Akka.Zab.Pages.Site;
 using Microsoft.AspNetCore.Components.Authorization;
 
 namespace Akka.Zab.Server.Tests.Admin;

@@ -8,7 +8,7 @@ namespace Akka.Zab.Admin.Metrics;
 /// Listens to a member and to .NET's runtime, and writes what it has heard in Prometheus' text format. OpenTelemetry's own
 /// exporter has no summaries, which ZooKeeper's dashboards ask for. It hears a member from its start on if it is made first.
 /// </summary>
-internal sealed class Figures : IDisposable
+internal sealed class MetricsRegistry : IDisposable
 {
     /// <summary>The type of the text.</summary>
     public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";
@@ -20,7 +20,7 @@ internal sealed class Figures : IDisposable
     readonly Lock _writing = new();
 
     /// <param name="server">The member's id.</param>
-    public Figures(int server)
+    public MetricsRegistry(int server)
     {
         _listener.InstrumentPublished = (instrument, listener) =>
         {

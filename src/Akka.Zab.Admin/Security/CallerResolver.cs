@@ -3,19 +3,19 @@ using System.Text;
 using Akka.Zab.Sessions;
 using Akka.Zab.Tree;
 
-namespace Akka.Zab.Admin.Guards;
+namespace Akka.Zab.Admin.Security;
 
 /// <summary>
 /// From what a request shows to who asks, by the rules for ZooKeeper clients: address, certificate, user and password, and
 /// the superuser.
 /// </summary>
-internal sealed class Login(ZabSettings settings)
+internal sealed class CallerResolver(ZabSettings settings)
 {
     /// <summary>Who asks.</summary>
     /// <param name="remote">The client's address and port.</param>
     /// <param name="certificate">Its certificate, which was checked; null for none.</param>
     /// <param name="authorization">The header of that name.</param>
-    public Caller Of(string remote, X509Certificate2? certificate, string? authorization)
+    public Caller Resolve(string remote, X509Certificate2? certificate, string? authorization)
     {
         var subject = certificate is null ? "" : SubjectName.Of(certificate.SubjectName);
         var credentials = settings.Sessions.Digest ? CredentialsOf(authorization) : null;

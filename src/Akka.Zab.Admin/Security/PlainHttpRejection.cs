@@ -1,10 +1,10 @@
 using System.Text;
 using Microsoft.AspNetCore.Connections;
 
-namespace Akka.Zab.Admin.Guards;
+namespace Akka.Zab.Admin.Security;
 
 /// <summary>Answers whoever asks a port with TLS without it. Otherwise he would only see that the connection ends.</summary>
-internal static class PlainRequest
+internal static class PlainHttpRejection
 {
     const byte Handshake = 22;
 

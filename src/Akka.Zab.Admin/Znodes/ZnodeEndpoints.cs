@@ -1,30 +1,51 @@
 using System.Text.Json;
-using Akka.Zab.Admin.Guards;
+using Akka.Zab.Admin.Security;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
 using Microsoft.AspNetCore.Http;
 
 namespace Akka.Zab.Admin.Znodes;
 
-/// <summary>Reads and writes znodes as the one who asks, by the ACLs that hold for him.</summary>
-internal sealed class ZnodeRequests(CallerSessions sessions)
+/// <summary>The HTTP handlers of <c>/znodes</c>. They read and write in the caller's own session, so the ACLs apply.</summary>
+internal sealed class ZnodeEndpoints(CallerSessions sessions)
 {
-    /// <summary>The path below which the znodes are.</summary>
-    public const string Path = "/znodes";
+    /// <summary>The URL path of the root znode.</summary>
+    public const string Prefix = "/znodes";
 
     const int LongestWait = 600, UsualWait = 60;
 
     static readonly TimeSpan _patience = TimeSpan.FromSeconds(10);
     static readonly JsonWriterOptions _options = new() { Indented = true, Encoder = ZnodeJson.Encoder };
 
-    /// <summary>What is answered.</summary>
+    /// <summary>A response: its status, and a function that writes the properties of its JSON object.</summary>
     readonly record struct Answer(int Status, Action<Utf8JsonWriter> Write);
 
-    /// <summary>Answers a request for a path below <see cref="Path"/>.</summary>
-    public async Task AnswerAsync(HttpContext http, Caller caller)
+    /// <summary>Executes a request for the znode at <paramref name="path"/>, until <paramref name="limit"/> is cancelled.</summary>
+    delegate Task<Answer> Operation(HttpRequest request, Caller caller, string path, CancellationTokenSource limit);
+
+    public Task GetAsync(HttpContext http) => RunAsync(http, (request, caller, path, limit) =>
+        request.Query.ContainsKey("acl") ? GetAclAsync(caller, path, limit.Token)
+        : request.Query.ContainsKey("children")
+            ? GetChildrenAsync(new ZnodeQuery(request.Query, "children", "after", "limit", "since", "wait"), caller, path, limit)
+            : GetDataAsync(new ZnodeQuery(request.Query, "since", "wait"), caller, path, limit));
+
+    public Task PostAsync(HttpContext http) => RunAsync(http, (request, caller, path, limit) =>
+        CreateAsync(request, new ZnodeQuery(request.Query, "sequential"), caller, path, limit.Token));
+
+    public Task PutAsync(HttpContext http) => RunAsync(http, (request, caller, path, limit) =>
+        SetAsync(request, new ZnodeQuery(request.Query, "version"), caller, path, limit.Token));
+
+    public Task DeleteAsync(HttpContext http) => RunAsync(http, (request, caller, path, limit) =>
+        DeleteAsync(new ZnodeQuery(request.Query, "version"), caller, path, limit.Token));
+
+    public static Task MethodNotAllowedAsync(HttpContext http) =>
+        WriteAsync(http, Error(StatusCodes.Status405MethodNotAllowed, "A znode takes GET, POST, PUT and DELETE."));
+
+    static async Task RunAsync(HttpContext http, Operation operation) =>
+        await WriteAsync(http, await TryAsync(http, operation).ConfigureAwait(false)).ConfigureAwait(false);
+
+    static Task WriteAsync(HttpContext http, Answer answer)
     {
-        var rest = http.Request.Path.Value![Path.Length..].TrimEnd('/');
-        var answer = await TryAsync(http, caller, rest.Length == 0 ? "/" : rest).ConfigureAwait(false);
         var body = new MemoryStream();
         using (var writer = new Utf8JsonWriter(body, _options))
         {
@@ -32,20 +53,16 @@ internal sealed class ZnodeRequests(CallerSessions sessions)
             answer.Write(writer);
             writer.WriteEndObject();
         }
-        http.Response.StatusCode = answer.Status;
-        http.Response.ContentType = "application/json; charset=utf-8";
-        http.Response.ContentLength = body.Length;
-        if (!HttpMethods.IsHead(http.Request.Method))
-            await http.Response.Body.WriteAsync(body.GetBuffer().AsMemory(0, (int)body.Length), http.RequestAborted).ConfigureAwait(false);
+        return http.WriteAsync(answer.Status, Responses.Json, body.GetBuffer().AsMemory(0, (int)body.Length));
     }
 
-    async Task<Answer> TryAsync(HttpContext http, Caller caller, string path)
+    static async Task<Answer> TryAsync(HttpContext http, Operation operation)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
         try
         {
             limit.CancelAfter(_patience);
-            return await DoAsync(http.Request, caller, path, limit).ConfigureAwait(false);
+            return await operation(http.Request, CallerIdentity.Of(http.User), $"/{http.Request.RouteValues["path"]}", limit).ConfigureAwait(false);
         }
         catch (FormatException e)
         {
@@ -61,19 +78,7 @@ internal sealed class ZnodeRequests(CallerSessions sessions)
         }
     }
 
-    Task<Answer> DoAsync(HttpRequest request, Caller caller, string path, CancellationTokenSource limit) => request.Method switch
-    {
-        "GET" or "HEAD" when request.Query.ContainsKey("acl") => GetAclAsync(caller, path, limit.Token),
-        "GET" or "HEAD" when request.Query.ContainsKey("children") => GetChildrenAsync(
-            new ZnodeQuery(request.Query, "children", "after", "limit", "since", "wait"), caller, path, limit),
-        "GET" or "HEAD" => GetAsync(new ZnodeQuery(request.Query, "since", "wait"), caller, path, limit),
-        "POST" => CreateAsync(request, new ZnodeQuery(request.Query, "sequential"), caller, path, limit.Token),
-        "PUT" => SetAsync(request, new ZnodeQuery(request.Query, "version"), caller, path, limit.Token),
-        "DELETE" => DeleteAsync(new ZnodeQuery(request.Query, "version"), caller, path, limit.Token),
-        _ => Task.FromResult(Error(StatusCodes.Status405MethodNotAllowed, "A znode takes GET, POST, PUT and DELETE.")),
-    };
-
-    Task<Answer> GetAsync(ZnodeQuery query, Caller caller, string path, CancellationTokenSource limit)
+    Task<Answer> GetDataAsync(ZnodeQuery query, Caller caller, string path, CancellationTokenSource limit)
     {
         var since = Wait(query, limit);
         return sessions.UseAsync(caller, async zab =>

@@ -1,0 +1,103 @@
+using System.Net;
+using System.Threading.RateLimiting;
+using Akka.Event;
+using Akka.Zab.Admin.Security;
+using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.RateLimiting;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Akka.Zab.Admin.Pipeline;
+
+/// <summary>Marks an endpoint that never reads the request body, and so is exempt from the size limit.</summary>
+internal sealed class IgnoresBody;
+
+/// <summary>The middleware that every request passes before its endpoint runs.</summary>
+internal static class RequestPipeline
+{
+    public static void AddServices(IServiceCollection services, ZabSettings settings, Exposure exposure)
+    {
+        services.AddRoutingCore().AddSingleton<MatcherPolicy>(new CaseSensitiveRoutes());
+        // AddAuthentication would also add Data Protection, which writes keys to the home folder at startup.
+        services.AddSingleton(new CallerResolver(settings)).AddAuthenticationCore(static options =>
+        {
+            options.AddScheme<CallerAuthentication>(CallerAuthentication.Scheme, displayName: null);
+            options.DefaultScheme = CallerAuthentication.Scheme;
+        });
+        services.AddSingleton<IAuthorizationMiddlewareResultHandler>(new DenialWriter())
+            .AddAuthorization(options => Policies.Configure(options, exposure));
+
+        // The container owns the limiter, so that the limiter's timer stops with the port.
+        var perSecond = settings.Admin!.MaxRequestsPerSecond;
+        services.AddSingleton(_ => CreateLimiter(perSecond)).AddRateLimiter(options => options.OnRejected = (rejected, _) =>
+        {
+            rejected.HttpContext.Response.Headers.RetryAfter = "1";
+            return new ValueTask(rejected.HttpContext.WriteTextAsync(
+                StatusCodes.Status429TooManyRequests,
+                $"Too many requests: one address may make {perSecond} a second (akka.zab.admin.max-requests-per-second)."));
+        });
+        services.AddOptions<RateLimiterOptions>()
+            .Configure<PartitionedRateLimiter<HttpContext>>(static (options, limiter) => options.GlobalLimiter = limiter);
+    }
+
+    public static void Use(IApplicationBuilder app, AdminSettings settings, ILoggingAdapter log)
+    {
+        var sites = new SiteGuard([.. settings.Names, settings.Host, Dns.GetHostName()]);
+        app.Use((http, next) => HandleErrorsAsync(http, next, log));
+        app.Use(AddCommonHeaders);
+        app.Use(TrimTrailingSlashes);
+        app.UseRouting();
+        app.UseRateLimiter();
+        app.Use((http, next) => LimitSize(http, next, settings.MaxRequestBytes));
+        app.Use(sites.InvokeAsync);
+        app.UseAuthentication();
+        app.UseAuthorization();
+    }
+
+    static PartitionedRateLimiter<HttpContext> CreateLimiter(int perSecond)
+    {
+        var window = new FixedWindowRateLimiterOptions { PermitLimit = perSecond, Window = TimeSpan.FromSeconds(1), AutoReplenishment = false };
+        return PartitionedRateLimiter.Create<HttpContext, IPAddress>(
+            http => RateLimitPartition.GetFixedWindowLimiter(http.Connection.RemoteIpAddress ?? IPAddress.None, _ => window));
+    }
+
+    static async Task HandleErrorsAsync(HttpContext http, RequestDelegate next, ILoggingAdapter log)
+    {
+        try
+        {
+            await next(http).ConfigureAwait(false);
+        }
+        catch (BadHttpRequestException e)
+        {
+            await http.WriteTextAsync(e.StatusCode, e.Message).ConfigureAwait(false);
+        }
+        catch (Exception e) when (!http.RequestAborted.IsCancellationRequested && !http.Response.HasStarted)
+        {
+            log.Error(e, "The HTTP request {0} {1} failed", http.Request.Method, http.Request.Path);
+            await http.WriteTextAsync(StatusCodes.Status500InternalServerError, "The request failed; the server's log has the cause.").ConfigureAwait(false);
+        }
+    }
+
+    static Task AddCommonHeaders(HttpContext http, RequestDelegate next)
+    {
+        http.Response.Headers.CacheControl = "no-store";
+        http.Response.Headers.XContentTypeOptions = "nosniff";
+        return next(http);
+    }
+
+    /// <summary>Routing ignores one trailing slash; this port ignores any number.</summary>
+    static Task TrimTrailingSlashes(HttpContext http, RequestDelegate next)
+    {
+        if (http.Request.Path.Value is [_, .., '/'] path) http.Request.Path = new PathString("/" + path[1..].TrimEnd('/'));
+        return next(http);
+    }
+
+    /// <summary>Refuses a request by its Content-Length. Kestrel enforces the same limit, but only while the body is read.</summary>
+    static Task LimitSize(HttpContext http, RequestDelegate next, int maxBytes) =>
+        http.Request.ContentLength > maxBytes && http.GetEndpoint()?.Metadata.GetMetadata<IgnoresBody>() is null
+            ? http.WriteTextAsync(
+                StatusCodes.Status413PayloadTooLarge, $"The request is too large: the limit is {maxBytes} bytes (akka.zab.admin.max-request).")
+            : next(http);
+}

@@ -1,0 +1,75 @@
+using Akka.Zab.Admin.Commands;
+using Akka.Zab.Admin.Metrics;
+using Akka.Zab.Admin.Pipeline;
+using Akka.Zab.Admin.Security;
+using Akka.Zab.Admin.Znodes;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+
+namespace Akka.Zab.Admin;
+
+/// <summary>
+/// Every route of the HTTP port except the console's, each with its policy. The order does not matter: the most specific route
+/// wins. Handlers are plain <see cref="RequestDelegate"/>s, because ASP.NET Core compiles any other delegate at startup.
+/// </summary>
+internal static class Routes
+{
+    static readonly string[] _get = [HttpMethods.Get, HttpMethods.Head];
+
+    public static void Map(IEndpointRouteBuilder routes, PortContext context)
+    {
+        routes.Map("/health/live", http => LiveAsync(http, context.Member)).AllowAnonymous();
+        routes.Map("/health/ready", http => ReadyAsync(http, context.Member)).AllowAnonymous();
+        routes.MapMethods("/metrics", _get, http => http.WriteAsync(StatusCodes.Status200OK, MetricsRegistry.ContentType, context.Metrics.Write()))
+            .RequireAuthorization(Policies.Monitor);
+        MapCommands(routes, context);
+        MapZnodes(routes, new ZnodeEndpoints(context.Sessions));
+
+        // Routing's own 404 and 405 have no policy, so the fallback policy would turn them into 403.
+        routes.MapMethods("/{**path}", _get, static http => http.WriteTextAsync(
+            StatusCodes.Status404NotFound, "There is no such page. There are /health/live, /health/ready, /metrics, /commands and /znodes."))
+            .RequireAuthorization(Policies.Monitor);
+        routes.Map("/{**path}", static http => http.WriteMethodNotAllowedAsync(_get)).RequireAuthorization(Policies.Monitor);
+    }
+
+    static void MapCommands(IEndpointRouteBuilder routes, PortContext context)
+    {
+        var commands = new CommandEndpoints(context);
+        var snapshot = new SnapshotCommand(context.Member, context.Member.Settings.Admin!.SnapshotInterval, TimeProvider.System);
+        routes.MapMethods("/commands", _get, CommandEndpoints.ListAsync).RequireAuthorization(Policies.Monitor);
+        foreach (var (name, command) in AdminCommands.ByName)
+            routes.MapMethods($"/commands/{name}", _get, http => commands.RunAsync(http, command)).RequireAuthorization(Policies.Monitor);
+        routes.MapMethods("/commands/{**name}", _get, CommandEndpoints.UnknownAsync).RequireAuthorization(Policies.Monitor);
+
+        foreach (var path in (string[])["/commands/shed_connections", "/commands/shed"])
+        {
+            routes.MapPost(path, commands.ShedAsync).RequireAuthorization(Policies.Operate);
+            routes.Map(path, static http => http.WriteMethodNotAllowedAsync(HttpMethods.Post)).RequireAuthorization(Policies.Monitor);
+        }
+        foreach (var path in (string[])["/commands/snapshot", "/commands/snap"])
+            routes.MapMethods(path, _get, snapshot.RunAsync).RequireAuthorization(Policies.Snapshot);
+        // A 413 would suggest that a smaller snapshot could be restored.
+        foreach (var path in (string[])["/commands/restore", "/commands/rest"])
+            routes.Map(path, CommandEndpoints.RestoreAsync).RequireAuthorization(Policies.Monitor).WithMetadata(new IgnoresBody());
+    }
+
+    static void MapZnodes(IEndpointRouteBuilder routes, ZnodeEndpoints znodes)
+    {
+        const string pattern = ZnodeEndpoints.Prefix + "/{**path}";
+        routes.MapMethods(pattern, _get, znodes.GetAsync).RequireAuthorization(Policies.Read);
+        routes.MapPost(pattern, znodes.PostAsync).RequireAuthorization(Policies.Read);
+        routes.MapPut(pattern, znodes.PutAsync).RequireAuthorization(Policies.Read);
+        routes.MapDelete(pattern, znodes.DeleteAsync).RequireAuthorization(Policies.Read);
+        routes.Map(pattern, ZnodeEndpoints.MethodNotAllowedAsync).RequireAuthorization(Policies.Read);
+    }
+
+    /// <summary>Liveness does not need a leader, so that a probe restarts no server during an election.</summary>
+    static Task LiveAsync(HttpContext http, Zab member) => member.WhenStopped.IsCompleted
+        ? http.WriteTextAsync(StatusCodes.Status503ServiceUnavailable, "This server has stopped.")
+        : http.WriteTextAsync(StatusCodes.Status200OK, "This server runs.");
+
+    static Task ReadyAsync(HttpContext http, Zab member) => !member.WhenStopped.IsCompleted && member.WhenServingAsync().IsCompletedSuccessfully
+        ? http.WriteTextAsync(StatusCodes.Status200OK, "This server serves clients.")
+        : http.WriteTextAsync(StatusCodes.Status503ServiceUnavailable, "This server does not serve clients: it has no leader.");
+}
