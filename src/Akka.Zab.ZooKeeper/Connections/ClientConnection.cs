@@ -1,11 +1,10 @@
 using System.Buffers;
-using System.Diagnostics;
 using System.IO.Pipelines;
 using System.Net.Sockets;
-using System.Text;
 using Akka.Actor;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Dispatch;
+using Akka.Zab.Replica;
 using Akka.Zab.Sessions;
 using Akka.Zab.ZooKeeper.Jute;
 using Akka.Zab.ZooKeeper.Words;
@@ -13,54 +12,40 @@ using Akka.Zab.ZooKeeper.Words;
 namespace Akka.Zab.ZooKeeper.Connections;
 
 /// <summary>
-/// One ZooKeeper client's TCP connection. Here its reading side: the handshake, and then every complete frame of a read
-/// to the session in one message. The connection is read no further while too much is under way, or while the client
-/// does not take its replies.
+/// Links one ZooKeeper client's TCP connection to its session. The read loop sends all complete requests of each read to the
+/// session as one message, and the session's actor delivers replies through <see cref="IClientSink"/>.
 /// </summary>
-internal sealed partial class ClientConnection : IClientSink
+internal sealed class ClientConnection : IClientSink
 {
-    const int MaxBatch = 1024;
-
     // The transport calls the read loop inline for as long as data arrives. Yielding frees its thread for other sockets.
-    const int ReadsPerYield = 128;
+    internal const int ReadsPerYield = 128;
 
-    // More than a client's usual run of small writes.
-    const int Much = 16 << 10;
-
-    // What is longer than so many of the longest requests is none, but something else than ZooKeeper's protocol.
-    const int LongestPassedOver = 16;
-
+    readonly DateTimeOffset _openedAt = DateTimeOffset.UtcNow;
     readonly PipeReader _input;
-    readonly PipeWriter _output;
     readonly IActorRef _registry;
-    readonly ConnectionLimits _limits;
-    readonly AnswerWord _words;
     readonly Action<ClientConnection, Exception> _onFault;
-    readonly OutstandingBudget _budget;
-    readonly ReplyEncoder _encoder;
     readonly string? _certificate;
 
-    readonly FrameReader _frames;
-    readonly List<NumberedRequest> _batch = [];
-    readonly PendingShapes _batchShapes = new();
-    LongSetWatches? _setWatches;
+    readonly ConnectionState _state;
+    readonly ConnectionHandshake _handshake;
+    readonly RequestReader _requests;
+    readonly LargeRequestGate _largeRequests;
+    readonly FlowControl _flow;
+    readonly ReplyWriter _replies;
+    readonly DirectReader _direct;
 
-    // Room for the large request that is being read, and the timer that ends the connection if the request does not come.
-    OutstandingBudget.Reservation? _reservation;
-    Timer? _stallTimer;
+    // These two are guarded by the state's lock.
+    Connected? _session;
+    bool _sessionDisconnected;
 
-    // Everything below is guarded by the lock.
-    readonly Lock _lock = new();
-    readonly RequestsUnderWay _underWay;
-    TaskCompletionSource? _wake;
-    IActorRef? _session;
-    bool _knowsReadOnly;
-    bool _knowsExtensions;
-    bool _transportClosed;
-    bool _readingPaused;
-    int _charged; // bytes that count in the budget
-    long _restoredWatches; // each may have an event to tell at once
-
+    /// <param name="transport">The pipes to the client.</param>
+    /// <param name="remote">The client's address and port.</param>
+    /// <param name="registry">The actor that opens sessions.</param>
+    /// <param name="limits">The limits of one connection.</param>
+    /// <param name="words">Answers four-letter words.</param>
+    /// <param name="onFault">Receives an internal error, after which the connection closes.</param>
+    /// <param name="budget">The request bytes that all connections share; null for no limit.</param>
+    /// <param name="certificate">The subject of the client's certificate, if it presented one.</param>
     public ClientConnection(
         IDuplexPipe transport,
         string remote,
@@ -71,42 +56,76 @@ internal sealed partial class ClientConnection : IClientSink
         OutstandingBudget? budget = null,
         string? certificate = null)
     {
-        _input = transport.Input;
-        _output = transport.Output;
-        _registry = registry;
-        _limits = limits;
-        _underWay = new RequestsUnderWay(limits.Metrics);
-        _words = words;
-        _onFault = onFault;
-        _certificate = certificate;
-        _encoder = new ReplyEncoder(limits.MaxReply, limits.Refusals);
-        _budget = budget ?? new OutstandingBudget(long.MaxValue);
-        _frames = new FrameReader(limits.MaxFrame, LongSetWatches.Longest);
-        _afterFlush = AfterFlush;
-        Remote = remote;
+        (_input, Remote, _registry, _onFault, _certificate) = (transport.Input, remote, registry, onFault, certificate);
+        budget ??= new OutstandingBudget(long.MaxValue);
+        _state = new ConnectionState(OnClosed);
+        _handshake = new ConnectionHandshake(transport, limits, words);
+        _requests = new RequestReader(limits);
+        _largeRequests = new LargeRequestGate(_state, budget, limits.StallTimeout);
+        _flow = new FlowControl(limits, budget, last => limits.Slow?.Answered(last, SessionId, Remote));
+        _replies = new ReplyWriter(transport.Output, _state, _flow, limits, fault => onFault(this, fault));
+        _direct = new DirectReader(_state, _requests, _flow, _replies, limits);
     }
 
-    enum Stop
+    /// <summary>The client's address and port.</summary>
+    public string Remote { get; }
+
+    /// <summary>Whether the connection uses TLS.</summary>
+    public bool IsSecure { get; init; }
+
+    /// <summary>The session's id; 0 until the session is attached.</summary>
+    public long SessionId => _session?.SessionId ?? 0;
+
+    /// <summary>What the connection adds to the server's statistics.</summary>
+    public ConnectionStatistics ServerStatistics
     {
-        No,
-        Incomplete,
-        BadFrame,
-        LastRequest,
+        get { lock (_state.Lock) return _flow.InFlight.ServerStatistics; }
     }
 
-    /// <summary>Serves the connection until it ends.</summary>
-    /// <param name="transportClosed">Cancelled when the client has gone.</param>
+    bool IClientSink.HoldsBack => true;
+
+    /// <summary>The connection's current state and statistics.</summary>
+    public ConnectionSnapshot Snapshot()
+    {
+        lock (_state.Lock)
+        {
+            return new ConnectionSnapshot(
+                Remote, !_flow.IsPaused, _flow.InFlight.Statistics, SessionId, _session?.TimeoutMs ?? 0, _openedAt,
+                _flow.InFlight.Last)
+            {
+                IsSecure = IsSecure,
+            };
+        }
+    }
+
+    /// <summary>Resets the connection's own statistics, for <c>crst</c>.</summary>
+    public void ResetStatistics()
+    {
+        lock (_state.Lock) _flow.InFlight.ResetStatistics();
+    }
+
+    /// <summary>Resets what the connection adds to the server's statistics, for <c>srst</c>.</summary>
+    public void ResetServerStatistics()
+    {
+        lock (_state.Lock) _flow.InFlight.ResetServerStatistics();
+    }
+
+    /// <summary>Closes the connection. The session stays open until its timeout.</summary>
+    public void Abort() => _state.Close();
+
+    /// <summary>Serves the connection until it closes and no thread uses its pipes any more.</summary>
+    /// <param name="transportClosed">Cancelled when the client disconnects.</param>
     public async Task RunAsync(CancellationToken transportClosed)
     {
         using var registration = transportClosed.UnsafeRegister(
-            static connection => ((ClientConnection)connection!).TransportClosed(), this);
+            static state => ((ConnectionState)state!).ClientDisconnected(), _state);
         try
         {
-            if (await OpenAsync().ConfigureAwait(false)) await ServeAsync().ConfigureAwait(false);
+            if (await AttachAsync().ConfigureAwait(false) is { } session) await ReadAsync(session).ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)
         {
-            // The client went away in the middle of something.
+            // The client disconnected, or the network failed.
         }
         catch (Exception e)
         {
@@ -114,322 +133,140 @@ internal sealed partial class ClientConnection : IClientSink
         }
         finally
         {
-            End();
-            EndReservation();
-            await WhenWrittenAsync().ConfigureAwait(false);
-            _frames.Dispose();
+            CloseAndDetach();
+            _largeRequests.Release();
+            await _replies.WhenStoppedAsync().ConfigureAwait(false);
+            _requests.Dispose();
         }
     }
 
-    /// <summary>Ends the connection as soon as the reader notices. The session lives on.</summary>
-    public void Abort()
-    {
-        lock (_lock) Over();
-    }
+    void IClientSink.Offer(DirectReads reads) => _direct.Enable(reads);
 
-    async Task<bool> OpenAsync()
+    void IClientSink.Connected(Connected connected)
     {
-        using (new Timer(static input => ((PipeReader)input!).CancelPendingRead(), _input, _limits.TimeWithoutSession, Timeout.InfiniteTimeSpan))
+        bool isAttached;
+        lock (_state.Lock)
         {
-            while (true)
+            isAttached = !_state.IsClosed;
+            if (isAttached)
             {
-                var result = await _input.ReadAsync().ConfigureAwait(false);
-                if (result.IsCanceled) return false;
-                if (FourLetterWords.TryParse(result.Buffer, out var word))
-                {
-                    if (_words(new WordCommand(word, FourLetterWords.ReadArgument(word, result.Buffer))) is { } answer)
-                    {
-                        await SendAsync(Encoding.UTF8.GetBytes(await answer.ConfigureAwait(false))).ConfigureAwait(false);
-                        return false;
-                    }
-                    if (result.IsCompleted) return false;
-                    _input.AdvanceTo(result.Buffer.Start, result.Buffer.End);
-                    continue;
-                }
-
-                var stop = ReadHandshake(result.Buffer, out var rest, out var request);
-                // No handshake is so long, and a connection without a session has no share of the budget.
-                if (stop == Stop.Incomplete && rest.Length > Much) return false;
-                _input.AdvanceTo(rest.Start, stop == Stop.Incomplete ? result.Buffer.End : rest.Start);
-                if (stop == Stop.BadFrame || (stop == Stop.Incomplete && result.IsCompleted)) return false;
-                if (request is null) continue;
-
-                _knowsReadOnly = request.KnowsReadOnly;
-                _knowsExtensions = request.KnowsExtensions;
-                _registry.Tell(
-                    new AttachClient(request.ToConnect(), this, Remote) { Certificate = _certificate },
-                    ActorRefs.NoSender);
-                break;
+                _handshake.Accept(connected);
+                _replies.BeginWrite();
+                _session = connected;
+                _state.Signal();
             }
         }
-
-        // Requests that came with the handshake wait in the pipe until the session is there.
-        await WaitAsync(static connection => connection._session is not null || connection._over).ConfigureAwait(false);
-        lock (_lock) return _session is not null && !_over;
+        if (isAttached) _replies.Flush();
+        else connected.Session.Tell(new Detach(), ActorRefs.NoSender);
     }
 
-    /// <summary>Sends the answer to a word, as long as the client takes a piece of it each time.</summary>
-    async Task SendAsync(ReadOnlyMemory<byte> answer)
+    void IClientSink.Refused(DisconnectReason reason)
     {
-        while (!answer.IsEmpty)
+        lock (_state.Lock)
         {
-            var length = Math.Min(FlushAt, answer.Length);
-            using var patience = new CancellationTokenSource(_limits.TimeWithoutSession);
-            await _output.WriteAsync(answer[..length], patience.Token).ConfigureAwait(false);
-            answer = answer[length..];
+            // Only an expired session gets a response. For any other reason the client should try another server.
+            if (reason != DisconnectReason.SessionExpired) _state.Close();
+            if (_state.IsClosed) return;
+            _handshake.RejectExpired();
+            _replies.BeginWrite(isLast: true);
         }
+        _replies.Flush();
     }
 
-    Stop ReadHandshake(in ReadOnlySequence<byte> received, out ReadOnlySequence<byte> rest, out ConnectRequest? request)
+    void IClientSink.Deliver(ClientOutput[] outputs) => _replies.Send(outputs);
+
+    void IClientSink.Disconnected(DisconnectReason reason)
     {
-        rest = received;
-        request = null;
-        switch (_frames.TryRead(ref rest, out var frame))
-        {
-            case FrameReader.Found.Incomplete:
-                return Stop.Incomplete;
-            case FrameReader.Found.BadLength or FrameReader.Found.TooLong:
-                return Stop.BadFrame;
-            default:
-                request = ConnectRequest.Decode(frame);
-                return request is null ? Stop.BadFrame : Stop.No;
-        }
+        lock (_state.Lock) _sessionDisconnected = true;
+        _replies.CloseWhenSent();
     }
 
-    async Task ServeAsync()
+    /// <summary>Performs the handshake and returns the session's actor; null if the connection gets no session.</summary>
+    async Task<IActorRef?> AttachAsync()
+    {
+        if (await _handshake.ReadAsync().ConfigureAwait(false) is not { } connect) return null;
+        _registry.Tell(new AttachClient(connect, this, Remote) { Certificate = _certificate }, ActorRefs.NoSender);
+
+        // Requests that arrived with the handshake stay in the pipe until the session is attached.
+        await _state.WaitAsync(() => _session is not null).ConfigureAwait(false);
+        return _state.IsClosed ? null : _session!.Session;
+    }
+
+    async Task ReadAsync(IActorRef session)
     {
         var nextLength = 0;
         for (var reads = 1; ; reads++)
         {
             if (reads % ReadsPerYield == 0) await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-            if (_reservation is null)
+            // A request that holds a reservation is always read to its end, or it would block other connections.
+            if (!_largeRequests.IsReserved)
             {
-                if (!MayRead())
-                    await WaitAsync(static connection => connection.MayRead() || connection._over).ConfigureAwait(false);
-                if (nextLength > Much) await ReserveAsync(nextLength).ConfigureAwait(false);
+                if (!MayRead()) await _state.WaitAsync(MayRead).ConfigureAwait(false);
+                if (nextLength > LargeRequestGate.Threshold) await _largeRequests.ReserveAsync(nextLength).ConfigureAwait(false);
             }
-            if (IsOver()) return;
+            if (_state.IsClosed) return;
 
             var result = await _input.ReadAsync().ConfigureAwait(false);
-            if (IsOver()) return;
-            var stop = Dispatch(AnswerDirectly(result.Buffer), out var rest);
-            if (rest.Length < result.Buffer.Length) EndReservation();
-            nextLength = stop == Stop.Incomplete && _setWatches is null ? _frames.NextLength(rest) : 0;
-            _frames.ReleaseIfLarge();
-            _input.AdvanceTo(rest.Start, stop == Stop.Incomplete ? result.Buffer.End : rest.Start);
-            switch (stop)
+            if (_state.IsClosed) return;
+            var rest = result.Buffer;
+            _direct.Answer(ref rest);
+            var end = Dispatch(ref rest, session);
+            if (rest.Length < result.Buffer.Length) _largeRequests.Release();
+            nextLength = end == BatchEnd.Incomplete ? _requests.NextLength(rest) : 0;
+            _input.AdvanceTo(rest.Start, end == BatchEnd.Incomplete ? result.Buffer.End : rest.Start);
+            switch (end)
             {
-                case Stop.BadFrame:
-                case Stop.Incomplete when result.IsCompleted:
+                case BatchEnd.BadFrame:
+                case BatchEnd.Incomplete when result.IsCompleted:
                     return;
-                case Stop.LastRequest:
-                    await WaitAsync(static connection => connection._over).ConfigureAwait(false);
+                case BatchEnd.LastRequest:
+                    await _state.WhenClosedAsync().ConfigureAwait(false);
                     return;
             }
         }
     }
 
-    /// <summary>
-    /// Waits until the budget has room for a large request. Until then the request stays in the kernel's buffers and with
-    /// the client. A client that then does not send it in time, while others wait, loses its connection.
-    /// </summary>
-    async Task ReserveAsync(int bytes)
-    {
-        var granted = (_reservation = _budget.Reserve(bytes)).Granted;
-        if (!granted.IsCompleted)
-        {
-            granted.GetAwaiter().UnsafeOnCompleted(() =>
-            {
-                lock (_lock) Wake();
-            });
-            await WaitAsync(connection => granted.IsCompleted || connection._over).ConfigureAwait(false);
-        }
-        _stallTimer = new Timer(
-            _ =>
-            {
-                if (_budget.HasWaiting) Abort();
-            },
-            null, _limits.TimeWithoutSession, _limits.TimeWithoutSession);
-    }
-
-    void EndReservation()
-    {
-        _stallTimer?.Dispose();
-        _reservation?.Dispose();
-        (_stallTimer, _reservation) = (null, null);
-    }
-
-    /// <summary>Hands the session every complete frame, up to a limit, in one message.</summary>
-    Stop Dispatch(in ReadOnlySequence<byte> received, out ReadOnlySequence<byte> rest)
-    {
-        var stop = Stop.No;
-        var lastOperation = 0;
-        var restored = 0;
-        rest = received;
-        while (stop == Stop.No && _batch.Count < MaxBatch)
-        {
-            if (_setWatches is not null)
-            {
-                lastOperation = (int)OpCode.SetWatches;
-                restored -= _setWatches.Paths;
-                stop = _setWatches.Read(ref rest, _batch, _batchShapes) ? Stop.No : Stop.Incomplete;
-                restored += _setWatches.Paths;
-                if (stop == Stop.No) _setWatches = null;
-                continue;
-            }
-            switch (_frames.TryRead(ref rest, out var frame))
-            {
-                case FrameReader.Found.Incomplete:
-                    stop = Stop.Incomplete;
-                    break;
-                case FrameReader.Found.BadLength:
-                case FrameReader.Found.Frame or FrameReader.Found.TooLong when frame.Length < RequestDecoder.HeaderSize:
-                    stop = Stop.BadFrame;
-                    break;
-                case FrameReader.Found.TooLong when LongSetWatches.Is(RequestDecoder.OperationOf(frame), out _):
-                    _setWatches = new LongSetWatches(frame, _frames.ToPassOver, _limits.MaxFrame);
-                    _frames.LeaveRest();
-                    break;
-                case FrameReader.Found.TooLong when _frames.ToPassOver > (long)_limits.MaxFrame * LongestPassedOver:
-                    stop = Stop.BadFrame;
-                    break;
-                case FrameReader.Found.TooLong:
-                    _batch.Add(RequestDecoder.TooLong(frame, _batchShapes));
-                    Interlocked.Increment(ref _limits.Refusals.LongRequests);
-                    break;
-                default:
-                    var request = RequestDecoder.Decode(frame, _batchShapes);
-                    _batch.Add(request);
-                    lastOperation = RequestDecoder.OperationOf(frame);
-                    // No path takes less than the length before it.
-                    if (LongSetWatches.Is(lastOperation, out _)) restored += frame.Length / sizeof(int);
-                    if (RequestDecoder.IsLast(request.Operation)) stop = Stop.LastRequest;
-                    break;
-            }
-        }
-        if (_batch.Count == 0) return stop;
-
-        var requests = new ClientRequests(_batch.ToArray());
-        _batch.Clear();
-        IActorRef session;
-        lock (_lock)
-        {
-            if (_over) return stop;
-            _restoredWatches += restored;
-            var bytes = (int)(received.Length - rest.Length);
-            CountRequests(requests.Requests.Length, bytes, Stopwatch.GetTimestamp(), requests.Requests[^1].Xid, lastOperation);
-            session = _session!;
-        }
-        // The session runs on this thread, then the replica with its reads, and then the session with the replies. After
-        // much, or half a frame, more is coming; the session runs elsewhere then, and finds all of it.
-        var isOpen = received.Length < Much && rest.IsEmpty && HandOver.Open(HandOver.Usual);
-        session.Tell(requests, ActorRefs.NoSender);
-        if (isOpen) HandOver.Close();
-        return stop;
-    }
-
-    void CountRequests(int requests, int bytes, long readAt, int lastXid, int lastOperation)
-    {
-        _underWay.Add(_batchShapes, requests, bytes, readAt, lastXid, lastOperation);
-        _budget.Take(bytes);
-        _charged += bytes;
-        _limits.Metrics.BytesReceived.Add(bytes);
-    }
-
-    /// <summary>Returns to the budget what this connection has there beyond so many bytes.</summary>
-    void ChargeAtMost(int bytes)
-    {
-        if (_charged <= bytes) return;
-        _budget.Return(_charged - bytes);
-        _charged = bytes;
-    }
-
-    bool IsOver()
-    {
-        lock (_lock) return _over;
-    }
-
-    /// <summary>Reading pauses at a limit and goes on at half of it, so that it is not paused at every turn.</summary>
     bool MayRead()
     {
-        lock (_lock)
-        {
-            var share = _readingPaused ? 2 : 1;
-            _readingPaused = _flushPending
-                || _underWay.Requests >= _limits.MaxRequests / share
-                || _underWay.Bytes >= _limits.MaxRequestBytes / share
-                || (_budget.IsExhausted && _underWay.Requests > 0);
-            return !_readingPaused;
-        }
+        lock (_state.Lock) return _flow.MayRead(_replies.IsBlocked);
     }
 
-    /// <summary>
-    /// Waits until the condition, which is asked under the lock at every change, holds or the client has gone.
-    /// </summary>
-    async Task WaitAsync(Func<ClientConnection, bool> condition)
+    /// <summary>Takes a batch of requests off <paramref name="received"/> and sends it to the session.</summary>
+    BatchEnd Dispatch(ref ReadOnlySequence<byte> received, IActorRef session)
     {
-        while (true)
+        var end = _requests.Read(ref received, out var batch);
+        if (batch.Requests.Length == 0) return end;
+        lock (_state.Lock)
         {
-            Task change;
-            lock (_lock)
-            {
-                if (condition(this)) return;
-                if (_transportClosed)
-                {
-                    Over();
-                    return;
-                }
-                _wake ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-                change = _wake.Task;
-            }
-            await change.ConfigureAwait(false);
+            if (_state.IsClosed) return end;
+            _flow.Add(batch.Summary, batch.Shapes);
+            _replies.AllowEvents(batch.RestoredWatches);
         }
+
+        // Inline dispatch runs the session and the replica on this thread. After a large batch or a partial frame more requests
+        // are about to arrive, so the session runs on the thread pool and handles them together.
+        var isInline = received.IsEmpty && batch.Summary.Bytes < LargeRequestGate.Threshold && HandOver.Open(HandOver.Usual);
+        session.Tell(new ClientRequests(batch.Requests), ActorRefs.NoSender);
+        if (isInline) HandOver.Close();
+        return end;
     }
 
-    /// <summary>
-    /// Waits until nobody writes any more, because then the pipes are given back. A client that takes nothing is not waited
-    /// for.
-    /// </summary>
-    async Task WhenWrittenAsync()
+    // Runs under the state's lock.
+    void OnClosed()
     {
-        while (true)
-        {
-            Task change;
-            bool isStuck;
-            lock (_lock)
-            {
-                if (!_writing) return;
-                isStuck = _flushPending;
-                _wake ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-                change = _wake.Task;
-            }
-            if (isStuck) _output.CancelPendingFlush();
-            await change.ConfigureAwait(false);
-        }
+        _flow.ReleaseBudget();
+        _replies.DropQueued();
+        // Cancelling may continue the read loop inline, which must not happen under the lock.
+        ThreadPool.UnsafeQueueUserWorkItem(static input => input.CancelPendingRead(), _input, preferLocal: false);
     }
 
-    void Wake()
-    {
-        _wake?.TrySetResult();
-        _wake = null;
-    }
-
-    void TransportClosed()
-    {
-        lock (_lock)
-        {
-            _transportClosed = true;
-            Wake();
-        }
-    }
-
-    void End()
+    void CloseAndDetach()
     {
         IActorRef? session;
-        lock (_lock)
+        lock (_state.Lock)
         {
-            Over();
-            session = _sessionLetGo ? null : _session;
+            _state.Close();
+            session = _sessionDisconnected || _replies.HasClosedSession ? null : _session?.Session;
         }
         session?.Tell(new Detach(), ActorRefs.NoSender);
     }

@@ -129,7 +129,7 @@ internal sealed class ClientPort : IAsyncDisposable
                             ? context => AdmitAsync(context, remote => ServeAsync(context, context.Transport, remote, null))
                             : context => AdmitAsync(context, remote => ServeSecureAsync(context, remote, tls)),
                         fault => _log.Error(fault, "A client's connection is closed after an internal error"),
-                        _limits.TimeWithoutSession));
+                        _limits.StallTimeout));
                 }
                 catch (SocketException e) when (!IsTaken(e) && (opened.Count > 0 || i < addresses.Length - 1))
                 {
@@ -181,7 +181,7 @@ internal sealed class ClientPort : IAsyncDisposable
 
     async Task ServeSecureAsync(ConnectionContext context, IPEndPoint remote, TlsOptions options)
     {
-        var patience = _limits.TimeWithoutSession;
+        var patience = _limits.StallTimeout;
         var handshake = _limits.Metrics.BeginHandshake();
         var tls = await TlsTransport.AcceptAsync(context, options, remote.Address.ToString(), patience).ConfigureAwait(false);
         _limits.Metrics.EndHandshake(handshake, patience, isSecure: tls is not null);

@@ -14,8 +14,8 @@ namespace Akka.Zab.ZooKeeper.Connections;
 /// A client that reads so slowly that more replies and events than this wait for it loses its connection.
 /// </param>
 /// <param name="HandshakeTimeout">
-/// A connection that has not said what it wants by then is closed, and so is one whose session has ended and whose client
-/// takes nothing for so long.
+/// How long the server waits for a client: for its first message, for a large request that others wait behind, and for it to
+/// read its last replies.
 /// </param>
 internal sealed record ConnectionLimits(
     int MaxFrame = 0xFFFFF,
@@ -29,7 +29,7 @@ internal sealed record ConnectionLimits(
     private static readonly TimeSpan DefaultHandshakeTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary><see cref="HandshakeTimeout"/>, or its default.</summary>
-    public TimeSpan TimeWithoutSession => HandshakeTimeout ?? DefaultHandshakeTimeout;
+    public TimeSpan StallTimeout => HandshakeTimeout ?? DefaultHandshakeTimeout;
 
     /// <summary>How many bytes of replies are encoded before the client has to read some of them.</summary>
     public int ReplyBuffer { get; init; } = 512 << 10;

@@ -63,7 +63,7 @@ internal sealed class ConnectionTable(int maxPerAddress, int max = 0)
         lock (_lock)
         {
             if (_connections.Remove(connection))
-                _earlier += connection.ServersStatistics with { Outstanding = 0 };
+                _earlier += connection.ServerStatistics with { Outstanding = 0 };
         }
     }
 
@@ -73,7 +73,7 @@ internal sealed class ConnectionTable(int maxPerAddress, int max = 0)
         lock (_lock)
         {
             var total = _earlier;
-            foreach (var connection in _connections) total += connection.ServersStatistics;
+            foreach (var connection in _connections) total += connection.ServerStatistics;
             return (_connections.Count, total);
         }
     }
@@ -87,7 +87,7 @@ internal sealed class ConnectionTable(int maxPerAddress, int max = 0)
             var connections = new List<ConnectionSnapshot>(_connections.Count);
             foreach (var connection in _connections)
             {
-                total += connection.ServersStatistics;
+                total += connection.ServerStatistics;
                 connections.Add(connection.Snapshot());
             }
             return (connections, total);
@@ -107,7 +107,7 @@ internal sealed class ConnectionTable(int maxPerAddress, int max = 0)
         lock (_lock)
         {
             _earlier = ConnectionStatistics.None;
-            foreach (var connection in _connections) connection.ResetServersStatistics();
+            foreach (var connection in _connections) connection.ResetServerStatistics();
         }
     }
 

@@ -16,7 +16,7 @@ namespace Akka.Zab.ZooKeeper.Jute;
 internal sealed class LongSetWatches(ReadOnlySpan<byte> header, int length, int maxPath)
 {
     /// <summary>The longest frame, in bytes. What would be longer is a word of four letters.</summary>
-    public const int Longest = 1 << 30;
+    public const int MaxLength = 1 << 30;
 
     // As many as Java's client has in each of its parts.
     const int PartBytes = 128 * 1024;

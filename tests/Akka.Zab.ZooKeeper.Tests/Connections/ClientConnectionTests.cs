@@ -28,7 +28,7 @@ public class ClientConnectionTests : ConnectionTestKit
             new Frame().Int(-1).Long(6).Int(0).Int(1).Int(3).String("/b").WithLength(), await client.ReceiveAsync());
         Assert.Equal(4 + 16 + 6 + 68, (await client.ReceiveAsync())!.Length);
         Assert.Equal(Reply(-2, 6), await client.ReceiveAsync());
-        Assert.Equal((3, 4, 0, 3), Figures(client.Connection.Statistics));
+        Assert.Equal((3, 4, 0, 3), Figures(client.Connection.Snapshot().Traffic));
     }
 
     static (long Received, long Sent, long Outstanding, long Answered) Figures(ConnectionStatistics statistics)

@@ -16,7 +16,7 @@ public class ConnectionPressureTests : ConnectionTestKit
         var (greedy, greedySink) = await ConnectedAsync(budget: budget);
         await greedy.SendAsync(Get(1, "/a"), Get(2, "/a"));
         await Session.ExpectMsgAsync<ClientRequests>(requests => requests.Requests.Length == 2);
-        await AwaitConditionAsync(() => Task.FromResult(!greedy.Connection.Reading));
+        await AwaitConditionAsync(() => Task.FromResult(!greedy.Connection.Snapshot().Reading));
         await greedy.SendAsync(Get(3, "/a"));
         // Another client has nothing under way: it may always ask for one thing.
         var (modest, modestSink) = await ConnectedAsync(budget: budget);
@@ -66,7 +66,7 @@ public class ConnectionPressureTests : ConnectionTestKit
         var (client, sink) = await ConnectedAsync(new ConnectionLimits(MaxRequests: 4));
         await client.SendAsync(Get(1, "/a"), Get(2, "/a"), Get(3, "/a"), Get(4, "/a"));
         await Session.ExpectMsgAsync<ClientRequests>(requests => requests.Requests.Length == 4);
-        await AwaitConditionAsync(() => Task.FromResult(!client.Connection.Reading));
+        await AwaitConditionAsync(() => Task.FromResult(!client.Connection.Snapshot().Reading));
         await client.SendAsync(Get(5, "/a"));
         sink.Deliver([Missing(1), Missing(2)]);
         for (var i = 1; i <= 2; i++) Assert.Equal(Reply(i, 1, -101), await client.ReceiveAsync());
@@ -82,11 +82,11 @@ public class ConnectionPressureTests : ConnectionTestKit
         for (var i = 0; i < 100; i++) sink.Deliver([Event($"/{i}"), Event($"/{i}b")]);
         // If the connection awaited a read already, this one still reaches the session; the next one does not.
         await client.SendAsync(Get(1, "/a"));
-        await AwaitConditionAsync(() => Task.FromResult(!client.Connection.Reading));
+        await AwaitConditionAsync(() => Task.FromResult(!client.Connection.Snapshot().Reading));
         await client.SendAsync(Get(2, "/a"));
         for (var i = 0; i < 200; i++)
         {
-            Assert.False(client.Connection.Reading);
+            Assert.False(client.Connection.Snapshot().Reading);
             var path = $"/{i / 2}{(i % 2 == 0 ? "" : "b")}";
             var expected = new Frame().Int(-1).Long(1).Int(0).Int(3).Int(3).String(path);
             Assert.Equal(expected.WithLength(), await client.ReceiveAsync());

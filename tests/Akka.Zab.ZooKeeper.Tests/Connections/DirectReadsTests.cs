@@ -1,3 +1,4 @@
+using System.IO.Pipelines;
 using Akka.Zab.Client;
 using Akka.Zab.Metrics;
 using Akka.Zab.Replica;
@@ -55,6 +56,46 @@ public class DirectReadsTests : Akka.TestKit.Xunit2.TestKit
         Assert.Empty(await client.ReceiveAllAsync());
     }
 
+    [Fact]
+    public async Task Reads_that_straddle_the_transports_buffers_are_answered_directly()
+    {
+        var client = await ConnectAsync();
+
+        // Each request takes 19 bytes, so the ends of the pipe's 4 KiB buffers fall within requests.
+        await client.SendAsync([.. Enumerable.Range(1, 1000).Select(xid => Get(xid))]);
+
+        for (var xid = 1; xid <= 1000; xid++) Assert.Equal(xid, await XidAsync(client));
+        Assert.False(HasMessages);
+    }
+
+    [Fact]
+    public async Task A_client_that_always_has_more_requests_does_not_keep_the_transports_thread()
+    {
+        var replies = new FlushObserver();
+        var inline = new PipeOptions(readerScheduler: PipeScheduler.Inline, useSynchronizationContext: false);
+        var client = await ConnectAsync(input: inline, output: _ => PipeWriter.Create(replies));
+        var answeredInline = 0;
+
+        // A round starts inline only if the read loop is already waiting, so it may have to be repeated.
+        for (var round = 0; round < 100 && answeredInline == 0; round++)
+        {
+            var left = 3 * ClientConnection.ReadsPerYield;
+            var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            var transport = new Thread(() => client.SendAsync(Get(1)));
+            replies.OnFlush = () =>
+            {
+                if (Thread.CurrentThread == transport) answeredInline++;
+                if (--left > 0) client.SendAsync(Get(1));
+                else done.SetResult();
+            };
+            transport.Start();
+            await done.Task.WaitAsync(TestClient.Patience);
+            transport.Join();
+        }
+
+        Assert.InRange(answeredInline, 1, ClientConnection.ReadsPerYield);
+    }
+
     /// <summary>With a whole server, whose threads race: one client writes while the other reads as fast as it can.</summary>
     [Fact]
     public async Task No_read_shows_a_change_before_its_event_nor_the_old_data_after_it()
@@ -86,15 +127,23 @@ public class DirectReadsTests : Akka.TestKit.Xunit2.TestKit
     async Task ExpectAsync(params int[] xids) =>
         Assert.Equal(xids, (await ExpectMsgAsync<ClientRequests>()).Requests.Select(request => request.Xid));
 
-    async Task<TestClient> ConnectAsync(ConnectionLimits? limits = null)
+    async Task<TestClient> ConnectAsync(
+        ConnectionLimits? limits = null, PipeOptions? input = null, Func<PipeWriter, PipeWriter>? output = null)
     {
         _reads.Allow(Identities.None, TimeProvider.System, long.MaxValue);
-        var client = new TestClient(TestActor, limits);
+        var client = new TestClient(TestActor, limits, output: output, input: input);
         await client.SendAsync(Frame.Connect());
         var sink = (await ExpectMsgAsync<AttachClient>()).Sink;
         sink.Offer(_reads);
         sink.Connected(new Connected(9, new byte[16], 4000, TestActor));
-        await client.ReceiveAsync();
+        if (output is null) await client.ReceiveAsync();
         return client;
+    }
+
+    sealed class FlushObserver : MemoryStream
+    {
+        public Action? OnFlush { get; set; }
+
+        public override void Flush() => OnFlush?.Invoke();
     }
 }

@@ -20,9 +20,10 @@ internal sealed class TestClient
 
     public TestClient(
         IActorRef registry, ConnectionLimits? limits = null, AnswerWord? words = null,
-        int serverBuffer = 1 << 20, OutstandingBudget? budget = null, Func<PipeWriter, PipeWriter>? output = null)
+        int serverBuffer = 1 << 20, OutstandingBudget? budget = null, Func<PipeWriter, PipeWriter>? output = null,
+        PipeOptions? input = null)
     {
-        _toServer = new Pipe(new PipeOptions(pauseWriterThreshold: 0));
+        _toServer = new Pipe(input ?? new PipeOptions(pauseWriterThreshold: 0));
         _toClient = new Pipe(
             new PipeOptions(pauseWriterThreshold: serverBuffer, resumeWriterThreshold: serverBuffer / 2));
         _output = output?.Invoke(_toClient.Writer) ?? _toClient.Writer;

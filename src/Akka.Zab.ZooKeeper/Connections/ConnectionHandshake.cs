@@ -1,0 +1,77 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using System.Text;
+using Akka.Zab.Client;
+using Akka.Zab.ZooKeeper.Jute;
+using Akka.Zab.ZooKeeper.Words;
+
+namespace Akka.Zab.ZooKeeper.Connections;
+
+/// <summary>Handles a connection's first message, which is either a four-letter word or a connect request.</summary>
+internal sealed class ConnectionHandshake(IDuplexPipe transport, ConnectionLimits limits, AnswerWord words)
+{
+    ConnectRequest? _request;
+
+    /// <summary>
+    /// Reads the connect request. Returns null if the connection should close: it sent a four-letter word, which is answered
+    /// here, or something invalid, or nothing in time.
+    /// </summary>
+    public async Task<Connect?> ReadAsync()
+    {
+        var input = transport.Input;
+        using var timeout = new Timer(
+            static input => ((PipeReader)input!).CancelPendingRead(), input, limits.StallTimeout, Timeout.InfiniteTimeSpan);
+        while (true)
+        {
+            var result = await input.ReadAsync().ConfigureAwait(false);
+            if (result.IsCanceled) return null;
+            var rest = result.Buffer;
+            if (FourLetterWords.TryParse(rest, out var word))
+            {
+                // The answer is null while the word's argument is incomplete.
+                if (words(new WordCommand(word, FourLetterWords.ReadArgument(word, rest))) is { } answer)
+                {
+                    await SendAsync(Encoding.UTF8.GetBytes(await answer.ConfigureAwait(false))).ConfigureAwait(false);
+                    return null;
+                }
+            }
+            else if (TryDecode(ref rest, out _request))
+            {
+                input.AdvanceTo(rest.Start);
+                return _request?.ToConnect();
+            }
+
+            // No connect request is this long, and a connection without a session has no share of the budget.
+            if (result.IsCompleted || rest.Length > LargeRequestGate.Threshold) return null;
+            input.AdvanceTo(rest.Start, result.Buffer.End);
+        }
+    }
+
+    /// <summary>Writes the response for an attached session, without flushing it.</summary>
+    public void Accept(Connected connected) =>
+        ConnectResponse.Accept(transport.Output, connected, _request!.KnowsReadOnly, _request.KnowsExtensions, limits.MaxFrame);
+
+    /// <summary>Writes the response for an expired session, without flushing it.</summary>
+    public void RejectExpired() => ConnectResponse.Invalid(transport.Output, _request!.KnowsReadOnly);
+
+    /// <summary>Returns false while the first frame is incomplete. The request is null if the frame is invalid.</summary>
+    bool TryDecode(ref ReadOnlySequence<byte> received, out ConnectRequest? request)
+    {
+        using var frames = new FrameReader(limits.MaxFrame, LongSetWatches.MaxLength);
+        var found = frames.TryRead(ref received, out var frame);
+        request = found == FrameReader.Found.Frame ? ConnectRequest.Decode(frame) : null;
+        return found != FrameReader.Found.Incomplete;
+    }
+
+    /// <summary>Sends a word's answer in chunks, each with its own timeout, so that only a stalled client is dropped.</summary>
+    async Task SendAsync(ReadOnlyMemory<byte> answer)
+    {
+        while (!answer.IsEmpty)
+        {
+            var length = Math.Min(limits.ReplyBuffer, answer.Length);
+            using var timeout = new CancellationTokenSource(limits.StallTimeout);
+            await transport.Output.WriteAsync(answer[..length], timeout.Token).ConfigureAwait(false);
+            answer = answer[length..];
+        }
+    }
+}

@@ -1,0 +1,64 @@
+using System.Diagnostics;
+using Akka.Zab.ZooKeeper.Jute;
+
+namespace Akka.Zab.ZooKeeper.Connections;
+
+/// <summary>
+/// Decides when a connection may read more requests, and charges its requests in flight to the budget that all connections
+/// share. The caller holds the connection's lock.
+/// </summary>
+/// <param name="limits">The limits of one connection.</param>
+/// <param name="budget">The request bytes that all connections share.</param>
+/// <param name="onBatchAnswered">Called with the last request of a batch when its reply is encoded.</param>
+internal sealed class FlowControl(ConnectionLimits limits, OutstandingBudget budget, Action<LastAnswer> onBatchAnswered)
+{
+    int _chargedBytes;
+
+    /// <summary>The requests that have no reply yet.</summary>
+    public InFlightRequests InFlight { get; } = new(limits.Metrics);
+
+    /// <summary>True if <see cref="MayRead"/> last returned false.</summary>
+    public bool IsPaused { get; private set; }
+
+    /// <summary>Pauses reading at a limit and resumes at half of it, so that it does not pause again after every reply.</summary>
+    /// <param name="isOutputBlocked">Whether a flush is waiting for the client to read.</param>
+    public bool MayRead(bool isOutputBlocked)
+    {
+        var divisor = IsPaused ? 2 : 1;
+        IsPaused = isOutputBlocked
+            || InFlight.Requests >= limits.MaxRequests / divisor
+            || InFlight.Bytes >= limits.MaxRequestBytes / divisor
+            || (budget.IsExhausted && InFlight.Requests > 0);
+        return !IsPaused;
+    }
+
+    /// <summary>Records a batch that was read.</summary>
+    /// <param name="batch">The batch.</param>
+    /// <param name="shapes">The layouts of its replies, which are moved out; null if the replies are already encoded.</param>
+    public void Add(in BatchSummary batch, PendingShapes? shapes)
+    {
+        InFlight.Add(batch, shapes);
+        budget.Take(batch.Bytes);
+        _chargedBytes += batch.Bytes;
+        limits.Metrics.BytesReceived.Add(batch.Bytes);
+    }
+
+    /// <summary>Records output that was encoded, and returns the bytes of fully answered batches to the budget.</summary>
+    public void Answered(in EncodedOutput output)
+    {
+        limits.Metrics.Sent(output.Bytes, output.Replies);
+        var isBatchAnswered = InFlight.Answered(output, Stopwatch.GetTimestamp());
+        ChargeAtMost(InFlight.Bytes);
+        if (isBatchAnswered) onBatchAnswered(InFlight.Last);
+    }
+
+    /// <summary>Returns all of this connection's bytes to the budget.</summary>
+    public void ReleaseBudget() => ChargeAtMost(0);
+
+    void ChargeAtMost(int bytes)
+    {
+        if (_chargedBytes <= bytes) return;
+        budget.Return(_chargedBytes - bytes);
+        _chargedBytes = bytes;
+    }
+}

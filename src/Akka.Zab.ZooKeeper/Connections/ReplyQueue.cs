@@ -1,0 +1,81 @@
+using System.Buffers;
+using Akka.Zab.Client;
+using Akka.Zab.ZooKeeper.Jute;
+
+namespace Akka.Zab.ZooKeeper.Connections;
+
+/// <summary>Describes output that was encoded together.</summary>
+/// <param name="Bytes">Its length.</param>
+/// <param name="Replies">The number of replies that begin in it.</param>
+/// <param name="Events">The number of watch events.</param>
+/// <param name="LastZxid">The zxid of the last reply.</param>
+internal readonly record struct EncodedOutput(long Bytes, int Replies, int Events, long LastZxid);
+
+/// <summary>
+/// Holds the replies and events that a session has delivered, and encodes them on demand. Queued replies only reference the
+/// tree's data, so a slow client costs little memory. The caller holds the connection's lock.
+/// </summary>
+internal sealed class ReplyQueue(ConnectionLimits limits)
+{
+    readonly ReplyEncoder _encoder = new(limits.MaxReply, limits.Refusals);
+    readonly Queue<ClientOutput[]> _deliveries = new();
+    int _nextOfFirst;
+
+    /// <summary>The number of replies and events whose encoding has not begun.</summary>
+    public int Count { get; private set; }
+
+    /// <summary>True if nothing is left to encode.</summary>
+    public bool IsEmpty => Count == 0 && !_encoder.IsInReply;
+
+    /// <summary>What the last encoded reply means for the connection. A reply that closes it discards the rest of the queue.</summary>
+    public AfterReply After { get; private set; }
+
+    public void Add(ClientOutput[] outputs)
+    {
+        _deliveries.Enqueue(outputs);
+        Count += outputs.Length;
+    }
+
+    public void Clear()
+    {
+        _deliveries.Clear();
+        (Count, _nextOfFirst) = (0, 0);
+    }
+
+    /// <summary>Encodes queued output until it fills <see cref="ConnectionLimits.ReplyBuffer"/>.</summary>
+    /// <param name="buffer">Receives the bytes.</param>
+    /// <param name="shapes">The layouts of the replies, in order.</param>
+    public EncodedOutput Encode(IBufferWriter<byte> buffer, PendingShapes shapes)
+    {
+        var writer = new JuteWriter(buffer);
+        var (replies, events, zxid) = (0, 0, 0L);
+        while (writer.Written < limits.ReplyBuffer && !IsEmpty)
+        {
+            if (_encoder.IsInReply)
+            {
+                _encoder.GoOn(ref writer, limits.ReplyBuffer);
+                continue;
+            }
+            var output = Dequeue();
+            if (output.Content is WatchEvent) events++;
+            else (replies, zxid) = (replies + 1, output.Zxid);
+            After = _encoder.Encode(ref writer, output, shapes);
+            if (After != AfterReply.GoOn) Clear();
+        }
+        writer.Flush();
+        return new EncodedOutput(writer.Written, replies, events, zxid);
+    }
+
+    ClientOutput Dequeue()
+    {
+        var outputs = _deliveries.Peek();
+        var output = outputs[_nextOfFirst];
+        Count--;
+        if (++_nextOfFirst == outputs.Length)
+        {
+            _deliveries.Dequeue();
+            _nextOfFirst = 0;
+        }
+        return output;
+    }
+}

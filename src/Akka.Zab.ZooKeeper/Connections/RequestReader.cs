@@ -1,0 +1,134 @@
+using System.Buffers;
+using System.Diagnostics;
+using Akka.Zab.Client;
+using Akka.Zab.ZooKeeper.Jute;
+
+namespace Akka.Zab.ZooKeeper.Connections;
+
+/// <summary>Why a batch of requests ends.</summary>
+internal enum BatchEnd
+{
+    /// <summary>The batch has its maximum size. More requests may follow in the received bytes.</summary>
+    Full,
+
+    /// <summary>The next frame has not arrived completely.</summary>
+    Incomplete,
+
+    /// <summary>The next frame has an impossible length, so the connection must close.</summary>
+    BadFrame,
+
+    /// <summary>The connection closes after the reply to the batch's last request.</summary>
+    LastRequest,
+}
+
+/// <summary>Requests that were read together.</summary>
+/// <param name="Requests">The requests in order; may be empty.</param>
+/// <param name="Shapes">The layouts of their replies. The caller must take them before the next read.</param>
+/// <param name="Summary">What flow control and statistics need to know.</param>
+/// <param name="RestoredWatches">An upper bound on the watches that setWatches requests restore.</param>
+internal readonly record struct RequestBatch(
+    NumberedRequest[] Requests, PendingShapes Shapes, BatchSummary Summary, int RestoredWatches);
+
+/// <summary>Decodes received bytes into batches of requests. Only the read loop uses it.</summary>
+internal sealed class RequestReader(ConnectionLimits limits) : IDisposable
+{
+    const int MaxBatch = 1024;
+
+    // A frame longer than this many times the request limit is not ZooKeeper's protocol, so it is not worth skipping.
+    const int MaxSkipFactor = 16;
+
+    // Holds a read request with a path of ordinary length.
+    const int JoinedLength = 512;
+
+    readonly FrameReader _frames = new(limits.MaxFrame, LongSetWatches.MaxLength);
+    readonly List<NumberedRequest> _batch = [];
+    readonly PendingShapes _shapes = new();
+    LongSetWatches? _setWatches;
+    byte[]? _joined;
+    int _lastOperation;
+    int _restoredWatches;
+
+    /// <summary>Takes one batch of complete requests off <paramref name="received"/>.</summary>
+    public BatchEnd Read(ref ReadOnlySequence<byte> received, out RequestBatch batch)
+    {
+        var length = received.Length;
+        BatchEnd? end = null;
+        while (end is null && _batch.Count < MaxBatch)
+            end = _setWatches is null ? ReadFrame(ref received) : ReadSetWatches(_setWatches, ref received);
+        _frames.ReleaseIfLarge();
+
+        batch = new RequestBatch([], _shapes, default, 0);
+        if (_batch.Count > 0)
+        {
+            var summary = new BatchSummary(
+                _batch.Count, (int)(length - received.Length), Stopwatch.GetTimestamp(), _batch[^1].Xid, _lastOperation);
+            batch = new RequestBatch([.. _batch], _shapes, summary, _restoredWatches);
+            _batch.Clear();
+            (_lastOperation, _restoredWatches) = (0, 0);
+        }
+        return end ?? BatchEnd.Full;
+    }
+
+    /// <summary>Returns the request at the start of <paramref name="bytes"/>, if it is complete. Consumes nothing.</summary>
+    public bool TryPeek(ReadOnlySpan<byte> bytes, out ReadOnlySpan<byte> frame) =>
+        _frames.TryPeek(bytes, out frame) && _setWatches is null;
+
+    /// <summary>
+    /// Returns the start of <paramref name="received"/> as one span, which is valid until the next call. A short frame that
+    /// straddles two of the transport's buffers is copied.
+    /// </summary>
+    public ReadOnlySpan<byte> Contiguous(scoped in ReadOnlySequence<byte> received)
+    {
+        if (received.IsSingleSegment || received.FirstSpan.Length >= JoinedLength) return received.FirstSpan;
+        var joined = (_joined ??= new byte[JoinedLength]).AsSpan(0, (int)Math.Min(JoinedLength, received.Length));
+        received.Slice(0, joined.Length).CopyTo(joined);
+        return joined;
+    }
+
+    /// <summary>The length of the incomplete request that will be buffered whole; 0 if it is unknown or will not be buffered.</summary>
+    public int NextLength(in ReadOnlySequence<byte> received) => _setWatches is null ? _frames.NextLength(received) : 0;
+
+    public void Dispose() => _frames.Dispose();
+
+    /// <summary>Reads one frame. Returns null if the batch may continue.</summary>
+    BatchEnd? ReadFrame(ref ReadOnlySequence<byte> received)
+    {
+        switch (_frames.TryRead(ref received, out var frame))
+        {
+            case FrameReader.Found.Incomplete:
+                return BatchEnd.Incomplete;
+            case FrameReader.Found.BadLength:
+            case FrameReader.Found.Frame or FrameReader.Found.TooLong when frame.Length < RequestDecoder.HeaderSize:
+                return BatchEnd.BadFrame;
+            case FrameReader.Found.TooLong when LongSetWatches.Is(RequestDecoder.OperationOf(frame), out _):
+                _setWatches = new LongSetWatches(frame, _frames.ToPassOver, limits.MaxFrame);
+                _frames.LeaveRest();
+                return null;
+            case FrameReader.Found.TooLong when _frames.ToPassOver > (long)limits.MaxFrame * MaxSkipFactor:
+                return BatchEnd.BadFrame;
+            case FrameReader.Found.TooLong:
+                _batch.Add(RequestDecoder.TooLong(frame, _shapes));
+                Interlocked.Increment(ref limits.Refusals.LongRequests);
+                return null;
+            default:
+                var request = RequestDecoder.Decode(frame, _shapes);
+                _batch.Add(request);
+                _lastOperation = RequestDecoder.OperationOf(frame);
+                // Each path takes at least the four bytes of its length.
+                if (LongSetWatches.Is(_lastOperation, out _)) _restoredWatches += frame.Length / sizeof(int);
+                return RequestDecoder.IsLast(request.Operation) ? BatchEnd.LastRequest : null;
+        }
+    }
+
+    /// <summary>Continues an oversized setWatches. Returns null once it is complete.</summary>
+    BatchEnd? ReadSetWatches(LongSetWatches setWatches, ref ReadOnlySequence<byte> received)
+    {
+        var before = setWatches.Paths;
+        var isComplete = setWatches.Read(ref received, _batch, _shapes);
+        _restoredWatches += setWatches.Paths - before;
+        _lastOperation = (int)OpCode.SetWatches;
+        if (!isComplete) return BatchEnd.Incomplete;
+        _setWatches = null;
+        return null;
+    }
+}
