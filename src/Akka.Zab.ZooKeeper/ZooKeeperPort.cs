@@ -13,10 +13,9 @@ using Akka.Zab.ZooKeeper.Words;
 namespace Akka.Zab.ZooKeeper;
 
 /// <summary>
-/// The port for ZooKeeper clients of a member of the ensemble: an extension, opened by
-/// <c>akka.extensions = ["Akka.Zab.ZooKeeper.ZooKeeperPortProvider, Akka.Zab.ZooKeeper"]</c> or by <see cref="Get"/>,
-/// at
-/// <c>akka.zab.client-port</c>. It closes with the actor system.
+/// An Akka.NET extension that serves ZooKeeper clients on the port configured in <c>akka.zab.client-port</c>. Open it with
+/// <c>akka.extensions = ["Akka.Zab.ZooKeeper.ZooKeeperPortProvider, Akka.Zab.ZooKeeper"]</c> or with <see cref="Get"/>.
+/// It closes when the actor system terminates.
 /// </summary>
 public sealed class ZooKeeperPort : IExtension
 {
@@ -41,20 +40,20 @@ public sealed class ZooKeeperPort : IExtension
         system.RegisterOnTermination(() => _ = StopAsync());
     }
 
-    /// <summary>Where the port listens: the one without TLS, otherwise the one with TLS. Port 0 if both are disabled.</summary>
+    /// <summary>The plaintext endpoint, or the TLS endpoint if there is no other. Its port is 0 if both are disabled.</summary>
     public IPEndPoint Endpoint => _port!.Endpoint;
 
-    /// <summary>Where the port with TLS listens; null if there is none.</summary>
+    /// <summary>The TLS endpoint; null if TLS is disabled.</summary>
     public IPEndPoint? SecureEndpoint => _port!.SecureEndpoint;
 
     /// <summary>What the four-letter words are answered from.</summary>
     internal ClientPort Figures => _port!;
 
-    /// <summary>The port of <paramref name="system"/>; opened at the first call.</summary>
-    /// <exception cref="IOException">It cannot be opened, because it is taken for instance.</exception>
+    /// <summary>Returns the client port of <paramref name="system"/>, and opens it on the first call.</summary>
+    /// <exception cref="IOException">The port cannot be opened, for example because it is in use.</exception>
     public static ZooKeeperPort Get(ActorSystem system) => system.WithExtension<ZooKeeperPort, ZooKeeperPortProvider>();
 
-    /// <summary>Closes the port and its connections. The clients' sessions live on until their timeout.</summary>
+    /// <summary>Closes the port and its connections. The clients' sessions stay open until they time out.</summary>
     public Task StopAsync() => _stopped.Value;
 
     async Task<ClientPort> OpenAsync(ExtendedActorSystem system, MemberMetrics metrics)
@@ -150,7 +149,7 @@ public sealed class ZooKeeperPort : IExtension
     }
 }
 
-/// <summary>Names <see cref="ZooKeeperPort"/> in <c>akka.extensions</c>.</summary>
+/// <summary>The type that loads <see cref="ZooKeeperPort"/> when it is listed in <c>akka.extensions</c>.</summary>
 public sealed class ZooKeeperPortProvider : ExtensionIdProvider<ZooKeeperPort>
 {
     /// <inheritdoc/>

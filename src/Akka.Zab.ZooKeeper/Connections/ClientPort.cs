@@ -124,11 +124,11 @@ internal sealed class ClientPort : IAsyncDisposable
                 try
                 {
                     opened.Add(new ClientListener(
-                        new GuardedListener(endpoint, Admits, OnNoMore),
+                        new GuardedListener(endpoint, Admits, OnAcceptFailed),
                         tls is null
                             ? context => AdmitAsync(context, remote => ServeAsync(context, context.Transport, remote, null))
                             : context => AdmitAsync(context, remote => ServeSecureAsync(context, remote, tls)),
-                        fault => _log.Error(fault, "A client's connection is closed after an internal error"),
+                        fault => _log.Error(fault, "A client connection was closed after an internal error"),
                         _limits.StallTimeout));
                 }
                 catch (SocketException e) when (!IsTaken(e) && (opened.Count > 0 || i < addresses.Length - 1))
@@ -154,13 +154,14 @@ internal sealed class ClientPort : IAsyncDisposable
         return false;
     }
 
-    void OnNoMore(Exception e)
-        => _refusals.Note(nameof(OnNoMore), $"The client port cannot accept connections at the moment: {e.Message}", isWarning: true);
+    void OnAcceptFailed(Exception e)
+        => _refusals.Note(
+            nameof(OnAcceptFailed), $"The client port failed to accept a connection and will retry: {e.Message}", isWarning: true);
 
     async Task AdmitAsync(ConnectionContext context, Func<IPEndPoint, Task> serve)
     {
         var remote = ListenAddresses.Plain(context.RemoteEndPoint as IPEndPoint ?? new IPEndPoint(IPAddress.None, 0));
-        // Who shakes hands counts already: it costs more than most of what comes after it.
+        // A connection counts before its TLS handshake, which costs more than most requests.
         if (!_connections.TryEnter(remote.Address))
         {
             _refusals.Note(
@@ -181,10 +182,10 @@ internal sealed class ClientPort : IAsyncDisposable
 
     async Task ServeSecureAsync(ConnectionContext context, IPEndPoint remote, TlsOptions options)
     {
-        var patience = _limits.StallTimeout;
+        var timeout = _limits.StallTimeout;
         var handshake = _limits.Metrics.BeginHandshake();
-        var tls = await TlsTransport.AcceptAsync(context, options, remote.Address.ToString(), patience).ConfigureAwait(false);
-        _limits.Metrics.EndHandshake(handshake, patience, isSecure: tls is not null);
+        var tls = await TlsTransport.AcceptAsync(context, options, remote.Address.ToString(), timeout).ConfigureAwait(false);
+        _limits.Metrics.EndHandshake(handshake, timeout, isSecure: tls is not null);
         if (tls is null) return;
         await using (tls.ConfigureAwait(false))
         {
@@ -195,7 +196,7 @@ internal sealed class ClientPort : IAsyncDisposable
 
     async Task ServeAsync(ConnectionContext context, IDuplexPipe transport, IPEndPoint remote, string? certificate)
     {
-        if (certificate is null) _limits.Metrics.CameWithoutCertificate(remote.Address);
+        if (certificate is null) _limits.Metrics.ConnectedWithoutCertificate(remote.Address);
         var registry = await _registry.ConfigureAwait(false);
         var connection = new ClientConnection(
             transport, remote.ToString(), registry, _limits, Answer, OnFault, _budget, certificate)
@@ -256,7 +257,7 @@ internal sealed class ClientPort : IAsyncDisposable
 
     void OnFault(ClientConnection connection, Exception fault)
         => _log.Error(
-            fault, "The connection of {0}, session 0x{1:x}, is closed after an internal error",
+            fault, "The connection of {0}, session 0x{1:x}, was closed after an internal error",
             connection.Remote, connection.SessionId);
 
     static bool IsTaken(SocketException e) => e.SocketErrorCode == SocketError.AddressAlreadyInUse;

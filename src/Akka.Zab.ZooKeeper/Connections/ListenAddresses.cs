@@ -3,15 +3,14 @@ using System.Net.Sockets;
 
 namespace Akka.Zab.ZooKeeper.Connections;
 
-/// <summary>From the host in the settings to the addresses on which the port listens.</summary>
+/// <summary>Resolves the configured host to the addresses that a port listens on.</summary>
 internal static class ListenAddresses
 {
     /// <summary>
-    /// An address stands for itself, but for <c>0.0.0.0</c>, which is every address of the machine, as with ZooKeeper:
-    /// those of IPv6, too, since <c>localhost</c> often is one. A name stands for all its addresses, and one for this
-    /// machine alone for both of the loopback interface.
+    /// Returns an IP literal as it is, and all addresses of a name. Clients often resolve <c>localhost</c> to IPv6, so
+    /// <c>0.0.0.0</c> includes IPv6, as in ZooKeeper, and a loopback name yields both loopback addresses.
     /// </summary>
-    /// <exception cref="SocketException">Nobody knows the name.</exception>
+    /// <exception cref="SocketException">The name cannot be resolved.</exception>
     public static async Task<IPAddress[]> OfAsync(string host)
     {
         if (IPAddress.TryParse(host, out var address))
@@ -22,7 +21,7 @@ internal static class ListenAddresses
             : [.. addresses.Distinct()];
     }
 
-    /// <summary>As a client's address is known, whatever kind of socket it came to: IPv4 as IPv4.</summary>
+    /// <summary>Converts an IPv4-mapped address to IPv4, so that ACLs and limits do not depend on the kind of socket.</summary>
     public static IPEndPoint Plain(IPEndPoint remote)
         => remote.Address.IsIPv4MappedToIPv6 ? new IPEndPoint(remote.Address.MapToIPv4(), remote.Port) : remote;
 }

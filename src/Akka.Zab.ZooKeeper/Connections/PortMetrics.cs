@@ -5,7 +5,7 @@ using Akka.Zab.Metrics;
 
 namespace Akka.Zab.ZooKeeper.Connections;
 
-/// <summary>What the port tells of its traffic, under ZooKeeper's names, beside what the member tells of itself.</summary>
+/// <summary>The client port's metrics, published on the member's meter under ZooKeeper's names.</summary>
 internal sealed class PortMetrics
 {
     readonly Meter _meter;
@@ -32,13 +32,13 @@ internal sealed class PortMetrics
         BytesReceived = meter.CreateCounter<long>("bytes_received_count");
     }
 
-    /// <summary>For connections without a member behind them. Nobody listens to these.</summary>
+    /// <summary>Metrics that nothing collects, for connections without a member.</summary>
     public static PortMetrics None { get; } = new(MemberMetrics.None.Meter);
 
     /// <summary>Bytes of requests.</summary>
     public Counter<long> BytesReceived { get; }
 
-    /// <summary>The gauges are read from the connections that there are.</summary>
+    /// <summary>Registers the gauges and counters that are read from the connection table.</summary>
     public void Watch(ConnectionTable connections, Refusals refusals)
     {
         if (ReferenceEquals(this, None)) return;
@@ -57,8 +57,8 @@ internal sealed class PortMetrics
         _meter.CreateObservableGauge("max_client_response_size", () => _sizes.Max);
     }
 
-    /// <summary>A run of requests that a client sent at once was answered; it counts by the last of them.</summary>
-    /// <param name="operation">The last one's operation code.</param>
+    /// <summary>Records a batch's latency as a read or an update, according to its last request.</summary>
+    /// <param name="operation">The last request's operation code.</param>
     /// <param name="latency">In stopwatch ticks.</param>
     public void Answered(int operation, long latency)
     {
@@ -66,7 +66,7 @@ internal sealed class PortMetrics
         if (timing.IsWanted) timing.Record(Stopwatch.GetElapsedTime(0, latency));
     }
 
-    /// <summary>Replies were written, and perhaps events beside them.</summary>
+    /// <summary>Records encoded output. The bytes include watch events.</summary>
     public void Sent(long bytes, int replies)
     {
         if (!_bytesSent.Enabled) return;
@@ -74,31 +74,31 @@ internal sealed class PortMetrics
         if (replies > 0) _sizes.Add(bytes / replies);
     }
 
-    /// <summary>A client begins to shake hands. The answer is for <see cref="EndHandshake"/>.</summary>
+    /// <summary>Records the start of a TLS handshake, and returns the timestamp for <see cref="EndHandshake"/>.</summary>
     public long BeginHandshake()
     {
         Interlocked.Increment(ref _handshakes);
         return Stopwatch.GetTimestamp();
     }
 
-    /// <summary>It has, or has not, in its time.</summary>
-    public void EndHandshake(long began, TimeSpan patience, bool isSecure)
+    /// <summary>Records the result of a TLS handshake.</summary>
+    public void EndHandshake(long began, TimeSpan timeout, bool isSecure)
     {
         Interlocked.Decrement(ref _handshakes);
         if (!isSecure) _handshakesFailed.Add(1);
-        if (Stopwatch.GetElapsedTime(began) >= patience) _handshakesExceeded.Add(1);
+        if (Stopwatch.GetElapsedTime(began) >= timeout) _handshakesExceeded.Add(1);
     }
 
-    /// <summary>A client has come that has shown no certificate.</summary>
-    public void CameWithoutCertificate(IPAddress address) =>
+    /// <summary>Counts a connection without a client certificate.</summary>
+    public void ConnectedWithoutCertificate(IPAddress address) =>
         (IPAddress.IsLoopback(address) ? _localWithoutCertificate : _remoteWithoutCertificate).Add(1);
 
-    /// <summary>Whether it is a write.</summary>
+    /// <summary>True if the operation is a write.</summary>
     internal static bool IsUpdate(OpCode operation) => operation is OpCode.Create or OpCode.Create2 or OpCode.CreateContainer
         or OpCode.CreateTtl or OpCode.Delete or OpCode.SetData or OpCode.SetAcl or OpCode.Multi or OpCode.Reconfig
         or OpCode.CloseSession;
 
-    /// <summary>Bytes of the replies that were written together, each taken for as long as the others; -1 if there are none.</summary>
+    /// <summary>Reply sizes in bytes, averaged over replies that were encoded together; -1 before the first.</summary>
     sealed class ReplySizes
     {
         long _last = -1, _min = -1, _max = -1;
@@ -109,7 +109,7 @@ internal sealed class PortMetrics
 
         public long Max => Volatile.Read(ref _max);
 
-        // Several connections may write at once: a size that is lost by that is no harm.
+        // Concurrent updates may lose a sample, which is harmless.
         public void Add(long bytes)
         {
             Volatile.Write(ref _last, bytes);

@@ -6,56 +6,55 @@ using Akka.Zab.ZooKeeper.Words;
 namespace Akka.Zab.ZooKeeper.Connections;
 
 /// <summary>
-/// What clients may not use up, because the server itself needs it: some of the files that the process may have open, for
-/// its journal, its snapshots, the other servers and new threads; and some of its memory. New clients are refused while
-/// only that is left.
+/// The file descriptors and memory that the server reserves for its journal, snapshots, links to other servers and new
+/// threads. New clients are refused while only the reserve is left.
 /// </summary>
-/// <param name="mostFiles">How many files the process may have open.</param>
-/// <param name="filesForClients">How many of them may be open when one more client is taken.</param>
-/// <param name="memory">How many bytes live on the heap, and how many there may be.</param>
-internal sealed class Reserve(long mostFiles, long filesForClients, Func<(long Used, long Most)> memory)
+/// <param name="maxFiles">The process's limit on file descriptors.</param>
+/// <param name="filesForClients">New clients are refused once this many are open.</param>
+/// <param name="memory">Returns the size of the heap and its limit, in bytes.</param>
+internal sealed class Reserve(long maxFiles, long filesForClients, Func<(long Used, long Max)> memory)
 {
     const int PercentForClients = 85;
 
-    static readonly TimeSpan _collectAgain = TimeSpan.FromSeconds(5);
-    static long _collected;
+    static readonly TimeSpan _gcInterval = TimeSpan.FromSeconds(5);
+    static long _lastGc;
 
-    /// <summary>Of this process, as it is now.</summary>
+    /// <summary>Computes the reserve from this process's current limits.</summary>
     public static Reserve OfThisProcess()
     {
-        var (open, most) = OpenFiles.Count() ?? (0, long.MaxValue);
-        return new Reserve(most, OpenFiles.ForConnections(open, most), LiveMemory);
+        var (open, max) = OpenFiles.Count() ?? (0, long.MaxValue);
+        return new Reserve(max, OpenFiles.ForConnections(open, max), LiveMemory);
     }
 
-    /// <summary>Why a client that has just come is refused; null if it is taken.</summary>
+    /// <summary>Returns why a new client is refused; null if it is admitted.</summary>
     public string? Refuses(Socket client)
-        // The system gives each new file the lowest number that is free: so many are open at least.
+        // A new descriptor gets the lowest free number, so at least that many are open.
         => Refuses(OperatingSystem.IsWindows() ? 0 : client.Handle);
 
-    /// <summary>The same, by the number of the client's file.</summary>
+    /// <summary>Returns why a client with this file descriptor is refused; null if it is admitted.</summary>
     public string? Refuses(long file)
     {
         if (file >= filesForClients)
         {
             return FormattableString.Invariant(
-                $"the limit of open files is reached (ulimit -n is {mostFiles}, of which the server keeps {mostFiles - filesForClients} for itself)");
+                $"the limit of open files is reached (ulimit -n is {maxFiles}, of which the server reserves {maxFiles - filesForClients}); raise the limit");
         }
-        var (used, most) = memory();
-        return used < most / 100 * PercentForClients ? null : FormattableString.Invariant(
-            $"memory is short ({used >> 20} of {most >> 20} MiB are in use, and the server keeps the rest for itself)");
+        var (used, max) = memory();
+        return used < max / 100 * PercentForClients ? null : FormattableString.Invariant(
+            $"memory is low ({used >> 20} of {max >> 20} MiB are in use, and the server reserves the rest); give the server more memory");
     }
 
-    // As the last collection has found it; a later one may find that clients have gone.
-    static (long Used, long Most) LiveMemory()
+    // The heap size is that of the last GC. Near the limit a new GC is requested, because clients may have left since.
+    static (long Used, long Max) LiveMemory()
     {
         var info = GC.GetGCMemoryInfo(GCKind.Any);
-        var (used, most) = (info.HeapSizeBytes, info.TotalAvailableMemoryBytes);
+        var (used, max) = (info.HeapSizeBytes, info.TotalAvailableMemoryBytes);
         var now = Environment.TickCount64;
-        if (used >= most / 100 * PercentForClients && now - Volatile.Read(ref _collected) > _collectAgain.TotalMilliseconds)
+        if (used >= max / 100 * PercentForClients && now - Volatile.Read(ref _lastGc) > _gcInterval.TotalMilliseconds)
         {
-            Volatile.Write(ref _collected, now);
+            Volatile.Write(ref _lastGc, now);
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Optimized, blocking: false);
         }
-        return (used, most);
+        return (used, max);
     }
 }

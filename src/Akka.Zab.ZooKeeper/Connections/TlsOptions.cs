@@ -23,7 +23,7 @@ internal sealed class TlsOptions(
     /// <param name="port">What the log calls it.</param>
     /// <exception cref="ConfigurationException">Something is wrong; the message is one sentence.</exception>
     public static async Task<TlsOptions> ReadAsync(
-        TlsPortSettings settings, ActorSystem system, ILoggingAdapter log, string port = "the port for clients")
+        TlsPortSettings settings, ActorSystem system, ILoggingAdapter log, string port = "the client port")
     {
         var ssl = TlsSettings.Read(
             system.Settings.Config.GetConfig(TlsSettings.Path), system.Settings, isForServingOnly: true);

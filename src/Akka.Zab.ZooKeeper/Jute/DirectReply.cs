@@ -5,20 +5,20 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.ZooKeeper.Jute;
 
 /// <summary>
-/// The connection answers a plain read from the bytes of its request and those of the tree, with no object in between. A
-/// read that leaves a watch, that fails, or that has a long reply is not plain.
+/// Encodes the reply to a plain read straight from the tree's bytes, without allocating. A read is plain unless it sets a
+/// watch, fails, or has a long reply.
 /// </summary>
 internal static class DirectReply
 {
-    /// <summary>Whether a frame may be a plain read, by its operation.</summary>
+    /// <summary>True if the frame's operation can be a plain read.</summary>
     public static bool MayBePlain(ReadOnlySpan<byte> frame) => frame.Length >= RequestDecoder.HeaderSize
         && (OpCode)RequestDecoder.OperationOf(frame) is OpCode.GetData or OpCode.Exists or OpCode.GetChildren or OpCode.GetChildren2;
 
-    /// <summary>Writes the reply to a plain read. False, and nothing is written, for any other frame.</summary>
-    /// <param name="writer">Where to.</param>
+    /// <summary>Writes the reply to a plain read. For any other frame it writes nothing and returns false.</summary>
+    /// <param name="writer">Receives the reply.</param>
     /// <param name="frame">The request.</param>
-    /// <param name="reads">Counts what is read.</param>
-    /// <param name="view">What is read.</param>
+    /// <param name="reads">Counts the bytes read.</param>
+    /// <param name="view">The tree, as this client may see it.</param>
     /// <param name="maxReply">The longest reply to a read, in bytes.</param>
     public static bool TryWrite(
         scoped ref JuteWriter writer, ReadOnlySpan<byte> frame, DirectReads reads, ref TreeView view, int maxReply)
@@ -29,7 +29,7 @@ internal static class DirectReply
         var path = request.ReadBytes(out _);
         if (request.ReadBool() || request.Malformed || !view.TryRead(path, out var znode)) return false;
 
-        // Data and names alike are a number and bytes.
+        // Data and child names have the same layout: a length or count, then bytes.
         int? number = null;
         ReadOnlySpan<byte> bytes = [];
         if (operation == OpCode.GetData)
@@ -44,9 +44,9 @@ internal static class DirectReply
             else if (number > 0) return false;
         }
 
-        var most = ReplySize.Header + sizeof(int) + bytes.Length + JuteWriter.StatSize;
-        if (most > Math.Min(maxReply, LongReply.Threshold)) return false;
-        writer.Begin(most);
+        var maxSize = ReplySize.Header + sizeof(int) + bytes.Length + JuteWriter.StatSize;
+        if (maxSize > Math.Min(maxReply, LongReply.Threshold)) return false;
+        writer.Begin(maxSize);
         writer.ReplyHeader(xid, view.Tree.LastZxid, ZabError.Ok);
         if (number is { } first) writer.Int(first);
         writer.Bytes(bytes);

@@ -5,17 +5,17 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.ZooKeeper.Jute;
 
 /// <summary>
-/// The reply to a read that is longer than what is encoded at once: it is written in pieces, the next when the client has
-/// taken the one before. So it costs a reference to the tree and one piece, however long it is.
+/// Encodes a long reply to a read in chunks, each after the client has read the previous one. However long the reply is, it
+/// costs one chunk and a reference to the tree.
 /// </summary>
 internal sealed class LongReply
 {
-    /// <summary>From this size on, in bytes.</summary>
+    /// <summary>Replies longer than this many bytes are encoded in chunks.</summary>
     public const int Threshold = 64 * 1024;
 
-    const int DataPiece = 64 * 1024;
+    const int DataChunk = 64 * 1024;
 
-    /// <summary>Writes until so much is written. True if nothing is left.</summary>
+    /// <summary>Writes until the writer holds <paramref name="until"/> bytes. Returns true if the part is complete.</summary>
     delegate bool Part(ref JuteWriter writer, long until);
 
     readonly IEnumerator<Part> _parts;
@@ -37,20 +37,20 @@ internal sealed class LongReply
 
     /// <summary>The reply to a read.</summary>
     /// <param name="output">The reply.</param>
-    /// <param name="shape">How it is laid out.</param>
-    /// <param name="size">Of the frame, exactly.</param>
+    /// <param name="shape">Its layout.</param>
+    /// <param name="size">The exact length of the frame.</param>
     public static LongReply Of(in ClientOutput output, ReplyShape shape, int size) =>
         new(size, Body(output.Content, shape), output);
 
     /// <summary>The reply to a multi of reads.</summary>
     /// <param name="output">The reply.</param>
     /// <param name="results">The results.</param>
-    /// <param name="types">Of the operations.</param>
-    /// <param name="size">Of the frame, exactly.</param>
+    /// <param name="types">The types of the operations.</param>
+    /// <param name="size">The exact length of the frame.</param>
     public static LongReply OfMulti(in ClientOutput output, IReadOnlyList<Reply> results, OpCode[] types, int size) =>
         new(size, Results(results, types), output);
 
-    /// <summary>Writes as much as there is room for until so much is written. True if that was the last of it.</summary>
+    /// <summary>Writes until the writer holds <paramref name="until"/> bytes. Returns true if the reply is complete.</summary>
     public bool Write(ref JuteWriter writer, long until)
     {
         var before = writer.Written;
@@ -67,7 +67,7 @@ internal sealed class LongReply
         _written += writer.Written - before;
         return _written == _size
             ? true
-            : throw new InvalidOperationException($"A reply of {_size} bytes took {_written}.");
+            : throw new InvalidOperationException($"A reply was encoded in {_written} bytes instead of the expected {_size}.");
     }
 
     static Part Once(int size, Fields fields) => (ref JuteWriter writer, long _) =>
@@ -114,7 +114,7 @@ internal sealed class LongReply
                 yield return Names(paths.Paths);
                 break;
             default:
-                // What cannot become much longer than a request.
+                // Other replies cannot be much longer than a request.
                 yield return Once(
                     (int)ReplySize.OfBody(content, shape), (ref JuteWriter writer) => ReplyEncoder.Body(ref writer, content, shape));
                 break;
@@ -138,7 +138,7 @@ internal sealed class LongReply
             while (at < data?.Length)
             {
                 if (writer.Written >= until) return false;
-                var piece = data.AsSpan(at, Math.Min(DataPiece, data.Length - at));
+                var piece = data.AsSpan(at, Math.Min(DataChunk, data.Length - at));
                 writer.BeginPiece(piece.Length);
                 writer.Bytes(piece);
                 writer.EndPiece();
@@ -148,7 +148,7 @@ internal sealed class LongReply
         };
     }
 
-    // Children are still in the tree's own form: they are never made into strings.
+    // Child names are copied from the tree as UTF-8, without creating strings.
     static Part Names(IReadOnlyList<string> names)
     {
         var inTree = names as ChildNames;

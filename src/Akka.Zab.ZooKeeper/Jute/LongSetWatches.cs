@@ -6,19 +6,18 @@ using Akka.Zab.Client;
 namespace Akka.Zab.ZooKeeper.Jute;
 
 /// <summary>
-/// A setWatches that is longer than a request may be: a client with many watches has come back, and names them all at
-/// once. It is taken as it arrives, in parts that are requests of their own, and the last of them is answered. So its
-/// length costs nothing but the watches.
+/// Decodes a setWatches that exceeds the request limit, as a reconnecting client with many watches sends it. The frame is never
+/// buffered whole: it is split into smaller requests as it arrives, and only the last of them is answered.
 /// </summary>
 /// <param name="header">The header of the request.</param>
 /// <param name="length">How many bytes follow it.</param>
 /// <param name="maxPath">The longest path, in bytes.</param>
 internal sealed class LongSetWatches(ReadOnlySpan<byte> header, int length, int maxPath)
 {
-    /// <summary>The longest frame, in bytes. What would be longer is a word of four letters.</summary>
+    /// <summary>The longest frame, in bytes. Four-letter words, read as a length, are all above it.</summary>
     public const int MaxLength = 1 << 30;
 
-    // As many as Java's client has in each of its parts.
+    // ZooKeeper's Java client splits its own setWatches at this size.
     const int PartBytes = 128 * 1024;
 
     readonly int _xid = BinaryPrimitives.ReadInt32BigEndian(header);
@@ -31,7 +30,7 @@ internal sealed class LongSetWatches(ReadOnlySpan<byte> header, int length, int 
     int _bytes;
     bool _malformed;
 
-    /// <summary>How many paths have been taken.</summary>
+    /// <summary>The number of paths decoded so far.</summary>
     public int Paths { get; private set; }
 
     /// <summary>Whether an operation is a setWatches, and whether it has the lists of persistent watches.</summary>
@@ -41,7 +40,7 @@ internal sealed class LongSetWatches(ReadOnlySpan<byte> header, int length, int 
         return persistent || operation == (int)OpCode.SetWatches;
     }
 
-    /// <summary>Takes what has arrived, and adds requests for it. False if there is more to come.</summary>
+    /// <summary>Consumes received bytes and adds requests for them. Returns true once the frame is complete.</summary>
     public bool Read(ref ReadOnlySequence<byte> received, List<NumberedRequest> requests, PendingShapes shapes)
     {
         while (!_malformed && _list < _lists)
@@ -50,15 +49,15 @@ internal sealed class LongSetWatches(ReadOnlySpan<byte> header, int length, int 
             if (_bytes >= PartBytes) Add(requests, shapes, ReplyShape.Silent);
         }
         if (!_malformed && _list < _lists) return false;
-        var passedOver = (int)Math.Min(_rest, received.Length);
-        Advance(ref received, passedOver);
+        var skipped = (int)Math.Min(_rest, received.Length);
+        Advance(ref received, skipped);
         if (_rest > 0) return false;
         if (!_malformed) Add(requests, shapes, ReplyShape.Bare);
         else requests.Add(RequestDecoder.Malformed(_xid, shapes));
         return true;
     }
 
-    // The time since when, the length of a list, or one of its paths.
+    // Reads the next field: the relative zxid, a list's length, or a path.
     bool TryReadField(ref ReadOnlySequence<byte> received)
     {
         if (_since is null)
@@ -106,7 +105,7 @@ internal sealed class LongSetWatches(ReadOnlySpan<byte> header, int length, int 
         return true;
     }
 
-    // What would reach beyond the frame makes it malformed, and is taken for 0.
+    // A field that extends past the frame makes it malformed, and is read as 0.
     bool TryPeek(in ReadOnlySequence<byte> received, int size, out long value)
     {
         value = 0;

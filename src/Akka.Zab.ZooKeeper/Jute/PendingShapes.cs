@@ -60,7 +60,7 @@ internal sealed class PendingShapes
 
     byte TakeByte()
     {
-        if (_count == 0) throw new UnreachableException("A reply that no request asked for.");
+        if (_count == 0) throw new UnreachableException("The session sent a reply, but no request is in flight.");
         var value = _bytes[_head];
         _head = (_head + 1) & (_bytes.Length - 1);
         _count--;

@@ -253,5 +253,5 @@ internal sealed class ReplyEncoder(int maxReply = int.MaxValue, Connections.Refu
     }
 
     static InvalidOperationException Mismatch(IZabMessage content, string expected)
-        => new($"A {content.GetType().Name} answers a request whose reply is {expected}.");
+        => new($"The session replied with {content.GetType().Name}, but the request expects {expected}.");
 }

@@ -6,11 +6,11 @@ using Akka.Zab.ZooKeeper.Tests.Jute;
 
 namespace Akka.Zab.ZooKeeper.Tests.Connections;
 
-/// <summary>A connection begins with a handshake or a word.</summary>
+/// <summary>A connection begins with a handshake or a four-letter word.</summary>
 public class ConnectionOpeningTests : ConnectionTestKit
 {
     [Fact]
-    public async Task The_handshake_is_asked_of_the_registry_and_answered()
+    public async Task The_handshake_is_passed_to_the_registry_and_answered()
     {
         var client = new TestClient(Registry.Ref);
         await client.SendAsync(Frame.Connect(session: 0, timeout: 6000, lastZxid: 17));
@@ -23,10 +23,10 @@ public class ConnectionOpeningTests : ConnectionTestKit
     }
 
     [Fact]
-    public async Task A_handshake_that_comes_in_crumbs_is_put_together()
+    public async Task A_handshake_that_arrives_byte_by_byte_is_reassembled()
     {
         var client = new TestClient(Registry.Ref);
-        foreach (var crumb in Frame.Connect(readOnly: null)) await client.SendAsync([crumb]);
+        foreach (var next in Frame.Connect(readOnly: null)) await client.SendAsync([next]);
         (await Registry.ExpectMsgAsync<AttachClient>()).Sink.Connected(new Connected(9, Secret, 4000, Session.Ref));
         Assert.Equal(new Frame().Int(0).Int(4000).Long(9).Buffer(Secret).WithLength(), await client.ReceiveAsync());
     }
@@ -58,7 +58,7 @@ public class ConnectionOpeningTests : ConnectionTestKit
     [Theory]
     [InlineData(DisconnectReason.NotServing)]
     [InlineData(DisconnectReason.Behind)]
-    public async Task Any_other_refusal_ends_the_connection_without_a_word(DisconnectReason reason)
+    public async Task Any_other_refusal_closes_the_connection_without_a_response(DisconnectReason reason)
     {
         var client = new TestClient(Registry.Ref);
         await client.SendAsync(Frame.Connect());
@@ -68,7 +68,7 @@ public class ConnectionOpeningTests : ConnectionTestKit
     }
 
     [Fact]
-    public async Task A_client_that_goes_while_its_session_is_being_opened_is_detached_once_it_is()
+    public async Task A_client_that_disconnects_while_its_session_opens_is_detached_afterwards()
     {
         var client = new TestClient(Registry.Ref);
         await client.SendAsync(Frame.Connect());
@@ -80,7 +80,7 @@ public class ConnectionOpeningTests : ConnectionTestKit
     }
 
     [Fact]
-    public async Task A_connection_that_says_nothing_is_closed_after_a_while()
+    public async Task A_silent_connection_is_closed_after_the_handshake_timeout()
     {
         var limits = new ConnectionLimits(HandshakeTimeout: TimeSpan.FromMilliseconds(1));
         var client = new TestClient(Registry.Ref, limits);
@@ -114,7 +114,7 @@ public class ConnectionOpeningTests : ConnectionTestKit
     }
 
     [Fact]
-    public async Task A_long_answer_to_a_word_comes_whole_and_is_not_waited_for_if_the_client_takes_nothing()
+    public async Task A_long_answer_to_a_word_is_sent_whole_and_times_out_if_the_client_does_not_read()
     {
         var answer = new string('x', 3_000_000);
         var reading = new TestClient(Registry.Ref, words: _ => Task.FromResult(answer));
@@ -136,7 +136,7 @@ public class ConnectionOpeningTests : ConnectionTestKit
     }
 
     [Fact]
-    public async Task A_word_is_answered_also_to_a_client_that_has_closed_its_half()
+    public async Task A_word_is_answered_on_a_half_closed_connection()
     {
         var client = new TestClient(Registry.Ref);
         await client.SendAsync("srvr"u8.ToArray());

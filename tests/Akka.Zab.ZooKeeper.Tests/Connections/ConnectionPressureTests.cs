@@ -6,11 +6,11 @@ using Akka.Zab.ZooKeeper.Tests.Jute;
 
 namespace Akka.Zab.ZooKeeper.Tests.Connections;
 
-/// <summary>A connection bounds what a client costs that asks for much or takes little.</summary>
+/// <summary>Backpressure bounds the cost of a client that sends many requests or reads slowly.</summary>
 public class ConnectionPressureTests : ConnectionTestKit
 {
     [Fact]
-    public async Task When_all_connections_together_have_too_much_under_way_those_with_requests_are_not_read_from()
+    public async Task An_exhausted_budget_pauses_the_connections_that_have_requests_in_flight()
     {
         var budget = new OutstandingBudget(38);
         var (greedy, greedySink) = await ConnectedAsync(budget: budget);
@@ -18,7 +18,7 @@ public class ConnectionPressureTests : ConnectionTestKit
         await Session.ExpectMsgAsync<ClientRequests>(requests => requests.Requests.Length == 2);
         await AwaitConditionAsync(() => Task.FromResult(!greedy.Connection.Snapshot().Reading));
         await greedy.SendAsync(Get(3, "/a"));
-        // Another client has nothing under way: it may always ask for one thing.
+        // A client with nothing in flight may always send a request.
         var (modest, modestSink) = await ConnectedAsync(budget: budget);
         await modest.SendAsync(Get(9, "/b"));
         Assert.Equal(9, (await Session.ExpectMsgAsync<ClientRequests>()).Requests.Single().Xid);
@@ -33,7 +33,7 @@ public class ConnectionPressureTests : ConnectionTestKit
     }
 
     [Fact]
-    public async Task A_client_that_takes_nothing_costs_what_is_encoded_once_and_references_for_the_rest()
+    public async Task A_client_that_does_not_read_costs_one_reply_buffer_and_references_for_the_rest()
     {
         var (client, sink) = await ConnectedAsync(
             new ConnectionLimits(MaxRequests: 50_000, MaxReply: 2 << 20), serverBuffer: 64);
@@ -51,7 +51,7 @@ public class ConnectionPressureTests : ConnectionTestKit
     }
 
     [Fact]
-    public async Task The_longest_frame_is_taken()
+    public async Task The_longest_frame_is_accepted()
     {
         var (client, _) = await ConnectedAsync();
         var data = new byte[0xFFFFF - 8 - 6 - 4 - 4];
@@ -61,7 +61,7 @@ public class ConnectionPressureTests : ConnectionTestKit
     }
 
     [Fact]
-    public async Task With_too_many_requests_under_way_no_more_are_read_until_half_are_answered()
+    public async Task With_too_many_requests_in_flight_no_more_are_read_until_half_are_answered()
     {
         var (client, sink) = await ConnectedAsync(new ConnectionLimits(MaxRequests: 4));
         await client.SendAsync(Get(1, "/a"), Get(2, "/a"), Get(3, "/a"), Get(4, "/a"));
@@ -106,7 +106,7 @@ public class ConnectionPressureTests : ConnectionTestKit
     }
 
     [Fact]
-    public async Task A_reply_that_does_not_fit_its_request_is_a_fault_that_costs_only_this_connection()
+    public async Task A_reply_that_does_not_match_its_request_is_reported_and_closes_the_connection()
     {
         var (client, sink) = await ConnectedAsync();
         await client.SendAsync(Get(1, "/a"));
@@ -117,13 +117,13 @@ public class ConnectionPressureTests : ConnectionTestKit
     }
 
     [Fact]
-    public async Task A_connection_ends_only_when_nobody_writes_to_it_any_more()
+    public async Task A_connection_ends_only_after_its_writer_has_stopped()
     {
         SlowOutput? output = null;
         var client = new TestClient(Registry.Ref, output: pipe => output = new SlowOutput(pipe));
         await client.SendAsync(Frame.Connect());
         var sink = (await Registry.ExpectMsgAsync<AttachClient>()).Sink;
-        // The session's thread is in the middle of the answer when the client goes away.
+        // The session's thread is still flushing the response when the client disconnects.
         var answering = Task.Run(() => sink.Connected(new Connected(9, Secret, 4000, Session.Ref)));
         await output!.Flushing.Task.WaitAsync(TestClient.Patience);
         client.Hang();
@@ -134,7 +134,7 @@ public class ConnectionPressureTests : ConnectionTestKit
         await client.Ended;
     }
 
-    /// <summary>Its first flush takes until it is released.</summary>
+    /// <summary>Blocks flushes until it is released.</summary>
     sealed class SlowOutput(PipeWriter pipe) : PipeWriter
     {
         public TaskCompletionSource Flushing { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);

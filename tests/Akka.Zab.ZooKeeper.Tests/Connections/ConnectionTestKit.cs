@@ -6,7 +6,7 @@ using Akka.Zab.ZooKeeper.Tests.Jute;
 
 namespace Akka.Zab.ZooKeeper.Tests.Connections;
 
-/// <summary>Probes stand for the registry and the session of a connection.</summary>
+/// <summary>Test probes replace a connection's registry and session.</summary>
 public abstract class ConnectionTestKit : Akka.TestKit.Xunit2.TestKit
 {
     private protected static readonly byte[] Secret = [.. Enumerable.Range(1, 16).Select(i => (byte)i)];

@@ -10,13 +10,13 @@ using Akka.Zab.ZooKeeper.Tests.Whole;
 
 namespace Akka.Zab.ZooKeeper.Tests.Connections;
 
-/// <summary>Which reads a connection answers itself. The test stands for the registry and the session.</summary>
+/// <summary>Which reads a connection answers itself. The test actor replaces the registry and the session.</summary>
 public class DirectReadsTests : Akka.TestKit.Xunit2.TestKit
 {
     readonly DirectReads _reads = new(new ShownTree(false, MemberMetrics.None.BytesRead) { Tree = DirectReplyTests.Tree });
 
     [Fact]
-    public async Task Reads_are_answered_up_to_the_first_other_request_and_none_passes_that()
+    public async Task Reads_are_answered_directly_only_up_to_the_first_other_request()
     {
         var client = await ConnectAsync();
 
@@ -29,7 +29,7 @@ public class DirectReadsTests : Akka.TestKit.Xunit2.TestKit
     }
 
     [Fact]
-    public async Task A_read_does_not_pass_an_event_that_is_on_its_way()
+    public async Task A_read_does_not_overtake_a_pending_event()
     {
         var client = await ConnectAsync();
         _reads.Announce();
@@ -40,7 +40,7 @@ public class DirectReadsTests : Akka.TestKit.Xunit2.TestKit
     }
 
     [Fact]
-    public async Task What_looks_like_a_read_within_a_request_that_is_too_long_is_none()
+    public async Task Bytes_inside_an_oversized_request_are_not_mistaken_for_reads()
     {
         var client = await ConnectAsync(new ConnectionLimits(MaxFrame: 100));
         var inside = Enumerable.Repeat(Get(9), 10).SelectMany(bytes => bytes).ToArray();
@@ -96,7 +96,7 @@ public class DirectReadsTests : Akka.TestKit.Xunit2.TestKit
         Assert.InRange(answeredInline, 1, ClientConnection.ReadsPerYield);
     }
 
-    /// <summary>With a whole server, whose threads race: one client writes while the other reads as fast as it can.</summary>
+    /// <summary>Runs against a real server, whose threads race: one client writes while the other reads as fast as it can.</summary>
     [Fact]
     public async Task No_read_shows_a_change_before_its_event_nor_the_old_data_after_it()
     {

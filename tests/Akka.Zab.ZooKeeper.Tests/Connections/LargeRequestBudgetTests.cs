@@ -4,7 +4,7 @@ using Akka.Zab.ZooKeeper.Tests.Jute;
 
 namespace Akka.Zab.ZooKeeper.Tests.Connections;
 
-/// <summary>Large requests of many connections are read in turn, within the budget of all of them.</summary>
+/// <summary>Large requests of many connections are read in turn, within their shared budget.</summary>
 public class LargeRequestBudgetTests : ConnectionTestKit
 {
     readonly OutstandingBudget _budget = new(50_000);

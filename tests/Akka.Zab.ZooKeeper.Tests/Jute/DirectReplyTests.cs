@@ -22,9 +22,9 @@ public class DirectReplyTests
         Create("/zookeeper/quota/a", []), Create("/zookeeper/quota/a/zookeeper_stats", []),
     ]);
 
-    /// <summary>One view for all, as in a run of reads.</summary>
+    /// <summary>All reads share one view, as in a batch.</summary>
     [Fact]
-    public void A_plain_read_gets_the_bytes_that_the_replica_s_answer_has()
+    public void A_plain_read_gets_the_same_bytes_as_from_the_replica()
     {
         var view = new TreeView(Tree, _bob, denyOpen: false);
         foreach (var path in (string[])["/a", "/a/null", "/a/empty", "/b/empty", "/a/größer", "/b", "/left", "/bobs"])
@@ -46,7 +46,7 @@ public class DirectReplyTests
     [InlineData("/a/null/a")]
     [InlineData("/bobs")]
     [InlineData("/zookeeper/quota/a/zookeeper_stats")]
-    public void What_is_not_there_not_allowed_or_not_stored_is_left_to_the_replica(string? path)
+    public void Missing_forbidden_and_virtual_znodes_are_left_to_the_replica(string? path)
     {
         var view = new TreeView(Tree, Identities.None, denyOpen: false);
         Assert.NotNull(Directly(Read(OpCode.GetData, "/a"), ref view));
@@ -55,7 +55,7 @@ public class DirectReplyTests
     }
 
     [Fact]
-    public void So_are_watches_long_replies_and_frames_that_are_cut_short()
+    public void Watches_long_replies_and_truncated_frames_are_left_to_the_replica()
     {
         var view = new TreeView(Tree, _bob, denyOpen: false);
         var whole = Read(OpCode.GetData, "/a");
@@ -69,7 +69,7 @@ public class DirectReplyTests
     }
 
     [Fact]
-    public void An_open_znode_is_not_read_where_the_settings_deny_that()
+    public void An_open_znode_is_not_read_when_deny_open_is_set()
     {
         var view = new TreeView(Tree, _bob, denyOpen: true);
 

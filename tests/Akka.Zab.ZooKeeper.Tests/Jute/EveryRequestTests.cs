@@ -10,8 +10,8 @@ using Akka.Zab.ZooKeeper.Jute;
 namespace Akka.Zab.ZooKeeper.Tests.Jute;
 
 /// <summary>
-/// Whoever adds a request enters it in several tables: what is forgotten fails here. That it travels over Akka's messages
-/// shows <c>ZabMessageSerializerTests</c>, with the same samples.
+/// A new request type must be added to several tables, and these tests fail if one is missed.
+/// <c>ZabMessageSerializerTests</c> checks the Akka.NET transport with the same samples.
 /// </summary>
 public class EveryRequestTests
 {
@@ -22,7 +22,7 @@ public class EveryRequestTests
     static Request Sample(string kind) => RequestSamples.All.Single(request => request.GetType().Name == kind);
 
     [Fact]
-    public void There_is_a_sample_of_each()
+    public void Every_request_type_has_a_sample()
     {
         var kinds = typeof(Request).Assembly.GetTypes()
             .Where(type => type.IsSubclassOf(typeof(Request)) && type is { IsAbstract: false, IsPublic: true });
@@ -31,10 +31,10 @@ public class EveryRequestTests
     }
 
     [Theory, MemberData(nameof(Kinds))]
-    public void What_the_client_writes_the_port_reads(string kind)
+    public void The_port_decodes_what_the_client_encodes(string kind)
     {
         var request = Sample(kind);
-        // A refusal never travels, and a check only as a part of a transaction.
+        // A refusal is never sent, and a check only as part of a transaction.
         if (request is Refused or Check) return;
         Assert.True(WireRequests.Has(request, extended: true));
         var output = new ArrayBufferWriter<byte>();
@@ -46,25 +46,25 @@ public class EveryRequestTests
     }
 
     [Theory, MemberData(nameof(Kinds))]
-    public void A_client_with_a_root_of_its_own_asks_for_znodes_below_it(string kind)
+    public void A_client_with_a_chroot_prefixes_every_path(string kind)
     {
         var request = Sample(kind);
-        // The client keeps its watches by the servers' paths.
+        // The client stores its watches under server-side paths.
         if (request is SetWatches) return;
         var expected = PathsOf(request).Select(path => path == "/" ? Root : Root + path);
         Assert.Equal(expected, PathsOf(Chroot.At(Root)!.Into(request)));
     }
 
     [Theory, MemberData(nameof(Kinds))]
-    public void It_has_a_name_where_it_is_counted(string kind)
+    public void Every_request_has_a_name_in_the_metrics(string kind)
     {
         var request = Sample(kind);
-        // These the client sends by itself.
+        // The client sends these internally.
         if (request is Ping or SetWatches or SaslLogin or Refused) return;
         Assert.NotEqual("other", OperationNames.Of(request));
     }
 
-    /// <summary>The paths in a request and in its parts; not those that only say that a request is about no znode.</summary>
+    /// <summary>The paths in a request and its parts, except the placeholders of requests that concern no znode.</summary>
     static IEnumerable<string> PathsOf(Request request)
     {
         foreach (var property in request.GetType().GetProperties(BindingFlags.Public | BindingFlags.Instance))

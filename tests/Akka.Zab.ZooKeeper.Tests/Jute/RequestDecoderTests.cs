@@ -33,7 +33,7 @@ public class RequestDecoderTests
     }
 
     [Fact]
-    public void Operations_that_ZooKeeper_does_not_have_are_as_the_README_says()
+    public void Protocol_extensions_have_the_documented_layout()
     {
         Assert.Equal(new TransferLeadership(3), Decode(Frame.Request(1, 1001).Int(3)));
         Assert.Equal(new GetChildrenPage("/a", "b", 7), Decode(Frame.Request(1, 1002).String("/a").String("b").Int(7)));

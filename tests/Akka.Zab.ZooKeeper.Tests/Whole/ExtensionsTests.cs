@@ -4,7 +4,7 @@ using Akka.Zab.ZooKeeper.Tests.Jute;
 
 namespace Akka.Zab.ZooKeeper.Tests.Whole;
 
-/// <summary>What this port has and ZooKeeper's has not, byte by byte as the port's README describes it.</summary>
+/// <summary>The protocol extensions, byte by byte as docs/reference/zookeeper.md describes them.</summary>
 public sealed class ExtensionsTests : IAsyncLifetime
 {
     const int GetChildrenPage = 1002, ResumeWatch = 1003, Confirm = 1004;
