@@ -7,34 +7,32 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.History;
 
 /// <summary>
-/// The one persistent actor of a server: epochs, batches and truncations in one journal, so that the order in which
-/// things become durable is one order. The actor acknowledges what the journal holds and nothing else. Snapshots are
-/// written in the background, to a store of their own.
+/// The only persistent actor of a server. Epochs, batches and truncations share one journal, so they become durable in a single
+/// order. The actor acknowledges only what the journal holds. The <see cref="SnapshotManager"/> has snapshots written in the
+/// background, to a separate store.
 /// </summary>
-internal sealed partial class HistoryActor : UntypedPersistentActor
+internal sealed class HistoryActor : UntypedPersistentActor
 {
     private readonly HistorySettings settings;
     private readonly IActorRef replica;
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly JournalState state;
+    private readonly AppendMonitor appends;
+    private SnapshotManager snapshots = null!;
     private EarlyBatches early;
     private IActorRef peer = ActorRefs.Nobody;
     private ZnodeTree? tree;
     private IActorRef loader = ActorRefs.Nobody;
-    private IActorRef cleaner = ActorRefs.Nobody;
-    private IActorRef? snapshotter;
-    private SnapshotRef writing;
-    private bool treeAsked;
-    private int lastNumber;
+    private long startedAt;
     private long recoveredBytes;
 
-    // What follows the tree, if the journal was too long to keep while it was read.
+    // The batches after the tree, if the journal was too long to hold in memory during recovery.
     private TxnBatch[]? replayed;
 
-    // The end of history once everything that was given to the journal is written.
+    // The last zxid of the history once all pending journal writes are done.
     private long lastIssued;
 
-    // The last row about the vote that was given to the journal.
+    // The last vote row that was passed to the journal.
     private VoteChanged? vote;
 
     public HistoryActor(HistorySettings settings, IActorRef replica)
@@ -42,34 +40,38 @@ internal sealed partial class HistoryActor : UntypedPersistentActor
         this.settings = settings;
         this.replica = replica;
         state = new JournalState(settings.KeepJournalBytes);
+        appends = new AppendMonitor(settings, log);
         early = new EarlyBatches(state, settings.KeepInMemory);
         JournalPluginId = settings.JournalPluginId;
         SnapshotPluginId = settings.SnapshotPluginId;
     }
 
-    /// <param name="settings">What can be set.</param>
-    /// <param name="replica">Asked for the tree when a snapshot is due.</param>
+    /// <param name="settings">The settings of the journal and its snapshots.</param>
+    /// <param name="replica">Provides the tree when a snapshot is due.</param>
     public static Props Props(HistorySettings settings, IActorRef replica) => settings.Refusal is { } reason
         ? Actor.Props.Create(() => new RefusingHistory(reason))
         : Actor.Props.Create(() => new HistoryActor(settings, replica));
 
     public override string PersistenceId => settings.PersistenceId;
 
-    // Snapshots are kept in chunks under names of their own; the base class is to look for none.
+    // Snapshots are stored in parts under their own persistence ids, so the base class must not load one.
     public override Recovery Recovery => new(SnapshotSelectionCriteria.None);
 
     private bool IsTooLongToKeep => recoveredBytes > settings.MaxReplayBytes;
 
+    private IActorRef SnapshotStoreRef =>
+        Persistence.Persistence.Instance.Apply(Context.System).SnapshotStoreFor(settings.SnapshotPluginId);
+
     protected override void PreStart()
     {
-        startBegan = settings.Metrics.Start.Begin();
+        startedAt = settings.Metrics.Start.Begin();
         loader = Load();
-        cleaner = Context.ActorOf(SnapshotCleaner.Props(SnapshotPlaces, PersistenceId, settings.SnapshotRetry));
+        snapshots = new SnapshotManager(settings, state, Context, SnapshotStoreRef, replica);
     }
 
     protected override void PostStop() => settings.Mark?.Dispose();
 
-    /// <summary>The actors below say themselves what went wrong. A failure that they did not foresee stops the server.</summary>
+    /// <summary>Child actors report expected errors by message. Any other failure stops the server.</summary>
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(_ => Directive.Escalate);
 
     protected override void OnRecover(object message)
@@ -107,20 +109,21 @@ internal sealed partial class HistoryActor : UntypedPersistentActor
                 Install(establish);
                 break;
             case TreeSnapshot snapshot when Sender.Equals(replica):
-                OnTree(snapshot.Tree);
+                snapshots.OnTree(snapshot.Tree);
                 break;
-            // Somebody wants it to be written.
+            // A snapshot on request, such as from the admin command.
             case TreeSnapshot snapshot:
-                Snapshot(snapshot.Tree);
+                snapshots.Take(snapshot.Tree);
                 break;
-            case Looked looked:
-                OnLooked(looked);
+            case SnapshotManager.CostEstimated estimate:
+                snapshots.OnCostEstimated(estimate);
                 break;
-            case SnapshotWriter.Written written when written.Snapshot.Number == writing.Number:
-                OnWritten(written.Snapshot);
+            case SnapshotWriter.Written written when snapshots.IsCurrent(written.Snapshot.Number):
+                RecordSnapshot(written.Snapshot);
                 break;
-            case SnapshotWriter.Failed failed when failed.Number == writing.Number:
-                OnNotWritten(failed.Reason);
+            case SnapshotWriter.Failed failed when snapshots.IsCurrent(failed.Number):
+                snapshots.OnWriteFailed();
+                log.Warning("History {0}: the snapshot could not be written, and will be retried: {1}", PersistenceId, failed.Reason);
                 break;
             case SnapshotLoader.Loaded loaded:
                 OnLoaded(loaded.Tree);
@@ -156,7 +159,7 @@ internal sealed partial class HistoryActor : UntypedPersistentActor
                 var count = state.Snapshot.Number == 0 ? 0 : 1 + state.Earlier.Length;
                 Sender.Tell(new HistoryStatus(LastSequenceNr, state.Snapshot.Zxid, count, state.Txns, state.Bytes)
                 {
-                    SnapshotAt = snapshotAt,
+                    SnapshotAt = snapshots.LastWrittenAt,
                 });
                 break;
             case DeleteMessagesFailure failure:
@@ -179,8 +182,12 @@ internal sealed partial class HistoryActor : UntypedPersistentActor
     private void Append(AppendBatch append)
     {
         lastIssued = append.Batch.LastZxid;
-        var began = BeginAppend(append.Batch);
-        PersistAsync(BatchAppended.Of(append.Batch, append.Committed), row => EndAppend(row, append.Number, began));
+        var appendStartedAt = appends.Begin(append.Batch);
+        PersistAsync(BatchAppended.Of(append.Batch, append.Committed), row =>
+        {
+            appends.End(row, appendStartedAt);
+            Done(row, append.Number);
+        });
     }
 
     private void EndRecovery()
@@ -198,10 +205,10 @@ internal sealed partial class HistoryActor : UntypedPersistentActor
         settings.Metrics.TxnsLoaded.Record(state.Txns);
         lastIssued = state.LastZxid;
         vote = state.VoteRow;
-        lastNumber = state.Snapshot.Number;
+        snapshots.OnRecovered();
         // An empty journal belongs to a new server only if the snapshot store is empty too.
         if (settings.Mark is not null && LastSequenceNr == 0)
-            SnapshotPlaces.Tell(new LoadSnapshot(SnapshotNames.Newest(PersistenceId), SnapshotNames.Row(1), 1));
+            SnapshotStoreRef.Tell(new LoadSnapshot(SnapshotNames.Newest(PersistenceId), SnapshotNames.Row(1), 1));
         else
             CheckLength(hasOrphanedSnapshots: false);
     }
@@ -241,7 +248,7 @@ internal sealed partial class HistoryActor : UntypedPersistentActor
         }
     }
 
-    private IActorRef Load() => Context.ActorOf(TreeLoader.Props(SnapshotPlaces, PersistenceId, settings.Tree));
+    private IActorRef Load() => Context.ActorOf(TreeLoader.Props(SnapshotStoreRef, PersistenceId, settings.Tree));
 
     private void ApplyEarly(HistoryEvent row)
     {
@@ -258,7 +265,7 @@ internal sealed partial class HistoryActor : UntypedPersistentActor
 
     private void OnLoaded(ZnodeTree loaded)
     {
-        settings.Metrics.SnapshotLoad.End(startBegan);
+        settings.Metrics.SnapshotLoad.End(startedAt);
         if (IsTooLongToKeep)
         {
             // Releases the batches that were kept before the limit was reached.
@@ -271,14 +278,14 @@ internal sealed partial class HistoryActor : UntypedPersistentActor
             Open();
         }
 
-        DeleteLeft();
+        snapshots.DeleteLeftovers();
     }
 
     private void Open()
     {
         if (tree is null || peer.IsNobody())
             return;
-        settings.Metrics.Start.End(startBegan);
+        settings.Metrics.Start.End(startedAt);
         peer.Tell(new Recovered(
             state.AcceptedEpoch, state.CurrentEpoch, tree, replayed ?? state.TakeBatches(tree.LastZxid), state.Committed, state.Vote,
             state.VoteRow?.EnsembleId ?? 0, state.Index.ChecksumAt(tree.LastZxid)));
@@ -290,7 +297,7 @@ internal sealed partial class HistoryActor : UntypedPersistentActor
         if (state.Index.Slice(read.After, read.MaxBytes) is not { } rows)
         {
             Sender.Tell(new JournalPart(
-                read.Link, [], $"the journal does not go back to {Zxid.Text(read.After)} any more"));
+                read.Link, [], $"the journal no longer goes back to {Zxid.Text(read.After)}"));
         }
         else if (rows.Length == 0)
         {
@@ -309,7 +316,7 @@ internal sealed partial class HistoryActor : UntypedPersistentActor
             rows.Add(before);
         foreach (var batch in establish.Batches)
             rows.Add(BatchAppended.Of(batch));
-        // What replaces all of history deletes the row that said so before.
+        // Replacing the history deletes the earlier vote row, so the row is written again.
         var changed = new VoteChanged(establish.Vote, establish.EnsembleId);
         if (before is HistoryReplaced || changed != (vote ?? VoteChanged.Unsaid))
             rows.Add(vote = changed);
@@ -329,12 +336,59 @@ internal sealed partial class HistoryActor : UntypedPersistentActor
 
             Done(row, establish.Number);
             if (replaced > 0)
-                SnapshotPlaces.Tell(new DeleteSnapshots(SnapshotNames.Newest(PersistenceId), SnapshotNames.All));
+                snapshots.DeleteHint();
             if (replaced > 1)
                 DeleteMessages(replaced - 1);
-            DeleteBehind(dropped);
+            snapshots.DeleteDropped(dropped);
         });
         lastIssued = establish.Batches.Length > 0 ? establish.Batches[^1].LastZxid : establish.KeepUpTo;
+    }
+
+    /// <summary>Replaces the whole history by the leader's snapshot.</summary>
+    private void Install(EstablishEpoch establish)
+    {
+        Become(message => Installing(message, establish));
+        snapshots.Install(establish.Snapshot!);
+    }
+
+    /// <summary>Stashes the peer's commands while the leader's snapshot is written: they must follow it and its epoch.</summary>
+    private void Installing(object message, EstablishEpoch establish)
+    {
+        switch (message)
+        {
+            case HistoryCommand:
+                Stash.Stash();
+                break;
+            case SnapshotWriter.Written written when snapshots.IsCurrent(written.Snapshot.Number):
+                var (kept, dropped) = snapshots.OnInstalled();
+                Establish(establish, new HistoryReplaced(written.Snapshot, establish.Epoch, state.CurrentEpoch, kept), dropped);
+                Become(OnCommand);
+                Stash.UnstashAll();
+                break;
+            case SnapshotWriter.Failed failed when snapshots.IsCurrent(failed.Number):
+                Fail($"The leader's snapshot could not be written for '{PersistenceId}': {failed.Reason}");
+                break;
+            default:
+                OnCommand(message);
+                break;
+        }
+    }
+
+    /// <summary>Records a written snapshot in the journal, then deletes the rows and snapshots that it makes obsolete.</summary>
+    private void RecordSnapshot(SnapshotRef snapshot)
+    {
+        var (kept, dropped) = snapshots.OnWritten();
+        // The vote row is written again, because the earlier one may be deleted with the rows before the snapshot.
+        if (vote is not null)
+            PersistAsync(vote, row => state.Apply(row, LastSequenceNr, keep: false));
+        PersistAsync(new SnapshotTaken(snapshot, state.AcceptedEpoch, state.CurrentEpoch, kept), row =>
+        {
+            state.Apply(row, LastSequenceNr, keep: false);
+            snapshots.OnRecorded(row);
+            if (state.Release() is > 0 and var rows)
+                DeleteMessages(rows);
+            snapshots.DeleteDropped(dropped);
+        });
     }
 
     private void Done(HistoryEvent row, long number)
@@ -342,7 +396,7 @@ internal sealed partial class HistoryActor : UntypedPersistentActor
         state.Apply(row, LastSequenceNr, keep: false);
         settings.Mark?.Advance(LastSequenceNr);
         peer.Tell(new Durable(number));
-        SnapshotIfDue();
+        snapshots.RequestTreeIfDue();
     }
 
     private void Report(string reason)

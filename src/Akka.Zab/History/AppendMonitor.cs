@@ -3,27 +3,26 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.History;
 
-/// <summary>What the journal tells of how it does.</summary>
-internal sealed partial class HistoryActor
+/// <summary>Records the metrics of journal appends, and logs the slow ones.</summary>
+internal sealed class AppendMonitor(HistorySettings settings, ILoggingAdapter log)
 {
-    private long startBegan;
-    private long snapshotBegan;
-    private DateTimeOffset? snapshotAt;
-    private int appendsUnderWay;
+    private int inFlight;
 
-    private long BeginAppend(TxnBatch batch)
+    /// <summary>Counts a batch that is passed to the journal. Returns the timestamp for <see cref="End"/>.</summary>
+    public long Begin(TxnBatch batch)
     {
         var metrics = settings.Metrics;
         metrics.TxnsJournalled.Add(batch.Count);
         metrics.BatchSize.Record(batch.Count);
-        metrics.AppendsUnderWay.Record(appendsUnderWay++);
+        metrics.AppendsUnderWay.Record(inFlight++);
         return settings.Time.GetTimestamp();
     }
 
-    private void EndAppend(BatchAppended row, long number, long began)
+    /// <summary>Records how long a row took to become durable.</summary>
+    public void End(BatchAppended row, long startedAt)
     {
-        appendsUnderWay--;
-        var took = settings.Time.GetElapsedTime(began);
+        inFlight--;
+        var took = settings.Time.GetElapsedTime(startedAt);
         if (settings.Metrics.Fsync.IsWanted)
             settings.Metrics.Fsync.Record(took);
         if (took >= settings.SlowAppend)
@@ -33,7 +32,5 @@ internal sealed partial class HistoryActor
                 "The journal took {0:0} ms to write {1} bytes, up to {2}", took.TotalMilliseconds, row.Bytes.Length,
                 Zxid.Text(row.LastZxid));
         }
-
-        Done(row, number);
     }
 }
