@@ -3,24 +3,25 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.History;
 
 /// <summary>
-/// What of a journal can be applied while the rest is still being read: the batches that a later row says are committed,
-/// for nobody cuts those off. The latest are left to the peer, which keeps them for servers and watches that come back.
+/// Selects the batches that can be applied while the journal is still being read: those that a later row marks as committed,
+/// because they are never truncated. The latest batches are left to the peer, which keeps them for returning servers and watches.
 /// </summary>
-/// <param name="state">What was read so far.</param>
-/// <param name="leave">How many bytes of the latest batches are left.</param>
+/// <param name="state">The state of the rows read so far.</param>
+/// <param name="leave">How many bytes of the latest batches are left to the peer.</param>
 internal sealed class EarlyBatches(JournalState state, long leave)
 {
-    // Little is left to apply when the last row has come, and few messages say what.
+    // Small enough that little remains after the last row, and large enough to need few messages.
     private readonly long partBytes = Math.Min(leave / 8, 1 << 20);
     private long bytes;
     private long last;
 
     /// <summary>
-    /// Whether history was cut off within what was given. That is never written, but if it is read, the tree starts anew.
+    /// True if a row truncated batches that were already returned. No server writes such a row; if one is read, the tree is
+    /// rebuilt.
     /// </summary>
     public bool AreCut => state.LastZxid < last;
 
-    /// <summary>What can be applied now, in order and after what was given before; mostly nothing.</summary>
+    /// <summary>Returns the next batches that can be applied, in order; usually none.</summary>
     /// <param name="row">The row that was read last.</param>
     public BatchAppended[] After(HistoryEvent row)
     {

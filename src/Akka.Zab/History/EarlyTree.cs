@@ -3,33 +3,33 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.History;
 
-/// <summary>Finds a row of the snapshot store and shows its bytes and its manifest; false if it is not there.</summary>
+/// <summary>Passes the bytes and the manifest of a snapshot row to a callback; returns false if the row is missing.</summary>
 internal delegate bool FindRow(string name, SnapshotSelectionCriteria criteria, Action<ReadOnlySpan<byte>, string> take);
 
 /// <summary>
-/// The tree of a server's newest snapshot, read on a thread of its own while the actor system starts, which takes one
-/// processor only. It says nothing of what it cannot read: the snapshot store is asked then, and says why.
+/// Reads the newest snapshot on its own thread while the actor system starts, which uses only one core. Errors are ignored: the
+/// loader then falls back to the snapshot store, which reports them.
 /// </summary>
 internal sealed class EarlyTree
 {
     private readonly TaskCompletionSource<SnapshotRef> newest = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    // Forgotten as soon as it is taken: whoever knows this, such as the settings, must not keep what the server has changed.
+    // Cleared once the tree is taken. The settings keep a reference to this object, and must not keep an outdated tree alive.
     private volatile TaskCompletionSource<ZnodeTree?>? tree = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private EarlyTree()
     {
     }
 
-    /// <summary>Which snapshot it is; number 0 if there is none, or it cannot be read.</summary>
+    /// <summary>The snapshot that is being read; its number is 0 if there is none, or if it is unreadable.</summary>
     public Task<SnapshotRef> Newest => newest.Task;
 
-    /// <summary>Its tree; null if that cannot be read, or nobody wants it any more.</summary>
+    /// <summary>The snapshot's tree; null if it is unreadable, or after <see cref="Stop"/>.</summary>
     public Task<ZnodeTree?> Tree => tree?.Task ?? Task.FromResult<ZnodeTree?>(null);
 
-    /// <summary>Begins to read.</summary>
-    /// <param name="persistenceId">The name of the server's rows.</param>
-    /// <param name="withRows">Opens the snapshot store, calls what it is given, and closes it.</param>
+    /// <summary>Starts reading in the background.</summary>
+    /// <param name="persistenceId">The persistence id of the server.</param>
+    /// <param name="withRows">Opens the snapshot store, invokes the callback, and closes the store.</param>
     public static EarlyTree Begin(string persistenceId, Action<Action<FindRow>> withRows)
     {
         var early = new EarlyTree();
@@ -37,12 +37,12 @@ internal sealed class EarlyTree
         return early;
     }
 
-    /// <summary>Nobody wants it any more.</summary>
+    /// <summary>Stops reading, and releases the tree.</summary>
     public void Stop() => tree = null;
 
     private void Read(string persistenceId, Action<Action<FindRow>> withRows)
     {
-        var told = tree;
+        var result = tree;
         try
         {
             withRows(find =>
@@ -50,17 +50,17 @@ internal sealed class EarlyTree
                 var snapshot = FindNewest(persistenceId, find);
                 newest.SetResult(snapshot);
                 if (snapshot.Number > 0)
-                    told?.SetResult(Read(SnapshotNames.For(persistenceId, snapshot.Number), snapshot, find));
+                    result?.SetResult(Read(SnapshotNames.For(persistenceId, snapshot.Number), snapshot, find));
             });
         }
         catch (Exception)
         {
-            // Whatever it is: whoever asks the snapshot store is told.
+            // The fallback to the snapshot store reports the error.
         }
         finally
         {
             newest.TrySetResult(default);
-            told?.TrySetResult(null);
+            result?.TrySetResult(null);
         }
     }
 

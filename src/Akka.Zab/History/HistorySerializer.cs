@@ -68,7 +68,7 @@ internal sealed class HistorySerializer(ExtendedActorSystem system) : Serializer
     /// <exception cref="UnreadableRowException">The row is damaged, or of another kind.</exception>
     public static ReadOnlySpan<byte> ReadPart(ReadOnlySpan<byte> bytes, string manifest) => manifest == PartManifest
         ? Check(bytes, manifest)
-        : throw new UnreadableRowException($"A row of kind '{manifest}' is no part of a snapshot.");
+        : throw new UnreadableRowException($"A row of kind '{manifest}' is not a snapshot part.");
 
     public override object FromBinary(byte[] bytes, string manifest) => Read(bytes, manifest);
 
@@ -90,7 +90,7 @@ internal sealed class HistorySerializer(ExtendedActorSystem system) : Serializer
                 new SnapshotTaken(Ref(body), Int32(body[RefLength..]), Int32(body[(RefLength + 4)..]), Refs(body)),
             ReplacedManifest =>
                 new HistoryReplaced(Ref(body), Int32(body[RefLength..]), Int32(body[(RefLength + 4)..]), Refs(body)),
-            _ => throw new UnreadableRowException($"This program does not know rows of the kind '{manifest}'."),
+            _ => throw new UnreadableRowException($"This release cannot read rows of the kind '{manifest}'. A later release may have written them."),
         };
     }
 

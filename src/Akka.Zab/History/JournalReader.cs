@@ -46,7 +46,7 @@ internal sealed class JournalReader : UntypedActor
                 Finish(new JournalPart(link, batches));
                 break;
             case RecoverySuccess:
-                Finish(new JournalPart(link, [], $"row {rows[read].Row} of its journal is there no longer"));
+                Finish(new JournalPart(link, [], $"row {rows[read].Row} of its journal no longer exists"));
                 break;
             case ReplayMessagesFailure failure:
                 Finish(new JournalPart(link, [], $"its journal cannot be read: {failure.Cause.Message}"));

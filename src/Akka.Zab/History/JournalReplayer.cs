@@ -8,7 +8,7 @@ namespace Akka.Zab.History;
 /// keeps only the batches that are not known to be committed. The journal can be of any length, because writes can outpace
 /// snapshots.
 /// </summary>
-/// <param name="tree">Starts from the tree that the journal continues. An edit does not keep what it replaces.</param>
+/// <param name="tree">An edit of the tree that the journal continues. An edit does not retain the data that it replaces.</param>
 /// <param name="committed">The last transaction that is known to be committed.</param>
 internal sealed class JournalReplayer(TreeEdit tree, long committed) : UntypedActor
 {
@@ -58,7 +58,7 @@ internal sealed class JournalReplayer(TreeEdit tree, long committed) : UntypedAc
         Context.Stop(Self);
     }
 
-    /// <summary>To the parent: the tree with all that is committed, and the batches after it.</summary>
+    /// <summary>To the parent: the tree with all committed transactions, and the batches after it.</summary>
     internal sealed record Replayed(ZnodeTree Tree, TxnBatch[] Batches);
 
     /// <summary>To the parent: the journal cannot be read.</summary>

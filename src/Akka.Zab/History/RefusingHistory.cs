@@ -3,8 +3,8 @@ using Akka.Actor;
 namespace Akka.Zab.History;
 
 /// <summary>
-/// Takes the history's place in a single server whose files are damaged. The member stops as for any failed journal, its
-/// application goes on, and no plug-in opens the files.
+/// Replaces the history actor in a single server whose files are damaged. The member stops as it does for any journal failure, its
+/// application keeps running, and no plug-in opens the files.
 /// </summary>
 internal sealed class RefusingHistory(string reason) : UntypedActor
 {

@@ -3,23 +3,23 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.History;
 
 /// <summary>A row of a snapshot.</summary>
-/// <param name="Number">Which row; the first is 1.</param>
-/// <param name="Bytes">What it holds; null if the store has it already.</param>
+/// <param name="Number">The row number, starting at 1.</param>
+/// <param name="Bytes">The content; null if the store already has the row.</param>
 internal readonly record struct SnapshotRow(int Number, byte[]? Bytes)
 {
-    /// <summary>The rows of a snapshot that shares none with another.</summary>
+    /// <summary>The rows of a snapshot that shares no parts with another one.</summary>
     public static IEnumerable<SnapshotRow> Of(IEnumerable<byte[]> chunks) =>
         chunks.Select(static (chunk, index) => new SnapshotRow(index + 1, chunk));
 }
 
 /// <summary>
-/// The rows in which the snapshot store has the last trees of this server. The next snapshot writes the parts that are in
-/// none of them, so what it costs goes by what has changed, not by how much there is.
+/// Tracks which parts of this server's latest snapshots are stored. The next snapshot writes only the other parts, so its cost
+/// depends on how much has changed, not on the size of the tree.
 /// </summary>
-/// <param name="number">The number of the snapshots that are there; they share a name in the store.</param>
+/// <param name="number">The snapshot number. Snapshots that share parts have the same number, and so the same persistence id.</param>
 internal sealed class SavedParts(int number)
 {
-    // The parts of the last tree, by their first pieces.
+    // The parts of the last snapshot, keyed by their first piece.
     private Dictionary<PieceKey, TreePart> parts = [];
     private long stored;
     private long size;
@@ -30,14 +30,12 @@ internal sealed class SavedParts(int number)
     public int LastRow { get; private set; }
 
     /// <summary>
-    /// Whether the next snapshot goes here, too. All that is here is deleted at once, so it goes elsewhere when a third of
-    /// it is of no use any more. A tree that is one part has nothing to share.
+    /// True if the next snapshot may use the same number. Rows of one number are only deleted together, so a new number starts once
+    /// a third of them is garbage. A tree of a single part has nothing to share.
     /// </summary>
     public bool HasRoom => parts.Count > 1 && stored <= size * 3 / 2;
 
-    /// <summary>
-    /// Whether what the next snapshot writes takes less than so many bytes, more or less. It looks no further than it has to.
-    /// </summary>
+    /// <summary>Estimates whether the next snapshot would write fewer bytes than given. Stops at the limit.</summary>
     public bool TakesLessThan(long bytes, ZnodeTree tree)
     {
         if (!HasRoom)
@@ -51,7 +49,7 @@ internal sealed class SavedParts(int number)
         return true;
     }
 
-    /// <summary>The rows of a tree, made one at a time. The last one is written in any case.</summary>
+    /// <summary>Produces the rows of a snapshot lazily. The last row lists the parts, and is always written.</summary>
     public IEnumerable<SnapshotRow> Write(ZnodeTree tree)
     {
         var (writer, contents) = (new PartWriter(), new List<TreePart>());

@@ -5,8 +5,8 @@ using Akka.Persistence;
 namespace Akka.Zab.History;
 
 /// <summary>
-/// Deletes snapshots that the journal does not name any more, one after the other. What the store does not delete is tried
-/// again until it does, for each is a whole tree.
+/// Deletes snapshots that the journal no longer refers to, one at a time. A failed deletion is retried until it succeeds, because
+/// each snapshot can be as large as the tree.
 /// </summary>
 internal sealed class SnapshotCleaner(IActorRef store, string persistenceId, TimeSpan retry) : UntypedActor, IWithTimers
 {
@@ -15,8 +15,8 @@ internal sealed class SnapshotCleaner(IActorRef store, string persistenceId, Tim
     private bool failing;
 
     /// <param name="store">The snapshot store.</param>
-    /// <param name="persistenceId">The journal's name.</param>
-    /// <param name="retry">How long after a failure the next deletion is tried.</param>
+    /// <param name="persistenceId">The persistence id of the journal.</param>
+    /// <param name="retry">The delay after a failed deletion.</param>
     public static Props Props(IActorRef store, string persistenceId, TimeSpan retry) =>
         Actor.Props.Create(() => new SnapshotCleaner(store, persistenceId, retry));
 
@@ -41,10 +41,10 @@ internal sealed class SnapshotCleaner(IActorRef store, string persistenceId, Tim
             case DeleteSnapshotsFailure failure:
                 if (!failing)
                     log.Warning(
-                        "The old snapshot {0} could not be deleted, and takes up space: {1} This server tries again every {2} s.",
+                        "The old snapshot {0} could not be deleted, and takes up space: {1} Retrying every {2} s.",
                         numbers.Peek(), failure.Cause.Message, retry.TotalSeconds);
                 failing = true;
-                // The others are not to wait for one that cannot be deleted.
+                // Move it to the back, so that it does not block the others.
                 numbers.Enqueue(numbers.Dequeue());
                 Timers.StartSingleTimer(TryAgain.Instance, TryAgain.Instance, retry);
                 break;
@@ -60,10 +60,10 @@ internal sealed class SnapshotCleaner(IActorRef store, string persistenceId, Tim
             store.Tell(new DeleteSnapshots(SnapshotNames.For(persistenceId, number), SnapshotNames.All), Self);
     }
 
-    /// <summary>From the parent: the numbers of snapshots that nobody needs.</summary>
+    /// <summary>From the parent: the numbers of the snapshots to delete.</summary>
     internal sealed record Delete(int[] Numbers);
 
-    /// <summary>To itself: the next deletion after one that failed.</summary>
+    /// <summary>To itself: the retry delay has elapsed.</summary>
     private sealed record TryAgain
     {
         public static TryAgain Instance { get; } = new();

@@ -1,37 +1,35 @@
 namespace Akka.Zab.History;
 
 /// <summary>
-/// Whether a server that the configuration gives a vote may use it. A server votes by what it remembers. One that has lost
-/// its history may have promised and acknowledged what it knows nothing of. So it has no vote until a leader that was elected
-/// without it has brought it up to date.
+/// Whether a voting member is eligible to vote. A server that has lost its history may have forgotten promises and
+/// acknowledgements, so it has no vote until a leader that was elected without it has brought it up to date.
 /// </summary>
 internal enum VoteState
 {
-    /// <summary>It remembers whatever it has promised and acknowledged: it has its vote.</summary>
+    /// <summary>The server remembers all its promises and acknowledgements, and may vote.</summary>
     Held,
 
-    /// <summary>It has no vote, and no transaction: it is new, or its data folder was emptied.</summary>
+    /// <summary>The server has no vote and no transactions: it is new, or its data folder was emptied.</summary>
     New,
 
     /// <summary>
-    /// It has no vote, but its ensemble has a history: it was being brought up to date, is an older copy of itself, or has
-    /// moved damaged files aside.
+    /// The server has no vote, and its ensemble has a history: it was catching up, was restored from an older copy, or has moved
+    /// damaged files aside.
     /// </summary>
     Lost,
 
     /// <summary>
-    /// Somebody has decided that the ensemble goes on without what is missing: at the next election those that have no
-    /// vote count, too, this server among them.
+    /// An operator has forced a recovery: in the next election, servers without a vote count too, including this one.
     /// </summary>
     Begins,
 }
 
-/// <summary>How the state of a vote is found, and what follows from it.</summary>
+/// <summary>Derives the <see cref="VoteState"/> from the journal.</summary>
 internal static class VoteStates
 {
     /// <summary>
-    /// What a journal says. A server that has never promised anything in it is new. A journal without a row about the vote
-    /// was written when every server had its vote.
+    /// The state that a journal records. Without a vote row, a server that never accepted an epoch is new; otherwise the journal
+    /// comes from the first release, in which every server could vote.
     /// </summary>
     public static VoteState Recorded(VoteChanged? row, int acceptedEpoch) =>
         row?.Vote ?? (acceptedEpoch == 0 ? VoteState.New : VoteState.Held);
@@ -43,6 +41,6 @@ internal static class VoteStates
     public static VoteState With(this VoteState recorded, long lastZxid) =>
         recorded == VoteState.New && lastZxid != 0 ? VoteState.Lost : recorded;
 
-    /// <summary>Whether the server has its vote.</summary>
+    /// <summary>True if the server may vote.</summary>
     public static bool HasVote(this VoteState state) => state == VoteState.Held;
 }

@@ -7,8 +7,8 @@ using Microsoft.Data.Sqlite;
 namespace Akka.Zab.Hosting;
 
 /// <summary>
-/// Whose data a database file holds. Every row names its server, so a file needs no mark beside them, and one that an
-/// earlier version wrote has it, too.
+/// Finds out which server's data a database file holds. Every row's persistence id has the server id, so this needs no marker file,
+/// and works for the files of all releases.
 /// </summary>
 internal static class DataOwner
 {
@@ -18,13 +18,13 @@ internal static class DataOwner
     private const string PersistenceTables =
         "SELECT t.name FROM sqlite_master t, pragma_table_info(t.name) c WHERE t.type = 'table' AND c.name = 'persistence_id'";
 
-    /// <summary>The name under which a server's rows are stored.</summary>
+    /// <summary>The persistence id of a server's journal.</summary>
     public static string PersistenceId(int server) => HistorySettings.NameOf(server);
 
     /// <summary>Refuses a file that has rows of another server, and none of this one.</summary>
-    /// <param name="path">The file; it is there.</param>
+    /// <param name="path">An existing file.</param>
     /// <param name="serverId">This server.</param>
-    /// <exception cref="ConfigurationException">It is another server's, or cannot be read.</exception>
+    /// <exception cref="ConfigurationException">The file belongs to another server, or cannot be read.</exception>
     public static void Verify(string path, int serverId)
     {
         try
@@ -40,19 +40,19 @@ internal static class DataOwner
         }
     }
 
-    /// <summary>The same for an open file; returns true if it has rows of this server.</summary>
-    /// <exception cref="ConfigurationException">It is another server's.</exception>
+    /// <summary>Verifies an open file in the same way; returns true if it has rows of this server.</summary>
+    /// <exception cref="ConfigurationException">The file belongs to another server.</exception>
     public static bool Verify(SqliteConnection connection, int serverId)
     {
         var own = PersistenceId(serverId);
         int? owner = null;
-        foreach (var table in Ask(connection, PersistenceTables))
+        foreach (var table in Query(connection, PersistenceTables))
         {
-            // The names of snapshots go on with a hyphen; the character after that is a dot.
+            // Snapshot ids continue with '-', and '.' is the next character in sort order.
             var rows = $"SELECT persistence_id FROM [{table}]";
-            if (Ask(connection, $"{rows} WHERE persistence_id >= '{own}' AND persistence_id < '{own}.' LIMIT 1").Count > 0)
+            if (Query(connection, $"{rows} WHERE persistence_id >= '{own}' AND persistence_id < '{own}.' LIMIT 1").Count > 0)
                 return true;
-            foreach (var other in Ask(connection, $"{rows} LIMIT 1"))
+            foreach (var other in Query(connection, $"{rows} LIMIT 1"))
                 owner ??= ServerOf(other);
         }
 
@@ -69,9 +69,9 @@ internal static class DataOwner
             if (database?.Connection is not { } connection)
                 return false;
             var own = PersistenceId(serverId);
-            var tables = Ask(connection, PersistenceTables);
-            return Ask(connection, "SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT LIKE 'sqlite%'").Count > tables.Count
-                || tables.Any(table => Ask(
+            var tables = Query(connection, PersistenceTables);
+            return Query(connection, "SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT LIKE 'sqlite%'").Count > tables.Count
+                || tables.Any(table => Query(
                     connection, $"SELECT 'x' FROM [{table}] WHERE persistence_id < '{own}' OR persistence_id >= '{own}.' LIMIT 1").Count > 0);
         }
         catch (SqliteException e)
@@ -88,14 +88,14 @@ internal static class DataOwner
         return int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var server) ? server : null;
     }
 
-    private static List<string> Ask(SqliteConnection connection, string question)
+    private static List<string> Query(SqliteConnection connection, string sql)
     {
         using var command = connection.CreateCommand();
-        command.CommandText = question;
+        command.CommandText = sql;
         using var rows = command.ExecuteReader();
-        var answers = new List<string>();
+        var values = new List<string>();
         while (rows.Read())
-            answers.Add(rows.GetString(0));
-        return answers;
+            values.Add(rows.GetString(0));
+        return values;
     }
 }

@@ -4,7 +4,7 @@ using Microsoft.Data.Sqlite;
 
 namespace Akka.Zab.Hosting;
 
-/// <summary>The two SQLite files of a server that it alone uses, and may therefore verify and move aside.</summary>
+/// <summary>The two SQLite files of a server. No other program uses them, so the server may verify them and move them aside.</summary>
 /// <param name="Journal">The journal's file, absolute.</param>
 /// <param name="Snapshots">The snapshots' file, absolute; may be the journal's.</param>
 internal sealed record DatabaseFiles(string Journal, string Snapshots)
@@ -45,8 +45,8 @@ internal sealed record DatabaseFiles(string Journal, string Snapshots)
     public string FolderFor(string name) => FolderFor(Journal, name);
 
     /// <summary>
-    /// Moves the files into a new folder beside each. The journal goes last: if this is interrupted, the next start must not
-    /// find snapshots alone and take them for new damage.
+    /// Moves each file into a new folder beside it. The journal is moved last, so that an interruption does not leave snapshots
+    /// without a journal, which the next start would report as new damage.
     /// </summary>
     public void MoveTo(string name) => SetAside(name, static (from, to) => File.Move(from, to));
 

@@ -4,8 +4,8 @@ using Akka.Zab.History;
 namespace Akka.Zab.Hosting;
 
 /// <summary>
-/// Gives an actor system the tree that its member had last, which is being read while the actor system starts. The files
-/// have passed <see cref="StorageRepair.BeforeStart"/>.
+/// Passes the member's newest snapshot, which is read while the actor system starts, to that system. The files have passed
+/// <see cref="StorageRepair.BeforeStart"/>.
 /// </summary>
 internal sealed class EarlyTreeSetup(EarlyTree tree) : Setup
 {

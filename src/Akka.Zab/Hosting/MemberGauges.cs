@@ -9,17 +9,17 @@ using Akka.Zab.Sessions;
 
 namespace Akka.Zab.Hosting;
 
-/// <summary>What the actors of a member said of themselves at one moment.</summary>
+/// <summary>The status of a member's actors at one moment.</summary>
 internal sealed record MemberSample(PeerStatus Peer, ReplicaStatus Replica, SessionsStatus Sessions);
 
 /// <summary>
-/// The gauges of a member: its actors are asked when somebody wants to know, once for all gauges, and again when one is read
-/// for the second time. A member that does not answer has no figures, rather than old ones.
+/// The gauges of a member. One status query serves all gauges of a collection; reading a gauge a second time starts a new query. If
+/// the member does not reply, the gauges have no values rather than stale ones.
 /// </summary>
 internal sealed class MemberGauges
 {
-    private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
     private readonly MemberActors _actors;
@@ -57,7 +57,7 @@ internal sealed class MemberGauges
         LeadersGauge("zab.writes.waiting", static peer => peer.WaitingWrites, "Writes that wait to be proposed.");
         Gauge("zab.sessions.connected", static s => s.Sessions.Connected, "Clients of every kind that are connected to this server.");
         Gauge("zab.tree.bytes", static s => s.Replica.TreeBytes, "The estimated memory of the tree.");
-        Gauge("zab.tree.limit_bytes", static s => s.Peer.MaxTreeBytes, "The limit of that; on the leader, the lowest of all servers.");
+        Gauge("zab.tree.limit_bytes", static s => s.Peer.MaxTreeBytes, "The memory limit of the tree; on the leader, the lowest limit of all servers.");
         Gauge("zab.serving", static s => s.Peer.Serving ? 1 : 0, "1 while this server serves clients, otherwise 0.");
         Gauge("zab.leading", static s => s.Peer.Role == ServerRole.Leading ? 1 : 0, "1 while this server leads, otherwise 0.");
         Gauge("zab.epoch", static s => s.Peer.Epoch, "The epoch of the leader, which each election raises.");
@@ -78,12 +78,14 @@ internal sealed class MemberGauges
 
     private static Measurement<long>[] Nothing() => [];
 
-    /// <summary>Whoever reads instruments does so on a thread of his own, and expects to wait for them.</summary>
+    /// <summary>
+    /// Blocks until there is a sample. Metrics exporters collect on their own threads, and expect callbacks to block.
+    /// </summary>
     private MemberSample? Sample(string reader)
     {
         lock (_lock)
         {
-            if (_sampledAt != 0 && Stopwatch.GetElapsedTime(_sampledAt) < Fresh && _readBy.Add(reader)) return _sample;
+            if (_sampledAt != 0 && Stopwatch.GetElapsedTime(_sampledAt) < MaxAge && _readBy.Add(reader)) return _sample;
             _sample = Ask();
             _sampledAt = Stopwatch.GetTimestamp();
             _readBy.Clear();
@@ -94,9 +96,9 @@ internal sealed class MemberGauges
 
     private MemberSample? Ask()
     {
-        var peer = _actors.Peer.Ask<PeerStatus>(new GetPeerStatus(), Patience);
-        var replica = _actors.Replica.Ask<ReplicaStatus>(new GetReplicaStatus(), Patience);
-        var sessions = _actors.Sessions.Ask<SessionsStatus>(new GetSessionsStatus(), Patience);
+        var peer = _actors.Peer.Ask<PeerStatus>(new GetPeerStatus(), StatusTimeout);
+        var replica = _actors.Replica.Ask<ReplicaStatus>(new GetReplicaStatus(), StatusTimeout);
+        var sessions = _actors.Sessions.Ask<SessionsStatus>(new GetSessionsStatus(), StatusTimeout);
         try
         {
             Task.WhenAll(peer, replica, sessions).GetAwaiter().GetResult();

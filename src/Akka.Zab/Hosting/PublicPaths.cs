@@ -3,10 +3,10 @@ using Akka.Actor;
 namespace Akka.Zab.Hosting;
 
 /// <summary>
-/// <c>/user/zab</c>: where clients and other servers find a member. Its actors are below <c>/system/zab</c>; each child
-/// here passes on what it gets to the one there that has its name.
+/// <c>/user/zab</c>: the well-known paths at which clients and other servers reach a member. Each child forwards messages to the
+/// actor of the same name below <c>/system/zab</c>.
 /// </summary>
-/// <remarks>Whoever has an answer speaks with the actor that sent it, so only first messages come this way.</remarks>
+/// <remarks>Only the first message of a conversation is forwarded; later ones go directly to the actor that replied.</remarks>
 internal sealed class PublicPaths : UntypedActor
 {
     /// <summary>Where Akka clients connect.</summary>
@@ -15,22 +15,22 @@ internal sealed class PublicPaths : UntypedActor
     /// <summary>Where votes, and requests to follow, arrive.</summary>
     public const string Peer = "peer";
 
-    /// <summary>Where other servers ask how this one stands.</summary>
+    /// <summary>Where health probes from other servers arrive.</summary>
     public const string Standing = "standing";
 
     public static Props Props { get; } = Actor.Props.Create(() => new PublicPaths());
 
     protected override void PreStart()
     {
-        foreach (var name in (string[])[Clients, Peer, Standing]) Context.ActorOf(Actor.Props.Create(() => new Door(name)), name);
+        foreach (var name in (string[])[Clients, Peer, Standing]) Context.ActorOf(Actor.Props.Create(() => new Forwarder(name)), name);
     }
 
     protected override void OnReceive(object message) => Unhandled(message);
 
-    private sealed class Door(string name) : UntypedActor
+    private sealed class Forwarder(string name) : UntypedActor
     {
-        private readonly ActorSelection _there = Context.ActorSelection($"/system/{ZabSupervisor.Name}/{name}");
+        private readonly ActorSelection _target = Context.ActorSelection($"/system/{ZabSupervisor.Name}/{name}");
 
-        protected override void OnReceive(object message) => _there.Tell(message, Sender);
+        protected override void OnReceive(object message) => _target.Tell(message, Sender);
     }
 }

@@ -4,46 +4,46 @@ using Akka.Zab.Protocol;
 namespace Akka.Zab.Hosting;
 
 /// <summary>
-/// Makes the connections with silent servers anew while this server finds no leader, or the leader does not answer. Two servers
-/// may not hear each other although their connections stand; <see cref="Client.Remoting.AbandonedConnections"/> tells how that
-/// comes, and ends it on the transport of this project.
+/// Reconnects to unresponsive servers while this server finds no leader, or the leader does not reply. Two servers can fail to hear
+/// each other although they are connected. The socket transport detects that itself; on Akka.NET's transport only the silence shows
+/// it.
 /// </summary>
 /// <remarks>
-/// An application may use the same connections, so those that carry an answer stay. Any process answers where its actor system
-/// runs, whether it has a member or not.
+/// Connections that reply are kept, because an application may share them. Any running actor system replies to the probe, with or
+/// without a member.
 /// </remarks>
 internal sealed class Reconnector : UntypedActor, IWithTimers
 {
-    /// <summary>How long this server joins no leader before the others are asked. An election takes less.</summary>
+    /// <summary>How long this server must be without a leader before it probes the others; longer than an election.</summary>
     public static readonly TimeSpan Silence = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long an answer may take.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    /// <summary>How long to wait for the reply to a probe.</summary>
+    public static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>A connection that is just being made may lose a question.</summary>
-    private const int Questions = 2;
+    /// <summary>The number of probes, because one can be lost while a connection is being established.</summary>
+    private const int Probes = 2;
 
     private readonly IActorRef _peer;
     private readonly Func<IReadOnlyDictionary<Address, ICanTell>> _others;
-    private readonly Action<IReadOnlyCollection<Address>> _connectAnew;
+    private readonly Action<IReadOnlyCollection<Address>> _reconnect;
     private Dictionary<Address, ICanTell> _silent = [];
-    private int _asked;
+    private int _probesSent;
     private bool _serves;
 
-    /// <param name="peer">This server's own.</param>
-    /// <param name="others">Someone at each of the other servers.</param>
-    /// <param name="connectAnew">Ends the connections with these, so that new ones are made.</param>
+    /// <param name="peer">This server's peer.</param>
+    /// <param name="others">Returns an actor at each of the other servers.</param>
+    /// <param name="reconnect">Closes the connections to these addresses, so that Akka.Remote reconnects.</param>
     public Reconnector(
-        IActorRef peer, Func<IReadOnlyDictionary<Address, ICanTell>> others, Action<IReadOnlyCollection<Address>> connectAnew) =>
-        (_peer, _others, _connectAnew) = (peer, others, connectAnew);
+        IActorRef peer, Func<IReadOnlyDictionary<Address, ICanTell>> others, Action<IReadOnlyCollection<Address>> reconnect) =>
+        (_peer, _others, _reconnect) = (peer, others, reconnect);
 
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
     /// <inheritdoc cref="Reconnector(IActorRef, Func{IReadOnlyDictionary{Address, ICanTell}}, Action{IReadOnlyCollection{Address}})"/>
     public static Props Props(
-        IActorRef peer, Func<IReadOnlyDictionary<Address, ICanTell>> others, Action<IReadOnlyCollection<Address>> connectAnew) =>
-        Actor.Props.Create(() => new Reconnector(peer, others, connectAnew));
+        IActorRef peer, Func<IReadOnlyDictionary<Address, ICanTell>> others, Action<IReadOnlyCollection<Address>> reconnect) =>
+        Actor.Props.Create(() => new Reconnector(peer, others, reconnect));
 
     protected override void PreStart() => AskPeerLater();
 
@@ -59,11 +59,11 @@ internal sealed class Reconnector : UntypedActor, IWithTimers
             case AskPeer:
                 _peer.Tell(new GetPeerStatus());
                 break;
-            // Who is being brought up to date by a leader does not serve either, and needs its connections.
+            // A server that is catching up does not serve either, but it needs its connections.
             case PeerStatus { Role: ServerRole.Looking } or PeerStatus { Unanswered: true }:
                 _silent = new Dictionary<Address, ICanTell>(_others());
-                _asked = 0;
-                AskSilent();
+                _probesSent = 0;
+                ProbeSilent();
                 break;
             case PeerStatus:
                 AskPeerLater();
@@ -72,11 +72,11 @@ internal sealed class Reconnector : UntypedActor, IWithTimers
             case ActorIdentity { MessageId: string id }:
                 if (_silent.Keys.FirstOrDefault(address => address.ToString() == id) is { } answered) _silent.Remove(answered);
                 break;
-            case AnswersAreDue when _silent.Count > 0 && _asked < Questions:
-                AskSilent();
+            case ProbesTimedOut when _silent.Count > 0 && _probesSent < Probes:
+                ProbeSilent();
                 break;
-            case AnswersAreDue:
-                if (_silent.Count > 0) _connectAnew(_silent.Keys);
+            case ProbesTimedOut:
+                if (_silent.Count > 0) _reconnect(_silent.Keys);
                 AskPeerLater();
                 break;
             default:
@@ -85,14 +85,14 @@ internal sealed class Reconnector : UntypedActor, IWithTimers
         }
     }
 
-    private void AskSilent()
+    private void ProbeSilent()
     {
-        _asked++;
-        foreach (var (address, there) in _silent) there.Tell(new Identify(address.ToString()), Self);
-        Timers.StartSingleTimer(nameof(Patience), new AnswersAreDue(), Patience);
+        _probesSent++;
+        foreach (var (address, target) in _silent) target.Tell(new Identify(address.ToString()), Self);
+        Timers.StartSingleTimer(nameof(ProbeTimeout), new ProbesTimedOut(), ProbeTimeout);
     }
 
-    // Not all servers at the same moment: then their connections might cross again.
+    // The jitter keeps servers from reconnecting at the same moment, which could cross their connections again.
     private void AskPeerLater()
     {
         if (!_serves)
@@ -102,6 +102,6 @@ internal sealed class Reconnector : UntypedActor, IWithTimers
     /// <summary>To itself: the server has not served for a while.</summary>
     private sealed record AskPeer;
 
-    /// <summary>To itself: who has not answered by now is silent.</summary>
-    private sealed record AnswersAreDue;
+    /// <summary>To itself: the probes have timed out.</summary>
+    private sealed record ProbesTimedOut;
 }

@@ -4,10 +4,10 @@ using Akka.Zab.Protocol;
 
 namespace Akka.Zab.Hosting;
 
-/// <summary><c>/system/zab/standing</c>: tells the other servers how this one stands.</summary>
+/// <summary><c>/system/zab/standing</c>: answers health probes from the other servers.</summary>
 /// <remarks>
-/// A server that would go away for a moment withdraws first and asks the others after that. So of two that do so at once
-/// one learns of the other at least, and the ensemble never loses both.
+/// A server that plans a restart withdraws first, and probes the others afterwards. If two do so at once, at least one sees that
+/// the other has withdrawn, so they never restart together.
 /// </remarks>
 internal sealed class StandingActor : ReceiveActor
 {
@@ -19,7 +19,7 @@ internal sealed class StandingActor : ReceiveActor
 
     public StandingActor()
     {
-        // In braces: a value of false would mean that the message was not handled.
+        // The braces keep a false result from meaning that the message was unhandled.
         Receive<ServingChanged>(changed => { _serving = changed.Serving; });
         Receive<Withdraw>(_ => { _withdrawn = true; });
         Receive<Stay>(_ => { _withdrawn = false; });
@@ -28,20 +28,20 @@ internal sealed class StandingActor : ReceiveActor
 
     public static Props Props { get; } = Actor.Props.Create(() => new StandingActor());
 
-    /// <summary>Asks members how they stand. Who does not answer in time is left out.</summary>
+    /// <summary>Probes members. Those that do not reply in time are left out of the result.</summary>
     /// <param name="system">The actor system of the member that asks.</param>
-    /// <param name="members">Whom to ask.</param>
-    /// <param name="node">The uid of the own node in the cluster; 0 if there is none.</param>
-    /// <param name="patience">How long each may take.</param>
+    /// <param name="members">The members to probe.</param>
+    /// <param name="node">The uid of this node in the Akka cluster; 0 if target is none.</param>
+    /// <param name="timeout">The timeout of each probe.</param>
     public static async Task<Dictionary<int, Standing>> AskAsync(
-        ActorSystem system, IEnumerable<Protocol.Member> members, int node, TimeSpan patience)
+        ActorSystem system, IEnumerable<Protocol.Member> members, int node, TimeSpan timeout)
     {
         var answers = await Task.WhenAll(members.Select(async member =>
         {
             try
             {
-                var there = system.ActorSelection($"{AddressOf(member, system)}/user/zab/{PublicPaths.Standing}");
-                return (member.Id, Answer: (Standing?)await there.Ask<Standing>(new HowDoYouStand(node), patience).ConfigureAwait(false));
+                var target = system.ActorSelection($"{AddressOf(member, system)}/user/zab/{PublicPaths.Standing}");
+                return (member.Id, Answer: (Standing?)await target.Ask<Standing>(new HowDoYouStand(node), timeout).ConfigureAwait(false));
             }
             catch (AskTimeoutException)
             {
@@ -51,7 +51,7 @@ internal sealed class StandingActor : ReceiveActor
         return answers.Where(answer => answer.Answer is not null).ToDictionary(answer => answer.Id, answer => answer.Answer!);
     }
 
-    /// <summary>Where the actor system of another member is.</summary>
+    /// <summary>The address of another member's actor system.</summary>
     public static Address AddressOf(Protocol.Member member, ActorSystem system)
     {
         var own = ((ExtendedActorSystem)system).Provider.DefaultAddress;
@@ -67,9 +67,9 @@ internal sealed class StandingActor : ReceiveActor
             _serving && !_withdrawn, nodes.Contains(_cluster?.SelfUniqueAddress.Uid ?? 0), nodes.Contains(node));
     }
 
-    /// <summary>From the own process: nobody is to count on this server from now on.</summary>
+    /// <summary>From this process: report this server as unavailable from now on.</summary>
     internal sealed record Withdraw;
 
-    /// <summary>From the own process: this server stays after all.</summary>
+    /// <summary>From this process: cancel the withdrawal.</summary>
     internal sealed record Stay;
 }

@@ -198,7 +198,7 @@ internal sealed class StorageCheck(ZabSettings settings, Config config, Database
 }
 
 /// <summary>
-/// The files cannot be verified for a reason that is no damage, such as a row of a later release or a missing permission.
-/// Opening them for use reports the reason.
+/// The files cannot be verified for a reason other than damage, such as a row of a later release or a missing permission. Opening
+/// them for use reports the reason.
 /// </summary>
 internal sealed class UnverifiableException(Exception cause) : Exception(cause.Message, cause);

@@ -41,7 +41,7 @@ internal static class StorageRepair
     /// used; it is copied first, and counts as damaged until <see cref="AfterChange"/>.
     /// </summary>
     /// <param name="config">The configuration of the actor system.</param>
-    /// <param name="salvages">True to go back to the files that were moved aside, if the server has got no history since.</param>
+    /// <param name="salvages">True to fall back to the files that were moved aside, if the server has no history since.</param>
     /// <returns>A sentence about the loss; null if the files are intact.</returns>
     /// <exception cref="ConfigurationException">The files are damaged beyond that, or cannot be used.</exception>
     public static string? BeforeChange(ZabSettings settings, Config config, DataFolder folder, bool salvages) => folder.Access(() =>

@@ -6,10 +6,10 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Hosting;
 
-/// <summary>What the journal of a server that does not run says of it.</summary>
+/// <summary>What the journal of a stopped server records.</summary>
 /// <param name="LastZxid">The last transaction in its history; 0 if it has none.</param>
-/// <param name="Vote">What its word counts for.</param>
-/// <param name="IsAlone">Whether no other server votes.</param>
+/// <param name="Vote">Whether the server may vote.</param>
+/// <param name="IsAlone">True if no other server votes.</param>
 internal sealed record StoredHistory(long LastZxid, VoteState Vote, bool IsAlone)
 {
     /// <summary>The members that the server would use: with reconfiguration on, those in its history.</summary>
@@ -22,16 +22,15 @@ internal sealed record StoredHistory(long LastZxid, VoteState Vote, bool IsAlone
 internal sealed record Jump(int? Epochs = null, int SequenceNumbers = 0);
 
 /// <summary>
-/// The data of a server that does not run, wherever they are kept: for whoever knows of them what the server cannot know,
-/// or has a snapshot to begin with.
+/// Offline access to the data of a stopped server, in any database, for <c>zab begin</c>, <c>zab rejoin</c> and <c>zab restore</c>.
 /// </summary>
 internal sealed class StoredData : IAsyncDisposable
 {
-    private const string ByItself = """
+    private const string OfflineConfig = """
         akka { actor.provider = local, extensions = [], loglevel = WARNING, stdout-loglevel = OFF }
         """;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan JournalTimeout = TimeSpan.FromMinutes(5);
 
     private readonly ZabSettings settings;
     private readonly DataFolder folder;
@@ -53,7 +52,7 @@ internal sealed class StoredData : IAsyncDisposable
         { Members = membership.Latest };
     }
 
-    /// <summary>What the journal said when it was opened.</summary>
+    /// <summary>The history at the time the journal was opened.</summary>
     public StoredHistory History { get; }
 
     /// <summary>A sentence about rows that the journal has lost; null if it is intact.</summary>
@@ -62,12 +61,12 @@ internal sealed class StoredData : IAsyncDisposable
     /// <summary>True once a change was given to the journal.</summary>
     public bool IsChanged => lastCommand != 0;
 
-    /// <summary>Takes hold of the data of a server, and reads its journal.</summary>
+    /// <summary>Locks the data folder of a server, and reads its journal.</summary>
     /// <param name="config">The configuration of the server's actor system.</param>
-    /// <param name="salvages">True to go back to files that were moved aside as damaged, if there is no other history.</param>
-    /// <param name="cancellation">Stops the reading.</param>
+    /// <param name="salvages">True to fall back to files that were moved aside as damaged, if there is no other history.</param>
+    /// <param name="cancellation">Cancels the read.</param>
     /// <exception cref="ConfigurationException">
-    /// The data cannot be used, is another server's, or its server runs.
+    /// The data cannot be used or belongs to another server, or the server is running.
     /// </exception>
     public static async Task<StoredData> OpenAsync(Config config, bool salvages = false, CancellationToken cancellation = default)
     {
@@ -78,7 +77,7 @@ internal sealed class StoredData : IAsyncDisposable
         {
             // Opening the database would checkpoint a damaged write-ahead log away.
             var damage = StorageRepair.BeforeChange(settings, config, folder, salvages);
-            system = ActorSystem.Create("zab-vote", ConfigurationFactory.ParseString(ByItself)
+            system = ActorSystem.Create("zab-vote", ConfigurationFactory.ParseString(OfflineConfig)
                 .WithFallback(config).WithFallback(MemberSystem.Configuration(settings, folder)));
             var history = system.ActorOf(Reader.Props(settings));
             var recovered = await AskAsync<Recovered>(history, new OpenHistory(), cancellation).ConfigureAwait(false);
@@ -93,8 +92,8 @@ internal sealed class StoredData : IAsyncDisposable
         }
     }
 
-    /// <summary>Takes the server's vote until a leader has brought it up to date.</summary>
-    /// <param name="cancellation">Stops the waiting.</param>
+    /// <summary>Suspends the server's vote until a leader has brought it up to date.</summary>
+    /// <param name="cancellation">Cancels the wait.</param>
     public Task RejoinAsync(CancellationToken cancellation = default) =>
         FinishAsync(VoteState.Lost, recovered.EnsembleId, cancellation);
 
@@ -103,7 +102,7 @@ internal sealed class StoredData : IAsyncDisposable
     /// Returns the last epoch that is skipped.
     /// </summary>
     /// <param name="jump">How far to skip ahead.</param>
-    /// <param name="cancellation">Stops the waiting.</param>
+    /// <param name="cancellation">Cancels the wait.</param>
     /// <exception cref="ConfigurationException">The server has no vote, or the jump is impossible; nothing was changed.</exception>
     public async Task<int> BeginAsync(Jump jump, CancellationToken cancellation = default)
     {
@@ -129,10 +128,10 @@ internal sealed class StoredData : IAsyncDisposable
         return await ForceAsync(epoch, cancellation).ConfigureAwait(false);
     }
 
-    /// <summary>Makes a snapshot the history of a server that has none, and goes on as <see cref="BeginAsync"/>.</summary>
+    /// <summary>Installs a snapshot in a server without a history, then continues as <see cref="BeginAsync"/>.</summary>
     /// <param name="tree">The snapshot.</param>
     /// <param name="jump">How far to skip ahead.</param>
-    /// <param name="cancellation">Stops the waiting.</param>
+    /// <param name="cancellation">Cancels the wait.</param>
     /// <exception cref="ConfigurationException">
     /// The server has a history or cannot lead, the snapshot is empty, or the jump is impossible; nothing was changed.
     /// </exception>
@@ -150,16 +149,16 @@ internal sealed class StoredData : IAsyncDisposable
         return await ForceAsync(epoch, cancellation).ConfigureAwait(false);
     }
 
-    /// <summary>Lets go of the data.</summary>
+    /// <summary>Closes the database, and unlocks the data folder.</summary>
     public async ValueTask DisposeAsync()
     {
         await system.Terminate().ConfigureAwait(false);
         folder.Dispose();
     }
 
-    private static async Task<T> AskAsync<T>(IActorRef history, object question, CancellationToken cancellation)
+    private static async Task<T> AskAsync<T>(IActorRef history, object request, CancellationToken cancellation)
     {
-        var answer = await history.Ask<object>(question, Patience, cancellation).ConfigureAwait(false);
+        var answer = await history.Ask<object>(request, JournalTimeout, cancellation).ConfigureAwait(false);
         return answer is HistoryFailed failed ? throw new ConfigurationException(failed.Reason) : (T)answer;
     }
 
@@ -205,8 +204,8 @@ internal sealed class StoredData : IAsyncDisposable
     }
 
     /// <summary>
-    /// Every leader picks an epoch above those that its founders have accepted, and steps down for a later one. So the jump
-    /// holds whichever server is elected. The ensemble id goes, because what begins without some servers is another ensemble.
+    /// A leader picks an epoch above all that its first quorum has accepted, and steps down when it sees a later one, so the jump
+    /// holds whichever server is elected. The ensemble id is cleared, because the result of a forced recovery is a new ensemble.
     /// </summary>
     private async Task<int> ForceAsync(int epoch, CancellationToken cancellation)
     {
@@ -221,7 +220,7 @@ internal sealed class StoredData : IAsyncDisposable
         StorageRepair.AfterChange(settings, folder);
     }
 
-    /// <summary>Stands for the peer of the server that does not run.</summary>
+    /// <summary>Acts as the peer of the stopped server.</summary>
     private sealed class Reader(ZabSettings settings) : UntypedActor
     {
         private readonly IActorRef history = Context.ActorOf(HistoryActor.Props(settings.History, ActorRefs.Nobody), "history");

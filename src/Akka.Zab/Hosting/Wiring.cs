@@ -44,7 +44,7 @@ internal static class Wiring
             DataFolder = settings.DataFolder,
             Frame = frame,
             Metrics = metrics ?? MemberMetrics.None,
-            Random = new Unguessable(),
+            Random = new SecureRandom(),
             Secret = settings.Secret,
             Settings = settings.Peer,
         };

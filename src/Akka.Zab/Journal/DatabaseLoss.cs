@@ -7,26 +7,25 @@ using Npgsql;
 namespace Akka.Zab.Journal;
 
 /// <summary>
-/// What fails because the database is away for a while, or short of something: it is waited for. Everything else is a
-/// failure.
+/// Classifies database errors, and retries the transient ones: an outage, a full disk, a busy file. All others are fatal.
 /// </summary>
 internal static class DatabaseLoss
 {
-    /// <summary>After so long it is tried again.</summary>
+    /// <summary>The interval between retries.</summary>
     public static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    /// <summary>Whether the same may succeed later, without anybody changing it.</summary>
+    /// <summary>True if the same operation may succeed later.</summary>
     public static bool Passes(Exception? e) => e switch
     {
         null => false,
         AggregateException several => several.InnerExceptions.Any(Passes),
-        PostgresException answer => answer.IsTransient || PassesBy(answer.SqlState),
-        SqliteException file => PassesBy(file),
+        PostgresException answer => answer.IsTransient || IsTransient(answer.SqlState),
+        SqliteException file => IsTransient(file),
         DbException { IsTransient: true } or IOException or SocketException or TimeoutException => true,
         _ => Passes(e.InnerException),
     };
 
-    /// <summary>Whether a row with this key is there already.</summary>
+    /// <summary>True if the error is a unique key violation.</summary>
     public static bool IsDuplicate(Exception? e) => e switch
     {
         null => false,
@@ -35,20 +34,20 @@ internal static class DatabaseLoss
         _ => IsDuplicate(e.InnerException),
     };
 
-    /// <summary>Does something that may be done twice, again and again while the database is away.</summary>
+    /// <summary>Runs an idempotent operation, and retries it while the error is transient.</summary>
     public static async Task<T> RetryAsync<T>(Func<Task<T>> action, ILoggingAdapter log, CancellationToken cancellation)
     {
-        for (var told = false; ; told = true)
+        for (var isLogged = false; ; isLogged = true)
         {
             try
             {
                 var result = await action().ConfigureAwait(false);
-                if (told) log.Info("The database answers again.");
+                if (isLogged) log.Info("The database is available again.");
                 return result;
             }
             catch (Exception e) when (Passes(e) && !cancellation.IsCancellationRequested)
             {
-                await WaitAsync(e, log, told, cancellation).ConfigureAwait(false);
+                await WaitAsync(e, log, isLogged, cancellation).ConfigureAwait(false);
             }
         }
     }
@@ -64,18 +63,18 @@ internal static class DatabaseLoss
             log, cancellation);
 
     /// <summary>
-    /// Says once what is waited for, and lets some time go by. The first time it does not wait: often only a connection
-    /// that was kept has been closed, and a new one can be had.
+    /// Logs the first failure, and waits before later retries. The first retry is immediate, because often only a pooled connection
+    /// was closed.
     /// </summary>
-    public static Task WaitAsync(Exception e, ILoggingAdapter log, bool told, CancellationToken cancellation)
+    public static Task WaitAsync(Exception e, ILoggingAdapter log, bool isLogged, CancellationToken cancellation)
     {
-        if (told)
+        if (isLogged)
             return Task.Delay(Pause, cancellation);
-        log.Warning("The database fails: {0}. This server tries again at once, and then every second.", Reason(e));
+        log.Warning("The database is unavailable: {0}. Retrying now, and then every second.", Reason(e));
         return Task.CompletedTask;
     }
 
-    // The innermost says it best; of what came together, the last is what began it.
+    // The innermost exception is the most specific; in an aggregate, the last one is the root cause.
     private static string Reason(Exception e)
     {
         while ((e is AggregateException several ? several.InnerExceptions[^1] : e.InnerException) is { } inner)
@@ -83,13 +82,13 @@ internal static class DatabaseLoss
         return e is PostgresException answer ? answer.MessageText : e.Message;
     }
 
-    // A full disk, or another connection that writes: SQLite has undone what it had begun.
-    private static bool PassesBy(SqliteException e) =>
+    // The disk is full, or another connection is writing. SQLite has rolled the transaction back.
+    private static bool IsTransient(SqliteException e) =>
         e.SqliteErrorCode is SQLitePCL.raw.SQLITE_FULL or SQLitePCL.raw.SQLITE_BUSY
         || e.SqliteExtendedErrorCode == SQLitePCL.raw.SQLITE_IOERR_SHMSIZE;
 
-    // Shutting down, starting up, out of something, or a standby that is to be the first: the classes of its manual.
-    private static bool PassesBy(string state) =>
+    // SQLSTATE classes: connection errors, insufficient resources, shutdown or startup, and a standby that is not promoted yet.
+    private static bool IsTransient(string state) =>
         state.StartsWith("08", StringComparison.Ordinal) || state.StartsWith("53", StringComparison.Ordinal)
         || state.StartsWith("57P", StringComparison.Ordinal) || state == PostgresErrorCodes.ReadOnlySqlTransaction;
 }

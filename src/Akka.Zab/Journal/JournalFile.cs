@@ -9,13 +9,13 @@ using SQLitePCL;
 namespace Akka.Zab.Journal;
 
 /// <summary>
-/// The journal's table in a SQLite file, as Akka.Persistence.Sql lays it out and names it: one connection that stays
-/// open, and statements that are prepared once. Used by one thread at a time.
+/// The journal table in a SQLite file, with the schema of Akka.Persistence.Sql. Keeps one connection open, with prepared
+/// statements. Not thread-safe.
 /// </summary>
 internal sealed class JournalFile : IDisposable
 {
-    // How long a statement waits for another connection that writes, of a backup for example.
-    private const int PatienceSeconds = 1;
+    // How long a statement waits for another writer, such as a backup tool.
+    private const int BusyTimeoutSeconds = 1;
 
     private readonly ExtendedActorSystem system;
     private readonly SqliteConnection connection;
@@ -29,8 +29,8 @@ internal sealed class JournalFile : IDisposable
     {
         if (config.PluginConfig.TagMode != TagMode.Csv || config.DaoConfig.SqlCommonCompatibilityMode)
             throw new ConfigurationException(
-                $"{config.PluginId} has another tag-write-mode than Csv, or delete-compatibility-mode = on: these tables " +
-                "are written by Akka.Persistence.Sql.Journal.SqlWriteJournal only.");
+                $"{config.PluginId} has a tag-write-mode other than Csv, or delete-compatibility-mode = on. Such tables " +
+                "need the plug-in Akka.Persistence.Sql.Journal.SqlWriteJournal.");
         this.system = system;
         var journal = config.TableConfig.EventJournalTable;
         var columns = journal.ColumnNames;
@@ -41,13 +41,13 @@ internal sealed class JournalFile : IDisposable
         connection = new SqliteConnection(new SqliteConnectionStringBuilder(config.ConnectionString)
         {
             Pooling = false,
-            DefaultTimeout = PatienceSeconds,
+            DefaultTimeout = BusyTimeoutSeconds,
         }.ToString());
         try
         {
             connection.Open();
-            // SQLite looks every few milliseconds whether it is its turn; the provider would sleep for 150 in between.
-            Run($"PRAGMA busy_timeout = {PatienceSeconds * 1000}");
+            // SQLite's busy handler polls every few milliseconds; the provider's own retry would sleep for 150 ms.
+            Run($"PRAGMA busy_timeout = {BusyTimeoutSeconds * 1000}");
             Run(SqliteTables.Durability);
             if (config.AutoInitialize)
                 SqliteTables.PrepareJournal(connection, journal, SqliteTables.Exists(connection, journal.Name));
@@ -84,13 +84,11 @@ internal sealed class JournalFile : IDisposable
         }
     }
 
-    /// <summary>
-    /// Adds rows, all of them or none. When it returns, they are on the disk.
-    /// </summary>
-    /// <exception cref="SqliteException">None is written.</exception>
+    /// <summary>Inserts rows atomically. They are durable when it returns.</summary>
+    /// <exception cref="SqliteException">No row was written.</exception>
     public void Write(IReadOnlyList<JournalRow> rows)
     {
-        // A statement outside of a transaction is one.
+        // A single statement is its own transaction.
         if (rows.Count == 1 && !IsInTransaction)
         {
             insert.Add(rows[0]);
@@ -105,13 +103,11 @@ internal sealed class JournalFile : IDisposable
         });
     }
 
-    /// <summary>The highest number that was ever given to a row of this name; 0 if there is none.</summary>
+    /// <summary>The highest sequence number ever used for a persistence id; 0 if there is none.</summary>
     public long Highest(string persistenceId) => Number(highest, persistenceId);
 
-    /// <summary>
-    /// Reads rows in their order, until there are no more or the reader has had enough.
-    /// </summary>
-    /// <param name="take">Is given each, and its length in bytes; returns whether it wants the next.</param>
+    /// <summary>Reads rows in order, until the range ends or the callback returns false.</summary>
+    /// <param name="take">Receives each row and its length in bytes; returns true to continue.</param>
     public void Read(string persistenceId, long from, long to, Func<IPersistentRepresentation, int, bool> take)
     {
         Bind(read, persistenceId, from, to);
@@ -129,7 +125,7 @@ internal sealed class JournalFile : IDisposable
         }
     }
 
-    /// <summary>Which rows there are up to a number: the lowest, and the highest; 0 if there is none.</summary>
+    /// <summary>The lowest sequence number, and the highest one up to a limit; 0 if there is none.</summary>
     public (long Lowest, long Highest) Extent(string persistenceId, long to) =>
         (Number(lowest, persistenceId), Number(below, persistenceId, to));
 
@@ -143,7 +139,7 @@ internal sealed class JournalFile : IDisposable
         delete.ExecuteNonQuery();
     });
 
-    /// <summary>Marks a row as deleted: it is read no more, and its number is not given to another.</summary>
+    /// <summary>Marks a row as deleted. It is no longer replayed, and it keeps its sequence number from being reused.</summary>
     public void MarkDeleted(string persistenceId, long number) => InTransaction(() =>
     {
         // A write that failed since the last step has rolled the deletion back.
@@ -210,7 +206,7 @@ internal sealed class JournalFile : IDisposable
             }
             catch (SqliteException)
             {
-                // SQLite has rolled back already, as it does where the disk is full.
+                // SQLite has already rolled back, as it does when the disk is full.
             }
 
             throw;

@@ -12,7 +12,7 @@ internal sealed record StoredRow(long Number, bool IsDeleted, int Serializer, st
 internal static class JournalRows
 {
     /// <summary>All rows of one server in order, including those that are marked as deleted.</summary>
-    /// <param name="plugIn">The section of the plug-in: settings of Akka.Persistence.Sql.</param>
+    /// <param name="plugIn">The plug-in's configuration, with the settings of Akka.Persistence.Sql.</param>
     /// <exception cref="SqliteException">The table cannot be read, or lacks a column that the journal writes.</exception>
     public static IEnumerable<StoredRow> Read(SqliteConnection connection, Config plugIn, string persistenceId)
     {

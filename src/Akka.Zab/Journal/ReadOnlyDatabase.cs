@@ -29,7 +29,7 @@ internal sealed class ReadOnlyDatabase : IDisposable
     /// <exception cref="SqliteException">The file cannot be opened.</exception>
     public static ReadOnlyDatabase? Open(string path) => IsEmpty(path) ? null : new ReadOnlyDatabase(path);
 
-    /// <summary>True if SQLite takes a file for a new database, which includes one of a single byte.</summary>
+    /// <summary>True if SQLite treats the file as a new database, as it does with a file of a single byte.</summary>
     public static bool IsEmpty(string path) => Length(path) <= 1;
 
     /// <summary>

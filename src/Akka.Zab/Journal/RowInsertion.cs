@@ -5,8 +5,8 @@ using SQLitePCL;
 namespace Akka.Zab.Journal;
 
 /// <summary>
-/// The statement that adds a row to the journal. Every write waits for it, so it speaks to SQLite itself: the provider looks
-/// up each parameter by its name, each time.
+/// The statement that inserts a journal row. It is on the path of every write, so it binds parameters by position through SQLite's
+/// own API; the provider would look each one up by name.
 /// </summary>
 internal sealed class RowInsertion : IDisposable
 {
@@ -20,7 +20,7 @@ internal sealed class RowInsertion : IDisposable
     /// and ?8, the writer.
     /// </param>
     /// <param name="hasWriter">Whether there is ?8.</param>
-    /// <exception cref="SqliteException">It makes no sense to SQLite.</exception>
+    /// <exception cref="SqliteException">The statement is invalid.</exception>
     public RowInsertion(SqliteConnection connection, string sql, bool hasWriter)
     {
         this.connection = connection.Handle!;
@@ -28,7 +28,7 @@ internal sealed class RowInsertion : IDisposable
         Check(raw.sqlite3_prepare_v2(this.connection, sql, out statement));
     }
 
-    /// <exception cref="SqliteException">Nothing is added.</exception>
+    /// <exception cref="SqliteException">The row was not inserted.</exception>
     public void Add(JournalRow row)
     {
         try

@@ -5,17 +5,14 @@ using SQLitePCL;
 
 namespace Akka.Zab.Journal;
 
-/// <summary>
-/// The rows of a snapshot store in a SQLite file, for whoever only reads them and has no actor system. They are read where
-/// SQLite has them: nothing is copied.
-/// </summary>
+/// <summary>Reads snapshot rows from a SQLite file without an actor system, and without copying them.</summary>
 internal sealed class SnapshotRows
 {
     private readonly SnapshotTable table;
     private readonly SqliteConnection connection;
     private readonly bool hasTable;
 
-    /// <param name="plugIn">The section of the plug-in: settings of Akka.Persistence.Sql.</param>
+    /// <param name="plugIn">The plug-in's configuration, with the settings of Akka.Persistence.Sql.</param>
     /// <param name="connection">An open connection to its file.</param>
     public SnapshotRows(Config plugIn, SqliteConnection connection)
     {
@@ -25,11 +22,11 @@ internal sealed class SnapshotRows
     }
 
     /// <summary>Looks for a row.</summary>
-    /// <param name="persistenceId">The name that it is stored under.</param>
-    /// <param name="criteria">Which; the latest of several.</param>
-    /// <param name="take">Gets its bytes, which are gone when it returns, and its manifest.</param>
+    /// <param name="persistenceId">The persistence id of the row.</param>
+    /// <param name="criteria">Selects the row; the latest match is used.</param>
+    /// <param name="take">Receives the row's bytes, which are valid only during the call, and its manifest.</param>
     /// <param name="serializer">The serializer that must have written the row; null for any.</param>
-    /// <returns>Whether it is there.</returns>
+    /// <returns>True if the row exists.</returns>
     public bool Find(
         string persistenceId, SnapshotSelectionCriteria criteria, Action<ReadOnlySpan<byte>, string> take, int? serializer = null)
     {

@@ -6,10 +6,10 @@ using Microsoft.Data.Sqlite;
 
 namespace Akka.Zab.Journal;
 
-/// <summary>The table in which Akka.Persistence.Sql keeps snapshots, in a SQLite file, and what is asked of it.</summary>
+/// <summary>The SQL statements for the snapshot table of Akka.Persistence.Sql in a SQLite file.</summary>
 internal sealed class SnapshotTable
 {
-    /// <param name="plugIn">The section of the plug-in: settings of Akka.Persistence.Sql.</param>
+    /// <param name="plugIn">The plug-in's configuration, with the settings of Akka.Persistence.Sql.</param>
     public SnapshotTable(Config plugIn)
     {
         Settings = new SnapshotConfig(plugIn.WithFallback(SqlPersistence.DefaultSnapshotConfiguration));
@@ -39,15 +39,13 @@ internal sealed class SnapshotTable
     /// <summary>Stores a snapshot.</summary>
     public string Save { get; }
 
-    /// <summary>
-    /// The latest of the chosen snapshots: its number, when it was made, its bytes, its serializer and its manifest.
-    /// </summary>
+    /// <summary>Selects the latest matching snapshot: its sequence number, timestamp, bytes, serializer and manifest.</summary>
     public string Load { get; }
 
-    /// <summary>Deletes the chosen snapshots.</summary>
+    /// <summary>Deletes the matching snapshots.</summary>
     public string Delete { get; }
 
-    /// <summary>Says which snapshots are chosen.</summary>
+    /// <summary>Binds the selection criteria of <see cref="Load"/> or <see cref="Delete"/>.</summary>
     public static void Choose(SqliteCommand command, string persistenceId, SnapshotSelectionCriteria criteria)
     {
         command.Parameters.AddWithValue("$id", persistenceId);

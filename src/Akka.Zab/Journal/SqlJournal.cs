@@ -11,8 +11,8 @@ using Akka.Persistence.Sql.Journal;
 namespace Akka.Zab.Journal;
 
 /// <summary>
-/// The journal of Akka.Persistence.Sql, which waits for a database that is away. A write whose answer was lost with the
-/// connection may have been done or not, so it is looked for before it is tried again.
+/// The journal of Akka.Persistence.Sql, with retries while the database is unavailable. A write whose reply was lost may have been
+/// committed, so its rows are looked up before it is retried.
 /// </summary>
 internal sealed class SqlJournal(Config config) : SqlWriteJournal(config)
 {
@@ -46,7 +46,7 @@ internal sealed class SqlJournal(Config config) : SqlWriteJournal(config)
             {
                 if (uncertain && await IsStoredAsync(writes).ConfigureAwait(false))
                     return null!;
-                return await HereAsync(() => base.WriteMessagesAsync(writes, cancellation)).ConfigureAwait(false);
+                return await InActorAsync(() => base.WriteMessagesAsync(writes, cancellation)).ConfigureAwait(false);
             }
             catch (Exception e) when (
                 !stopped.IsCancellationRequested && (DatabaseLoss.Passes(e) || (uncertain && DatabaseLoss.IsDuplicate(e))))
@@ -60,10 +60,10 @@ internal sealed class SqlJournal(Config config) : SqlWriteJournal(config)
     public override Task<long> ReadHighestSequenceNrAsync(
         string persistenceId, long fromSequenceNr, CancellationToken cancellation) =>
         DatabaseLoss.RetryAsync(
-            () => HereAsync(() => base.ReadHighestSequenceNrAsync(persistenceId, fromSequenceNr, cancellation)), log,
+            () => InActorAsync(() => base.ReadHighestSequenceNrAsync(persistenceId, fromSequenceNr, cancellation)), log,
             stopped.Token);
 
-    /// <summary>What was read before the connection was lost is not read again.</summary>
+    /// <summary>Resumes after the last replayed row when the connection is lost.</summary>
     public override Task ReplayMessagesAsync(
         IActorContext context, string persistenceId, long fromSequenceNr, long toSequenceNr, long max,
         Action<IPersistentRepresentation> recoveryCallback) =>
@@ -81,10 +81,8 @@ internal sealed class SqlJournal(Config config) : SqlWriteJournal(config)
         DatabaseLoss.RetryAsync(
             () => base.DeleteMessagesToAsync(persistenceId, toSequenceNr, cancellation), log, stopped.Token);
 
-    /// <summary>
-    /// Whether the events are in the journal; they are written in one transaction, so all or none.
-    /// </summary>
-    /// <exception cref="IllegalStateException">Others have their numbers.</exception>
+    /// <summary>True if the events are in the journal. They are written in one transaction, so it has all or none.</summary>
+    /// <exception cref="IllegalStateException">Other events have the same sequence numbers.</exception>
     private async Task<bool> IsStoredAsync(List<AtomicWrite> writes)
     {
         var events = writes.SelectMany(write => (IEnumerable<IPersistentRepresentation>)write.Payload).ToList();
@@ -95,7 +93,7 @@ internal sealed class SqlJournal(Config config) : SqlWriteJournal(config)
             return false;
         if (stored.Count == events.Count && stored.Zip(events).All(pair => AreEqual(pair.First, pair.Second)))
             return true;
-        throw new IllegalStateException($"The rows {first} to {last} of '{id}' were written by somebody else.");
+        throw new IllegalStateException($"Rows {first} to {last} of '{id}' were written by another process.");
     }
 
     private bool AreEqual(IPersistentRepresentation one, IPersistentRepresentation other) =>
@@ -107,8 +105,8 @@ internal sealed class SqlJournal(Config config) : SqlWriteJournal(config)
         return serialization.FindSerializerFor(stored).ToBinary(stored);
     }
 
-    /// <summary>The base class keeps what is under way in fields of this actor, so it is called within it.</summary>
-    private Task<T> HereAsync<T>(Func<Task<T>> action)
+    /// <summary>Runs a call inside this actor, because the base class tracks writes in flight in the actor's fields.</summary>
+    private Task<T> InActorAsync<T>(Func<Task<T>> action)
     {
         if (self.Equals(InternalCurrentActorCellKeeper.Current?.Self))
             return action();
@@ -117,6 +115,6 @@ internal sealed class SqlJournal(Config config) : SqlWriteJournal(config)
         return done.Task.Unwrap();
     }
 
-    /// <summary>To itself: something to do in its turn.</summary>
+    /// <summary>To itself: a call to run inside the actor.</summary>
     private sealed record Call(Action Run) : INoSerializationVerificationNeeded;
 }

@@ -7,8 +7,7 @@ using Akka.Persistence.Sql.Snapshot;
 namespace Akka.Zab.Journal;
 
 /// <summary>
-/// The snapshot store of Akka.Persistence.Sql, which waits for a database that is away. All that it is asked for may be
-/// done twice.
+/// The snapshot store of Akka.Persistence.Sql, with retries while the database is unavailable. All its operations are idempotent.
 /// </summary>
 internal sealed class SqlSnapshots(Config config) : SqlSnapshotStore(config)
 {

@@ -13,14 +13,13 @@ using Microsoft.Data.Sqlite;
 namespace Akka.Zab.Journal;
 
 /// <summary>
-/// A journal plug-in for Akka.Persistence that writes the tables of Akka.Persistence.Sql in a SQLite file. It speaks the
-/// journal's protocol itself: a write is done when its message was received, so nothing has to be put back in order, and
-/// nothing can be given up while it may still happen. Reading and deleting are done a little at a time, between writes.
-/// Its dispatcher is blocked while the disk works.
+/// An Akka.Persistence journal plug-in that writes the tables of Akka.Persistence.Sql in a SQLite file. It implements the journal
+/// protocol directly and writes synchronously, so replies need no resequencing, and no write times out while it may still commit.
+/// Replays and deletions run in small steps between writes. It blocks its dispatcher during disk I/O.
 /// </summary>
 internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
 {
-    // What one step reads: a write that comes in between waits for no more than that.
+    // The limits of one replay step, which bound how long a concurrent write waits.
     private const int StepBytes = 256 << 10;
     private const int StepRows = 256;
 
@@ -35,7 +34,7 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
     private readonly Func<bool> hasWork;
     private JournalFile? opened;
 
-    /// <param name="config">The section of the plug-in: settings of Akka.Persistence.Sql.</param>
+    /// <param name="config">The plug-in's configuration, with the settings of Akka.Persistence.Sql.</param>
     public SqliteJournal(Config config)
     {
         var cell = (ActorCell)Context;
@@ -47,7 +46,7 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    // Opened when it is needed, so that whoever needs it is told why it cannot be.
+    // Opened lazily, so that an error reaches the actor whose request needs the file.
     private JournalFile File => opened ??= new JournalFile(config, system);
 
     private string DataSource => new SqliteConnectionStringBuilder(config.ConnectionString).DataSource;
@@ -77,7 +76,7 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
                 Begin(new Work(Delete(delete), e =>
                     delete.PersistentActor.Tell(new DeleteMessagesFailure(e, delete.ToSequenceNr), Self)));
                 return true;
-            case GoOn:
+            case NextStep:
                 Step();
                 return true;
             case TryAgain:
@@ -88,7 +87,7 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
         }
     }
 
-    /// <summary>Writes and answers; false, without an answer, if it is to be tried again.</summary>
+    /// <summary>Writes and replies. Returns false, without a reply, if the write must be retried.</summary>
     private bool TryWrite(WriteMessages write)
     {
         var refusals = new List<Exception?>();
@@ -103,8 +102,8 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
         {
             if (held.Count == 0)
                 log.Warning(
-                    "The journal {0} cannot be written now: {1}. No write is acknowledged until it can. This server tries " +
-                    "again every second. If the disk is full, free some space.",
+                    "The journal {0} cannot be written now: {1}. No write is acknowledged until it can. Retrying " +
+                    "every second. If the disk is full, free some space.",
                     DataSource, e.Message);
             return false;
         }
@@ -113,8 +112,8 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
             failure = e;
         }
 
-        // The history runs on this thread, next: it has what is to be written then. If that is nothing, the peer is next, and
-        // what it sends to the others.
+        // Dispatch the history actor inline, because it has the next rows to write. If it has none, the peer also runs here, and so
+        // do the messages that it sends to other servers.
         var isOpen = HandOver.Open(HandOver.Few);
         Answer(write, failure, refusals);
         if (isOpen) HandOver.Close(hasWork);
@@ -140,9 +139,7 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
         log.Info("The journal can be written again.");
     }
 
-    /// <summary>
-    /// The rows of all that can be stored. What cannot (an adapter or a serializer fails) is refused, each by itself.
-    /// </summary>
+    /// <summary>Serializes the events. An atomic write whose adapter or serializer fails is rejected alone.</summary>
     private List<JournalRow> Rows(WriteMessages write, List<Exception?> refusals)
     {
         var rows = new List<JournalRow>();
@@ -192,19 +189,19 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
         }
     }
 
-    private IEnumerable<GoOn> Replay(ReplayMessages replay)
+    private IEnumerable<NextStep> Replay(ReplayMessages replay)
     {
         var (id, to) = (replay.PersistenceId, replay.PersistentActor);
         var highest = 0L;
-        foreach (var pause in Patiently(() => highest = File.Highest(id)))
+        foreach (var pause in ReadWithRetries(() => highest = File.Highest(id)))
             yield return pause;
         var last = Math.Min(replay.ToSequenceNr, highest);
         var (next, left) = (replay.FromSequenceNr, replay.Max);
         for (var more = true; more && next <= last && left > 0;)
         {
-            foreach (var pause in Patiently(Read))
+            foreach (var pause in ReadWithRetries(Read))
                 yield return pause;
-            yield return GoOn.Instance;
+            yield return NextStep.Instance;
 
             void Read()
             {
@@ -227,39 +224,39 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
     }
 
     /// <summary>
-    /// Reads, and where the file cannot be read now, tries again after each pause. SQLite writes, too, when it opens a file
-    /// whose last user was killed, so it may need room to read.
+    /// Reads, and retries after a pause while the error is transient. A read can need disk space, because SQLite recovers the file
+    /// after a crash.
     /// </summary>
-    private IEnumerable<GoOn> Patiently(Action read)
+    private IEnumerable<NextStep> ReadWithRetries(Action read)
     {
-        for (var told = false; !TryRead(read, told); told = true)
-            yield return GoOn.Later;
+        for (var isLogged = false; !TryRead(read, isLogged); isLogged = true)
+            yield return NextStep.Later;
     }
 
-    private bool TryRead(Action read, bool told)
+    private bool TryRead(Action read, bool isLogged)
     {
         try
         {
             read();
-            if (told)
+            if (isLogged)
                 log.Info("The journal can be read again.");
             return true;
         }
         catch (SqliteException e) when (DatabaseLoss.Passes(e))
         {
-            if (!told)
+            if (!isLogged)
                 log.Warning(
-                    "The journal {0} cannot be read now: {1}. This server tries again every second. If the disk is full, free some space.",
+                    "The journal {0} cannot be read now: {1}. Retrying every second. If the disk is full, free some space.",
                     DataSource, e.Message);
             return false;
         }
     }
 
     /// <summary>
-    /// From the lowest number up, so that what is left has no gap if the server stops in between. As with
-    /// Akka.Persistence.Sql the last row stays, marked, for its number must not come again.
+    /// Deletes in ascending order, so that a crash leaves no gap. As in Akka.Persistence.Sql, the last row is only marked as
+    /// deleted, so that its sequence number is not reused.
     /// </summary>
-    private IEnumerable<GoOn> Delete(DeleteMessagesTo delete)
+    private IEnumerable<NextStep> Delete(DeleteMessagesTo delete)
     {
         var id = delete.PersistenceId;
         var (next, last) = File.Extent(id, delete.ToSequenceNr);
@@ -269,7 +266,7 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
             var began = system.Scheduler.HighResMonotonicClock;
             File.DeleteBefore(id, next);
             rows = system.Scheduler.HighResMonotonicClock - began < StepTime ? rows * 2 : Math.Max(rows / 2, 1);
-            yield return GoOn.Instance;
+            yield return NextStep.Instance;
         }
 
         if (last > 0)
@@ -293,7 +290,7 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
             if (work.Steps.MoveNext())
             {
                 works.Enqueue(work);
-                later = work.Steps.Current == GoOn.Later;
+                later = work.Steps.Current == NextStep.Later;
             }
         }
         catch (Exception e)
@@ -302,28 +299,28 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
         }
 
         if (later)
-            Timers.StartSingleTimer(GoOn.Later, GoOn.Instance, DatabaseLoss.Pause);
+            Timers.StartSingleTimer(NextStep.Later, NextStep.Instance, DatabaseLoss.Pause);
         else if (works.Count > 0)
-            Self.Tell(GoOn.Instance);
+            Self.Tell(NextStep.Instance);
     }
 
-    /// <summary>Something that is done a little at a time.</summary>
-    private sealed class Work(IEnumerable<GoOn> steps, Action<Exception> failed)
+    /// <summary>A replay or a deletion that runs in steps.</summary>
+    private sealed class Work(IEnumerable<NextStep> steps, Action<Exception> failed)
     {
-        public IEnumerator<GoOn> Steps { get; } = steps.GetEnumerator();
+        public IEnumerator<NextStep> Steps { get; } = steps.GetEnumerator();
 
         public Action<Exception> Failed { get; } = failed;
     }
 
-    /// <summary>To itself: the next step of what is under way, at once or after a pause.</summary>
-    private sealed class GoOn
+    /// <summary>To itself: run the next step, now or after a pause.</summary>
+    private sealed class NextStep
     {
-        public static GoOn Instance { get; } = new();
+        public static NextStep Instance { get; } = new();
 
-        public static GoOn Later { get; } = new();
+        public static NextStep Later { get; } = new();
     }
 
-    /// <summary>To itself: what could not be written may be possible now.</summary>
+    /// <summary>To itself: retry the pending writes.</summary>
     private sealed record TryAgain
     {
         public static TryAgain Instance { get; } = new();

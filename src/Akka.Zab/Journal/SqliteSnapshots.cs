@@ -8,9 +8,8 @@ using Microsoft.Data.Sqlite;
 namespace Akka.Zab.Journal;
 
 /// <summary>
-/// A snapshot store for Akka.Persistence that writes the table of Akka.Persistence.Sql in a SQLite file. A server that
-/// starts need not wait until a mapper for all databases has compiled its queries. All that it is asked for may be done
-/// twice, so it waits while the file cannot be used.
+/// An Akka.Persistence snapshot store that writes the table of Akka.Persistence.Sql in a SQLite file. It starts faster than that
+/// plug-in, whose query mapper must compile first. All operations are idempotent, and are retried after transient errors.
 /// </summary>
 internal sealed class SqliteSnapshots : SnapshotStore
 {
@@ -20,7 +19,7 @@ internal sealed class SqliteSnapshots : SnapshotStore
     private readonly CancellationTokenSource stopped = new();
     private bool hasTable;
 
-    /// <param name="config">The section of the plug-in: settings of Akka.Persistence.Sql.</param>
+    /// <param name="config">The plug-in's configuration, with the settings of Akka.Persistence.Sql.</param>
     public SqliteSnapshots(Config config) => table = new SnapshotTable(config);
 
     protected override void PostStop()

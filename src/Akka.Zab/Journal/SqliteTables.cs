@@ -4,8 +4,8 @@ using Microsoft.Data.Sqlite;
 namespace Akka.Zab.Journal;
 
 /// <summary>
-/// The tables that Akka.Persistence.Sql makes in a SQLite file, with the same columns. It could make them itself, but then
-/// its mapper for all databases, which is needed for nothing else, would stay in the server's memory.
+/// Creates the same SQLite tables as Akka.Persistence.Sql. Having that plug-in create them would keep its query mapper in memory
+/// for no other use.
 /// </summary>
 internal static class SqliteTables
 {
@@ -22,9 +22,9 @@ internal static class SqliteTables
     }
 
     /// <summary>
-    /// Makes the table of the journal if there is none, and leaves it one index. Akka.Persistence.Sql makes two more, which
-    /// nobody asks, and counts rows in a table of their own. Each would be another page in the write-ahead log for every
-    /// write. The last row is never deleted, so the next one gets a greater number without that count.
+    /// Creates the journal table if it is missing, and keeps only one index. Akka.Persistence.Sql adds two unused indexes and an
+    /// autoincrement counter, each of which would add a page to the write-ahead log for every write. The counter is not needed,
+    /// because the last row is never deleted.
     /// </summary>
     public static void PrepareJournal(SqliteConnection connection, EventJournalTableConfig table, bool exists)
     {
@@ -55,7 +55,7 @@ internal static class SqliteTables
             """);
     }
 
-    /// <summary>Makes the table of the snapshots if there is none.</summary>
+    /// <summary>Creates the snapshot table if it is missing.</summary>
     public static void MakeSnapshots(SqliteConnection connection, SnapshotTableConfig table)
     {
         var (name, columns) = (table.Name, table.ColumnNames);

@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace Akka.Zab.Journal;
 
 /// <summary>
-/// Reads SQLite's write-ahead log (WAL) in its documented file format. SQLite takes the first invalid frame for the end of
-/// the log. That is right for a write that a crash has torn, and loses data if committed transactions follow.
+/// Reads SQLite's write-ahead log (WAL) in its documented file format. SQLite treats the first invalid frame as the end of the log.
+/// That is right for a write torn by a crash, but loses data if committed transactions follow.
 /// </summary>
 internal static class WriteAheadLog
 {

@@ -4,7 +4,7 @@ using static Akka.Zab.Tests.Protocol.Batches;
 
 namespace Akka.Zab.Tests.History;
 
-/// <summary>What is applied while the journal is still being read.</summary>
+/// <summary>The batches that are applied while the journal is still being read.</summary>
 public class EarlyBatchesTests
 {
     private readonly JournalState state = new();
@@ -14,7 +14,7 @@ public class EarlyBatchesTests
     public EarlyBatchesTests() => early = new EarlyBatches(state, leave: 0);
 
     [Fact]
-    public void A_batch_is_given_once_when_a_later_row_says_that_it_is_committed()
+    public void A_batch_is_returned_once_when_a_later_row_marks_it_committed()
     {
         Assert.Empty(Read(1, committed: 0));
         Assert.Empty(Read(2, committed: 0));
@@ -24,7 +24,7 @@ public class EarlyBatchesTests
     }
 
     [Fact]
-    public void What_is_cut_off_before_it_was_committed_is_never_given()
+    public void A_batch_that_is_truncated_before_its_commit_is_never_returned()
     {
         Read(1, committed: 0);
         Read(2, committed: 1);
@@ -36,7 +36,7 @@ public class EarlyBatchesTests
     }
 
     [Fact]
-    public void A_journal_that_cuts_off_what_it_called_committed_is_noticed()
+    public void Truncation_of_a_committed_batch_is_detected()
     {
         Read(1, committed: 0);
         Read(2, committed: 1);

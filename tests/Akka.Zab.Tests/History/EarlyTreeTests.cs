@@ -11,11 +11,11 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Tests.History;
 
-/// <summary>The tree that is read from the snapshot store's file before the journal says anything.</summary>
+/// <summary>Reading the newest snapshot from its file before the journal is recovered.</summary>
 public sealed class EarlyTreeTests : Akka.TestKit.Xunit2.TestKit
 {
     private const string Id = "zab-1";
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(20);
     private static readonly ZnodeTree Stored = Trees.Large(9, chunks: 2);
 
     private readonly string folder;
@@ -49,54 +49,54 @@ public sealed class EarlyTreeTests : Akka.TestKit.Xunit2.TestKit
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void It_is_told_when_the_journal_wants_it_and_the_store_is_asked_for_nothing(bool fromLeader)
+    public void The_early_tree_is_used_without_the_store_if_the_journal_refers_to_it(bool fromLeader)
     {
         var taken = Save(fromLeader);
         Load().Tell(new TreeLoader.Want(taken));
-        Assert.Equal(Stored.Digest(), history.ExpectMsg<SnapshotLoader.Loaded>(Patience).Tree.Digest());
+        Assert.Equal(Stored.Digest(), history.ExpectMsg<SnapshotLoader.Loaded>(TestTimeout).Tree.Digest());
         store.ExpectNoMsg(TimeSpan.Zero);
     }
 
     [Fact]
-    public void What_comes_after_it_is_added_to_it()
+    public void Later_batches_are_applied_to_the_early_tree()
     {
         var taken = Save();
         var loader = Load();
         var batch = Trees.LargeBatch(1, 1, 5);
         loader.Tell(new TreeLoader.Apply([BatchAppended.Of(batch)]));
         loader.Tell(new TreeLoader.Want(taken));
-        Assert.Equal(batch.LastZxid, history.ExpectMsg<SnapshotLoader.Loaded>(Patience).Tree.LastZxid);
+        Assert.Equal(batch.LastZxid, history.ExpectMsg<SnapshotLoader.Loaded>(TestTimeout).Tree.LastZxid);
     }
 
     [Theory]
     [InlineData("DELETE FROM snapshot WHERE persistence_id = 'zab-1-snapshot-1' AND sequence_number = 2")]
     [InlineData("UPDATE snapshot SET snapshot = x'00' WHERE persistence_id = 'zab-1-snapshot-1' AND sequence_number = 2")]
-    public void Of_a_tree_that_cannot_be_read_the_store_is_asked(string damage)
+    public void An_unreadable_tree_falls_back_to_the_store(string damage)
     {
         Save();
         SqliteRows.Of(ConnectionString, damage);
         Load();
-        Assert.Equal("zab-1-snapshot-1", store.ExpectMsg<LoadSnapshot>(Patience).PersistenceId);
+        Assert.Equal("zab-1-snapshot-1", store.ExpectMsg<LoadSnapshot>(TestTimeout).PersistenceId);
     }
 
     [Theory]
     [InlineData("DROP TABLE snapshot")]
     [InlineData("UPDATE snapshot SET snapshot = x'00' WHERE persistence_id = 'zab-1-snapshot-newest'")]
-    public void Where_no_newest_is_known_the_wanted_is_read(string damage)
+    public void Without_a_hint_the_snapshot_of_the_journal_is_read(string damage)
     {
         var taken = Save();
         SqliteRows.Of(ConnectionString, damage);
         Load().Tell(new TreeLoader.Want(taken));
-        Assert.Equal("zab-1-snapshot-1", store.ExpectMsg<LoadSnapshot>(Patience).PersistenceId);
+        Assert.Equal("zab-1-snapshot-1", store.ExpectMsg<LoadSnapshot>(TestTimeout).PersistenceId);
     }
 
     [Fact]
-    public async Task Nothing_of_it_is_kept_when_nobody_wants_it_any_more()
+    public async Task Stop_releases_the_tree()
     {
         var taken = Save();
         var early = Begin();
-        Assert.Equal(taken, await early.Newest.WaitAsync(Patience));
-        Assert.NotNull(await early.Tree.WaitAsync(Patience));
+        Assert.Equal(taken, await early.Newest.WaitAsync(TestTimeout));
+        Assert.NotNull(await early.Tree.WaitAsync(TestTimeout));
         early.Stop();
         Assert.Null(await early.Tree);
     }
@@ -107,17 +107,19 @@ public sealed class EarlyTreeTests : Akka.TestKit.Xunit2.TestKit
 
     private EarlyTree Begin() => MemberSystem.ReadTree(ZabSettings.Read(Sys.Settings.Config), Sys.Settings.Config)!;
 
-    /// <summary>Stores the tree as a server does, its own or, as earlier versions did with all, a leader's.</summary>
+    /// <summary>
+    /// Stores the tree in parts, as a server's own snapshot, or in chunks, as a leader's snapshot and those of earlier releases.
+    /// </summary>
     private SnapshotRef Save(bool fromLeader = false)
     {
         var rows = fromLeader ? SnapshotRow.Of(SnapshotCodec.Write(Stored)) : new SavedParts(1).Write(Stored);
         var places = Persistence.Persistence.Instance.Apply(Sys).SnapshotStoreFor("akka.zab.snapshots");
         var writer = CreateTestProbe();
         writer.ChildActorOf(SnapshotWriter.Props(places, Id, new SnapshotRef(1, 9, 0), rows, null));
-        var taken = writer.ExpectMsg<SnapshotWriter.Written>(Patience).Snapshot;
+        var taken = writer.ExpectMsg<SnapshotWriter.Written>(TestTimeout).Snapshot;
         var newest = new SnapshotMetadata(SnapshotNames.Newest(Id), 1, DateTime.UnixEpoch);
         places.Tell(new SaveSnapshot(newest, new SnapshotTaken(taken, 1, 1, [])), writer);
-        writer.ExpectMsg<SaveSnapshotSuccess>(Patience);
+        writer.ExpectMsg<SaveSnapshotSuccess>(TestTimeout);
         return taken;
     }
 }

@@ -360,7 +360,7 @@ public class HistoryActorTests : Akka.TestKit.Xunit2.TestKit
 
         var part = ExpectMsg<JournalPart>();
         Assert.Equal((77, 0), (part.Link, part.Batches.Length));
-        Assert.Equal("the journal does not go back to 0x0 any more", part.Failure);
+        Assert.Equal("the journal no longer goes back to 0x0", part.Failure);
     }
 
     private SnapshotTaken? Newest() =>

@@ -6,20 +6,20 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Tests.History;
 
-/// <summary>What a snapshot writes where the store has the one before it.</summary>
+/// <summary>Incremental snapshots: what is written when the store has the previous snapshot.</summary>
 public class SavedPartsTests
 {
     private readonly SavedParts saved = new(3);
     private readonly Dictionary<int, byte[]> store = [];
     private readonly Edits edits = new();
 
-    /// <summary>Large folders and small ones, little znodes and large ones.</summary>
+    /// <summary>A tree with large and small folders, and large and small znodes.</summary>
     [Theory]
     [InlineData(10, 2000, 100)]
     [InlineData(4000, 10, 100)]
     [InlineData(3, 1000, 3000)]
     [InlineData(4, 10, 700_000)]
-    public void Only_what_has_changed_is_written_and_every_snapshot_stays_readable(int folders, int znodes, int bytes)
+    public void Only_changed_parts_are_written_and_every_snapshot_stays_readable(int folders, int znodes, int bytes)
     {
         edits.Fill(folders, znodes, bytes);
         var whole = Save();
@@ -36,14 +36,14 @@ public class SavedPartsTests
         Assert.Equal(first.Digest(), Load(firstRow).Digest());
     }
 
-    /// <summary>What a snapshot reads it has to copy, so the bytes that it allocates tell how much that is.</summary>
+    /// <summary>A snapshot copies what it reads, so its allocations measure how much it reads.</summary>
     [Theory]
     [InlineData(20, 2000, 1000)]
     [InlineData(4000, 10, 1000)]
     [InlineData(200, 200, 1000)]
     [InlineData(4, 1000, 10_000)]
     [InlineData(8, 10, 500_000)]
-    public void What_has_not_changed_is_not_read_again(int folders, int znodes, int bytes)
+    public void Unchanged_parts_are_not_read_again(int folders, int znodes, int bytes)
     {
         edits.Fill(folders, znodes, bytes);
         Save();
@@ -58,7 +58,7 @@ public class SavedPartsTests
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, whole / 4);
     }
 
-    /// <summary>One transaction gives them equal heads, and each is a part by itself.</summary>
+    /// <summary>One transaction gives the znodes equal headers, and each is a part of its own.</summary>
     [Fact]
     public void Znodes_that_differ_in_their_folder_and_data_only_are_told_apart()
     {
@@ -86,7 +86,7 @@ public class SavedPartsTests
         Assert.False(replaced.IsAlive);
     }
 
-    /// <summary>Whatever is changed, and however often: each snapshot is the tree.</summary>
+    /// <summary>Every snapshot equals its tree, after any sequence of changes.</summary>
     [Theory]
     [InlineData(4, 3000, 60)]
     [InlineData(1200, 10, 60)]
@@ -135,7 +135,7 @@ public class SavedPartsTests
     }
 
     [Fact]
-    public void When_a_third_is_of_no_use_any_more_the_next_snapshot_goes_elsewhere()
+    public void The_next_snapshot_needs_a_new_number_when_a_third_of_the_rows_is_garbage()
     {
         edits.Fill(1, 20_000, 100);
         Save();

@@ -6,7 +6,7 @@ using Akka.Zab.History;
 
 namespace Akka.Zab.Tests.History;
 
-/// <summary>A journal that is read for longer than anybody expected, in virtual time.</summary>
+/// <summary>A very slow journal recovery, in virtual time.</summary>
 public sealed class SlowStartTests() : Akka.TestKit.Xunit2.TestKit(ConfigurationFactory.ParseString(
     $$"""
     akka.loglevel = OFF
@@ -16,7 +16,7 @@ public sealed class SlowStartTests() : Akka.TestKit.Xunit2.TestKit(Configuration
     """).WithFallback(ZabSettings.Reference))
 {
     [Fact]
-    public void A_server_whose_journal_says_nothing_for_an_hour_starts_all_the_same()
+    public void Recovery_does_not_time_out_when_the_journal_is_silent_for_an_hour()
     {
         var history = CreateTestProbe().ChildActorOf(
             HistoryActor.Props(HistorySettings.Default, CreateTestProbe()));

@@ -14,7 +14,7 @@ using static Akka.Zab.Tests.Protocol.Batches;
 
 namespace Akka.Zab.Tests.History;
 
-/// <summary>Each snapshot is a whole tree, so none stays in the store when no row of the journal names it.</summary>
+/// <summary>Snapshots are large, so the store must keep none that the journal does not refer to.</summary>
 public sealed class SnapshotsLeftTests : Akka.TestKit.Xunit2.TestKit
 {
     private readonly TestProbe replica;
@@ -40,9 +40,9 @@ public sealed class SnapshotsLeftTests : Akka.TestKit.Xunit2.TestKit
         supervisor = CreateTestProbe("supervisor");
     }
 
-    /// <summary>The row that names the newest is durable, and the server ends before the oldest is deleted.</summary>
+    /// <summary>The server stops after the newest snapshot's row is durable, and before the oldest snapshot is deleted.</summary>
     [Fact]
-    public void What_a_server_that_ended_left_behind_is_deleted_at_its_next_start()
+    public void Leftover_snapshots_are_deleted_at_the_next_start()
     {
         Start();
         TakeSnapshots(1, 4);
@@ -56,7 +56,7 @@ public sealed class SnapshotsLeftTests : Akka.TestKit.Xunit2.TestKit
     }
 
     [Fact]
-    public void What_the_store_did_not_delete_is_tried_again()
+    public void A_failed_deletion_is_retried()
     {
         Start();
         TakeSnapshots(1, 2);
@@ -68,7 +68,7 @@ public sealed class SnapshotsLeftTests : Akka.TestKit.Xunit2.TestKit
         Assert.Equal(0, StubbornStore.Refusals);
     }
 
-    /// <summary>They go together, when neither the last nor one that is kept beside it is among them.</summary>
+    /// <summary>Snapshots of one number are deleted together, once none of them is retained.</summary>
     [Fact]
     public void Snapshots_that_share_parts_stay_until_none_of_them_is_kept()
     {
@@ -82,7 +82,7 @@ public sealed class SnapshotsLeftTests : Akka.TestKit.Xunit2.TestKit
         Assert.Equal(edits.Tree.Digest(), Restart().Digest());
         Assert.Equal([true, false], Exist(1, 2));
 
-        // A server that was started shares nothing with what it found.
+        // After a restart, a snapshot shares no parts with earlier ones.
         TakeSnapshot(first + 2, Changed());
         Assert.Equal([true, true], Exist(1, 2));
         TakeSnapshot(first + 3, Changed());
@@ -99,9 +99,9 @@ public sealed class SnapshotsLeftTests : Akka.TestKit.Xunit2.TestKit
         }
     }
 
-    /// <summary>As on a disk that becomes full: the journal waits with the row that names one, and the next fails.</summary>
+    /// <summary>Simulates a disk that fills up: the journal row of one snapshot is pending, and the next snapshot fails.</summary>
     [Fact]
-    public async Task A_snapshot_that_fails_does_not_take_along_one_that_the_journal_is_about_to_name()
+    public async Task A_failed_snapshot_does_not_delete_one_whose_journal_row_is_pending()
     {
         var edits = OfSeveralParts();
         var tree = edits.Tree;
@@ -209,7 +209,7 @@ public sealed class SnapshotsLeftTests : Akka.TestKit.Xunit2.TestKit
         }
     }
 
-    /// <summary>Refuses to delete some times, and to write while it is full.</summary>
+    /// <summary>Fails a number of deletions, and fails writes while it is full.</summary>
     public sealed class StubbornStore : MemorySnapshotStore
     {
         public static int Refusals { get; set; }

@@ -8,16 +8,13 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Tests.Hosting;
 
-/// <summary>
-/// What is written through any server gets to every other one, of whatever size it is: while both are there, and when one
-/// comes back and lacks it.
-/// </summary>
+/// <summary>A write of any size through any server reaches all others, both by broadcast and when a server catches up.</summary>
 public sealed class AnySizeTests : IDisposable
 {
     private const int Frame = 128_000;
     private const int Longest = 4 << 20;
 
-    /// <summary>Where something is cut, closed or refused; what travels beside the data takes a little of it.</summary>
+    /// <summary>The sizes at which messages are split, batches closed or requests refused. Headers count towards them.</summary>
     private static readonly int[] Bounds =
         [FrameSize.Least, Frame - FrameSize.Envelope, Frame, 256 << 10, SnapshotCodec.MaxChunkBytes];
 
@@ -30,16 +27,16 @@ public sealed class AnySizeTests : IDisposable
     [InlineData(false, true)]
     [InlineData(true, false)]
     [InlineData(true, true)]
-    public async Task Whatever_is_written_through_any_server_gets_to_every_other_one(bool tls, bool ours)
+    public async Task A_write_of_any_size_through_any_server_reaches_all_others(bool tls, bool ours)
     {
-        // Nobody gives up on another because the machine is slow.
+        // Long limits, so that a slow machine does not cause a disconnect.
         using var ensemble = new LocalEnsemble("tick-time = 2s, init-limit = 30, sync-limit = 30")
         {
             Frame = $"{Frame}b",
             Tls = tls,
             Transport = (tls ? Tls() : "") + (ours ? Ours : ""),
         };
-        // A new ensemble waits for all of its servers unless it is told to begin.
+        // Without a forced bootstrap, a new ensemble waits for all of its servers.
         await using (var stored = await StoredData.OpenAsync(ensemble.ConfigOf(1)))
             await stored.BeginAsync(new Jump());
         ensemble.Start(1);
@@ -48,13 +45,13 @@ public sealed class AnySizeTests : IDisposable
         await WriteAsync(ensemble, 1);
         await WriteAsync(ensemble, 2);
 
-        // It has nothing, and gets the tree.
+        // The server is empty, so it gets a snapshot.
         ensemble.Start(3);
         await AssertSameAsync(ensemble);
         await WriteAsync(ensemble, 3);
         await AssertSameAsync(ensemble);
 
-        // It lacks some of history.
+        // The server lacks only the end of the history.
         await ensemble.StopAsync(3);
         await using (var client = await ZabClient.ConnectAsync(ensemble.Servers[1], []))
             await WriteDataAsync(client, "/later");
@@ -90,10 +87,10 @@ public sealed class AnySizeTests : IDisposable
             acl: [Acl.Open[0], .. Enumerable.Range(0, 20_000).Select(i => new Acl(Permissions.Read, "digest", $"user{i}:hash"))]);
         var many = Enumerable.Range(0, 10_000).Select(i => (WriteRequest)new Create($"{root}/many-{i:d40}", [], Acl.Open));
         await client.MultiAsync([.. many]);
-        // Its answer has an error for each, and comes from the leader.
+        // The reply has an error for each operation, and comes from the leader.
         await Assert.ThrowsAnyAsync<ZabException>(() => client.MultiAsync([.. many]));
 
-        // Who asks is a part of what a server says to the leader.
+        // The client's identities are forwarded to the leader with the write.
         await using var owner = await ZabClient.ConnectAsync(ensemble.Servers[server], []);
         for (var i = 0; i < 5; i++)
             await owner.CreateAsync($"{root}/{i}{new string('e', 900_000)}", [], CreateMode.Ephemeral);

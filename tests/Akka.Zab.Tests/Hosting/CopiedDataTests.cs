@@ -9,10 +9,10 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Tests.Hosting;
 
-/// <summary>What the page on the data of a server says of copies, done with three members and their files.</summary>
+/// <summary>The procedures of the manual's backup page, run with three members and their files.</summary>
 public sealed class CopiedDataTests : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(60);
     private readonly LocalEnsemble _ensemble = new();
     private readonly string _copy = Directory.CreateTempSubdirectory("zab-copy-").FullName;
 
@@ -23,7 +23,7 @@ public sealed class CopiedDataTests : IDisposable
     }
 
     [Fact]
-    public async Task A_whole_ensemble_is_put_back_from_the_copy_of_one_servers_data()
+    public async Task An_ensemble_is_restored_from_a_copy_of_one_data_folder()
     {
         await _ensemble.StartAllAsync();
         await CreateAsync(1, "/before");
@@ -41,19 +41,19 @@ public sealed class CopiedDataTests : IDisposable
 
         for (var id = 1; id <= 3; id++) Assert.Equal(["before", "zookeeper"], await ChildrenAsync(id));
 
-        // What server 3 had before is of the ensemble that is no more.
+        // The earlier data of server 3 belongs to the old ensemble.
         await _ensemble.StopAsync(3);
         Directory.Delete(_ensemble.DataOf(3), recursive: true);
         Directory.Move(late, _ensemble.DataOf(3));
         _ensemble.Start(3);
-        var refusal = await Zab.Get(_ensemble.Servers[3]).WhenStopped.WaitAsync(Patience);
+        var refusal = await Zab.Get(_ensemble.Servers[3]).WhenStopped.WaitAsync(TestTimeout);
         Assert.StartsWith("The data of server 3 belongs to another ensemble than that of server ", refusal);
         Assert.Contains($"the folder {_ensemble.DataOf(3)} may have the later data: do not delete it", refusal);
         Assert.Equal(["before", "zookeeper"], await ChildrenAsync(1));
     }
 
     [Fact]
-    public async Task An_older_copy_of_one_servers_data_is_put_back_without_the_vote()
+    public async Task A_server_restored_from_an_older_copy_rejoins_without_its_vote()
     {
         await _ensemble.StartAllAsync();
         await CopyAsync(2);
@@ -74,13 +74,13 @@ public sealed class CopiedDataTests : IDisposable
     }
 
     [Fact]
-    public async Task An_ensemble_begins_with_a_snapshot_of_one_that_ran_on()
+    public async Task An_ensemble_is_restored_from_a_snapshot_of_a_running_one()
     {
         await _ensemble.StartAllAsync();
-        // Through the server whose tree is taken; another one may be behind.
+        // Use the server whose tree is copied; another one may lag.
         await CreateAsync(2, "/before");
         using var snapshot = new MemoryStream();
-        var taken = await (await Zab.Get(_ensemble.Servers[2]).Actors).Replica.Ask<TreeSnapshot>(new GetTree(), Patience);
+        var taken = await (await Zab.Get(_ensemble.Servers[2]).Actors).Replica.Ask<TreeSnapshot>(new GetTree(), TestTimeout);
         await SnapshotFile.WriteAsync(taken.Tree, snapshot, default);
         Assert.Equal(snapshot.Length, SnapshotFile.LengthOf(taken.Tree));
         await CreateAsync(1, "/after");
@@ -119,7 +119,7 @@ public sealed class CopiedDataTests : IDisposable
 
         var system = _ensemble.Servers[3] =
             ActorSystem.Create("zab", ConfigurationFactory.ParseString(KeptLog.Hocon).WithFallback(_ensemble.ConfigOf(3)));
-        var error = await Zab.Get(system).WhenStopped.WaitAsync(Patience);
+        var error = await Zab.Get(system).WhenStopped.WaitAsync(TestTimeout);
         await _ensemble.StopAsync(3);
 
         Assert.Contains($"The folder {_ensemble.DataOf(3)} has the later data: do not delete it", error);
@@ -142,7 +142,7 @@ public sealed class CopiedDataTests : IDisposable
 
     private async Task CopyAsync(int server)
     {
-        // What a quorum without it has acknowledged is on its disk for certain when it has joined the others anew.
+        // Once the server has rejoined, its disk has everything that a quorum acknowledged without it.
         await _ensemble.StopAsync(server);
         _ensemble.Start(server);
         await _ensemble.AllServeAsync(1, 2, 3);

@@ -8,7 +8,7 @@ namespace Akka.Zab.Tests.Hosting;
 /// </summary>
 public abstract class EnsembleTestKit : IDisposable
 {
-    protected static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    protected static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);
 
     /// <param name="settings">What the members have in <c>akka.zab</c> besides.</param>
     protected EnsembleTestKit(string settings = "") => Ensemble = new LocalEnsemble(settings);
@@ -29,7 +29,7 @@ public abstract class EnsembleTestKit : IDisposable
 
     public void Dispose()
     {
-        Outside.Terminate().Wait(Patience);
+        Outside.Terminate().Wait(TestTimeout);
         Ensemble.Dispose();
         GC.SuppressFinalize(this);
     }

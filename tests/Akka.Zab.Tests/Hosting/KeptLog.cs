@@ -4,7 +4,7 @@ using Akka.Event;
 
 namespace Akka.Zab.Tests.Hosting;
 
-/// <summary>A logger for <c>akka.loggers</c> that keeps what an actor system warns of, errors among it.</summary>
+/// <summary>A logger for <c>akka.loggers</c> that records an actor system's warnings and errors.</summary>
 internal sealed class KeptLog : ReceiveActor
 {
     private static readonly ConcurrentDictionary<ActorSystem, ConcurrentQueue<string>> Kept = new();
@@ -19,9 +19,9 @@ internal sealed class KeptLog : ReceiveActor
         ReceiveAny(_ => { });
     }
 
-    /// <summary>What the configuration of the actor system has.</summary>
+    /// <summary>The settings that install this logger.</summary>
     public static string Hocon => $"akka.loggers = [\"{typeof(KeptLog).AssemblyQualifiedName}\"], akka.loglevel = WARNING";
 
-    /// <summary>What was kept of an actor system that has terminated; it is forgotten here.</summary>
+    /// <summary>Returns and clears the entries of a terminated actor system.</summary>
     public static IReadOnlyCollection<string> Of(ActorSystem system) => Kept.TryRemove(system, out var texts) ? texts : [];
 }

@@ -3,10 +3,10 @@ using Akka.Zab.Client;
 
 namespace Akka.Zab.Tests.Hosting;
 
-/// <summary>Writes that no frame between the servers holds, with the frame that Akka.NET has by default.</summary>
+/// <summary>Writes that exceed Akka.NET's default frame size.</summary>
 public sealed class LargeWritesTests : IDisposable
 {
-    // With the ticks of other tests a leader is given up after a second, which such writes may take on a busy machine.
+    // With the short tick of other tests a leader times out after a second, which such writes can take on a busy machine.
     private readonly LocalEnsemble _ensemble = new("tick-time = 2s, client-port.max-request = 8MiB") { Frame = "128000b" };
 
     public void Dispose() => _ensemble.Dispose();
@@ -20,7 +20,7 @@ public sealed class LargeWritesTests : IDisposable
         foreach (var (id, server) in _ensemble.Servers)
         {
             await using var client = await ZabClient.ConnectAsync(server, []);
-            // On a busy machine the servers may elect anew meanwhile.
+            // On a busy machine there may be a new election meanwhile.
             await client.CreateAsync($"/{id}", data, new CreateOptions { Protected = true });
         }
 
@@ -35,7 +35,7 @@ public sealed class LargeWritesTests : IDisposable
     }
 
     [Fact]
-    public async Task A_short_request_that_would_make_a_transaction_of_40_MB_is_refused_and_every_server_serves_on()
+    public async Task A_short_request_that_expands_to_40_MB_is_refused_and_every_server_keeps_serving()
     {
         await _ensemble.StartAllAsync();
         foreach (var (id, server) in _ensemble.Servers)

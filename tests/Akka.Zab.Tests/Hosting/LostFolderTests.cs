@@ -5,7 +5,7 @@ namespace Akka.Zab.Tests.Hosting;
 public class LostFolderTests
 {
     [Fact]
-    public async Task One_of_two_servers_loses_its_folder_and_both_go_on_with_everything()
+    public async Task Two_servers_recover_all_data_when_one_loses_its_folder()
     {
         using var ensemble = new LocalEnsemble { Size = 2 };
         ensemble.Start(1);
@@ -14,7 +14,7 @@ public class LostFolderTests
         await using (var client = await ZabClient.ConnectAsync(ensemble.Servers[1], []))
             await client.CreateAsync("/before", []);
 
-        // The leader's first: then it is not the same server that goes on each time.
+        // Delete the leader's folder first, so that a different server survives each time.
         foreach (var lost in new[] { 2, 1 })
         {
             await ensemble.StopAsync(lost);

@@ -3,11 +3,11 @@ using Akka.Zab.Client;
 
 namespace Akka.Zab.Tests.Hosting;
 
-/// <summary>The machines of an ensemble have got other addresses while it was down.</summary>
+/// <summary>All servers got new addresses while the ensemble was down.</summary>
 public class MovedServersTests() : EnsembleTestKit("reconfig = on")
 {
     [Fact]
-    public async Task Servers_find_each_other_where_the_settings_have_them_though_their_history_says_otherwise()
+    public async Task Servers_find_each_other_by_their_settings_when_the_stored_addresses_are_outdated()
     {
         await Ensemble.StartAllAsync();
         var old = Ensemble.Ports.ToArray();

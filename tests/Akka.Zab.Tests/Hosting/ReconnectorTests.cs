@@ -5,7 +5,7 @@ using Akka.Zab.Protocol;
 
 namespace Akka.Zab.Tests.Hosting;
 
-/// <summary>When a server ends its connections with others, in virtual time. The test's actor is the peer.</summary>
+/// <summary>When a server reconnects to others, in virtual time. The test actor plays the peer.</summary>
 public sealed class ReconnectorTests : TestKit.Xunit2.TestKit
 {
     private const string Settings = """akka.scheduler.implementation = "Akka.TestKit.TestScheduler, Akka.TestKit" """;
@@ -27,65 +27,65 @@ public sealed class ReconnectorTests : TestKit.Xunit2.TestKit
     }
 
     [Fact]
-    public void A_server_that_finds_no_leader_makes_its_connections_with_silent_ones_anew_until_it_does()
+    public void A_server_without_a_leader_reconnects_to_silent_servers_until_it_finds_one()
     {
         for (var i = 0; i < 3; i++)
         {
             Say(ServerRole.Looking);
             Answer(_well);
-            Wait(Reconnector.Patience);
+            Wait(Reconnector.ProbeTimeout);
             _deaf.ExpectMsg<Asked>();
-            Wait(Reconnector.Patience);
+            Wait(Reconnector.ProbeTimeout);
             Assert.Equal([Deaf], _ended.ExpectMsg<Address[]>());
         }
     }
 
     [Fact]
-    public void An_answer_that_was_not_asked_for_changes_nothing()
+    public void An_unsolicited_reply_changes_nothing()
     {
         Say(ServerRole.Looking);
         Answer(_well);
         _reconnector.Tell(new ActorIdentity("hello", null));
-        Wait(Reconnector.Patience);
-        Wait(Reconnector.Patience);
+        Wait(Reconnector.ProbeTimeout);
+        Wait(Reconnector.ProbeTimeout);
         Assert.Equal([Deaf], _ended.ExpectMsg<Address[]>());
     }
 
     [Fact]
-    public void Connections_that_carry_an_answer_stay()
+    public void Connections_that_reply_are_kept()
     {
         Say(ServerRole.Looking);
         Answer(_well);
-        // The first question was lost.
+        // The first probe was lost.
         _deaf.ExpectMsg<Asked>();
-        Wait(Reconnector.Patience);
+        Wait(Reconnector.ProbeTimeout);
         Answer(_deaf);
-        Wait(Reconnector.Patience);
+        Wait(Reconnector.ProbeTimeout);
         _ended.ExpectNoMsg(TimeSpan.Zero);
     }
 
     [Fact]
-    public void A_server_whose_leader_does_not_answer_makes_its_connections_with_silent_ones_anew()
+    public void A_server_whose_leader_does_not_reply_reconnects_to_silent_servers()
     {
         Say(ServerRole.Following, unanswered: true);
         Answer(_well);
-        Wait(Reconnector.Patience);
+        Wait(Reconnector.ProbeTimeout);
         _deaf.ExpectMsg<Asked>();
-        Wait(Reconnector.Patience);
+        Wait(Reconnector.ProbeTimeout);
         Assert.Equal([Deaf], _ended.ExpectMsg<Address[]>());
     }
 
     /// <summary>A leader may need minutes to send a tree, and the learner does not serve meanwhile.</summary>
     [Fact]
-    public void A_server_that_a_leader_brings_up_to_date_keeps_its_connections_however_long_that_takes()
+    public void A_server_that_is_catching_up_keeps_its_connections()
     {
         for (var i = 0; i < 3; i++) Say(ServerRole.Following);
-        Wait(Reconnector.Patience);
+        Wait(Reconnector.ProbeTimeout);
         _deaf.ExpectNoMsg(TimeSpan.Zero);
     }
 
     [Fact]
-    public void A_server_that_serves_is_not_asked_and_one_that_stops_serving_is()
+    public void The_peer_is_polled_only_while_the_server_does_not_serve()
     {
         _reconnector.Tell(new ServingChanged(ServerRole.Following, 3, 1, Serving: true));
         Wait(2 * Reconnector.Silence);
@@ -115,7 +115,7 @@ public sealed class ReconnectorTests : TestKit.Xunit2.TestKit
 
     private sealed record Asked(object Id);
 
-    /// <summary>An actor would answer by itself.</summary>
+    /// <summary>Not an actor, because an actor would answer the probe automatically.</summary>
     private sealed class Server(TestProbe probe) : ICanTell
     {
         public void Tell(object message, IActorRef sender) => probe.Ref.Tell(new Asked(((Identify)message).MessageId), sender);

@@ -10,14 +10,14 @@ public sealed class SecretTests : IDisposable
 {
     private const string Secret = "secret = \"a secret of the ensemble\"";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);
 
     private readonly LocalEnsemble _ensemble = new(Secret);
 
     public void Dispose() => _ensemble.Dispose();
 
     [Fact]
-    public async Task Servers_with_the_same_secret_serve_also_when_one_starts_anew()
+    public async Task Servers_with_the_same_secret_serve_across_a_restart()
     {
         await _ensemble.StartAllAsync();
         var leader = await _ensemble.LeaderAsync();
@@ -30,7 +30,7 @@ public sealed class SecretTests : IDisposable
 
     /// <summary>A member without the adapter behaves on the wire like a server of an earlier release.</summary>
     [Fact]
-    public async Task Members_take_up_the_adapter_one_at_a_time_while_the_others_serve()
+    public async Task Members_enable_the_adapter_one_at_a_time_while_the_others_serve()
     {
         await _ensemble.StartAllAsync();
         for (var id = 1; id <= 3; id++)
@@ -54,10 +54,10 @@ public sealed class SecretTests : IDisposable
         await _ensemble.AllServeAsync(1, 2);
         var (heard, said) = (Listen(_ensemble.Servers[1]), Listen(_ensemble.Servers[2]));
         _ensemble.Start(3, own);
-        var stranger = Listen(_ensemble.Servers[3]);
+        var outsider = Listen(_ensemble.Servers[3]);
 
-        Assert.Contains(here, await (await Task.WhenAny(heard(here), said(here))).WaitAsync(Patience));
-        Assert.Contains(there, await stranger(there).WaitAsync(Patience));
+        Assert.Contains(here, await (await Task.WhenAny(heard(here), said(here))).WaitAsync(TestTimeout));
+        Assert.Contains(there, await outsider(there).WaitAsync(TestTimeout));
         Assert.False(Zab.Get(_ensemble.Servers[3]).WhenServingAsync().IsCompleted);
         Assert.Equal(1, (await Zab.Get(_ensemble.Servers[await _ensemble.LeaderAsync()]).StatusAsync()).SyncedFollowers);
     }
@@ -65,10 +65,10 @@ public sealed class SecretTests : IDisposable
     private static Func<string, Task<string>> Listen(ActorSystem system)
     {
         var ear = system.ActorOf(Props.Create(() => new Ear()));
-        return part => ear.Ask<string>(part, Patience);
+        return part => ear.Ask<string>(part, TestTimeout);
     }
 
-    /// <summary>Answers with the first warning that has the words that it is asked for.</summary>
+    /// <summary>Replies with the first warning that contains the requested text.</summary>
     private sealed class Ear : UntypedActor
     {
         private readonly List<string> _warnings = [];

@@ -5,7 +5,7 @@ using Akka.Zab.Protocol;
 
 namespace Akka.Zab.Tests.Hosting;
 
-/// <summary>Whether the other servers can count on one.</summary>
+/// <summary>How a server answers health probes.</summary>
 public sealed class StandingTests : TestKit.Xunit2.TestKit
 {
     private readonly IActorRef _standing;
@@ -13,7 +13,7 @@ public sealed class StandingTests : TestKit.Xunit2.TestKit
     public StandingTests() => _standing = Sys.ActorOf(StandingActor.Props);
 
     [Fact]
-    public void A_server_can_be_counted_on_while_it_serves_and_has_not_withdrawn()
+    public void A_server_is_available_while_it_serves_and_has_not_withdrawn()
     {
         Sys.EventStream.Subscribe(TestActor, typeof(UnhandledMessage));
         Assert.False(Serves());

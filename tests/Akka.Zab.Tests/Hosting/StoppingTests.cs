@@ -6,7 +6,7 @@ namespace Akka.Zab.Tests.Hosting;
 /// <summary>An application that embeds a member ends its actor system.</summary>
 public sealed class StoppingTests : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);
     private readonly string _folder = Directory.CreateTempSubdirectory("zab-").FullName;
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
@@ -15,7 +15,7 @@ public sealed class StoppingTests : IDisposable
     [InlineData("local")]
     [InlineData("remote")]
     [InlineData("cluster")]
-    public async Task The_member_stops_with_its_actor_system_and_has_nothing_to_complain_of(string provider)
+    public async Task The_member_stops_with_its_actor_system_without_warnings(string provider)
     {
         var system = ActorSystem.Create("orders", ConfigurationFactory.ParseString(
             $$"""
@@ -28,13 +28,13 @@ public sealed class StoppingTests : IDisposable
         if (provider == "cluster")
         {
             var cluster = Cluster.Cluster.Get(system);
-            await cluster.JoinAsync(cluster.SelfAddress).WaitAsync(Patience);
+            await cluster.JoinAsync(cluster.SelfAddress).WaitAsync(TestTimeout);
         }
         var member = Zab.Get(system);
-        await member.WhenServingAsync().WaitAsync(Patience);
-        await system.Terminate().WaitAsync(Patience);
+        await member.WhenServingAsync().WaitAsync(TestTimeout);
+        await system.Terminate().WaitAsync(TestTimeout);
         Assert.True(system.WhenTerminated.IsCompletedSuccessfully);
-        Assert.Null(await member.WhenStopped.WaitAsync(Patience));
+        Assert.Null(await member.WhenStopped.WaitAsync(TestTimeout));
         Assert.Empty(KeptLog.Of(system));
     }
 }

@@ -50,7 +50,7 @@ public sealed class ThreeServersTests : EnsembleTestKit
         await reader.GetChildrenAsync("/", watch: true);
         await writer.MultiAsync([new SetData("/a", [1]), new Delete("/a"), new Create("/b", null, Acl.Open)]);
         var events = new List<(WatchEventType, string)>();
-        using var patience = new CancellationTokenSource(Patience);
+        using var patience = new CancellationTokenSource(TestTimeout);
         await foreach (var fired in reader.ReadWatchEventsAsync(patience.Token))
         {
             events.Add((fired.Type, fired.Path));
@@ -81,7 +81,7 @@ public sealed class ThreeServersTests : EnsembleTestKit
     /// </summary>
     private static async Task Written(ZabClient client, byte value)
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var patience = new CancellationTokenSource(TestTimeout);
         while (true)
         {
             try
@@ -98,6 +98,6 @@ public sealed class ThreeServersTests : EnsembleTestKit
 
     private sealed class Holder(Hold hold) : ReceiveActor
     {
-        protected override void PostStop() => hold.DisposeAsync().AsTask().Wait(Patience);
+        protected override void PostStop() => hold.DisposeAsync().AsTask().Wait(TestTimeout);
     }
 }

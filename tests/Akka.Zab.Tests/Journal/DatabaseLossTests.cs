@@ -6,14 +6,14 @@ namespace Akka.Zab.Tests.Journal;
 
 public class DatabaseLossTests
 {
-    /// <summary>Codes of SQLite, each with its extended one.</summary>
+    /// <summary>SQLite's primary and extended error codes.</summary>
     [Theory]
     [InlineData(13, 13, true)] // the disk is full
     [InlineData(10, 4874, true)] // it was full when the index of the write-ahead log was to grow
     [InlineData(5, 5, true)] // another connection writes
     [InlineData(10, 778, false)] // the disk is broken
     [InlineData(11, 11, false)] // the file is damaged
-    public void A_full_disk_passes_and_a_broken_one_does_not(int code, int extended, bool passes)
+    public void A_full_disk_is_transient_and_a_broken_one_is_not(int code, int extended, bool passes)
     {
         var fault = new SqliteException("", code, extended);
 
@@ -21,9 +21,9 @@ public class DatabaseLossTests
         Assert.Equal(passes, DatabaseLoss.Passes(new AggregateException(new InvalidOperationException("", fault))));
     }
 
-    /// <summary>As when the database closed a connection that was kept. Whoever waits for the write must not notice.</summary>
+    /// <summary>The database may have closed a pooled connection. That must not delay the write.</summary>
     [Fact]
-    public void What_failed_once_is_tried_again_without_a_pause()
+    public void The_first_retry_is_immediate()
     {
         var tries = 0;
 

@@ -6,7 +6,7 @@ using Akka.Zab.History;
 
 namespace Akka.Zab.Tests.Journal;
 
-/// <summary>What Akka.Persistence expects of a journal, asked of both plug-ins alike.</summary>
+/// <summary>The journal contract of Akka.Persistence, run against both plug-ins.</summary>
 public sealed class JournalContractTests : JournalTestKit
 {
     [Theory, CombinatorialPlugIns]
@@ -30,7 +30,7 @@ public sealed class JournalContractTests : JournalTestKit
     }
 
     [Theory, CombinatorialPlugIns]
-    public void Deleted_events_are_gone_and_their_numbers_do_not_come_again(PlugIn plugIn)
+    public void Deleted_events_are_gone_and_their_numbers_are_not_reused(PlugIn plugIn)
     {
         using (var journal = Open(plugIn))
         {
@@ -63,7 +63,7 @@ public sealed class JournalContractTests : JournalTestKit
             "SELECT persistence_id, sequence_number, deleted FROM journal ORDER BY persistence_id"));
     }
 
-    /// <summary>A number that is there already: the actor that wrote it stops, for it does not know what is stored.</summary>
+    /// <summary>A duplicate sequence number fails the write, and the writer stops because it cannot know what is stored.</summary>
     [Theory, CombinatorialPlugIns]
     public void A_write_that_fails_is_a_failure_of_every_event_in_it_and_stores_none(PlugIn plugIn)
     {
@@ -84,7 +84,7 @@ public sealed class JournalContractTests : JournalTestKit
         journal.Write(3, new EpochAccepted(3));
     }
 
-    /// <summary>What cannot be stored at all is rejected by itself; its neighbours are stored.</summary>
+    /// <summary>An event that cannot be serialized is rejected alone; its neighbours are stored.</summary>
     [Theory, CombinatorialPlugIns]
     public void An_event_that_has_no_format_is_rejected(PlugIn plugIn)
     {
@@ -104,7 +104,7 @@ public sealed class JournalContractTests : JournalTestKit
     }
 
     [Theory, CombinatorialPlugIns]
-    public void What_is_only_deferred_comes_back_in_its_place_and_is_not_stored(PlugIn plugIn)
+    public void A_deferred_message_is_returned_in_order_and_is_not_stored(PlugIn plugIn)
     {
         using var journal = Open(plugIn);
 
@@ -121,7 +121,7 @@ public sealed class JournalContractTests : JournalTestKit
     }
 
     [Theory, CombinatorialPlugIns]
-    public void Tags_and_adapters_are_heeded(PlugIn plugIn)
+    public void Tags_and_adapters_are_applied(PlugIn plugIn)
     {
         using var journal = Open(
             plugIn,

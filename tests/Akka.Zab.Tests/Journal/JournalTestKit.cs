@@ -15,7 +15,7 @@ public enum PlugIn
     Sql,
 }
 
-/// <summary>A journal in a SQLite file of the test's own, spoken to as a persistent actor does.</summary>
+/// <summary>A journal in a temporary SQLite file, driven with the messages of a persistent actor.</summary>
 public abstract class JournalTestKit : IDisposable
 {
     protected const string Id = "zab-1";
@@ -57,7 +57,7 @@ public abstract class JournalTestKit : IDisposable
 /// <summary>The test is the persistent actor.</summary>
 internal sealed class RunningJournal(Config config) : Akka.TestKit.Xunit2.TestKit(config)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(20);
 
     public IActorRef Journal => Persistence.Persistence.Instance.Apply(Sys).JournalFor("akka.zab.journal");
 
@@ -74,18 +74,18 @@ internal sealed class RunningJournal(Config config) : Akka.TestKit.Xunit2.TestKi
     public void Write(long first, params object[] events)
     {
         Send(first, events);
-        ExpectMsg<WriteMessagesSuccessful>(Patience);
+        ExpectMsg<WriteMessagesSuccessful>(TestTimeout);
         for (var i = 0; i < events.Length; i++)
-            Assert.Equal(first + i, ExpectMsg<WriteMessageSuccess>(Patience).Persistent.SequenceNr);
+            Assert.Equal(first + i, ExpectMsg<WriteMessageSuccess>(TestTimeout).Persistent.SequenceNr);
     }
 
     public void Delete(long to)
     {
         Journal.Tell(new DeleteMessagesTo("zab-1", to, TestActor), TestActor);
-        Assert.Equal(to, ExpectMsg<DeleteMessagesSuccess>(Patience).ToSequenceNr);
+        Assert.Equal(to, ExpectMsg<DeleteMessagesSuccess>(TestTimeout).ToSequenceNr);
     }
 
-    /// <summary>What a persistent actor is told when it starts: the events, and the highest number there ever was.</summary>
+    /// <summary>Replays as a persistent actor does at its start; returns the events and the highest sequence number.</summary>
     public (IReadOnlyList<IPersistentRepresentation> Events, long Highest) Read(
         long from = 1, long to = long.MaxValue, long max = long.MaxValue)
     {
@@ -93,7 +93,7 @@ internal sealed class RunningJournal(Config config) : Akka.TestKit.Xunit2.TestKi
         var events = new List<IPersistentRepresentation>();
         while (true)
         {
-            switch (ExpectMsg<object>(Patience))
+            switch (ExpectMsg<object>(TestTimeout))
             {
                 case ReplayedMessage replayed:
                     events.Add(replayed.Persistent);

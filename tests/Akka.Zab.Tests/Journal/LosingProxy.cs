@@ -4,8 +4,7 @@ using System.Net.Sockets;
 namespace Akka.Zab.Tests.Journal;
 
 /// <summary>
-/// Stands between a client and a PostgreSQL server of the test's own. When it is told to, the next COMMIT reaches the
-/// server, and its answer is lost with the connection.
+/// A proxy for the test's PostgreSQL server. On request it forwards the next COMMIT, then drops the connection before the reply.
 /// </summary>
 internal sealed class LosingProxy : IDisposable
 {
@@ -22,7 +21,7 @@ internal sealed class LosingProxy : IDisposable
 
     public int Port => ((IPEndPoint)listener.LocalEndpoint).Port;
 
-    /// <summary>Whether it has lost the answer.</summary>
+    /// <summary>True once a reply was dropped.</summary>
     public bool HasLost { get; private set; }
 
     public void LoseNextCommit() => Volatile.Write(ref armed, 1);
@@ -62,7 +61,7 @@ internal sealed class LosingProxy : IDisposable
             {
                 if (loses(buffer.AsSpan(0, count)))
                 {
-                    // The client's end goes first, so that no answer gets through.
+                    // Close the client's side first, so that no reply gets through.
                     from.Socket.Shutdown(SocketShutdown.Both);
                     from.Close();
                     await to.WriteAsync(buffer.AsMemory(0, count));
@@ -76,7 +75,7 @@ internal sealed class LosingProxy : IDisposable
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException)
         {
-            // One end is gone, so the other goes.
+            // One side has closed, so close the other.
         }
     }
 }

@@ -9,7 +9,7 @@ namespace Akka.Zab.Tests.Journal;
 /// <summary>A journal in PostgreSQL whose connections are lost at the worst moments.</summary>
 public sealed class SqlJournalTests : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);
     private readonly Lazy<PostgresServer> server = new(PostgresServer.Start);
 
     public void Dispose()
@@ -18,7 +18,7 @@ public sealed class SqlJournalTests : IDisposable
     }
 
     [PostgresFact]
-    public void A_write_whose_answer_was_lost_is_done_once()
+    public void A_write_whose_reply_was_lost_is_stored_once()
     {
         using var proxy = new LosingProxy(server.Value.Port);
         using var journal = Open(proxy.Port);
@@ -27,7 +27,7 @@ public sealed class SqlJournalTests : IDisposable
         proxy.LoseNextCommit();
         journal.Send(2, new EpochAccepted(2), new EpochAccepted(3));
 
-        journal.ExpectMsg<WriteMessagesSuccessful>(Patience);
+        journal.ExpectMsg<WriteMessagesSuccessful>(TestTimeout);
         Assert.True(proxy.HasLost);
         Assert.Equal(2, journal.ExpectMsg<WriteMessageSuccess>().Persistent.SequenceNr);
         Assert.Equal(3, journal.ExpectMsg<WriteMessageSuccess>().Persistent.SequenceNr);
@@ -35,16 +35,16 @@ public sealed class SqlJournalTests : IDisposable
         Assert.Equal([1L, 2, 3, 4], journal.Read().Events.Select(e => e.SequenceNr));
     }
 
-    /// <summary>The number was given to something else: that is no lost answer.</summary>
+    /// <summary>Another event has the sequence number, so this is not a lost reply.</summary>
     [PostgresFact]
-    public void What_somebody_else_wrote_in_its_place_is_a_failure()
+    public void A_row_of_another_writer_fails_the_write()
     {
         using var journal = Open(server.Value.Port);
         journal.Write(1, new EpochAccepted(1));
 
         journal.Send(1, new EpochAccepted(2));
 
-        Assert.Equal(1, journal.ExpectMsg<WriteMessagesFailed>(Patience).WriteCount);
+        Assert.Equal(1, journal.ExpectMsg<WriteMessagesFailed>(TestTimeout).WriteCount);
         Assert.Contains("duplicate", $"{journal.ExpectMsg<WriteMessageFailure>().Cause}");
     }
 

@@ -7,13 +7,13 @@ using Microsoft.Data.Sqlite;
 
 namespace Akka.Zab.Tests.Journal;
 
-/// <summary>The member's own journal beside Akka.Persistence.Sql's: the same tables, either way round.</summary>
+/// <summary>The member's SQLite journal and that of Akka.Persistence.Sql read and write the same tables.</summary>
 public sealed class SqliteJournalTests : JournalTestKit
 {
     [Theory]
     [InlineData(PlugIn.Own, PlugIn.Sql)]
     [InlineData(PlugIn.Sql, PlugIn.Own)]
-    public void Either_plug_in_goes_on_where_the_other_stopped(PlugIn first, PlugIn second)
+    public void Either_plug_in_continues_where_the_other_stopped(PlugIn first, PlugIn second)
     {
         using (var journal = Open(first))
         {
@@ -79,9 +79,9 @@ public sealed class SqliteJournalTests : JournalTestKit
         Assert.Contains("zab-1", written[0][^1]);
     }
 
-    /// <summary>Every write would have to go into each of them.</summary>
+    /// <summary>Every write would have to update each index.</summary>
     [Fact]
-    public void The_indexes_that_Akka_Persistence_Sql_makes_and_nobody_asks_are_dropped()
+    public void The_unused_indexes_of_Akka_Persistence_Sql_are_dropped()
     {
         using (var theirs = Open(PlugIn.Sql))
             theirs.Write(1, new EpochAccepted(1));
@@ -123,7 +123,7 @@ public sealed class SqliteJournalTests : JournalTestKit
         Assert.Equal([207L], journal.Read().Events.Select(e => e.SequenceNr));
     }
 
-    /// <summary>Thousands of rows are deleted in many steps, and a write that comes meanwhile takes its turn at once.</summary>
+    /// <summary>Thousands of rows are deleted in many steps, so a concurrent write does not wait for all of them.</summary>
     [Fact]
     public void Old_rows_are_deleted_between_the_writes()
     {
@@ -171,7 +171,7 @@ public sealed class SqliteJournalTests : JournalTestKit
     }
 
     [Fact]
-    public void While_another_holds_the_file_a_write_waits_and_nothing_is_lost()
+    public void While_the_file_is_locked_a_write_waits_and_nothing_is_lost()
     {
         using var journal = Open(PlugIn.Own);
         journal.Write(1, new EpochAccepted(1));
@@ -203,7 +203,7 @@ public sealed class SqliteJournalTests : JournalTestKit
             before.Write(1, new EpochAccepted(1));
         using var journal = Open(PlugIn.Own);
         journal.Sys.EventStream.Subscribe(journal.TestActor, typeof(Warning));
-        // Nobody else may have the file open, also no connection that is kept for later, or it cannot be locked.
+        // The file can only be locked if no other connection is open, including pooled ones.
         SqliteConnection.ClearAllPools();
         using (var other = new SqliteConnection(DataSource))
         {

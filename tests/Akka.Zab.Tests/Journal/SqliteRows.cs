@@ -2,10 +2,10 @@ using Microsoft.Data.Sqlite;
 
 namespace Akka.Zab.Tests.Journal;
 
-/// <summary>What is in a SQLite file.</summary>
+/// <summary>Queries a SQLite file.</summary>
 internal static class SqliteRows
 {
-    /// <summary>Every row of a query, its columns with a comma between them.</summary>
+    /// <summary>Returns each row of a query as comma-separated text.</summary>
     public static IReadOnlyList<string> Of(string connectionString, string sql)
     {
         using var connection = new SqliteConnection(connectionString);

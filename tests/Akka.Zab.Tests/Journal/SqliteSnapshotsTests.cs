@@ -8,7 +8,7 @@ using Microsoft.Data.Sqlite;
 
 namespace Akka.Zab.Tests.Journal;
 
-/// <summary>The member's own snapshot store beside Akka.Persistence.Sql's: the same table, either way round.</summary>
+/// <summary>The member's SQLite snapshot store and that of Akka.Persistence.Sql read and write the same table.</summary>
 public sealed class SqliteSnapshotsTests : IDisposable
 {
     private static readonly DateTime Noon = new(2026, 12, 24, 12, 0, 0, DateTimeKind.Utc);
@@ -27,7 +27,7 @@ public sealed class SqliteSnapshotsTests : IDisposable
     [InlineData(PlugIn.Own, PlugIn.Sql)]
     [InlineData(PlugIn.Sql, PlugIn.Own)]
     [InlineData(PlugIn.Own, PlugIn.Own)]
-    public void What_one_plug_in_wrote_the_other_reads_replaces_and_deletes(PlugIn first, PlugIn second)
+    public void Each_plug_in_reads_replaces_and_deletes_the_snapshots_of_the_other(PlugIn first, PlugIn second)
     {
         using (var store = new Store(File, first))
         {
@@ -86,25 +86,25 @@ public sealed class SqliteSnapshotsTests : IDisposable
         }
         """).WithFallback(ZabSettings.Reference))
     {
-        private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+        private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(20);
 
         public void Save(string id, long number, int epoch)
         {
             Tell(new SaveSnapshot(new SnapshotMetadata(id, number, Noon), new EpochAccepted(epoch)));
-            ExpectMsg<SaveSnapshotSuccess>(Patience);
+            ExpectMsg<SaveSnapshotSuccess>(TestTimeout);
         }
 
         public (int Epoch, long Number, DateTime Created)? Load(string id, long upTo)
         {
             Tell(new LoadSnapshot(id, new SnapshotSelectionCriteria(upTo), upTo));
-            return ExpectMsg<LoadSnapshotResult>(Patience).Snapshot is not { } found ? null
+            return ExpectMsg<LoadSnapshotResult>(TestTimeout).Snapshot is not { } found ? null
                 : (((EpochAccepted)found.Snapshot).Epoch, found.Metadata.SequenceNr, found.Metadata.Timestamp);
         }
 
         public void Delete(string id)
         {
             Tell(new DeleteSnapshots(id, SnapshotSelectionCriteria.Latest));
-            ExpectMsg<DeleteSnapshotsSuccess>(Patience);
+            ExpectMsg<DeleteSnapshotsSuccess>(TestTimeout);
         }
 
         private void Tell(object request) =>

@@ -22,7 +22,7 @@ public sealed class ClientWindowTests() : EnsembleTestKit("memory.available = 16
             await Task.WhenAll(Enumerable.Range(0, 16).Select(_ => client.SetDataAsync($"/{i}", data)));
             var reads = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => client.GetDataAsync($"/{i}")));
             Assert.All(reads, read => Assert.Equal((data.Length, 16), (read.Data!.Length, read.Stat.Version)));
-        })).WaitAsync(2 * Patience);
+        })).WaitAsync(2 * TestTimeout);
     }
 
     [Fact]

@@ -2,10 +2,8 @@ using System.Security.Cryptography;
 
 namespace Akka.Zab.Hosting;
 
-/// <summary>
-/// Chance that nobody can foresee, whatever he has seen of it: for the numbers by which the ends of a link know each other.
-/// </summary>
-internal sealed class Unguessable : Random
+/// <summary>A cryptographically secure random source, for link ids.</summary>
+internal sealed class SecureRandom : Random
 {
     public override long NextInt64(long minValue, long maxValue)
     {
