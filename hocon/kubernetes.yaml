@@ -1,17 +1,17 @@
-# Three servers in Kubernetes, one in each pod of a StatefulSet. Replace "registry.example.com/akka-zab:latest" by your image, which
-# "dotnet publish src/Akka.Zab.Server /t:PublishContainer" makes. Then:
+# Three servers in Kubernetes, as a StatefulSet. Build an image with "dotnet publish src/Akka.Zab.Server
+# /t:PublishContainer", and replace "registry.example.com/akka-zab:latest" with its name. Then:
 #
 #   kubectl create secret generic zab --from-literal=secret="$(openssl rand -base64 24)"
 #   kubectl apply -f kubernetes.yaml
 #
-# Clients within the cluster connect to zab-client:2181.
+# Clients inside the cluster connect to zab-client:2181. See src/docs/operate/deployment.md.
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: zab
 data:
   zab.conf: |
-    # All servers have this file; zab-0 is server 1.
+    # All servers share this file; zab-0 is server 1.
     akka.zab {
       server-id = auto
       secret = ${ZAB_SECRET}
@@ -27,10 +27,11 @@ data:
       admin { host = "0.0.0.0", port = 8080 }
     }
 
-    # The server listens on all addresses, because its name above is not known yet when the pod starts.
+    # Listen on all addresses, because the pod's DNS name does not resolve yet when the pod starts.
     akka.remote.dot-netty.tcp { hostname = "0.0.0.0", port = 4051 }
 ---
-# The names of the pods. A server is ready when it has found the others, so they must find it before it is.
+# The DNS names of the pods. They must resolve before the pods are ready, because a server is ready only once it has
+# found the others.
 apiVersion: v1
 kind: Service
 metadata:
@@ -42,7 +43,7 @@ spec:
   ports:
     - { name: akka, port: 4051 }
 ---
-# Where clients connect: only to servers that serve.
+# The service for clients. It routes only to servers that are ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -75,7 +76,7 @@ spec:
     metadata:
       labels: { app: zab }
     spec:
-      # A server ends within 8 seconds.
+      # A server stops within 8 seconds.
       terminationGracePeriodSeconds: 15
       # The image's user.
       securityContext: { runAsNonRoot: true, runAsUser: 1654, runAsGroup: 1654, fsGroup: 1654 }
@@ -97,7 +98,7 @@ spec:
             - { name: zookeeper, containerPort: 2181 }
             - { name: akka, containerPort: 4051 }
             - { name: http, containerPort: 8080 }
-          # Reading a large tree at the start may take long.
+          # Loading a large tree can take a long time.
           startupProbe:
             httpGet: { path: /health/live, port: http }
             periodSeconds: 2
