@@ -230,7 +230,8 @@ public sealed class SqliteJournalTests : JournalTestKit
 
         journal.Journal.Tell(new ReplayMessages(1, 9, 9, Id, journal.TestActor), journal.TestActor);
 
-        Assert.Contains("akka.zab.journal has another tag-write-mode", journal.ExpectMsg<ReplayMessagesFailure>().Cause.Message);
+        Assert.Contains(
+            "akka.zab.journal has a tag-write-mode other than Csv", journal.ExpectMsg<ReplayMessagesFailure>().Cause.Message);
     }
 
     [Fact]
