@@ -3,23 +3,50 @@ using Akka.Zab.Client.Leadership;
 
 namespace Akka.Zab.Examples;
 
-/// <summary>One of several actors leads: each is told when it does, and when no longer.</summary>
+/// <summary>Leader election for actors: each candidate is told when it gains and loses leadership.</summary>
 public class ActorElection(Ensembles ensembles) : Example(ensembles)
 {
-    private sealed class Scheduling : ReceiveActor
+    private sealed class Scheduler : ReceiveActor
     {
-        public Scheduling(ZabClient zab, TaskCompletionSource<long> began, TaskCompletionSource<long> ended)
+        private readonly TaskCompletionSource<long> _started, _stopped;
+
+        public Scheduler(ZabClient zab, TaskCompletionSource<long> started, TaskCompletionSource<long> stopped)
         {
-            // Stands for this actor, as its child: when this actor dies, the lead is given up.
-            var leadership = ZabLeadership.Start(Context, zab, "/election", Self);
+            (_started, _stopped) = (started, stopped);
 
-            // Send the token along with whatever you do as the leader, so that others can refuse an earlier leader's.
-            Receive<BecomeLeader>(lead => began.TrySetResult(lead.FencingToken));
-            Receive<LostLeadership>(lost => ended.TrySetResult(lost.FencingToken));
+            // In the constructor of a ReceiveActor. Leadership is released when this actor stops.
+            var leadership = ZabLeadership.Start(Context, zab, "/leaders/scheduler", Self);
 
-            // Step down, and stand no longer.
-            Receive<string>(_ => leadership.Tell(Resign.Instance));
+            Receive<BecomeLeader>(message => StartScheduling(message.FencingToken));
+            Receive<LostLeadership>(message => StopScheduling(message.FencingToken));
+            Receive<Resign>(resign => leadership.Tell(resign));
         }
+
+        private void StartScheduling(long fencingToken) => _started.TrySetResult(fencingToken);
+
+        private void StopScheduling(long fencingToken) => _stopped.TrySetResult(fencingToken);
+    }
+
+    private sealed class Exporter : ReceiveActor
+    {
+        private readonly Hold _hold;
+
+        public Exporter(Hold hold) => _hold = hold;
+
+        protected override void PostStop() => _hold.DisposeAsync().AsTask().Wait(TimeSpan.FromSeconds(3));
+    }
+
+    [Theory, MemberData(nameof(Everywhere))]
+    public async Task Release_a_lock_when_an_actor_stops(Via via)
+    {
+        await using var zab = await ConnectAsync(via);
+        var hold = await new ZabMutex(zab, "/locks/export").AcquireAsync(ct);
+        var system = ActorSystem.Create("app");
+        await system.ActorOf(Props.Create(() => new Exporter(hold))).Ask<ActorIdentity>(new Identify(null), ct);
+
+        await system.Terminate();
+
+        Assert.Null(await zab.ExistsAsync(hold.Path, cancellation: ct));
     }
 
     [Theory, MemberData(nameof(Everywhere))]
@@ -27,12 +54,12 @@ public class ActorElection(Ensembles ensembles) : Example(ensembles)
     {
         await using var zab = await ConnectAsync(via);
         var system = ActorSystem.Create("app");
-        var (began, ended) = (new TaskCompletionSource<long>(), new TaskCompletionSource<long>());
-        var actor = system.ActorOf(Props.Create(() => new Scheduling(zab, began, ended)));
+        var (started, stopped) = (new TaskCompletionSource<long>(), new TaskCompletionSource<long>());
+        var actor = system.ActorOf(Props.Create(() => new Scheduler(zab, started, stopped)));
 
-        var token = await began.Task.WaitAsync(Stop);
-        actor.Tell("enough");
-        Assert.Equal(token, await ended.Task.WaitAsync(Stop));
+        var token = await started.Task.WaitAsync(ct);
+        actor.Tell(Resign.Instance);
+        Assert.Equal(token, await stopped.Task.WaitAsync(ct));
         await system.Terminate();
     }
 }

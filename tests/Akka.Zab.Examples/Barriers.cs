@@ -1,37 +1,48 @@
 namespace Akka.Zab.Examples;
 
-/// <summary>Waiting for each other: at a gate, and around a computation.</summary>
+/// <summary>Barriers: wait until one is opened, or start and finish a computation together.</summary>
 public class Barriers(Ensembles ensembles) : Example(ensembles)
 {
     [Theory, MemberData(nameof(Everywhere))]
-    public async Task A_gate_that_somebody_opens(Via via)
+    public async Task Wait_until_a_barrier_opens(Via via)
     {
-        await using var operations = await ConnectAsync(via);
+        await using var zab = await ConnectAsync(via);
         await using var worker = await ConnectAsync(via);
-        await new ZabBarrier(operations, "/maintenance").CloseAsync(Stop);
 
-        var waiting = new ZabBarrier(worker, "/maintenance").WaitAsync(Stop);
-        await new ZabBarrier(operations, "/maintenance").OpenAsync(Stop);
+        var maintenance = new ZabBarrier(zab, "/maintenance");
+        await maintenance.CloseAsync(ct);
+
+        // In a worker process: completes when the barrier is open.
+        var waiting = new ZabBarrier(worker, "/maintenance").WaitAsync(ct);
+
+        await maintenance.OpenAsync(ct);
         await waiting;
+
+        Assert.Null(await zab.ExistsAsync("/maintenance", cancellation: ct));
     }
 
     [Theory, MemberData(nameof(Everywhere))]
-    public async Task Three_begin_and_end_together(Via via)
+    public async Task Start_and_finish_together(Via via)
     {
         await using var zab = await ConnectAsync(via);
-        var (here, done) = (0, 0);
+        var (arrived, done) = (0, 0);
 
-        async Task ComputeAsync()
+        void Compute()
         {
-            Interlocked.Increment(ref here);
-            var barrier = new ZabDoubleBarrier(zab, "/computations/42", parties: 3);
-            await barrier.EnterAsync(Stop);
-            Assert.Equal(3, here); // nobody begins before all are there
+            Assert.Equal(3, arrived);
             Interlocked.Increment(ref done);
-            await barrier.LeaveAsync(Stop);
-            Assert.Equal(3, done); // nobody leaves before all are done
         }
 
-        await Task.WhenAll(ComputeAsync(), ComputeAsync(), ComputeAsync());
+        async Task TakePartAsync()
+        {
+            Interlocked.Increment(ref arrived);
+            var barrier = new ZabDoubleBarrier(zab, "/computations/42", parties: 3);
+            await barrier.EnterAsync(ct); // returns when all three have entered
+            Compute();
+            await barrier.LeaveAsync(ct); // returns when all three are done
+            Assert.Equal(3, done);
+        }
+
+        await Task.WhenAll(TakePartAsync(), TakePartAsync(), TakePartAsync());
     }
 }

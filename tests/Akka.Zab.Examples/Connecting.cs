@@ -7,16 +7,36 @@ namespace Akka.Zab.Examples;
 public class Connecting(Ensembles ensembles) : Example(ensembles)
 {
     [Theory, MemberData(nameof(OverTheWire))]
-    public async Task With_a_connect_string(Via via)
+    public async Task With_a_connection_string(Via via)
     {
-        var connectString = await ConnectStringAsync(via); // host1:2181,host2:2181/app
-        await using var zab = await ZabClient.ConnectAsync(
-            connectString, new ZabClientOptions { SessionTimeout = TimeSpan.FromSeconds(5) }, Stop);
-        Assert.Equal(ConnectionState.Connected, zab.State);
+        var connectionString = await ConnectStringAsync(via);
+
+        // connectionString is, for example, "zab1:2181,zab2:2181,zab3:2181".
+        var options = new ZabClientOptions { SessionTimeout = TimeSpan.FromSeconds(5) };
+        await using var zab = await ZabClient.ConnectAsync(connectionString, options, ct);
+
+        await zab.CreateAsync("/greeting", Bytes("hello"), cancellation: ct);
+        var read = await zab.GetDataAsync("/greeting", cancellation: ct);
+        await zab.SetDataAsync("/greeting", Bytes("hello again"), read.Stat.Version, ct);
+
+        Assert.Equal("hello again", Text((await zab.GetDataAsync("/greeting", cancellation: ct)).Data));
     }
 
     [Theory, MemberData(nameof(OverTheWire))]
-    public async Task With_a_configuration(Via via)
+    public async Task With_a_new_session_whenever_one_ends(Via via)
+    {
+        var connectionString = await ConnectStringAsync(via);
+
+        await using var sessions = new ZabSessions(token => ZabClient.ConnectAsync(connectionString, null, token));
+
+        var zab = await sessions.GetAsync(ct); // ask for each unit of work; do not dispose the client
+
+        await zab.DisposeAsync(); // simulates an expired session
+        Assert.NotEqual(zab.SessionId, (await sessions.GetAsync(ct)).SessionId);
+    }
+
+    [Theory, MemberData(nameof(OverTheWire))]
+    public async Task With_HOCON(Via via)
     {
         var parts = (await ConnectStringAsync(via)).Split('/');
         using var system = ActorSystem.Create("orders", ConfigurationFactory.ParseString($$"""
@@ -27,7 +47,7 @@ public class Connecting(Ensembles ensembles) : Example(ensembles)
               session-timeout = 5s
             }
             """));
-        await using var zab = await ZabClient.ConnectAsync(system, Stop);
-        Assert.Empty((await zab.GetChildrenAsync("/", cancellation: Stop)).Names);
+        await using var zab = await ZabClient.ConnectAsync(system, ct);
+        Assert.Empty((await zab.GetChildrenAsync("/", cancellation: ct)).Names);
     }
 }

@@ -1,29 +1,34 @@
 namespace Akka.Zab.Examples;
 
-/// <summary>A number, and a value, that all processes share and change without losing a change.</summary>
+/// <summary>A counter and a value that all processes update without losing an update.</summary>
 public class CounterAndValue(Ensembles ensembles) : Example(ensembles)
 {
     [Theory, MemberData(nameof(Everywhere))]
-    public async Task Everybody_counts(Via via)
+    public async Task Count_concurrently(Via via)
     {
         await using var zab = await ConnectAsync(via);
+
         var visitors = new ZabCounter(zab, "/visitors");
-        await Task.WhenAll(Enumerable.Range(0, 10).Select(_ => visitors.AddAsync(1, Stop)));
-        Assert.Equal(10, await visitors.GetAsync(Stop));
+        var total = await visitors.AddAsync(1, ct);
+
+        Assert.Equal(1, total);
+        await Task.WhenAll(Enumerable.Range(0, 9).Select(_ => visitors.AddAsync(1, ct)));
+        Assert.Equal(10, await visitors.GetAsync(ct));
     }
 
     [Theory, MemberData(nameof(Everywhere))]
-    public async Task Everybody_changes_a_value(Via via)
+    public async Task Update_a_value_concurrently(Via via)
     {
         await using var zab = await ConnectAsync(via);
-        var names = new ZabValue(zab, "/names");
 
-        // Called again with the newer value when another was faster: no effects besides the result.
+        var regions = new ZabValue(zab, "/regions");
+
+        // The function runs again if another client updates first, so it must have no side effects.
         await Task.WhenAll(
-            names.UpdateAsync(present => Bytes(Text(present) + "anna "), Stop),
-            names.UpdateAsync(present => Bytes(Text(present) + "ben "), Stop));
+            regions.UpdateAsync(current => Bytes(Text(current) + "east "), ct),
+            regions.UpdateAsync(current => Bytes(Text(current) + "west "), ct));
 
-        var both = Text((await names.GetAsync(Stop)).Data).Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        Assert.Equal(["anna", "ben"], both.Order());
+        var both = Text((await regions.GetAsync(ct)).Data).Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        Assert.Equal(["east", "west"], both.Order());
     }
 }

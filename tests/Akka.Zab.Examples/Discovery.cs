@@ -3,13 +3,13 @@ using Akka.Configuration;
 
 namespace Akka.Zab.Examples;
 
-/// <summary>Akka.Discovery over the service registry: nodes list themselves, and find each other by the name.</summary>
+/// <summary>Akka.Discovery over the service registry: nodes register, and look each other up by service name.</summary>
 public class Discovery(Ensembles ensembles) : Example(ensembles)
 {
     [Theory, MemberData(nameof(OverTheWire))]
     public async Task Find_the_nodes_of_a_service(Via via)
     {
-        // In a cluster the address is the actor system's own, and need not be given.
+        // With remoting, the address defaults to the actor system's own.
         var system = ActorSystem.Create("orders", ConfigurationFactory.ParseString($$"""
             akka.discovery {
               method = zab
@@ -23,13 +23,13 @@ public class Discovery(Ensembles ensembles) : Example(ensembles)
         var discovery = Akka.Discovery.Discovery.Get(system).Default;
 
         var found = await discovery.Lookup("orders", TimeSpan.FromSeconds(30));
-        while (found.Addresses.IsEmpty) // this node is not on the list yet
+        while (found.Addresses.IsEmpty) // this node has not registered yet
         {
-            Stop.ThrowIfCancellationRequested();
+            ct.ThrowIfCancellationRequested();
             found = await discovery.Lookup("orders", TimeSpan.FromSeconds(30));
         }
 
         Assert.Equal(("10.0.0.1", 4051), (found.Addresses[0].Host, found.Addresses[0].Port));
-        await system.Terminate(); // takes it off the list
+        await system.Terminate(); // deregisters the node
     }
 }

@@ -3,10 +3,13 @@ using System.Text;
 namespace Akka.Zab.Examples;
 
 /// <summary>
-/// What the examples share: servers, and clients of them. In an application, <see cref="ConnectAsync"/> is
-/// <c>ZabClient.ConnectAsync("host1:2181,host2:2181/app")</c>, or the form with an actor system.
+/// Base class of the examples: provides servers and clients. In an application, <see cref="ConnectAsync"/> is
+/// <c>ZabClient.ConnectAsync("host1:2181,host2:2181/app")</c>, or the overload that takes an actor system.
 /// </summary>
-/// <remarks>Each runs over Akka's messages, over ZooKeeper's protocol, and against an Apache ZooKeeper.</remarks>
+/// <remarks>
+/// Each example runs over Akka messages, over the ZooKeeper protocol, and against Apache ZooKeeper. The manual in
+/// src/docs quotes parts of them, and a test checks that the two stay identical.
+/// </remarks>
 public abstract class Example(Ensembles ensembles) : IAsyncLifetime, IClassFixture<Ensembles>
 {
     private readonly CancellationTokenSource _shutdown = new(TimeSpan.FromSeconds(60));
@@ -16,17 +19,17 @@ public abstract class Example(Ensembles ensembles) : IAsyncLifetime, IClassFixtu
 
     public static TheoryData<Via> OverTheWire => Ensembles.OverTheWire;
 
-    /// <summary>An application's own: whatever waits stops when it is shut down.</summary>
-    protected CancellationToken Stop => _shutdown.Token;
+    /// <summary>Stands for the application's cancellation token.</summary>
+    protected CancellationToken ct => _shutdown.Token;
 
-    /// <summary>A client; all clients of one example see the same tree, which is empty at first.</summary>
+    /// <summary>Opens a client. All clients of one example share a tree that starts empty.</summary>
     protected async Task<ZabClient> ConnectAsync(Via via)
     {
         _root ??= await ensembles.RootAsync(via);
         return await ensembles.ConnectAsync(via, _root);
     }
 
-    /// <summary>A connect string, as a configuration has it.</summary>
+    /// <summary>Returns a connection string for this example's tree.</summary>
     protected async Task<string> ConnectStringAsync(Via via)
     {
         _root ??= await ensembles.RootAsync(via);

@@ -1,36 +1,38 @@
 namespace Akka.Zab.Examples;
 
-/// <summary>Ids that nobody else gets, and names that nobody else has.</summary>
+/// <summary>Unique ids and unique names.</summary>
 public class Ids(Ensembles ensembles) : Example(ensembles)
 {
     [Theory, MemberData(nameof(Everywhere))]
-    public async Task Numbers_that_grow(Via via)
+    public async Task Generate_increasing_ids(Via via)
     {
         await using var zab = await ConnectAsync(via);
-        var orders = new ZabIds(zab, "/ids/orders");
-        var first = await orders.NextAsync(Stop);
-        Assert.True(await orders.NextAsync(Stop) > first);
+
+        var orderIds = new ZabIds(zab, "/ids/orders");
+        long id = await orderIds.NextAsync(ct);
+
+        Assert.True(await orderIds.NextAsync(ct) > id);
     }
 
     [Theory, MemberData(nameof(Everywhere))]
-    public async Task A_name_for_this_process(Via via)
+    public async Task Claim_a_name_or_keep_one_across_restarts(Via via)
     {
         await using var zab = await ConnectAsync(via);
-        var names = new ZabNames(zab, "/ids/names", "machine-7");
-        await using var worker = await names.ClaimNextAsync("worker-", Stop);
-        Assert.Equal("worker-1", worker.Name); // until it is disposed of, or this session ends
-        Assert.Null(await names.TryClaimAsync("worker-1", Stop));
-    }
 
-    [Theory, MemberData(nameof(Everywhere))]
-    public async Task A_name_to_keep(Via via)
-    {
-        await using var zab = await ConnectAsync(via);
-        var names = new ZabNames(zab, "/ids/names", "machine-7");
-        var kept = await names.TryKeepAsync("archive", Stop); // over restarts; asked again, it is the same
-        Assert.Equal(kept, await names.FindAsync("archive", Stop));
-        Assert.Null(await new ZabNames(zab, "/ids/names", "machine-8").TryKeepAsync("archive", Stop));
-        await names.GiveUpAsync("archive", Stop);
-        Assert.Null(await names.FindAsync("archive", Stop));
+        var names = new ZabNames(zab, "/names", owner: "machine-7");
+
+        // "worker-1", "worker-2", ...: held until it is disposed or the session ends.
+        await using var worker = await names.ClaimNextAsync("worker-", ct);
+
+        // Kept across restarts, until GiveUpAsync. Null if another owner has the name.
+        var kept = await names.TryKeepAsync("archive", ct);
+
+        Assert.Equal("worker-1", worker.Name);
+        Assert.Null(await names.TryClaimAsync("worker-1", ct));
+        Assert.NotNull(kept);
+        Assert.Equal(kept, await names.FindAsync("archive", ct));
+        Assert.Null(await new ZabNames(zab, "/names", "machine-8").TryKeepAsync("archive", ct));
+        await names.GiveUpAsync("archive", ct);
+        Assert.Null(await names.FindAsync("archive", ct));
     }
 }

@@ -1,6 +1,6 @@
 namespace Akka.Zab.Examples;
 
-/// <summary>One of several processes leads; when it goes, the next in line does.</summary>
+/// <summary>Leader election: one process leads, and the next candidate takes over when it stops.</summary>
 public class LeaderElection(Ensembles ensembles) : Example(ensembles)
 {
     [Theory, MemberData(nameof(Everywhere))]
@@ -8,14 +8,13 @@ public class LeaderElection(Ensembles ensembles) : Example(ensembles)
     {
         await using var a = await ConnectAsync(via);
         await using var b = await ConnectAsync(via);
-        var (anna, ben) = (new ZabElection(a, "/election", "anna"), new ZabElection(b, "/election", "ben"));
+        var (first, second) = (new ZabElection(a, "/election", "node-1"), new ZabElection(b, "/election", "node-2"));
 
-        var lead = await anna.LeadAsync(Stop);
-        var waiting = ben.LeadAsync(Stop); // until anna has gone
-        Assert.Equal("anna", (await ben.GetLeaderAsync(Stop))?.Id);
+        var lead = await first.LeadAsync(ct);
+        var waiting = second.LeadAsync(ct); // completes when node-1 steps down
+        Assert.Equal("node-1", (await second.GetLeaderAsync(ct))?.Id);
 
-        // Send the token along with whatever the leader does elsewhere, so that others can refuse an earlier leader's;
-        // stop when Lost is cancelled.
+        // A leader passes FencingToken with its writes to other systems, and stops when Lost is cancelled.
         Assert.False(lead.Lost.IsCancellationRequested);
         await lead.DisposeAsync();
 
@@ -24,44 +23,49 @@ public class LeaderElection(Ensembles ensembles) : Example(ensembles)
     }
 
     [Theory, MemberData(nameof(Everywhere))]
-    public async Task Run_something_while_you_lead(Via via)
+    public async Task Run_work_while_leading(Via via)
     {
         await using var zab = await ConnectAsync(via);
-        using var shutdown = CancellationTokenSource.CreateLinkedTokenSource(Stop);
+        using var shutdown = CancellationTokenSource.CreateLinkedTokenSource(ct);
         var ran = new TaskCompletionSource<long>();
 
-        // Runs whenever this process leads, again after every loss of the lead, until the shutdown.
-        var running = new ZabElection(zab, "/election", "node-1").RunWhileLeadingAsync(
-            async (lead, mustStop) =>
-            {
-                ran.TrySetResult(lead.FencingToken);
-                await Task.Delay(Timeout.Infinite, mustStop); // here: what only the leader does
-            },
-            shutdown.Token);
+        Task SendBillsAsync(long fencingToken, CancellationToken stop)
+        {
+            ran.TrySetResult(fencingToken);
+            return Task.Delay(Timeout.Infinite, stop);
+        }
 
-        Assert.True(await ran.Task.WaitAsync(Stop) > 0);
+        async Task RunAsync(CancellationToken ct)
+        {
+            // Runs the work whenever this process leads, until ct is cancelled.
+            var election = new ZabElection(zab, "/leaders/billing", id: "node-1");
+            await election.RunWhileLeadingAsync((lead, stop) => SendBillsAsync(lead.FencingToken, stop), ct);
+        }
+
+        var running = RunAsync(shutdown.Token);
+        Assert.True(await ran.Task.WaitAsync(ct) > 0);
         await shutdown.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
     }
 
     [Theory, MemberData(nameof(Everywhere))]
-    public async Task Follow_who_leads(Via via)
+    public async Task Watch_the_leader(Via via)
     {
         await using var zab = await ConnectAsync(via);
         await using var observer = await ConnectAsync(via);
-        var lead = await new ZabElection(zab, "/election", "anna").LeadAsync(Stop);
-        var next = new ZabElection(zab, "/election", "ben").LeadAsync(Stop);
-        await observer.SyncAsync(Stop); // to see what another has just done
+        var lead = await new ZabElection(zab, "/election", "node-1").LeadAsync(ct);
+        var next = new ZabElection(zab, "/election", "node-2").LeadAsync(ct);
+        await observer.SyncAsync(ct); // makes the other client's writes visible
 
         var leaders = new List<string?>();
-        await foreach (var leader in new ZabElection(observer, "/election", "").WatchLeaderAsync(Stop))
+        await foreach (var leader in new ZabElection(observer, "/election", "").WatchLeaderAsync(ct))
         {
-            leaders.Add(leader?.Id); // null while nobody stands
+            leaders.Add(leader?.Id); // null while there is no candidate
             if (leaders.Count == 2) break;
             await lead.DisposeAsync();
         }
 
-        Assert.Equal(["anna", "ben"], leaders);
+        Assert.Equal(["node-1", "node-2"], leaders);
         await (await next).DisposeAsync();
     }
 }

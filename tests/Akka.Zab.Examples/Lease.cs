@@ -5,12 +5,12 @@ using Akka.Coordination;
 namespace Akka.Zab.Examples;
 
 /// <summary>
-/// Akka.NET's lease, for the split-brain resolver, the cluster singleton and sharding: configuration alone.
+/// An Akka.Coordination lease for the split-brain resolver, cluster singletons and sharding, set up in HOCON.
 /// </summary>
 public class Lease(Ensembles ensembles) : Example(ensembles)
 {
     [Theory, MemberData(nameof(OverTheWire))]
-    public async Task One_owner_has_it(Via via)
+    public async Task Only_one_owner_holds_the_lease(Via via)
     {
         var config = ConfigurationFactory.ParseString($$"""
             akka.loglevel = WARNING
@@ -24,7 +24,7 @@ public class Lease(Ensembles ensembles) : Example(ensembles)
         using var one = ActorSystem.Create("one", config);
         using var two = ActorSystem.Create("two", config);
 
-        // What akka.cluster.split-brain-resolver.lease-majority.lease-implementation = my-lease does by itself:
+        // The split-brain resolver makes these calls when its lease-majority.lease-implementation is my-lease.
         var mine = LeaseProvider.Get(one).GetLease("majority", "my-lease", "node-1");
         var theirs = LeaseProvider.Get(two).GetLease("majority", "my-lease", "node-2");
         Assert.True(await mine.Acquire());

@@ -1,38 +1,43 @@
 namespace Akka.Zab.Examples;
 
-/// <summary>A lock that one process of all holds at a time, in the order in which they asked.</summary>
+/// <summary>A distributed lock: one holder at a time, in the order of the requests.</summary>
 public class Mutex(Ensembles ensembles) : Example(ensembles)
 {
     [Theory, MemberData(nameof(Everywhere))]
-    public async Task Do_something_alone(Via via)
+    public async Task Write_under_a_lock(Via via)
     {
         await using var zab = await ConnectAsync(via);
         var storage = new FencedStorage();
 
-        await using (var hold = await new ZabMutex(zab, "/locks/orders").AcquireAsync(Stop))
+        var mutex = new ZabMutex(zab, "/locks/orders");
+        await using (var hold = await mutex.AcquireAsync(ct))
             await storage.WriteAsync("order 1", hold.FencingToken, hold.Lost);
 
         Assert.Equal("order 1", storage.Value);
     }
 
     [Theory, MemberData(nameof(Everywhere))]
-    public async Task Do_something_alone_unless_another_does(Via via)
+    public async Task Try_to_acquire_with_a_timeout(Via via)
     {
         await using var zab = await ConnectAsync(via);
         await using var other = await ConnectAsync(via);
 
-        await using var hold = await new ZabMutex(zab, "/locks/orders").TryAcquireAsync(TimeSpan.Zero, Stop);
+        await using var hold = await new ZabMutex(zab, "/locks/orders").TryAcquireAsync(TimeSpan.Zero, ct);
         Assert.NotNull(hold);
-        Assert.Null(await new ZabMutex(other, "/locks/orders").TryAcquireAsync(TimeSpan.FromMilliseconds(10), Stop));
+        Assert.Null(await new ZabMutex(other, "/locks/orders").TryAcquireAsync(TimeSpan.FromMilliseconds(10), ct));
     }
 
     [Theory, MemberData(nameof(Everywhere))]
-    public async Task A_method_that_locks_calls_another_that_does(Via via)
+    public async Task Reenter_a_lock(Via via)
     {
         await using var zab = await ConnectAsync(via);
+
         var mutex = new ZabMutex(zab, "/locks/orders", reentrant: true);
-        await using var outer = await mutex.AcquireAsync(Stop);
-        await using var inner = await mutex.AcquireAsync(Stop); // the same flow: at once
+        async Task<Hold> LockAsync() => await mutex.AcquireAsync(ct);
+
+        await using var outer = mutex.Adopt(await LockAsync()); // a hold from an async helper needs Adopt
+        await using var inner = await mutex.AcquireAsync(ct); // granted immediately
+
         Assert.Equal(outer.FencingToken, inner.FencingToken);
     }
 
@@ -41,64 +46,71 @@ public class Mutex(Ensembles ensembles) : Example(ensembles)
     {
         await using var zab = await ConnectAsync(via);
         await using var other = await ConnectAsync(via);
-        var accounts = new[] { "/accounts/bob", "/accounts/alice" };
+        var transfers = 0;
 
-        await using (var both = await new ZabMultiLock(zab, accounts).AcquireAsync(Stop))
+        async Task TransferAsync(IReadOnlyList<Hold> holds, CancellationToken lost)
         {
-            Assert.True(both.IsHeld);
-            Assert.Null(await new ZabMultiLock(other, accounts.Reverse()).TryAcquireAsync(TimeSpan.Zero, Stop));
+            Assert.Equal([true, true], holds.Select(hold => hold.IsHeld));
+            var reversed = new ZabMultiLock(other, ["/accounts/1", "/accounts/2"]);
+            Assert.Null(await reversed.TryAcquireAsync(TimeSpan.Zero, lost));
+            transfers++;
         }
 
-        await using var bob = await new ZabMutex(other, "/accounts/bob").AcquireAsync(Stop);
-        Assert.Null(await new ZabMultiLock(zab, accounts).TryAcquireAsync(TimeSpan.Zero, Stop));
-        await using var alice = await new ZabMutex(other, "/accounts/alice").TryAcquireAsync(TimeSpan.Zero, Stop);
-        Assert.NotNull(alice); // it was let go again
+        var accounts = new ZabMultiLock(zab, ["/accounts/2", "/accounts/1"]);
+        await using (var both = await accounts.AcquireAsync(ct))
+            await TransferAsync(both.Holds, both.Lost);
+        Assert.Equal(1, transfers);
+
+        await using var second = await new ZabMutex(other, "/accounts/2").AcquireAsync(ct);
+        Assert.Null(await accounts.TryAcquireAsync(TimeSpan.Zero, ct));
+        await using var first = await new ZabMutex(other, "/accounts/1").TryAcquireAsync(TimeSpan.Zero, ct);
+        Assert.NotNull(first); // the failed attempt released it
     }
 
     [Theory, MemberData(nameof(Everywhere))]
-    public async Task Ask_the_holder_to_let_go(Via via)
+    public async Task Ask_the_holder_to_release(Via via)
     {
         await using var zab = await ConnectAsync(via);
         await using var other = await ConnectAsync(via);
         var urgent = new ZabMutex(other, "/locks/backup");
-        Assert.False(await urgent.RequestReleaseAsync(Stop)); // nobody has it
+        Assert.False(await urgent.RequestReleaseAsync(ct)); // the lock is free
 
-        var hold = await new ZabMutex(zab, "/locks/backup").AcquireAsync(Stop);
+        var hold = await new ZabMutex(zab, "/locks/backup").AcquireAsync(ct);
         var asked = new TaskCompletionSource();
         hold.ReleaseRequested.Register(asked.SetResult);
-        Assert.True(await urgent.RequestReleaseAsync(Stop));
-        await asked.Task.WaitAsync(Stop);
-        Assert.True(hold.IsHeld); // until it is disposed of
+        Assert.True(await urgent.RequestReleaseAsync(ct));
+        await asked.Task.WaitAsync(ct);
+        Assert.True(hold.IsHeld); // until the holder disposes it
 
         await hold.DisposeAsync();
-        await using var mine = await urgent.AcquireAsync(Stop);
+        await using var mine = await urgent.AcquireAsync(ct);
         Assert.False(mine.ReleaseRequested.IsCancellationRequested);
     }
 
     [Theory, MemberData(nameof(Everywhere))]
-    public async Task See_who_has_a_lock(Via via)
+    public async Task See_who_holds_a_lock(Via via)
     {
         await using var zab = await ConnectAsync(via);
-        await using var hold = await new ZabMutex(zab, "/locks/orders").AcquireAsync(Stop);
-        var holder = Text((await zab.GetDataAsync(hold.Path)).Data); // ZabClientOptions.Label comes after it
+        await using var hold = await new ZabMutex(zab, "/locks/orders").AcquireAsync(ct);
+        var holder = Text((await zab.GetDataAsync(hold.Path)).Data); // followed by ZabClientOptions.Label
         Assert.Equal($"{Environment.MachineName}/{Environment.ProcessId}", holder);
     }
 
     /// <summary>
-    /// No lock over a network is certain: its holder may have been asleep since it last looked. So what it protects
-    /// refuses tokens lower than one it has seen.
+    /// A resource that rejects stale fencing tokens, because a holder can be paused and lose its lock before it writes.
     /// </summary>
     private sealed class FencedStorage
     {
-        private long _highest;
+        private long _highestToken;
 
         public string? Value { get; private set; }
 
         public Task WriteAsync(string value, long fencingToken, CancellationToken lost)
         {
             lost.ThrowIfCancellationRequested();
-            if (fencingToken < _highest) throw new InvalidOperationException("Another has the lock by now.");
-            (_highest, Value) = (fencingToken, value);
+            // In the protected resource. The check and the write must be one atomic step.
+            if (fencingToken < _highestToken) throw new InvalidOperationException("The fencing token is stale.");
+            (_highestToken, Value) = (fencingToken, value);
             return Task.CompletedTask;
         }
     }

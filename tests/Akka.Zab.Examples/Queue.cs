@@ -1,54 +1,78 @@
 namespace Akka.Zab.Examples;
 
-/// <summary>Work for many workers: none is lost when a worker dies.</summary>
+/// <summary>A work queue with acknowledgements: no item is lost when a worker crashes.</summary>
 public class Queue(Ensembles ensembles) : Example(ensembles)
 {
     [Theory, MemberData(nameof(Everywhere))]
-    public async Task First_come_first_served(Via via)
+    public async Task Take_and_acknowledge_an_item(Via via)
+    {
+        await using var zab = await ConnectAsync(via);
+        var sent = new List<string>();
+
+        Task SendAsync(byte[] mail, CancellationToken lost)
+        {
+            sent.Add(Text(mail));
+            return Task.CompletedTask;
+        }
+
+        var mails = new ZabQueue(zab, "/queues/mails");
+        await mails.EnqueueAsync(Bytes("password reset"), priority: 1, cancellation: ct);
+
+        // In a worker. An item that is disposed without an acknowledgement goes back to the queue.
+        await using var item = await mails.TakeAsync(ct);
+        await SendAsync(item.Data, item.Lost);
+        await item.AcknowledgeAsync();
+
+        Assert.Equal(["password reset"], sent);
+        Assert.Equal(0, await mails.CountAsync(ct));
+    }
+
+    [Theory, MemberData(nameof(Everywhere))]
+    public async Task First_in_first_out(Via via)
     {
         await using var zab = await ConnectAsync(via);
         var mails = new ZabQueue(zab, "/queues/mails");
-        await mails.EnqueueAsync(Bytes("first"), cancellation: Stop);
-        await mails.EnqueueAsync(Bytes("second"), cancellation: Stop);
+        await mails.EnqueueAsync(Bytes("first"), cancellation: ct);
+        await mails.EnqueueAsync(Bytes("second"), cancellation: ct);
 
         Assert.Equal("first", await WorkAsync(mails));
         Assert.Equal("second", await WorkAsync(mails));
     }
 
     [Theory, MemberData(nameof(Everywhere))]
-    public async Task The_urgent_first(Via via)
+    public async Task Urgent_items_come_first(Via via)
     {
         await using var zab = await ConnectAsync(via);
         var mails = new ZabQueue(zab, "/queues/mails");
-        await mails.EnqueueAsync(Bytes("newsletter"), priority: 900, cancellation: Stop);
-        await mails.EnqueueAsync(Bytes("password"), priority: 1, cancellation: Stop);
+        await mails.EnqueueAsync(Bytes("newsletter"), priority: 900, cancellation: ct);
+        await mails.EnqueueAsync(Bytes("password"), priority: 1, cancellation: ct);
 
         Assert.Equal("password", await WorkAsync(mails));
     }
 
     [Theory, MemberData(nameof(Everywhere))]
-    public async Task Not_before_its_time(Via via)
+    public async Task Delay_an_item(Via via)
     {
         await using var zab = await ConnectAsync(via);
         var mails = new ZabQueue(zab, "/queues/mails");
-        await mails.EnqueueAsync(Bytes("reminder"), delay: TimeSpan.FromMilliseconds(200), cancellation: Stop);
-        await mails.EnqueueAsync(Bytes("receipt"), delay: TimeSpan.FromMilliseconds(1), cancellation: Stop);
+        await mails.EnqueueAsync(Bytes("reminder"), delay: TimeSpan.FromMilliseconds(200), cancellation: ct);
+        await mails.EnqueueAsync(Bytes("receipt"), delay: TimeSpan.FromMilliseconds(1), cancellation: ct);
 
         await WorkAsync(mails);
-        await WorkAsync(mails); // waits for what is due last
-        Assert.Equal(0, await mails.CountAsync(Stop));
+        await WorkAsync(mails); // waits until the later item is due
+        Assert.Equal(0, await mails.CountAsync(ct));
     }
 
     [Theory, MemberData(nameof(Everywhere))]
-    public async Task What_is_not_acknowledged_comes_back(Via via)
+    public async Task An_unacknowledged_item_is_delivered_again(Via via)
     {
         await using var zab = await ConnectAsync(via);
         var mails = new ZabQueue(zab, "/queues/mails");
-        await mails.EnqueueAsync(Bytes("letter"), cancellation: Stop);
+        await mails.EnqueueAsync(Bytes("letter"), cancellation: ct);
 
-        await using (var failed = await mails.TakeAsync(Stop))
+        await using (var failed = await mails.TakeAsync(ct))
         {
-            // An exception here, or the death of this process, and another gets it.
+            // After an exception here, or a crash of this process, another worker gets the item.
         }
 
         Assert.Equal("letter", await WorkAsync(mails));
@@ -56,8 +80,8 @@ public class Queue(Ensembles ensembles) : Example(ensembles)
 
     private async Task<string> WorkAsync(ZabQueue queue)
     {
-        await using var item = await queue.TakeAsync(Stop);
-        var text = Text(item.Data); // here: the work; item.Lost says when another may have it
+        await using var item = await queue.TakeAsync(ct);
+        var text = Text(item.Data); // the work goes here; item.Lost signals that another worker may have the item
         await item.AcknowledgeAsync();
         return text;
     }

@@ -1,21 +1,21 @@
 namespace Akka.Zab.Examples;
 
-/// <summary>No more than so many at a time, over all processes.</summary>
+/// <summary>A distributed semaphore: at most N holders across all processes.</summary>
 public class Semaphore(Ensembles ensembles) : Example(ensembles)
 {
     [Theory, MemberData(nameof(Everywhere))]
     public async Task Two_at_a_time(Via via)
     {
         await using var zab = await ConnectAsync(via);
+
         var connections = new ZabSemaphore(zab, "/limits/warehouse", permits: 2);
-
-        var one = await connections.AcquireAsync(Stop);
-        await using var two = await connections.AcquireAsync(Stop);
-        var three = connections.AcquireAsync(Stop); // waits
+        var one = await connections.AcquireAsync(ct);
+        await using var two = await connections.AcquireAsync(ct);
+        var three = connections.AcquireAsync(ct); // waits for a free permit
         await one.DisposeAsync();
-
         await using var permit = await three;
+
         Assert.True(permit.IsHeld);
-        Assert.Equal(2, await connections.CountAsync(Stop));
+        Assert.Equal(2, await connections.CountAsync(ct));
     }
 }

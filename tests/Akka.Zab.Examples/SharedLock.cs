@@ -1,34 +1,34 @@
 namespace Akka.Zab.Examples;
 
-/// <summary>Many read or one writes; and reading first to write perhaps.</summary>
+/// <summary>A reader-writer lock, with an upgradeable read lock.</summary>
 public class SharedLock(Ensembles ensembles) : Example(ensembles)
 {
     [Theory, MemberData(nameof(Everywhere))]
-    public async Task Many_read_or_one_writes(Via via)
+    public async Task Many_readers_or_one_writer(Via via)
     {
         await using var zab = await ConnectAsync(via);
-        var reports = new ZabSharedLock(zab, "/locks/reports");
 
-        var one = await reports.AcquireSharedAsync(Stop);
-        var two = await reports.AcquireSharedAsync(Stop);
-        var writing = reports.AcquireExclusiveAsync(Stop); // waits for both
+        var reports = new ZabSharedLock(zab, "/locks/reports");
+        var one = await reports.AcquireSharedAsync(ct);
+        var two = await reports.AcquireSharedAsync(ct);
+        var writing = reports.AcquireExclusiveAsync(ct); // waits for both readers
         await one.DisposeAsync();
         await two.DisposeAsync();
-
         await using var writer = await writing;
+
         Assert.True(writer.FencingToken > two.FencingToken);
     }
 
     [Theory, MemberData(nameof(Everywhere))]
-    public async Task Read_and_then_write_without_letting_go(Via via)
+    public async Task Upgrade_a_read_lock(Via via)
     {
         await using var zab = await ConnectAsync(via);
-        await using var reading = await new ZabSharedLock(zab, "/locks/reports").AcquireUpgradeableAsync(Stop);
+        await using var reading = await new ZabSharedLock(zab, "/locks/reports").AcquireUpgradeableAsync(ct);
 
-        // Others may read, too; nobody else can want to become a writer, so two never wait for each other.
-        await using (var writing = await reading.UpgradeAsync(Stop))
+        // Other readers may hold the lock too. Only one holder is upgradeable, so upgrades cannot deadlock.
+        await using (var writing = await reading.UpgradeAsync(ct))
             Assert.True(writing.IsHeld);
 
-        Assert.True(reading.IsHeld); // a reader again
+        Assert.True(reading.IsHeld); // back to a read lock
     }
 }

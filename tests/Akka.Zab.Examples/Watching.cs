@@ -1,36 +1,37 @@
 namespace Akka.Zab.Examples;
 
-/// <summary>Changes as they come, over lost connections, none missed and none told twice.</summary>
+/// <summary>Watch streams: they continue across reconnects and never repeat a state.</summary>
 public class Watching(Ensembles ensembles) : Example(ensembles)
 {
     [Theory, MemberData(nameof(Everywhere))]
     public async Task A_subtree(Via via)
     {
         await using var zab = await ConnectAsync(via);
-        await zab.CreatePathAsync("/config/limits", cancellation: Stop);
+        await zab.CreatePathAsync("/config/limits", cancellation: ct);
 
-        var told = new List<string>();
-        await foreach (var changes in zab.WatchSubtreeAsync("/config", Stop))
+        var seen = new List<string>();
+        await foreach (var changes in zab.WatchSubtreeAsync("/config", ct))
         {
-            foreach (var change in changes) told.Add($"{(change.Before is null ? "+" : "-")}{change.Path}");
-            if (told.Count == 3) break;
-            await zab.DeleteAsync("/config/limits", cancellation: Stop);
+            foreach (var change in changes) seen.Add($"{(change.Before is null ? "+" : "-")}{change.Path}");
+            if (seen.Count == 3) break;
+            await zab.DeleteAsync("/config/limits", cancellation: ct);
         }
 
-        // First what there is, then what changes.
-        Assert.Equal(["+/config", "+/config/limits", "-/config/limits"], told);
+        // The first batch has the existing znodes; later batches have the changes.
+        Assert.Equal(["+/config", "+/config/limits", "-/config/limits"], seen);
     }
 
     [Theory, MemberData(nameof(Everywhere))]
     public async Task The_children_of_a_znode(Via via)
     {
         await using var zab = await ConnectAsync(via);
-        await zab.CreateAsync("/jobs", null, cancellation: Stop);
+        await zab.CreateAsync("/jobs", null, cancellation: ct);
 
-        await foreach (var children in zab.WatchChildrenAsync("/jobs", Stop))
+        // Yields the current children, and then each new list. Null means that /jobs does not exist.
+        await foreach (var children in zab.WatchChildrenAsync("/jobs", ct))
         {
-            if (children!.Names is ["job-1"]) break;
-            await zab.CreateAsync("/jobs/job-1", null, cancellation: Stop);
+            if (children?.Names is ["job-1"]) break;
+            await zab.CreateAsync("/jobs/job-1", null, cancellation: ct);
         }
     }
 
@@ -39,9 +40,9 @@ public class Watching(Ensembles ensembles) : Example(ensembles)
     {
         var zab = await ConnectAsync(via);
         var seen = new List<ConnectionState>();
-        await foreach (var state in zab.ReadStatesAsync(Stop))
+        await foreach (var state in zab.ReadStatesAsync(ct))
         {
-            seen.Add(state); // Disconnected: requests wait. Expired: begin again with a new client.
+            seen.Add(state); // Disconnected: requests wait. Expired: open a new client.
             if (state == ConnectionState.Connected) _ = zab.DisposeAsync().AsTask();
         }
         Assert.Equal([ConnectionState.Connected, ConnectionState.Closed], seen);

@@ -4,8 +4,8 @@ using Akka.TestKit;
 namespace Akka.Zab.Examples.Protocols;
 
 /// <summary>
-/// One thread and virtual time. Actors answer before the next line of a test is read, and time passes only when the
-/// test says so.
+/// Runs actors on one thread in virtual time. Actors reply before the next line of a test runs, and time passes only
+/// when the test advances it.
 /// </summary>
 public abstract class Story() : TestKit.Xunit2.TestKit(InVirtualTime)
 {
@@ -19,18 +19,18 @@ public abstract class Story() : TestKit.Xunit2.TestKit(InVirtualTime)
 
     protected void Pass(TimeSpan time) => ((TestScheduler)Sys.Scheduler).Advance(time);
 
-    /// <summary>The actor is gone. What it has written to its disk is still there.</summary>
+    /// <summary>Stops the actor. Its disk keeps what it wrote.</summary>
     protected void Crash(IActorRef actor) => Sys.Stop(actor);
 }
 
-/// <summary>What an actor must not forget. It outlives the actor.</summary>
+/// <summary>Durable state, which outlives its actor.</summary>
 internal sealed class Disk<T>(T content)
 {
     private bool hasPower = true;
 
     public T Content { get; private set; } = content;
 
-    /// <summary>Whoever writes next dies of it, and comes back to what was written before.</summary>
+    /// <summary>Makes the next write fail, so that its actor restarts with the previous content.</summary>
     public void LosesPower() => hasPower = false;
 
     public void Write(T content)
@@ -45,7 +45,7 @@ internal sealed class Disk<T>(T content)
     }
 }
 
-/// <summary>A probe stands for a party that the test plays itself.</summary>
+/// <summary>Helpers for probes that stand in for a party of the protocol.</summary>
 internal static class Party
 {
     extension(TestProbe party)

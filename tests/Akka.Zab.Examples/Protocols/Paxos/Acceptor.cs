@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace Akka.Zab.Examples.Protocols.Paxos;
 
-/// <summary>What an acceptor has on its disk: its promise, and the last proposal that it has accepted.</summary>
+/// <summary>The durable state of an acceptor: its promise, and the last proposal that it accepted.</summary>
 internal sealed record Memory(int Promised, Proposal? Accepted);
 
 /// <summary>Accepts every proposal, unless it has promised not to.</summary>

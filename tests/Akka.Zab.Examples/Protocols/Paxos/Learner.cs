@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace Akka.Zab.Examples.Protocols.Paxos;
 
-/// <summary>Counts what the acceptors have accepted, and tells a reader what is chosen.</summary>
+/// <summary>Counts accepted proposals, and tells a reader which value is chosen.</summary>
 internal sealed class Learner : ReceiveActor
 {
     public Learner(int acceptors, IActorRef reader)

@@ -3,7 +3,7 @@ using Akka.TestKit;
 
 namespace Akka.Zab.Examples.Protocols.Paxos;
 
-/// <summary>Tea or coffee? Three acceptors choose one, whoever proposes and whoever dies.</summary>
+/// <summary>Three acceptors choose one value, despite competing proposers and crashes.</summary>
 public class PaxosTests : Story
 {
     private readonly TestProbe one, two, three, proposer, reader;
@@ -87,7 +87,7 @@ public class PaxosTests : Story
     }
 
     [Fact]
-    public void An_acceptor_that_accepts_a_proposal_promises_itself_to_its_number()
+    public void An_acceptor_that_accepts_a_proposal_also_promises_its_number()
     {
         var acceptor = StartAcceptor();
         proposer.Says(new Accept(new Proposal(2, "coffee")), to: acceptor);
@@ -98,7 +98,7 @@ public class PaxosTests : Story
     }
 
     [Fact]
-    public void An_acceptor_writes_down_what_it_promises_and_accepts_before_it_says_so()
+    public void An_acceptor_persists_its_state_before_replying()
     {
         var disk = new Disk<Memory>(new Memory(0, null));
         var acceptor = StartAcceptor(disk);
@@ -118,7 +118,7 @@ public class PaxosTests : Story
     }
 
     [Fact]
-    public void An_acceptor_that_dies_and_comes_back_keeps_its_promise()
+    public void An_acceptor_keeps_its_promise_across_a_restart()
     {
         var disk = new Disk<Memory>(new Memory(0, null));
         var acceptor = StartAcceptor(disk);
@@ -152,7 +152,7 @@ public class PaxosTests : Story
         var (first, second, third) = (StartAcceptor(), StartAcceptor(), StartAcceptor());
         var nobody = CreateTestProbe("nobody");
 
-        // The third acceptor is away when tea is chosen, and the first when coffee is proposed.
+        // The third acceptor is down when tea is chosen, and the first when coffee is proposed.
         Propose("tea", 1, first, second, nobody);
         reader.Hears(new Chosen("tea"));
 

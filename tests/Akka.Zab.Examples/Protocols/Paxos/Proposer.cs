@@ -2,17 +2,17 @@ using Akka.Actor;
 
 namespace Akka.Zab.Examples.Protocols.Paxos;
 
-/// <summary>Wants its value to be chosen, but helps another value that may have been chosen already.</summary>
+/// <summary>Proposes its own value, unless another value may have been chosen already.</summary>
 internal sealed class Proposer : ReceiveActor
 {
     private readonly IActorRef[] acceptors;
     private readonly List<Promise> promises = [];
     private int number;
 
-    /// <param name="value">What it proposes.</param>
-    /// <param name="first">Its first number.</param>
-    /// <param name="proposers">How many there are. Each counts in steps of this, so no two use the same number.</param>
-    /// <param name="acceptors">All of them.</param>
+    /// <param name="value">The value to propose.</param>
+    /// <param name="first">The first proposal number.</param>
+    /// <param name="proposers">The number of proposers. Each counts in steps of it, so numbers are unique.</param>
+    /// <param name="acceptors">All acceptors.</param>
     public Proposer(string value, int first, int proposers, IActorRef[] acceptors)
     {
         this.acceptors = acceptors;
@@ -40,7 +40,7 @@ internal sealed class Proposer : ReceiveActor
         Tell(new Prepare(number));
     }
 
-    /// <summary>Of what these acceptors have accepted, the proposal with the greatest number.</summary>
+    /// <summary>The highest-numbered proposal that the promising acceptors have accepted.</summary>
     private Proposal? LastAccepted() =>
         promises.Select(promise => promise.Accepted).MaxBy(accepted => accepted?.Number);
 

@@ -3,7 +3,7 @@ using Akka.TestKit;
 
 namespace Akka.Zab.Examples.Protocols.Paxos;
 
-/// <summary>Two proposers, three acceptors, and a slow post: a letter arrives when the test delivers it.</summary>
+/// <summary>Two competing proposers and three acceptors. The test decides when each message arrives.</summary>
 public class RivalsTests : Story
 {
     private readonly TestProbe reader;
@@ -37,7 +37,7 @@ public class RivalsTests : Story
         reader.Hears(new Chosen("tea"));
     }
 
-    /// <summary>Each has its promises, but just before its value arrives, the other one asks for more.</summary>
+    /// <summary>Delivers each proposer's Accept just after the other's higher Prepare.</summary>
     private void OutbidEachOther(int rounds)
     {
         Deliver<Prepare>(tea);
@@ -49,18 +49,18 @@ public class RivalsTests : Story
         }
     }
 
-    /// <summary>The next letter of a proposer, which is of this kind, reaches every acceptor.</summary>
-    private void Deliver<TLetter>(Rival rival)
+    /// <summary>Delivers a proposer's next message, which must have this type, to every acceptor.</summary>
+    private void Deliver<TMessage>(Rival rival)
     {
         foreach (var acceptor in acceptors)
-            acceptor.Tell(Assert.IsType<TLetter>(rival.Post.ReceiveOne(TimeSpan.Zero)), rival.Proposer);
+            acceptor.Tell(Assert.IsType<TMessage>(rival.Outbox.ReceiveOne(TimeSpan.Zero)), rival.Proposer);
     }
 
     private Rival Propose(string value, int number)
     {
-        var post = CreateTestProbe(value);
-        IActorRef[] acceptors = [post, post, post];
-        return new Rival(Sys.ActorOf(Props.Create(() => new Proposer(value, number, 2, acceptors))), post);
+        var outbox = CreateTestProbe(value);
+        IActorRef[] acceptors = [outbox, outbox, outbox];
+        return new Rival(Sys.ActorOf(Props.Create(() => new Proposer(value, number, 2, acceptors))), outbox);
     }
 
     private IActorRef StartAcceptor(IActorRef learner)
@@ -69,5 +69,5 @@ public class RivalsTests : Story
         return Sys.ActorOf(Props.Create(() => new Acceptor(disk, learner)));
     }
 
-    private sealed record Rival(IActorRef Proposer, TestProbe Post);
+    private sealed record Rival(IActorRef Proposer, TestProbe Outbox);
 }

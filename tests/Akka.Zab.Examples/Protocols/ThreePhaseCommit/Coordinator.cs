@@ -2,11 +2,11 @@ using Akka.Actor;
 
 namespace Akka.Zab.Examples.Protocols.ThreePhaseCommit;
 
-/// <summary>Leads the participants through the phases together: nobody is a phase ahead of another.</summary>
+/// <summary>Starts each phase only when all participants have finished the previous one.</summary>
 internal sealed class Coordinator(Dictionary<IActorRef, int> changes) : ReceiveActor, IWithTimers
 {
-    /// <summary>Shorter than a participant's: nobody aborts while the coordinator still waits for a yes.</summary>
-    public static readonly TimeSpan Patience = Participant.Patience / 2;
+    /// <summary>Shorter than a participant's timeout, so that none aborts while votes are still collected.</summary>
+    public static readonly TimeSpan ResponseTimeout = Participant.ResponseTimeout / 2;
 
     public ITimerScheduler Timers { get; set; } = null!;
 
@@ -17,7 +17,7 @@ internal sealed class Coordinator(Dictionary<IActorRef, int> changes) : ReceiveA
         Become(() => Collect<Yes>(then: PreCommit, inSilence: () => End(new Abort())));
     }
 
-    /// <summary>From here on there is no way back. Whoever is silent now is dead, and will learn it later.</summary>
+    /// <summary>The transaction can no longer abort. A silent participant is assumed to have crashed.</summary>
     private void PreCommit()
     {
         Tell(new PreCommit());
@@ -27,7 +27,7 @@ internal sealed class Coordinator(Dictionary<IActorRef, int> changes) : ReceiveA
     private void Collect<TAnswer>(Action then, Action inSilence)
     {
         var silent = changes.Keys.ToHashSet();
-        Timers.StartSingleTimer("patience", new Silence(), Patience);
+        Timers.StartSingleTimer("timeout", new Silence(), ResponseTimeout);
 
         Receive<TAnswer>(_ =>
         {

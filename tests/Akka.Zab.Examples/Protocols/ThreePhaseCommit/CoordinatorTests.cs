@@ -3,7 +3,7 @@ using Akka.TestKit;
 
 namespace Akka.Zab.Examples.Protocols.ThreePhaseCommit;
 
-/// <summary>The same thirty coins, and a phase more. The coordinator is real again.</summary>
+/// <summary>Tests the three-phase coordinator. Probes stand in for both accounts.</summary>
 public class CoordinatorTests : Story
 {
     private readonly TestProbe purse, till;
@@ -35,17 +35,17 @@ public class CoordinatorTests : Story
     }
 
     [Fact]
-    public void The_coordinator_loses_patience_before_the_participants_do()
+    public void The_coordinator_times_out_before_the_participants_do()
     {
         purse.Says(new Yes(), to: coordinator);
 
-        Pass(Participant.Patience - TimeSpan.FromMilliseconds(1));
+        Pass(Participant.ResponseTimeout - TimeSpan.FromMilliseconds(1));
 
         purse.Hears(new Abort());
     }
 
     [Fact]
-    public void A_participant_that_dies_after_the_votes_stops_nobody()
+    public void A_participant_that_crashes_after_voting_does_not_block_the_others()
     {
         purse.Says(new Yes(), to: coordinator);
         till.Says(new Yes(), to: coordinator);
@@ -53,7 +53,7 @@ public class CoordinatorTests : Story
         purse.Says(new Ready(), to: coordinator);
         Crash(till);
 
-        Pass(Coordinator.Patience);
+        Pass(Coordinator.ResponseTimeout);
 
         purse.Hears(new DoCommit());
     }

@@ -1,28 +1,28 @@
 namespace Akka.Zab.Examples.Protocols.ThreePhaseCommit;
 
-/// <summary>First phase, coordinator: can you change your balance by so much?</summary>
+/// <summary>Phase 1, from the coordinator: asks whether the balance can change by this amount.</summary>
 internal sealed record CanCommit(int Change);
 
-/// <summary>Participant: yes.</summary>
+/// <summary>The participant votes yes.</summary>
 internal sealed record Yes;
 
-/// <summary>Participant: no.</summary>
+/// <summary>The participant votes no.</summary>
 internal sealed record No;
 
-/// <summary>Coordinator, instead of the second phase: leave everything as it was.</summary>
+/// <summary>From the coordinator, instead of phase 2: the transaction is aborted.</summary>
 internal sealed record Abort;
 
-/// <summary>Second phase, coordinator: everybody has voted yes.</summary>
+/// <summary>Phase 2, from the coordinator: all participants have voted yes.</summary>
 internal sealed record PreCommit;
 
-/// <summary>Participant: it knows that everybody has voted yes.</summary>
+/// <summary>The participant acknowledges PreCommit.</summary>
 internal sealed record Ready;
 
-/// <summary>Third phase, coordinator: everybody knows it. Do it.</summary>
+/// <summary>Phase 3, from the coordinator: commit.</summary>
 internal sealed record DoCommit;
 
-/// <summary>Anybody, to itself: the others have been silent for too long.</summary>
+/// <summary>Timer message: the other side has not answered within the timeout.</summary>
 internal sealed record Silence;
 
-/// <summary>A customer, to a participant: how much is there? The answer is a number.</summary>
+/// <summary>Asks a participant for its balance. The reply is a number.</summary>
 internal sealed record GetBalance;

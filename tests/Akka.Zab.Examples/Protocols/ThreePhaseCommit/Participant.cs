@@ -2,10 +2,10 @@ using Akka.Actor;
 
 namespace Akka.Zab.Examples.Protocols.ThreePhaseCommit;
 
-/// <summary>An account that takes part in a transfer, and decides by itself when it is left alone.</summary>
+/// <summary>An account that takes part in a transfer, and decides by itself after a timeout.</summary>
 internal sealed class Participant : ReceiveActor, IWithTimers, IWithUnboundedStash
 {
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    public static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(2);
 
     private readonly IActorRef[] others;
 
@@ -30,10 +30,10 @@ internal sealed class Participant : ReceiveActor, IWithTimers, IWithUnboundedSta
         });
     }
 
-    /// <summary>It does not know how the others have voted. In silence, it aborts.</summary>
+    /// <summary>The participant does not know the other votes, so it aborts on a timeout.</summary>
     private void Voted(int undo, int redo)
     {
-        Timers.StartSingleTimer("patience", new Silence(), Patience);
+        Timers.StartSingleTimer("timeout", new Silence(), ResponseTimeout);
         Receive<PreCommit>(preCommit =>
         {
             Sender.Tell(new Ready());
@@ -46,10 +46,10 @@ internal sealed class Participant : ReceiveActor, IWithTimers, IWithUnboundedSta
         Receive<GetBalance>(_ => Stash.Stash());
     }
 
-    /// <summary>It knows that everybody has voted yes. In silence, it commits.</summary>
+    /// <summary>The participant knows that all voted yes, so it commits on a timeout.</summary>
     private void Prepared(int redo)
     {
-        Timers.StartSingleTimer("patience", new Silence(), Patience);
+        Timers.StartSingleTimer("timeout", new Silence(), ResponseTimeout);
         Receive<DoCommit>(_ => End(redo));
         Receive<Silence>(_ => End(redo));
         Receive<GetBalance>(_ => Stash.Stash());

@@ -4,7 +4,7 @@ using Akka.TestKit;
 namespace Akka.Zab.Examples.Protocols.ThreePhaseCommit;
 
 /// <summary>
-/// Purse and till are real, and have both voted yes. The test plays the coordinator, and the network between the two.
+/// Tests two participants that voted yes. Probes stand in for the coordinator and for the network between them.
 /// </summary>
 public class ParticipantTests : Story
 {
@@ -30,7 +30,7 @@ public class ParticipantTests : Story
     {
         Crash(coordinator);
 
-        Pass(Participant.Patience);
+        Pass(Participant.ResponseTimeout);
 
         AssertBalances(purse: 100, till: 0);
     }
@@ -42,31 +42,31 @@ public class ParticipantTests : Story
         coordinator.Says(new PreCommit(), to: till);
         Crash(coordinator);
 
-        Pass(Participant.Patience);
+        Pass(Participant.ResponseTimeout);
 
         AssertBalances(purse: 70, till: 30);
     }
 
     [Fact]
-    public void Whoever_hears_PreCommit_passes_it_on()
+    public void A_participant_forwards_PreCommit()
     {
         coordinator.Says(new PreCommit(), to: purse);
         Crash(coordinator); // before it has told the till
 
         network.Hears(new PreCommit());
         network.Says(new PreCommit(), to: till);
-        Pass(Participant.Patience);
+        Pass(Participant.ResponseTimeout);
 
         AssertBalances(purse: 70, till: 30);
     }
 
     [Fact]
-    public void A_partition_makes_them_decide_two_ways()
+    public void A_partition_causes_conflicting_decisions()
     {
         coordinator.Says(new PreCommit(), to: purse);
 
-        network.Hears(new PreCommit()); // and breaks, so that the till never does
-        Pass(Participant.Patience);
+        network.Hears(new PreCommit()); // the network drops it, so the till never gets it
+        Pass(Participant.ResponseTimeout);
 
         AssertBalances(purse: 70, till: 0); // thirty coins are gone
     }

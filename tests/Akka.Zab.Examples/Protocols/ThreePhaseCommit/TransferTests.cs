@@ -2,13 +2,13 @@ using Akka.Actor;
 
 namespace Akka.Zab.Examples.Protocols.ThreePhaseCommit;
 
-/// <summary>Coordinator, purse and till are all real. The test plays a customer, and no time passes.</summary>
+/// <summary>Tests the coordinator and both participants together, with the clock stopped.</summary>
 public class TransferTests : Story
 {
     [Theory]
     [InlineData(100, 70, 30)]
     [InlineData(20, 20, 0)]
-    public void As_long_as_everybody_answers_nobody_needs_a_clock(int coins, int inPurse, int inTill)
+    public void Without_failures_no_timeout_is_needed(int coins, int inPurse, int inTill)
     {
         var customer = CreateTestProbe("customer");
         var purse = Sys.ActorOf(Props.Create(() => new Participant(coins)));

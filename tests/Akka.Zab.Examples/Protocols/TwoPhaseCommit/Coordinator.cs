@@ -2,10 +2,10 @@ using Akka.Actor;
 
 namespace Akka.Zab.Examples.Protocols.TwoPhaseCommit;
 
-/// <summary>Asks every participant, decides, and repeats the decision until everybody has carried it out.</summary>
+/// <summary>Asks every participant, decides, and repeats the decision until all of them have applied it.</summary>
 internal sealed class Coordinator : ReceiveActor
 {
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(1);
 
     private readonly Disk<Decision?> disk;
     private readonly Dictionary<IActorRef, int> changes;
@@ -13,7 +13,7 @@ internal sealed class Coordinator : ReceiveActor
     public Coordinator(Disk<Decision?> disk, Dictionary<IActorRef, int> changes)
     {
         (this.disk, this.changes) = (disk, changes);
-        SetReceiveTimeout(Patience);
+        SetReceiveTimeout(ResponseTimeout);
         if (disk.Content is { } decision)
             Announce(decision);
         else
@@ -22,7 +22,7 @@ internal sealed class Coordinator : ReceiveActor
 
     private void Ask()
     {
-        // If the coordinator dies before it decides, this is what it finds when it comes back.
+        // A coordinator that crashes before it decides finds this record when it restarts.
         disk.Write(new Decision(Commit: false));
 
         var silent = changes.Keys.ToHashSet();

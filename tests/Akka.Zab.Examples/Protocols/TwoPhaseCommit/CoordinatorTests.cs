@@ -3,7 +3,7 @@ using Akka.TestKit;
 
 namespace Akka.Zab.Examples.Protocols.TwoPhaseCommit;
 
-/// <summary>Thirty coins are to go from a purse to a till. The test plays both, and the coordinator is real.</summary>
+/// <summary>Tests the coordinator of a transfer of 30 coins. Probes stand in for both accounts.</summary>
 public class CoordinatorTests : Story
 {
     private readonly Disk<Decision?> disk = new(null);
@@ -40,19 +40,19 @@ public class CoordinatorTests : Story
     }
 
     [Fact]
-    public void Silence_counts_as_a_no()
+    public void A_missing_vote_counts_as_a_no()
     {
         var coordinator = StartCoordinator();
         purse.Hears(new Prepare(-30));
         purse.Says(new Yes(), to: coordinator);
 
-        Pass(Coordinator.Patience);
+        Pass(Coordinator.ResponseTimeout);
 
         purse.Hears(new Decision(Commit: false));
     }
 
     [Fact]
-    public void The_coordinator_writes_its_decision_down_before_it_tells_anybody()
+    public void The_coordinator_persists_its_decision_before_sending_it()
     {
         var coordinator = StartCoordinator();
         purse.Hears(new Prepare(-30));
@@ -61,11 +61,11 @@ public class CoordinatorTests : Story
         disk.LosesPower();
         till.Says(new Yes(), to: coordinator);
 
-        purse.Hears(new Decision(Commit: false)); // and has heard of no other decision
+        purse.Hears(new Decision(Commit: false)); // no other decision came before it
     }
 
     [Fact]
-    public void A_coordinator_that_dies_after_it_has_decided_says_the_same_when_it_comes_back()
+    public void A_coordinator_that_crashes_after_deciding_repeats_its_decision_on_restart()
     {
         var coordinator = StartCoordinator();
         purse.Hears(new Prepare(-30));
@@ -80,7 +80,7 @@ public class CoordinatorTests : Story
     }
 
     [Fact]
-    public void A_coordinator_that_dies_before_it_decides_aborts_when_it_comes_back()
+    public void A_coordinator_that_crashes_before_deciding_aborts_on_restart()
     {
         var coordinator = StartCoordinator();
         purse.Hears(new Prepare(-30));
@@ -93,7 +93,7 @@ public class CoordinatorTests : Story
     }
 
     [Fact]
-    public void The_decision_is_repeated_until_every_participant_has_carried_it_out()
+    public void The_decision_is_repeated_until_every_participant_has_applied_it()
     {
         var coordinator = StartCoordinator();
         purse.Hears(new Prepare(-30));
@@ -101,11 +101,11 @@ public class CoordinatorTests : Story
         purse.Hears(new Decision(Commit: false));
 
         till.Says(new Done(), to: coordinator);
-        Pass(Coordinator.Patience);
+        Pass(Coordinator.ResponseTimeout);
         purse.Hears(new Decision(Commit: false));
 
         purse.Says(new Done(), to: coordinator);
-        Pass(Coordinator.Patience);
+        Pass(Coordinator.ResponseTimeout);
         purse.HearsNothing();
     }
 

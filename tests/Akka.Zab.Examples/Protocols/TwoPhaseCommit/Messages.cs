@@ -1,19 +1,19 @@
 namespace Akka.Zab.Examples.Protocols.TwoPhaseCommit;
 
-/// <summary>First phase, coordinator: can you change your balance by so much?</summary>
+/// <summary>Phase 1, from the coordinator: asks whether the balance can change by this amount.</summary>
 internal sealed record Prepare(int Change);
 
-/// <summary>Participant: yes, and it will do whatever is decided.</summary>
+/// <summary>The participant votes yes, and promises to apply either decision.</summary>
 internal sealed record Yes;
 
-/// <summary>Participant: no.</summary>
+/// <summary>The participant votes no.</summary>
 internal sealed record No;
 
-/// <summary>Second phase, coordinator: everybody commits, or everybody aborts.</summary>
+/// <summary>Phase 2, from the coordinator: all participants commit, or all abort.</summary>
 internal sealed record Decision(bool Commit);
 
-/// <summary>Participant: the decision is carried out.</summary>
+/// <summary>The participant has applied the decision.</summary>
 internal sealed record Done;
 
-/// <summary>A customer, to a participant: how much is there? The answer is a number.</summary>
+/// <summary>Asks a participant for its balance. The reply is a number.</summary>
 internal sealed record GetBalance;

@@ -2,10 +2,10 @@ using Akka.Actor;
 
 namespace Akka.Zab.Examples.Protocols.TwoPhaseCommit;
 
-/// <summary>What an account has on its disk.</summary>
+/// <summary>The durable state of an account.</summary>
 internal abstract record Account;
 
-/// <summary>No transfer is under way.</summary>
+/// <summary>No transfer is in progress.</summary>
 internal sealed record Settled(int Balance) : Account;
 
 /// <summary>The account has voted yes. Its balance is either of these, and only the coordinator knows which.</summary>
@@ -24,7 +24,7 @@ internal sealed class Participant : ReceiveActor, IWithUnboundedStash
 
     public IStash Stash { get; set; } = null!;
 
-    /// <summary>After a crash, too, an account goes on from what is on its disk.</summary>
+    /// <summary>Selects the behaviour from the durable state, so that it also works after a crash.</summary>
     private void Continue()
     {
         if (disk.Content is InDoubt vote)

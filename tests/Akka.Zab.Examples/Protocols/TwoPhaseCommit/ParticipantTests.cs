@@ -3,7 +3,7 @@ using Akka.TestKit;
 
 namespace Akka.Zab.Examples.Protocols.TwoPhaseCommit;
 
-/// <summary>The purse is real, with a hundred coins. The test plays the coordinator and a customer.</summary>
+/// <summary>Tests a participant with 100 coins. Probes stand in for the coordinator and a customer.</summary>
 public class ParticipantTests : Story
 {
     private readonly Disk<Account> disk = new(new Settled(100));
@@ -15,7 +15,7 @@ public class ParticipantTests : Story
     [Theory]
     [InlineData(true, 70)]
     [InlineData(false, 100)]
-    public void A_participant_writes_down_undo_and_redo_before_it_votes_yes(bool commit, int balance)
+    public void A_participant_persists_undo_and_redo_before_it_votes_yes(bool commit, int balance)
     {
         var purse = StartPurse();
         disk.LosesPower();
@@ -45,7 +45,7 @@ public class ParticipantTests : Story
     }
 
     [Fact]
-    public void A_participant_carries_the_decision_out_once_however_often_it_hears_it()
+    public void A_participant_applies_a_repeated_decision_once()
     {
         var purse = StartPurse();
         coordinator.Says(new Prepare(-30), to: purse);

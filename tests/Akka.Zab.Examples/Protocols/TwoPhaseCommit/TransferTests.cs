@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace Akka.Zab.Examples.Protocols.TwoPhaseCommit;
 
-/// <summary>Coordinator, purse and till are all real. The test plays a customer.</summary>
+/// <summary>Tests the coordinator and both participants together.</summary>
 public class TransferTests : Story
 {
     [Theory]

@@ -6,20 +6,20 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Examples.Protocols.Zab;
 
-/// <summary>Server 2 or 3, as the test plays it. It talks to server 1, which is real.</summary>
+/// <summary>A scripted server 2 or 3. It talks to server 1, which runs the real protocol code.</summary>
 internal sealed class Neighbour(int id, TestProbe probe, IActorRef server1)
 {
     private long link, sent, last;
     private int epoch;
 
-    /// <param name="leader">Whom it votes for.</param>
+    /// <param name="leader">The server to vote for.</param>
     /// <param name="last">The last transaction of that server.</param>
     /// <param name="epoch">The epoch that this server was last in, if that is later than the transaction's.</param>
     /// <param name="round">The number of the election.</param>
     public void VotesFor(int leader, long last, int epoch = 0, long round = 1)
     {
         while (probe.HasMessages)
-            probe.ReceiveOne(TimeSpan.Zero); // what it heard before is no answer to this
+            probe.ReceiveOne(TimeSpan.Zero); // discards messages from before this vote
         var vote = new Vote(leader, last, Math.Max(epoch, Zxid.Epoch(last)));
         server1.Tell(new Notification(id, ServerRole.Looking, round, vote), probe);
     }
@@ -28,7 +28,7 @@ internal sealed class Neighbour(int id, TestProbe probe, IActorRef server1)
 
     public void HearsAck(long zxid) => Assert.Equal(zxid, Hears<Ack>().Zxid);
 
-    /// <summary>The next message of this kind. Those before it are passed over.</summary>
+    /// <summary>Returns the next message of this type, and skips the messages before it.</summary>
     public T Hears<T>() => (T)probe.FishForMessage(static message => message is T);
 
     public void HearsNo<T>()
@@ -39,9 +39,9 @@ internal sealed class Neighbour(int id, TestProbe probe, IActorRef server1)
 
     // As a follower of server 1.
 
-    /// <summary>It promises itself to the epoch of server 1, and says where its own history ends.</summary>
+    /// <summary>Accepts server 1's epoch, and reports its own last zxid.</summary>
     /// <param name="last">Its last transaction.</param>
-    /// <param name="promised">The epoch that it had promised itself to before, if that is later.</param>
+    /// <param name="promised">Its accepted epoch, if that is later than its last transaction.</param>
     /// <returns>The epoch of server 1.</returns>
     public int Joins(long last, int promised = 0)
     {
@@ -53,30 +53,30 @@ internal sealed class Neighbour(int id, TestProbe probe, IActorRef server1)
         return invitation.Epoch;
     }
 
-    /// <summary>It has the history of server 1 on its disk.</summary>
+    /// <summary>Acknowledges that server 1's history is on disk.</summary>
     public void CatchesUp() => Says(new AckNewLeader(link, 0, Hears<NewLeader>().LastZxid));
 
     public void Acknowledges(long zxid) => Says(new Ack(link, 0, zxid));
 
     // As the leader of server 1.
 
-    /// <summary>It asks server 1 to promise itself to a new epoch.</summary>
+    /// <summary>Proposes a new epoch to server 1.</summary>
     public void Invites(int epoch)
     {
         (link, sent, this.epoch) = (Hears<FollowerInfo>().Link, 0, epoch);
         Says(new LeaderInfo(link, 0, ProtocolVersion.Current, epoch));
     }
 
-    /// <summary>The history of server 1 is as long as this, and right so far.</summary>
+    /// <summary>Starts a DIFF: server 1's history is correct up to this zxid.</summary>
     public void ContinuesAfter(long zxid) => Says(new SyncDiff(link, 0, last = zxid));
 
-    /// <summary>Server 1 keeps its history up to here, and forgets the rest.</summary>
+    /// <summary>Starts a TRUNC: server 1 discards its history after this zxid.</summary>
     public void CutsOffAfter(long zxid) => Says(new SyncTrunc(link, 0, last = zxid));
 
-    /// <summary>A transaction that server 1 lacks.</summary>
+    /// <summary>Sends a transaction that server 1 lacks.</summary>
     public void Sends(long zxid) => Says(new SyncBatch(link, 0, zxid, last = zxid, Transaction(zxid).Bytes));
 
-    /// <summary>Server 1 has the whole history on its disk, and serves in the new epoch.</summary>
+    /// <summary>Completes synchronisation, so that server 1 serves in the new epoch.</summary>
     public void Leads()
     {
         Says(new NewLeader(link, 0, epoch, last));

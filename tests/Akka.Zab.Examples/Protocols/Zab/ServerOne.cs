@@ -7,7 +7,7 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Examples.Protocols.Zab;
 
-/// <summary>Server 1 is the product's own. The test plays servers 2 and 3, and the disk of server 1.</summary>
+/// <summary>Runs the real protocol code as server 1. The test scripts servers 2 and 3, and server 1's disk.</summary>
 public abstract class ServerOne : PeerTest
 {
     private ZnodeTree tree = ZnodeTree.Empty;
@@ -19,7 +19,7 @@ public abstract class ServerOne : PeerTest
     internal Neighbour Server3 { get; private set; } = null!;
 
     /// <param name="history">The transactions on its disk.</param>
-    /// <param name="promised">The epoch that it has promised itself to, if that is later than its history.</param>
+    /// <param name="promised">Its accepted epoch, if that is later than its history.</param>
     protected void StartServer1(long[] history, int promised = -1)
     {
         Journal.SetAutoPilot(new DelegateAutoPilot((_, message) =>

@@ -4,7 +4,7 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Examples.Protocols.Zab;
 
-/// <summary>Three servers, and T12 is the second transaction of epoch 1.</summary>
+/// <summary>ZAB with three servers. T12 is the zxid of the second transaction of epoch 1.</summary>
 public class ZabTests : ServerOne
 {
     private static readonly long T11 = Zxid.Of(1, 1), T12 = Zxid.Of(1, 2), T21 = Zxid.Of(2, 1), T22 = Zxid.Of(2, 2);
@@ -13,7 +13,7 @@ public class ZabTests : ServerOne
     public void The_latest_epoch_wins_then_the_greatest_zxid_then_the_greatest_id()
     {
         StartServer1(history: [T11, T12]);
-        Server3.HearsVoteFor(1); // at first, everybody votes for itself
+        Server3.HearsVoteFor(1); // each server first votes for itself
 
         Server3.VotesFor(3, last: T11);
         Server3.HearsVoteFor(1);
@@ -217,7 +217,7 @@ public class ZabTests : ServerOne
 
     private void AssertCommitted(long zxid) => Assert.Equal(zxid, Status().LastCommitted);
 
-    /// <summary>The history with which the epoch began: what was kept, and what came then.</summary>
+    /// <summary>The initial history of the epoch: the part that was kept, and the transactions added to it.</summary>
     private void AssertOnDisk(long kept, params long[] then)
     {
         var history = (EstablishEpoch)Journal.FishForMessage(message => message is EstablishEpoch);
