@@ -147,7 +147,7 @@ public class EnsembleTests(ITestOutputHelper output)
         await ensemble.ServeAgainAsync(stopped);
         output.WriteLine($"{writer.LongestPause.TotalMilliseconds:0} ms without a write");
         Assert.InRange(writer.LongestPause, TimeSpan.Zero, TimeSpan.FromSeconds(2));
-        Assert.Matches("This server stops: received SIGTERM.(.|\n)*is about to stop, and hands over to server", ensemble.Log(stopped));
+        Assert.Matches("This server stops: received SIGTERM.(.|\n)*is about to stop, and transfers the leadership to server", ensemble.Log(stopped));
         await writer.StopAsync();
         Assert.False(writer.Expired);
         await SameTreesAsync(ensemble, writer);

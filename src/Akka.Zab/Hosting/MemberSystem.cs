@@ -37,7 +37,7 @@ internal static class MemberSystem
                 $"akka.zab.members says that server {settings.ServerId} is at {expected}, but this actor system " +
                 $"is {actual}: the name of the actor system and akka.remote.dot-netty.tcp must agree with it.");
         // A vote may have the list of members, and is not cut; everything else is.
-        var needed = EnsembleText.Of(Wiring.Members(settings), long.MaxValue).Length + Gate.Envelope;
+        var needed = EnsembleText.Of(Wiring.Members(settings), long.MaxValue).Length + PeerFilter.Envelope;
         if (FrameSize.Of(config) is var size && size < needed)
             throw new ConfigurationException(
                 $"akka.remote.dot-netty.tcp.maximum-frame-size must be at least {needed}b for the list of members, not {size}b.");

@@ -1,33 +1,33 @@
 namespace Akka.Zab.Protocol;
 
 /// <summary>
-/// Holds back what a server may say only when its journal holds it: the promise to an epoch, and every acknowledgement.
-/// Leader and learner say these by no other way.
+/// Delays promises and acknowledgements until the journal holds what they confirm. The leader and its learners send them in no
+/// other way.
 /// </summary>
-/// <param name="history">Knows how far the journal has got.</param>
-/// <param name="acknowledge">Acknowledges all of history up to a transaction.</param>
+/// <param name="history">Tracks the journal's progress.</param>
+/// <param name="acknowledge">Acknowledges the history up to a zxid.</param>
 internal sealed class AfterDurable(PeerHistory history, Action<long> acknowledge)
 {
-    private readonly Queue<(long Command, long Zxid, Action? Say)> waiting = new();
+    private readonly Queue<(long Command, long Zxid, Action? Action)> waiting = new();
 
     /// <summary>Acknowledges history up to <paramref name="zxid"/> when this command is durable.</summary>
     public void Acknowledge(long command, long zxid) => waiting.Enqueue((command, zxid, null));
 
-    /// <summary>Says something when this command and all before it are durable; at once if they are.</summary>
-    public void Say(long command, Action say)
+    /// <summary>Runs an action when this command and all before it are durable; at once if they are.</summary>
+    public void Run(long command, Action action)
     {
-        waiting.Enqueue((command, 0, say));
+        waiting.Enqueue((command, 0, action));
         Release();
     }
 
-    /// <summary>The journal has got further. One acknowledgement stands for all before it.</summary>
+    /// <summary>Releases what has become durable. Acknowledgements are cumulative, so consecutive ones are merged.</summary>
     public void Release()
     {
         var held = 0L;
         while (waiting.TryPeek(out var next) && next.Command <= history.Durable)
         {
             waiting.Dequeue();
-            if (next.Say is null)
+            if (next.Action is null)
             {
                 held = next.Zxid;
                 continue;
@@ -35,13 +35,13 @@ internal sealed class AfterDurable(PeerHistory history, Action<long> acknowledge
 
             AcknowledgeNow(held);
             held = 0;
-            next.Say();
+            next.Action();
         }
 
         AcknowledgeNow(held);
     }
 
-    /// <summary>The link or the epoch is over that all of this was for.</summary>
+    /// <summary>Discards everything, when the link or the epoch has ended.</summary>
     public void Clear() => waiting.Clear();
 
     private void AcknowledgeNow(long zxid)

@@ -9,9 +9,8 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Protocol;
 
 /// <summary>
-/// One server's part in ZAB. It is looking for a leader, following one, observing one, or leading; each is a
-/// behaviour in a file of its own. It speaks only messages, keeps nothing on disk itself, and takes time and chance
-/// from outside.
+/// One server's part in ZAB. Its behaviours are <see cref="Looking"/>, <see cref="Following"/> and <see cref="Leading"/>. It
+/// does no I/O itself and is given its clock and random source, so that a simulation can run it.
 /// </summary>
 internal sealed class Peer : UntypedActor, IWithTimers
 {
@@ -20,7 +19,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
     private PeerRole? role;
     private ServerSet unreachable;
     private int highestEpochSeen;
-    private long latestRumour;
+    private long latestHint;
     private long lookingSince;
     private (TimeSpan At, string Reason)? withoutLeader;
 
@@ -32,7 +31,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
         History = new PeerHistory(world.History, world.Replica, Membership, world.Settings, world.Metrics, Log);
         Election = new ElectionTally(world.Self, Membership);
         Digests = new DigestComparison(this);
-        Gate = new Gate(this, world.Secret, UntypedActor.Context.System, Log);
+        Filter = new PeerFilter(this, world.Secret, UntypedActor.Context.System, Log);
     }
 
     public static Props Props(PeerContext world) => Actor.Props.Create(() => new Peer(world));
@@ -58,8 +57,8 @@ internal sealed class Peer : UntypedActor, IWithTimers
 
     public ILoggingAdapter Log { get; }
 
-    /// <summary>Where messages pass that belong to no link yet.</summary>
-    public Gate Gate { get; }
+    /// <summary>Authenticates and validates the messages of other servers.</summary>
+    public PeerFilter Filter { get; }
 
     /// <summary>
     /// The leader to whom the latest promise was made by this process; 0 if it was made before it started.
@@ -100,7 +99,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
     protected override void PostStop() => role?.Leave();
 
     protected override bool AroundReceive(Receive receive, object message) =>
-        Gate.Admit(message, Sender) is not { } admitted || base.AroundReceive(receive, admitted);
+        Filter.Admit(message, Sender) is not { } admitted || base.AroundReceive(receive, admitted);
 
     /// <summary>The behaviour until the journal has been read.</summary>
     protected override void OnReceive(object message)
@@ -136,7 +135,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
     /// <summary>Searches for a leader (again).</summary>
     /// <param name="reason">Why, for the log.</param>
     /// <param name="preferred">
-    /// Whom the leader before has handed over to: voted for first, if nothing speaks against it.
+    /// The successor that the last leader named; it gets the first vote unless this server's history is better.
     /// </param>
     public void Look(string reason, Vote preferred = default)
     {
@@ -154,19 +153,16 @@ internal sealed class Peer : UntypedActor, IWithTimers
         foreach (var (info, sender) in joins.Values)
             sender.Tell(new LinkBroken(info.Link, "this server does not lead"), Self);
         joins.Clear();
-        BeginRole(new Learner(this, leader));
+        BeginRole(new Following(this, leader));
     }
 
-    /// <summary>Begins to lead, with those who were first to join.</summary>
-    /// <param name="supporters">Who votes for this server.</param>
-    /// <param name="founds">Whether an ensemble begins with them.</param>
-    /// <param name="goesOn">Whether it goes on with them, although they are no quorum.</param>
-    public void Lead(ServerSet supporters, bool founds = false, bool goesOn = false)
+    /// <summary>Starts to lead, and admits the servers that have asked to join already.</summary>
+    public void Lead(ElectionResult election)
     {
         var early = joins.Values.ToArray();
         joins.Clear();
         PartialSnapshot.Clear();
-        var leading = new Leading(this, supporters, founds, goesOn);
+        var leading = new Leading(this, election);
         BeginRole(leading);
         foreach (var (info, sender) in early)
             leading.Join(info, sender);
@@ -181,7 +177,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
     /// </summary>
     public void KeepJoin(FollowerInfo info) => joins[info.Server] = (info, Sender);
 
-    /// <summary>It has changed its mind.</summary>
+    /// <summary>Discards a pending join whose link was closed.</summary>
     public void ForgetJoin(long link)
     {
         foreach (var (server, (info, _)) in joins)
@@ -228,35 +224,35 @@ internal sealed class Peer : UntypedActor, IWithTimers
     }
 
     /// <summary>
-    /// A server has told of a later configuration than the last in this server's history. It says whom to ask and whom
-    /// to follow; what decides is the history alone.
+    /// A configuration from another server that is newer than the last in this server's history. It says whom to ask and whom
+    /// to follow, but quorums come from the history alone.
     /// </summary>
-    public Ensemble? Rumoured { get; private set; }
+    public Ensemble? ConfigHint { get; private set; }
 
     /// <summary>A server has told what the ensemble is. True if it is later than all that was heard before.</summary>
     public bool Hear(Notification notification)
     {
-        if (Rumoured is { } rumour && rumour.Version <= Membership.Latest.Version)
-            Rumoured = null;
+        if (ConfigHint is { } hint && hint.Version <= Membership.Latest.Version)
+            ConfigHint = null;
         if (!World.Reconfigurable || notification.Config is not { } config
             || !EnsembleText.TryParse(config, out var ensemble)
             || ensemble.Version != notification.Version
-            || ensemble.Version <= Membership.Latest.Version || ensemble.Version == Rumoured?.Version)
+            || ensemble.Version <= Membership.Latest.Version || ensemble.Version == ConfigHint?.Version)
         {
             return false;
         }
 
         // What one that does not lead holds may never be committed, and be cut off again.
-        if (ensemble.Version < Rumoured?.Version && notification.State != ServerRole.Leading)
+        if (ensemble.Version < ConfigHint?.Version && notification.State != ServerRole.Leading)
             return false;
 
-        Log.Info("Server {0}: heard from server {1} of configuration {2}", World.Self, notification.Sender,
+        Log.Info("Server {0}: learned of configuration {2} from server {1}", World.Self, notification.Sender,
             Zxid.Text(ensemble.Version));
-        Rumoured = ensemble;
+        ConfigHint = ensemble;
         World.Directory.Update(ensemble);
-        if (ensemble.Version <= latestRumour)
+        if (ensemble.Version <= latestHint)
             return false;
-        latestRumour = ensemble.Version;
+        latestHint = ensemble.Version;
         return true;
     }
 
@@ -265,7 +261,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
     public void Tell(int server, IServerMessage message)
     {
         Show(server, message);
-        Gate.Tell(World.Directory.Peer(server), message);
+        Filter.Tell(World.Directory.Peer(server), message);
     }
 
     /// <summary>At level DEBUG the log reads like a chapter of the simulation.</summary>
@@ -276,9 +272,9 @@ internal sealed class Peer : UntypedActor, IWithTimers
     }
 
     /// <summary>
-    /// Comes after everything that the mailbox holds now, so that all of that is gathered into one message.
+    /// Schedules a flush behind everything that is in the mailbox now, so that all of it goes into one batch.
     /// </summary>
-    public void FlushSoon() => Self.Tell(AllGathered.Instance, Self);
+    public void FlushSoon() => Self.Tell(FlushBatch.Instance, Self);
 
     /// <summary>How things stand with this server.</summary>
     public Notification Opinion =>
@@ -308,7 +304,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
         }
 
         Show(notification.Sender, opinion);
-        Gate.Tell(Sender, opinion);
+        Filter.Tell(Sender, opinion);
     }
 
     /// <summary>To a server that is looking, from one that is not.</summary>
@@ -358,7 +354,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
         Announce(new ServingChanged(role!.Name, role.Leader, role.Epoch, Serving: false) { ReadOnly = true });
     }
 
-    /// <summary>Clients are let go first, and let in last: a replica that serves nobody yet forgets who has come.</summary>
+    /// <summary>Disconnects clients first and admits them last, because a replica that is not serving forgets new sessions.</summary>
     private void Announce(ServingChanged changed)
     {
         var letsIn = changed.Serving || changed.ReadOnly;
@@ -402,13 +398,13 @@ internal sealed class Peer : UntypedActor, IWithTimers
                 Sender.Tell(DescribeSelf());
                 break;
             case GetSessionExpiry:
-                Sender.Tell(new SessionExpiry((role as Leading)?.Expiry ?? []));
+                Sender.Tell(new SessionExpiry([]));
                 break;
             case LeaveLead:
                 Sender.Tell(new LeadIsLeft(0));
                 break;
             case FoundInJournal or JournalPart or SnapshotChunk or LinkMessage or LinkBroken or MessagePart
-                or SubmitWrites or TouchSessions or PeerTimer or AllGathered or DigestComputed:
+                or SubmitWrites or TouchSessions or PeerTimer or FlushBatch or DigestComputed:
                 // Of a link, a service or a wait that is over.
                 break;
             default:
@@ -480,32 +476,16 @@ internal sealed class Peer : UntypedActor, IWithTimers
 
     private PeerStatus DescribeSelf()
     {
-        var leading = role as Leading;
-        return new PeerStatus(
-            World.Self,
-            role?.Name ?? ServerRole.Looking,
-            role?.Leader ?? 0,
-            role is { Epoch: > 0 } ? role.Epoch : History.CurrentEpoch,
-            History.LastZxid,
-            History.Committed,
-            leading?.LearnerCount ?? 0,
-            leading?.SyncedFollowers ?? 0,
-            leading?.SyncedObservers ?? 0,
-            ProposalSizes.Last,
-            ProposalSizes.Min,
-            ProposalSizes.Max,
-            Serving)
+        var status = new PeerStatus(
+            World.Self, role?.Name ?? ServerRole.Looking, role?.Leader ?? 0, role is { Epoch: > 0 } ? role.Epoch : History.CurrentEpoch,
+            History.LastZxid, History.Committed, Learners: 0, SyncedFollowers: 0, SyncedObservers: 0, ProposalSizes.Last,
+            ProposalSizes.Min, ProposalSizes.Max, Serving)
         {
             Ensemble = Membership.Active,
-            WaitingWrites = leading?.WaitingWrites ?? 0,
             DigestMismatches = Digests.Mismatches,
-            MaxTreeBytes = leading?.MaxTreeBytes ?? World.Settings.Rules.MaxBytes,
-            Lags = leading?.Lags ?? [],
+            MaxTreeBytes = World.Settings.Rules.MaxBytes,
             ReadOnly = ReadOnly,
-            Unanswered = role is Learner { HasAnswer: false },
-            SyncedStrangers = leading?.SyncedStrangers ?? 0,
-            PendingSyncs = leading?.PendingSyncs ?? 0,
-            LeadsFor = leading?.LeadsFor ?? TimeSpan.Zero,
         };
+        return role?.Describe(status) ?? status;
     }
 }

@@ -21,7 +21,7 @@ internal sealed class PeerHistory(
     private readonly Queue<(long LastZxid, LoggedTxn[] Txns)> made = [];
     private VoteState vote;
     private bool isMarked;
-    private bool founds;
+    private bool bootstraps;
     private bool grows;
     private bool hasFreshSnapshot;
     private long ensembleId;
@@ -42,7 +42,7 @@ internal sealed class PeerHistory(
     public bool AwaitsRecovery => vote == VoteState.Begins && ensembleId == 0 && !grows;
 
     /// <summary>The links of each <see cref="VouchTxn"/> that the last commit has covered.</summary>
-    public List<long> Vouched { get; } = [];
+    public List<long> Readmitted { get; } = [];
 
     /// <summary>The recent batches.</summary>
     public TxnLog Log { get; } =
@@ -107,9 +107,9 @@ internal sealed class PeerHistory(
     /// decided stands until that has come about: see <see cref="HasBegun"/>.
     /// </summary>
     /// <param name="id">The ensemble's.</param>
-    public void Found(long id)
+    public void Bootstrap(long id)
     {
-        founds = true;
+        bootstraps = true;
         ensembleId = id;
         if (vote != VoteState.Begins)
             vote = VoteState.Held;
@@ -220,7 +220,7 @@ internal sealed class PeerHistory(
         replica.Tell(new CommitBatches(batches) { Made = TakeMade(batches) }, ActorRefs.NoSender);
         Committed = zxid;
         membership.Commit(zxid);
-        Vouched.Clear();
+        Readmitted.Clear();
         foreach (var batch in batches)
         {
             if (TxnCodec.IsVouch(batch))
@@ -230,7 +230,7 @@ internal sealed class PeerHistory(
 
     private void Learn(VouchTxn vouch)
     {
-        Vouched.Add(vouch.Link);
+        Readmitted.Add(vouch.Link);
         if (EnsembleId != 0 || vote == VoteState.Begins)
             return;
         ensembleId = vouch.EnsembleId;
@@ -274,9 +274,9 @@ internal sealed class PeerHistory(
         Invariant.Holds(epoch == AcceptedEpoch, "only the epoch that was accepted begins", epoch, AcceptedEpoch);
         CurrentEpoch = epoch;
         // Others had a leader without it.
-        if (vote == VoteState.Begins && !founds)
+        if (vote == VoteState.Begins && !bootstraps)
             vote = VoteState.Lost;
-        founds = false;
+        bootstraps = false;
         membership.Unpin();
         made.Clear();
         CheckEpochs();

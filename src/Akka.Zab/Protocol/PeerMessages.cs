@@ -19,19 +19,19 @@ internal readonly record struct NumberedWrite(long RequestId, WriteRequest Opera
 /// <param name="Writes">The writes.</param>
 /// <param name="Who">The connection that asks; null for nobody in particular.</param>
 /// <param name="Local">
-/// Whether the session is known to this server only, which vouches that it is open: the leader knows nothing of it.
+/// Whether the session is known to this server only, which guarantees that it is open: the leader knows nothing of it.
 /// </param>
 internal sealed record SubmitWrites(
     long SessionId, NumberedWrite[] Writes, Identities? Who = null, bool Local = false);
 
 /// <summary>
-/// The member to its peer: this server is about to stop. A leader hands over to whoever is fit. Answered with
-/// <see cref="LeadIsLeft"/>, at once by one that has nobody to hand over to.
+/// The member to its peer: this server is about to stop. A leader transfers the leadership first. Answered with
+/// <see cref="LeadIsLeft"/>, at once by one that has no successor.
 /// </summary>
 internal sealed record LeaveLead;
 
 /// <summary>Peer to the member: nothing keeps this server from stopping.</summary>
-/// <param name="Successor">To whom it has handed over; 0 if it has not.</param>
+/// <param name="Successor">The successor; 0 if there is none.</param>
 internal sealed record LeadIsLeft(int Successor);
 
 /// <summary>
@@ -42,7 +42,7 @@ internal sealed record TouchSessions(long[] SessionIds);
 
 /// <summary>
 /// Peer to session registry and replica: whether this server serves clients now. Sent at every change; when it
-/// stops serving, the connected clients are disconnected, and what they had under way is not answered.
+/// stops serving, the connected clients are disconnected, and their requests in flight are not answered.
 /// </summary>
 /// <param name="Role">The server's role.</param>
 /// <param name="Leader">The leader's id, or 0.</param>
@@ -69,10 +69,10 @@ internal sealed record SessionExpiry(ExpiryBucket[] Buckets);
 /// <summary>Sessions that expire at the same time.</summary>
 internal readonly record struct ExpiryBucket(DateTimeOffset Due, long[] Sessions);
 
-/// <summary>Leader and learner, to themselves: all that was in the mailbox when this was sent has been gathered.</summary>
-internal sealed record AllGathered
+/// <summary>Peer to itself: every write that was in the mailbox when this was sent is in the batch.</summary>
+internal sealed record FlushBatch
 {
-    public static AllGathered Instance { get; } = new();
+    public static FlushBatch Instance { get; } = new();
 }
 
 /// <summary>Anyone to peer: answered by <see cref="PeerStatus"/>.</summary>

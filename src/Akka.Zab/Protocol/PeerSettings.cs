@@ -34,7 +34,7 @@ internal sealed record PeerSettings
         MaxTransactionBytes = (int)Math.Clamp(4L * maxRequestBytes, 4 << 20, 512 << 20),
         MaxOutstandingBatches = reader.Int("batch.max-in-flight", 1, 64),
         MaxOutstandingBytes = memory.MaxProposed,
-        MaxGatheredBytes = reader.Bytes("batch.max-waiting", 1 << 20, 64L << 30),
+        MaxPendingBytes = reader.Bytes("batch.max-waiting", 1 << 20, 64L << 30),
         HistoryInMemory = reader.Bytes("history-in-memory", 1 << 20, 16L << 30),
         MaxBehind = reader.Bytes("max-behind", 1 << 20, 16L << 30),
         Rules = new TreeRules
@@ -82,7 +82,7 @@ internal sealed record PeerSettings
     public TimeSpan? ReadOnlyAfter { get; init; }
 
     /// <summary>How long a leader that is about to stop waits until a follower can take over.</summary>
-    public TimeSpan LongestFarewell { get; init; } = TimeSpan.FromSeconds(1);
+    public TimeSpan StopTransferTimeout { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>Bytes after which a batch is closed. A single transaction may be longer.</summary>
     public required int MaxBatchBytes { get; init; }
@@ -100,7 +100,7 @@ internal sealed record PeerSettings
     public required long MaxOutstandingBytes { get; init; }
 
     /// <summary>How many bytes of writes may wait at the leader to be proposed; what comes beyond is refused.</summary>
-    public required long MaxGatheredBytes { get; init; }
+    public required long MaxPendingBytes { get; init; }
 
     /// <summary>
     /// Bytes of history kept in memory, for learners that come back.
@@ -113,10 +113,10 @@ internal sealed record PeerSettings
     /// </summary>
     public required long MaxBehind { get; init; }
 
-    /// <summary>After how many bytes of proposals a leader's head begins anew from the committed tree.</summary>
-    public long RenewHeadAfter { get; init; } = 16 * 1024 * 1024;
+    /// <summary>After how many bytes of proposals the leader's speculative tree is rebuilt from the committed tree.</summary>
+    public long RefreshSpeculativeTreeAfter { get; init; } = 16 * 1024 * 1024;
 
-    /// <summary>How many chunks of a snapshot may be on their way to a learner.</summary>
+    /// <summary>How many chunks of a snapshot may be in flight to a learner.</summary>
     public int SnapshotChunksInFlight { get; init; } = 4;
 
     /// <summary>What is decided about the tree.</summary>

@@ -3,24 +3,24 @@ namespace Akka.Zab.Protocol;
 /// <summary>The timers of the roles.</summary>
 internal enum PeerTimer
 {
-    /// <summary>Looking: say the vote again.</summary>
+    /// <summary>Looking: resend the vote.</summary>
     Repeat,
 
-    /// <summary>Looking: a better vote has had its chance.</summary>
+    /// <summary>Looking: the wait for a better vote is over.</summary>
     Finalize,
 
-    /// <summary>Looking: it has taken so long that clients may read.</summary>
+    /// <summary>Looking: start to serve read-only clients.</summary>
     ReadOnly,
 
-    /// <summary>Learner: no answer from the leader yet.</summary>
+    /// <summary>Following: the leader has not answered yet.</summary>
     JoinAgain,
 
-    /// <summary>Leader and learner, twice a tick: pings, and who has been silent for too long.</summary>
-    Beat,
+    /// <summary>Leading and following, twice a tick: pings and timeouts.</summary>
+    Tick,
 
-    /// <summary>Leader: delete what is due, containers and znodes with a time to live.</summary>
+    /// <summary>Leading: delete the container and TTL znodes that are due.</summary>
     Reap,
 
-    /// <summary>Leader: it is about to stop, and no follower has caught up in time.</summary>
-    Farewell,
+    /// <summary>Leading: the server is about to stop, and no follower has caught up in time.</summary>
+    TransferTimeout,
 }

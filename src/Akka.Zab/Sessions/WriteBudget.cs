@@ -24,7 +24,7 @@ internal sealed class WriteBudget(long limit)
         /// <summary>Counts a write until <see cref="Release"/>. False if it has to be refused.</summary>
         public bool TryTake(long requestId, WriteRequest write)
         {
-            var bytes = GatheredWrites.SizeOf(write);
+            var bytes = PendingWrites.SizeOf(write);
             var isExempt = bytes <= SmallBytes && (_inFlight.Count == 0 || write is Delete or Sync or CloseSession);
             if (!isExempt && Volatile.Read(ref budget._used) >= budget._limit) return false;
             _inFlight[requestId] = bytes;

@@ -33,25 +33,17 @@ internal sealed class NextVersion : IDisposable
             f.Int32(m.Epoch), f.Int64(m.LastZxid)) { Motto = f.TextOrNull(m.Motto) }),
             Of<Greeting>("greeting/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Text(m.Words))),
             """),
-        new("Learner.cs", "private Ensemble? ensemble;", "private Ensemble? ensemble; private int common;"),
         new(
-            "Learner.Joining.cs",
-            "sender.Frame = Math.Min(Context.Frame, info.Frame);",
+            "LeaderJoin.cs",
+            "Phase = JoinPhase.Establishing;",
             """
-            sender.Frame = Math.Min(Context.Frame, info.Frame);
-            common = ProtocolVersion.InCommon(info.OldestVersion, info.Version);
-            """),
-        new(
-            "Learner.Joining.cs",
-            "phase = Phase.Establishing;",
-            """
-            phase = Phase.Establishing;
+            Phase = JoinPhase.Establishing;
             Akka.Event.LoggingExtensions.Info(Log, "The leader's motto: {0}", newLeader.Motto ?? "none");
             """),
         new(
-            "Learner.cs",
-            "phase = Phase.Serving;",
-            """phase = Phase.Serving; if (common >= 6) Send(new Greeting(output.Link, output.Next(), "good day"));"""),
+            "Following.cs",
+            "join.Complete();",
+            """join.Complete(); if (join.Version >= 6) link.Send(new Greeting(link.Id, link.Next(), "good day"));"""),
         new(
             "Leading.cs",
             "case PeerPong pong:",

@@ -34,7 +34,7 @@ internal sealed class Workload(World world, int clients, int thinkMs)
 
     private void Ask(SimulatedClient client)
     {
-        switch (Wishes.Next(world.Chance, world.Clients.NextValue))
+        switch (RequestMix.Next(world.Chance, world.Clients.NextValue))
         {
             case null:
                 break;

@@ -14,13 +14,13 @@ public class EnsembleTests
     private static readonly PeerSettings Forgetful =
         new WorldOptions().Peers with { HistoryInMemory = 400, MaxBehind = 0 };
 
-    public static TheoryData<int> Seeds => Attended.Seeds;
+    public static TheoryData<int> Seeds => ScriptedEnsemble.Seeds;
 
     [Theory]
     [MemberData(nameof(Seeds))]
     public void Three_servers_elect_write_lose_their_leader_and_go_on(int seed)
     {
-        using var ensemble = Attended.Serving(new WorldOptions { Seed = seed });
+        using var ensemble = ScriptedEnsemble.Serving(new WorldOptions { Seed = seed });
         var first = ensemble.Leader;
         var acknowledged = ensemble.WriteAtLast(first, 20);
         ensemble.AwaitDone(acknowledged);
@@ -43,7 +43,7 @@ public class EnsembleTests
     {
         // Every other run keeps so little in memory that learners need the journal, and every fourth so little in the
         // journal that they need snapshots; every third has an observer.
-        using var ensemble = new Attended(new WorldOptions
+        using var ensemble = new ScriptedEnsemble(new WorldOptions
         {
             Seed = seed,
             Observers = seed % 3 == 0 ? 1 : 0,
@@ -94,9 +94,9 @@ public class EnsembleTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void A_follower_whose_disk_stands_still_is_let_go_the_others_do_not_wait_and_it_catches_up_later(int seed)
+    public void A_follower_whose_disk_stalls_is_disconnected_without_delaying_the_others_and_catches_up_later(int seed)
     {
-        using var ensemble = Attended.Serving(new WorldOptions { Seed = seed, Peers = Forgetful });
+        using var ensemble = ScriptedEnsemble.Serving(new WorldOptions { Seed = seed, Peers = Forgetful });
         var leader = ensemble.Leader;
         var slow = ensemble.World.Servers.First(server => server != leader);
         var wasLetGo = false;
@@ -119,10 +119,10 @@ public class EnsembleTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void A_snapshot_whose_link_breaks_goes_on_where_it_stopped(int seed)
+    public void A_snapshot_whose_link_breaks_resumes_where_it_stopped(int seed)
     {
         var settings = Forgetful with { SnapshotChunksInFlight = 2 };
-        using var ensemble = Attended.Serving(
+        using var ensemble = ScriptedEnsemble.Serving(
             new WorldOptions { Seed = seed, Peers = settings, SnapshotAfterTxns = 1, KeepSnapshots = 1 });
         var leader = ensemble.Leader;
         var away = ensemble.World.Servers.First(server => server != leader);
@@ -138,13 +138,13 @@ public class EnsembleTests
             chunks += wire.From == leader && wire.To == away && wire.Message is SyncSnapshot ? 1 : 0;
         away.Start();
         ensemble.Until(() => chunks > seed);
-        // What is on its way is lost, and only the one who waits for it notices.
+        // The messages in flight are lost, and only their receiver notices.
         ensemble.World.Network.Cut(leader, away);
         ensemble.World.Network.Heal();
         away.PeerRef.Tell(new ServerUnreachable(leader.Id), ActorRefs.NoSender);
         ensemble.Until(() => away.Serves);
 
-        // Six large znodes and what they are in; those on their way when the link broke came for nothing.
+        // The snapshot has six large znodes and their parent; only the chunks in flight when the link broke are sent twice.
         Assert.InRange(chunks, 7, 7 + settings.SnapshotChunksInFlight);
         ensemble.AllIsWell();
     }
@@ -153,7 +153,7 @@ public class EnsembleTests
     [MemberData(nameof(Seeds))]
     public void All_servers_crash_at_once_and_every_delivered_write_is_there_afterwards(int seed)
     {
-        using var ensemble = Attended.Serving(new WorldOptions { Seed = seed });
+        using var ensemble = ScriptedEnsemble.Serving(new WorldOptions { Seed = seed });
         ensemble.WriteAtLast(ensemble.Leader, 10);
         ensemble.World.RunFor(TimeSpan.FromMicroseconds(500 + (seed * 50)));
         var delivered = ensemble.World.Committed.Select(committed => committed.Txn.Body).OfType<CreateTxn>().ToArray();
@@ -166,9 +166,9 @@ public class EnsembleTests
     }
 
     [Fact]
-    public void A_leader_that_stops_in_good_order_is_replaced_before_anyone_would_miss_it()
+    public void A_leader_that_stops_cleanly_is_replaced_before_any_timeout()
     {
-        using var ensemble = Attended.Serving(new WorldOptions { Seed = 3 });
+        using var ensemble = ScriptedEnsemble.Serving(new WorldOptions { Seed = 3 });
         var first = ensemble.Leader;
 
         first.BeginToStop();
@@ -185,7 +185,7 @@ public class EnsembleTests
 
         static string TraceOf(int seed)
         {
-            using var ensemble = Attended.Serving(new WorldOptions { Seed = seed, KeepTrace = true });
+            using var ensemble = ScriptedEnsemble.Serving(new WorldOptions { Seed = seed, KeepTrace = true });
             ensemble.WriteAtLast(ensemble.Leader, 30);
             ensemble.World.RunFor(TimeSpan.FromSeconds(1));
             return ensemble.World.Trace.ToString();
@@ -195,8 +195,8 @@ public class EnsembleTests
     private static void HasAll(ZnodeTree tree, IEnumerable<Clients.Operation> writes) =>
         Assert.All(writes, write => Assert.True(tree.TryGet(((Create)write.Request).Path, out _)));
 
-    /// <summary>The leader is cut off; the others have noticed and elect another, and it has not and goes on.</summary>
-    private static void DeposeTheLeader(Attended ensemble)
+    /// <summary>The leader is cut off; the others elect a new one while it still believes that it leads.</summary>
+    private static void DeposeTheLeader(ScriptedEnsemble ensemble)
     {
         var (world, chance) = (ensemble.World, ensemble.World.Chance);
         if (world.Leader is not { } deposed)
@@ -218,7 +218,7 @@ public class EnsembleTests
         world.Network.Heal();
     }
 
-    /// <summary>The leader and one more at once; the leader stays away for a while.</summary>
+    /// <summary>The leader and another server crash together; the leader stays down for a while.</summary>
     private static void CrashWithTheLeader(World world, Server server)
     {
         var leader = world.Leader;

@@ -10,10 +10,10 @@ namespace Akka.Zab.Simulation.Ensembles;
 /// <summary>The ensemble changes while it runs: servers come, go, and take over from each other.</summary>
 public class ReconfigTests
 {
-    public static TheoryData<int> Seeds => Attended.Seeds;
+    public static TheoryData<int> Seeds => ScriptedEnsemble.Seeds;
 
     [Fact]
-    public void The_first_leader_writes_down_who_the_ensemble_is()
+    public void The_first_leader_records_the_configuration()
     {
         using var ensemble = Serving(seed: 1);
         ensemble.AwaitDone(ensemble.WriteAtLast(ensemble.Leader));
@@ -33,14 +33,14 @@ public class ReconfigTests
         ensemble.WriteAtLast(ensemble.Leader);
         var joining = ensemble.World.Servers[3];
         joining.Start();
-        // Whoever adds a server waits until it answers, and then asks for the change.
+        // An operator waits until the new server answers before adding it.
         ensemble.Until(() => ensemble.AreLevel(4));
         Assert.Equal(ServerRole.Observing, joining.Serving!.Role);
 
         ensemble.Change(joining: [4]);
 
         ensemble.Until(() => joining.Serving is { Role: ServerRole.Following } && ensemble.AreLevel(1, 2, 3, 4));
-        // It counts: with two of four gone there is no quorum, with one there is.
+        // The new server votes: four servers survive the loss of one, but not of two.
         ensemble.World.Servers.First(server => server.IsUp && server != joining && server != ensemble.Leader).Crash();
         ensemble.AwaitDone(ensemble.WriteAtLast(ensemble.Leader));
     }
@@ -100,7 +100,7 @@ public class ReconfigTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void A_leader_hands_over_to_the_server_that_was_named_without_waiting_for_any_time_to_pass(int seed)
+    public void Leadership_is_transferred_to_the_named_server_without_any_timeout(int seed)
     {
         using var ensemble = Serving(seed, PeerSettings.Default);
         var servers = ensemble.World.Servers[..3];
@@ -109,7 +109,7 @@ public class ReconfigTests
         // They have their sessions.
         ensemble.Until(() => ensemble.ClientOf(first).IsConnected);
         ensemble.Administer(first, new Sync("/"));
-        // By the same client, so that the leader has them before it is asked to hand over.
+        // The same client sends the writes, so that they reach the leader before the transfer request.
         Clients.Operation[] writes =
             [.. Enumerable.Range(0, seed % 5).Select(i => ensemble.Administer(first, new Create($"/before-{i}", [], Acl.Open)))];
 
@@ -125,7 +125,7 @@ public class ReconfigTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void Whoever_is_removed_answers_and_serves_on_also_under_the_next_leader(int seed)
+    public void A_removed_server_keeps_serving_also_under_the_next_leader(int seed)
     {
         using var ensemble = Serving(seed);
         var servers = ensemble.World.Servers[..3];
@@ -137,7 +137,7 @@ public class ReconfigTests
         var asked = ensemble.Administer(removed, new Reconfigure(null, $"{removed.Id}", null));
         ensemble.Until(() => asked.IsOver && removed.Serving is { Role: ServerRole.Observing });
 
-        // Nobody was let go: it has served all the time, in the same epoch.
+        // No client was disconnected: the server has served throughout, in the same epoch.
         Assert.IsType<DataReply>(asked.Reply);
         Assert.Equal(served! with { Role = ServerRole.Observing }, removed.Serving);
         Assert.True(ensemble.ClientOf(removed).IsConnected);
@@ -162,7 +162,7 @@ public class ReconfigTests
     }
 
     [Fact]
-    public void A_leader_that_becomes_an_observer_hands_over_and_goes_on_serving_as_one()
+    public void A_leader_that_becomes_an_observer_transfers_the_leadership_and_keeps_serving()
     {
         using var ensemble = Serving(seed: 6);
         var leader = ensemble.Leader;
@@ -174,12 +174,12 @@ public class ReconfigTests
     }
 
     [Fact]
-    public void A_server_that_was_away_while_both_others_were_replaced_finds_the_ensemble_again()
+    public void A_server_that_was_down_while_both_others_were_replaced_finds_the_ensemble_again()
     {
         using var ensemble = Serving(seed: 7);
         ensemble.AwaitDone(ensemble.WriteAtLast(ensemble.Leader));
         var servers = ensemble.World.Servers;
-        // Not the first: that is the one whom the newcomers know.
+        // The first server is spared, because the new servers know only its address.
         var away = servers[1..3].First(server => server != ensemble.Leader);
         var others = servers[..3].Where(server => server != away).ToArray();
         away.Crash();
@@ -203,7 +203,7 @@ public class ReconfigTests
     public void Whatever_crashes_and_is_cut_off_while_the_ensemble_changes_no_delivered_write_is_ever_undone(int seed)
     {
         var settings = new WorldOptions().Peers;
-        using var ensemble = new Attended(new WorldOptions
+        using var ensemble = new ScriptedEnsemble(new WorldOptions
         {
             Seed = seed,
             Strangers = 3,
@@ -244,18 +244,18 @@ public class ReconfigTests
             }
         }
 
-        // Whoever is a member serves again, and everyone, member or not, ends up with the same.
+        // Every member serves again, and all servers, members or not, end up with the same tree.
         ensemble.AllIsWell();
         ensemble.Until(() => ensemble.AreLevel([.. world.Servers.Select(server => server.Id)]));
     }
 
-    private static Attended Serving(int seed, PeerSettings? settings = null)
+    private static ScriptedEnsemble Serving(int seed, PeerSettings? settings = null)
     {
         var options = new WorldOptions { Seed = seed, Strangers = 3 };
-        return Attended.Serving(options with { Peers = settings ?? options.Peers });
+        return ScriptedEnsemble.Serving(options with { Peers = settings ?? options.Peers });
     }
 
-    private static void Load(Attended ensemble, List<Clients.Operation> writes, int seed)
+    private static void Load(ScriptedEnsemble ensemble, List<Clients.Operation> writes, int seed)
     {
         for (var i = 0; i < 10; i++)
         {
@@ -269,7 +269,7 @@ public class ReconfigTests
         }
     }
 
-    private static WriteRequest ChangeSomething(Attended ensemble)
+    private static WriteRequest ChangeSomething(ScriptedEnsemble ensemble)
     {
         var (chance, servers) = (ensemble.World.Chance, ensemble.World.Servers.Length);
         var id = chance.Next(1, servers + 1);

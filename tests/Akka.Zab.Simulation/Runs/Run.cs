@@ -58,7 +58,7 @@ internal sealed class Run : IDisposable
                 InitLimit = chance.Next(5, 15) * (seed < 1_000 && seed % 2 == 1 ? 1_000 : 1),
                 SyncLimit = chance.Next(3, 8),
                 HistoryInMemory = chance.Next(2) == 0 ? chance.Next(200, 5_000) : 1 << 20,
-                RenewHeadAfter = 2_000,
+                RefreshSpeculativeTreeAfter = 2_000,
                 ReportsLimits = true,
                 DigestInterval = TimeSpan.FromSeconds(2),
                 MaxBatchBytes = chance.Next(3) == 0 ? 200 : 256 * 1024,

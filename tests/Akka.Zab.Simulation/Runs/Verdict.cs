@@ -7,13 +7,13 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Simulation.Runs;
 
-/// <summary>What must hold when the faults have stopped and every server has everything.</summary>
+/// <summary>The final checks of a run, after the faults have stopped and all servers have caught up.</summary>
 internal static class Verdict
 {
-    /// <summary>Clients got what they were promised.</summary>
+    /// <summary>Checks the client guarantees.</summary>
     /// <param name="world">The world.</param>
     /// <param name="calmSince">When the faults had stopped, in microseconds of virtual time.</param>
-    /// <exception cref="SimulationFailedException">They did not.</exception>
+    /// <exception cref="SimulationFailedException">A guarantee was violated.</exception>
     public static void OfClients(World world, long calmSince)
     {
         var tick = (long)world.Options.Peers.Tick.TotalMicroseconds;
@@ -23,9 +23,9 @@ internal static class Verdict
             throw new SimulationFailedException(string.Join("; ", violations.Take(3)));
     }
 
-    /// <summary>The trees of all members are equal.</summary>
+    /// <summary>Checks that the trees of all members are equal.</summary>
     /// <returns>That tree.</returns>
-    /// <exception cref="SimulationFailedException">They are not.</exception>
+    /// <exception cref="SimulationFailedException">They differ.</exception>
     public static ZnodeTree OfTrees(World world)
     {
         // A client that connects meanwhile makes one tree newer than another.

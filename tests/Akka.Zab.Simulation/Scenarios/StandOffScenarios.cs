@@ -11,7 +11,7 @@ public class StandOffScenarios : Scenario
 {
     /// <summary>
     /// An answer goes straight to the peer, and a vote passes its public path. So an earlier vote may come after the one
-    /// that elects the leader. The leader takes it for a change of mind, and steps down before its follower has joined.
+    /// that elects the leader. The leader takes it for a withdrawn vote, and steps down before its follower has joined.
     /// </summary>
     [Fact]
     public void A_follower_votes_again_when_its_leader_looks_in_a_later_round()
@@ -31,7 +31,7 @@ public class StandOffScenarios : Scenario
     }
 
     [Fact]
-    public void A_follower_votes_again_when_its_leader_has_started_anew_in_an_earlier_round()
+    public void A_follower_votes_again_when_its_leader_has_restarted_in_an_earlier_round()
     {
         Serve(1, 2, 3);
         Lose(3);
@@ -47,11 +47,11 @@ public class StandOffScenarios : Scenario
     }
 
     /// <summary>
-    /// A server that has started anew does not know from whom it has accepted the epoch, so it promises nothing. Here it has
+    /// A server that has restarted does not know from whom it has accepted the epoch, so it promises nothing. Here it has
     /// lost its history before, and the leader needs the promise of every server.
     /// </summary>
     [Fact]
-    public void A_leader_gives_up_an_epoch_to_which_no_quorum_can_promise_itself()
+    public void A_leader_gives_up_an_epoch_that_no_quorum_can_accept()
     {
         Stage = new Stage(voters: 2);
         Serve(1, 2);

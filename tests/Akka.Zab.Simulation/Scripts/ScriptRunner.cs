@@ -59,7 +59,7 @@ internal sealed class ScriptRunner : IDisposable
                 "groups" => options with { Groups = Numbers(value) },
                 "history-in-memory" =>
                     options with { Settings = options.Settings with { HistoryInMemory = Number(value), MaxBehind = 0 } },
-                "batches-under-way" =>
+                "batches-in-flight" =>
                     options with { Settings = options.Settings with { MaxOutstandingBatches = Number(value) } },
                 "transactions-per-epoch" =>
                     options with { Settings = options.Settings with { LastCounter = (uint)Number(value) } },

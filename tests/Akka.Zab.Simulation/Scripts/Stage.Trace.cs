@@ -1,5 +1,3 @@
-using Akka.Actor;
-using Akka.Event;
 using Akka.Zab.Protocol;
 using Akka.Zab.Tree;
 
@@ -127,26 +125,6 @@ internal sealed partial class Stage
             case ServerRole.Observing:
                 Note($"{server.Id} observes {now.Leader}", notable: true);
                 break;
-        }
-    }
-
-    /// <summary>Hears the reasons that peers give for what they do.</summary>
-    private sealed class LogActor(Stage stage) : UntypedActor
-    {
-        private static readonly string[] Told = ["looking for a leader", "lets go of"];
-
-        protected override void PreStart() => Context.System.EventStream.Subscribe(Self, typeof(Info));
-
-        protected override void OnReceive(object message)
-        {
-            if (message is not Info info || info.Message.ToString() is not { } text)
-                return;
-            var at = Array.FindIndex(Told, told => text.Contains(told, StringComparison.Ordinal));
-            if (at < 0 || !text.StartsWith("Server ", StringComparison.Ordinal))
-                return;
-            var what = text["Server ".Length..].Replace(": looking", " is looking", StringComparison.Ordinal)
-                .Replace(": lets", " lets", StringComparison.Ordinal);
-            stage.Note(what, notable: true);
         }
     }
 }

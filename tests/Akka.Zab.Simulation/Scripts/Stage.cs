@@ -73,7 +73,7 @@ internal sealed partial class Stage : IDisposable
             disks[member.Id].Put(new VoteChanged(VoteState.Held, options.Reconfigurable ? 1 : 0));
 
         asker = System.ActorOf(Props.Create(() => new AskerActor(this)));
-        System.ActorOf(Props.Create(() => new LogActor(this)));
+        System.ActorOf(Props.Create(() => new StageLog(this)));
     }
 
     public ActorSystem System { get; }

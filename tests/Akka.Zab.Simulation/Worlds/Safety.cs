@@ -48,7 +48,7 @@ internal sealed class Safety(World world)
         if (!server.Leads)
             return;
         if (established.TryAdd(leading.Epoch, self))
-            world.Coverage.Hit(leading.NeedsEveryone ? "epoch begins though too few have their vote" : "epoch begins");
+            world.Coverage.Hit(leading.IsUnanimousRecovery ? "epoch begins though too few have their vote" : "epoch begins");
         else
             Holds(established[leading.Epoch] == self, "Leadership2", server, leading.Epoch, "it had another leader");
     }

@@ -5,7 +5,7 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Tests.Protocol;
 
-/// <summary>What a leader says that cannot be: the follower gives up the link, and its journal gets nothing of it.</summary>
+/// <summary>A follower ends the link on an impossible message, and writes nothing of it to its journal.</summary>
 public class AbsurdLeaderTests : FollowerTest
 {
     private const int FarAhead = MessageCheck.MaxAhead + 100;

@@ -16,10 +16,10 @@ public class AfterDurableTests
     public AfterDurableTests() => afterDurable = new AfterDurable(history, zxid => said.Add($"ack {zxid}"));
 
     [Fact]
-    public void Nothing_is_said_before_the_journal_holds_it()
+    public void No_action_runs_before_its_command_is_durable()
     {
         var promise = history.Accept(1);
-        afterDurable.Say(promise, () => said.Add("promise"));
+        afterDurable.Run(promise, () => said.Add("promise"));
         afterDurable.Acknowledge(promise + 1, 7);
         Assert.Empty(said);
 
@@ -28,21 +28,21 @@ public class AfterDurableTests
     }
 
     [Fact]
-    public void What_is_durable_already_is_said_at_once()
+    public void An_action_for_a_durable_command_runs_at_once()
     {
         Reach(history.Accept(1));
-        afterDurable.Say(history.Issued, () => said.Add("promise"));
+        afterDurable.Run(history.Issued, () => said.Add("promise"));
         Assert.Equal(["promise"], said);
     }
 
     [Fact]
-    public void One_acknowledgement_stands_for_all_before_it_but_keeps_its_place()
+    public void Acknowledgements_are_merged_but_keep_their_order_with_actions()
     {
         for (var epoch = 1; epoch <= 5; epoch++)
             history.Accept(epoch);
         afterDurable.Acknowledge(1, 10);
         afterDurable.Acknowledge(2, 20);
-        afterDurable.Say(3, () => said.Add("promise"));
+        afterDurable.Run(3, () => said.Add("promise"));
         afterDurable.Acknowledge(4, 40);
         afterDurable.Acknowledge(5, 50);
 
@@ -51,11 +51,11 @@ public class AfterDurableTests
     }
 
     [Fact]
-    public void A_link_that_is_over_is_told_nothing_more()
+    public void Nothing_is_sent_on_a_link_that_has_ended()
     {
         for (var epoch = 1; epoch <= 2; epoch++)
             history.Accept(epoch);
-        afterDurable.Say(1, afterDurable.Clear);
+        afterDurable.Run(1, afterDurable.Clear);
         afterDurable.Acknowledge(2, 20);
 
         Reach(2);

@@ -141,7 +141,7 @@ public class ElectionTallyTests
         }
 
         Assert.Equal(elects, tally.Standing(default) != ElectionStanding.Open);
-        Assert.Equal(founds, tally.Founds);
+        Assert.Equal(founds, tally.Bootstraps);
     }
 
     private static VoteState StateOf(char letter) => letter switch

@@ -6,7 +6,7 @@ namespace Akka.Zab.Tests.Protocol;
 public class MessageTextTests() : PeerTest("akka.loglevel = DEBUG")
 {
     [Fact]
-    public void Every_message_between_peers_has_words()
+    public void Every_message_between_peers_has_a_text()
     {
         var silent = ServerMessages.All
             .Where(message => message is (LinkMessage or LinkBroken or Notification) and not (Propose or Inform or SyncBatch))
@@ -20,6 +20,6 @@ public class MessageTextTests() : PeerTest("akka.loglevel = DEBUG")
     }
 
     [Fact]
-    public void At_level_DEBUG_the_log_tells_what_a_server_says_to_others() =>
+    public void At_level_DEBUG_the_log_shows_the_messages_that_a_server_sends() =>
         EventFilter.Debug(start: "Server 3 sends 1: VOTE for 3 (epoch 0, 0.0), looking in round 1").ExpectOne(() => Start(3));
 }

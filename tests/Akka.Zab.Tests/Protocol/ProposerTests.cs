@@ -15,8 +15,8 @@ public class ProposerTests
     [Fact]
     public void Transactions_of_an_epoch_count_from_one()
     {
-        Assert.Equal(JudgedAs.SessionOpened, Open());
-        Assert.Equal(JudgedAs.Transaction, Judge(1, new Create("/a", [], Acl.Open)));
+        Assert.Equal(WriteOutcome.SessionOpened, Open());
+        Assert.Equal(WriteOutcome.Transaction, Judge(1, new Create("/a", [], Acl.Open)));
 
         var batch = proposer.TakeBatch(out _);
 
@@ -31,7 +31,7 @@ public class ProposerTests
         Open();
         Judge(1, new Create("/a", [], Acl.Open));
 
-        Assert.Equal(JudgedAs.Answered, Judge(1, new Create("/a", [], Acl.Open)));
+        Assert.Equal(WriteOutcome.Answered, Judge(1, new Create("/a", [], Acl.Open)));
         Assert.Equal(ZabError.NodeExists, Assert.IsType<ErrorReply>(answer).Error);
         Assert.Equal(Zxid.Of(4, 2), proposer.Last);
     }
@@ -42,7 +42,7 @@ public class ProposerTests
     public void A_transaction_that_is_too_long_gets_no_zxid(int bytes, bool made)
     {
         var proposer = new Proposer(ZnodeTree.Empty, epoch: 4, maxBytes: 1_100);
-        proposer.Judge(new OriginWrite(1, Session, 7, new OpenSession(Session, Secret, 4000)), 1000, out _);
+        proposer.Validate(new OriginWrite(1, Session, 7, new OpenSession(Session, Secret, 4000)), 1000, out _);
 
         foreach (var request in new WriteRequest[]
         {
@@ -51,8 +51,8 @@ public class ProposerTests
         })
         {
             Assert.Equal(
-                made ? JudgedAs.Transaction : JudgedAs.Answered,
-                proposer.Judge(new OriginWrite(1, Session, 7, request), 1000, out answer));
+                made ? WriteOutcome.Transaction : WriteOutcome.Answered,
+                proposer.Validate(new OriginWrite(1, Session, 7, request), 1000, out answer));
             Assert.Equal(made ? null : ZabError.MarshallingError, (answer as ErrorReply)?.Error);
         }
 
@@ -76,8 +76,8 @@ public class ProposerTests
         proposer.Renew(committed.Commit(), [since]);
 
         foreach (var refused in new WriteRequest[] { new Create("/b", [], Acl.Open), new SetData("/a", [], 0) })
-            Assert.Equal(JudgedAs.Answered, Judge(1, refused));
-        Assert.Equal(JudgedAs.Transaction, Judge(1, new Delete("/b")));
+            Assert.Equal(WriteOutcome.Answered, Judge(1, refused));
+        Assert.Equal(WriteOutcome.Transaction, Judge(1, new Delete("/b")));
         Assert.Equal(Zxid.Of(4, 5), proposer.Last);
         Assert.Throws<InvariantViolatedException>(() => proposer.Renew(committed.Commit(), [since]));
     }
@@ -85,7 +85,7 @@ public class ProposerTests
     [Fact]
     public void A_session_that_is_not_open_is_expired()
     {
-        Assert.Equal(JudgedAs.Answered, Judge(1, new Delete("/a")));
+        Assert.Equal(WriteOutcome.Answered, Judge(1, new Delete("/a")));
         Assert.Equal(ZabError.SessionExpired, Assert.IsType<ErrorReply>(answer).Error);
     }
 
@@ -94,10 +94,10 @@ public class ProposerTests
     {
         Open();
 
-        Assert.Equal(JudgedAs.Answered, Judge(2, new Delete("/a")));
+        Assert.Equal(WriteOutcome.Answered, Judge(2, new Delete("/a")));
         Assert.Equal(ZabError.SessionMoved, Assert.IsType<ErrorReply>(answer).Error);
 
-        Assert.Equal(JudgedAs.SessionAttached, Judge(2, new ReattachSession(Session, Secret, 4000)));
+        Assert.Equal(WriteOutcome.SessionAttached, Judge(2, new ReattachSession(Session, Secret, 4000)));
         Assert.Equal(new SessionReply(Session, Secret, 4000), answer);
         Judge(2, new Delete("/a"));
         Assert.Equal(ZabError.NoNode, Assert.IsType<ErrorReply>(answer).Error);
@@ -110,16 +110,16 @@ public class ProposerTests
     public void A_write_of_a_connection_that_the_session_has_left_is_refused_also_when_the_session_is_back_at_that_server()
     {
         Open();
-        Assert.Equal(JudgedAs.SessionAttached, Judge(2, new ReattachSession(Session, Secret, 4000)));
+        Assert.Equal(WriteOutcome.SessionAttached, Judge(2, new ReattachSession(Session, Secret, 4000)));
         Assert.Equal(
-            JudgedAs.SessionAttached,
-            proposer.Judge(new OriginWrite(1, Session, 8L << 32, new ReattachSession(Session, Secret, 4000)), 0, out answer));
+            WriteOutcome.SessionAttached,
+            proposer.Validate(new OriginWrite(1, Session, 8L << 32, new ReattachSession(Session, Secret, 4000)), 0, out answer));
 
-        Assert.Equal(JudgedAs.Answered, Judge(1, new Create("/late", [], Acl.Open)));
+        Assert.Equal(WriteOutcome.Answered, Judge(1, new Create("/late", [], Acl.Open)));
         Assert.Equal(ZabError.SessionMoved, Assert.IsType<ErrorReply>(answer).Error);
         Assert.Equal(
-            JudgedAs.Transaction,
-            proposer.Judge(new OriginWrite(1, Session, (8L << 32) + 1, new Create("/now", [], Acl.Open)), 0, out answer));
+            WriteOutcome.Transaction,
+            proposer.Validate(new OriginWrite(1, Session, (8L << 32) + 1, new Create("/now", [], Acl.Open)), 0, out answer));
     }
 
     [Fact]
@@ -129,9 +129,9 @@ public class ProposerTests
         head.Apply(new LoggedTxn(new TxnHeader(Zxid.Of(3, 1), 0, Session, 1), new OpenSessionTxn(Secret, 4000)));
         var later = new Proposer(head.Commit(), epoch: 5);
 
-        Assert.Equal(JudgedAs.Transaction, later.Judge(
+        Assert.Equal(WriteOutcome.Transaction, later.Validate(
             new OriginWrite(3, Session, 1, new Create("/a", [], Acl.Open)), 0, out _));
-        Assert.Equal(JudgedAs.Answered, later.Judge(new OriginWrite(2, Session, 2, new Delete("/a")), 0, out answer));
+        Assert.Equal(WriteOutcome.Answered, later.Validate(new OriginWrite(2, Session, 2, new Delete("/a")), 0, out answer));
         Assert.Equal(ZabError.SessionMoved, Assert.IsType<ErrorReply>(answer).Error);
     }
 
@@ -143,7 +143,7 @@ public class ProposerTests
         Open();
         Judge(1, new Create("/mine", [], Acl.Open, CreateMode.Ephemeral));
 
-        Assert.Equal(JudgedAs.SessionAttached, Judge(2, new ReattachSession(Session, Secret, timeoutMs)));
+        Assert.Equal(WriteOutcome.SessionAttached, Judge(2, new ReattachSession(Session, Secret, timeoutMs)));
         Assert.Null(answer); // the transaction has one
 
         var history = ZnodeTree.Empty.Edit();
@@ -162,10 +162,10 @@ public class ProposerTests
     {
         Open();
 
-        Assert.Equal(JudgedAs.Answered, Judge(2, new ReattachSession(Session, new byte[16], 5000)));
+        Assert.Equal(WriteOutcome.Answered, Judge(2, new ReattachSession(Session, new byte[16], 5000)));
         Assert.Equal(ZabError.SessionExpired, Assert.IsType<ErrorReply>(answer).Error);
-        Assert.Equal(JudgedAs.Answered, Judge(2, new ReattachSession(Session, [], 5000)));
-        Assert.Equal(JudgedAs.Transaction, Judge(1, new Create("/a", [], Acl.Open)));
+        Assert.Equal(WriteOutcome.Answered, Judge(2, new ReattachSession(Session, [], 5000)));
+        Assert.Equal(WriteOutcome.Transaction, Judge(1, new Create("/a", [], Acl.Open)));
     }
 
     [Fact]
@@ -173,8 +173,8 @@ public class ProposerTests
     {
         Open();
 
-        Assert.Equal(JudgedAs.SessionClosed, Judge(1, new CloseSession()));
-        Assert.Equal(JudgedAs.Answered, Judge(1, new Create("/a", [], Acl.Open)));
+        Assert.Equal(WriteOutcome.SessionClosed, Judge(1, new CloseSession()));
+        Assert.Equal(WriteOutcome.Answered, Judge(1, new Create("/a", [], Acl.Open)));
         Assert.Equal(ZabError.SessionExpired, Assert.IsType<ErrorReply>(answer).Error);
     }
 
@@ -185,15 +185,15 @@ public class ProposerTests
     {
         const int longest = 1_100;
         var proposer = new Proposer(ZnodeTree.Empty, epoch: 4, maxClosingBytes: longest);
-        JudgedAs Judge(WriteRequest operation, long number) =>
-            proposer.Judge(new OriginWrite(1, Session, number, operation), 0, out answer);
+        WriteOutcome Judge(WriteRequest operation, long number) =>
+            proposer.Validate(new OriginWrite(1, Session, number, operation), 0, out answer);
         Judge(new OpenSession(Session, Secret, 4000), 1);
         for (var i = 0; i < 8; i++)
             Judge(new Create($"/{i}{new string('e', 400)}", [], Acl.Open, CreateMode.Ephemeral), 1);
         var tree = ZnodeTree.Empty.Edit();
         Apply();
 
-        while (Judge(new CloseSession(), request) == JudgedAs.SessionClosing)
+        while (Judge(new CloseSession(), request) == WriteOutcome.SessionClosing)
             Assert.InRange(Apply(), 1, longest + 100);
 
         Assert.InRange(Apply(), 1, longest + 100);
@@ -214,20 +214,20 @@ public class ProposerTests
     {
         Open();
 
-        Assert.Equal(JudgedAs.SessionClosed, Expire());
-        Assert.Equal(JudgedAs.Dropped, Expire());
+        Assert.Equal(WriteOutcome.SessionClosed, Expire());
+        Assert.Equal(WriteOutcome.Dropped, Expire());
 
-        JudgedAs Expire() => proposer.Judge(new OriginWrite(2, Session, 0, new CloseSession()), 0, out answer);
+        WriteOutcome Expire() => proposer.Validate(new OriginWrite(2, Session, 0, new CloseSession()), 0, out answer);
     }
 
     [Fact]
     public void A_local_session_writes_on_its_server_s_word_and_owns_nothing()
     {
-        Assert.Equal(JudgedAs.Transaction, Local(new Create("/a", [], Acl.Open)));
-        Assert.Equal(JudgedAs.ToBeConfirmed, Local(new Sync("/")));
-        Assert.Equal(JudgedAs.Answered, Local(new Create("/e", [], Acl.Open, CreateMode.Ephemeral)));
+        Assert.Equal(WriteOutcome.Transaction, Local(new Create("/a", [], Acl.Open)));
+        Assert.Equal(WriteOutcome.ToBeConfirmed, Local(new Sync("/")));
+        Assert.Equal(WriteOutcome.Answered, Local(new Create("/e", [], Acl.Open, CreateMode.Ephemeral)));
         Assert.Equal(ZabError.EphemeralOnLocalSession, Assert.IsType<ErrorReply>(answer).Error);
-        Assert.Equal(JudgedAs.Answered, Local(new Multi(
+        Assert.Equal(WriteOutcome.Answered, Local(new Multi(
             [new Create("/b", [], Acl.Open), new Create("/e", [], Acl.Open, CreateMode.EphemeralSequential)])));
         var multi = Assert.IsType<MultiReply>(answer);
         Assert.Equal(
@@ -235,22 +235,22 @@ public class ProposerTests
         Assert.Equal(ZabError.EphemeralOnLocalSession, multi.Error);
         Local(new Multi([new Delete("/none"), new Create("/e", [], Acl.Open, CreateMode.Ephemeral)]));
         Assert.Equal(ZabError.NoNode, Assert.IsType<MultiReply>(answer).Error);
-        Assert.Equal(JudgedAs.Answered, Judge(1, new Delete("/a")));
+        Assert.Equal(WriteOutcome.Answered, Judge(1, new Delete("/a")));
         Assert.Equal(ZabError.SessionExpired, Assert.IsType<ErrorReply>(answer).Error);
 
-        JudgedAs Local(WriteRequest request) =>
-            proposer.Judge(new OriginWrite(1, Session, 7, request, Local: true), 0, out answer);
+        WriteOutcome Local(WriteRequest request) =>
+            proposer.Validate(new OriginWrite(1, Session, 7, request, Local: true), 0, out answer);
     }
 
     [Fact]
     public void An_upgraded_session_owns_what_it_makes_next_and_belongs_to_the_server_that_upgraded_it()
     {
-        Assert.Equal(JudgedAs.SessionOpened, proposer.Judge(
+        Assert.Equal(WriteOutcome.SessionOpened, proposer.Validate(
             new OriginWrite(2, Session, 0, new OpenSession(Session, Secret, 4000)), 0, out answer));
-        Assert.Equal(JudgedAs.Transaction, Judge(2, new Create("/e", [], Acl.Open, CreateMode.Ephemeral)));
-        Assert.Equal(JudgedAs.Answered, Judge(1, new Delete("/e")));
+        Assert.Equal(WriteOutcome.Transaction, Judge(2, new Create("/e", [], Acl.Open, CreateMode.Ephemeral)));
+        Assert.Equal(WriteOutcome.Answered, Judge(1, new Delete("/e")));
         Assert.Equal(ZabError.SessionMoved, Assert.IsType<ErrorReply>(answer).Error);
-        Assert.Equal(JudgedAs.SessionAttached, Judge(3, new ReattachSession(Session, Secret, 4000)));
+        Assert.Equal(WriteOutcome.SessionAttached, Judge(3, new ReattachSession(Session, Secret, 4000)));
     }
 
     [Fact]
@@ -258,12 +258,12 @@ public class ProposerTests
     {
         Open();
 
-        Assert.Equal(JudgedAs.ToBeConfirmed, Judge(1, new Sync("/x")));
+        Assert.Equal(WriteOutcome.ToBeConfirmed, Judge(1, new Sync("/x")));
         Assert.Equal(new SyncReply("/x"), answer);
     }
 
-    private JudgedAs Open() => Judge(1, new OpenSession(Session, Secret, 4000));
+    private WriteOutcome Open() => Judge(1, new OpenSession(Session, Secret, 4000));
 
-    private JudgedAs Judge(int origin, WriteRequest request) =>
-        proposer.Judge(new OriginWrite(origin, Session, 7, request), 1000, out answer);
+    private WriteOutcome Judge(int origin, WriteRequest request) =>
+        proposer.Validate(new OriginWrite(origin, Session, 7, request), 1000, out answer);
 }

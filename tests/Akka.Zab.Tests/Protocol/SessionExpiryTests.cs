@@ -8,14 +8,14 @@ public class SessionExpiryTests : LeaderTest
 {
     public SessionExpiryTests()
     {
-        // Server 1 says nothing in these tests, and is not let go for that.
+        // Server 1 is silent in these tests, and must not be disconnected for it.
         Settings = Settings with { Tick = TimeSpan.FromSeconds(1), SyncLimit = 10_000 };
         Elect();
         Serve(1);
     }
 
     [Fact]
-    public void The_leader_expires_who_was_not_heard_from()
+    public void The_leader_expires_silent_sessions()
     {
         Open(11, 3000);
         Open(12, 6000);
@@ -32,7 +32,7 @@ public class SessionExpiryTests : LeaderTest
     }
 
     [Fact]
-    public void A_session_that_this_server_or_a_follower_hears_again_and_again_lives()
+    public void A_session_stays_open_while_any_server_hears_its_client()
     {
         Open(11, 2000);
         Open(12, 2000);
@@ -47,7 +47,7 @@ public class SessionExpiryTests : LeaderTest
     }
 
     [Fact]
-    public void Who_waits_for_a_sync_is_heard()
+    public void A_sync_counts_as_a_heartbeat()
     {
         Open(11, 2000);
         Beats(4);
@@ -60,7 +60,7 @@ public class SessionExpiryTests : LeaderTest
     public void No_session_expires_before_its_timeout_has_passed_since_its_client_was_last_heard_from()
     {
         Open(11, 2000);
-        // Heard 250 ms after this too, which is so soon that nobody was told.
+        // The client is heard again 250 ms later, too soon for another report.
         Beat();
         Beat(11);
         Beats(5);
@@ -83,7 +83,7 @@ public class SessionExpiryTests : LeaderTest
     }
 
     [Fact]
-    public void A_server_that_leads_no_longer_expires_nobody()
+    public void A_leader_that_has_stepped_down_expires_no_session()
     {
         Open(11, 2000);
         Tell(new ServerUnreachable(1));
@@ -94,7 +94,7 @@ public class SessionExpiryTests : LeaderTest
     }
 
     [Fact]
-    public void A_process_that_was_stopped_for_an_hour_expires_nobody_before_it_could_hear_them()
+    public void A_process_that_was_stopped_for_an_hour_expires_no_session_before_it_could_hear_the_client()
     {
         Open(11, 3000);
         Beats(1);

@@ -61,7 +61,7 @@ public class SnapshotResumptionTests
     [Fact]
     public void A_tree_is_kept_for_a_while_after_it_was_last_sent()
     {
-        var shelf = new SnapshotShelf(TimeSpan.FromSeconds(20));
+        var shelf = new SnapshotCache(TimeSpan.FromSeconds(20));
         shelf.Put(Trees.Large(5, chunks: 0), TimeSpan.Zero);
         shelf.Put(Trees.Large(6, chunks: 0), TimeSpan.Zero);
         shelf.Touch(6, TimeSpan.FromSeconds(15));
@@ -77,7 +77,7 @@ public class SnapshotResumptionTests
     [Fact]
     public void Only_the_latest_trees_are_kept()
     {
-        var shelf = new SnapshotShelf(TimeSpan.FromSeconds(20));
+        var shelf = new SnapshotCache(TimeSpan.FromSeconds(20));
         for (var zxid = 1; zxid <= 9; zxid++)
             shelf.Put(Trees.Large(zxid, chunks: 0), TimeSpan.Zero);
 

@@ -3,11 +3,11 @@ using Akka.Zab.Protocol;
 
 namespace Akka.Zab.Tests.Protocol;
 
-/// <summary>A server that is about to stop leaves the lead to another first, if there is one that can take it.</summary>
+/// <summary>A leader that is about to stop first transfers the leadership, if a follower can take over.</summary>
 public class StoppingPeerTests : LeaderTest
 {
     [Fact]
-    public void A_leader_hands_over_when_all_that_it_proposed_is_committed()
+    public void A_leader_transfers_the_leadership_when_all_its_proposals_are_committed()
     {
         Elect();
         Serve(1, 2);
@@ -30,7 +30,7 @@ public class StoppingPeerTests : LeaderTest
     }
 
     [Fact]
-    public void Of_several_followers_the_one_that_would_be_elected_anyway_gets_the_lead()
+    public void Of_several_followers_the_one_that_would_be_elected_anyway_is_the_successor()
     {
         Elect();
         Serve(1, 2);
@@ -41,7 +41,7 @@ public class StoppingPeerTests : LeaderTest
     }
 
     [Fact]
-    public void A_follower_that_does_not_catch_up_holds_up_nobody()
+    public void A_follower_that_does_not_catch_up_does_not_block_the_stop()
     {
         Elect();
         Serve(1);
@@ -51,19 +51,19 @@ public class StoppingPeerTests : LeaderTest
         MakeDurable();
 
         AskToLeave();
-        Time.Advance(Settings.LongestFarewell - TimeSpan.FromMilliseconds(1));
+        Time.Advance(Settings.StopTransferTimeout - TimeSpan.FromMilliseconds(1));
         Assert.False(HasMessages);
         Time.Advance(TimeSpan.FromMilliseconds(1));
 
         ExpectMsg(new LeadIsLeft(0));
         Assert.Equal(ServerRole.Leading, Status().Role);
-        // Whatever keeps it from stopping: until then it writes again.
+        // The stop may still take time, so the leader accepts writes again.
         Submit(Self, Create("/b"));
         Given<AppendBatch>();
     }
 
     [Fact]
-    public void Who_leads_nobody_is_free_to_stop_at_once()
+    public void A_leader_without_followers_stops_at_once()
     {
         Start(Self, voters: [Self]);
         Given<AcceptEpoch>();
@@ -79,7 +79,7 @@ public class StoppingPeerTests : LeaderTest
     }
 
     [Fact]
-    public void Who_does_not_lead_is_free_to_stop_at_once()
+    public void A_server_that_does_not_lead_stops_at_once()
     {
         Start(Self);
 

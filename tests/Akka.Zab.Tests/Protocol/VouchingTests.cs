@@ -3,7 +3,7 @@ using Akka.Zab.Protocol;
 
 namespace Akka.Zab.Tests.Protocol;
 
-/// <summary>What a server says before there is a link, and what it takes to be believed.</summary>
+/// <summary>Authentication of the messages outside a link.</summary>
 public class VouchingTests
 {
     private const string Secret = "a secret of the ensemble";
@@ -17,7 +17,7 @@ public class VouchingTests
     private readonly Vouching _two = new(Secret, Two);
 
     [Fact]
-    public void The_first_word_to_a_process_is_answered_by_an_introduction_and_believed_when_it_is_said_again()
+    public void The_first_message_to_a_process_is_answered_by_an_introduction_and_accepted_when_resent()
     {
         var first = _one.Say(Message, Two);
         Assert.Equal(Credit.Stale, _two.Judge(first, One));
@@ -28,7 +28,7 @@ public class VouchingTests
     }
 
     [Fact]
-    public void Nothing_counts_twice_or_for_a_later_process_or_for_another_server()
+    public void A_message_cannot_be_replayed_to_the_same_process_a_later_one_or_another_server()
     {
         Acquaint(_one, _two, One, Two);
         var said = _one.Say(Message, Two);
@@ -40,7 +40,7 @@ public class VouchingTests
     }
 
     [Fact]
-    public void A_server_that_has_started_anew_is_believed_after_an_introduction()
+    public void A_server_that_has_restarted_is_accepted_after_an_introduction()
     {
         Acquaint(_one, _two, One, Two);
         for (var i = 0; i < 10; i++) Assert.Equal(Credit.Good, _two.Judge(_one.Say(Message, Two), One));
@@ -50,7 +50,7 @@ public class VouchingTests
     }
 
     [Fact]
-    public void Whatever_is_changed_is_no_word_of_the_server_s()
+    public void A_modified_message_is_refused()
     {
         Acquaint(_one, _two, One, Two);
         var said = _one.Say(Message, Two);
@@ -63,7 +63,7 @@ public class VouchingTests
     }
 
     [Fact]
-    public void An_introduction_with_another_secret_or_of_something_else_teaches_nothing()
+    public void An_introduction_with_another_secret_or_for_another_message_is_ignored()
     {
         var said = _one.Say(Message, Two);
         Assert.Equal(Credit.None, _one.Meet(new Vouching("another one", Two).Introduce(said.Proof, One), Two, out _));

@@ -7,7 +7,7 @@ using Akka.Zab.Protocol;
 
 namespace Akka.Zab.Tests.Protocol;
 
-/// <summary>What servers say to each other, over Akka.Remote between two actor systems.</summary>
+/// <summary>Messages between servers, over Akka.Remote between two actor systems.</summary>
 public sealed class WireTests : TestKit.Xunit2.TestKit
 {
     private const int Frame = 64_000;

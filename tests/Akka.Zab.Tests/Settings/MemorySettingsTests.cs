@@ -45,7 +45,7 @@ public class MemorySettingsTests
 
     private static IEnumerable<long> MiBOf(ZabSettings settings) => new[]
     {
-        settings.Peer.Rules.MaxBytes, settings.Peer.MaxGatheredBytes, settings.MaxOutstandingBytes, settings.Peer.MaxBehind,
+        settings.Peer.Rules.MaxBytes, settings.Peer.MaxPendingBytes, settings.MaxOutstandingBytes, settings.Peer.MaxBehind,
         settings.Peer.HistoryInMemory, settings.History.KeepJournalBytes, settings.History.SnapshotAfterBytes,
     }.Select(bytes => bytes >> 20);
 }

@@ -59,7 +59,7 @@ public class ZabSettingsTests
             (50, 10, 1000),
             (peer.FinalizeWait.TotalMilliseconds, peer.NotificationInterval.TotalMilliseconds, peer.MaxNotificationInterval.TotalMilliseconds));
         Assert.Equal((128 << 10, 2), (peer.MaxBatchBytes, peer.MaxOutstandingBatches));
-        Assert.Equal(5 << 20, peer.MaxGatheredBytes);
+        Assert.Equal(5 << 20, peer.MaxPendingBytes);
         Assert.Equal((1 << 20, 2 << 20, 3 << 20), (peer.HistoryInMemory, peer.MaxBehind, history.KeepJournalBytes));
         Assert.Equal((1000, 2L << 20, 5), (history.SnapshotAfterTxns, history.SnapshotAfterBytes, history.KeepSnapshots));
         Assert.Equal(("127.0.0.1", 0, 60), (settings.ClientHost, settings.ClientPort, settings.MaxConnectionsPerAddress));

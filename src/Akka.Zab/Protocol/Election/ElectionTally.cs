@@ -47,13 +47,13 @@ internal sealed class ElectionTally(int self, IQuorum quorum)
     public Vote Vote { get; private set; }
 
     /// <summary>The servers that agree with the own vote and count: those that have their vote, or founders.</summary>
-    public ServerSet Agreeing => Founds ? ThoseThatSay(Vote) : ThoseThatSay(Vote).And(WithVote);
+    public ServerSet Agreeing => Bootstraps ? ThoseThatSay(Vote) : ThoseThatSay(Vote).And(WithVote);
 
     /// <summary>
     /// Whether an ensemble begins with this election: somebody has decided that those who are there suffice; or those
     /// that have their vote are no quorum, but every server is there and none has a transaction.
     /// </summary>
-    public bool Founds
+    public bool Bootstraps
     {
         get
         {
@@ -68,15 +68,15 @@ internal sealed class ElectionTally(int self, IQuorum quorum)
 
     /// <summary>
     /// Whether those that have their vote agree on one of them, and go on although they are no quorum: see <see
-    /// cref="GoingOn"/>. What the others say does not matter, so long as they are there.
+    /// cref="UnanimousRecovery"/>. What the others say does not matter, so long as they are there.
     /// </summary>
-    public bool GoesOn
+    public bool Recovers
     {
         get
         {
             var withVote = WithVote;
-            return !Founds && withVote.Contains(Vote.Leader) && !quorum.IsReachedBy(withVote)
-                && withVote.Except(ThoseThatSay(Vote)).Count == 0 && GoingOn.IsSafe(quorum, Heard, withVote);
+            return !Bootstraps && withVote.Contains(Vote.Leader) && !quorum.IsReachedBy(withVote)
+                && withVote.Except(ThoseThatSay(Vote)).Count == 0 && UnanimousRecovery.IsSafe(quorum, Heard, withVote);
         }
     }
 
@@ -214,7 +214,7 @@ internal sealed class ElectionTally(int self, IQuorum quorum)
         if (Vote.Leader == 0)
             return ElectionStanding.Open;
 
-        if (!GoesOn && (!quorum.IsReachedBy(Agreeing) || (Vote.Epoch == Vote.OfNewServer && !Founds)))
+        if (!Recovers && (!quorum.IsReachedBy(Agreeing) || (Vote.Epoch == Vote.OfNewServer && !Bootstraps)))
             return ElectionStanding.Open;
         return quorum.Voters.Except(unreachable).Except(ThoseThatSay(Vote)).Count == 0
             ? ElectionStanding.Decided
@@ -259,7 +259,7 @@ internal sealed class ElectionTally(int self, IQuorum quorum)
             awaited = candidate;
         }
 
-        // Who has no history may be what the leader waits for: see GoingOn.
+        // Who has no history may be what the leader waits for: see UnanimousRecovery.
         return remembers ? null : awaited;
     }
 

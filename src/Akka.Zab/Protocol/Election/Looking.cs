@@ -27,8 +27,8 @@ internal sealed class Looking(Peer peer, Vote preferred = default) : PeerRole(pe
         Peer.WarnIfNoMember();
 
         // Who has not followed the ensemble, or never did, has nothing to show. A restored tree still has its sessions.
-        if (Settings.ReadOnlyAfter is { } patience && Membership.Active.Has(Self) && !History.AwaitsRecovery)
-            Peer.Timers.StartSingleTimer(PeerTimer.ReadOnly, PeerTimer.ReadOnly, patience);
+        if (Settings.ReadOnlyAfter is { } delay && Membership.Active.Has(Self) && !History.AwaitsRecovery)
+            Peer.Timers.StartSingleTimer(PeerTimer.ReadOnly, PeerTimer.ReadOnly, delay);
         Begin(preferred);
     }
 
@@ -71,7 +71,7 @@ internal sealed class Looking(Peer peer, Vote preferred = default) : PeerRole(pe
     private void Begin(Vote preferred = default)
     {
         var own = Membership.CanLead(Self) ? OwnVote : Vote.None;
-        // A leader that hands over says whom to; its word counts for no more than a greater id would.
+        // The successor that a leader names only wins a tie, as a greater id would.
         if (preferred.Leader != 0 && own.Leader != 0 && !own.IsBetterThan(preferred with { Leader = own.Leader }))
             own = preferred;
         Election.Begin(own, History.Vote);
@@ -108,11 +108,11 @@ internal sealed class Looking(Peer peer, Vote preferred = default) : PeerRole(pe
                 Peer.AnswerVote(notification);
             // It counts on this server, which has forgotten who the ensemble is. Who asks is told.
             else if (!notification.IsAnswer && notification.Version > Membership.Latest.Version)
-                Peer.Gate.Tell(Peer.From, Peer.Opinion);
+                Peer.Filter.Tell(Peer.From, Peer.Opinion);
             return;
         }
 
-        var step = Election.Receive(notification, Peer.Rumoured?.Quorum.Voters ?? default);
+        var step = Election.Receive(notification, Peer.ConfigHint?.Quorum.Voters ?? default);
         if (notification.Standing is (VoteState.New or VoteState.Lost) && Election.Vote.Leader == notification.Sender
             && Election.Vote.Epoch != Vote.OfNewServer)
         {
@@ -163,7 +163,7 @@ internal sealed class Looking(Peer peer, Vote preferred = default) : PeerRole(pe
         Broadcast();
         Peer.Timers.StartSingleTimer(PeerTimer.Repeat, PeerTimer.Repeat, interval);
         if (interval == Settings.MaxNotificationInterval && repeats++ % RepeatsBetweenExplanations == 0
-            && Waiting.Explain(Membership, Election.Heard, Election.WithVote) is { } explanation)
+            && StalledElection.Explain(Membership, Election.Heard, Election.WithVote) is { } explanation)
         {
             Log.Warning("Server {0}: there can be no leader yet: {1}", Self, explanation);
         }
@@ -172,7 +172,7 @@ internal sealed class Looking(Peer peer, Vote preferred = default) : PeerRole(pe
     private void Evaluate()
     {
         var running = Election.RunningLeader(
-            Membership.Latest.Quorum, Membership.Active.Quorum, Peer.Rumoured?.Quorum);
+            Membership.Latest.Quorum, Membership.Active.Quorum, Peer.ConfigHint?.Quorum);
         if (running is not null && !Peer.Unreachable.Contains(running.Sender))
         {
             Election.JoinRound(running.Round, running.Vote);
@@ -198,10 +198,10 @@ internal sealed class Looking(Peer peer, Vote preferred = default) : PeerRole(pe
     private void Decide()
     {
         var leader = Election.Vote.Leader;
-        if (leader == Self && !History.Vote.HasVote() && !Election.Founds)
+        if (leader == Self && !History.Vote.HasVote() && !Election.Bootstraps)
             Begin(); // The others voted for what it was before it lost its history; a new round tells them.
         else if (leader == Self)
-            Peer.Lead(Election.Agreeing, Election.Founds, Election.GoesOn);
+            Peer.Lead(new ElectionResult(Election.Agreeing.Or(new ServerSet(Self)), Election.Bootstraps, Election.Recovers));
         else if (!Peer.Unreachable.Contains(leader))
             Peer.Follow(leader);
     }
@@ -209,7 +209,7 @@ internal sealed class Looking(Peer peer, Vote preferred = default) : PeerRole(pe
     private void Broadcast()
     {
         var opinion = Peer.Opinion;
-        var voters = Membership.Voters.Or(Peer.Rumoured?.Quorum.Voters ?? default);
+        var voters = Membership.Voters.Or(Peer.ConfigHint?.Quorum.Voters ?? default);
         for (var server = 1; server <= ServerSet.Greatest; server++)
         {
             if (server != Self && voters.Contains(server))
@@ -217,11 +217,11 @@ internal sealed class Looking(Peer peer, Vote preferred = default) : PeerRole(pe
         }
 
         foreach (var moved in Context.Directory.Elsewhere)
-            Peer.Gate.Tell(moved, opinion);
+            Peer.Filter.Tell(moved, opinion);
         if (Membership.Active.Has(Self))
             return;
         foreach (var seed in Context.Directory.Seeds)
-            Peer.Gate.Tell(seed, opinion);
+            Peer.Filter.Tell(seed, opinion);
     }
 
     private bool LacksConfiguration(Notification notification) =>
@@ -229,5 +229,5 @@ internal sealed class Looking(Peer peer, Vote preferred = default) : PeerRole(pe
         && notification.Version < Membership.Latest.Version;
 
     private bool IsKnown(int server) => Membership.Active.Has(server) || Membership.Latest.Has(server)
-        || Membership.Voters.Contains(server) || Peer.Rumoured?.Has(server) == true;
+        || Membership.Voters.Contains(server) || Peer.ConfigHint?.Has(server) == true;
 }

@@ -5,13 +5,13 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Protocol;
 
 /// <summary>
-/// Who may vote: the participants of the last configuration in a server's history. Until that configuration is known to be
-/// committed, those of the one before it vote too, and a quorum of each is needed. The next change of the ensemble is
-/// proposed only after that, so the configuration before the last is committed for certain.
+/// Decides who votes: the participants of the last configuration in a server's history. Until that configuration is known to be
+/// committed, those of the one before it vote too, and a quorum of each is needed. The next reconfiguration is
+/// proposed only after that, so the second-to-last configuration is always committed.
 /// </summary>
 /// <remarks>
 /// <para>
-/// Where the ensemble cannot be changed while it runs, the settings take the place of the history. Whatever the
+/// With reconfiguration off, the settings replace the configurations in the history. Whatever the
 /// configuration says, a server that has lost its history does not vote: see <see cref="VoteState"/>.
 /// </para>
 /// <para>
@@ -26,13 +26,13 @@ internal sealed class Membership : IQuorum
     private readonly bool reconfigurable;
     private readonly Action<Ensemble> learned;
 
-    // Each configuration with the transaction that it came with. Its version may be another number: see Leading.Membership.
+    // Each configuration with the zxid of its transaction, which may differ from its version: see MembershipChanges.
     private readonly List<(Ensemble Ensemble, long Zxid)> known = [];
     private bool isPinned;
 
-    /// <param name="configured">The ensemble as the settings have it.</param>
-    /// <param name="reconfigurable">Whether what the history says counts; otherwise the settings do.</param>
-    /// <param name="learned">Told of each configuration.</param>
+    /// <param name="configured">The ensemble in the settings.</param>
+    /// <param name="reconfigurable">True to use the configurations in the history; false to use the settings.</param>
+    /// <param name="learned">Called with each configuration.</param>
     public Membership(Ensemble configured, bool reconfigurable = false, Action<Ensemble>? learned = null)
     {
         this.configured = configured;
@@ -47,7 +47,7 @@ internal sealed class Membership : IQuorum
     /// <summary>The last configuration in the history.</summary>
     public Ensemble Latest => isPinned ? configured : known[^1].Ensemble;
 
-    /// <summary>Whether there is no change whose commit is yet to come.</summary>
+    /// <summary>True if no reconfiguration awaits its commit.</summary>
     public bool IsSettled => isPinned || known.Count == 1;
 
     public ServerSet Voters { get; private set; }
@@ -55,7 +55,7 @@ internal sealed class Membership : IQuorum
     public bool IsReachedBy(in ServerSet servers) => Latest.Quorum.IsReachedBy(servers)
         && (IsSettled || known[^2].Ensemble.Quorum.IsReachedBy(servers));
 
-    /// <summary>Before a change is committed the configuration before it may have decided, after it the new one alone.</summary>
+    /// <summary>During a reconfiguration either configuration may have committed writes, so both must be blocked.</summary>
     public bool IsBlockedBy(in ServerSet servers) => ((IQuorum)Latest.Quorum).IsBlockedBy(servers)
         && (IsSettled || ((IQuorum)known[^2].Ensemble.Quorum).IsBlockedBy(servers));
 
@@ -63,10 +63,9 @@ internal sealed class Membership : IQuorum
         Latest.Quorum.CanLead(server) || (!IsSettled && known[^2].Ensemble.Quorum.CanLead(server));
 
     /// <summary>
-    /// Who votes in one configuration: its participants, and no observer. Their votes count by weight and group, if they
-    /// have any.
+    /// The quorum of one configuration: its participants, counted by weight and group if they have any.
     /// </summary>
-    /// <exception cref="ArgumentException">No ensemble can be like that; the message says why.</exception>
+    /// <exception cref="ArgumentException">The weights or groups are invalid.</exception>
     public static IQuorum QuorumOf(IReadOnlyList<Member> members)
     {
         var voters = default(ServerSet);
@@ -84,12 +83,12 @@ internal sealed class Membership : IQuorum
         }
 
         if (groups.Count > 1 && groups.ContainsKey(0))
-            throw new ArgumentException("Where there are groups, every server that votes is in one.");
+            throw new ArgumentException("If any server is in a group, every voter must be in one.");
         if (groups.Count <= 1 && !weighted)
             return new MajorityQuorum(voters);
         var quorums = groups.Values.Select(group => new WeightedQuorum(group)).ToArray();
         if (!Array.Exists(quorums, quorum => quorum.HasWeight))
-            throw new ArgumentException("No vote has a weight.");
+            throw new ArgumentException("At least one voter must have a weight above 0.");
         return quorums.Length == 1 ? quorums[0] : new HierarchicalQuorum(quorums);
     }
 
@@ -110,24 +109,24 @@ internal sealed class Membership : IQuorum
             learned(ensemble);
     }
 
-    /// <summary>All history is in this tree.</summary>
+    /// <summary>Starts over with a tree that replaces the history.</summary>
     public void Reset(ZnodeTree tree)
     {
         if (reconfigurable)
             Begin(Recorded(tree) ?? configured);
     }
 
-    /// <summary>The history has one more batch.</summary>
+    /// <summary>Records a batch that was appended to the history.</summary>
     public void Append(TxnBatch batch)
     {
         if (!reconfigurable || !TxnCodec.IsReconfig(batch))
             return;
         var ensemble = Read(batch)
-            ?? throw new InvariantViolatedException($"the configuration 0x{batch.LastZxid:x} makes no sense");
+            ?? throw new InvariantViolatedException($"the configuration 0x{batch.LastZxid:x} cannot be parsed");
         Add(ensemble, batch.LastZxid);
     }
 
-    /// <summary>What comes after this is no part of history any more.</summary>
+    /// <summary>Forgets the configurations after this zxid.</summary>
     public void TruncateTo(long zxid)
     {
         while (known.Count > 1 && known[^1].Zxid > zxid)
@@ -135,7 +134,7 @@ internal sealed class Membership : IQuorum
         Recount();
     }
 
-    /// <summary>Everything up to here is known to be committed.</summary>
+    /// <summary>Activates the last configuration up to this committed zxid.</summary>
     public void Commit(long zxid)
     {
         if (known.Count == 1 || known[1].Zxid > zxid)
@@ -146,8 +145,8 @@ internal sealed class Membership : IQuorum
     }
 
     /// <summary>
-    /// Another server knows that a configuration is committed. If this server's history has that configuration, those before
-    /// it count no longer. True if that is news.
+    /// Activates a configuration that another server knows to be committed, if this server's history has it. True if the active
+    /// configuration changed.
     /// </summary>
     public bool Settle(long version)
     {
@@ -158,7 +157,7 @@ internal sealed class Membership : IQuorum
         return true;
     }
 
-    /// <summary>The configuration in a change of the ensemble; null if it makes no sense.</summary>
+    /// <summary>The configuration in a reconfiguration; null if it cannot be parsed.</summary>
     public static Ensemble? Read(TxnBatch batch)
     {
         var config = Encoding.UTF8.GetString(((ReconfigTxn)TxnCodec.Decode(batch)[0].Body).Config);

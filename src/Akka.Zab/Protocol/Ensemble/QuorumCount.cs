@@ -3,10 +3,9 @@ using System.Runtime.InteropServices;
 namespace Akka.Zab.Protocol;
 
 /// <summary>
-/// Counts how far a quorum of servers has got. The new epoch, commits and confirmed reads all wait for a quorum, and each
-/// of them asks here.
+/// Tracks the position that a quorum of servers has reached. Discovery, commits and confirmed reads all use it.
 /// </summary>
-/// <param name="quorum">Who decides; it may change while servers are counted.</param>
+/// <param name="quorum">The quorum, which may change while servers are counted.</param>
 internal sealed class QuorumCount(IQuorum quorum)
 {
     private readonly Dictionary<int, long> reached = [];
@@ -15,10 +14,10 @@ internal sealed class QuorumCount(IQuorum quorum)
     /// <summary>The servers that are counted.</summary>
     public ref readonly ServerSet Servers => ref servers;
 
-    /// <summary>Whether these servers are a quorum, however far each of them has got.</summary>
+    /// <summary>True if these servers are a quorum, whatever their positions.</summary>
     public bool HasQuorum => quorum.IsReachedBy(servers);
 
-    /// <summary>A server has got to this point, and so past all before it.</summary>
+    /// <summary>Records a server's position, which implies all earlier ones.</summary>
     public void Reach(int server, long point)
     {
         ref var known = ref CollectionsMarshal.GetValueRefOrAddDefault(reached, server, out var isCounted);
@@ -26,29 +25,29 @@ internal sealed class QuorumCount(IQuorum quorum)
         servers.Add(server);
     }
 
-    /// <summary>The server is gone, and what it has said does not count any more.</summary>
+    /// <summary>Stops counting a server.</summary>
     public void Forget(int server)
     {
         reached.Remove(server);
         servers.Remove(server);
     }
 
-    /// <summary>The last point that a quorum has got to.</summary>
-    /// <param name="known">A quorum has got there already; this is the answer if it has got no further.</param>
+    /// <summary>The highest position that a quorum has reached.</summary>
+    /// <param name="known">A position that a quorum reached earlier; the result is never lower.</param>
     public long ReachedByQuorum(long known)
     {
         foreach (var (_, candidate) in reached)
         {
             if (candidate <= known)
                 continue;
-            var there = default(ServerSet);
+            var holders = default(ServerSet);
             foreach (var (server, point) in reached)
             {
                 if (point >= candidate)
-                    there.Add(server);
+                    holders.Add(server);
             }
 
-            if (quorum.IsReachedBy(there))
+            if (quorum.IsReachedBy(holders))
                 known = candidate;
         }
 

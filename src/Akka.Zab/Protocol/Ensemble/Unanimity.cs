@@ -1,8 +1,8 @@
 namespace Akka.Zab.Protocol;
 
 /// <summary>
-/// Nothing less than all of these servers decides. Some of them may have promised or acknowledged what they know nothing
-/// of: those with whom an ensemble begins, or goes on (<see cref="GoingOn"/>).
+/// A quorum that needs all of these servers, because some of them may have lost their promises and acknowledgements. It is used in
+/// a <see cref="Bootstrap"/> and a <see cref="UnanimousRecovery"/>.
 /// </summary>
 internal sealed class Unanimity(ServerSet servers) : IQuorum
 {

@@ -1,165 +1,150 @@
-using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Zab.Client.Codecs;
 using Akka.Zab.History;
-using Akka.Zab.Replica;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Protocol;
 
 /// <summary>
-/// The leader of ZAB. Discovery: a quorum says which epochs it has accepted, and promises itself to a new one.
-/// Synchronisation: everyone who has promised is given the leader's history; when a quorum holds it, the epoch is
-/// established. Broadcast: see Leading.Broadcast.cs. A leader that has no quorum behind it steps down.
+/// The leader's behaviour: a table of what happens on each message. ZAB's three phases are <see cref="EpochNegotiation"/>,
+/// <see cref="LearnerSync"/> and <see cref="Broadcast"/>. Each part uses only those that are constructed before it.
 /// </summary>
-internal sealed partial class Leading : PeerRole
+/// <remarks>
+/// A leader that steps down proposes nothing more, ends its links, disconnects its clients and looks for a leader. Writes in
+/// flight stay unanswered: the next leader commits those that are in its history, and has the others truncated.
+/// </remarks>
+internal sealed class Leading : PeerRole
 {
-    private readonly Dictionary<int, LearnerLink> learners = [];
-    private readonly Dictionary<long, LearnerLink> links = [];
-    private readonly Discovery discovery;
-    private readonly QuorumConfirmation confirmation;
-    private readonly GatheredWrites gathered;
+    private readonly LeaderTerm term;
+    private readonly Bootstrap bootstrap;
     private readonly AfterDurable afterDurable;
-    private readonly LeaderDigests digests;
+    private readonly LearnerSet learners;
+    private readonly LearnerSync sync;
+    private readonly EpochNegotiation negotiation;
+    private readonly Broadcast broadcast;
+    private readonly WriteBatcher batcher;
+    private readonly ConfirmedAnswers answers;
+    private readonly SessionTracker sessions;
+    private readonly LeadershipTransfer transfer;
+    private readonly MembershipChanges changes;
     private readonly TreeLimit treeLimit;
-    private ProposalWindow window;
-    private TimeSpan began;
-    private long initialLast;
-    private bool accepted;
-    private bool established;
+    private readonly WriteProcessor writes;
+    private readonly LeaderDigests digests;
+    private readonly Action<LearnerLink, LinkMessage> onLinkMessage;
 
-    /// <param name="peer">The peer.</param>
-    /// <param name="supporters">
-    /// Those that voted for this server; as long as they are a quorum it waits for them.
-    /// </param>
-    /// <param name="founds">Whether an ensemble begins with them.</param>
-    /// <param name="goesOn">Whether it goes on with them, although they are no quorum.</param>
-    public Leading(Peer peer, ServerSet supporters, bool founds = false, bool goesOn = false)
+    public Leading(Peer peer, ElectionResult election)
         : base(peer)
     {
-        this.supporters = supporters;
-        this.supporters.Add(Self);
-        founders = founds ? new Unanimity(this.supporters) : null;
-        remembering = goesOn ? new Unanimity(this.supporters) : null;
-        Invariant.Holds(founds || History.Vote.HasVote(), "only who has its vote leads");
-        Know(Self, History.Vote, History.EnsembleId);
-        someHaveHistory = History.LastZxid != 0;
-        discovery = new Discovery(founders ?? (goesOn ? new Unanimity(Quorum.Voters) : Quorum));
-        confirmation = new QuorumConfirmation(Self, Quorum);
-        gathered = new GatheredWrites(Settings.MaxGatheredBytes);
-        afterDurable = new AfterDurable(History, AcknowledgeOwn);
-        digests = new LeaderDigests(peer, learners.Values);
+        term = new LeaderTerm(Bootstrap.DiscoveryQuorum(election, Quorum), peer.Now);
+        bootstrap = new Bootstrap(peer, term, election);
+        afterDurable = new AfterDurable(History, OnOwnBatchDurable);
+        learners = new LearnerSet(peer, term, bootstrap, election.Supporters, OnLinkEnded);
+        sync = new LearnerSync(peer, term, bootstrap, learners);
+        negotiation = new EpochNegotiation(peer, term, bootstrap, learners, sync, afterDurable, OnOwnHistoryDurable);
+        broadcast = new Broadcast(peer, learners, afterDurable);
+        batcher = new WriteBatcher(peer, term, broadcast);
+        answers = new ConfirmedAnswers(peer, learners, broadcast, batcher);
+        sessions = new SessionTracker(peer, batcher);
+        transfer = new LeadershipTransfer(peer, term, learners, broadcast, batcher, answers);
+        changes = new MembershipChanges(peer, term, bootstrap, learners, broadcast, batcher, answers, transfer);
         treeLimit = new TreeLimit(Self, Settings.Rules.MaxBytes);
-        expiry = new ExpiryQueue(TickMs);
-        awake = new AwakeClock((long)peer.Now.TotalMilliseconds, TickMs);
-        window = new ProposalWindow(Quorum, History.Committed);
-        ensemble = Membership.Active;
+        writes = new WriteProcessor(peer, term, broadcast, batcher, answers, sessions, changes, treeLimit);
+        digests = new LeaderDigests(peer, learners.All);
+        onLinkMessage = Receive;
     }
 
     public override ServerRole Name => ServerRole.Leading;
 
     public override int Leader => Self;
 
-    public override int Epoch => discovery.NewEpoch;
+    public override int Epoch => term.Epoch;
 
-    public int LearnerCount => learners.Count;
-
-    public int SyncedFollowers => CountSynced(static (learner, _) => learner.Votes);
-
-    public int SyncedObservers =>
-        CountSynced(static (learner, members) => !learner.Votes && members.Has(learner.Server));
-
-    public int SyncedStrangers =>
-        CountSynced(static (learner, members) => !learner.Votes && !members.Has(learner.Server));
-
-    public int PendingSyncs => unconfirmed.Count(static waiting => waiting.IsSync);
-
-    public TimeSpan LeadsFor => Peer.Now - began;
-
-    /// <summary>The limit of the tree's footprint that this leader applies, in bytes.</summary>
-    public long MaxTreeBytes => treeLimit.Lowest.Bytes;
-
-    private IQuorum Quorum => Membership;
+    /// <summary>True if the epoch started with a <see cref="UnanimousRecovery"/>.</summary>
+    public bool IsUnanimousRecovery => bootstrap.IsUnanimousRecovery;
 
     public override void Enter()
     {
-        began = Peer.Now;
-        Peer.Timers.StartPeriodicTimer(PeerTimer.Beat, PeerTimer.Beat, Settings.Tick / 2);
+        Peer.Timers.StartPeriodicTimer(PeerTimer.Tick, PeerTimer.Tick, Settings.Tick / 2);
         Log.Info("Server {0}: elected in round {1}", Self, Peer.Election.Round);
-        if (GoesOn)
+        if (bootstrap.AwaitsAllVoters)
         {
             Log.Info("Server {0}: waits for every server, because some have lost their history", Self);
-            TellAbsent(Peer.FullOpinion);
+            learners.NotifyAbsent(Peer.FullOpinion);
         }
 
-        CountEpoch(Self, Peer.HighestEpochSeen);
+        negotiation.Start();
     }
+
+    /// <summary>Admits a server that asked to join before this one had decided the election.</summary>
+    public void Join(FollowerInfo info, IActorRef sender) => negotiation.Join(info, sender);
 
     public override void Receive(object message)
     {
         switch (message)
         {
             case FollowerInfo info:
-                Join(info, Peer.From);
+                negotiation.Join(info, Peer.From);
                 break;
             case LinkMessage linked:
-                OnLinked(linked);
+                learners.Receive(linked, onLinkMessage);
                 break;
             case MessagePart part:
-                OnPart(part);
+                learners.Receive(part, onLinkMessage);
                 break;
-            case SubmitWrites writes:
-                OnWrites(writes);
+            case SubmitWrites submitted:
+                batcher.Add(submitted);
                 break;
-            case AllGathered:
-                flushing = false;
-                Flush();
+            case FlushBatch:
+                batcher.FlushArrived();
+                writes.Flush();
                 break;
             case Durable durable:
                 History.Advance(durable);
                 afterDurable.Release();
                 break;
             case TouchSessions touched:
-                OnTouched(touched);
+                sessions.Touch(touched.SessionIds);
+                sessions.ExpireDue();
+                break;
+            case GetSessionExpiry:
+                Peer.From.Tell(new SessionExpiry(sessions.Deadlines()), Peer.Me);
                 break;
             case SnapshotChunk chunk:
-                OnChunk(chunk);
+                sync.OnChunk(chunk);
                 break;
             case FoundInJournal found:
-                OnFound(found);
+                sync.OnFound(found);
                 break;
             case JournalPart part:
-                OnJournalPart(part);
+                sync.OnJournalPart(part);
                 break;
             case Notification notification:
                 OnNotification(notification);
                 break;
             case LinkBroken broken:
-                if (links.TryGetValue(broken.Link, out var left))
-                    Drop(left, broken.Reason);
+                if (learners.OfLink(broken.Link) is { } learner)
+                    learners.Drop(learner, broken.Reason);
                 break;
             case ServerUnreachable unreachable:
                 Peer.Otherwise(unreachable);
-                OnUnreachable(unreachable.Server);
-                break;
-            case PeerTimer.Beat:
-                OnBeat();
-                treeLimit.Retain(server => learners.ContainsKey(server) || Membership.Active.Has(server));
-                if (proposer is not null && ending is null)
-                    digests.BeginIfDue();
+                learners.Drop(unreachable.Server, "it cannot be reached");
                 break;
             case DigestComputed computed:
                 digests.OnComputed(computed);
                 break;
+            case PeerTimer.Tick:
+                OnTick();
+                break;
             case PeerTimer.Reap:
-                Reap();
+                writes.Reap();
                 break;
             case LeaveLead:
-                OnLeaveLead();
+                if (!transfer.TryStartBeforeStop(Peer.From, isServing: writes.Proposer is not null))
+                    StopWithoutSuccessor();
                 break;
-            case PeerTimer.Farewell:
-                StopWaitingForHeir();
+            case PeerTimer.TransferTimeout:
+                StopWithoutSuccessor();
                 break;
             default:
                 Peer.Otherwise(message);
@@ -167,73 +152,53 @@ internal sealed partial class Leading : PeerRole
         }
     }
 
-    private void OnPart(MessagePart part)
+    /// <summary>The only place where a leadership ends.</summary>
+    public override void AfterMessage()
     {
-        if (!links.TryGetValue(part.Stream, out var learner))
-        {
-            Peer.From.Tell(new LinkBroken(part.Stream, "there is no such link"), Peer.Me);
-            return;
-        }
-
-        learner.Heard = Peer.Now;
-        try
-        {
-            if (learner.Parts.Add(part) is LinkMessage message)
-                OnLinked(message);
-        }
-        catch (SerializationException damaged)
-        {
-            Drop(learner, $"a message from it is invalid: {damaged.Message}");
-        }
+        if (term.StepDownReason is { } reason)
+            Peer.Look($"steps down: {reason}");
+        else if (writes.Proposer is { } proposer)
+            transfer.CompleteIfReady(proposer);
     }
 
-    private void OnLinked(LinkMessage message)
+    public override void Leave()
     {
-        if (!links.TryGetValue(message.Link, out var learner))
-        {
-            Peer.From.Tell(new LinkBroken(message.Link, "there is no such link"), Peer.Me);
-            return;
-        }
-
-        if (!learner.Accepts(message))
-        {
-            Drop(learner, "a message was lost");
-            return;
-        }
-
-        learner.Heard = Peer.Now;
-        try
-        {
-            Handle(learner, message);
-        }
-        catch (InvalidDataException damaged)
-        {
-            Drop(learner, $"a message from it is invalid: {damaged.Message}");
-        }
+        foreach (var learner in learners.All)
+            sync.StopSnapshot(learner);
+        transfer.AnnounceEnd();
     }
 
-    private void Handle(LearnerLink learner, LinkMessage message)
+    public override PeerStatus Describe(PeerStatus status)
+    {
+        var synced = learners.All.Where(static learner => learner.Phase >= LearnerPhase.Established).ToArray();
+        return status with
+        {
+            Learners = learners.All.Count,
+            SyncedFollowers = synced.Count(static learner => learner.Votes),
+            SyncedObservers = synced.Count(learner => !learner.Votes && Membership.Active.Has(learner.Server)),
+            SyncedStrangers = synced.Count(learner => !learner.Votes && !Membership.Active.Has(learner.Server)),
+            WaitingWrites = batcher.Pending.Count,
+            MaxTreeBytes = treeLimit.Lowest.Bytes,
+            Lags = LeaderMetrics.Lags(Peer, learners.All),
+            PendingSyncs = answers.PendingSyncs,
+            LeadsFor = Peer.Now - term.Began,
+        };
+    }
+
+    private void Receive(LearnerLink learner, LinkMessage message)
     {
         switch (message)
         {
             case Ack ack when learner.Phase >= LearnerPhase.Established:
-                Claim.Holds(
-                    ack.Zxid <= History.Committed || (ack.Zxid <= History.LastZxid && History.Log.EndsBatch(ack.Zxid)),
-                    "a learner holds whole batches of this history", ack.Zxid, History.LastZxid);
-                learner.Acknowledged = ack.Zxid;
-                Measure(learner);
-                if (!learner.Votes)
-                    break;
-                Claim.Holds(
-                    ack.Zxid <= learner.SentUpTo, "a learner holds what it was sent", ack.Zxid, learner.SentUpTo);
-                window.Acknowledge(learner.Server, ack.Zxid);
-                Advance();
+                if (broadcast.Acknowledge(learner, ack.Zxid))
+                    Commit();
                 break;
-            case ForwardWrites writes when learner.Phase >= LearnerPhase.Established:
-                OnForwarded(learner, writes);
+            case ForwardWrites forwarded when learner.Phase >= LearnerPhase.Established:
+                batcher.Add(learner, forwarded);
                 break;
             case PeerPong pong:
-                OnPong(learner, pong);
+                answers.OnPong(learner, pong.Question);
+                sessions.Touch(pong.Touched);
                 break;
             case TreeDigest digest:
                 Peer.Digests.Take(learner.Server, digest);
@@ -244,112 +209,146 @@ internal sealed partial class Leading : PeerRole
                 learner.MaxBehind = limits.BehindBytes;
                 break;
             case AckEpoch ack when learner.Phase == LearnerPhase.Invited:
-                OnAckEpoch(learner, ack);
+                negotiation.OnAckEpoch(learner, ack);
                 break;
             case SyncSnapshotTaken when learner.Phase >= LearnerPhase.CatchingUp:
-                OnChunkTaken(learner);
+                sync.OnChunkTaken(learner);
                 break;
             case SyncBatchesTaken taken when learner.Phase >= LearnerPhase.CatchingUp:
-                OnBatchesTaken(learner, taken);
+                sync.OnBatchesTaken(learner, taken);
                 break;
             case AckNewLeader ack when learner.Phase == LearnerPhase.Establishing:
                 OnAckNewLeader(learner, ack);
                 break;
             default:
-                throw new InvalidDataException(
-                    $"a {message.GetType().Name} does not come from a learner that is {learner.Phase}");
+                throw new InvalidDataException($"{message.GetType().Name} is unexpected from a learner in phase {learner.Phase}");
         }
     }
 
-    private void AcknowledgeOwnHistory()
+    private void OnOwnHistoryDurable()
     {
-        window.Join(Self, initialLast);
-        Establish();
+        broadcast.AddVoter(Self, negotiation.InitialLastZxid);
+        EstablishIfAcknowledged();
     }
 
     private void OnAckNewLeader(LearnerLink learner, AckNewLeader ack)
     {
-        Claim.Holds(
-            ack.LastZxid == learner.LastZxid, "a learner holds what it was sent", ack.LastZxid, learner.LastZxid);
+        Claim.Holds(ack.LastZxid == learner.LastZxid, "a learner holds what it was sent", ack.LastZxid, learner.LastZxid);
         learner.Phase = LearnerPhase.Established;
         learner.Acknowledged = ack.LastZxid;
         (learner.Votes ? Peer.Metrics.FollowerSync : Peer.Metrics.ObserverSync).End(learner.SyncBegan);
         if (learner.Votes)
-            window.Join(learner.Server, ack.LastZxid);
-        if (!established)
-            Establish();
-        else
+            broadcast.AddVoter(learner.Server, ack.LastZxid);
+        if (term.IsEstablished)
             BringUpToDate(learner);
-        Advance();
-        if (unconfirmed.Count > 0)
-            Ask();
+        else
+            EstablishIfAcknowledged();
+        Commit();
+        if (!answers.IsEmpty)
+            answers.Ping();
     }
 
-    /// <summary>
-    /// A quorum has acknowledged NEWLEADER: all of the history with which the epoch begins is committed, and clients
-    /// are served as soon as there is a head to judge their writes against.
-    /// </summary>
-    private void Establish()
+    /// <summary>When a quorum has acknowledged NEWLEADER, the initial history is committed and clients are served.</summary>
+    private void EstablishIfAcknowledged()
     {
-        if (established || !window.IsEstablished || (GoesOn && !MayGoOn(window.Synced)))
+        if (term.IsEstablished || !broadcast.HasSyncedQuorum)
             return;
-        established = true;
-        window.Advance();
-        Invariant.Holds(
-            window.Committed >= initialLast, "an epoch begins with all its history", window.Committed, initialLast);
-        Log.Info("Server {0}: leads epoch {1} from {2}", Self, Epoch, Zxid.Text(initialLast));
-        History.Commit(window.Committed);
+        if (bootstrap.AwaitsAllVoters && !negotiation.MayRecoverWith(broadcast.SyncedVoters))
+            return;
+        term.Establish();
+        Log.Info("Server {0}: leads epoch {1} from {2}", Self, Epoch, Zxid.Text(negotiation.InitialLastZxid));
+        broadcast.CommitInitialHistory(negotiation.InitialLastZxid);
         History.HasBegun();
-        Peer.AskTree(Serve);
+        Peer.AskTree(writes.Start);
 
-        supporters = new ServerSet(Self);
-        foreach (var learner in learners.Values)
+        learners.CountOnlyConnected();
+        foreach (var learner in learners.All)
         {
-            if (learner.Votes)
-                supporters.Add(learner.Server);
             if (learner.Phase == LearnerPhase.Established)
                 BringUpToDate(learner);
             else
-                Synchronise(learner);
+                sync.Start(learner);
         }
 
-        TellAbsent(Peer.Opinion);
-        OnCommitted();
+        learners.NotifyAbsent(Peer.Opinion);
+        if (changes.ApplyCommitted())
+            Commit();
     }
 
-    /// <summary>Lets members that have not joined know who leads.</summary>
-    private void TellAbsent(Notification opinion)
-    {
-        var members = Membership.Latest.All.Or(Quorum.Voters);
-        for (var server = 1; server <= ServerSet.Greatest; server++)
-        {
-            if (members.Contains(server) && !learners.ContainsKey(server) && server != Self)
-                Peer.Tell(server, opinion);
-        }
-    }
-
-    /// <summary>
-    /// UPTODATE covers everything that is committed by now, not only what the learner was sent NEWLEADER for.
-    /// </summary>
     private void BringUpToDate(LearnerLink learner)
     {
-        learner.Phase = LearnerPhase.Serving;
-        learner.Send(new UpToDate(learner.Link, learner.Next(), learner.Votes ? window.Committed : learner.SentUpTo));
-        if (!learner.Votes)
-            InformOf(learner);
-        VouchFor(learner);
+        broadcast.SendUpToDate(learner);
+        changes.ReadmitIfNeeded(learner);
         digests.Joined();
     }
 
-    private int CountSynced(Func<LearnerLink, Ensemble, bool> counts)
+    private void OnOwnBatchDurable(long zxid)
     {
-        var count = 0;
-        foreach (var learner in learners.Values)
+        broadcast.AcknowledgeOwn(zxid);
+        Commit();
+        batcher.ScheduleFlush();
+    }
+
+    /// <summary>Commits what a quorum holds. The next batch is proposed first, so that it can carry the commit.</summary>
+    private void Commit()
+    {
+        if (!term.IsEstablished || !broadcast.TryAdvance())
+            return;
+        // Replies come before the later writes of the same sessions.
+        answers.ReleaseConfirmed();
+        // The next writes must be validated in the configuration that this commit activates.
+        if (!Membership.IsSettled)
+            History.Commit(broadcast.Committed);
+        writes.Flush();
+        broadcast.AnnounceCommit();
+        if (changes.ApplyCommitted())
+            Commit();
+    }
+
+    private void OnNotification(Notification notification)
+    {
+        if (Peer.IsOfAnother(notification))
+            return;
+        var hasLeft = notification.State == ServerRole.Looking
+            && (notification.Round > Peer.Election.Round || notification.Vote.Leader != Self);
+        Peer.AnswerLooking(notification);
+        if (hasLeft)
+            learners.Drop(notification.Sender, "it is looking for a leader again");
+    }
+
+    private void OnLinkEnded(LearnerLink learner)
+    {
+        sync.StopSnapshot(learner);
+        broadcast.RemoveVoter(learner.Server);
+        answers.RemoveVoter(learner.Server);
+    }
+
+    private void OnTick()
+    {
+        if (!term.IsEstablished && Peer.Now - term.Began > Settings.Tick * Settings.InitLimit)
         {
-            if (learner.Phase >= LearnerPhase.Established && counts(learner, Membership.Active))
-                count++;
+            term.StepDown($"no quorum has joined within {Settings.InitLimit} ticks");
+            return;
         }
 
-        return count;
+        learners.DropSilent();
+        sync.OnTick();
+        if (term.IsEnding)
+            return;
+        answers.Ping();
+        if (writes.Proposer is { } proposer && transfer.CancelIfOverdue(proposer))
+            writes.Flush();
+        // A server that was down during reconfigurations may know none of the current members.
+        if (bootstrap.AwaitsAllVoters || (term.IsEstablished && Context.Reconfigurable))
+            learners.NotifyAbsent(Peer.FullOpinion);
+        treeLimit.Retain(server => learners.OfServer(server) is not null || Membership.Active.Has(server));
+        if (writes.Proposer is not null && !term.IsEnding)
+            digests.BeginIfDue();
+    }
+
+    private void StopWithoutSuccessor()
+    {
+        if (transfer.AllowStop())
+            writes.Flush();
     }
 }

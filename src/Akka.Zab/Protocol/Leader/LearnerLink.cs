@@ -108,7 +108,7 @@ internal sealed class LearnerLink(int server, MemberRole role, long link, IActor
     /// <summary>When its synchronisation began, for the metrics; 0 if nobody wants to know.</summary>
     public long SyncBegan { get; set; }
 
-    /// <summary>What is on its way to it while it is catching up; otherwise null.</summary>
+    /// <summary>The data in flight to it while it is catching up; otherwise null.</summary>
     public OutgoingSync? Sync { get; set; }
 
     /// <summary>Writes into the log what is sent; null if that is not wanted.</summary>

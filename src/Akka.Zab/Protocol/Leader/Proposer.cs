@@ -3,18 +3,18 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Protocol;
 
-/// <summary>A write on its way to being judged by the leader.</summary>
+/// <summary>A write that the leader has yet to validate.</summary>
 /// <param name="Origin">The server whose session asks.</param>
 /// <param name="SessionId">The session.</param>
 /// <param name="RequestId">The request's number; 0 if the ensemble itself asks.</param>
 /// <param name="Operation">The request.</param>
 /// <param name="Who">The connection that asks; null for nobody in particular.</param>
-/// <param name="Local">Whether the session is known to that server only, which vouches for it.</param>
+/// <param name="Local">Whether the session is known to that server only, which guarantees that it is open.</param>
 internal readonly record struct OriginWrite(
     int Origin, long SessionId, long RequestId, WriteRequest Operation, Identities? Who = null, bool Local = false);
 
-/// <summary>What a judged write calls for, beside what went into the batch.</summary>
-internal enum JudgedAs
+/// <summary>What a validated write requires, beside what went into the batch.</summary>
+internal enum WriteOutcome
 {
     /// <summary>It became a transaction of the batch.</summary>
     Transaction,
@@ -27,7 +27,7 @@ internal enum JudgedAs
 
     /// <summary>
     /// It closes a session that has more ephemeral znodes than one transaction may name. Some are deleted by this one; it is
-    /// to be judged again, before anything else.
+    /// to be validated again, before anything else.
     /// </summary>
     SessionClosing,
 
@@ -35,8 +35,8 @@ internal enum JudgedAs
     Answered,
 
     /// <summary>
-    /// It became an answer, or a transaction where another timeout was agreed; and the session's expiry is to be watched
-    /// anew.
+    /// It became an answer, or a transaction where another timeout was agreed; and the session's expiry is to be tracked
+    /// again.
     /// </summary>
     SessionAttached,
 
@@ -46,15 +46,15 @@ internal enum JudgedAs
     /// <summary>Nothing: the ensemble asked for what is the case already.</summary>
     Dropped,
 
-    /// <summary>It is about the ensemble itself; whoever knows that has to judge it.</summary>
-    OfTheEnsemble,
+    /// <summary>It concerns the ensemble itself: see <see cref="MembershipChanges"/>.</summary>
+    EnsembleChange,
 }
 
 /// <summary>
-/// The leader's judgement: writes against the head, the tree with everything that it has proposed, into a batch of
-/// transactions and answers. Lives as long as the leader leads; then the head is worth nothing.
+/// Validates writes against the speculative tree, which has everything that the leader has proposed, and turns them into a batch
+/// of transactions and replies. It is discarded when the leader steps down.
 /// </summary>
-/// <param name="head">The tree with everything that is committed, as the epoch begins.</param>
+/// <param name="tree">The tree with everything that is committed, as the epoch begins.</param>
 /// <param name="epoch">The epoch.</param>
 /// <param name="rules">What the settings decide about the tree; null for the defaults.</param>
 /// <param name="maxBytes">The longest transaction that a client may make.</param>
@@ -62,19 +62,19 @@ internal enum JudgedAs
 /// The longest that closes a session: as much as any journal takes, so that all ephemeral znodes go at once.
 /// </param>
 internal sealed class Proposer(
-    ZnodeTree head, int epoch, TreeRules? rules = null, int maxBytes = int.MaxValue, int maxClosingBytes = 256 << 20)
+    ZnodeTree tree, int epoch, TreeRules? rules = null, int maxBytes = int.MaxValue, int maxClosingBytes = 256 << 20)
 {
     // What a path takes in a transaction beside its letters.
     private const int BytesOfPath = 4;
 
-    private TreeEdit head = head.Edit();
+    private TreeEdit tree = tree.Edit();
     private TreeRules rules = rules ?? TreeRules.Default;
     private readonly SessionOwners owners = new();
     private readonly BatchEncoder encoder = new();
     private uint counter;
 
     /// <summary>The last transaction that was made; answers are released after it.</summary>
-    public long Last { get; private set; } = head.LastZxid;
+    public long Last { get; private set; } = tree.LastZxid;
 
     /// <summary>The next transaction that will be made.</summary>
     public long NextZxid => Zxid.Of(epoch, counter + 1);
@@ -82,8 +82,8 @@ internal sealed class Proposer(
     /// <summary>The number of the last transaction within the epoch.</summary>
     public uint Counter => counter;
 
-    /// <summary>The estimated heap memory of the head, in bytes.</summary>
-    public long Footprint => head.Footprint;
+    /// <summary>The estimated heap memory of the speculative tree, in bytes.</summary>
+    public long Footprint => tree.Footprint;
 
     /// <summary>Bytes of the batch so far.</summary>
     public int BatchBytes => encoder.Count == 0 ? 0 : encoder.Length;
@@ -91,17 +91,17 @@ internal sealed class Proposer(
     /// <summary>Whether there is a batch to propose.</summary>
     public bool HasBatch => encoder.Count > 0;
 
-    /// <summary>The batch of what was judged since the last one, and the transactions in it.</summary>
+    /// <summary>The batch of what was validated since the last one, and the transactions in it.</summary>
     public TxnBatch TakeBatch(out LoggedTxn[] txns) => encoder.Finish(out txns);
 
     /// <summary>
-    /// Goes on with a head that shares what it can with the committed tree. It holds the same as the one before.
+    /// Replaces the speculative tree with an equal one that shares as much as possible with the committed tree.
     /// </summary>
     /// <param name="committed">The committed tree.</param>
     /// <param name="since">All batches that came after it.</param>
     public void Renew(ZnodeTree committed, TxnBatch[] since)
     {
-        Invariant.Holds(!HasBatch, "a head is renewed between batches", Last);
+        Invariant.Holds(!HasBatch, "the speculative tree is rebuilt between batches", Last);
         var renewed = committed.Edit();
         foreach (var batch in since)
         {
@@ -109,8 +109,8 @@ internal sealed class Proposer(
                 renewed.ApplyUnanswered(txn);
         }
 
-        Invariant.Holds(renewed.LastZxid == Last, "a renewed head has all that was proposed", renewed.LastZxid, Last);
-        head = renewed;
+        Invariant.Holds(renewed.LastZxid == Last, "the rebuilt tree has all proposals", renewed.LastZxid, Last);
+        tree = renewed;
     }
 
     /// <summary>Sets the footprint beyond which writes that grow the tree are refused.</summary>
@@ -121,28 +121,28 @@ internal sealed class Proposer(
     }
 
     /// <summary>Paths of znodes whose time is over, at most so many.</summary>
-    public List<string> FindDue(long now, long maxNeverUsedMs, int limit) => head.FindDue(now, maxNeverUsedMs, limit);
+    public List<string> FindDue(long now, long maxNeverUsedMs, int limit) => tree.FindDue(now, maxNeverUsedMs, limit);
 
-    /// <summary>Judges one write.</summary>
+    /// <summary>Validates one write.</summary>
     /// <param name="write">The write.</param>
     /// <param name="time">The wall clock, in Unix milliseconds.</param>
     /// <param name="answer">The answer, unless it became a transaction.</param>
-    public JudgedAs Judge(in OriginWrite write, long time, out Reply? answer)
+    public WriteOutcome Validate(in OriginWrite write, long time, out Reply? answer)
     {
         answer = null;
         switch (write.Operation)
         {
             case RefusedWrite:
                 answer = new ErrorReply(ZabError.ThrottledOp);
-                return JudgedAs.Answered;
+                return WriteOutcome.Answered;
             case OpenSession open:
                 return Open(write, open, time, out answer);
             case ReattachSession reattach:
                 return Reattach(write, reattach, time, out answer);
             case Reap:
-                return TryPropose(write, time, out answer) ? JudgedAs.Transaction : JudgedAs.Dropped;
-            case Client.Reconfigure or TransferLeadership or RecordEnsemble or Protocol.Vouch:
-                return JudgedAs.OfTheEnsemble;
+                return TryPropose(write, time, out answer) ? WriteOutcome.Transaction : WriteOutcome.Dropped;
+            case Client.Reconfigure or TransferLeadership or RecordEnsemble or Protocol.Readmit:
+                return WriteOutcome.EnsembleChange;
             case CloseSession when write.RequestId == 0:
                 return Expire(write, time, out answer);
         }
@@ -150,23 +150,23 @@ internal sealed class Proposer(
         if (Admit(write) is var error and not ZabError.Ok)
         {
             answer = new ErrorReply(error);
-            return JudgedAs.Answered;
+            return WriteOutcome.Answered;
         }
 
         if (write.Operation is Sync sync)
         {
             answer = new SyncReply(sync.Path);
-            return JudgedAs.ToBeConfirmed;
+            return WriteOutcome.ToBeConfirmed;
         }
 
         if (write.Operation is CloseSession && DeleteSomeEphemerals(write, time))
-            return JudgedAs.SessionClosing;
+            return WriteOutcome.SessionClosing;
         if (!TryPropose(write, time, out answer))
-            return JudgedAs.Answered;
+            return WriteOutcome.Answered;
         if (write.Operation is not CloseSession)
-            return JudgedAs.Transaction;
+            return WriteOutcome.Transaction;
         owners.Close(write.SessionId);
-        return JudgedAs.SessionClosed;
+        return WriteOutcome.SessionClosed;
     }
 
     /// <summary>Whether the session is open, and speaks through the connection that the write comes by.</summary>
@@ -174,40 +174,40 @@ internal sealed class Proposer(
     {
         if (write.Local)
             return ZabError.Ok;
-        if (!head.TryGetSession(write.SessionId, out _))
+        if (!tree.TryGetSession(write.SessionId, out _))
             return ZabError.SessionExpired;
         return owners.Admits(write) ? ZabError.Ok : ZabError.SessionMoved;
     }
 
     /// <summary>Whether whoever asks may change what the ensemble is.</summary>
     public bool MayReconfigure(in OriginWrite write) =>
-        Preparation.MayReconfigure(head, write.Who ?? Identities.None);
+        Preparation.MayReconfigure(tree, write.Who ?? Identities.None);
 
     /// <summary>Makes a change of the ensemble the next transaction. It belongs in a batch by itself.</summary>
     public void Reconfigure(in OriginWrite write, long time, byte[] config) => Add(
         new TxnHeader(NextZxid, time, write.SessionId, write.RequestId), new ReconfigTxn(config), int.MaxValue);
 
     /// <summary>Makes a <see cref="VouchTxn"/> the next transaction. It belongs in a batch by itself.</summary>
-    public void Vouch(long time, long link, long ensembleId) =>
+    public void Readmit(long time, long link, long ensembleId) =>
         Add(new TxnHeader(NextZxid, time, 0, 0), new VouchTxn(link, ensembleId), int.MaxValue);
 
-    private JudgedAs Open(in OriginWrite write, OpenSession open, long time, out Reply? answer)
+    private WriteOutcome Open(in OriginWrite write, OpenSession open, long time, out Reply? answer)
     {
         if (!TryPropose(write, time, out answer))
-            return JudgedAs.Answered;
+            return WriteOutcome.Answered;
         // A local session that becomes one of the ensemble has no request for it. The write that it does so for comes next.
         if (write.RequestId != 0)
             owners.Attach(open.SessionId, write);
-        return JudgedAs.SessionOpened;
+        return WriteOutcome.SessionOpened;
     }
 
-    private JudgedAs Reattach(in OriginWrite write, ReattachSession reattach, long time, out Reply? answer)
+    private WriteOutcome Reattach(in OriginWrite write, ReattachSession reattach, long time, out Reply? answer)
     {
-        var known = head.TryGetSession(reattach.SessionId, out var session);
+        var known = tree.TryGetSession(reattach.SessionId, out var session);
         if (!known || !Secret.IsShown(session.Secret, reattach.Secret))
         {
             answer = new ErrorReply(ZabError.SessionExpired);
-            return JudgedAs.Answered;
+            return WriteOutcome.Answered;
         }
 
         owners.Attach(reattach.SessionId, write);
@@ -216,25 +216,25 @@ internal sealed class Proposer(
         {
             var renewed = new OpenSession(reattach.SessionId, session.Secret, reattach.TimeoutMs);
             return TryPropose(write with { Operation = renewed }, time, out answer)
-                ? JudgedAs.SessionAttached
-                : JudgedAs.Answered;
+                ? WriteOutcome.SessionAttached
+                : WriteOutcome.Answered;
         }
 
         answer = new SessionReply(reattach.SessionId, session.Secret, reattach.TimeoutMs);
-        return JudgedAs.SessionAttached;
+        return WriteOutcome.SessionAttached;
     }
 
-    private JudgedAs Expire(in OriginWrite write, long time, out Reply? answer)
+    private WriteOutcome Expire(in OriginWrite write, long time, out Reply? answer)
     {
         answer = null;
-        if (!head.TryGetSession(write.SessionId, out _))
-            return JudgedAs.Dropped;
+        if (!tree.TryGetSession(write.SessionId, out _))
+            return WriteOutcome.Dropped;
         if (DeleteSomeEphemerals(write, time))
-            return JudgedAs.SessionClosing;
+            return WriteOutcome.SessionClosing;
         if (!TryPropose(write, time, out _))
-            return JudgedAs.Dropped;
+            return WriteOutcome.Dropped;
         owners.Close(write.SessionId);
-        return JudgedAs.SessionClosed;
+        return WriteOutcome.SessionClosed;
     }
 
     /// <summary>
@@ -243,7 +243,7 @@ internal sealed class Proposer(
     /// </summary>
     private bool DeleteSomeEphemerals(in OriginWrite write, long time)
     {
-        var paths = head.EphemeralsOf(write.SessionId);
+        var paths = tree.EphemeralsOf(write.SessionId);
         var bytes = 0L;
         var some = 0;
         while (some < paths.Count && (bytes += BytesOfPath + paths[some].Length) <= maxClosingBytes)
@@ -259,7 +259,7 @@ internal sealed class Proposer(
     private bool TryPropose(in OriginWrite write, long time, out Reply? answer)
     {
         var header = new TxnHeader(NextZxid, time, write.SessionId, write.RequestId);
-        var prepared = Preparation.Prepare(head, write.Operation, header, write.Who ?? Identities.None, rules, write.Local, maxBytes);
+        var prepared = Preparation.Prepare(tree, write.Operation, header, write.Who ?? Identities.None, rules, write.Local, maxBytes);
         answer = prepared.Answer;
         if (prepared.Txn is not { } body)
             return false;
@@ -274,7 +274,7 @@ internal sealed class Proposer(
         var txn = new LoggedTxn(header, body);
         if (!encoder.TryAdd(txn, maxBytes))
             return false;
-        head.ApplyUnanswered(txn);
+        tree.ApplyUnanswered(txn);
         counter++;
         Last = header.Zxid;
         return true;

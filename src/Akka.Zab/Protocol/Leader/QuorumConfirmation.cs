@@ -14,7 +14,7 @@ internal sealed class QuorumConfirmation(int self, IQuorum quorum)
     /// <summary>The last question that a quorum has answered.</summary>
     public long Confirmed { get; private set; }
 
-    /// <summary>Whether a question is under way.</summary>
+    /// <summary>Whether a question is in flight.</summary>
     public bool IsAsking => Confirmed < Asked;
 
     /// <summary>The number of a new question.</summary>

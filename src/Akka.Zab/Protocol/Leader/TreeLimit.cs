@@ -16,14 +16,14 @@ internal sealed class TreeLimit(int self, long own)
     /// <summary>The lowest limit in bytes, and the server that has it.</summary>
     public (long Bytes, int Server) Lowest { get; private set; } = (own, self);
 
-    /// <summary>Takes a learner's limit, in the place of what it reported before.</summary>
+    /// <summary>Takes a learner's limit, which replaces its earlier one.</summary>
     public void Report(int server, long bytes)
     {
         reported[server] = bytes;
         Retain(static _ => true);
     }
 
-    /// <summary>Forgets the limits of all other learners than these.</summary>
+    /// <summary>Keeps only the limits of the servers that match.</summary>
     public void Retain(Func<int, bool> counts)
     {
         Lowest = (own, self);

@@ -3,16 +3,16 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Protocol;
 
 /// <summary>
-/// What another server says has to fit what this one knows. If it does not, one of them is wrong, and nobody knows which:
-/// the link is given up, and nothing of it has happened here.
+/// Checks a message of another server against this server's state. Unlike a broken invariant, a failed check does not show which
+/// side is wrong, so it only ends the link, before the message has any effect.
 /// </summary>
 internal static class Claim
 {
-    /// <param name="condition">What must hold.</param>
+    /// <param name="condition">The result of the check.</param>
     /// <param name="rule">The rule, in words.</param>
-    /// <param name="one">A zxid or number that is involved.</param>
-    /// <param name="other">Another.</param>
-    /// <exception cref="InvalidDataException">It does not hold.</exception>
+    /// <param name="one">A zxid or number for the error message.</param>
+    /// <param name="other">A second one.</param>
+    /// <exception cref="InvalidDataException">The condition is false.</exception>
     public static void Holds(bool condition, string rule, long one = 0, long other = 0)
     {
         if (!condition)

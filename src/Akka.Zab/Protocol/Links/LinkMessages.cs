@@ -78,7 +78,7 @@ internal sealed record LeaderInfo(long Link, long Number, int Version, int Epoch
     /// Not 0 if an ensemble begins with this epoch and the learner is one of its founders: then it has its vote when its
     /// journal holds the epoch, in the ensemble of this id.
     /// </summary>
-    public long Founds { get; init; }
+    public long BootstrapId { get; init; }
 }
 
 /// <summary>Learner: its journal holds the promise to the epoch. ACKEPOCH.</summary>

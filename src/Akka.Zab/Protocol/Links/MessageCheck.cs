@@ -4,23 +4,23 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Protocol;
 
 /// <summary>
-/// Whether a message of another server can be true at all, before a role sees it: whatever the sender is, no epoch, round,
-/// zxid or server id that makes no sense gets into this server's mind or journal.
+/// Validates the messages of other servers, so that no impossible epoch, round, zxid or server id reaches this server's state or
+/// journal.
 /// </summary>
 internal static class MessageCheck
 {
     /// <summary>
     /// How far epochs and rounds of others may be ahead of this server's. With an election every two seconds this is a
-    /// year. Of the epochs that are left it is never more than a small part, so nobody can use them up.
+    /// year. The tolerance is also limited to a fraction of the remaining epochs, so that a sender cannot exhaust them.
     /// </summary>
     public const int MaxAhead = 1 << 24;
 
-    private const int PartsOfWhatIsLeft = 128;
+    private const int RemainingEpochsDivisor = 128;
 
     /// <summary>How far another server's epoch may be above a known one.</summary>
-    public static int Tolerance(int known) => Math.Min(MaxAhead, (int.MaxValue - known) / PartsOfWhatIsLeft);
+    public static int Tolerance(int known) => Math.Min(MaxAhead, (int.MaxValue - known) / RemainingEpochsDivisor);
 
-    /// <summary>Why it cannot be true; null if it can.</summary>
+    /// <summary>Why the message is invalid; null if it is valid.</summary>
     /// <param name="message">The message.</param>
     /// <param name="self">This server's id.</param>
     /// <param name="epoch">The highest epoch that this server has seen, or that of the <see cref="EpochClock"/> if higher.</param>
@@ -35,11 +35,11 @@ internal static class MessageCheck
         Notification m => OnServer(m.Sender, self) ?? OnVote(m.Vote, epoch) ?? OnZxid(m.Version) ?? OnZxid(m.Settled)
             ?? OnEpoch(Zxid.Epoch(m.Version), epoch)
             ?? (Enum.IsDefined(m.State) ? null : $"there is no state {m.State}")
-            ?? OnStanding(m.Standing, m.EnsembleId)
+            ?? OnEligibility(m.Standing, m.EnsembleId)
             ?? (m.Round >= 0 && m.Round <= round + MaxAhead ? null : $"round {m.Round}, where this server is in round {round}"),
         FollowerInfo m => OnServer(m.Server, self) ?? OnEpoch(m.AcceptedEpoch, epoch)
-            ?? (Enum.IsDefined(m.Role) ? null : $"there is no role {m.Role}") ?? OnStanding(m.Vote, m.EnsembleId),
-        LeaderInfo m => m.Epoch == 0 ? "nobody leads epoch 0" : OnEpoch(m.Epoch, epoch) ?? OnEnsemble(m.Founds),
+            ?? (Enum.IsDefined(m.Role) ? null : $"there is no role {m.Role}") ?? OnEligibility(m.Vote, m.EnsembleId),
+        LeaderInfo m => m.Epoch == 0 ? "epoch 0 has no leader" : OnEpoch(m.Epoch, epoch) ?? OnEnsemble(m.BootstrapId),
         LinkBroken m => m.Successor is >= 0 and <= ServerSet.Greatest ? null : $"there is no server {m.Successor}",
         AckEpoch m => OnEpoch(m.CurrentEpoch, epoch) ?? OnZxid(m.LastZxid) ?? OnZxid(m.SnapshotHeld)
             ?? OnEpoch(Zxid.Epoch(m.LastZxid), epoch)
@@ -57,7 +57,7 @@ internal static class MessageCheck
         _ => null,
     };
 
-    /// <summary>Why no server can have let a client ask for this; null if one can.</summary>
+    /// <summary>Why a forwarded write is invalid; null if it is valid.</summary>
     public static string? WhyNot(in OriginWrite forwarded) => forwarded.Operation switch
     {
         OpenSession m => OnSession(forwarded, m.SessionId, m.TimeoutMs),
@@ -66,13 +66,13 @@ internal static class MessageCheck
     };
 
     private static string? OnSession(in OriginWrite forwarded, long session, int timeoutMs) =>
-        session != forwarded.SessionId ? $"session {forwarded.SessionId:x} speaks for session {session:x}"
+        session != forwarded.SessionId ? $"session {forwarded.SessionId:x} sent a request of session {session:x}"
         : timeoutMs is < 1 or > ExpiryQueue.LongestTimeoutMs ? $"a session has a timeout of {timeoutMs} ms"
         : null;
 
     private static string? OnServer(int server, int self) =>
         server is < 1 or > ServerSet.Greatest ? $"there is no server {server}"
-        : server == self ? $"this is server {self}, and another one says that it is"
+        : server == self ? $"another server uses this server's id, {self}"
         : null;
 
     private static string? OnVote(in Vote vote, int epoch) =>
@@ -81,8 +81,8 @@ internal static class MessageCheck
         : OnEpoch(vote.Epoch, epoch) ?? OnZxid(vote.Zxid)
             ?? (Zxid.Epoch(vote.Zxid) <= vote.Epoch ? null : "a history is ahead of its epoch");
 
-    private static string? OnStanding(VoteState vote, long ensembleId) =>
-        Enum.IsDefined(vote) ? OnEnsemble(ensembleId) : $"no vote is {vote}";
+    private static string? OnEligibility(VoteState vote, long ensembleId) =>
+        Enum.IsDefined(vote) ? OnEnsemble(ensembleId) : $"there is no vote state {vote}";
 
     private static string? OnEnsemble(long id) => id >= 0 ? null : $"there is no ensemble {id}";
 

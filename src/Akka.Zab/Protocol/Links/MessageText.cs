@@ -5,9 +5,8 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Protocol;
 
 /// <summary>
-/// What servers say to each other, as a reader of ZooKeeper's sources or of the ZAB papers would write it: for the log at
-/// level DEBUG, and for the chapters of the simulation. A zxid is its epoch and its counter: 2.7. No data of znodes, ACL
-/// or secret is in it.
+/// Formats server messages with the names of ZooKeeper and the ZAB papers, for the DEBUG log and the simulation's scripts. A zxid
+/// is written as epoch and counter: 2.7. The text never contains znode data, ACLs or secrets.
 /// </summary>
 internal static class MessageText
 {
@@ -73,7 +72,7 @@ internal static class MessageText
         MultiTxn multi => $"multi ({string.Join("; ", multi.Parts.Select(Of))})",
         OpenSessionTxn => "open session",
         ReconfigTxn reconfig => $"reconfig to {Members(reconfig.Config)}",
-        VouchTxn => "vouch",
+        VouchTxn => "re-admit voter",
         CloseSessionTxn { Ephemerals: [] } => "close session",
         CloseSessionTxn close => $"close session, delete {string.Join(' ', close.Ephemerals)}",
         _ => body.GetType().Name,
@@ -83,7 +82,7 @@ internal static class MessageText
         EnsembleText.TryParse(Encoding.UTF8.GetString(config), out var ensemble)
             ? string.Join(' ', ensemble.Members.Select(
                 member => member.Role == MemberRole.Participant ? $"{member.Id}" : $"{member.Id} (observer)"))
-            : "nonsense";
+            : "an invalid configuration";
 
     private static string Touched(int sessions) => sessions switch
     {

@@ -5,16 +5,16 @@ using static Akka.Zab.Client.Codecs.MessageFormat;
 
 namespace Akka.Zab.Protocol;
 
-/// <summary>Marks what servers say to each other. A client's process knows none of it.</summary>
+/// <summary>Marks a message between servers. A client's process cannot deserialize one.</summary>
 internal interface IServerMessage;
 
 /// <summary>
-/// What servers say to each other. A field that is added comes last in its line; a message that is added, or means
-/// something else from now on, has a new name, and is only sent on links whose version knows it.
+/// The registry of messages between servers. A new field goes last. A new message, or one whose meaning changes, gets a new name
+/// and is sent only on links whose protocol version has it.
 /// </summary>
 internal static class ServerCatalogue
 {
-    /// <summary>The longest message that a server takes from another. The journal could not hold more in one row.</summary>
+    /// <summary>The largest message between servers, in bytes. A journal row cannot hold more.</summary>
     public const int MaxBytes = 1_000_000_000;
 
     public static MessageRegistry Messages { get; } = new(null,
@@ -30,7 +30,7 @@ internal static class ServerCatalogue
                 EnsembleId = f.Int64(m.EnsembleId),
             }),
         Of<LeaderInfo>("leader-info/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Int32(m.Version), f.Int32(m.Epoch))
-            { OldestVersion = f.Int32(m.OldestVersion), Frame = f.Int32(m.Frame), Founds = f.Int64(m.Founds) }),
+            { OldestVersion = f.Int32(m.OldestVersion), Frame = f.Int32(m.Frame), BootstrapId = f.Int64(m.BootstrapId) }),
         Of<Vouched>("vouched/1", (f, m) => new(f.Bytes(m.Life), f.Int64(m.Number), f.Bytes(m.Statement), f.Bytes(m.Proof))),
         Of<Introduction>("introduction/1", (f, m) => new(f.Bytes(m.About), f.Bytes(m.Life), f.Int64(m.Number), f.Bytes(m.Proof))),
         Of<LinkBroken>("link-broken/1", (f, m) => new(f.Int64(m.Link), f.Text(m.Reason), f.Int32(m.Successor))),
@@ -94,10 +94,10 @@ internal static class ServerCatalogue
     private static Vote Vote(FieldCodec f, Vote m) => new(f.Int32(m.Leader), f.Int64(m.Zxid), f.Int32(m.Epoch));
 }
 
-/// <summary>Gives Akka.Remote the names and the bytes of <see cref="ServerCatalogue"/>.</summary>
+/// <summary>The Akka.Remote serializer for <see cref="ServerCatalogue"/>.</summary>
 internal sealed class ServerMessageSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
-    /// <summary>Stands on the wire for this serializer; the same in every release.</summary>
+    /// <summary>The serializer's id on the wire, which must never change.</summary>
     public override int Identifier => 2182;
 
     public override string Manifest(object o) => ServerCatalogue.Messages.Of(o).Name;

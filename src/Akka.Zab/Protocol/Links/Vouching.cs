@@ -6,42 +6,42 @@ using Akka.Actor;
 namespace Akka.Zab.Protocol;
 
 /// <summary>
-/// What a server says before there is a link, with the proof that it has the ensemble's secret: votes, and the two
-/// messages that make a link. On the link its number, which nobody else knows, is proof enough.
+/// A message outside a link, authenticated with the ensemble's secret: a vote, or one of the two messages that open a link. On a
+/// link, its secret random id authenticates the messages.
 /// </summary>
-/// <param name="Life">The receiver's process, as it introduced itself; empty if it has not.</param>
-/// <param name="Number">Greater each time, so that nothing counts twice.</param>
-/// <param name="Statement">The message with its name.</param>
-/// <param name="Proof">HMAC-SHA256 with the secret, over all of that and both addresses.</param>
+/// <param name="Life">The random id of the receiver's process; empty if the sender does not know it yet.</param>
+/// <param name="Number">A sequence number, which prevents replays.</param>
+/// <param name="Statement">The serialized message with its manifest.</param>
+/// <param name="Proof">HMAC-SHA256 with the secret, over the other fields and both addresses.</param>
 internal sealed record Vouched(byte[] Life, long Number, byte[] Statement, byte[] Proof) : IServerMessage;
 
 /// <summary>
-/// The answer to a <see cref="Vouched"/> that is not for this process, or not new: how to say it again.
+/// The answer to a <see cref="Vouched"/> that is for another process, or is a replay. It has what the sender needs to retry.
 /// </summary>
-/// <param name="About">The proof of what it answers.</param>
-/// <param name="Life">A random number of this process.</param>
-/// <param name="Number">The greatest number that it has heard from the other.</param>
-/// <param name="Proof">As above.</param>
+/// <param name="About">The HMAC of the message that it answers.</param>
+/// <param name="Life">The random id of this process.</param>
+/// <param name="Number">The highest sequence number received from that sender.</param>
+/// <param name="Proof">HMAC-SHA256 with the secret, over the other fields and both addresses.</param>
 internal sealed record Introduction(byte[] About, byte[] Life, long Number, byte[] Proof) : IServerMessage;
 
-/// <summary>What a server's word is worth.</summary>
+/// <summary>The result of authenticating a message.</summary>
 internal enum Credit
 {
-    /// <summary>It has the secret, and says this now.</summary>
+    /// <summary>The message is authentic and new.</summary>
     Good,
 
-    /// <summary>It has the secret, but this is for an earlier process, or was said before.</summary>
+    /// <summary>The message is authentic, but is for an earlier process or is a replay.</summary>
     Stale,
 
-    /// <summary>It has another secret.</summary>
+    /// <summary>The sender has a different secret.</summary>
     None,
 }
 
 /// <summary>
-/// The shared secret at work: makes and checks proofs, and remembers the servers that it has to do with. Each process has
-/// a random number that others have to name, so nothing that was recorded counts for a later one. Sends nothing.
+/// Creates and verifies HMACs with the shared secret. Each process has a random id that senders must include, so a recorded
+/// message cannot be replayed to a later process. This class does no I/O.
 /// </summary>
-/// <param name="secret">The same on every server.</param>
+/// <param name="secret">The ensemble's secret.</param>
 /// <param name="self">This server's address.</param>
 internal sealed class Vouching(string secret, Address self)
 {
@@ -49,7 +49,7 @@ internal sealed class Vouching(string secret, Address self)
 
     private readonly byte[] key = SHA256.HashData(Encoding.UTF8.GetBytes(secret));
     private readonly byte[] life = RandomNumberGenerator.GetBytes(16);
-    private readonly Dictionary<string, Acquaintance> acquaintances = [];
+    private readonly Dictionary<string, RemoteServer> servers = [];
     private long number;
 
     private enum Kind : byte
@@ -58,24 +58,24 @@ internal sealed class Vouching(string secret, Address self)
         Introduction = 2,
     }
 
-    private sealed class Acquaintance
+    private sealed class RemoteServer
     {
-        public readonly Queue<(byte[] Proof, IServerMessage Message)> Said = new();
+        public readonly Queue<(byte[] Proof, IServerMessage Message)> Sent = new();
         public byte[] Life = [];
         public long Heard;
     }
 
-    /// <summary>Whether something was said to a server at this address.</summary>
-    public bool Knows(Address address) => acquaintances.ContainsKey(Name(address));
+    /// <summary>True if an authenticated message was exchanged with this address.</summary>
+    public bool Knows(Address address) => servers.ContainsKey(Name(address));
 
     public Vouched Say(IServerMessage message, Address to)
     {
         var other = Know(to);
         var statement = ServerCatalogue.Messages.Write(message);
         var proof = Prove(Kind.Vouched, self, to, other.Life, ++number, statement);
-        if (other.Said.Count == MaxRemembered)
-            other.Said.Dequeue();
-        other.Said.Enqueue((proof, message));
+        if (other.Sent.Count == MaxRemembered)
+            other.Sent.Dequeue();
+        other.Sent.Enqueue((proof, message));
         return new Vouched(other.Life, number, statement, proof);
     }
 
@@ -90,14 +90,14 @@ internal sealed class Vouching(string secret, Address self)
         return Credit.Good;
     }
 
-    /// <summary>The answer to what was stale, or had another secret.</summary>
+    /// <summary>The reply to a message that was stale, or had a different secret.</summary>
     public Introduction Introduce(byte[] about, Address to)
     {
-        var heard = acquaintances.TryGetValue(Name(to), out var other) ? other.Heard : 0;
+        var heard = servers.TryGetValue(Name(to), out var other) ? other.Heard : 0;
         return new Introduction(about, life, heard, Prove(Kind.Introduction, self, to, life, heard, about));
     }
 
-    /// <summary>Another process has introduced itself. What is to be said to it again, if that is news.</summary>
+    /// <summary>Records another process's id, and returns the message to resend, if any.</summary>
     public Credit Meet(Introduction introduction, Address from, out IServerMessage? again)
     {
         again = null;
@@ -109,19 +109,19 @@ internal sealed class Vouching(string secret, Address self)
         }
 
         var other = Know(from);
-        again = other.Said.FirstOrDefault(said => said.Proof.AsSpan().SequenceEqual(introduction.About)).Message;
+        again = other.Sent.FirstOrDefault(sent => sent.Proof.AsSpan().SequenceEqual(introduction.About)).Message;
         if (again is null)
             return Credit.Stale;
         other.Life = introduction.Life;
         number = Math.Max(number, introduction.Number);
-        while (other.Said.Dequeue().Message != again)
+        while (other.Sent.Dequeue().Message != again)
         {
         }
 
         return Credit.Good;
     }
 
-    /// <summary>A question that only a holder of the secret can answer. Like the next two, it changes no state.</summary>
+    /// <summary>A challenge that only a holder of the secret can answer. Like the next two methods, it changes no state.</summary>
     public Vouched Challenge(Address to)
     {
         var nonce = RandomNumberGenerator.GetBytes(16);
@@ -142,15 +142,15 @@ internal sealed class Vouching(string secret, Address self)
 
     private static string Name(Address address) => $"{address.System}@{address.Host}:{address.Port}";
 
-    private Acquaintance Know(Address address)
+    private RemoteServer Know(Address address)
     {
         var name = Name(address);
-        if (!acquaintances.TryGetValue(name, out var other))
-            acquaintances.Add(name, other = new Acquaintance());
+        if (!servers.TryGetValue(name, out var other))
+            servers.Add(name, other = new RemoteServer());
         return other;
     }
 
-    // Each part with its length, so that no two different sentences are the same bytes.
+    // Each part is prefixed with its length, so that different inputs never hash the same bytes.
     private byte[] Prove(Kind kind, Address from, Address to, byte[]? life, long number, byte[]? statement)
     {
         using var hash = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, key);

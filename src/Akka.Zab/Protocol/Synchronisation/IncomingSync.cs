@@ -9,7 +9,7 @@ namespace Akka.Zab.Protocol;
 /// </summary>
 /// <param name="log">The learner's own history.</param>
 /// <param name="committed">The tree with everything that the learner knows to be committed.</param>
-/// <param name="partial">What is left of a tree that an earlier link brought.</param>
+/// <param name="partial">The chunks of a snapshot received on an earlier link.</param>
 /// <param name="leader">The leader's id, for errors.</param>
 internal sealed class IncomingSync(TxnLog log, ZnodeTree committed, PartialSnapshot partial, int leader)
 {
@@ -20,10 +20,10 @@ internal sealed class IncomingSync(TxnLog log, ZnodeTree committed, PartialSnaps
     /// <summary>True if the learner's sequence counters may have been raised offline.</summary>
     public bool IsRestored { get; init; }
 
-    /// <summary>Whether it is known on what the batches follow.</summary>
+    /// <summary>True once DIFF, TRUNC or SNAP has said where the batches start.</summary>
     public bool HasBase { get; private set; }
 
-    /// <summary>What the learner's own history is kept up to, without a snapshot.</summary>
+    /// <summary>The zxid up to which the learner keeps its own history, or that of the snapshot.</summary>
     public long KeepUpTo { get; private set; }
 
     /// <summary>The tree that was sent, or null.</summary>
@@ -76,7 +76,7 @@ internal sealed class IncomingSync(TxnLog log, ZnodeTree committed, PartialSnaps
         last = batch.LastZxid;
     }
 
-    /// <summary>All of it, as what is to be made durable.</summary>
+    /// <summary>The journal command that makes everything received durable.</summary>
     /// <exception cref="HistoryConflictException">The leader lacks what the learner has committed.</exception>
     public EstablishEpoch Finish(long number, int epoch, long lastZxid)
     {

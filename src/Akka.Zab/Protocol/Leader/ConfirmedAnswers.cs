@@ -1,0 +1,122 @@
+using Akka.Actor;
+using Akka.Zab.Client;
+using Akka.Zab.Replica;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Protocol;
+
+/// <summary>
+/// Replies that come with no transaction: refusals and syncs. Such a reply states something about the tree, which a newer
+/// leader may have changed already. So it waits until a quorum has confirmed this leader, by answering a ping or by
+/// acknowledging a batch that was sent after the validation.
+/// </summary>
+internal sealed class ConfirmedAnswers(Peer peer, LearnerSet learners, Broadcast broadcast, WriteBatcher batcher) : PeerComponent(peer)
+{
+    private readonly QuorumConfirmation confirmation = new(peer.World.Self, peer.Membership);
+    private readonly Queue<Unconfirmed> unconfirmed = new();
+    private readonly Dictionary<int, AnswerEncoder> remote = [];
+    private readonly List<Answer> local = [];
+
+    /// <param name="Question">The number of the first ping after the validation.</param>
+    /// <param name="Proposed">The last zxid that was proposed before the validation.</param>
+    /// <param name="Origin">The server that the client is connected to.</param>
+    /// <param name="Answer">The reply.</param>
+    /// <param name="IsSync">True if later writes of the session wait for it.</param>
+    private readonly record struct Unconfirmed(long Question, long Proposed, int Origin, Answer Answer, bool IsSync);
+
+    public bool IsEmpty => unconfirmed.Count == 0;
+
+    public int PendingSyncs => unconfirmed.Count(static waiting => waiting.IsSync);
+
+    /// <summary>Queues a reply. The client's server delivers it only after it has applied all that the write was validated against.</summary>
+    public void Add(Proposer proposer, in OriginWrite write, Reply reply) => unconfirmed.Enqueue(new(
+        confirmation.Asked + 1, History.LastZxid, write.Origin,
+        new Answer(write.SessionId, write.RequestId, proposer.Last, reply), write.Operation is Sync));
+
+    /// <summary>Sends a reply that needs no confirmation.</summary>
+    public void SendNow(Proposer proposer, in OriginWrite write, Reply reply)
+    {
+        Buffer(write.Origin, new Answer(write.SessionId, write.RequestId, proposer.Last, reply));
+        SendBuffered();
+    }
+
+    /// <summary>Pings the learners if replies wait and no ping is in flight. One ping serves all of them.</summary>
+    public void PingIfNeeded()
+    {
+        if (unconfirmed.Count > 0 && !confirmation.IsAsking)
+            Ping();
+    }
+
+    public void Ping()
+    {
+        var question = confirmation.Ask();
+        foreach (var learner in learners.All)
+        {
+            if (learner.Phase > LearnerPhase.Informed)
+                learner.Send(new PeerPing(learner.Link, learner.Next(), question));
+        }
+
+        ReleaseConfirmed();
+    }
+
+    public void OnPong(LearnerLink learner, long question)
+    {
+        Claim.Holds(question <= confirmation.Asked, "a pong answers a ping that was sent", question, confirmation.Asked);
+        if (!learner.Votes || learner.Phase < LearnerPhase.Established)
+            return;
+        confirmation.Answer(learner.Server, question);
+        ReleaseConfirmed();
+    }
+
+    /// <summary>Discards the confirmations of a server.</summary>
+    public void RemoveVoter(int server) => confirmation.Leave(server);
+
+    public void ReleaseConfirmed()
+    {
+        if (unconfirmed.Count == 0)
+            return;
+        while (unconfirmed.TryPeek(out var waiting)
+            && (waiting.Question <= confirmation.Confirmed || waiting.Proposed < broadcast.Committed))
+        {
+            unconfirmed.Dequeue();
+            Buffer(waiting.Origin, waiting.Answer);
+            if (waiting.IsSync)
+                batcher.Pending.SyncIsAnswered(waiting.Answer.SessionId);
+        }
+
+        SendBuffered();
+        PingIfNeeded();
+        batcher.ScheduleFlush();
+    }
+
+    private void Buffer(int origin, in Answer answer)
+    {
+        if (origin == Self)
+        {
+            local.Add(answer);
+            return;
+        }
+
+        if (!remote.TryGetValue(origin, out var answers))
+            remote.Add(origin, answers = new AnswerEncoder());
+        answers.Add(answer.SessionId, answer.RequestId, answer.After, answer.Reply);
+    }
+
+    private void SendBuffered()
+    {
+        if (local.Count > 0)
+        {
+            Context.Replica.Tell(new DeliverAnswers([.. local]), Peer.Me);
+            local.Clear();
+        }
+
+        foreach (var (server, answers) in remote)
+        {
+            if (answers.Count == 0)
+                continue;
+            var bytes = answers.Finish();
+            if (learners.OfServer(server) is { Phase: LearnerPhase.Serving } learner)
+                learner.Send(new ForwardAnswers(learner.Link, learner.Next(), bytes));
+        }
+    }
+}

@@ -1,0 +1,212 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Zab.Client.Codecs;
+using Akka.Zab.History;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Protocol;
+
+/// <summary>
+/// The leader's side of ZAB's discovery phase: FOLLOWERINFO, LEADERINFO and ACKEPOCH. When a quorum has accepted the new
+/// epoch, the leader's history becomes the initial history of that epoch, and synchronisation starts.
+/// </summary>
+/// <param name="peer">The leader's peer.</param>
+/// <param name="term">The leadership.</param>
+/// <param name="bootstrap">The rules for an epoch without a quorum of eligible voters.</param>
+/// <param name="learners">Takes the servers that join.</param>
+/// <param name="sync">Takes the learners that have accepted the epoch.</param>
+/// <param name="afterDurable">Waits for the leader's own journal.</param>
+/// <param name="ownHistoryIsDurable">Called when that journal holds the epoch and its initial history.</param>
+internal sealed class EpochNegotiation(
+    Peer peer, LeaderTerm term, Bootstrap bootstrap, LearnerSet learners, LearnerSync sync, AfterDurable afterDurable,
+    Action ownHistoryIsDurable) : PeerComponent(peer)
+{
+    private bool ownPromiseIsDurable;
+
+    /// <summary>The last zxid of the history with which the epoch starts.</summary>
+    public long InitialLastZxid { get; private set; }
+
+    private int Epoch => term.Epoch;
+
+    private Discovery Discovery => term.Discovery;
+
+    /// <summary>Counts the leader's own accepted epoch.</summary>
+    public void Start() => CountEpoch(Self, Peer.HighestEpochSeen);
+
+    /// <summary>Handles FOLLOWERINFO. The new link replaces any earlier one of that server.</summary>
+    public void Join(FollowerInfo info, IActorRef sender)
+    {
+        if (Refusal(info) is { } reason)
+        {
+            Log.Warning("Server {0}: refuses server {1}: {2}", Self, info.Server, reason);
+            sender.Tell(new LinkBroken(info.Link, reason), Peer.Me);
+            return;
+        }
+
+        Peer.Reached(info.Server);
+        Peer.SawEpoch(info.AcceptedEpoch);
+        if (Epoch != 0 && info.AcceptedEpoch > Epoch)
+        {
+            // That server can never join this epoch, and there may be a quorum of such servers.
+            term.StepDown($"server {info.Server} has accepted epoch {info.AcceptedEpoch} already");
+            return;
+        }
+
+        if (learners.OfServer(info.Server) is { } earlier)
+            learners.Remove(earlier);
+        bootstrap.Joined(info);
+        var learner = CreateLink(info, sender);
+        if (!learner.Accepts(info))
+            return;
+        learners.Add(learner);
+        if (ownPromiseIsDurable)
+            Invite(learner);
+        else if (learner.Votes)
+            CountEpoch(info.Server, info.AcceptedEpoch);
+    }
+
+    public void OnAckEpoch(LearnerLink learner, AckEpoch ack)
+    {
+        Claim.Holds(ack.CurrentEpoch <= Epoch, "a learner has accepted no later epoch", ack.CurrentEpoch, Epoch);
+        Claim.Holds(
+            Zxid.Epoch(ack.LastZxid) <= ack.CurrentEpoch, "history is not ahead of its epoch", ack.LastZxid, ack.CurrentEpoch);
+        learner.LastZxid = ack.LastZxid;
+        learner.Checksums = ack.Checksums;
+        learner.SnapshotHeld = ack.SnapshotHeld;
+        learner.ChunksHeld = ack.ChunksHeld;
+        learner.Phase = LearnerPhase.Promised;
+        bootstrap.SawHistory(ack.LastZxid);
+        if (learner.Votes && !Discovery.IsPromised && bootstrap.IsElectable(learner)
+            && new Vote(0, ack.LastZxid, ack.CurrentEpoch).IsBetterThan(new Vote(0, History.LastZxid, History.CurrentEpoch)))
+        {
+            term.StepDown($"server {learner.Server} has the better history");
+            return;
+        }
+
+        if (learner.Votes && ack.Counts)
+        {
+            CountPromise(learner.Server);
+            return;
+        }
+
+        if (!ack.Counts)
+        {
+            Discovery.Decline(learner.Server);
+            learners.CheckQuorum();
+        }
+
+        sync.Start(learner);
+    }
+
+    /// <summary>True if these servers suffice for a unanimous recovery. Some may have lost their history since the election.</summary>
+    public bool MayRecoverWith(in ServerSet servers) => UnanimousRecovery.IsSafe(Quorum, servers, learners.Eligible().And(servers));
+
+    /// <summary>Why a server may not join; null if it may.</summary>
+    private string? Refusal(FollowerInfo info)
+    {
+        if (ProtocolVersion.InCommon(info.OldestVersion, info.Version) == 0)
+            return ProtocolVersion.Difference(info.Server, info.OldestVersion, info.Version);
+        if (Peer.IsOfAnother(info.EnsembleId))
+            return $"the data of server {info.Server} belongs to another ensemble";
+        var isMember = Membership.Active.Has(info.Server) || Membership.Latest.Has(info.Server);
+        return isMember || Context.Reconfigurable ? null : $"server {info.Server} is not a member of the ensemble";
+    }
+
+    // A server that is not yet a member, or has lost its history, joins as an observer: it must hold the history before it votes.
+    private LearnerLink CreateLink(FollowerInfo info, IActorRef sender)
+    {
+        var isInitialMember = bootstrap.IsInitialMember(info.Server);
+        var hasVote = info.Vote.HasVote() || isInitialMember;
+        var role = (hasVote || bootstrap.AwaitsAllVoters) && Quorum.Voters.Contains(info.Server)
+            ? MemberRole.Participant : MemberRole.Observer;
+        return new LearnerLink(info.Server, role, info.Link, sender, Peer.Me, Peer.Now)
+        {
+            Version = ProtocolVersion.InCommon(info.OldestVersion, info.Version),
+            Frame = Math.Min(Context.Frame, info.Frame),
+            HasVote = hasVote,
+            KnowsEnsemble = info.EnsembleId != 0 || isInitialMember,
+            Show = Log.IsDebugEnabled ? Peer.Show : null,
+        };
+    }
+
+    private void CountEpoch(int server, int acceptedEpoch)
+    {
+        if (!Discovery.CountEpoch(server, acceptedEpoch))
+            return;
+        bootstrap.ChooseEnsembleId();
+        Peer.PromisedTo = Self;
+        afterDurable.Run(History.Accept(Epoch), () =>
+        {
+            ownPromiseIsDurable = true;
+            foreach (var learner in learners.All)
+                Invite(learner);
+            CountPromise(Self);
+        });
+    }
+
+    /// <summary>Sends LEADERINFO. The leader's own promise is durable by now, so no later leader can take the same epoch.</summary>
+    private void Invite(LearnerLink learner)
+    {
+        learner.Phase = LearnerPhase.Invited;
+        var invitation = new LeaderInfo(learner.Link, learner.Next(), ProtocolVersion.Current, Epoch)
+        {
+            Frame = Context.Frame,
+            BootstrapId = bootstrap.IsInitialMember(learner.Server) ? bootstrap.EnsembleId : 0,
+        };
+        Peer.Show(learner.Server, invitation);
+        Peer.Filter.Tell(learner.Peer, invitation);
+    }
+
+    private void CountPromise(int server)
+    {
+        if (!Discovery.Promise(server))
+            sync.StartAll();
+        else if (bootstrap.IsBootstrap && !bootstrap.MayComplete)
+            term.StepDown("a new ensemble cannot be bootstrapped: some of its servers have a history");
+        else if (bootstrap.AwaitsAllVoters && !MayRecoverWith(Quorum.Voters))
+            term.StepDown("the ensemble cannot recover: another server has lost its history");
+        else if (bootstrap.IsForced)
+            Peer.AskTree(StartForcedEpoch);
+        else
+            StartEpoch();
+    }
+
+    private void StartEpoch()
+    {
+        if (bootstrap.IsBootstrap || Quorum.Voters.Count == 1)
+            History.Bootstrap(bootstrap.EnsembleId);
+        InitialLastZxid = History.LastZxid;
+        sync.Enable();
+        afterDurable.Run(History.Establish(Epoch), ownHistoryIsDurable);
+        sync.StartAll();
+    }
+
+    /// <summary>
+    /// A forced epoch starts with a new snapshot, so every server that holds the epoch also holds the end of the old sessions.
+    /// Learners wait until it is durable: before that, the journal would offer them the history that it replaces.
+    /// </summary>
+    private void StartForcedEpoch(ZnodeTree committed)
+    {
+        var latest = ForcedRecovery.Replay(committed, History.Log.Between(committed.LastZxid, History.LastZxid));
+        var configured = History.AwaitsRecovery && Context.Ensemble != Ensemble.Unknown ? Context.Ensemble : null;
+        var tree = ForcedRecovery.Restart(latest, Epoch, Peer.WallClock, configured, Context.Reconfigurable);
+        Log.Info(
+            "Server {0}: forced recovery from {1}: ends {2} sessions and continues at {3}", Self, Zxid.Text(latest.LastZxid),
+            latest.SessionCount, Zxid.Text(tree.LastZxid));
+        if (!History.AwaitsRecovery)
+        {
+            Log.Warning(
+                "Server {0}: the recovery uses this server's history, because the server on which 'zab begin' or 'zab restore' "
+                + "was run has no later one", Self);
+        }
+
+        History.Bootstrap(bootstrap.EnsembleId);
+        InitialLastZxid = tree.LastZxid;
+        afterDurable.Run(History.Establish(Epoch, tree), () =>
+        {
+            sync.Enable();
+            ownHistoryIsDurable();
+            sync.StartAll();
+        });
+    }
+}

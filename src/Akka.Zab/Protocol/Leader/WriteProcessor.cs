@@ -1,0 +1,120 @@
+using Akka.Event;
+using Akka.Zab.Client;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Protocol;
+
+/// <summary>
+/// Turns pending writes into proposals and replies: it validates each write against the speculative tree, and passes the
+/// outcome to the part of the leader that it concerns.
+/// </summary>
+internal sealed class WriteProcessor(
+    Peer peer, LeaderTerm term, Broadcast broadcast, WriteBatcher batcher, ConfirmedAnswers answers, SessionTracker sessions,
+    MembershipChanges changes, TreeLimit treeLimit) : PeerComponent(peer)
+{
+    private const int MaxReapedAtOnce = 10_000;
+
+    /// <summary>The owner of the speculative tree; null until the leader serves.</summary>
+    public Proposer? Proposer { get; private set; }
+
+    /// <summary>Starts to serve clients, with the committed tree of the established epoch.</summary>
+    public void Start(ZnodeTree tree)
+    {
+        Invariant.Holds(tree.LastZxid == History.LastZxid, "the speculative tree has the whole history", tree.LastZxid, History.LastZxid);
+        Proposer = new Proposer(tree, term.Epoch, Settings.Rules, Settings.MaxTransactionBytes);
+        Peer.Timers.StartPeriodicTimer(PeerTimer.Reap, PeerTimer.Reap, Settings.ReapInterval);
+        changes.RecordSettings(tree);
+        foreach (var (id, session) in tree.Sessions)
+            sessions.Track(id, session.TimeoutMs);
+        Peer.AnnounceServing(true);
+        Flush();
+    }
+
+    /// <summary>Queues the deletion of the container and TTL znodes that are due.</summary>
+    public void Reap()
+    {
+        if (Proposer is null)
+            return;
+        var maxNeverUsedMs = (long)Settings.MaxNeverUsed.TotalMilliseconds;
+        foreach (var path in Proposer.FindDue(Peer.WallClock, maxNeverUsedMs, MaxReapedAtOnce))
+            batcher.AddOwn(new Reap(path, maxNeverUsedMs));
+        batcher.ScheduleFlush();
+    }
+
+    /// <summary>Proposes batches while they are due. The remaining writes wait for the journal or for the next commit.</summary>
+    public void Flush()
+    {
+        if (Proposer is not { } proposer)
+            return;
+        if (batcher.Pending.Count > 0)
+            Peer.Metrics.WritesWaiting.Record(batcher.Pending.Count);
+        while (batcher.Pending.Count > 0 && batcher.IsDue)
+        {
+            if (proposer.Counter >= Settings.LastCounter)
+            {
+                // A new epoch is needed; the proposals in flight are committed first.
+                if (broadcast.TxnsInFlight == 0)
+                    term.StepDown($"epoch {term.Epoch} has no zxids left");
+                break;
+            }
+
+            var began = Peer.Metrics.Judging.Begin();
+            ValidateBatch(proposer);
+            Peer.Metrics.Judging.End(began);
+            if (proposer.HasBatch)
+                broadcast.Propose(proposer);
+        }
+
+        answers.PingIfNeeded();
+    }
+
+    private void ValidateBatch(Proposer proposer)
+    {
+        var time = Peer.WallClock;
+        proposer.LimitTree(treeLimit.Lowest.Bytes);
+        while (proposer.BatchBytes < Settings.MaxBatchBytes && proposer.Counter < Settings.LastCounter
+            && batcher.Pending.TryTake(out var write))
+        {
+            switch (proposer.Validate(write, time, out var answer))
+            {
+                case WriteOutcome.Answered:
+                    if (answer is ErrorReply { Error: ZabError.SystemError } or MultiReply { Error: ZabError.SystemError })
+                        ReportFullTree(proposer);
+                    answers.Add(proposer, write, answer!);
+                    break;
+                case WriteOutcome.ToBeConfirmed:
+                    answers.Add(proposer, write, answer!);
+                    batcher.Pending.HoldBehindSync(write.SessionId);
+                    // A client renews its session lease with a sync, so the leader must count it as a heartbeat.
+                    sessions.Touch(write.SessionId);
+                    break;
+                case WriteOutcome.SessionOpened:
+                    sessions.Track(write.SessionId, ((OpenSession)write.Operation).TimeoutMs);
+                    break;
+                case WriteOutcome.SessionAttached:
+                    sessions.Track(write.SessionId, ((ReattachSession)write.Operation).TimeoutMs);
+                    if (answer is not null)
+                        answers.Add(proposer, write, answer);
+                    break;
+                case WriteOutcome.SessionClosed:
+                    sessions.Untrack(write.SessionId);
+                    break;
+                case WriteOutcome.SessionClosing:
+                    batcher.Pending.Return(write);
+                    break;
+                case WriteOutcome.EnsembleChange:
+                    changes.Process(proposer, write, time);
+                    if (!batcher.HasRoom)
+                        return;
+                    break;
+            }
+        }
+    }
+
+    private void ReportFullTree(Proposer proposer)
+    {
+        Peer.Metrics.WritesOverTreeLimit.Add(1);
+        if (treeLimit.WarningAt(Peer.Now, proposer.Footprint) is { } warning)
+            Log.Warning("Server {0}: {1}", Self, warning);
+    }
+}

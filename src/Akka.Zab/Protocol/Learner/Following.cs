@@ -1,0 +1,317 @@
+using System.Runtime.Serialization;
+using Akka.Event;
+using Akka.Zab.Client.Codecs;
+using Akka.Zab.History;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Protocol;
+
+/// <summary>
+/// The behaviour of a follower or an observer, as the configuration says: it joins a leader and stays until the link breaks.
+/// A broken link is never repaired; the server looks for a leader again. A follower is sent proposals. An observer is sent
+/// committed batches, and its acknowledgements only show its lag.
+/// </summary>
+internal sealed class Following : PeerRole
+{
+    private readonly LeaderLink link;
+    private readonly AfterDurable afterDurable;
+    private readonly LeaderJoin join;
+    private readonly WriteForwarder forwarder;
+
+    // Sessions whose clients were heard from since the last pong.
+    private readonly HashSet<long> touched = [];
+    private Ensemble ensemble;
+    private bool isRejoining;
+
+    public Following(Peer peer, int leader)
+        : base(peer)
+    {
+        link = new LeaderLink(peer, leader);
+        afterDurable = new AfterDurable(History, zxid => link.Send(new Ack(link.Id, link.Next(), zxid)));
+        join = new LeaderJoin(peer, link, afterDurable);
+        forwarder = new WriteForwarder(peer, link);
+        ensemble = Membership.Active;
+    }
+
+    public override ServerRole Name => Membership.Active.Votes(Self) ? ServerRole.Following : ServerRole.Observing;
+
+    public override int Leader => link.Leader;
+
+    public override int Epoch => join.Epoch;
+
+    private JoinPhase Phase => join.Phase;
+
+    public override void Enter()
+    {
+        Peer.Timers.StartPeriodicTimer(PeerTimer.JoinAgain, PeerTimer.JoinAgain, Settings.JoinInterval);
+        Peer.Timers.StartPeriodicTimer(PeerTimer.Tick, PeerTimer.Tick, Settings.Tick / 2);
+        join.Start();
+    }
+
+    public override void Receive(object message)
+    {
+        switch (message)
+        {
+            case FollowerInfo:
+                Peer.Otherwise(message);
+                break;
+            case LinkMessage linked:
+                if (linked.Link == link.Id)
+                    OnLinkMessage(linked);
+                break;
+            case MessagePart part:
+                if (part.Stream == link.Id)
+                    OnPart(part);
+                break;
+            case LinkBroken broken:
+                if (broken.Link == link.Id)
+                    OnLinkBroken(broken);
+                break;
+            case Notification notification:
+                OnNotification(notification);
+                break;
+            case Durable durable:
+                History.Advance(durable);
+                afterDurable.Release();
+                break;
+            case ServerUnreachable unreachable:
+                Peer.Otherwise(unreachable);
+                if (unreachable.Server == Leader)
+                    Peer.Look($"the leader, server {Leader}, cannot be reached");
+                break;
+            case SubmitWrites writes:
+                forwarder.Add(writes);
+                break;
+            case FlushBatch:
+                forwarder.Flush();
+                break;
+            case TouchSessions sessions:
+                touched.UnionWith(sessions.SessionIds);
+                break;
+            case DigestComputed computed:
+                if (Peer.Digests.TakeOwn(computed))
+                    link.Send(new TreeDigest(link.Id, link.Next(), computed.Zxid, computed.Digest));
+                break;
+            case PeerTimer.Tick:
+                OnTick();
+                break;
+            case PeerTimer.JoinAgain when Phase == JoinPhase.Joining:
+                join.Start();
+                break;
+            case PeerTimer.JoinAgain:
+                Peer.Timers.Cancel(PeerTimer.JoinAgain);
+                break;
+            default:
+                Peer.Otherwise(message);
+                break;
+        }
+    }
+
+    public override void AfterMessage()
+    {
+        if (!ReferenceEquals(ensemble, Membership.Active))
+            OnReconfigured();
+    }
+
+    public override void Leave()
+    {
+        afterDurable.Clear();
+        // A server that rejoins at once keeps counting as a supporter: the leader might have no quorum without it.
+        if (!isRejoining)
+            Peer.Tell(Leader, new LinkBroken(link.Id, "the learner has left"));
+    }
+
+    public override PeerStatus Describe(PeerStatus status) => status with { Unanswered = Phase == JoinPhase.Joining };
+
+    private void Handle(LinkMessage message)
+    {
+        switch (message)
+        {
+            case LeaderInfo info when Phase == JoinPhase.Joining:
+                join.OnLeaderInfo(info);
+                break;
+            case SyncDiff diff when Phase == JoinPhase.CatchingUp:
+                join.OnDiff(diff);
+                break;
+            case SyncTrunc trunc when Phase == JoinPhase.CatchingUp:
+                join.OnTrunc(trunc);
+                break;
+            case SyncSnapshot snapshot when Phase == JoinPhase.CatchingUp:
+                join.OnChunk(snapshot);
+                break;
+            case SyncBatch batch when Phase == JoinPhase.CatchingUp:
+                join.OnBatch(Decode(batch.FirstZxid, batch.LastZxid, batch.Bytes, out _));
+                break;
+            case NewLeader newLeader when Phase == JoinPhase.CatchingUp:
+                join.OnNewLeader(newLeader);
+                break;
+            case UpToDate upToDate when Phase == JoinPhase.Established:
+                OnUpToDate(upToDate);
+                break;
+            case Propose propose when Phase >= JoinPhase.Establishing:
+                Append(propose.FirstZxid, propose.LastZxid, propose.Bytes);
+                Peer.Metrics.ProposalsReceived.Add(1);
+                Commit(propose.Committed);
+                break;
+            case Commit commit when Phase == JoinPhase.Serving:
+                Commit(commit.Zxid);
+                break;
+            case Inform inform when Phase >= JoinPhase.Establishing:
+                Append(inform.FirstZxid, inform.LastZxid, inform.Bytes);
+                Commit(inform.LastZxid);
+                break;
+            case PeerPing ping when Phase > JoinPhase.Joining:
+                link.Send(new PeerPong(link.Id, link.Next(), ping.Question, [.. touched]));
+                touched.Clear();
+                break;
+            case CheckDigest check when Phase == JoinPhase.Serving:
+                if (check.Zxid == History.Committed)
+                    Peer.Digests.Begin();
+                break;
+            case TreeDigest digest:
+                Peer.Digests.Take(Leader, digest);
+                break;
+            case ForwardAnswers answers:
+                forwarder.Deliver(answers);
+                break;
+            default:
+                throw new InvalidDataException($"{message.GetType().Name} is unexpected for a learner in phase {Phase}");
+        }
+    }
+
+    private void OnPart(MessagePart part)
+    {
+        link.Heard = Peer.Now;
+        try
+        {
+            if (link.Parts.Add(part) is LinkMessage message)
+                OnLinkMessage(message);
+        }
+        catch (SerializationException invalid)
+        {
+            Peer.Look($"a message from server {Leader} is invalid: {invalid.Message}");
+        }
+    }
+
+    private void OnLinkMessage(LinkMessage message)
+    {
+        if (!link.Accepts(message))
+        {
+            Peer.Look($"a message from server {Leader} was lost");
+            return;
+        }
+
+        link.Heard = Peer.Now;
+        try
+        {
+            Handle(message);
+            if (Phase == JoinPhase.Serving)
+                forwarder.OnLeaderMessage();
+        }
+        catch (InvalidDataException invalid)
+        {
+            Peer.Look($"a message from server {Leader} is invalid: {invalid.Message}");
+        }
+    }
+
+    /// <summary>In a leadership transfer the leader names its successor, which holds at least this server's history.</summary>
+    private void OnLinkBroken(LinkBroken broken)
+    {
+        var preferred = broken.Successor == 0 || Phase != JoinPhase.Serving
+            ? default
+            : new Vote(broken.Successor, History.LastZxid, History.CurrentEpoch);
+        Peer.Look($"server {Leader} ended the link: {broken.Reason}", preferred);
+    }
+
+    private void OnUpToDate(UpToDate upToDate)
+    {
+        join.Complete();
+        Peer.Timers.Cancel(PeerTimer.JoinAgain);
+        Commit(upToDate.Committed);
+        History.HasBegun();
+        ensemble = Membership.Active;
+        if (!History.Vote.HasVote())
+            return;
+        Log.Info("Server {0}: serving in epoch {1} of server {2}", Self, Epoch, Leader);
+        Peer.AnnounceServing(true);
+    }
+
+    /// <summary>The link survives a reconfiguration. Even a removed server keeps serving, so its clients can move in their own time.</summary>
+    private void OnReconfigured()
+    {
+        var before = ensemble;
+        ensemble = Membership.Active;
+        if (Phase != JoinPhase.Serving || !History.Vote.HasVote())
+            return;
+        Log.Info("Server {0}: configuration {1} is now active", Self, Zxid.Text(ensemble.Version));
+        if (before.Has(Self))
+            Peer.WarnIfNoMember();
+        if (before.Votes(Self) != ensemble.Votes(Self))
+            Peer.AnnounceServing(true);
+    }
+
+    /// <summary>Decodes a batch before it is journalled or acknowledged: an unreadable row would prevent the next start.</summary>
+    private static TxnBatch Decode(long firstZxid, long lastZxid, byte[] bytes, out LoggedTxn[] txns)
+    {
+        var batch = new TxnBatch(firstZxid, lastZxid, bytes);
+        txns = TxnCodec.Decode(batch);
+        if (TxnCodec.IsReconfig(batch) && Membership.Read(batch) is null)
+            throw new InvalidDataException("the configuration of the ensemble cannot be parsed");
+        return batch;
+    }
+
+    private void Append(long firstZxid, long lastZxid, byte[] bytes)
+    {
+        var batch = Decode(firstZxid, lastZxid, bytes, out var txns);
+        Claim.Holds(
+            Zxid.Follows(batch.FirstZxid, History.LastZxid) && Zxid.Epoch(batch.FirstZxid) <= Epoch,
+            "history has no gap", batch.FirstZxid, History.LastZxid);
+        afterDurable.Acknowledge(History.Append(batch, txns), batch.LastZxid);
+    }
+
+    private void Commit(long zxid)
+    {
+        Claim.Holds(
+            zxid <= History.Committed || (zxid <= History.LastZxid && History.Log.EndsBatch(zxid)),
+            "only what is in the history is committed", zxid, History.LastZxid);
+        if (zxid > History.Committed)
+            Peer.Metrics.CommitsReceived.Add(1);
+        History.Commit(zxid);
+        History.Trim();
+        // The re-admission was proposed after this server had joined, and a quorum committed it without this server. So no leader
+        // that it has forgotten can commit anything more, and all that it ever acknowledged is in its history again.
+        if (!History.Vote.HasVote() && History.Readmitted.Contains(link.Id))
+            afterDurable.Run(History.RegainVote(), RejoinAsVoter);
+    }
+
+    private void RejoinAsVoter()
+    {
+        Log.Info("Server {0}: has caught up with server {1}, and is eligible to vote", Self, Leader);
+        isRejoining = true;
+        Peer.Follow(Leader);
+    }
+
+    /// <summary>
+    /// A leader that is looking has stepped down, unless it has not yet noticed its election: then it has this server's vote and
+    /// round. With any other vote it cannot count this server, and each would wait for the other.
+    /// </summary>
+    private void OnNotification(Notification notification)
+    {
+        if (Peer.IsOfAnother(notification))
+            return;
+        var isLost = notification.Sender == Leader && notification.State == ServerRole.Looking
+            && (Phase > JoinPhase.Joining || notification.Round != Peer.Election.Round || notification.Vote != Peer.Election.Vote);
+        if (isLost)
+            Peer.Look($"server {Leader} is looking for a leader itself");
+        else
+            Peer.AnswerLooking(notification);
+    }
+
+    private void OnTick()
+    {
+        if (Phase > JoinPhase.Joining && Peer.Now - link.Heard > Settings.Tick * Settings.SyncLimit)
+            Peer.Look($"nothing was heard from server {Leader} for {Settings.SyncLimit} ticks");
+        else if (join.IsStuck)
+            Peer.Look($"joining server {Leader} made no progress for {Settings.InitLimit} ticks");
+    }
+}

@@ -1,0 +1,82 @@
+using Akka.Zab.Client;
+using Akka.Zab.Replica;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Protocol;
+
+/// <summary>Forwards the writes of this server's clients to the leader in batches, and delivers the leader's replies.</summary>
+internal sealed class WriteForwarder(Peer peer, LeaderLink link) : PeerComponent(peer)
+{
+    private static readonly Func<long, long, long, Reply, Answer> MakeAnswer =
+        static (session, request, after, reply) => new Answer(session, request, after, reply);
+
+    private readonly RequestEncoder batch = new();
+
+    // Writes forwarded since the last message from the leader. Every write causes one, whatever its outcome.
+    private int inFlight;
+    private bool awaitsLeader;
+
+    public void Add(SubmitWrites writes)
+    {
+        if (!Peer.Serving)
+            return;
+        if (batch.Count == 0 || awaitsLeader)
+            Peer.FlushSoon();
+        awaitsLeader = false;
+        var identityBytes = SizeOf(writes.Who);
+        foreach (var write in writes.Writes)
+        {
+            // These need no permission, so oversized identities can be left out.
+            var needsNoIdentity = write.Operation is CloseSession or Sync;
+            if (!needsNoIdentity && identityBytes + PendingWrites.SizeOf(write.Operation) > Settings.MaxTransactionBytes)
+            {
+                RefuseOversized(writes.SessionId, write.RequestId);
+                continue;
+            }
+
+            batch.Add(
+                writes.SessionId, write.RequestId, write.Operation,
+                needsNoIdentity && identityBytes > Settings.MaxTransactionBytes ? null : writes.Who, writes.Local);
+            if (batch.Length >= Settings.MaxBatchBytes)
+                Send();
+        }
+    }
+
+    /// <summary>Sends the batch if it is large enough; otherwise it waits for the next message from the leader.</summary>
+    public void Flush()
+    {
+        awaitsLeader = !Batching.IsEnough(batch.Count, inFlight);
+        if (!awaitsLeader)
+            Send();
+    }
+
+    public void OnLeaderMessage()
+    {
+        inFlight = 0;
+        if (awaitsLeader)
+            Flush();
+    }
+
+    public void Deliver(ForwardAnswers answers) =>
+        Context.Replica.Tell(new DeliverAnswers([.. AnswerCodec.Decode(answers.Bytes, MakeAnswer)]), Peer.Me);
+
+    // The leader would refuse it too, and meanwhile it would delay all other writes on the link.
+    private void RefuseOversized(long session, long request) => Context.Replica.Tell(
+        new DeliverAnswers([new Answer(session, request, 0, new ErrorReply(ZabError.MarshallingError))]), Peer.Me);
+
+    private static long SizeOf(Identities? who)
+    {
+        var bytes = 0L;
+        foreach (var identity in (who ?? Identities.None).All)
+            bytes += identity.Id.Length;
+        return bytes;
+    }
+
+    private void Send()
+    {
+        if (batch.Count == 0)
+            return;
+        inFlight += batch.Count;
+        link.Send(new ForwardWrites(link.Id, link.Next(), batch.Finish()));
+    }
+}

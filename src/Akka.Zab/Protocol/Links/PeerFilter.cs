@@ -1,0 +1,121 @@
+using System.Runtime.Serialization;
+using Akka.Actor;
+using Akka.Event;
+using Akka.Zab.Client.Codecs;
+using Akka.Zab.Client.Remoting;
+
+namespace Akka.Zab.Protocol;
+
+/// <summary>
+/// Filters the messages of other servers before a role sees them. If a secret is set, votes and the messages that open a link must
+/// be authenticated. Messages with impossible values are always refused.
+/// </summary>
+internal sealed class PeerFilter
+{
+    /// <summary>The largest size of a vote without the text of its configuration, in bytes.</summary>
+    public const int Envelope = FrameSize.Envelope + 1_024;
+
+    private readonly Peer peer;
+    private readonly Vouching? vouching;
+    private readonly LimitedLog log;
+
+    public PeerFilter(Peer peer, string secret, ActorSystem system, ILoggingAdapter log)
+    {
+        this.peer = peer;
+        this.log = new LimitedLog(log, TimeProvider.System);
+        if (secret.Length > 0)
+            vouching = new Vouching(secret, ((ExtendedActorSystem)system).Provider.DefaultAddress);
+    }
+
+    /// <summary>Sends a message outside a link, authenticated if a secret is set.</summary>
+    public void Tell(ICanTell to, IServerMessage message) => to.Tell(
+        vouching is not null && message is Notification or FollowerInfo or LeaderInfo && to is IActorRef server
+            ? vouching!.Say(message, server.Path.Address)
+            : message,
+        peer.Me);
+
+    /// <summary>The message for the role; null if it is refused, or belongs to the authentication.</summary>
+    public object? Admit(object message, IActorRef sender) => message switch
+    {
+        Vouched vouched => Open(vouched, sender),
+        Introduction introduction => Meet(introduction, sender),
+        Notification or FollowerInfo or LeaderInfo when vouching is not null => Refuse(sender),
+        IServerMessage plain => Validate(plain, sender),
+        _ => message,
+    };
+
+    private object? Validate(IServerMessage message, IActorRef sender)
+    {
+        // A restored ensemble continues at the clock's epoch, which an empty server has never seen.
+        var epoch = Math.Max(peer.HighestEpochSeen, EpochClock.At(peer.WallClock));
+        if (MessageCheck.WhyNot(message, peer.World.Self, epoch, peer.Election.Round) is not { } reason)
+            return message;
+        log.Warn($"{message.GetType()}", $"A message from {sender.Path.Address} is invalid, and is ignored: {reason}.");
+        if (message is LinkMessage { Link: var link } and not FollowerInfo)
+            return new LinkBroken(link, reason);
+        return null;
+    }
+
+    private object? Open(Vouched vouched, IActorRef sender)
+    {
+        var from = sender.Path.Address;
+        if (vouching is null)
+            return LackSecret(from);
+        var credit = vouching.Judge(vouched, from);
+        if (credit == Credit.None)
+            OtherSecret(from);
+        // An unknown sender gets no reply, because it may have forged its address.
+        if (credit == Credit.Stale || (credit == Credit.None && vouching.Knows(from)))
+            sender.Tell(vouching.Introduce(vouched.Proof, from), peer.Me);
+        if (credit != Credit.Good)
+            return null;
+        peer.Metrics.ServersProved.Add(1);
+        try
+        {
+            return ServerCatalogue.Messages.Read(vouched.Statement) is IServerMessage message and not Vouched
+                ? Validate(message, sender) : null;
+        }
+        catch (SerializationException damaged)
+        {
+            log.Warn("damaged", $"A message from {from} cannot be read, and is ignored: {damaged.Message}");
+            return null;
+        }
+    }
+
+    private object? Meet(Introduction introduction, IActorRef sender)
+    {
+        var from = sender.Path.Address;
+        if (vouching is null)
+            return LackSecret(from);
+        var credit = vouching.Meet(introduction, from, out var again);
+        if (credit == Credit.None)
+            OtherSecret(from);
+        if (again is not null)
+            Tell(sender, again);
+        return null;
+    }
+
+    private object? Refuse(IActorRef sender)
+    {
+        var from = sender.Path.Address;
+        peer.Metrics.ServersRefused.Add(1);
+        log.Warn("no secret", $"The server at {from} is refused: it has no akka.zab.secret, and this one has one. Set the same secret on both.");
+        // The reply makes the other server log the mismatch too.
+        if (vouching!.Knows(from))
+            sender.Tell(vouching.Introduce([], from), peer.Me);
+        return null;
+    }
+
+    private object? LackSecret(Address from)
+    {
+        log.Warn("secret", $"The server at {from} has an akka.zab.secret, and this one has none. They ignore each other until both have the same.");
+        return null;
+    }
+
+    private void OtherSecret(Address from)
+    {
+        peer.Metrics.ServersRefused.Add(1);
+        log.Warn(
+            $"secret {from}", $"The server at {from} is refused: its akka.zab.secret differs from that of this server.");
+    }
+}
