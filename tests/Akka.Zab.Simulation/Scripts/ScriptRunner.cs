@@ -6,7 +6,7 @@ using Akka.Zab.Protocol;
 
 namespace Akka.Zab.Simulation.Scripts;
 
-/// <summary>Takes the steps of a script on a <see cref="Stage"/>. What the steps mean stands in the README.</summary>
+/// <summary>Takes the steps of a script on a <see cref="Stage"/>. src/docs/internals/simulation.md describes the steps.</summary>
 internal sealed class ScriptRunner : IDisposable
 {
     private Stage? stage;
