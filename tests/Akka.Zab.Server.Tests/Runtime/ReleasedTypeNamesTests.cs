@@ -1,0 +1,46 @@
+using Akka.Zab.Client.Remoting;
+
+namespace Akka.Zab.Server.Tests.Runtime;
+
+/// <summary>
+/// Every type name that a release had in a <c>reference.conf</c>, in <c>hocon/</c>, in the program's defaults or in its
+/// documentation. Users have copied them into their own files, so none may ever be removed from these lists.
+/// </summary>
+public sealed class ReleasedTypeNamesTests
+{
+    [Theory]
+    [InlineData("Akka.Zab.Client.Dispatch.DueScheduler, Akka.Zab.Client")]
+    [InlineData("Akka.Zab.Client.Dispatch.HandOverExecutorConfigurator, Akka.Zab.Client")]
+    [InlineData("Akka.Zab.Client.Dispatch.OwnThreadExecutorConfigurator, Akka.Zab.Client")]
+    [InlineData("Akka.Zab.Client.Remoting.IdentifySerializer, Akka.Zab.Client")]
+    [InlineData("Akka.Zab.Client.Remoting.NoDeploymentSerializer, Akka.Zab.Client")]
+    [InlineData("Akka.Zab.Client.Remoting.NoJsonSerializer, Akka.Zab.Client")]
+    [InlineData("Akka.Zab.Client.Remoting.NoProtobufSerializer, Akka.Zab.Client")]
+    [InlineData("Akka.Zab.Client.Remoting.SocketTransport, Akka.Zab.Client")]
+    [InlineData("Akka.Zab.Client.Remoting.WatchSerializer, Akka.Zab.Client")]
+    public void A_name_of_a_moved_type_is_forwarded_to_the_runtime_package(string name) =>
+        Assert.Same(typeof(SocketTransport).Assembly, Type.GetType(name, throwOnError: true)!.Assembly);
+
+    [Theory]
+    [InlineData("Akka.Zab.Client.Coordination.ZabLease, Akka.Zab.Client")]
+    [InlineData("Akka.Zab.Client.Discovery.ZabListingProvider, Akka.Zab.Client")]
+    [InlineData("Akka.Zab.Client.Discovery.ZabServiceDiscovery, Akka.Zab.Client")]
+    [InlineData("Akka.Zab.Client.IZabMessage, Akka.Zab.Client")]
+    [InlineData("Akka.Zab.Client.ZabMessageSerializer, Akka.Zab.Client")]
+    [InlineData("Akka.Zab.History.HistoryEvent, Akka.Zab")]
+    [InlineData("Akka.Zab.History.HistorySerializer, Akka.Zab")]
+    [InlineData("Akka.Zab.History.SnapshotPart, Akka.Zab")]
+    [InlineData("Akka.Zab.Journal.SqlJournal, Akka.Zab")]
+    [InlineData("Akka.Zab.Journal.SqlSnapshots, Akka.Zab")]
+    [InlineData("Akka.Zab.Journal.SqliteJournal, Akka.Zab")]
+    [InlineData("Akka.Zab.Journal.SqliteSnapshots, Akka.Zab")]
+    [InlineData("Akka.Zab.Protocol.IServerMessage, Akka.Zab")]
+    [InlineData("Akka.Zab.Protocol.ServerMessageSerializer, Akka.Zab")]
+    [InlineData("Akka.Zab.Remoting.MemberAdapter,Akka.Zab")]
+    [InlineData("Akka.Zab.Remoting.ServerAdapter,Akka.Zab")]
+    [InlineData("Akka.Zab.Server.Logs.JsonLogger, zab")]
+    [InlineData("Akka.Zab.Server.Logs.JsonStartLogger, zab")]
+    [InlineData("Akka.Zab.ZabExtensionProvider, Akka.Zab")]
+    [InlineData("Akka.Zab.ZooKeeper.ZooKeeperPortProvider, Akka.Zab.ZooKeeper")]
+    public void A_released_name_still_resolves(string name) => Assert.NotNull(Type.GetType(name, throwOnError: true));
+}
