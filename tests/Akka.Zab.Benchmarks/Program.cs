@@ -4,6 +4,7 @@ using Akka.Zab.Benchmarks;
 using Akka.Zab.Benchmarks.Ensembles;
 using Akka.Zab.Benchmarks.HttpPort;
 using Akka.Zab.Benchmarks.Parts;
+using Akka.Zab.Benchmarks.RuntimeParts;
 using Akka.Zab.Benchmarks.Scaling;
 using Akka.Zab.Benchmarks.SideBySide;
 using Akka.Zab.Benchmarks.Stages;
@@ -18,6 +19,8 @@ const string usage = """
       size [SECS=3] [DIMENSION...]               the same at ten times the usual size: values, watches, sessions, znodes, folders, children
       stages [SECS=8] [LOAD...]                  processor time of an operation by stage: get, mixed, set, create
       http-port ROUNDS SECS [BEFORE]             what the HTTP port costs, beside a zab.dll without it; see the script http-port
+      runtime [ROUNDS=4] [PART...]               the defaults, and each runtime part switched back to Akka.NET's own: transport,
+                                                 dispatch, journal-thread, scheduler, journal, snapshots
       snapshots [ZNODES=1000000] [BYTES=128]     single requests while a snapshot is taken, and the start on its data
       waiters [COUNT...]                         what a client allocates for that many waiters on one lock
     Needs gcc and libzookeeper-st-dev for the load generators in Load. Data go to a folder in WORK_DIR, by default /tmp.
@@ -44,6 +47,9 @@ static async Task<int> RunAsync(string[] args)
         case ["waiters", .. var rest]:
             await InFolderAsync(work => WaitersBenchmark.RunAsync(
                 rest.Length > 0 ? [.. rest.Select(count => Number([count], 0, 0))] : [100, 1000, 3000], work));
+            return 0;
+        case ["runtime", .. var rest]:
+            await InFolderAsync(work => RuntimePartsRun.RunAsync(Number(rest, 0, 4), rest.Length > 1 ? rest[1..] : [], work));
             return 0;
         case ["recover", var folder]:
             await SnapshotBenchmark.RecoverAsync(folder);
