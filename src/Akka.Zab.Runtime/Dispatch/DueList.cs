@@ -4,42 +4,42 @@ using Akka.Dispatch;
 
 namespace Akka.Zab.Client.Dispatch;
 
-/// <summary>What is to be done later, in the order in which it is due. All times are in ticks of 100 ns.</summary>
+/// <summary>A priority queue of timers, ordered by due time. All times are in ticks of 100 ns.</summary>
 /// <param name="tolerance">
-/// How late a thing may be at most, so that others can be done with it. What is due soon may only be late by an eighth of
-/// its delay.
+/// The maximum delay added to a timer so that it fires together with others. A short timer is delayed by at most an eighth of
+/// its duration.
 /// </param>
 internal sealed class DueList(long tolerance)
 {
-    // What is due later than this is never due; its sums with the time now still fit.
+    // Longer delays are capped at this value, so that adding the current time cannot overflow.
     private const long Never = long.MaxValue / 4;
 
-    // Rounds may be later, since they keep their distance all the same.
-    private const int LooseRounds = 5;
+    // Periodic timers tolerate this many times more delay, because their interval is preserved.
+    private const int PeriodicToleranceFactor = 5;
 
     private readonly PriorityQueue<Item, (long Due, long Number)> _items = new();
     private long _number;
-    private int _crowded = 1_024;
+    private int _purgeThreshold = 1_024;
 
-    /// <summary>When the next thing is due; <see cref="long.MaxValue"/> if there is none.</summary>
+    /// <summary>The due time of the next timer; <see cref="long.MaxValue"/> if there is none.</summary>
     public long Next => _items.TryPeek(out _, out var order) ? order.Due : long.MaxValue;
 
-    /// <summary>How many things wait, with those that were cancelled and not yet forgotten.</summary>
+    /// <summary>The number of timers, including cancelled ones that have not been removed yet.</summary>
     public int Count => _items.Count;
 
-    /// <summary>Adds something to do.</summary>
-    /// <param name="now">The time.</param>
-    /// <param name="delay">How long to wait.</param>
-    /// <param name="interval">How long to wait each time after that; 0 for what is done once.</param>
-    /// <param name="work">What to do.</param>
-    /// <param name="cancelable">What calls it off, if anything does.</param>
+    /// <summary>Adds a timer.</summary>
+    /// <param name="now">The current time.</param>
+    /// <param name="delay">The delay before the first run.</param>
+    /// <param name="interval">The interval between runs; 0 for a single run.</param>
+    /// <param name="work">The action to run.</param>
+    /// <param name="cancelable">Cancels the timer; may be null.</param>
     public void Add(long now, long delay, long interval, IRunnable work, ICancelable? cancelable)
     {
-        if (_items.Count >= _crowded) ForgetCancelled();
+        if (_items.Count >= _purgeThreshold) PurgeCancelled();
         Add(new Item(work, cancelable, Math.Min(interval, Never), now + Math.Min(delay, Never)), Math.Min(delay / 8, tolerance));
     }
 
-    /// <summary>Takes the next thing that is due.</summary>
+    /// <summary>Removes the next timer that is due and not cancelled.</summary>
     public bool TryTake(long now, [NotNullWhen(true)] out Item? item)
     {
         while (_items.TryPeek(out item, out var order) && order.Due <= now)
@@ -51,18 +51,18 @@ internal sealed class DueList(long tolerance)
         return false;
     }
 
-    /// <summary>Adds what was done and repeats itself. Rounds that were missed are left out.</summary>
+    /// <summary>Schedules the next run of a periodic timer. Missed runs are skipped.</summary>
     public void Repeat(Item item, long now)
     {
         var planned = item.Planned + item.Interval;
         if (planned <= now) planned = now + item.Interval;
-        var step = Math.Max(1, Math.Min(item.Interval / 2, LooseRounds * tolerance));
-        // Rounds move to a common beat in two steps, so that no pause is longer than one step makes it.
+        var step = Math.Max(1, Math.Min(item.Interval / 2, PeriodicToleranceFactor * tolerance));
+        // Periodic timers are aligned to a common tick in two steps, so that no interval grows by more than one step.
         if (item.Interval % (2 * step) == 0) planned = RoundUp(planned, planned % step == 0 ? 2 * step : step);
         Add(item with { Planned = planned }, step);
     }
 
-    /// <summary>Takes all that is left, and was not cancelled.</summary>
+    /// <summary>Removes all timers, and returns those that are not cancelled.</summary>
     public IReadOnlyList<Item> TakeAll()
     {
         Item[] left = [.. _items.UnorderedItems.Where(each => !each.Element.IsCancelled).OrderBy(each => each.Priority).Select(each => each.Element)];
@@ -74,23 +74,22 @@ internal sealed class DueList(long tolerance)
 
     private void Add(Item item, long step) => _items.Enqueue(item, (RoundUp(item.Planned, Math.Max(step, 1)), _number++));
 
-    /// <summary>Time-outs that were not needed would otherwise stay until they are due.</summary>
-    private void ForgetCancelled()
+    /// <summary>Removes cancelled timeouts, which would otherwise stay until they are due.</summary>
+    private void PurgeCancelled()
     {
         (Item Element, (long Due, long Number) Priority)[] left = [.. _items.UnorderedItems.Where(each => !each.Element.IsCancelled)];
         _items.Clear();
         _items.EnqueueRange(left);
-        _crowded = Math.Max(1_024, 2 * left.Length);
+        _purgeThreshold = Math.Max(1_024, 2 * left.Length);
     }
 
-    /// <summary>Something to do.</summary>
-    /// <param name="Work">What to do.</param>
-    /// <param name="Cancelable">What calls it off, if anything does.</param>
-    /// <param name="Interval">After how long it is done again; 0 for what is done once.</param>
-    /// <param name="Planned">When it was to be done, before that was rounded.</param>
+    /// <summary>A timer.</summary>
+    /// <param name="Work">The action to run.</param>
+    /// <param name="Cancelable">Cancels the timer; may be null.</param>
+    /// <param name="Interval">The interval between runs; 0 for a single run.</param>
+    /// <param name="Planned">The due time before rounding.</param>
     internal sealed record Item(IRunnable Work, ICancelable? Cancelable, long Interval, long Planned)
     {
-        /// <summary>Whether it was called off.</summary>
         public bool IsCancelled => Cancelable?.IsCancellationRequested == true;
     }
 }

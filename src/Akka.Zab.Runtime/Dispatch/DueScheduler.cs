@@ -8,30 +8,29 @@ using Akka.Event;
 namespace Akka.Zab.Client.Dispatch;
 
 /// <summary>
-/// The scheduler of an actor system, which sleeps until something is due:
-/// <c>akka.scheduler.implementation = "Akka.Zab.Client.Dispatch.DueScheduler, Akka.Zab.Client"</c>. Akka.NET's own wakes
-/// three threads at each tick, whether anything is due or not, which was half of what an idle server did. Here
-/// <c>tick-duration</c> says how late something may be at most.
+/// A scheduler that sleeps until the next timer is due: <c>akka.scheduler.implementation =
+/// "Akka.Zab.Client.Dispatch.DueScheduler, Akka.Zab.Client"</c>. Akka.NET's scheduler wakes threads on every tick, even when
+/// nothing is due. Here <c>tick-duration</c> is how late a timer may fire.
 /// </summary>
 internal sealed class DueScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, IDisposable
 {
-    /// <summary>For so many ticks after it has woken the thread runs actors itself. Later ones go to the pool.</summary>
-    private const long LongestWork = 5 * TimeSpan.TicksPerMillisecond;
+    /// <summary>How long after waking the thread still runs actors inline, in ticks. Later actors go to the thread pool.</summary>
+    private const long MaxInlineTicks = 5 * TimeSpan.TicksPerMillisecond;
 
     private readonly object _lock = new();
     private readonly DueList _due;
-    private readonly TimeSpan _patience;
+    private readonly TimeSpan _shutdownTimeout;
     private Thread? _thread;
     private long _wokeAt;
     private bool _stopped;
 
     /// <param name="config">The actor system's settings.</param>
-    /// <param name="log">Where an exception of what was scheduled goes.</param>
+    /// <param name="log">Receives exceptions thrown by scheduled actions.</param>
     public DueScheduler(Config config, ILoggingAdapter log)
         : base(config, log)
     {
         _due = new DueList(Math.Max(1, config.GetTimeSpan("akka.scheduler.tick-duration").Ticks));
-        _patience = config.GetTimeSpan("akka.scheduler.shutdown-timeout");
+        _shutdownTimeout = config.GetTimeSpan("akka.scheduler.shutdown-timeout");
     }
 
     /// <inheritdoc/>
@@ -45,7 +44,9 @@ internal sealed class DueScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvid
 
     private static long Now => Stopwatch.GetElapsedTime(0).Ticks;
 
-    /// <summary>What is left is done at once, as by Akka.NET's scheduler: somebody may wait for it.</summary>
+    /// <summary>
+    /// Runs the remaining timers immediately, as Akka.NET's scheduler does, because a caller may be waiting for one.
+    /// </summary>
     public void Dispose()
     {
         IReadOnlyList<DueList.Item> left;
@@ -57,20 +58,20 @@ internal sealed class DueScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvid
             thread = _thread;
             Monitor.Pulse(_lock);
         }
-        if (thread is not null && thread != Thread.CurrentThread && !thread.Join(_patience))
-            Log.Warning("The scheduler did not stop within {0}.", _patience);
+        if (thread is not null && thread != Thread.CurrentThread && !thread.Join(_shutdownTimeout))
+            Log.Warning("The scheduler did not stop within {0}.", _shutdownTimeout);
         foreach (var item in left) TryRun(item);
     }
 
     /// <inheritdoc/>
     protected override void InternalScheduleTellOnce(
         TimeSpan delay, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
-        Add(delay, TimeSpan.Zero, new Telling(receiver, message, sender), cancelable);
+        Add(delay, TimeSpan.Zero, new ScheduledTell(receiver, message, sender), cancelable);
 
     /// <inheritdoc/>
     protected override void InternalScheduleTellRepeatedly(
         TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
-        Add(initialDelay, interval, new Telling(receiver, message, sender), cancelable);
+        Add(initialDelay, interval, new ScheduledTell(receiver, message, sender), cancelable);
 
     /// <inheritdoc/>
     protected override void InternalScheduleOnce(TimeSpan delay, Action action, ICancelable cancelable) =>
@@ -94,7 +95,7 @@ internal sealed class DueScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvid
     {
         lock (_lock)
         {
-            if (_stopped) throw new SchedulerException("The actor system has stopped, and its scheduler with it.");
+            if (_stopped) throw new SchedulerException("The scheduler has stopped because its actor system has terminated.");
             var next = _due.Next;
             _due.Add(Now, delay.Ticks, interval.Ticks, work, cancelable);
             if (_thread is null)
@@ -116,19 +117,19 @@ internal sealed class DueScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvid
             _wokeAt = Now;
             while (TryTake(out var item))
             {
-                // The actors that are told something run here: to wake a thread of the pool takes longer than their work.
-                var isOpen = !IsNeeded() && HandOver.Open(HandOver.Few);
+                // The recipients run inline, because waking a pool thread takes longer than their work.
+                var isOpen = !IsInlineTimeUp() && HandOver.Open(HandOver.Few);
                 Do(item);
-                if (isOpen) HandOver.Close(IsNeeded);
+                if (isOpen) HandOver.Close(IsInlineTimeUp);
             }
         }
     }
 
-    private bool IsNeeded() => Now - _wokeAt > LongestWork;
+    private bool IsInlineTimeUp() => Now - _wokeAt > MaxInlineTicks;
 
     private void Do(DueList.Item item)
     {
-        // What has failed is not done again.
+        // A periodic action that has failed is not repeated.
         if (!TryRun(item) || item.Interval == 0) return;
         lock (_lock)
         {
@@ -136,7 +137,7 @@ internal sealed class DueScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvid
         }
     }
 
-    /// <summary>Sleeps until something is due.</summary>
+    /// <summary>Sleeps until a timer is due.</summary>
     /// <returns>False when the scheduler has stopped.</returns>
     private bool TryWait()
     {
@@ -144,7 +145,7 @@ internal sealed class DueScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvid
         {
             while (!_stopped)
             {
-                // Rounded up: to wake a moment too early is to wake twice.
+                // The wait is rounded up, because waking early would mean waking twice.
                 var left = (_due.Next - Now + TimeSpan.TicksPerMillisecond - 1) / TimeSpan.TicksPerMillisecond;
                 if (left <= 0) return true;
                 Monitor.Wait(_lock, (int)Math.Min(left, int.MaxValue));
@@ -167,12 +168,12 @@ internal sealed class DueScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvid
         }
         catch (Exception e)
         {
-            Log.Error(e, "What was scheduled has failed: {0}", item.Work);
+            Log.Error(e, "A scheduled action failed: {0}", item.Work);
             return false;
         }
     }
 
-    private sealed record Telling(ICanTell Receiver, object Message, IActorRef Sender) : IRunnable
+    private sealed record ScheduledTell(ICanTell Receiver, object Message, IActorRef Sender) : IRunnable
     {
         public void Run() => Receiver.Tell(Message, Sender);
 

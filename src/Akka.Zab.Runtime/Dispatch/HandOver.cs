@@ -3,76 +3,74 @@ using Akka.Dispatch;
 namespace Akka.Zab.Client.Dispatch;
 
 /// <summary>
-/// What a thread does next. Each thread keeps the first actor that it gives work to, or the first few where little is to be
-/// done or the machine is small; the pool gets the rest, so that they run beside it.
+/// Inline dispatch: a thread runs the first actors that it schedules itself, instead of waking a pool thread. The thread pool
+/// runs the others in parallel. An actor that is dispatched this way must not block.
 /// </summary>
 internal static class HandOver
 {
-    /// <summary>What a thread keeps where waking another one would take longer than the work.</summary>
+    /// <summary>The number of actors to keep when waking another thread would take longer than their work.</summary>
     public const int Few = 8;
 
-    /// <summary>What it keeps otherwise. Of two processors the other one is seldom free when there is much to do.</summary>
+    /// <summary>The number of actors to keep otherwise. With two processors, the other one is rarely free under load.</summary>
     public static readonly int Usual = Environment.ProcessorCount <= 2 ? Few : 1;
 
-    /// <summary>After so many actors in a row the pool gets the next, so that other work has its turn.</summary>
-    private const int LongestRun = 32;
+    /// <summary>The maximum number of actors run in a row, so that other work on this thread is not starved.</summary>
+    private const int MaxRun = 32;
 
     [ThreadStatic]
-    private static Thread? _thread;
+    private static InlineQueue? _thread;
 
-    /// <summary>Keeps an actor with work for this thread.</summary>
-    /// <returns>False if the thread keeps none, or has enough.</returns>
+    /// <summary>Queues an actor to run inline on this thread.</summary>
+    /// <returns>False if inline dispatch is not open on this thread, or its queue is full.</returns>
     public static bool TryTake(IRunnable actor)
     {
-        // An actor that has more work than its share does not go before others.
-        if (_thread is not { Keeps: > 0 } thread || thread.Next.Count >= thread.Keeps || ReferenceEquals(thread.Running, actor))
+        // An actor that reschedules itself has used up its throughput, and must not overtake others.
+        if (_thread is not { Capacity: > 0 } thread || thread.Next.Count >= thread.Capacity || ReferenceEquals(thread.Running, actor))
             return false;
         thread.Next.Enqueue(actor);
         return true;
     }
 
-    /// <summary>From here on this thread keeps the first actors that it gives work to.</summary>
-    /// <param name="keeps">How many at once.</param>
-    /// <returns>Whether <see cref="Close"/> is to be called.</returns>
-    public static bool Open(int keeps = 1)
+    /// <summary>Starts to keep the actors that this thread schedules.</summary>
+    /// <param name="capacity">The maximum number of actors in the queue.</param>
+    /// <returns>True if the caller must call <see cref="Close"/>; false if inline dispatch is already open.</returns>
+    public static bool Open(int capacity = 1)
     {
-        var thread = _thread ??= new Thread();
-        if (thread.Keeps > 0) return false;
-        thread.Keeps = keeps;
+        var thread = _thread ??= new InlineQueue();
+        if (thread.Capacity > 0) return false;
+        thread.Capacity = capacity;
         return true;
     }
 
-    /// <summary>Runs the actors that were kept, and those to which they give work.</summary>
-    /// <param name="isNeeded">
-    /// Asked after each of them: whether this thread has something else to do. The pool gets the rest then.
-    /// </param>
-    public static void Close(Func<bool>? isNeeded = null)
+    /// <summary>Runs the queued actors, and those that they schedule.</summary>
+    /// <param name="shouldYield">Called after each actor. If it returns true, the remaining actors go to the thread pool.</param>
+    public static void Close(Func<bool>? shouldYield = null)
     {
         var thread = _thread!;
-        if (thread.Next.TryDequeue(out var next)) Go(thread, next, isNeeded);
-        thread.Keeps = 0;
+        if (thread.Next.TryDequeue(out var next)) Run(thread, next, shouldYield);
+        thread.Capacity = 0;
     }
 
-    /// <summary>Gives an actor with work to the pool.</summary>
+    /// <summary>Schedules an actor on the thread pool.</summary>
     public static void Queue(IRunnable actor) => ThreadPool.UnsafeQueueUserWorkItem(new Item(actor), preferLocal: false);
 
-    private static void Go(Thread thread, IRunnable actor, Func<bool>? isNeeded = null)
+    private static void Run(InlineQueue thread, IRunnable actor, Func<bool>? shouldYield = null)
     {
         try
         {
-            for (var left = LongestRun; ; left--)
+            for (var left = MaxRun; ; left--)
             {
                 thread.Running = actor;
                 actor.Run();
-                if (left <= 1 || isNeeded?.Invoke() == true || !thread.Next.TryDequeue(out var next)) return;
+                if (left <= 1 || shouldYield?.Invoke() == true || !thread.Next.TryDequeue(out var next)) return;
                 actor = next;
             }
         }
         finally
         {
             thread.Running = null;
-            thread.Keeps = 0;
-            // The run was long enough, or an actor threw.
+            thread.Capacity = 0;
+            // Actors are left if the run was cut short or an actor threw.
             while (thread.Next.TryDequeue(out var next)) Queue(next);
         }
     }
@@ -81,15 +79,15 @@ internal static class HandOver
     {
         public void Execute()
         {
-            var thread = _thread ??= new Thread();
-            thread.Keeps = Usual;
-            Go(thread, actor);
+            var thread = _thread ??= new InlineQueue();
+            thread.Capacity = Usual;
+            Run(thread, actor);
         }
     }
 
-    private sealed class Thread
+    private sealed class InlineQueue
     {
-        public int Keeps;
+        public int Capacity;
         public IRunnable? Running;
         public readonly Queue<IRunnable> Next = new();
     }

@@ -4,8 +4,8 @@ using Akka.Dispatch;
 namespace Akka.Zab.Client.Dispatch;
 
 /// <summary>
-/// Makes the executor of a dispatcher whose threads go on with the actor to which they gave work:
-/// <c>executor = "Akka.Zab.Client.Dispatch.HandOverExecutorConfigurator, Akka.Zab.Client"</c>.
+/// Creates an executor with inline dispatch: <c>executor = "Akka.Zab.Client.Dispatch.HandOverExecutorConfigurator,
+/// Akka.Zab.Client"</c>.
 /// </summary>
 internal sealed class HandOverExecutorConfigurator(Config config, IDispatcherPrerequisites prerequisites)
     : ExecutorServiceConfigurator(config, prerequisites)
@@ -15,8 +15,8 @@ internal sealed class HandOverExecutorConfigurator(Config config, IDispatcherPre
 }
 
 /// <summary>
-/// Runs actors on .NET's thread pool. An actor that is given work by another one runs next on the same thread. A request
-/// passes several actors one after the other, and waking a thread takes longer than what most of them do with it.
+/// Runs actors on the .NET thread pool. An actor that receives a message from another one runs next on the same thread: a
+/// request passes through several actors, and waking a thread takes longer than most of them need.
 /// </summary>
 internal sealed class HandOverExecutor(string id) : ExecutorService(id)
 {
@@ -29,6 +29,6 @@ internal sealed class HandOverExecutor(string id) : ExecutorService(id)
     /// <inheritdoc/>
     public override void Shutdown()
     {
-        // The threads are .NET's.
+        // The thread pool is shared, so there is nothing to stop.
     }
 }

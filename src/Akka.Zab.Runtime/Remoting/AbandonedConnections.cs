@@ -1,3 +1,4 @@
+using System.Reflection;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote.Transport;
@@ -5,28 +6,34 @@ using Akka.Remote.Transport;
 namespace Akka.Zab.Client.Remoting;
 
 /// <summary>
-/// Ends connections that Akka.Remote has asked for and then forgotten, together with the others of the same two actor systems.
+/// Detects a connection that Akka.Remote requested and then abandoned, and resets all connections with that peer.
 /// </summary>
 /// <remarks>
-/// Two actor systems may connect to each other at the same moment. If one of them has just been started again, and is there
-/// first, the other gives up its own attempt; but that connection may come about all the same, and stays open. The one that was
-/// started reads from it, and from nothing else, while everything is written to the other connection. If the connection
-/// has come about before the attempt is given up, Akka.Remote closes it; <see cref="SocketTransport"/> sees that by itself.
+/// Two actor systems can connect to each other at the same time. If one has just restarted and its connection arrives first, the
+/// other abandons its own attempt, but that connection may still be established and stay open. The restarted system then reads
+/// only from it, while its peer writes only to the other connection. If the connection is established before the attempt is
+/// abandoned, Akka.Remote closes it, which <see cref="SocketTransport"/> detects itself.
 /// </remarks>
-internal sealed class AbandonedConnections : UntypedActor
+/// <param name="reset">Closes the connections with an address, so that Akka.Remote opens new ones.</param>
+internal sealed class AbandonedConnections(Action<Address> reset) : UntypedActor
 {
-    /// <summary>What brings a new connection to the actor that has asked for it. Akka.Remote keeps the type to itself.</summary>
-    private const string Delivery = "Akka.Remote.EndpointWriter+Handle", Delivered = "ProtocolHandle";
+    /// <summary>The connection in the internal message that delivers it to the actor that requested it.</summary>
+    private static readonly PropertyInfo? Delivered =
+        Type.GetType("Akka.Remote.EndpointWriter+Handle, Akka.Remote")?.GetProperty("ProtocolHandle");
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly Action<Address> _connectAnew;
 
-    /// <param name="connectAnew">Ends the connections with this address, so that new ones are made.</param>
-    public AbandonedConnections(Action<Address> connectAnew) => _connectAnew = connectAnew;
+    /// <summary>The internal message by which an abandoned connection is recognized.</summary>
+    public static AkkaInternal Requirement { get; } = new(
+        "EndpointWriter.Handle.ProtocolHandle",
+        "If two servers connect to each other at the same time, they may take a few seconds longer to reconnect.",
+        static () => typeof(AssociationHandle).IsAssignableFrom(Delivered?.PropertyType));
 
-    /// <inheritdoc cref="AbandonedConnections(Action{Address})"/>
-    public static Props Props(Action<Address> connectAnew) =>
-        Actor.Props.Create(() => new AbandonedConnections(connectAnew));
+    /// <summary>Starts the actor, unless this version of Akka.NET lacks its <see cref="Requirement"/>.</summary>
+    public static void Start(ExtendedActorSystem system, ILoggingAdapter log, Action<Address> reset)
+    {
+        if (Requirement.Check(log)) system.SystemActorOf(Props.Create(() => new AbandonedConnections(reset)));
+    }
 
     protected override void PreStart() => Context.System.EventStream.Subscribe(Self, typeof(DeadLetter));
 
@@ -34,14 +41,14 @@ internal sealed class AbandonedConnections : UntypedActor
 
     protected override void OnReceive(object message)
     {
-        // The actor has stopped meanwhile.
-        if (message is DeadLetter { Message: { } letter } && letter.GetType() is { FullName: Delivery } type
-            && type.GetProperty(Delivered)?.GetValue(letter) is AssociationHandle connection)
+        // The delivery becomes a dead letter when the actor that requested the connection has stopped.
+        if (message is DeadLetter { Message: { } letter } && letter.GetType() == Delivered!.DeclaringType
+            && Delivered.GetValue(letter) is AssociationHandle connection)
         {
             _log.Info(
-                "Connects anew with {0}:{1}: both have connected at the same moment, and it would not hear this one.",
+                "Reconnecting to {0}:{1}: both sides connected at the same time, so it would not receive this process's messages.",
                 connection.RemoteAddress.Host, connection.RemoteAddress.Port);
-            _connectAnew(connection.RemoteAddress);
+            reset(connection.RemoteAddress);
         }
     }
 }

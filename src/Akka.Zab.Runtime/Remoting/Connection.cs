@@ -3,15 +3,15 @@ using System.Net.Sockets;
 
 namespace Akka.Zab.Client.Remoting;
 
-/// <summary>A socket that is connected, and what is said on it.</summary>
+/// <summary>A connected socket and its stream.</summary>
 /// <param name="Socket">The socket.</param>
-/// <param name="Stream">The same as plain text, if it is encrypted.</param>
+/// <param name="Stream">The plaintext stream: an SslStream if TLS is on.</param>
 internal readonly record struct Connection(Socket Socket, Stream Stream);
 
-/// <summary>Makes the sockets of remoting as its settings want them.</summary>
+/// <summary>Creates sockets with the transport's settings.</summary>
 internal static class Sockets
 {
-    /// <summary>Listens.</summary>
+    /// <summary>Opens a listening socket.</summary>
     /// <exception cref="SocketException">The port is taken, or the address is not this machine's.</exception>
     public static Socket Listen(IPAddress address, TransportSettings settings)
     {
@@ -31,17 +31,17 @@ internal static class Sockets
         }
     }
 
-    /// <summary>Connects with the first of these addresses that answers.</summary>
-    /// <exception cref="SocketException">None does.</exception>
+    /// <summary>Connects to the first address that accepts the connection.</summary>
+    /// <exception cref="SocketException">No address accepts it.</exception>
     public static async Task<Socket> ConnectAsync(
-        IReadOnlyList<IPAddress> addresses, int port, TransportSettings settings, CancellationToken cancellation)
+        IReadOnlyList<IPAddress> addresses, int port, TransportSettings settings, CancellationToken cancellationToken)
     {
         for (var i = 0; ; i++)
         {
             var socket = New(addresses[i], settings);
             try
             {
-                await socket.ConnectAsync(new IPEndPoint(addresses[i], port), cancellation).ConfigureAwait(false);
+                await socket.ConnectAsync(new IPEndPoint(addresses[i], port), cancellationToken).ConfigureAwait(false);
                 return socket;
             }
             catch (Exception e)
@@ -52,42 +52,39 @@ internal static class Sockets
         }
     }
 
-    /// <summary>What a connection keeps of its own: one that was accepted does not have it from the listener.</summary>
+    /// <summary>Sets the options that an accepted socket does not inherit from the listener.</summary>
     public static void SetUp(Socket socket, TransportSettings settings)
     {
         socket.NoDelay = settings.NoDelay;
         if (settings.KeepAlive) socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
     }
 
-    /// <summary>The addresses of a host by its name, or the one that it is named by.</summary>
-    /// <exception cref="SocketException">It has none.</exception>
+    /// <summary>Resolves a host name or parses an IP literal.</summary>
+    /// <exception cref="SocketException">The host has no usable address.</exception>
     public static async Task<IReadOnlyList<IPAddress>> ResolveAsync(
-        string host, TransportSettings settings, CancellationToken cancellation)
+        string host, TransportSettings settings, CancellationToken cancellationToken)
     {
         var addresses = IPAddress.TryParse(host, out var literal)
             ? [literal]
-            : await Dns.GetHostAddressesAsync(host, settings.Family, cancellation).ConfigureAwait(false);
+            : await Dns.GetHostAddressesAsync(host, settings.Family, cancellationToken).ConfigureAwait(false);
         var usable = Usable(addresses, settings);
         return usable.Count > 0 ? usable : throw new SocketException((int)SocketError.AddressFamilyNotSupported);
     }
 
-    /// <summary>
-    /// Those of the right family. An address that a network card has given itself is the last resort: no other machine may
-    /// reach it.
-    /// </summary>
+    /// <summary>Filters addresses by family. Link-local addresses come last, because other machines may not reach them.</summary>
     internal static IReadOnlyList<IPAddress> Usable(IReadOnlyList<IPAddress> addresses, TransportSettings settings) =>
         [.. addresses
             .Where(address => !settings.EnforceFamily || address.AddressFamily == settings.Family)
-            .OrderBy(static address => IsOwnInvention(address) ? 1 : 0)];
+            .OrderBy(static address => IsLinkLocal(address) ? 1 : 0)];
 
-    private static bool IsOwnInvention(IPAddress address) =>
+    private static bool IsLinkLocal(IPAddress address) =>
         address.IsIPv6LinkLocal
         || (address.AddressFamily == AddressFamily.InterNetwork && address.GetAddressBytes() is [169, 254, ..]);
 
     private static Socket New(IPAddress address, TransportSettings settings)
     {
         var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-        // To listen on :: is to listen on all addresses, unless one family is enforced.
+        // Listening on :: includes IPv4, unless one family is enforced.
         if (address.AddressFamily == AddressFamily.InterNetworkV6) socket.DualMode = !settings.EnforceFamily;
         if (settings.SendBuffer is { } send) socket.SendBufferSize = send;
         if (settings.ReceiveBuffer is { } receive) socket.ReceiveBufferSize = receive;

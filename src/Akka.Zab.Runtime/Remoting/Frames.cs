@@ -2,23 +2,23 @@ using System.Buffers.Binary;
 
 namespace Akka.Zab.Client.Remoting;
 
-/// <summary>How a message stands in the stream of bytes: four bytes of length, then the message.</summary>
-/// <param name="Max">The largest frame in bytes, with its length.</param>
+/// <summary>Akka.Remote's framing: a four-byte length, then the message.</summary>
+/// <param name="Max">The maximum size of a frame in bytes, including the length prefix.</param>
 /// <param name="BigEndian">Whether the length has its most significant byte first.</param>
 internal readonly record struct Frames(int Max, bool BigEndian)
 {
-    /// <summary>How many bytes the length takes.</summary>
+    /// <summary>The size of the length prefix in bytes.</summary>
     public const int Header = sizeof(int);
 
-    /// <summary>Writes the length of what follows.</summary>
+    /// <summary>Writes the length prefix.</summary>
     public void WriteHeader(Span<byte> to, int length)
     {
         if (BigEndian) BinaryPrimitives.WriteInt32BigEndian(to, length);
         else BinaryPrimitives.WriteInt32LittleEndian(to, length);
     }
 
-    /// <summary>How long the first frame in these bytes is with its header; null while that is not known.</summary>
-    /// <exception cref="InvalidDataException">It is longer than allowed, or nothing that a peer would send.</exception>
+    /// <summary>Returns the size of the first frame including its prefix; null if the prefix is incomplete.</summary>
+    /// <exception cref="InvalidDataException">The length is negative or above the limit.</exception>
     public int? First(ReadOnlySpan<byte> received)
     {
         if (received.Length < Header) return null;
@@ -32,7 +32,7 @@ internal readonly record struct Frames(int Max, bool BigEndian)
 
     private string Refusal(ReadOnlySpan<byte> received, int length)
     {
-        // The first bytes of a ClientHello, and of a request over HTTP.
+        // These are the first bytes of a TLS ClientHello and of HTTP requests.
         if (received.StartsWith<byte>([0x16, 0x03])) return "it speaks TLS, and enable-ssl is off here";
         if (received.StartsWith("GET "u8) || received.StartsWith("POST"u8) || received.StartsWith("HEAD"u8))
             return "it speaks HTTP";

@@ -3,15 +3,15 @@ using Google.Protobuf;
 
 namespace Akka.Zab.Client.Remoting;
 
-/// <summary>Who says that he is there, in the first message of Akka.Remote's protocol on a connection.</summary>
+/// <summary>The identity that a peer claims in Akka.Remote's handshake, the first message on a connection.</summary>
 /// <param name="Address">The address of the actor system.</param>
-/// <param name="Uid">A number that is another each time it is started.</param>
+/// <param name="Uid">A number that changes each time the actor system starts.</param>
 internal sealed record HandshakeOrigin(Address Address, ulong Uid)
 {
-    // The numbers of the fields, one within the other: the instruction, what it says of the handshake, the address.
+    // Protobuf field numbers, from the outermost message inwards: instruction, handshake, origin address.
     private const int Instruction = 2, Handshake = 2, Origin = 1, OriginUid = 2, System = 1, Host = 2, Port = 3;
 
-    /// <summary>The actor system at the other end; null if the message is no handshake.</summary>
+    /// <summary>Parses a handshake; returns null for any other message.</summary>
     public static HandshakeOrigin? Of(ReadOnlySpan<byte> message)
     {
         try
@@ -51,7 +51,7 @@ internal sealed record HandshakeOrigin(Address Address, ulong Uid)
     private static ByteString Field(ByteString message, int number) =>
         Find(message, number, WireFormat.WireType.LengthDelimited)?.ReadBytes() ?? ByteString.Empty;
 
-    /// <summary>Stands before the value of a field; null if the message has none.</summary>
+    /// <summary>Returns a reader positioned at the value of a field; null if the field is absent.</summary>
     private static CodedInputStream? Find(ByteString message, int number, WireFormat.WireType type)
     {
         var input = message.CreateCodedInput();

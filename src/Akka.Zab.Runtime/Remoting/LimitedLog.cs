@@ -3,23 +3,23 @@ using Akka.Event;
 namespace Akka.Zab.Client.Remoting;
 
 /// <summary>
-/// Warnings that a stranger can cause as often as he likes: each kind is written once a minute, with how many were left
-/// out, and no more than some kinds.
+/// Rate-limits warnings that an unauthenticated peer can trigger at will: each kind is logged once a minute, and the number of
+/// kinds is limited.
 /// </summary>
 internal sealed class LimitedLog(ILoggingAdapter log, TimeProvider time)
 {
-    private const int MostKinds = 50;
+    private const int MaxKinds = 50;
 
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
 
     private readonly HashSet<string> _written = [];
     private long _since = time.GetTimestamp();
-    private int _leftOut;
+    private int _suppressed;
 
     /// <summary>Writes a warning, unless one of this kind was written within the last minute.</summary>
     public void Warn(string kind, string text)
     {
-        int leftOut;
+        int suppressed;
         lock (_written)
         {
             if (time.GetElapsedTime(_since) >= Period)
@@ -27,14 +27,14 @@ internal sealed class LimitedLog(ILoggingAdapter log, TimeProvider time)
                 _written.Clear();
                 _since = time.GetTimestamp();
             }
-            if (_written.Count >= MostKinds || !_written.Add(kind))
+            if (_written.Count >= MaxKinds || !_written.Add(kind))
             {
-                _leftOut++;
+                _suppressed++;
                 return;
             }
-            (leftOut, _leftOut) = (_leftOut, 0);
+            (suppressed, _suppressed) = (_suppressed, 0);
         }
-        if (leftOut == 0) log.Warning("{0}", text);
-        else log.Warning("{0} ({1} similar warnings before this one were left out.)", text, leftOut);
+        if (suppressed == 0) log.Warning("{0}", text);
+        else log.Warning("{0} ({1} earlier warnings were suppressed.)", text, suppressed);
     }
 }

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Akka.Zab.Client.Remoting;
 
-/// <summary>The files and sockets that this process has open.</summary>
+/// <summary>The file descriptors of this process.</summary>
 internal static class OpenFiles
 {
     const string Descriptors = "/proc/self/fd", Limits = "/proc/self/limits", Limit = "Max open files";
@@ -10,19 +10,19 @@ internal static class OpenFiles
     const int LeastFiles = 64, MostFiles = 512, ShareOfFiles = 8;
 
     /// <summary>
-    /// How many may be open when one more connection is taken; the rest is for the process itself. Without a file, .NET can
-    /// do little: it ends the process.
+    /// Returns the number of open descriptors at which new connections are refused. The rest is reserved, because the .NET
+    /// runtime can abort when it cannot open a file.
     /// </summary>
-    /// <param name="open">How many are open without any connection.</param>
-    /// <param name="most">How many there may be.</param>
+    /// <param name="open">The number of descriptors that are open without any connection.</param>
+    /// <param name="most">The limit of the process.</param>
     public static long ForConnections(long open, long most)
     {
         var reserve = Math.Clamp(most / ShareOfFiles, LeastFiles, MostFiles);
-        // Where there are hardly more than the process needs, half of the rest is for connections.
+        // If the limit is very low, connections get half of the free descriptors.
         return most - Math.Min(reserve, Math.Max(0, most - open) / 2);
     }
 
-    /// <summary>How many there are, and how many there may be; null where the system does not say.</summary>
+    /// <summary>Returns the number of open descriptors and their limit; null where /proc is not available.</summary>
     public static (int Open, long Most)? Count()
     {
         if (!Directory.Exists(Descriptors) || !File.Exists(Limits)) return null;

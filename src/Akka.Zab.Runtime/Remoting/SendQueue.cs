@@ -5,33 +5,33 @@ using System.Security.Authentication;
 namespace Akka.Zab.Client.Remoting;
 
 /// <summary>
-/// What is to be sent on a connection. Whoever adds a message while nothing is being sent sends it; what is added
-/// meanwhile leaves together, next. Nobody waits for the peer.
+/// The outbound queue of a connection. A caller that finds it idle starts the write; messages added during a write are batched
+/// into the next one. No caller blocks.
 /// </summary>
-/// <param name="stream">Where it leaves.</param>
+/// <param name="stream">The connection.</param>
 /// <param name="frames">How messages are framed.</param>
-/// <param name="bound">How many bytes may wait; a single message always may.</param>
-/// <param name="patience">How long the peer may read nothing.</param>
-/// <param name="failed">Is told, once, that nothing more can be sent, and why.</param>
-internal sealed class SendQueue(Stream stream, Frames frames, int bound, TimeSpan patience, Action<Exception> failed)
+/// <param name="bound">The maximum number of queued bytes. A single message is always accepted.</param>
+/// <param name="timeout">How long a write may make no progress.</param>
+/// <param name="failed">Called once, with the cause, when nothing more can be sent.</param>
+internal sealed class SendQueue(Stream stream, Frames frames, int bound, TimeSpan timeout, Action<Exception> failed)
 {
-    /// <summary>How much is given to the connection at once, so that a slow peer is seen to make progress.</summary>
-    private const int Part = 256 << 10;
+    /// <summary>The size of one write, small enough that a slow peer still shows progress.</summary>
+    private const int WriteSize = 256 << 10;
 
-    private readonly Lock _gate = new();
-    private byte[] _waiting = [];
+    private readonly Lock _lock = new();
+    private byte[] _buffer = [];
     private int _length;
     private bool _sending;
     private bool _closed;
     private long _progress;
     private TaskCompletionSource? _drained;
 
-    /// <summary>Sends a message, or lets it wait for its turn.</summary>
-    /// <returns>False if it was not taken: too much waits already, or the connection is over.</returns>
+    /// <summary>Sends or queues a message.</summary>
+    /// <returns>False if the queue is full or the connection is closed.</returns>
     public bool Add(ReadOnlySpan<byte> message)
     {
         var isStuck = false;
-        lock (_gate)
+        lock (_lock)
         {
             if (_closed) return false;
             if (!_sending)
@@ -40,7 +40,7 @@ internal sealed class SendQueue(Stream stream, Frames frames, int bound, TimeSpa
                 _progress = Environment.TickCount64;
                 Append(message);
             }
-            else if (Environment.TickCount64 - Volatile.Read(ref _progress) > patience.TotalMilliseconds)
+            else if (Environment.TickCount64 - Volatile.Read(ref _progress) > timeout.TotalMilliseconds)
             {
                 _closed = isStuck = true;
             }
@@ -51,16 +51,18 @@ internal sealed class SendQueue(Stream stream, Frames frames, int bound, TimeSpa
                 return true;
             }
         }
-        // Ends at once, unless the kernel's buffer is full.
+        // This completes synchronously unless the kernel's buffer is full.
         if (!isStuck) _ = SendAsync();
-        else failed(new TimeoutException($"it has read nothing for {patience.TotalSeconds:0.#} s"));
+        else failed(new TimeoutException($"it has read nothing for {timeout.TotalSeconds:0.#} s"));
         return !isStuck;
     }
 
-    /// <summary>Takes no more messages. The task ends when those that were taken have left, or cannot.</summary>
+    /// <summary>
+    /// Stops accepting messages. The task completes when the queued ones have been sent or the connection has failed.
+    /// </summary>
     public Task CloseAsync()
     {
-        lock (_gate)
+        lock (_lock)
         {
             _closed = true;
             if (!_sending) return Task.CompletedTask;
@@ -75,10 +77,10 @@ internal sealed class SendQueue(Stream stream, Frames frames, int bound, TimeSpa
         {
             while (Take(out var length) is { } bytes)
             {
-                for (var at = 0; at < length; at += Part)
+                for (var at = 0; at < length; at += WriteSize)
                 {
                     Volatile.Write(ref _progress, Environment.TickCount64);
-                    await stream.WriteAsync(bytes.AsMemory(at, Math.Min(Part, length - at))).ConfigureAwait(false);
+                    await stream.WriteAsync(bytes.AsMemory(at, Math.Min(WriteSize, length - at))).ConfigureAwait(false);
                 }
                 ArrayPool<byte>.Shared.Return(bytes);
             }
@@ -86,7 +88,7 @@ internal sealed class SendQueue(Stream stream, Frames frames, int bound, TimeSpa
         catch (Exception e) when (IsLost(e))
         {
             bool first;
-            lock (_gate)
+            lock (_lock)
             {
                 first = !_closed;
                 _closed = true;
@@ -97,10 +99,10 @@ internal sealed class SendQueue(Stream stream, Frames frames, int bound, TimeSpa
         }
     }
 
-    /// <summary>Takes everything that waits; null, and the sender stops, when there is nothing.</summary>
+    /// <summary>Dequeues all bytes. If there are none, returns null and marks the queue as idle.</summary>
     private byte[]? Take(out int length)
     {
-        lock (_gate)
+        lock (_lock)
         {
             length = _length;
             if (length == 0)
@@ -109,8 +111,8 @@ internal sealed class SendQueue(Stream stream, Frames frames, int bound, TimeSpa
                 _drained?.TrySetResult();
                 return null;
             }
-            var bytes = _waiting;
-            _waiting = [];
+            var bytes = _buffer;
+            _buffer = [];
             _length = 0;
             return bytes;
         }
@@ -119,19 +121,19 @@ internal sealed class SendQueue(Stream stream, Frames frames, int bound, TimeSpa
     private void Append(ReadOnlySpan<byte> message)
     {
         var end = _length + Frames.Header + message.Length;
-        if (end > _waiting.Length)
+        if (end > _buffer.Length)
         {
             var larger = ArrayPool<byte>.Shared.Rent(Math.Max(end, _length * 2));
-            _waiting.AsSpan(0, _length).CopyTo(larger);
-            if (_waiting.Length > 0) ArrayPool<byte>.Shared.Return(_waiting);
-            _waiting = larger;
+            _buffer.AsSpan(0, _length).CopyTo(larger);
+            if (_buffer.Length > 0) ArrayPool<byte>.Shared.Return(_buffer);
+            _buffer = larger;
         }
-        frames.WriteHeader(_waiting.AsSpan(_length), message.Length);
-        message.CopyTo(_waiting.AsSpan(_length + Frames.Header));
+        frames.WriteHeader(_buffer.AsSpan(_length), message.Length);
+        message.CopyTo(_buffer.AsSpan(_length + Frames.Header));
         _length = end;
     }
 
-    /// <summary>Whether this is one of the ways in which a connection ends.</summary>
+    /// <summary>True for the exceptions that mean that a connection has ended.</summary>
     public static bool IsLost(Exception e) => e is IOException or SocketException or ObjectDisposedException
         or OperationCanceledException or AuthenticationException or InvalidOperationException or TimeoutException
         or System.ComponentModel.Win32Exception;

@@ -9,34 +9,35 @@ using Google.Protobuf;
 namespace Akka.Zab.Client.Remoting;
 
 /// <summary>
-/// One connection with another actor system. However it ends, Akka.Remote is told that it has, and nothing else happens.
+/// One connection with another actor system. Any failure is reported to Akka.Remote as a disassociation and affects nothing
+/// else.
 /// </summary>
 internal sealed class SocketAssociation : AssociationHandle
 {
-    /// <summary>Enough for many small messages at once, and little for a connection that is idle.</summary>
-    private const int FirstBuffer = 32 << 10;
+    /// <summary>The initial receive buffer: enough for many small messages, and cheap for an idle connection.</summary>
+    private const int InitialBuffer = 32 << 10;
 
-    /// <summary>What comes in so few bytes is soon done, and so is what follows from it.</summary>
-    private const int Little = 2 << 10;
+    /// <summary>A read below this size causes little work, so more of its actors run inline.</summary>
+    private const int SmallRead = 2 << 10;
 
-    /// <summary>Akka.Remote listens at once, unless it has given this association up meanwhile.</summary>
-    private static readonly TimeSpan ListenerPatience = TimeSpan.FromMinutes(1);
+    /// <summary>Akka.Remote registers its listener immediately, unless it has abandoned this association.</summary>
+    private static readonly TimeSpan ListenerTimeout = TimeSpan.FromMinutes(1);
 
     private readonly Socket _socket;
     private readonly Stream _stream;
     private readonly Frames _frames;
     private readonly SendQueue _queue;
     private readonly TimeSpan _flushWait;
-    private readonly Lock _gate = new();
+    private readonly Lock _lock = new();
     private Task? _closed;
     private Exception? _failure;
-    private bool _hasSpoken;
+    private bool _hasFirstFrame;
 
     /// <param name="local">The address of this actor system.</param>
-    /// <param name="remote">That of the other; for one that has connected, where it comes from.</param>
+    /// <param name="remote">The peer's address; for an inbound connection, its source endpoint.</param>
     /// <param name="connection">The connection.</param>
-    /// <param name="settings">Those of remoting.</param>
-    /// <param name="flushWait">How long what was to be sent may take to leave when this end closes.</param>
+    /// <param name="settings">The transport's settings.</param>
+    /// <param name="flushWait">How long queued messages may take to be sent when this side closes.</param>
     public SocketAssociation(
         Address local, Address remote, Connection connection, TransportSettings settings, TimeSpan flushWait)
         : base(local, remote)
@@ -44,30 +45,30 @@ internal sealed class SocketAssociation : AssociationHandle
         (_socket, _stream) = (connection.Socket, connection.Stream);
         _flushWait = flushWait;
         _frames = new Frames(settings.MaxFrame, settings.BigEndian);
-        _queue = new SendQueue(_stream, _frames, Math.Max(4 << 20, 4 * settings.MaxFrame), settings.Patience, Fail);
+        _queue = new SendQueue(_stream, _frames, Math.Max(4 << 20, 4 * settings.MaxFrame), settings.ConnectionTimeout, Fail);
         Ended = ReceiveAsync();
     }
 
-    /// <summary>Ends with the connection. The result says why, if that is worth telling.</summary>
+    /// <summary>Completes when the connection ends, with the cause if it failed.</summary>
     public Task<Exception?> Ended { get; }
 
-    /// <summary>The actor system at the other end, as it calls itself; null until it has.</summary>
+    /// <summary>The identity in the peer's handshake; null until that has arrived.</summary>
     public HandshakeOrigin? Origin { get; private set; }
 
-    /// <summary>Called when Akka.Remote gives this connection up, but neither stops nor shuts the peer out.</summary>
-    public Action? GivenUp { get; set; }
+    /// <summary>Called when Akka.Remote disassociates this connection for a reason other than shutdown or quarantine.</summary>
+    public Action? Disassociating { get; set; }
 
-    /// <summary>What it writes then: an instruction (2) of the kind DISASSOCIATE (1 = 2).</summary>
-    public static ReadOnlySpan<byte> Farewell => [0x12, 2, 0x08, 2];
+    /// <summary>The frame that Akka.Remote then writes: an instruction (field 2) of the kind DISASSOCIATE (field 1 = 2).</summary>
+    public static ReadOnlySpan<byte> DisassociateFrame => [0x12, 2, 0x08, 2];
 
-    /// <summary>Ends it as if the peer had.</summary>
-    public void Break() => _socket.Dispose();
+    /// <summary>Closes the connection as if the peer had closed it.</summary>
+    public void Abort() => _socket.Dispose();
 
     /// <inheritdoc/>
     public override bool Write(ByteString payload)
     {
-        // Not in Disassociate, which is called for connections that have failed, too.
-        if (payload.Span.SequenceEqual(Farewell)) GivenUp?.Invoke();
+        // Disassociate cannot detect this, because it is also called for connections that have failed.
+        if (payload.Span.SequenceEqual(DisassociateFrame)) Disassociating?.Invoke();
         return _queue.Add(payload.Span);
     }
 
@@ -75,10 +76,10 @@ internal sealed class SocketAssociation : AssociationHandle
     [Obsolete("Akka.Remote calls it with a reason.")]
     public override void Disassociate() => _ = CloseAsync();
 
-    /// <summary>Sends what waits, and closes the connection. The task ends when that is done; it never fails.</summary>
+    /// <summary>Flushes the queue and closes the connection. The task never fails.</summary>
     public Task CloseAsync()
     {
-        lock (_gate)
+        lock (_lock)
         {
             if (_closed is not null) return _closed;
             var flushed = _queue.CloseAsync();
@@ -92,20 +93,20 @@ internal sealed class SocketAssociation : AssociationHandle
         {
             await flushed.WaitAsync(_flushWait).ConfigureAwait(false);
             if (_stream is SslStream tls) await tls.ShutdownAsync().WaitAsync(_flushWait).ConfigureAwait(false);
-            // A connection that is closed with something unread is reset, and the peer would lose what it has not read.
+            // Closing a socket with unread data resets the connection, and the peer would lose what it has not read yet.
             _socket.Shutdown(SocketShutdown.Send);
             await Ended.WaitAsync(_flushWait).ConfigureAwait(false);
         }
         catch (Exception e) when (SendQueue.IsLost(e))
         {
-            // It has ended already, or the peer does not read.
+            // The connection has already ended, or the peer does not read.
         }
         _socket.Dispose();
     }
 
-    private void Fail(Exception why)
+    private void Fail(Exception cause)
     {
-        _failure = why;
+        _failure = cause;
         _socket.Dispose();
     }
 
@@ -114,8 +115,8 @@ internal sealed class SocketAssociation : AssociationHandle
         IHandleEventListener? listener = null;
         try
         {
-            listener = await ReadHandlerSource.Task.WaitAsync(ListenerPatience).ConfigureAwait(false);
-            // Not on the thread of the actor that listens from now on.
+            listener = await ReadHandlerSource.Task.WaitAsync(ListenerTimeout).ConfigureAwait(false);
+            // Leaves the thread of the actor that registered the listener.
             await Task.Yield();
             await ReceiveAsync(listener).ConfigureAwait(false);
         }
@@ -132,14 +133,14 @@ internal sealed class SocketAssociation : AssociationHandle
 
     private async Task ReceiveAsync(IHandleEventListener listener)
     {
-        var first = new byte[FirstBuffer];
+        var first = new byte[InitialBuffer];
         var buffer = first;
         var filled = 0;
         while (await _stream.ReadAsync(buffer.AsMemory(filled)).ConfigureAwait(false) is var read and > 0)
         {
             filled += read;
-            // Who gets the messages runs on this thread, next, unless there is more to receive.
-            var isOpen = filled < buffer.Length && HandOver.Open(filled < Little ? HandOver.Few : HandOver.Usual);
+            // The recipients run inline, unless the buffer is full and more data is waiting.
+            var isOpen = filled < buffer.Length && HandOver.Open(filled < SmallRead ? HandOver.Few : HandOver.Usual);
             int taken, next;
             try
             {
@@ -151,21 +152,21 @@ internal sealed class SocketAssociation : AssociationHandle
             }
             filled -= taken;
             var old = buffer;
-            // Grows as fast as something comes, not as soon as it is announced.
+            // The buffer grows with the bytes received, not with the announced length, which a peer could inflate.
             if (next > buffer.Length && filled == buffer.Length)
                 buffer = ArrayPool<byte>.Shared.Rent(Math.Min(next, 2 * buffer.Length));
-            else if (filled == 0 && read < FirstBuffer)
+            else if (filled == 0 && read < InitialBuffer)
                 buffer = first;
             if (taken > 0 || buffer != old) old.AsSpan(taken, filled).CopyTo(buffer);
             if (buffer != old && old != first) ArrayPool<byte>.Shared.Return(old);
         }
     }
 
-    /// <summary>Hands over the messages that are complete.</summary>
-    /// <param name="received">What has come.</param>
-    /// <param name="listener">Whom they are for.</param>
-    /// <param name="next">How long the first that is not complete will be, if that is known.</param>
-    /// <returns>How many bytes they took.</returns>
+    /// <summary>Delivers the complete frames.</summary>
+    /// <param name="received">The received bytes.</param>
+    /// <param name="listener">Receives the frames.</param>
+    /// <param name="next">The size of the first incomplete frame; 0 if that is not known yet.</param>
+    /// <returns>The number of bytes consumed.</returns>
     private int Take(ReadOnlySpan<byte> received, IHandleEventListener listener, out int next)
     {
         var taken = 0;
@@ -175,9 +176,9 @@ internal sealed class SocketAssociation : AssociationHandle
             next = _frames.First(rest) ?? 0;
             if (next == 0 || next > rest.Length) return taken;
             taken += next;
-            if (!_hasSpoken && next > Frames.Header)
+            if (!_hasFirstFrame && next > Frames.Header)
             {
-                _hasSpoken = true;
+                _hasFirstFrame = true;
                 Origin = HandshakeOrigin.Of(rest[Frames.Header..next]);
             }
             if (next > Frames.Header && _closed is null)

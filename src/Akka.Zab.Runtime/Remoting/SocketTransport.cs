@@ -11,16 +11,15 @@ using Akka.Remote.Transport;
 namespace Akka.Zab.Client.Remoting;
 
 /// <summary>
-/// A transport for Akka.Remote with .NET's sockets, which speaks with Akka.NET's own on the other side:
-/// <c>akka.remote.dot-netty.tcp.transport-class = "Akka.Zab.Client.Remoting.SocketTransport, Akka.Zab.Client"</c>.
-/// Whatever a peer does fails one connection, and never more.
+/// A transport for Akka.Remote on .NET sockets, wire-compatible with DotNetty: <c>akka.remote.dot-netty.tcp.transport-class =
+/// "Akka.Zab.Client.Remoting.SocketTransport, Akka.Zab.Client"</c>. A faulty peer can only make its own connection fail.
 /// </summary>
 internal sealed class SocketTransport : Akka.Remote.Transport.Transport
 {
-    /// <summary>How many bytes Akka.Remote adds to a message after it has compared it with the limit, at most.</summary>
+    /// <summary>The maximum number of bytes that Akka.Remote adds to a message after it has checked the size.</summary>
     private const int Envelope = 16;
 
-    /// <summary>How long accepting rests after it has failed: what it lacks does not come back at once.</summary>
+    /// <summary>The pause after a failed accept, whose cause does not go away immediately.</summary>
     private static readonly TimeSpan AcceptPause = TimeSpan.FromMilliseconds(200);
 
     private static readonly ConditionalWeakTable<ActorSystem, SocketTransport> Running = [];
@@ -29,7 +28,7 @@ internal sealed class SocketTransport : Akka.Remote.Transport.Transport
     private readonly Tls? _tls;
     private readonly LimitedLog _log;
     private readonly TimeSpan _flushWait;
-    // Two associations with one address are equal.
+    // Associations with the same addresses are equal, so they are compared by reference.
     private readonly ConcurrentDictionary<SocketAssociation, bool> _associations =
         new(ReferenceEqualityComparer.Instance);
     private readonly CancellationTokenSource _stopped = new();
@@ -70,7 +69,7 @@ internal sealed class SocketTransport : Akka.Remote.Transport.Transport
             throw new RemoteTransportException(
                 $"{TransportSettings.Path} cannot listen on {_settings.Hostname}:{_settings.Port}: {e.Message}", e);
         }
-        ((ExtendedActorSystem)System).SystemActorOf(AbandonedConnections.Props(remote => ConnectAnew([remote])));
+        AbandonedConnections.Start((ExtendedActorSystem)System, Logging.GetLogger(System, this), remote => Reset([remote]));
         var port = _settings.PublicPort ?? ((IPEndPoint)_server.LocalEndPoint!).Port;
         _local = new Address(SchemeIdentifier, System.Name, HostOf(_settings.PublicHostname), port);
         var listener = new TaskCompletionSource<IAssociationEventListener>(
@@ -84,22 +83,22 @@ internal sealed class SocketTransport : Akka.Remote.Transport.Transport
     {
         if (_local is null || _stopped.IsCancellationRequested)
             throw new InvalidAssociationException("Akka.Remote is not running: it has not started yet, or has stopped.");
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stopped.Token);
-        limit.CancelAfter(_settings.Patience);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(_stopped.Token);
+        timeout.CancelAfter(_settings.ConnectionTimeout);
         try
         {
-            var association = Open(remoteAddress, await ConnectAsync(remoteAddress, limit.Token).ConfigureAwait(false));
-            association.GivenUp = () => EndCrossed(association);
+            var association = Open(remoteAddress, await ConnectAsync(remoteAddress, timeout.Token).ConfigureAwait(false));
+            association.Disassociating = () => AbortCrossed(association);
             return association;
         }
         catch (OperationCanceledException)
         {
             throw new InvalidAssociationException(
-                $"{remoteAddress.Host}:{remoteAddress.Port} did not answer within {_settings.Patience.TotalSeconds:0.#} s.");
+                $"{remoteAddress.Host}:{remoteAddress.Port} did not answer within {_settings.ConnectionTimeout.TotalSeconds:0.#} s.");
         }
         catch (Exception e) when (SendQueue.IsLost(e))
         {
-            throw new InvalidAssociationException($"{remoteAddress.Host}:{remoteAddress.Port} cannot be connected to: {Reason(e)}.");
+            throw new InvalidAssociationException($"Cannot connect to {remoteAddress.Host}:{remoteAddress.Port}: {Reason(e)}.");
         }
     }
 
@@ -113,13 +112,13 @@ internal sealed class SocketTransport : Akka.Remote.Transport.Transport
         return true;
     }
 
-    private async Task<Connection> ConnectAsync(Address remote, CancellationToken limit)
+    private async Task<Connection> ConnectAsync(Address remote, CancellationToken timeout)
     {
-        var addresses = await Sockets.ResolveAsync(remote.Host, _settings, limit).ConfigureAwait(false);
+        var addresses = await Sockets.ResolveAsync(remote.Host, _settings, timeout).ConfigureAwait(false);
         var socket = await Sockets.ConnectAsync(
-            [.. addresses.Select(ToThisMachine)], remote.Port ?? 0, _settings, limit).ConfigureAwait(false);
+            [.. addresses.Select(WildcardToLoopback)], remote.Port ?? 0, _settings, timeout).ConfigureAwait(false);
         Stream stream = new NetworkStream(socket, ownsSocket: true);
-        if (_tls is not null) stream = await _tls.ConnectAsync(stream, remote, limit).ConfigureAwait(false);
+        if (_tls is not null) stream = await _tls.ConnectAsync(stream, remote, timeout).ConfigureAwait(false);
         return new Connection(socket, stream);
     }
 
@@ -133,52 +132,44 @@ internal sealed class SocketTransport : Akka.Remote.Transport.Transport
 
     private async Task WatchAsync(SocketAssociation association)
     {
-        var why = await association.Ended.ConfigureAwait(false);
+        var cause = await association.Ended.ConfigureAwait(false);
         _associations.TryRemove(association, out _);
-        // That a peer has gone is told by Akka.Remote itself.
-        if (why is null or ObjectDisposedException || why.GetBaseException() is SocketException) return;
+        // Akka.Remote already logs ordinary disconnects.
+        if (cause is null or ObjectDisposedException || cause.GetBaseException() is SocketException) return;
         var remote = association.RemoteAddress;
         _log.Warn(
-            $"{remote.Host} {why.GetType()}",
-            $"The connection with {remote.Host}:{remote.Port} was closed: {Reason(why)}.");
+            $"{remote.Host} {cause.GetType()}",
+            $"The connection with {remote.Host}:{remote.Port} was closed: {Reason(cause)}.");
     }
 
-    /// <summary>
-    /// Ends the connections of an actor system with others, so that Akka.Remote makes new ones. It may write to one connection
-    /// and read from another, as <see cref="AbandonedConnections"/> tells; then neither hears the other any more.
-    /// </summary>
-    /// <param name="system">The actor system, with this transport or with Akka.NET's own.</param>
-    /// <param name="others">The addresses of the others.</param>
-    public static void ConnectAnew(ActorSystem system, IEnumerable<Address> others)
-    {
-        if (Running.TryGetValue(system, out var transport)) transport.ConnectAnew(others);
-        else AkkasTransport.ConnectAnew(system, others);
-    }
+    /// <summary>Returns the transport of an actor system; null if it uses another one.</summary>
+    public static SocketTransport? Of(ActorSystem system) => Running.TryGetValue(system, out var transport) ? transport : null;
 
-    private void ConnectAnew(IEnumerable<Address> others)
+    /// <summary>Closes all connections with these actor systems, so that Akka.Remote opens new ones.</summary>
+    public void Reset(IEnumerable<Address> others)
     {
         var peers = others.Select(static other => (other.Host, other.Port)).ToHashSet();
         foreach (var association in _associations.Keys)
         {
             var peer = association.Origin?.Address ?? association.RemoteAddress;
-            if (peers.Contains((peer.Host, peer.Port))) association.Break();
+            if (peers.Contains((peer.Host, peer.Port))) association.Abort();
         }
     }
 
     /// <summary>
-    /// Ends the other connections with the actor system to which Akka.Remote has given up its own. Where both had connected, that
-    /// system reads from this one's only, and never goes back to another.
+    /// Closes the other connections with a peer when Akka.Remote disassociates the outbound one. If both sides had connected,
+    /// the peer reads only from that connection and never returns to another.
     /// </summary>
-    private void EndCrossed(SocketAssociation own)
+    private void AbortCrossed(SocketAssociation outbound)
     {
-        if (own.Origin is not { } peer) return;
+        if (outbound.Origin is not { } peer) return;
         foreach (var other in _associations.Keys)
         {
-            if (!ReferenceEquals(other, own) && other.Origin == peer) other.Break();
+            if (!ReferenceEquals(other, outbound) && other.Origin == peer) other.Abort();
         }
     }
 
-    /// <summary>Accepts connections until remoting stops, whatever is wrong meanwhile.</summary>
+    /// <summary>Accepts connections until remoting stops, and survives all errors.</summary>
     private async Task AcceptAsync(Socket server, Task<IAssociationEventListener> listening)
     {
         var listener = await listening.ConfigureAwait(false);
@@ -189,23 +180,23 @@ internal sealed class SocketTransport : Akka.Remote.Transport.Transport
             try
             {
                 var socket = await server.AcceptAsync(_stopped.Token).ConfigureAwait(false);
-                // The system gives each new file the lowest number that is free: so many are open at least.
+                // The OS assigns the lowest free descriptor, so its number is a lower bound for the number of open ones.
                 if (!OperatingSystem.IsWindows() && socket.Handle >= files)
                 {
                     socket.Dispose();
                     _log.Warn(
                         "accept files",
                         $"Akka.Remote accepts no connections for now, because the limit of open files is reached: ulimit -n is {most}, "
-                        + $"of which {most - files} are for the process itself. It tries again all the time.");
+                        + $"of which {most - files} are reserved for the process itself. It accepts them again when descriptors are free.");
                     continue;
                 }
-                _ = GreetAsync(socket, listener);
+                _ = OpenInboundAsync(socket, listener);
             }
             catch (SocketException e) when (!_stopped.IsCancellationRequested)
             {
                 _log.Warn(
                     $"accept {e.SocketErrorCode}",
-                    $"Akka.Remote accepts no connections for now, and tries again all the time: {e.Message}.");
+                    $"Akka.Remote accepts no connections for now, and keeps retrying: {e.Message}.");
                 await Task.Delay(AcceptPause).ConfigureAwait(false);
             }
             catch (Exception e) when (SendQueue.IsLost(e))
@@ -215,9 +206,9 @@ internal sealed class SocketTransport : Akka.Remote.Transport.Transport
         }
     }
 
-    private async Task GreetAsync(Socket socket, IAssociationEventListener listener)
+    private async Task OpenInboundAsync(Socket socket, IAssociationEventListener listener)
     {
-        var peer = "somebody";
+        var peer = "an unknown address";
         try
         {
             Sockets.SetUp(socket, _settings);
@@ -226,9 +217,9 @@ internal sealed class SocketTransport : Akka.Remote.Transport.Transport
             Stream stream = new NetworkStream(socket, ownsSocket: true);
             if (_tls is not null)
             {
-                using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stopped.Token);
-                limit.CancelAfter(_settings.Patience);
-                stream = await _tls.AcceptAsync(stream, peer, limit.Token).ConfigureAwait(false);
+                using var timeout = CancellationTokenSource.CreateLinkedTokenSource(_stopped.Token);
+                timeout.CancelAfter(_settings.ConnectionTimeout);
+                stream = await _tls.AcceptAsync(stream, peer, timeout.Token).ConfigureAwait(false);
             }
             var remote = new Address(SchemeIdentifier, System.Name, peer, from.Port);
             listener.Notify(new InboundAssociation(Open(remote, new Connection(socket, stream))));
@@ -242,17 +233,17 @@ internal sealed class SocketTransport : Akka.Remote.Transport.Transport
     }
 
     private string Reason(Exception e) => e is OperationCanceledException
-        ? $"TLS's handshake was not done within {_settings.Patience.TotalSeconds:0.#} s"
+        ? $"the TLS handshake did not complete within {_settings.ConnectionTimeout.TotalSeconds:0.#} s"
         : e.GetBaseException().Message.TrimEnd('.');
 
-    /// <summary>As addresses have it: an IPv6 address stands in brackets.</summary>
+    /// <summary>Formats a host for an address, with brackets around an IPv6 literal.</summary>
     private static string HostOf(string host) =>
         IPAddress.TryParse(host, out var address) && address.AddressFamily == AddressFamily.InterNetworkV6
             ? $"[{address}]"
             : host;
 
-    /// <summary>Who listens on all addresses may call itself by that; it can be meant on this machine only.</summary>
-    private static IPAddress ToThisMachine(IPAddress address) =>
+    /// <summary>Maps a wildcard address to loopback. A system that listens on all interfaces may use one as its address.</summary>
+    private static IPAddress WildcardToLoopback(IPAddress address) =>
         address.Equals(IPAddress.Any) ? IPAddress.Loopback
         : address.Equals(IPAddress.IPv6Any) ? IPAddress.IPv6Loopback : address;
 }

@@ -4,28 +4,28 @@ using Akka.Configuration;
 
 namespace Akka.Zab.Client.Remoting;
 
-/// <summary>What <c>akka.remote.dot-netty.tcp</c> says, with the meaning that Akka.NET gives it.</summary>
+/// <summary>The settings of <c>akka.remote.dot-netty.tcp</c>, interpreted as Akka.NET does.</summary>
 internal sealed record TransportSettings
 {
     /// <summary>The name of the section, for messages.</summary>
     public const string Path = "akka.remote.dot-netty.tcp";
 
-    /// <summary>The least that Akka.NET accepts as <c>maximum-frame-size</c>.</summary>
+    /// <summary>The smallest <c>maximum-frame-size</c> that Akka.NET accepts.</summary>
     public const int SmallestFrameLimit = 32000;
 
     /// <summary>The interface to listen on.</summary>
     public required string Hostname { get; init; }
 
-    /// <summary>By what name others reach this host.</summary>
+    /// <summary>The host name that peers use.</summary>
     public required string PublicHostname { get; init; }
 
-    /// <summary>0 takes a free one.</summary>
+    /// <summary>The port to listen on; 0 selects a free one.</summary>
     public required int Port { get; init; }
 
-    /// <summary>By what port others reach this host; null for the one that it listens on.</summary>
+    /// <summary>The port that peers use; null if it is <see cref="Port"/>.</summary>
     public required int? PublicPort { get; init; }
 
-    /// <summary>The largest frame on the wire in bytes, with its length.</summary>
+    /// <summary>The maximum size of a frame in bytes, including the length prefix.</summary>
     public required int MaxFrame { get; init; }
 
     /// <summary>Whether a frame's length has its most significant byte first.</summary>
@@ -46,19 +46,19 @@ internal sealed record TransportSettings
 
     public required int? ReceiveBuffer { get; init; }
 
-    /// <summary>Of which family the addresses of a host name are taken.</summary>
+    /// <summary>The address family for DNS lookups.</summary>
     public required AddressFamily Family { get; init; }
 
     /// <summary>Whether addresses of the other family are not used at all.</summary>
     public required bool EnforceFamily { get; init; }
 
-    /// <summary>How long connecting and TLS's handshake may take, and how long a peer may read nothing.</summary>
-    public required TimeSpan Patience { get; init; }
+    /// <summary>The timeout for connecting, for the TLS handshake, and for a write that makes no progress.</summary>
+    public required TimeSpan ConnectionTimeout { get; init; }
 
     /// <summary>Whether connections are encrypted.</summary>
     public required bool Tls { get; init; }
 
-    /// <summary>The scheme of addresses, without Akka's part.</summary>
+    /// <summary>The scheme of addresses, without the prefix <c>akka.</c>.</summary>
     public string Scheme => Tls ? "ssl.tcp" : "tcp";
 
     /// <summary>Reads the section.</summary>
@@ -95,7 +95,7 @@ internal sealed record TransportSettings
                 ? AddressFamily.InterNetworkV6
                 : AddressFamily.InterNetwork,
             EnforceFamily = config.GetBoolean("enforce-ip-family", false),
-            Patience = config.GetTimeSpan("connection-timeout", TimeSpan.FromSeconds(15)),
+            ConnectionTimeout = config.GetTimeSpan("connection-timeout", TimeSpan.FromSeconds(15)),
             Tls = config.GetBoolean("enable-ssl", false),
         };
     }

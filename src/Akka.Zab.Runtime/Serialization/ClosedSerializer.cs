@@ -6,12 +6,12 @@ using Akka.Serialization;
 namespace Akka.Zab.Client.Remoting;
 
 /// <summary>
-/// Stands in the place of a serializer of Akka.NET's that makes whatever .NET type a peer names. This one makes none, and looks up
-/// no name.
+/// Replaces an Akka.NET serializer that would instantiate any .NET type that a peer names. It refuses every message without
+/// looking up a type.
 /// </summary>
 /// <param name="system">The actor system.</param>
-/// <param name="identifier">That of the one whose place it takes, so that what comes for it comes here.</param>
-/// <param name="name">What it is called in the log.</param>
+/// <param name="identifier">The identifier of the serializer that it replaces.</param>
+/// <param name="name">The name of the format, for error messages.</param>
 internal abstract class ClosedSerializer(ExtendedActorSystem system, int identifier, string name) : SerializerWithStringManifest(system)
 {
     public override int Identifier => identifier;
@@ -25,11 +25,11 @@ internal abstract class ClosedSerializer(ExtendedActorSystem system, int identif
         $"A message in Akka.NET's {name} is refused, because it could create objects of any .NET type.");
 }
 
-/// <summary>For <c>akka.actor.serializers.json</c>.</summary>
+/// <summary>Replaces <c>akka.actor.serializers.json</c>.</summary>
 internal sealed class NoJsonSerializer : ClosedSerializer
 {
     /// <param name="system">The actor system.</param>
-    /// <param name="settings">Those of the other one; Akka.NET passes them on.</param>
+    /// <param name="settings">The settings of the replaced serializer, which Akka.NET passes in.</param>
     public NoJsonSerializer(ExtendedActorSystem system, Config settings) : this(system)
     {
     }
@@ -39,8 +39,10 @@ internal sealed class NoJsonSerializer : ClosedSerializer
     }
 }
 
-/// <summary>For <c>akka.actor.serializers.proto</c>, which makes an object before it looks whether it is a Protobuf message.</summary>
+/// <summary>
+/// Replaces <c>akka.actor.serializers.proto</c>, which instantiates a type before it checks that it is a Protobuf message.
+/// </summary>
 internal sealed class NoProtobufSerializer(ExtendedActorSystem system) : ClosedSerializer(system, 2, "Protobuf");
 
-/// <summary>For <c>akka.actor.serializers.daemon-create</c>, by which a peer starts actors.</summary>
+/// <summary>Replaces <c>akka.actor.serializers.daemon-create</c>, which lets a peer start actors.</summary>
 internal sealed class NoDeploymentSerializer(ExtendedActorSystem system) : ClosedSerializer(system, 3, "remote deployment");

@@ -1,28 +1,38 @@
 using Akka.Actor;
+using Akka.Remote;
 using Akka.Remote.Serialization;
 using Akka.Serialization;
 
 namespace Akka.Zab.Client.Remoting;
 
 /// <summary>
-/// Stands in the place of Akka.Remote's serializer for its own messages to actors, <c>akka.actor.serializers.akka-misc</c>.
-/// Questions who somebody is pass, and heartbeats. What kills an actor does not, nor an exception, which could be of any .NET
-/// type.
+/// Replaces <c>akka.actor.serializers.akka-misc</c>. It accepts <c>Identify</c>, its reply, actor references and the remote
+/// watcher's heartbeats. It refuses everything else, including messages that stop an actor, and exceptions, which could be of any
+/// .NET type.
 /// </summary>
-/// <param name="system">The actor system.</param>
-internal sealed class IdentifySerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
+internal sealed class IdentifySerializer : SerializerWithStringManifest
 {
-    // An actor system without remoting makes this serializer, too, and cannot make that one.
-    private readonly Lazy<MiscMessageSerializer> _all = new(() => new MiscMessageSerializer(system));
+    // An actor system without remoting also creates this serializer, but cannot create Akka.Remote's.
+    private readonly Lazy<MiscMessageSerializer> _inner;
+    private readonly Lazy<string[]> _accepted;
 
-    /// <summary>That of the one whose place it takes.</summary>
+    /// <param name="system">The actor system.</param>
+    public IdentifySerializer(ExtendedActorSystem system)
+        : base(system)
+    {
+        _inner = new(() => new MiscMessageSerializer(system));
+        _accepted = new(() => Array.ConvertAll<object, string>(
+            [new Identify(null), new ActorIdentity(null, null), ActorRefs.Nobody, RemoteWatcher.Heartbeat.Instance, new RemoteWatcher.HeartbeatRsp(0)],
+            Manifest));
+    }
+
+    /// <summary>The identifier of the serializer that it replaces.</summary>
     public override int Identifier => 16;
 
-    public override string Manifest(object o) => _all.Value.Manifest(o);
+    public override string Manifest(object o) => _inner.Value.Manifest(o);
 
-    public override byte[] ToBinary(object obj) => _all.Value.ToBinary(obj);
+    public override byte[] ToBinary(object obj) => _inner.Value.ToBinary(obj);
 
-    // Identify and its answer, a reference to an actor, the heartbeat of who watches one and its answer.
     public override object FromBinary(byte[] bytes, string manifest) =>
-        manifest is "ID" or "AID" or "AR" or "RWHB" or "RWHR" ? _all.Value.FromBinary(bytes, manifest) : Harmful.Instance;
+        _accepted.Value.Contains(manifest) ? _inner.Value.FromBinary(bytes, manifest) : Harmful.Instance;
 }

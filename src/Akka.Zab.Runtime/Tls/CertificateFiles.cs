@@ -4,21 +4,17 @@ using Akka.Configuration;
 
 namespace Akka.Zab.Client.Remoting;
 
-/// <summary>A certificate with its private key, and those that were kept with it: the way to its root.</summary>
+/// <summary>This process's certificate with its private key, and the chain certificates stored with it.</summary>
 internal sealed record OwnCertificate(X509Certificate2 Certificate, X509Certificate2Collection Others);
 
-/// <summary>Reads certificates as people keep them.</summary>
+/// <summary>Reads certificates from PEM, DER and PKCS #12 files.</summary>
 internal static class CertificateFiles
 {
-    /// <summary>
-    /// The value of a file: it is read anew each time, and is the same object as long as the content is the same.
-    /// </summary>
+    /// <summary>Returns a function that reads a file on every call, and parses it only if its content has changed.</summary>
     /// <param name="key">The setting that names the file, for messages.</param>
     /// <param name="path">The file.</param>
-    /// <param name="parse">What its content means.</param>
-    /// <returns>
-    /// A function that throws a <see cref="ConfigurationException"/>, one sentence, when the file cannot be used.
-    /// </returns>
+    /// <param name="parse">Parses the content.</param>
+    /// <returns>A function that throws a <see cref="ConfigurationException"/> if the file cannot be used.</returns>
     public static Func<T> Read<T>(string key, string path, Func<byte[], T> parse)
     {
         var known = (Content: (byte[]?)null, Value: default(T)!);
@@ -39,7 +35,7 @@ internal static class CertificateFiles
         };
     }
 
-    /// <summary>A certificate with its private key: PKCS #12, or PEM with both.</summary>
+    /// <summary>Parses a certificate with its private key, from PKCS #12 or PEM.</summary>
     public static OwnCertificate Own(byte[] content, string? password, X509KeyStorageFlags flags)
     {
         var all = All(content, password, flags);
@@ -49,7 +45,7 @@ internal static class CertificateFiles
         return new OwnCertificate(own, [.. all.Where(certificate => certificate != own)]);
     }
 
-    /// <summary>Certificates without private keys: PEM, or one in DER.</summary>
+    /// <summary>Parses CA certificates: any number in PEM, or one in DER.</summary>
     public static X509Certificate2Collection Authorities(byte[] content)
     {
         var authorities = new X509Certificate2Collection();
@@ -58,7 +54,7 @@ internal static class CertificateFiles
         return authorities.Count > 0 ? authorities : throw new CryptographicException("it has no certificate");
     }
 
-    /// <summary>Every certificate in the files of a folder; files that are something else are passed over.</summary>
+    /// <summary>Reads all certificates in a folder, and skips other files.</summary>
     public static X509Certificate2Collection InFolder(string folder, string? password, X509KeyStorageFlags flags)
     {
         var found = new X509Certificate2Collection();
@@ -70,16 +66,16 @@ internal static class CertificateFiles
             }
             catch (Exception e) when (e is IOException or CryptographicException or UnauthorizedAccessException)
             {
-                // Who picks the certificate says what is wrong with a file.
+                // Akka.NET's certificate source reports unusable files.
             }
         }
         return found;
     }
 
-    /// <summary>Whether the content is DER, as PKCS #12 is, and not text.</summary>
+    /// <summary>True for DER, which includes PKCS #12; false for text.</summary>
     public static bool IsBinary(byte[] content) => content is [0x30, ..];
 
-    /// <summary>Text as editors save it.</summary>
+    /// <summary>Decodes text, honoring a byte order mark.</summary>
     public static string Text(byte[] content)
     {
         using var reader = new StreamReader(new MemoryStream(content), detectEncodingFromByteOrderMarks: true);
@@ -93,7 +89,7 @@ internal static class CertificateFiles
         var all = new X509Certificate2Collection();
         all.ImportFromPem(text);
         if (all.Count == 0 || !text.Contains("PRIVATE KEY-----", StringComparison.Ordinal)) return all;
-        // The first one is whose key follows. Some systems encrypt only with a key that came as PKCS #12.
+        // The key belongs to the first certificate. Some platforms can use a key for TLS only if it was loaded from PKCS #12.
         using var own = text.Contains("ENCRYPTED PRIVATE KEY-----", StringComparison.Ordinal)
             ? X509Certificate2.CreateFromEncryptedPem(text, text, password)
             : X509Certificate2.CreateFromPem(text, text);

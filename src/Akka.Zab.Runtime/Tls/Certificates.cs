@@ -9,8 +9,8 @@ using Akka.Event;
 namespace Akka.Zab.Client.Remoting;
 
 /// <summary>
-/// The certificate that this process shows on a port, with its chain. A renewed one is used from the next connection on;
-/// when it cannot be used, the one before stays. The log says which it is, and when it expires.
+/// The certificate and chain that this process presents on a port. A renewed certificate is used from the next connection on;
+/// if it is unusable, the previous one stays. The log reports each certificate and its expiry.
 /// </summary>
 internal sealed class Certificates
 {
@@ -18,22 +18,22 @@ internal sealed class Certificates
     private const string ClientUse = "1.3.6.1.5.5.7.3.2";
     private const string AnyUse = "2.5.29.37.0";
 
-    private static readonly TimeSpan SoonExpired = TimeSpan.FromDays(30);
-    private static readonly TimeSpan SourcePatience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ExpiryWarning = TimeSpan.FromDays(30);
+    private static readonly TimeSpan ScanTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly Lock _gate = new();
+    private readonly Lock _lock = new();
     private readonly Func<OwnCertificate> _own;
     private readonly string _port;
     private readonly bool _asClient;
     private readonly ILoggingAdapter _log;
     private readonly LimitedLog _limited;
     private readonly TimeProvider _time;
-    private OwnCertificate? _known;
-    private SslStreamCertificateContext? _shown;
+    private OwnCertificate? _loaded;
+    private SslStreamCertificateContext? _context;
 
-    /// <param name="own">Gives the certificate, as <see cref="TlsSettings.Own"/> does.</param>
-    /// <param name="port">Who shows it, as the log is to call it.</param>
-    /// <param name="asClient">Whether it is shown to servers, too, where this process connects.</param>
+    /// <param name="own">Returns the current certificate, as <see cref="TlsSettings.Own"/> does.</param>
+    /// <param name="port">The name of the port in log messages.</param>
+    /// <param name="asClient">True if it is also used as a client certificate.</param>
     /// <param name="log">The log.</param>
     /// <param name="time">The clock.</param>
     public Certificates(Func<OwnCertificate> own, string port, bool asClient, ILoggingAdapter log, TimeProvider time)
@@ -42,11 +42,12 @@ internal sealed class Certificates
         _limited = new LimitedLog(log, time);
     }
 
-    /// <summary>Reads the certificate for the first time; from then on, the log is told each day if it expires soon.</summary>
-    /// <exception cref="ConfigurationException">It cannot be used; the message is one sentence.</exception>
+    /// <summary>Loads the certificate, and schedules a daily check of its expiry.</summary>
+    /// <exception cref="ConfigurationException">The certificate cannot be used.</exception>
     public async Task StartAsync(IScheduler scheduler)
     {
         var since = _time.GetTimestamp();
+        var recognizesPending = CertificateLookup.Requirement.Check(_log);
         while (true)
         {
             try
@@ -54,47 +55,47 @@ internal sealed class Certificates
                 Current();
                 break;
             }
-            // A folder or a store is looked through in the background, and says so until that is done.
+            // Akka.NET scans a folder or a store in the background, and throws until it has finished.
             catch (ConfigurationException e) when (
-                e.Message.Contains("has not finished", StringComparison.Ordinal)
-                && _time.GetElapsedTime(since) < SourcePatience)
+                (recognizesPending ? CertificateLookup.IsPending(e) : e.InnerException is InvalidOperationException)
+                && _time.GetElapsedTime(since) < ScanTimeout)
             {
                 await Task.Delay(TimeSpan.FromMilliseconds(20), _time).ConfigureAwait(false);
             }
         }
         var day = TimeSpan.FromDays(1);
-        scheduler.Advanced.ScheduleRepeatedly(day, day, () => TellExpiry(onlyIfSoon: true));
+        scheduler.Advanced.ScheduleRepeatedly(day, day, () => LogExpiry(onlyIfSoon: true));
     }
 
     /// <summary>The certificate for a new connection.</summary>
-    /// <exception cref="ConfigurationException">There is none that can be used, and never was.</exception>
+    /// <exception cref="ConfigurationException">No usable certificate has been loaded so far.</exception>
     public SslStreamCertificateContext Current()
     {
-        lock (_gate)
+        lock (_lock)
         {
             try
             {
                 var own = _own();
-                if (_shown is null || !ReferenceEquals(own, _known))
+                if (_context is null || !ReferenceEquals(own, _loaded))
                 {
                     RefuseWrongUse(own.Certificate);
-                    _shown = SslStreamCertificateContext.Create(own.Certificate, own.Others, offline: true);
-                    _known = own;
-                    TellExpiry(onlyIfSoon: false);
+                    _context = SslStreamCertificateContext.Create(own.Certificate, own.Others, offline: true);
+                    _loaded = own;
+                    LogExpiry(onlyIfSoon: false);
                 }
             }
             catch (Exception e) when (e is ConfigurationException or InvalidOperationException or CryptographicException
                 or ArgumentException or NotSupportedException)
             {
-                if (_shown is null) throw e as ConfigurationException ?? new ConfigurationException(e.Message, e);
+                if (_context is null) throw e as ConfigurationException ?? new ConfigurationException(e.Message, e);
                 _limited.Warn("renewal", $"A new certificate for {_port} cannot be used, and the old one stays: {e.Message}");
             }
-            return _shown;
+            return _context;
         }
     }
 
-    /// <summary>Those that were kept with the own one: a peer's may come from the same authority.</summary>
-    public X509Certificate2Collection Others => _known?.Others ?? [];
+    /// <summary>The chain certificates stored with this one, which may also complete a peer's chain.</summary>
+    public X509Certificate2Collection Others => _loaded?.Others ?? [];
 
     private void RefuseWrongUse(X509Certificate2 certificate)
     {
@@ -106,23 +107,23 @@ internal sealed class Certificates
                 $"{Name(certificate)} cannot be used by a server: its extended key usage lacks serverAuth.");
         if (_asClient && !uses.Contains(ClientUse))
             throw new ConfigurationException(
-                $"{Name(certificate)} is for servers only, and with mutual TLS this process shows it as a client, too: " +
+                $"{Name(certificate)} is for servers only, and with mutual TLS this process also presents it as a client certificate: " +
                 "its extended key usage lacks clientAuth. Have one issued with both, or set " +
                 $"{TlsSettings.Path}.require-mutual-authentication = off on all members.");
     }
 
-    private void TellExpiry(bool onlyIfSoon)
+    private void LogExpiry(bool onlyIfSoon)
     {
-        if (_known is not { Certificate: var certificate }) return;
+        if (_loaded is not { Certificate: var certificate }) return;
         var left = certificate.NotAfter.ToUniversalTime() - _time.GetUtcNow().UtcDateTime;
         var until = certificate.NotAfter.ToUniversalTime().ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
         if (left <= TimeSpan.Zero) _log.Warning("{0} of {1} has expired, on {2}: peers refuse it.", Name(certificate), _port, until);
-        else if (left < SoonExpired)
+        else if (left < ExpiryWarning)
             _log.Warning("{0} of {1} expires in {2} days, on {3}.", Name(certificate), _port, (int)left.TotalDays, until);
         else if (!onlyIfSoon) _log.Info("{0} of {1} is valid until {2}.", Name(certificate), _port, until);
     }
 
-    /// <summary>How messages call a certificate; its own words stay on one line.</summary>
+    /// <summary>Describes a certificate for a message. The subject is truncated and its control characters are replaced.</summary>
     public static string Name(X509Certificate2 certificate)
     {
         var subject = string.Concat(certificate.Subject.Select(static c => char.IsControl(c) ? '?' : c));

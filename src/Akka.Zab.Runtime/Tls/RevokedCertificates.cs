@@ -5,8 +5,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace Akka.Zab.Client.Remoting;
 
 /// <summary>
-/// Certificates that their authorities have called back: what certificate revocation lists (RFC 5280) name. Whoever
-/// configures a list vouches for it; its signature is not verified.
+/// The certificates named in certificate revocation lists (CRLs, RFC 5280). A configured CRL is trusted; its signature is not
+/// verified.
 /// </summary>
 internal sealed class RevokedCertificates
 {
@@ -17,7 +17,7 @@ internal sealed class RevokedCertificates
     }
 
     /// <summary>Reads one list in DER, or any number of them in PEM.</summary>
-    /// <exception cref="CryptographicException">There is none.</exception>
+    /// <exception cref="CryptographicException">The content has no CRL.</exception>
     public static RevokedCertificates Parse(byte[] content)
     {
         var revoked = new RevokedCertificates();
@@ -36,15 +36,15 @@ internal sealed class RevokedCertificates
                 revoked.Add(Convert.FromBase64String(text[fields.Base64Data].ToString()));
                 lists++;
             }
-            return lists > 0 ? revoked : throw new CryptographicException("it has no list of revoked certificates");
+            return lists > 0 ? revoked : throw new CryptographicException("it contains no certificate revocation list (CRL)");
         }
         catch (AsnContentException e)
         {
-            throw new CryptographicException("it is no list of revoked certificates", e);
+            throw new CryptographicException("it is not a valid certificate revocation list (CRL)", e);
         }
     }
 
-    /// <summary>Whether a certificate is on a list of its authority.</summary>
+    /// <summary>True if the certificate is on its CA's CRL.</summary>
     public bool Contains(X509Certificate2 certificate) =>
         _revoked.Contains(Name(certificate.IssuerName.RawData, certificate.SerialNumberBytes.Span));
 
@@ -54,8 +54,8 @@ internal sealed class RevokedCertificates
         if (list.PeekTag().HasSameClassAndValue(Asn1Tag.Integer)) list.ReadInteger(); // the version
         list.ReadSequence(); // the signature's algorithm
         var issuer = list.ReadEncodedValue();
-        ReadTime(list); // of this list
-        if (list.HasData && IsTime(list.PeekTag())) ReadTime(list); // of the next
+        ReadTime(list); // thisUpdate
+        if (list.HasData && IsTime(list.PeekTag())) ReadTime(list); // nextUpdate
         if (!list.HasData || !list.PeekTag().HasSameClassAndValue(Asn1Tag.Sequence)) return;
         for (var entries = list.ReadSequence(); entries.HasData;)
             _revoked.Add(Name(issuer.Span, entries.ReadSequence().ReadIntegerBytes().Span));

@@ -7,7 +7,9 @@ using Akka.Event;
 
 namespace Akka.Zab.Client.Remoting;
 
-/// <summary>Both ends of TLS's handshake between actor systems. One that fails is a failed connection, and no more.</summary>
+/// <summary>
+/// The client and server side of the TLS handshake between actor systems. A failed handshake only fails its connection.
+/// </summary>
 internal sealed class Tls
 {
     private readonly TlsSettings _settings;
@@ -29,28 +31,28 @@ internal sealed class Tls
     }
 
     /// <summary>Reads the certificate.</summary>
-    /// <exception cref="ConfigurationException">It cannot be used; the message is one sentence.</exception>
+    /// <exception cref="ConfigurationException">The certificate cannot be used.</exception>
     public Task StartAsync(IScheduler scheduler) => _certificates.StartAsync(scheduler);
 
-    /// <summary>Shakes hands with a peer that has connected.</summary>
-    /// <exception cref="AuthenticationException">It has failed; the message says why.</exception>
-    public Task<SslStream> AcceptAsync(Stream stream, string peer, CancellationToken limit) =>
-        ShakeHandsAsync(stream, peer, (tls, check) => tls.AuthenticateAsServerAsync(
+    /// <summary>Performs the handshake on an inbound connection.</summary>
+    /// <exception cref="AuthenticationException">The handshake failed; the message says why.</exception>
+    public Task<SslStream> AcceptAsync(Stream stream, string peer, CancellationToken cancellationToken) =>
+        HandshakeAsync(stream, peer, (tls, check) => tls.AuthenticateAsServerAsync(
             new SslServerAuthenticationOptions
             {
                 ServerCertificateContext = _certificates.Current(),
                 ClientCertificateRequired = _settings.Mutual,
                 CertificateChainPolicy = _trust.Policy(_certificates.Others),
                 RemoteCertificateValidationCallback = _settings.Mutual ? check : null,
-                // What was resumed would not show its chain again, nor be asked whether it has been revoked.
+                // A resumed session would skip the chain and revocation checks.
                 AllowTlsResume = false,
             },
-            limit));
+            cancellationToken));
 
-    /// <summary>Shakes hands with a peer that was connected to.</summary>
-    /// <exception cref="AuthenticationException">It has failed; the message says why.</exception>
-    public Task<SslStream> ConnectAsync(Stream stream, Address peer, CancellationToken limit) =>
-        ShakeHandsAsync(stream, peer.ToString(), (tls, check) => tls.AuthenticateAsClientAsync(
+    /// <summary>Performs the handshake on an outbound connection.</summary>
+    /// <exception cref="AuthenticationException">The handshake failed; the message says why.</exception>
+    public Task<SslStream> ConnectAsync(Stream stream, Address peer, CancellationToken cancellationToken) =>
+        HandshakeAsync(stream, peer.ToString(), (tls, check) => tls.AuthenticateAsClientAsync(
             new SslClientAuthenticationOptions
             {
                 TargetHost = peer.Host,
@@ -59,9 +61,9 @@ internal sealed class Tls
                 RemoteCertificateValidationCallback = check,
                 AllowTlsResume = false,
             },
-            limit));
+            cancellationToken));
 
-    private async Task<SslStream> ShakeHandsAsync(
+    private async Task<SslStream> HandshakeAsync(
         Stream stream, string peer, Func<SslStream, RemoteCertificateValidationCallback, Task> authenticate)
     {
         string? refusal = null;
@@ -86,9 +88,10 @@ internal sealed class Tls
         {
             return validator(certificate, chain, peer, errors, _log)
                 ? null
-                : $"{(certificate is null ? "No certificate" : Certificates.Name(certificate))} passed the application's check";
+                : certificate is null ? "it presented no certificate"
+                : $"{Certificates.Name(certificate)} was rejected by the application's validation callback";
         }
         if (certificate is null) return "it presented no certificate";
-        return _trust.Refuses(certificate, chain, _settings.Counting(errors));
+        return _trust.Refuses(certificate, chain, _settings.RelevantErrors(errors));
     }
 }

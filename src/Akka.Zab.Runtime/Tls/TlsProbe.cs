@@ -67,7 +67,7 @@ internal sealed class TlsProbe(TransportSettings settings, TlsSettings tls)
     }
 
     private bool Accepts(Address server, X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors, ILoggingAdapter log) =>
-        tls.Validator?.Invoke(certificate, chain, server.ToString(), errors, log) ?? tls.Counting(errors) == SslPolicyErrors.None;
+        tls.Validator?.Invoke(certificate, chain, server.ToString(), errors, log) ?? tls.RelevantErrors(errors) == SslPolicyErrors.None;
 
     private X509Certificate2? ClientCertificate()
     {

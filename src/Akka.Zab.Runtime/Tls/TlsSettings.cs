@@ -8,8 +8,8 @@ using Akka.Remote.Transport.DotNetty;
 namespace Akka.Zab.Client.Remoting;
 
 /// <summary>
-/// What <c>akka.remote.dot-netty.tcp.ssl</c> says, with the meaning that Akka.NET gives it, or the program's
-/// <see cref="DotNettySslSetup"/>, which goes before it.
+/// The settings of <c>akka.remote.dot-netty.tcp.ssl</c>, interpreted as Akka.NET does. The application's <see
+/// cref="DotNettySslSetup"/> takes precedence.
 /// </summary>
 internal sealed record TlsSettings
 {
@@ -17,31 +17,31 @@ internal sealed record TlsSettings
     public const string Path = TransportSettings.Path + ".ssl";
 
     /// <summary>
-    /// Gives the certificate of this process; asked for every connection, it is the same object until there is another.
-    /// Null if none is configured.
+    /// Returns this process's certificate. It is called for every connection, and returns the same object until the certificate
+    /// is renewed. Null if none is configured.
     /// </summary>
     public required Func<OwnCertificate>? Own { get; init; }
 
-    /// <summary>Whether any certificate will do.</summary>
+    /// <summary>True to accept any certificate.</summary>
     public required bool SuppressValidation { get; init; }
 
-    /// <summary>Whether who connects shows a certificate, too.</summary>
+    /// <summary>True if the connecting side must present a certificate, too.</summary>
     public required bool Mutual { get; init; }
 
-    /// <summary>Whether a server's certificate must have the name that it was reached by.</summary>
+    /// <summary>True if a server's certificate must match the host name that was dialled.</summary>
     public required bool ValidateHostname { get; init; }
 
-    /// <summary>The application's own check, instead of all others.</summary>
+    /// <summary>The application's validation callback, which replaces all other checks.</summary>
     public required CertificateValidationCallback? Validator { get; init; }
 
     /// <summary>A file with the CAs that are trusted to sign certificates; empty for those of the machine.</summary>
     public required string Authorities { get; init; }
 
-    /// <summary>A file with lists of revoked certificates; empty for none.</summary>
+    /// <summary>A file with certificate revocation lists; empty for none.</summary>
     public required string Revoked { get; init; }
 
-    /// <summary>What is left of TLS's own verdict on a certificate by these settings.</summary>
-    public SslPolicyErrors Counting(SslPolicyErrors errors)
+    /// <summary>Removes the validation errors that these settings ignore.</summary>
+    public SslPolicyErrors RelevantErrors(SslPolicyErrors errors)
     {
         if (!ValidateHostname) errors &= ~SslPolicyErrors.RemoteCertificateNameMismatch;
         return SuppressValidation ? errors & SslPolicyErrors.RemoteCertificateNameMismatch : errors;
@@ -49,8 +49,8 @@ internal sealed record TlsSettings
 
     /// <summary>Reads the section.</summary>
     /// <param name="ssl">The section; null for none.</param>
-    /// <param name="system">The settings of the actor system, for the program's setup.</param>
-    /// <param name="isForServingOnly">Whether the certificate is never shown as a client's, whatever remoting does with it.</param>
+    /// <param name="system">The actor system's settings, which hold the application's setup.</param>
+    /// <param name="isForServingOnly">True if the caller never uses the certificate as a client certificate.</param>
     /// <exception cref="ConfigurationException">A setting is wrong; the message names it.</exception>
     public static TlsSettings Read(Config? ssl, Settings system, bool isForServingOnly = false)
     {
@@ -96,7 +96,7 @@ internal sealed record TlsSettings
         if (!string.IsNullOrWhiteSpace(commonName))
             return FromSource(TlsCertificateSource.FromStore(commonName, store, location), mutual, static () => []);
 
-        // The misspelt keys are those of earlier versions of Akka.NET, which reads them still.
+        // Akka.NET still reads the misspelled keys of its earlier versions.
         if (certificate.GetBoolean("use-thumbprint-over-file", false)
             || certificate.GetBoolean("use-thumprint-over-file", false))
         {
@@ -156,7 +156,7 @@ internal sealed record TlsSettings
         "user-key-set" => X509KeyStorageFlags.UserKeySet,
         "user-protected" => X509KeyStorageFlags.UserProtected,
         _ => throw new ConfigurationException(
-            $"{Path}.certificate.flags: {text} is none of default-key-set, exportable, machine-key-set, " +
+            $"{Path}.certificate.flags: {text} is not one of default-key-set, exportable, machine-key-set, " +
             "persist-key-set, user-key-set and user-protected."),
     };
 }

@@ -5,31 +5,31 @@ using Akka.Event;
 
 namespace Akka.Zab.Client.Remoting;
 
-/// <summary>Whose certificates are good. Nothing is fetched to find that out: a stranger could name any address.</summary>
+/// <summary>Validates peers' certificates. It downloads nothing, because an unauthenticated peer could name any URL.</summary>
 internal sealed class Trust
 {
     private readonly Func<X509Certificate2Collection>? _authorities;
     private readonly Func<RevokedCertificates>? _revoked;
 
     /// <param name="section">The name of the section that has the two settings, for messages.</param>
-    /// <param name="authorities">A file with the authorities to trust; empty for those of the machine.</param>
-    /// <param name="revoked">A file with lists of revoked certificates; empty for none.</param>
-    /// <param name="log">Says when a file that has changed cannot be used; what it was before counts until then.</param>
+    /// <param name="authorities">A file with the CAs to trust; empty for the machine's CAs.</param>
+    /// <param name="revoked">A file with certificate revocation lists; empty for none.</param>
+    /// <param name="log">Receives a warning when a changed file cannot be used. Its previous content stays in use.</param>
     /// <exception cref="ConfigurationException">A file cannot be used; the message is one sentence.</exception>
     public Trust(string section, string authorities, string revoked, LimitedLog log)
     {
         if (authorities.Length > 0)
-            _authorities = Lasting(
+            _authorities = KeepLastValid(
                 CertificateFiles.Read($"{section}.authorities", authorities, CertificateFiles.Authorities), log);
         if (revoked.Length > 0)
-            _revoked = Lasting(CertificateFiles.Read($"{section}.revoked", revoked, RevokedCertificates.Parse), log);
+            _revoked = KeepLastValid(CertificateFiles.Read($"{section}.revoked", revoked, RevokedCertificates.Parse), log);
     }
 
-    /// <summary>Whether certificates must come from authorities of its own.</summary>
+    /// <summary>True if configured CAs replace the machine's.</summary>
     public bool HasAuthorities => _authorities is not null;
 
-    /// <summary>How TLS is to look for the way from a certificate to its root.</summary>
-    /// <param name="known">Certificates that may be on that way.</param>
+    /// <summary>Returns the policy for building certificate chains.</summary>
+    /// <param name="known">Intermediate certificates that may complete a chain.</param>
     public X509ChainPolicy Policy(X509Certificate2Collection known)
     {
         var policy = new X509ChainPolicy
@@ -44,27 +44,27 @@ internal sealed class Trust
         return policy;
     }
 
-    /// <summary>What is wrong with a certificate; null if nothing is.</summary>
-    /// <param name="certificate">The one that a peer has shown.</param>
-    /// <param name="chain">The way to its root, as far as it was found.</param>
-    /// <param name="errors">What TLS thinks of it.</param>
+    /// <summary>Returns why a certificate is refused; null if it is accepted.</summary>
+    /// <param name="certificate">The peer's certificate.</param>
+    /// <param name="chain">Its chain, as far as it could be built.</param>
+    /// <param name="errors">The errors that the TLS stack found.</param>
     public string? Refuses(X509Certificate2 certificate, X509Chain? chain, SslPolicyErrors errors)
     {
         if (IsRevoked(certificate, chain)) return $"{Certificates.Name(certificate)} is revoked";
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
-            return $"{Certificates.Name(certificate)} is not for the name of this host";
+            return $"{Certificates.Name(certificate)} does not match the host name";
         if (errors == SslPolicyErrors.None) return null;
         var reasons = chain?.ChainStatus.Select(static status => status.StatusInformation.Trim()).Distinct() ?? [];
         return $"{Certificates.Name(certificate)} is not trusted: {string.Join("; ", reasons)}";
     }
 
-    /// <summary>Whether the certificate, or an authority above it, is on a list.</summary>
+    /// <summary>True if the certificate or a CA in its chain is revoked.</summary>
     public bool IsRevoked(X509Certificate2 certificate, X509Chain? chain) =>
         _revoked?.Invoke() is { } revoked
         && (revoked.Contains(certificate)
             || (chain is not null && chain.ChainElements.Any(element => revoked.Contains(element.Certificate))));
 
-    private static Func<T> Lasting<T>(Func<T> read, LimitedLog log)
+    private static Func<T> KeepLastValid<T>(Func<T> read, LimitedLog log)
     {
         var last = read();
         return () =>

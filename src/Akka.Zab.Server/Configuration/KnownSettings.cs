@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Akka.Remote;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.Server.Configuration.Hocon;
 
 namespace Akka.Zab.Server.Configuration;
@@ -36,9 +37,9 @@ internal static class KnownSettings
         Config[] all =
         [
             ConfigurationFactory.Default(),
-            ConfigurationFactory.FromResource("Akka.Remote.Configuration.Remote.conf", typeof(RemoteActorRefProvider).Assembly),
+            Resource("Akka.Remote.Configuration.Remote.conf", typeof(RemoteActorRefProvider).Assembly),
             ConfigurationFactory.ParseString(Transport),
-            ConfigurationFactory.FromResource("Akka.Cluster.Configuration.Cluster.conf", typeof(Cluster.Cluster).Assembly),
+            Resource("Akka.Cluster.Configuration.Cluster.conf", typeof(Cluster.Cluster).Assembly),
             Persistence.Persistence.DefaultConfig(),
             // The journal and the snapshots have whatever Akka.Persistence.Sql knows.
             Plugin(persistence, "persistence.conf", "akka.persistence.journal.sql", "journal"),
@@ -46,12 +47,14 @@ internal static class KnownSettings
             ZabClientSettings.Reference,
             ZabSettings.Reference,
         ];
-        return all.Select(config => (SectionSetting)From(config.Root)).Aggregate((below, above) => above.Over(below));
+        return all.Where(config => !config.IsEmpty).Select(config => (SectionSetting)From(config.Root)).Aggregate((below, above) => above.Over(below));
     }
 
     static Config Plugin(Assembly assembly, string resource, string path, string name) =>
-        ConfigurationFactory.FromResource($"Akka.Persistence.Sql.{resource}", assembly).GetValue(path)
-            .AtKey(name).Root.AtKey("zab").Root.AtKey("akka");
+        Resource($"Akka.Persistence.Sql.{resource}", assembly).GetValue(path)?.AtKey(name).Root.AtKey("zab").Root.AtKey("akka")
+        ?? ConfigurationFactory.Empty;
+
+    static Config Resource(string name, Assembly assembly) => AkkaInternal.Defaults(assembly, name, Console.Error.WriteLine);
 
     static Setting From(HoconValue value)
     {

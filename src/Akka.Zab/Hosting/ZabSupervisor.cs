@@ -84,9 +84,8 @@ internal sealed class ZabSupervisor : UntypedActor
         var clients = Start(ClientGateway.Props(sessions, Wiring.LongestRequest(_settings)), PublicPaths.Clients);
         Start(Reachability.Props(peer, _directory.ServerAt), "reachability");
         _standing = Start(StandingActor.Props, PublicPaths.Standing);
-        var system = Context.System;
         _reconnector = Start(
-            Reconnector.Props(peer, () => _directory.Others, silent => SocketTransport.ConnectAnew(system, silent)), "reconnector");
+            Reconnector.Props(peer, () => _directory.Others, new ConnectionReset(Context.System).Reset), "reconnector");
         var actors = new MemberActors(peer, history, replica, sessions, clients, _standing) { Metrics = _metrics };
         _ = new MemberGauges(_metrics, actors);
         _started.SetResult(actors);

@@ -1,4 +1,9 @@
 using System.Text;
+using Akka.Cluster.Serialization;
+using Akka.Dispatch.SysMsg;
+using Akka.Remote.Serialization;
+using Akka.Util;
+using Akka.Zab.Client.Remoting;
 
 namespace Akka.Zab.Remoting;
 
@@ -26,7 +31,7 @@ internal static class AllowList
         new(SerializerId.Client, ["requests/1", "detach/1", "part/1"], ["/system/zab/sessions/*"]),
         new(SerializerId.Client, ["connect/1"], ["/user/zab/clients", "/system/zab/clients"]),
         new(SerializerId.Client, ["connected/1", "connect-refused/1", "outputs/1", "disconnected/1", "part/1"], ["/system/zab-client-*"]),
-        new(SerializerId.SystemMessage, ["Akka.Dispatch.SysMsg.Watch, Akka", "Akka.Dispatch.SysMsg.Unwatch, Akka"],
+        new(SerializerId.SystemMessage, [typeof(Watch).TypeQualifiedName(), typeof(Unwatch).TypeQualifiedName()],
             ["/user/zab", "/user/zab/clients", "/system/zab/clients", "/system/zab/sessions/*"]),
         new(SerializerId.Misc, ["ID"], ["/", "/user", "/user/zab", "/user/zab/clients", "/user/zab/peer", "/system/zab/clients"]),
 
@@ -38,8 +43,17 @@ internal static class AllowList
         new(SerializerId.Misc, ["RWHB"], ["/system/remote-watcher"]),
     ];
 
+    /// <summary>The manifests by which the rules name Akka.NET's messages. A renamed message would be dropped.</summary>
+    public static AkkaInternal[] Requirements() =>
+    [
+        AkkaInternal.Manifests(
+            typeof(ClusterMessageSerializer), ManifestsOf(SerializerId.Cluster), "This server may be unable to join an Akka cluster."),
+        AkkaInternal.Manifests(
+            typeof(MiscMessageSerializer), ManifestsOf(SerializerId.Misc), "Other processes may be unable to identify or watch this server's actors."),
+    ];
+
     /// <inheritdoc cref="MessageFilter"/>
-    public static Verdict Judge(Envelope envelope, ConnectionEnds ends)
+    public static Verdict Check(Envelope envelope, ConnectionEnds ends)
     {
         if (envelope.Recipient.Length > LongestPath || envelope.Sender?.Length > LongestPath)
             return Verdict.Refuse($"it has a path of more than {LongestPath} characters");
@@ -58,6 +72,9 @@ internal static class AllowList
             ? Verdict.Refuse(reason)
             : new Verdict((Trust)Math.Max((int)rule.Needs, (int)MemberFilter.Needs(envelope)));
     }
+
+    private static IEnumerable<string> ManifestsOf(int serializer) =>
+        Rules.Where(rule => rule.Serializer == serializer).SelectMany(static rule => rule.Messages);
 
     private static Rule? Find(int serializer, string name, string path)
     {
@@ -102,7 +119,7 @@ internal static class AllowList
         return path.ToString();
     }
 
-    // A message of clients has its name in its body. Akka.NET would look a manifest up as a .NET type.
+    // A client message has its name in its body, because Akka.NET would resolve a manifest as a .NET type.
     private static string? NameOf(Payload message) => message switch
     {
         { Serializer: not SerializerId.Client } => message.Manifest,

@@ -4,14 +4,14 @@ namespace Akka.Zab.Remoting;
 
 /// <summary>
 /// Establishes the <see cref="Trust"/> of one connection, by repeating its <see cref="Challenge"/> until it is answered or the
-/// timeout expires. All methods require <see cref="PortGuard.Gate"/>.
+/// timeout expires. All methods require <see cref="PortGuard.Lock"/>.
 /// </summary>
 internal sealed class Authentication
 {
-    /// <summary>How long messages of servers wait for the proof of the secret. Later ones are dropped until it arrives.</summary>
+    /// <summary>How long server messages wait for the proof of the secret. Later ones are dropped until it arrives.</summary>
     private static readonly TimeSpan SecretWait = TimeSpan.FromSeconds(3);
 
-    /// <summary>When a clone is logged. It gives up and reconnects long before the timeout.</summary>
+    /// <summary>The delay before a suspected clone is logged. A clone reconnects long before the timeout.</summary>
     private static readonly TimeSpan Suspicious = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan FirstRetry = TimeSpan.FromMilliseconds(100), LongestRetry = TimeSpan.FromSeconds(1);
@@ -42,10 +42,10 @@ internal sealed class Authentication
     /// <summary>Whether a message that needs more than <see cref="Trust"/> is to wait, not to be dropped.</summary>
     public bool IsPending => IsBlocked || (_secretWantedAt is { } since && TimeProvider.System.GetElapsedTime(since) < SecretWait);
 
-    /// <summary>What a process is that listens at its address.</summary>
+    /// <summary>The trust of a process that has proved its address.</summary>
     private Trust Listener => _guard.Vouching is null ? Trust.Server : Trust.Address;
 
-    /// <summary>Starts to prove this much, unless that is done or in progress.</summary>
+    /// <summary>Starts to establish this level of trust, unless that is done or in progress.</summary>
     public void Require(Trust trust)
     {
         var isMore = trust > _wanted;
@@ -61,7 +61,7 @@ internal sealed class Authentication
         else if (isMore) Ask();
     }
 
-    /// <summary>Takes an answer. The caller has checked that it arrived where it counts for this connection.</summary>
+    /// <summary>Processes a response. The caller has checked that it arrived on a connection that counts for this one.</summary>
     public void Hear(Envelope answer)
     {
         if (_challenge is null || answer.Recipient != _challenge.ReplyTo) return;
@@ -74,7 +74,7 @@ internal sealed class Authentication
         _connection.OnProved();
     }
 
-    /// <summary>Ends the current round of questions.</summary>
+    /// <summary>Stops repeating the challenge.</summary>
     public void Stop() => _round?.TrySetResult();
 
     private async Task RunAsync(Task stopped)
@@ -83,7 +83,7 @@ internal sealed class Authentication
         using var dialBack = _connection.IsDialled ? null : await DialBack.OpenAsync(_guard, _peer).ConfigureAwait(false);
         for (var pause = FirstRetry; ; pause = pause < LongestRetry / 2 ? pause * 2 : LongestRetry)
         {
-            lock (_guard.Gate)
+            lock (_guard.Lock)
             {
                 _dialBack = dialBack;
                 if (stopped.IsCompleted || !Retry(TimeProvider.System.GetElapsedTime(start)))
@@ -98,7 +98,7 @@ internal sealed class Authentication
         }
     }
 
-    /// <summary>Asks again; false if this round is over.</summary>
+    /// <summary>Repeats the challenge; returns false when this round is over.</summary>
     private bool Retry(TimeSpan elapsed)
     {
         var isLate = elapsed >= _guard.Timeout;

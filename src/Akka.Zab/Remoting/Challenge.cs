@@ -6,8 +6,8 @@ using Akka.Zab.Protocol;
 namespace Akka.Zab.Remoting;
 
 /// <summary>
-/// The questions that authenticate one connection. Both name a random path as their sender, so only a process that received them
-/// knows where to answer.
+/// The challenges that authenticate one connection. Both use a random path as their sender, so only a process that received
+/// them knows where to respond.
 /// </summary>
 /// <remarks>
 /// They are ordinary messages: every actor system answers <c>Identify</c>, and every released member answers a <see cref="Vouched"/>

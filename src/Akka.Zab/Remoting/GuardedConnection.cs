@@ -66,7 +66,7 @@ internal sealed class GuardedConnection : AssociationHandle, IHandleEventListene
     public static GuardedConnection Dialled(PortGuard guard, AssociationHandle inner, Address remote)
     {
         var connection = new GuardedConnection(guard, inner, null);
-        lock (guard.Gate) connection.Identify(remote);
+        lock (guard.Lock) connection.Identify(remote);
         inner.ReadHandlerSource.SetResult(connection);
         return connection;
     }
@@ -86,13 +86,13 @@ internal sealed class GuardedConnection : AssociationHandle, IHandleEventListene
         var frame = new Proto(payload.Memory);
         if (ControlFrame.IsHandshake(frame))
         {
-            lock (_guard.Gate) return _handshakeSent || (_handshakeSent = _inner.Write(payload));
+            lock (_guard.Lock) return _handshakeSent || (_handshakeSent = _inner.Write(payload));
         }
         if (Envelope.Read(frame) is not { } envelope) return _inner.Write(payload);
         var needs = MemberFilter.Needs(envelope);
         if (needs > Trust.None)
         {
-            lock (_guard.Gate)
+            lock (_guard.Lock)
             {
                 _carriesServerMessages = true;
                 Authenticate();
@@ -105,7 +105,7 @@ internal sealed class GuardedConnection : AssociationHandle, IHandleEventListene
     [Obsolete("Akka.Remote calls it with a reason.")]
     public override void Disassociate()
     {
-        lock (_guard.Gate) Forget();
+        lock (_guard.Lock) Forget();
         _inner.Disassociate();
     }
 
@@ -116,15 +116,17 @@ internal sealed class GuardedConnection : AssociationHandle, IHandleEventListene
         {
             if (ev is InboundPayload inbound) Receive(inbound);
             else if (ev is not Disassociated end) _reader?.Notify(ev);
-            else lock (_guard.Gate) End(end);
+            else lock (_guard.Lock) End(end);
         }
         catch (InvalidDataException malformed)
         {
-            lock (_guard.Gate) Refuse($"it sent a malformed frame: {malformed.Message}");
+            lock (_guard.Lock) Refuse($"it sent a malformed frame: {malformed.Message}");
         }
     }
 
-    /// <summary>Has the peer prove that it is a server. Like all methods below, it requires <see cref="PortGuard.Gate"/>.</summary>
+    /// <summary>
+    /// Requires the peer to prove that it is a server. Like all methods below, it requires <see cref="PortGuard.Lock"/>.
+    /// </summary>
     public void Authenticate()
     {
         if (_hasSpoken && !_isClosed) _authentication!.Require(Trust.Server);
@@ -165,7 +167,7 @@ internal sealed class GuardedConnection : AssociationHandle, IHandleEventListene
             }
             _heldBytes -= next.Frame.Length;
             if (next.Needs <= authentication.Trust) _reader.Notify(new InboundPayload(next.Frame));
-            else Warn("secret", $"A message of servers from {_ends!.Peer} is dropped: that process has not proved that it has akka.zab.secret.");
+            else Warn("secret", $"A server message from {_ends!.Peer} is dropped: that process has not proved that it has akka.zab.secret.");
         }
         _isFlowing = _held.Count == 0;
         if (_end is not { } end) return;
@@ -194,14 +196,14 @@ internal sealed class GuardedConnection : AssociationHandle, IHandleEventListene
         var (frame, needs) = (inbound.Payload, Trust.None);
         if (!_hasSpoken)
         {
-            lock (_guard.Gate) OnHandshake(frame);
+            lock (_guard.Lock) OnHandshake(frame);
             return;
         }
         if (Envelope.Read(new Proto(frame.Memory)) is { } envelope)
         {
             if (_isDialBack || Challenge.IsReplyPath(envelope.Recipient) || Challenge.IsReplyPath(envelope.Sender))
             {
-                lock (_guard.Gate) OnChallenge(envelope);
+                lock (_guard.Lock) OnChallenge(envelope);
                 return;
             }
             if (envelope.Sequence is { } sequence && !_guard.IsPlausible(sequence))
@@ -216,7 +218,7 @@ internal sealed class GuardedConnection : AssociationHandle, IHandleEventListene
         if (_isDialBack) return;
         var authentication = _authentication!;
         if (_isFlowing && needs <= authentication.Trust && !authentication.IsBlocked) _reader!.Notify(inbound);
-        else lock (_guard.Gate) Hold(frame, needs);
+        else lock (_guard.Lock) Hold(frame, needs);
     }
 
     private void OnHandshake(ByteString frame)
@@ -313,7 +315,7 @@ internal sealed class GuardedConnection : AssociationHandle, IHandleEventListene
     private async Task ReadAsync()
     {
         var reader = await ReadHandlerSource.Task.ConfigureAwait(false);
-        lock (_guard.Gate)
+        lock (_guard.Lock)
         {
             _reader = reader;
             Flush();
@@ -323,7 +325,7 @@ internal sealed class GuardedConnection : AssociationHandle, IHandleEventListene
     private async Task LimitHandshakeAsync()
     {
         await Task.Delay(_guard.Timeout).ConfigureAwait(false);
-        lock (_guard.Gate)
+        lock (_guard.Lock)
             if (_ends is null && !_isClosed) Close();
     }
 }

@@ -1,7 +1,9 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Event;
 using Akka.Remote.Transport;
+using Akka.Zab.Client.Remoting;
 
 namespace Akka.Zab.Remoting;
 
@@ -15,14 +17,14 @@ internal sealed class MemberAdapter : ITransportAdapterProvider
         """;
 
     public Transport Create(Transport wrappedTransport, ExtendedActorSystem system) =>
-        new GuardedTransport(wrappedTransport, system, MemberFilter.Judge);
+        new GuardedTransport(wrappedTransport, system, MemberFilter.Check, MemberFilter.Requirements());
 }
 
 /// <summary>The transport adapter of <c>zab server</c>, which has no other actors than those of <see cref="AllowList"/>.</summary>
 internal sealed class ServerAdapter : ITransportAdapterProvider
 {
     public Transport Create(Transport wrappedTransport, ExtendedActorSystem system) =>
-        new GuardedTransport(wrappedTransport, system, AllowList.Judge);
+        new GuardedTransport(wrappedTransport, system, AllowList.Check, AllowList.Requirements());
 }
 
 /// <summary>
@@ -37,8 +39,11 @@ internal sealed class GuardedTransport : Transport
     private readonly MessageFilter _filter;
     private PortGuard _guard = null!;
 
-    public GuardedTransport(Transport inner, ActorSystem system, MessageFilter filter) =>
+    public GuardedTransport(Transport inner, ActorSystem system, MessageFilter filter, AkkaInternal[] requirements)
+    {
         (_inner, _filter, System, Config) = (inner, filter, system, inner.Config);
+        foreach (var requirement in requirements) requirement.Check(Logging.GetLogger(system, typeof(PortGuard)));
+    }
 
     public override string SchemeIdentifier => _inner.SchemeIdentifier;
 

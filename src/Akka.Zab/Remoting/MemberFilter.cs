@@ -1,3 +1,6 @@
+using Akka.Remote.Serialization;
+using Akka.Zab.Client.Remoting;
+
 namespace Akka.Zab.Remoting;
 
 /// <summary>
@@ -9,8 +12,15 @@ internal static class MemberFilter
     /// <summary>Akka.Remote deserializes nested messages recursively, without a limit of its own.</summary>
     public const int MaxDepth = 8;
 
+    /// <summary>The manifests of the messages that can contain other messages.</summary>
+    public static AkkaInternal[] Requirements() =>
+    [
+        AkkaInternal.Manifests(
+            typeof(MiscMessageSerializer), ["ID", "AID", "STS", "STF"], "This member may accept messages that are nested without limit."),
+    ];
+
     /// <summary>The filter of a member inside an application, whose other actors may receive anything.</summary>
-    public static Verdict Judge(Envelope envelope, ConnectionEnds ends)
+    public static Verdict Check(Envelope envelope, ConnectionEnds ends)
     {
         if (IsTooDeep(envelope.Message, MaxDepth)) return Verdict.Refuse($"it is nested more than {MaxDepth} deep");
         if (envelope.Content.Serializer == SerializerId.Selection) return Verdict.Refuse("it is a selection inside a selection");
@@ -23,7 +33,7 @@ internal static class MemberFilter
     /// <summary>What the other end must have proved before this message is sent to it or accepted from it.</summary>
     public static Trust Needs(Envelope envelope) => envelope.Content switch
     {
-        // The gate checks the secret for these, and logs which side lacks it.
+        // These messages carry their own HMAC. The peer actor verifies it, and logs which side lacks the secret.
         { Serializer: SerializerId.Server, Manifest: "vouched/1" or "introduction/1" or "vote/1" or "follower-info/1" or "leader-info/1" } =>
             Trust.Address,
         { Serializer: SerializerId.Server } => Trust.Server,

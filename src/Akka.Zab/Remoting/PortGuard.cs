@@ -22,7 +22,7 @@ internal sealed class PortGuard
     /// <param name="transport">The transport below the adapter.</param>
     /// <param name="local">Where that listens, with its own scheme.</param>
     /// <param name="secret">The ensemble's secret; empty if there is none.</param>
-    /// <param name="filter">Decides about incoming messages.</param>
+    /// <param name="filter">Filters incoming messages.</param>
     public PortGuard(ActorSystem system, Transport transport, Address local, string secret, MessageFilter filter)
     {
         (Transport, Local, Filter, Self) = (transport, local, filter, Addresses.ForActors(local));
@@ -35,7 +35,7 @@ internal sealed class PortGuard
     }
 
     /// <summary>Guards the state of all connections. Messages on an established connection do not take it.</summary>
-    public Lock Gate { get; } = new();
+    public Lock Lock { get; } = new();
 
     public Transport Transport { get; }
 
@@ -64,7 +64,7 @@ internal sealed class PortGuard
     /// <summary>From now on a connection must prove these addresses, including one that is open already.</summary>
     public void Protect(IEnumerable<Address> servers)
     {
-        lock (Gate)
+        lock (Lock)
         {
             foreach (var server in servers)
             {
@@ -80,7 +80,7 @@ internal sealed class PortGuard
     /// </summary>
     public bool IsPlausible(ulong sequence) => sequence < (ulong)(Interlocked.Increment(ref _systemMessages) + LargestGap);
 
-    /// <summary>The open connections with an address. Like the next two, it requires <see cref="Gate"/>.</summary>
+    /// <summary>The open connections with an address. Like the next two, it requires <see cref="Lock"/>.</summary>
     public GuardedConnection[] With(Address peer) => _connections.TryGetValue(Addresses.Endpoint(peer), out var open) ? [.. open] : [];
 
     public void Add(Address peer, GuardedConnection connection) => _connections[Addresses.Endpoint(peer)] = [.. With(peer), connection];

@@ -35,6 +35,6 @@ internal sealed record ConnectionEnds(string Self, Address Peer, Func<Address, b
     public bool IsPeers(string path) => Addresses.Below(_peer, path) is not null;
 }
 
-/// <summary>Decides about a message before it is deserialized.</summary>
+/// <summary>Checks a message before it is deserialized.</summary>
 /// <exception cref="InvalidDataException">The message is malformed.</exception>
 internal delegate Verdict MessageFilter(Envelope envelope, ConnectionEnds ends);

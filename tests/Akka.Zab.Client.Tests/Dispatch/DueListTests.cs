@@ -15,7 +15,7 @@ public sealed class DueListTests
     [InlineData(0.008, 0.001)]
     [InlineData(0.4, 0.05)]
     [InlineData(30.0, 0.1)]
-    public void Nothing_is_done_too_early_or_much_too_late(double delay, double late)
+    public void A_timer_fires_neither_early_nor_later_than_the_tolerance(double delay, double late)
     {
         for (var now = 1_000_003L; now < 3 * Second; now += 1_234_567)
         {
@@ -26,7 +26,7 @@ public sealed class DueListTests
     }
 
     [Fact]
-    public void What_is_due_first_is_done_first_and_what_was_asked_first_where_they_are_due_together()
+    public void Timers_fire_by_due_time_and_then_in_the_order_of_scheduling()
     {
         Add("last", 0, 2, 0);
         for (var i = 0; i < 20; i++) Add($"{i}", 0, 1, 0);
@@ -35,7 +35,7 @@ public sealed class DueListTests
     }
 
     [Fact]
-    public void Rounds_that_began_at_different_times_come_together_and_keep_their_distance()
+    public void Periodic_timers_converge_and_keep_their_interval()
     {
         var moments = new List<long>();
         for (var i = 0; i < 10; i++) Add($"{i}", i * Second / 17, 1, 1);
@@ -45,7 +45,7 @@ public sealed class DueListTests
             moments.Add(now);
             while (_list.TryTake(now, out var item)) _list.Repeat(item, now);
         }
-        // Ten rounds begin at ten times; after the first, a second has two moments at most.
+        // The ten timers start at different times. After the first run they fire at no more than two instants a second.
         Assert.InRange(moments.Count, 98, 10 + (2 * 100));
         Assert.Equal(10, _list.Count);
     }
@@ -54,7 +54,7 @@ public sealed class DueListTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(4)]
-    public void Rounds_of_whole_seconds_find_one_beat_and_no_pause_is_longer_by_more_than_half_a_second(int interval)
+    public void Intervals_of_whole_seconds_align_and_grow_by_at_most_half_a_second(int interval)
     {
         var last = new Dictionary<IRunnable, long>();
         for (var i = 0; i < 17; i++) Add($"{i}", i * Second / 17, interval, interval);
@@ -74,7 +74,7 @@ public sealed class DueListTests
     }
 
     [Fact]
-    public void Rounds_that_were_missed_are_left_out()
+    public void Missed_runs_are_skipped()
     {
         Add("round", 0, 1, 1);
         Assert.True(_list.TryTake(1_000 * Second, out var item));
@@ -83,7 +83,7 @@ public sealed class DueListTests
     }
 
     [Fact]
-    public void What_was_cancelled_is_not_done_and_does_not_pile_up()
+    public void Cancelled_timers_neither_fire_nor_accumulate()
     {
         using var cancelled = new Cancelable((IActionScheduler)null!);
         cancelled.Cancel();
@@ -94,7 +94,7 @@ public sealed class DueListTests
     }
 
     [Fact]
-    public void The_longest_time_there_is_is_no_fault()
+    public void The_maximum_delay_does_not_overflow()
     {
         _list.Add(Second, TimeSpan.MaxValue.Ticks, 0, new Named("never"), null);
         Assert.Empty(Take(Ticks(1e9)));
@@ -103,7 +103,7 @@ public sealed class DueListTests
     }
 
     [Fact]
-    public void A_round_may_take_the_longest_time_there_is()
+    public void The_maximum_interval_does_not_overflow()
     {
         _list.Add(Second, 0, TimeSpan.MaxValue.Ticks, new Named("once"), null);
         Assert.True(_list.TryTake(Second, out var item));

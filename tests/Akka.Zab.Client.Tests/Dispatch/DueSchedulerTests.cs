@@ -13,7 +13,7 @@ public sealed class DueSchedulerTests() : TestKit.Xunit2.TestKit(Settings)
         """);
 
     [Fact]
-    public async Task It_is_the_actor_systems_scheduler_and_tells_in_the_order_of_time()
+    public async Task Messages_are_delivered_in_the_order_of_their_due_times()
     {
         Assert.IsType<DueScheduler>(Sys.Scheduler);
         Sys.Scheduler.ScheduleTellOnce(TimeSpan.FromMilliseconds(300), TestActor, "third", ActorRefs.NoSender);
@@ -24,7 +24,7 @@ public sealed class DueSchedulerTests() : TestKit.Xunit2.TestKit(Settings)
     }
 
     [Fact]
-    public async Task What_repeats_comes_until_it_is_cancelled_or_fails()
+    public async Task A_periodic_timer_runs_until_it_is_cancelled_or_fails()
     {
         var rounds = 0;
         using var cancelable = new Cancelable(Sys.Scheduler);
@@ -41,9 +41,9 @@ public sealed class DueSchedulerTests() : TestKit.Xunit2.TestKit(Settings)
         Assert.Equal(3, rounds);
     }
 
-    /// <summary>In one round at least: the scheduler leaves it to the pool when it was held up.</summary>
+    /// <summary>One run is enough, because a delayed scheduler uses the thread pool instead.</summary>
     [Fact]
-    public async Task An_actor_that_is_told_something_needs_no_other_thread()
+    public async Task The_recipient_runs_on_the_schedulers_thread()
     {
         var actor = ActorOf(dsl => dsl.ReceiveAny((_, _) => TestActor.Tell($"{Thread.CurrentThread.Name}")));
         Sys.Scheduler.ScheduleTellRepeatedly(TimeSpan.Zero, TimeSpan.FromMilliseconds(10), actor, "round", TestActor);
@@ -51,7 +51,7 @@ public sealed class DueSchedulerTests() : TestKit.Xunit2.TestKit(Settings)
     }
 
     [Fact]
-    public async Task Actors_that_never_rest_leave_the_scheduler_its_thread()
+    public async Task Busy_actors_do_not_starve_the_scheduler()
     {
         var (one, other) = (Echo(), Echo());
         await Task.WhenAll(one.Ask<ActorIdentity>(new Identify(null)), other.Ask<ActorIdentity>(new Identify(null)));
@@ -63,7 +63,7 @@ public sealed class DueSchedulerTests() : TestKit.Xunit2.TestKit(Settings)
     }
 
     [Fact]
-    public async Task An_actor_system_that_ends_does_what_is_left_at_once()
+    public async Task Remaining_timers_run_when_the_actor_system_terminates()
     {
         var done = new TaskCompletionSource();
         var system = ActorSystem.Create("ends", Settings);

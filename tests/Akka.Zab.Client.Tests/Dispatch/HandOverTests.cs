@@ -5,12 +5,12 @@ namespace Akka.Zab.Client.Tests.Dispatch;
 
 public sealed class HandOverTests
 {
-    static readonly TimeSpan _patience = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(30);
 
     readonly HandOverExecutor _executor = new("test");
 
     [Fact]
-    public void Who_is_given_work_runs_next_on_the_same_thread()
+    public void A_scheduled_actor_runs_next_on_the_same_thread()
     {
         var ran = new List<(string, int)>();
         Actor second = new(() => ran.Add(("second", Environment.CurrentManagedThreadId)));
@@ -30,23 +30,23 @@ public sealed class HandOverTests
     }
 
     [Fact]
-    public async Task A_second_one_runs_beside_the_first()
+    public async Task An_actor_beyond_the_capacity_runs_in_parallel()
     {
         // Each waits for the other, so neither would end if one had to run after the other.
         using var both = new Barrier(2);
         var ended = new TaskCompletionSource();
         HandOver.Open();
-        _executor.Execute(new Actor(() => Assert.True(both.SignalAndWait(_patience))));
+        _executor.Execute(new Actor(() => Assert.True(both.SignalAndWait(_timeout))));
         _executor.Execute(new Actor(() =>
         {
-            if (both.SignalAndWait(_patience)) ended.SetResult();
+            if (both.SignalAndWait(_timeout)) ended.SetResult();
         }));
         HandOver.Close();
-        await ended.Task.WaitAsync(_patience);
+        await ended.Task.WaitAsync(_timeout);
     }
 
     [Fact]
-    public void Where_little_is_to_be_done_a_few_run_here_one_after_the_other()
+    public void Actors_within_the_capacity_run_inline_in_order()
     {
         var ran = new List<int>();
         var here = Environment.CurrentManagedThreadId;
@@ -65,7 +65,7 @@ public sealed class HandOverTests
     }
 
     [Fact]
-    public async Task A_thread_that_is_needed_leaves_the_rest_to_others()
+    public async Task A_thread_that_yields_passes_the_rest_to_the_pool()
     {
         var here = new ThisThread();
         var first = false;
@@ -76,11 +76,11 @@ public sealed class HandOverTests
         HandOver.Close(() => true);
         here.Leave();
         Assert.True(first);
-        Assert.False(await second.Task.WaitAsync(_patience));
+        Assert.False(await second.Task.WaitAsync(_timeout));
     }
 
     [Fact]
-    public async Task Actors_that_give_each_other_work_for_ever_leave_the_thread_to_others()
+    public async Task An_endless_exchange_moves_to_the_pool()
     {
         var here = new ThisThread();
         var left = new TaskCompletionSource();
@@ -93,7 +93,7 @@ public sealed class HandOverTests
         _executor.Execute(ping);
         HandOver.Close();
         here.Leave();
-        await left.Task.WaitAsync(_patience);
+        await left.Task.WaitAsync(_timeout);
 
         void Go(Actor other)
         {
@@ -103,7 +103,7 @@ public sealed class HandOverTests
     }
 
     [Fact]
-    public async Task Who_still_has_work_after_its_share_does_not_go_before_others()
+    public async Task An_actor_that_reschedules_itself_does_not_overtake_others()
     {
         var done = new TaskCompletionSource();
         var otherRan = false;
@@ -120,11 +120,11 @@ public sealed class HandOverTests
         _executor.Execute(busy);
         HandOver.Close();
         Assert.True(otherRan);
-        await done.Task.WaitAsync(_patience);
+        await done.Task.WaitAsync(_timeout);
     }
 
     [Fact]
-    public void Only_who_opened_it_closes_it()
+    public void A_nested_open_returns_false()
     {
         Assert.True(HandOver.Open());
         Assert.False(HandOver.Open());
@@ -133,21 +133,19 @@ public sealed class HandOverTests
         HandOver.Close();
     }
 
-    /// <summary>
-    /// The thread of a test, until the test leaves it. From then on it is one of the pool's, which may run there what it was given.
-    /// </summary>
+    /// <summary>The test's thread, until the test calls <see cref="Leave"/>. After that the pool may reuse it.</summary>
     sealed class ThisThread
     {
         readonly int _id = Environment.CurrentManagedThreadId;
         volatile bool _isLeft;
 
-        /// <summary>Whether the caller runs within what the test does there.</summary>
+        /// <summary>True if the caller runs inline within the test.</summary>
         public bool IsBusy => Environment.CurrentManagedThreadId == _id && !_isLeft;
 
         public void Leave() => _isLeft = true;
     }
 
-    /// <summary>Stands for the mailbox of an actor with work.</summary>
+    /// <summary>A fake of an actor's mailbox.</summary>
     sealed class Actor(Action work) : IRunnable
     {
         public void Run() => work();

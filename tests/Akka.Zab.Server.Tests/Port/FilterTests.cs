@@ -24,7 +24,7 @@ public sealed class FilterTests
             To("/user/zab/clients", _connect, "akka.tcp://zab@other-app:2552/user/a"), To("/system/zab/sessions/0a#1", Of(new Detach())),
             To("/", Select(Daemon, Join(_ends.Peer))), To("/user/zab", Watch($"{Self}/user/zab", $"{Peer}/user/a")),
         ],
-        envelope => Assert.Equal(new Verdict(Trust.None), AllowList.Judge(envelope, _ends)));
+        envelope => Assert.Equal(new Verdict(Trust.None), AllowList.Check(envelope, _ends)));
 
     [Fact]
     public void Only_a_server_is_told_about_clients_or_heard_on_a_link() => Assert.All(
@@ -34,7 +34,7 @@ public sealed class FilterTests
             To("/system/zab/peer#1", Of(new Ack(1, 1, 1))), To("/system/zab/peer#1", Of(new MessagePart(1, 1, 0, 1, [1]))),
         ],
         envelope => Assert.Equal(
-            (new Verdict(Trust.Server), new Verdict(Trust.Server)), (AllowList.Judge(envelope, _ends), MemberFilter.Judge(envelope, _ends))));
+            (new Verdict(Trust.Server), new Verdict(Trust.Server)), (AllowList.Check(envelope, _ends), MemberFilter.Check(envelope, _ends))));
 
     [Fact]
     public void Whatever_is_not_listed_is_refused() => AssertRefused(
@@ -64,13 +64,13 @@ public sealed class FilterTests
     {
         var deep = Nest(MemberFilter.MaxDepth, inner => manifest == "" ? Select("/user", inner) : Wrap(manifest, inner));
         AssertRefused(To("/", deep), To("/", Identify(deep)), To("/system/zab/reconnector", Wrap("AID", deep)));
-        Assert.Contains("nested", MemberFilter.Judge(To("/user/a", deep), _ends).Refusal);
+        Assert.Contains("nested", MemberFilter.Check(To("/user/a", deep), _ends).Refusal);
     }
 
     [Fact]
     public void An_applications_own_messages_pass_an_embedded_member() => Assert.All(
         [To("/user/orders", new Payload(1, "", default), $"{Member}/user/a"), To("/", Select("/user/*", Identify(Wrap("STS", Text("a")))))],
-        envelope => Assert.Equal(new Verdict(Trust.None), MemberFilter.Judge(envelope, _ends)));
+        envelope => Assert.Equal(new Verdict(Trust.None), MemberFilter.Check(envelope, _ends)));
 
     /// <summary>Protobuf would merge the two, so the filter and Akka.Remote would see different recipients.</summary>
     [Fact]
@@ -88,5 +88,5 @@ public sealed class FilterTests
     static Remoting.Envelope To(string path, Payload message, string sender = $"{Peer}/user/a") => new($"{Self}{path}", sender, message);
 
     static void AssertRefused(params Remoting.Envelope[] envelopes) =>
-        Assert.All(envelopes, envelope => Assert.NotNull(AllowList.Judge(envelope, _ends).Refusal));
+        Assert.All(envelopes, envelope => Assert.NotNull(AllowList.Check(envelope, _ends).Refusal));
 }

@@ -108,7 +108,7 @@ public sealed class PortFuzzTests : IAsyncLifetime
     {
         try
         {
-            return AllowList.Judge(envelope, ends).Refusal is null;
+            return AllowList.Check(envelope, ends).Refusal is null;
         }
         catch (InvalidDataException)
         {

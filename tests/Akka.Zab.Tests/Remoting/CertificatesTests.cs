@@ -11,7 +11,7 @@ using Akka.Zab.Client.Remoting;
 
 namespace Akka.Zab.Tests.Remoting;
 
-/// <summary>Certificates as people have them: in files, folders, stores and programs; with their chains; renewed.</summary>
+/// <summary>Loading and renewing certificates from files, folders, stores and application code.</summary>
 public sealed class CertificatesTests : IAsyncLifetime
 {
     private const string Log = "akka.stdout-loglevel = OFF, akka.loglevel = INFO";
@@ -43,8 +43,10 @@ public sealed class CertificatesTests : IAsyncLifetime
     private static Task<End> OpenAsync(ActorSystem system, string certificate, string more = "") => End.OpenAsync(
         system, $"enable-ssl = on, ssl.require-mutual-authentication = off\nssl.certificate {{ {certificate} }}\n{more}");
 
-    /// <summary>Whose certificate a port shows to a client that trusts the root alone; nothing if the client refuses it.</summary>
-    private async Task<string> ShownByAsync(End end)
+    /// <summary>
+    /// The subject that a port presents to a client that trusts only the root CA; empty if the client refuses it.
+    /// </summary>
+    private async Task<string> PresentedByAsync(End end)
     {
         using var client = new TcpClient();
         await client.ConnectAsync(IPAddress.Loopback, end.Address.Port!.Value);
@@ -78,23 +80,23 @@ public sealed class CertificatesTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_file_is_shown_with_its_chain_and_a_renewed_one_from_the_next_connection_on()
+    public async Task A_file_is_presented_with_its_chain_and_a_renewal_applies_to_the_next_connection()
     {
         var file = File("CN=first");
         await using var end = await OpenAsync(_system, $"path = \"{file}\", password = \"{Authority.Password}\"");
-        Assert.Equal("CN=first", await ShownByAsync(end));
+        Assert.Equal("CN=first", await PresentedByAsync(end));
         await _log.ExpectAsync("The certificate \"CN=first\" of remoting is valid until ");
         File("CN=second");
-        Assert.Equal("CN=second", await ShownByAsync(end));
+        Assert.Equal("CN=second", await PresentedByAsync(end));
         await _log.ExpectAsync("The certificate \"CN=second\" of remoting is valid until ");
-        // Half of it is written.
+        // The file is only partly written.
         await System.IO.File.WriteAllBytesAsync(file, (await System.IO.File.ReadAllBytesAsync(file))[..500]);
-        Assert.Equal("CN=second", await ShownByAsync(end));
+        Assert.Equal("CN=second", await PresentedByAsync(end));
         await _log.ExpectAsync("A new certificate for remoting cannot be used, and the old one stays: ");
     }
 
     [Fact]
-    public async Task A_PEM_file_with_key_and_chain_is_taken_as_editors_save_it()
+    public async Task A_PEM_file_may_be_UTF16_with_CRLF()
     {
         using var certificate = _issuing.Sign("CN=pem");
         using var key = certificate.GetECDsaPrivateKey()!;
@@ -102,21 +104,21 @@ public sealed class CertificatesTests : IAsyncLifetime
             certificate.ExportCertificatePem(), _issuing.Certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
         var file = _root.Write("server.pem", [.. System.Text.Encoding.Unicode.Preamble, .. System.Text.Encoding.Unicode.GetBytes(text)]);
         await using var end = await OpenAsync(_system, $"path = \"{file}\"");
-        Assert.Equal("CN=pem", await ShownByAsync(end));
+        Assert.Equal("CN=pem", await PresentedByAsync(end));
     }
 
     [Fact]
-    public async Task Of_a_folder_the_newest_is_shown_with_its_chain()
+    public async Task A_certificate_from_a_folder_is_presented_with_its_chain()
     {
         var folder = Path.GetDirectoryName(File("CN=folder"))!;
         await using var end = await OpenAsync(_system, $"path = \"{folder}\", password = \"{Authority.Password}\"");
-        Assert.Equal("CN=folder", await ShownByAsync(end));
+        Assert.Equal("CN=folder", await PresentedByAsync(end));
     }
 
     [Theory]
     [InlineData("common-name = stored")]
     [InlineData("use-thumbprint-over-file = on, thumbprint = \"THUMBPRINT\"")]
-    public async Task A_store_has_it_by_thumbprint_or_common_name(string setting)
+    public async Task A_certificate_is_found_in_a_store_by_thumbprint_or_common_name(string setting)
     {
         using var certificate = _root.Sign("CN=stored");
         using var store = new X509Store($"zab{Guid.NewGuid():N}", StoreLocation.CurrentUser);
@@ -126,7 +128,7 @@ public sealed class CertificatesTests : IAsyncLifetime
         {
             await using var end = await OpenAsync(
                 _system, $"store-name = {store.Name}, {setting.Replace("THUMBPRINT", certificate.Thumbprint)}");
-            Assert.Equal("CN=stored", await ShownByAsync(end));
+            Assert.Equal("CN=stored", await PresentedByAsync(end));
         }
         finally
         {
@@ -137,7 +139,7 @@ public sealed class CertificatesTests : IAsyncLifetime
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task The_programs_setup_goes_before_the_settings(bool fromSource)
+    public async Task The_applications_setup_takes_precedence_over_the_settings(bool fromSource)
     {
         using var certificate = _root.Sign("CN=program");
         var setup = fromSource
@@ -146,19 +148,19 @@ public sealed class CertificatesTests : IAsyncLifetime
         var system = ActorSystem.Create("program", ActorSystemSetup.Create(
             BootstrapSetup.Create().WithConfig(ConfigurationFactory.ParseString(Log)), setup));
         await using (var end = await OpenAsync(system, $"path = \"{File("CN=settings")}\", password = \"{Authority.Password}\""))
-            Assert.Equal("CN=program", await ShownByAsync(end));
+            Assert.Equal("CN=program", await PresentedByAsync(end));
         await system.Terminate();
     }
 
     [Fact]
-    public async Task A_certificate_for_servers_only_is_refused_at_start_where_clients_show_theirs()
+    public async Task A_certificate_without_clientAuth_is_refused_at_start_with_mutual_TLS()
     {
         var certificate = $"path = \"{File("CN=public", uses: Authority.ServerUse)}\", password = \"{Authority.Password}\"";
         var refusal = await Assert.ThrowsAsync<ConfigurationException>(
             () => OpenAsync(_system, certificate, "ssl.require-mutual-authentication = on"));
         Assert.StartsWith("The certificate \"CN=public\" is for servers only, and with mutual TLS ", refusal.Message);
         await using var end = await OpenAsync(_system, certificate);
-        Assert.Equal("CN=public", await ShownByAsync(end));
+        Assert.Equal("CN=public", await PresentedByAsync(end));
     }
 
     [Theory]
@@ -166,8 +168,8 @@ public sealed class CertificatesTests : IAsyncLifetime
     [InlineData("path = \"\"", "akka.remote.dot-netty.tcp.enable-ssl is on, but ")]
     [InlineData("use-thumbprint-over-file = on, thumbprint = abc", "certificate.thumbprint: the store My has no certificate")]
     [InlineData("path = x, store-location = nowhere", "certificate.store-location must be local-machine or current-user")]
-    [InlineData("path = x, flags = [none]", "certificate.flags: none is none of ")]
-    public async Task What_is_wrong_is_one_sentence_that_names_the_setting(string certificate, string expected)
+    [InlineData("path = x, flags = [none]", "certificate.flags: none is not one of ")]
+    public async Task An_invalid_setting_is_named_in_the_error(string certificate, string expected)
     {
         var refusal = await Assert.ThrowsAsync<ConfigurationException>(() => OpenAsync(_system, certificate));
         Assert.Contains(expected, refusal.Message);

@@ -5,47 +5,45 @@ using Akka.Zab.Client.Remoting;
 
 namespace Akka.Zab.Tests.Remoting;
 
-/// <summary>
-/// Two actor systems connect to each other at the same moment, after one of them was started again.
-/// </summary>
+/// <summary>Two actor systems connect to each other at the same time, after one of them has restarted.</summary>
 public sealed class DeafSystemTests : IAsyncLifetime
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private readonly List<ActorSystem> _systems = [];
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public Task DisposeAsync() => Task.WhenAll(_systems.Select(static system => system.Terminate())).WaitAsync(Patience);
+    public Task DisposeAsync() => Task.WhenAll(_systems.Select(static system => system.Terminate())).WaitAsync(Timeout);
 
     [Fact]
-    public async Task On_Akkas_own_transport_one_hears_nothing_although_its_connections_stand_until_it_has_connected_anew()
+    public async Task On_DotNetty_messages_are_lost_over_open_connections_until_they_are_reset()
     {
-        var (stays, restarted) = await ConnectToEachOtherAsync(HeldTransport.AkkasOwn);
+        var (stays, restarted) = await ConnectToEachOtherAsync(HeldTransport.DotNetty);
         var (here, there) = (AddressOf(stays), AddressOf(restarted));
 
-        // If this fails with a later Akka.NET, nobody has to connect anew any more.
+        // If this fails with a later Akka.NET, ConnectionReset is no longer needed.
         Assert.False(await IsHeardAsync(restarted, here));
-        SocketTransport.ConnectAnew(restarted, [here]);
+        new ConnectionReset(restarted).Reset([here]);
         await UntilHeardAsync(restarted, here);
         await UntilHeardAsync(stays, there);
     }
 
     [Fact]
-    public async Task On_this_transport_both_hear_each_other_again_by_themselves()
+    public async Task SocketTransport_recovers_by_itself()
     {
         var (stays, restarted) = await ConnectToEachOtherAsync(typeof(SocketTransport).AssemblyQualifiedName!);
         await UntilHeardAsync(restarted, AddressOf(stays));
         await UntilHeardAsync(stays, AddressOf(restarted));
     }
 
-    /// <summary>Akka.Remote closes its own connection then, and forgets nothing; the other has begun to read from it.</summary>
+    /// <summary>Akka.Remote then closes its outbound connection, from which the peer has begun to read.</summary>
     [Fact]
-    public async Task On_this_transport_they_do_so_too_if_both_connections_stand_before_the_restart_is_noticed()
+    public async Task SocketTransport_recovers_if_both_connections_are_open_before_the_restart_is_noticed()
     {
         var (stays, restarted, held) = await BeginToConnectAsync(typeof(SocketTransport).AssemblyQualifiedName!);
         var manager = HeldTransport.HoldManager(stays);
-        await manager.Begun.WaitAsync(Patience);
+        await manager.Begun.WaitAsync(Timeout);
         using var here = Events<AssociatedEvent>(stays);
         using var there = Events<AssociatedEvent>(restarted);
         Someone(restarted, AddressOf(stays)).Tell("connect", ActorRefs.NoSender);
@@ -60,43 +58,43 @@ public sealed class DeafSystemTests : IAsyncLifetime
         await UntilHeardAsync(stays, AddressOf(restarted));
     }
 
-    /// <summary>The connection from the other is there first, and ends the attempt from here, but not what it has opened.</summary>
+    /// <summary>The inbound connection arrives first. It cancels the outbound attempt, but leaves its socket open.</summary>
     private async Task<(ActorSystem Stays, ActorSystem Restarted)> ConnectToEachOtherAsync(string transport)
     {
         var (stays, restarted, held) = await BeginToConnectAsync(transport);
         using var givenUp = Events<DisassociatedEvent>(stays);
         await UntilHeardAsync(restarted, AddressOf(stays));
-        await givenUp.ReceiveAsync(Patience);
+        await givenUp.ReceiveAsync(Timeout);
         using var there = Events<AssociatedEvent>(restarted);
         held.Release();
         Assert.True(await IsInboundAsync(there));
         return (stays, restarted);
     }
 
-    /// <summary>One is started again, and the other opens a connection to it that is held back.</summary>
+    /// <summary>Restarts one system, and holds the connection that the other opens to it.</summary>
     private async Task<(ActorSystem Stays, ActorSystem Restarted, HeldTransport.Held Held)> BeginToConnectAsync(string transport)
     {
         var stays = Start(FreePorts.One(), transport);
         var restarts = Start(FreePorts.One(), transport);
         var there = AddressOf(restarts);
         await UntilHeardAsync(stays, there);
-        // Only a second message is sure to pass after Akka.Remote has noted who is there, and so knows a restart for one.
+        // A second round trip ensures that Akka.Remote has recorded the uid, by which it recognizes a restart.
         await UntilHeardAsync(stays, there);
-        // The connection breaks first, so this one learns nothing of the other's end.
+        // The connection breaks first, so that the survivor receives no shutdown notice.
         using var broken = Events<DisassociatedEvent>(stays);
-        SocketTransport.ConnectAnew(stays, [there]);
-        await broken.ReceiveAsync(Patience);
-        await restarts.Terminate().WaitAsync(Patience);
+        new ConnectionReset(stays).Reset([there]);
+        await broken.ReceiveAsync(Timeout);
+        await restarts.Terminate().WaitAsync(Timeout);
         restarts = Start(there.Port!.Value, transport);
 
         var held = HeldTransport.HoldNext(stays);
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(Timeout);
         while (!held.Begun.IsCompleted)
         {
-            // Not Identify: without a sender, that ends Akka.Remote where the address is gated.
+            // Identify without a sender would make Akka.Remote fail while the address is gated.
             Someone(stays, there).Tell("connect", ActorRefs.NoSender);
-            await Task.WhenAny(held.Begun, Task.Delay(20, patience.Token));
-            patience.Token.ThrowIfCancellationRequested();
+            await Task.WhenAny(held.Begun, Task.Delay(20, timeout.Token));
+            timeout.Token.ThrowIfCancellationRequested();
         }
         return (stays, restarts, held);
     }
@@ -109,12 +107,12 @@ public sealed class DeafSystemTests : IAsyncLifetime
     }
 
     private static async Task<bool> IsInboundAsync(Inbox associations) =>
-        ((AssociatedEvent)await associations.ReceiveAsync(Patience)).IsInbound;
+        ((AssociatedEvent)await associations.ReceiveAsync(Timeout)).IsInbound;
 
     private static async Task UntilHeardAsync(ActorSystem from, Address to)
     {
-        using var patience = new CancellationTokenSource(Patience);
-        while (!await IsHeardAsync(from, to)) patience.Token.ThrowIfCancellationRequested();
+        using var timeout = new CancellationTokenSource(Timeout);
+        while (!await IsHeardAsync(from, to)) timeout.Token.ThrowIfCancellationRequested();
     }
 
     private static async Task<bool> IsHeardAsync(ActorSystem from, Address to)

@@ -7,7 +7,7 @@ using Google.Protobuf;
 
 namespace Akka.Zab.Tests.Remoting;
 
-/// <summary>One transport on loopback, and what it says of its connections.</summary>
+/// <summary>A transport on loopback, with the connections that it accepts.</summary>
 internal sealed class End : IAssociationEventListener, IAsyncDisposable
 {
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
@@ -20,7 +20,7 @@ internal sealed class End : IAssociationEventListener, IAsyncDisposable
     public Address Address { get; private set; } = Address.AllSystems;
 
     /// <summary>Listens on a free port.</summary>
-    /// <param name="system">The actor system in whose log it writes.</param>
+    /// <param name="system">The actor system whose log it uses.</param>
     /// <param name="settings">More settings of <c>akka.remote.dot-netty.tcp</c>.</param>
     public static async Task<End> OpenAsync(ActorSystem system, string settings = "")
     {
@@ -37,7 +37,7 @@ internal sealed class End : IAssociationEventListener, IAsyncDisposable
 
     public async Task<Link> ConnectAsync(Address to) => new(await _transport.Associate(to).WaitAsync(Patience));
 
-    /// <summary>The next connection that somebody else has opened.</summary>
+    /// <summary>The next inbound connection.</summary>
     public Task<Link> AcceptedAsync() => _accepted.Reader.ReadAsync().AsTask().WaitAsync(Patience);
 
     public void Notify(IAssociationEvent ev) => _accepted.Writer.TryWrite(new Link(((InboundAssociation)ev).Association));
@@ -45,7 +45,7 @@ internal sealed class End : IAssociationEventListener, IAsyncDisposable
     public async ValueTask DisposeAsync() => await _transport.Shutdown();
 }
 
-/// <summary>One end of a connection: what has come, in order.</summary>
+/// <summary>One end of a connection, with the messages received, in order.</summary>
 internal sealed class Link : IHandleEventListener
 {
     private readonly Channel<ByteString> _received = Channel.CreateUnbounded<ByteString>();
@@ -60,12 +60,12 @@ internal sealed class Link : IHandleEventListener
 
     public Task<ByteString> ReceiveAsync() => _received.Reader.ReadAsync().AsTask().WaitAsync(End.Patience);
 
-    /// <summary>Ends when the transport says that the connection is over; what came before that is dropped.</summary>
+    /// <summary>Completes when the connection is disassociated. Discards the messages before that.</summary>
     public async Task DisassociatedAsync()
     {
         await foreach (var _ in _received.Reader.ReadAllAsync().WithCancellation(new CancellationTokenSource(End.Patience).Token))
         {
-            // Nobody asks for it any more.
+            // The message is discarded.
         }
     }
 

@@ -3,7 +3,7 @@ using Akka.Zab.Client.Remoting;
 
 namespace Akka.Zab.Tests.Remoting;
 
-/// <summary>Who is at the other end of a connection of remoting, by its first message.</summary>
+/// <summary>Parsing the peer's identity from Akka.Remote's handshake.</summary>
 public sealed class HandshakeOriginTests
 {
     [Fact]
@@ -16,15 +16,15 @@ public sealed class HandshakeOriginTests
     [InlineData("12020804")]
     [InlineData("12FF")]
     [InlineData("FFFFFFFFFFFFFFFFFFFFFF")]
-    public void Whatever_else_comes_names_nobody(string message) =>
+    public void Other_messages_have_no_origin(string message) =>
         Assert.Null(HandshakeOrigin.Of(Convert.FromHexString(message)));
 
-    /// <summary>The first message of one actor system, which has another uid for each of its lives.</summary>
-    internal static byte[] Handshake(byte life)
+    /// <summary>The handshake of an actor system with the given uid.</summary>
+    internal static byte[] Handshake(byte uid)
     {
         // An instruction (2) of the kind ASSOCIATE (1 = 1) with a handshake (2): an origin (1) of system, host, port; a uid (2).
         byte[] origin = [0x0a, 3, (byte)'z', (byte)'a', (byte)'b', 0x12, 2, (byte)'h', (byte)'1', 0x18, 0xd3, 0x1f];
-        byte[] handshake = [0x0a, (byte)origin.Length, .. origin, 0x11, life, 2, 3, 4, 5, 6, 7, 8];
+        byte[] handshake = [0x0a, (byte)origin.Length, .. origin, 0x11, uid, 2, 3, 4, 5, 6, 7, 8];
         byte[] instruction = [0x08, 1, 0x12, (byte)handshake.Length, .. handshake];
         return [0x12, (byte)instruction.Length, .. instruction];
     }

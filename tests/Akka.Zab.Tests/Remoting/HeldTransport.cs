@@ -7,10 +7,10 @@ using Google.Protobuf;
 
 namespace Akka.Zab.Tests.Remoting;
 
-/// <summary>Another transport, on which what a new connection is to carry can be held back for a while.</summary>
+/// <summary>Wraps a transport, and can delay the writes on a new connection.</summary>
 internal sealed class HeldTransport(ActorSystem system, Config config) : Transport
 {
-    public const string AkkasOwn = "Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote";
+    public const string DotNetty = "Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote";
 
     private static readonly ConcurrentDictionary<ActorSystem, Held> Holding = new();
 
@@ -21,17 +21,17 @@ internal sealed class HeldTransport(ActorSystem system, Config config) : Transpo
 
     public override long MaximumPayloadBytes => _inner.MaximumPayloadBytes;
 
-    /// <summary>The settings that have this transport carry another one's connections.</summary>
+    /// <summary>The settings that wrap a transport.</summary>
     public static string Settings(string transport) =>
         $"""
         akka.remote.dot-netty.tcp.transport-class = "Akka.Zab.Tests.Remoting.HeldTransport, Akka.Zab.Tests"
         akka.remote.dot-netty.tcp.held-class = "{transport}"
         """;
 
-    /// <summary>The next connection that this actor system opens carries nothing until it is released.</summary>
+    /// <summary>Delays the writes on the next outbound connection until it is released.</summary>
     public static Held HoldNext(ActorSystem from) => Holding[from] = new Held();
 
-    /// <summary>The actor of Akka.Remote that decides on all connections takes no message until it is released.</summary>
+    /// <summary>Blocks Akka.Remote's endpoint manager until it is released.</summary>
     public static Held HoldManager(ActorSystem of)
     {
         var held = new Held();
@@ -39,7 +39,7 @@ internal sealed class HeldTransport(ActorSystem system, Config config) : Transpo
         return held;
     }
 
-    // That actor calls this itself.
+    // The endpoint manager calls this on its own thread.
     public override Task<bool> ManagementCommand(object message)
     {
         ((Held)message).Block();
@@ -64,7 +64,7 @@ internal sealed class HeldTransport(ActorSystem system, Config config) : Transpo
         private readonly TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
         private readonly TaskCompletionSource _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        /// <summary>Ends when it was to go on.</summary>
+        /// <summary>Completes when the connection or actor is first held.</summary>
         public Task Begun => _begun.Task;
 
         public void Release() => _released.SetResult();
@@ -72,7 +72,7 @@ internal sealed class HeldTransport(ActorSystem system, Config config) : Transpo
         public void Block()
         {
             _begun.SetResult();
-            // Not for ever: the actor system of a test that has failed must be able to end.
+            // The wait is bounded, so that the actor system of a failed test can terminate.
             _released.Task.Wait(TimeSpan.FromSeconds(30));
         }
 

@@ -8,7 +8,7 @@ using Google.Protobuf;
 
 namespace Akka.Zab.Tests.Remoting;
 
-/// <summary>A transport on which the next message that has a certain text is lost, and nobody is told.</summary>
+/// <summary>A transport that silently drops the next message that contains a given text.</summary>
 internal sealed class LossyTransport(ActorSystem system, Config config) : Transport
 {
     public const string Setting =

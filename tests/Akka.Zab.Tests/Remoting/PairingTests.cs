@@ -6,7 +6,7 @@ namespace Akka.Zab.Tests.Remoting;
 /// <summary>Two actor systems, each on this transport or on Akka.NET's own, with TLS and without.</summary>
 public sealed class PairingTests : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private readonly Authority _authority = new();
 
@@ -20,17 +20,17 @@ public sealed class PairingTests : IDisposable
         using var server = Start("server", theirs, tls);
         server.ActorOf(Props.Create<Echo>(), "echo");
         var echo = await client.ActorSelection($"{((ExtendedActorSystem)server).Provider.DefaultAddress}/user/echo")
-            .ResolveOne(Patience);
+            .ResolveOne(Timeout);
         foreach (var size in new[] { 1, 1_000, 100_000, 1_000_000 })
         {
             var bytes = new byte[size];
             new Random(size).NextBytes(bytes);
-            Assert.Equal(bytes, await echo.Ask<byte[]>(bytes, Patience));
+            Assert.Equal(bytes, await echo.Ask<byte[]>(bytes, Timeout));
         }
-        var answers = await Task.WhenAll(Enumerable.Range(0, 5_000).Select(i => echo.Ask<int>(i, Patience)));
+        var answers = await Task.WhenAll(Enumerable.Range(0, 5_000).Select(i => echo.Ask<int>(i, Timeout)));
         Assert.Equal(Enumerable.Range(0, 5_000), answers);
-        await client.Terminate().WaitAsync(Patience);
-        await server.Terminate().WaitAsync(Patience);
+        await client.Terminate().WaitAsync(Timeout);
+        await server.Terminate().WaitAsync(Timeout);
     }
 
     private ActorSystem Start(string name, bool ours, bool tls)

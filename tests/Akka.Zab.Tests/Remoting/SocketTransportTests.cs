@@ -7,7 +7,7 @@ using Google.Protobuf;
 
 namespace Akka.Zab.Tests.Remoting;
 
-/// <summary>The transport by itself, over loopback: frames, slow and silent peers, strangers.</summary>
+/// <summary>The transport alone, over loopback: framing, slow peers and invalid input.</summary>
 public sealed class SocketTransportTests : IAsyncLifetime
 {
     private const int Smallest = 32000;
@@ -52,44 +52,44 @@ public sealed class SocketTransportTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Connections_with_those_that_are_named_are_made_anew()
+    public async Task A_reset_closes_only_the_connections_with_the_named_peers()
     {
         await using var server = await End.OpenAsync(_system);
         await using var client = await End.OpenAsync(_system);
         var here = await client.ConnectAsync(server.Address);
         var there = await server.AcceptedAsync();
 
-        SocketTransport.ConnectAnew(_system, [new Address("akka.tcp", "test", "127.0.0.1", 1)]);
+        new ConnectionReset(_system).Reset([new Address("akka.tcp", "test", "127.0.0.1", 1)]);
         Assert.True(here.Handle.Write(Pattern(1)));
         Assert.Equal(Pattern(1), await there.ReceiveAsync());
 
-        SocketTransport.ConnectAnew(_system, [server.Address]);
+        new ConnectionReset(_system).Reset([server.Address]);
         await here.DisassociatedAsync();
         await there.DisassociatedAsync();
     }
 
-    /// <summary>A system that was started again has a connection that is right, although that to its former life ends.</summary>
+    /// <summary>The connection with a restarted peer must survive when the one with its previous incarnation ends.</summary>
     [Fact]
-    public async Task A_connection_that_is_given_up_takes_with_it_those_from_the_same_life_of_its_peer_and_no_others()
+    public async Task Disassociating_an_outbound_connection_closes_only_the_others_with_the_same_peer_uid()
     {
         await using var server = await End.OpenAsync(_system);
         await using var peer = await End.OpenAsync(_system);
         var own = await server.ConnectAsync(peer.Address);
-        await GreetAsync(await peer.AcceptedAsync(), own, life: 1);
+        await HandshakeAsync(await peer.AcceptedAsync(), own, uid: 1);
         var crossed = await peer.ConnectAsync(server.Address);
-        await GreetAsync(crossed, await server.AcceptedAsync(), life: 1);
+        await HandshakeAsync(crossed, await server.AcceptedAsync(), uid: 1);
         var later = await peer.ConnectAsync(server.Address);
         var laterHere = await server.AcceptedAsync();
-        await GreetAsync(later, laterHere, life: 2);
+        await HandshakeAsync(later, laterHere, uid: 2);
 
-        Assert.True(own.Handle.Write(ByteString.CopyFrom(SocketAssociation.Farewell)));
+        Assert.True(own.Handle.Write(ByteString.CopyFrom(SocketAssociation.DisassociateFrame)));
 
         await crossed.DisassociatedAsync();
-        await GreetAsync(later, laterHere, life: 2);
+        await HandshakeAsync(later, laterHere, uid: 2);
 
-        static async Task GreetAsync(Link from, Link to, byte life)
+        static async Task HandshakeAsync(Link from, Link to, byte uid)
         {
-            var handshake = ByteString.CopyFrom(HandshakeOriginTests.Handshake(life));
+            var handshake = ByteString.CopyFrom(HandshakeOriginTests.Handshake(uid));
             Assert.True(from.Handle.Write(handshake));
             Assert.Equal(handshake, await to.ReceiveAsync());
         }
@@ -133,7 +133,7 @@ public sealed class SocketTransportTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_peer_that_reads_nothing_holds_nobody_up_and_is_disassociated()
+    public async Task A_peer_that_does_not_read_blocks_no_writer_and_is_disassociated()
     {
         await using var client = await End.OpenAsync(_system, "connection-timeout = 200ms");
         using var silent = new TcpListener(IPAddress.Loopback, 0);
@@ -165,10 +165,10 @@ public sealed class SocketTransportTests : IAsyncLifetime
         await using var client = await End.OpenAsync(_system);
         var good = await client.ConnectAsync(server.Address);
         var goodThere = await server.AcceptedAsync();
-        using var stranger = new TcpClient();
-        await stranger.ConnectAsync(IPAddress.Loopback, server.Address.Port!.Value);
+        using var intruder = new TcpClient();
+        await intruder.ConnectAsync(IPAddress.Loopback, server.Address.Port!.Value);
         var bad = await server.AcceptedAsync();
-        await stranger.GetStream().WriteAsync(bytes);
+        await intruder.GetStream().WriteAsync(bytes);
         await bad.DisassociatedAsync();
         Assert.True(good.Handle.Write(Pattern(100)));
         Assert.Equal(Pattern(100), await goodThere.ReceiveAsync());
@@ -181,7 +181,7 @@ public sealed class SocketTransportTests : IAsyncLifetime
         var gone = await End.OpenAsync(_system);
         await gone.DisposeAsync();
         var failure = await Assert.ThrowsAsync<InvalidAssociationException>(() => client.ConnectAsync(gone.Address));
-        Assert.StartsWith($"127.0.0.1:{gone.Address.Port} cannot be connected to: ", failure.Message);
+        Assert.StartsWith($"Cannot connect to 127.0.0.1:{gone.Address.Port}: ", failure.Message);
     }
 
     [Fact]

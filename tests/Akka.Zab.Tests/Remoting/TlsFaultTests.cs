@@ -8,8 +8,8 @@ using Google.Protobuf;
 namespace Akka.Zab.Tests.Remoting;
 
 /// <summary>
-/// Handshakes of TLS that fail, on either side: each fails one connection, says why in the log, and leaves the others and
-/// the actor system as they are.
+/// A failed TLS handshake, on either side, fails one connection and logs why. Other connections and the actor system are
+/// unaffected.
 /// </summary>
 public sealed class TlsFaultTests : IAsyncLifetime
 {
@@ -33,7 +33,7 @@ public sealed class TlsFaultTests : IAsyncLifetime
 
     public async Task DisposeAsync()
     {
-        // Whatever has happened, those who were connected still are.
+        // The existing connection must have survived the test.
         Assert.True(_good.Handle.Write(ByteString.CopyFromUtf8("still here")));
         Assert.Equal("still here", (await _goodThere.ReceiveAsync()).ToStringUtf8());
         Assert.False(_system.WhenTerminated.IsCompleted);
@@ -44,7 +44,7 @@ public sealed class TlsFaultTests : IAsyncLifetime
         _another.Dispose();
     }
 
-    /// <summary>An end whose certificate comes from an authority, and which trusts ours.</summary>
+    /// <summary>Opens a transport that has a certificate from the given CA, and trusts ours.</summary>
     private Task<End> OpenAsync(string name, Authority by, string more = "", DateTimeOffset? expires = null)
     {
         using var certificate = by.Sign($"CN={name}", expires);
@@ -60,16 +60,16 @@ public sealed class TlsFaultTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_server_with_a_certificate_of_another_authority_is_not_connected_to()
+    public async Task A_server_with_a_certificate_from_another_CA_is_refused()
     {
         await using var wrong = await OpenAsync("wrong", _another);
         var failure = await Assert.ThrowsAsync<InvalidAssociationException>(() => _client.ConnectAsync(wrong.Address));
         Assert.StartsWith(
-            $"127.0.0.1:{wrong.Address.Port} cannot be connected to: The certificate \"CN=wrong\" is not trusted: ", failure.Message);
+            $"Cannot connect to 127.0.0.1:{wrong.Address.Port}: The certificate \"CN=wrong\" is not trusted: ", failure.Message);
     }
 
     [Fact]
-    public async Task A_client_with_a_certificate_of_another_authority_does_not_come_in()
+    public async Task A_client_with_a_certificate_from_another_CA_is_refused()
     {
         await using var wrong = await OpenAsync("wrong", _another, "ssl.suppress-validation = on");
         await FailsAsync(wrong, _server);
@@ -77,7 +77,7 @@ public sealed class TlsFaultTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Who_has_an_expired_certificate_starts_and_is_refused_with_that_reason()
+    public async Task A_peer_with_an_expired_certificate_starts_and_is_refused_with_that_reason()
     {
         await using var late = await OpenAsync("late", _ours, expires: DateTimeOffset.UtcNow.AddDays(-1));
         await _log.ExpectAsync("The certificate \"CN=late\" of remoting has expired, on ");
@@ -87,7 +87,7 @@ public sealed class TlsFaultTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Who_has_a_revoked_certificate_is_refused_from_the_next_connection_on()
+    public async Task A_peer_with_a_revoked_certificate_is_refused_from_the_next_connection_on()
     {
         using var certificate = _ours.Sign("CN=stolen");
         var file = _ours.File(certificate, "stolen.p12");
@@ -125,13 +125,13 @@ public sealed class TlsFaultTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_handshake_that_is_never_finished_is_given_up_by_either_side()
+    public async Task An_unfinished_handshake_times_out_on_either_side()
     {
         await using var impatient = await OpenAsync("impatient", _ours, "connection-timeout = 300ms");
         using var silent = new TcpClient();
         await silent.ConnectAsync(IPAddress.Loopback, impatient.Address.Port!.Value);
         await ClosedAsync(silent);
-        await _log.ExpectAsync("A connection from 127.0.0.1 was refused: TLS's handshake was not done within 0.3 s.");
+        await _log.ExpectAsync("A connection from 127.0.0.1 was refused: the TLS handshake did not complete within 0.3 s.");
 
         using var deaf = new TcpListener(IPAddress.Loopback, 0);
         deaf.Start();
@@ -141,7 +141,7 @@ public sealed class TlsFaultTests : IAsyncLifetime
         Assert.EndsWith("did not answer within 0.3 s.", failure.Message);
     }
 
-    /// <summary>With TLS 1.3 the client's end is done before the server has seen its certificate.</summary>
+    /// <summary>With TLS 1.3 the client's handshake can complete before the server has checked its certificate.</summary>
     private static async Task FailsAsync(End client, End server)
     {
         try
@@ -150,7 +150,7 @@ public sealed class TlsFaultTests : IAsyncLifetime
         }
         catch (InvalidAssociationException)
         {
-            // At once.
+            // The handshake itself failed.
         }
     }
 
@@ -160,12 +160,12 @@ public sealed class TlsFaultTests : IAsyncLifetime
         {
             while (await client.GetStream().ReadAsync(new byte[1000]).AsTask().WaitAsync(End.Patience) > 0)
             {
-                // An alert, perhaps.
+                // Skips a TLS alert.
             }
         }
         catch (IOException)
         {
-            // Reset.
+            // The connection was reset.
         }
     }
 }

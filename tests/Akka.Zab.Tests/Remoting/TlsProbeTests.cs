@@ -9,12 +9,11 @@ using Akka.Zab.Client;
 namespace Akka.Zab.Tests.Remoting;
 
 /// <summary>
-/// A client in an application on Akka.NET's own transport, which ends the application when a handshake that it has begun
-/// fails.
+/// A client in an application on DotNetty, which shuts the actor system down when an outbound TLS handshake fails.
 /// </summary>
-public sealed class AkkasTransportTests : IDisposable
+public sealed class TlsProbeTests : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private readonly Authority _ours = new("CN=Ours");
     private readonly Authority _another = new("CN=Another");
@@ -22,13 +21,13 @@ public sealed class AkkasTransportTests : IDisposable
 
     public void Dispose()
     {
-        Task.WhenAll(_systems.Select(system => system.Terminate())).Wait(Patience);
+        Task.WhenAll(_systems.Select(system => system.Terminate())).Wait(Timeout);
         _ours.Dispose();
         _another.Dispose();
     }
 
     [Fact]
-    public async Task A_client_passes_over_servers_whose_handshake_fails()
+    public async Task A_client_skips_servers_whose_handshake_fails()
     {
         using var balancer = new TcpListener(IPAddress.Loopback, 0);
         balancer.Start();
@@ -99,7 +98,7 @@ public sealed class AkkasTransportTests : IDisposable
         }
     }
 
-    /// <summary>Stands where servers have <c>/user/zab</c>, and lets every client in.</summary>
+    /// <summary>A fake <c>/user/zab</c> that accepts every client.</summary>
     private sealed class Gateway : ReceiveActor
     {
         public Gateway() => Context.ActorOf(Props.Create<Clients>(), "clients");

@@ -1,0 +1,57 @@
+using System.IO.Enumeration;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using Akka.Actor;
+using Akka.Event;
+using Akka.Remote;
+using Akka.Remote.Transport;
+
+namespace Akka.Zab.Client.Remoting;
+
+/// <summary>
+/// Closes an actor system's connections as if the network had failed, on <see cref="SocketTransport"/> or on DotNetty. Akka.Remote
+/// then reconnects and resends its system messages. <see cref="AbandonedConnections"/> explains when this is needed.
+/// </summary>
+internal sealed class ConnectionReset
+{
+    private readonly ActorSystem _system;
+    private readonly SocketTransport? _transport;
+
+    /// <param name="system">An actor system whose remoting, if it has any, has started.</param>
+    public ConnectionReset(ActorSystem system)
+    {
+        (_system, _transport) = (system, SocketTransport.Of(system));
+        if (_transport is null && ((ExtendedActorSystem)system).Provider is IRemoteActorRefProvider)
+            Requirement.Check(Logging.GetLogger(system, typeof(ConnectionReset)));
+    }
+
+    /// <summary>The name of the actor that Akka.Remote has for each connection, which is the only way to a DotNetty connection.</summary>
+    public static AkkaInternal Requirement { get; } = new(
+        "the actor names of AkkaProtocolManager",
+        "A member that stops hearing another one cannot reset their connection; SocketTransport does not need these names.",
+        MatchesActorNames);
+
+    /// <summary>Closes the connections with these actor systems. On DotNetty, only outbound connections are closed.</summary>
+    public void Reset(IEnumerable<Address> peers)
+    {
+        if (_transport is not null)
+        {
+            _transport.Reset(peers);
+            return;
+        }
+        foreach (var peer in peers)
+            _system.ActorSelection($"/system/transports/*/{ActorPattern(peer)}").Tell(new Disassociated(DisassociateInfo.Unknown));
+    }
+
+    private static string ActorPattern(Address peer) => $"akkaProtocol-*{Uri.EscapeDataString($"@{peer.Host}:{peer.Port}")}-*";
+
+    // Asks Akka.Remote for the name that it would give. The method only needs a counter, so the actor is not constructed.
+    private static bool MatchesActorNames()
+    {
+        var manager = Type.GetType("Akka.Remote.Transport.AkkaProtocolManager, Akka.Remote");
+        var peer = new Address("akka.tcp", "zab", "host", 4051);
+        return manager?.GetMethod("ActorNameFor", BindingFlags.Instance | BindingFlags.NonPublic) is { } method
+            && method.Invoke(RuntimeHelpers.GetUninitializedObject(manager), [peer]) is string name
+            && FileSystemName.MatchesSimpleExpression(ActorPattern(peer), name, ignoreCase: false);
+    }
+}
