@@ -118,9 +118,9 @@ internal sealed class DueScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvid
             while (TryTake(out var item))
             {
                 // The recipients run inline, because waking a pool thread takes longer than their work.
-                var isOpen = !IsInlineTimeUp() && HandOver.Open(HandOver.Few);
+                var isOpen = !IsInlineTimeUp() && InlineDispatch.Open(InlineDispatch.Few);
                 Do(item);
-                if (isOpen) HandOver.Close(IsInlineTimeUp);
+                if (isOpen) InlineDispatch.Close(IsInlineTimeUp);
             }
         }
     }

@@ -23,7 +23,7 @@ internal sealed class HandOverExecutor(string id) : ExecutorService(id)
     /// <inheritdoc/>
     public override void Execute(IRunnable run)
     {
-        if (!HandOver.TryTake(run)) HandOver.Queue(run);
+        if (!InlineDispatch.TryTake(run)) InlineDispatch.Queue(run);
     }
 
     /// <inheritdoc/>

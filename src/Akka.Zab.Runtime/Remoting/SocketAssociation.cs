@@ -140,7 +140,7 @@ internal sealed class SocketAssociation : AssociationHandle
         {
             filled += read;
             // The recipients run inline, unless the buffer is full and more data is waiting.
-            var isOpen = filled < buffer.Length && HandOver.Open(filled < SmallRead ? HandOver.Few : HandOver.Usual);
+            var isOpen = filled < buffer.Length && InlineDispatch.Open(filled < SmallRead ? InlineDispatch.Few : InlineDispatch.Usual);
             int taken, next;
             try
             {
@@ -148,7 +148,7 @@ internal sealed class SocketAssociation : AssociationHandle
             }
             finally
             {
-                if (isOpen) HandOver.Close();
+                if (isOpen) InlineDispatch.Close();
             }
             filled -= taken;
             var old = buffer;

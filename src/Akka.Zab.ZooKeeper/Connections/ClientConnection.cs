@@ -245,9 +245,9 @@ internal sealed class ClientConnection : IClientSink
 
         // Inline dispatch runs the session and the replica on this thread. After a large batch or a partial frame more requests
         // are about to arrive, so the session runs on the thread pool and handles them together.
-        var isInline = received.IsEmpty && batch.Summary.Bytes < LargeRequestGate.Threshold && HandOver.Open(HandOver.Usual);
+        var isInline = received.IsEmpty && batch.Summary.Bytes < LargeRequestGate.Threshold && InlineDispatch.Open(InlineDispatch.Usual);
         session.Tell(new ClientRequests(batch.Requests), ActorRefs.NoSender);
-        if (isInline) HandOver.Close();
+        if (isInline) InlineDispatch.Close();
         return end;
     }
 

@@ -43,7 +43,7 @@ public sealed class StockPartsTests
     {
         string[] ours =
         [
-            "DueScheduler", "HandOver", "IdentifySerializer", "NoDeploymentSerializer", "NoJsonSerializer", "NoProtobufSerializer",
+            "DueScheduler", "IdentifySerializer", "InlineDispatch", "NoDeploymentSerializer", "NoJsonSerializer", "NoProtobufSerializer",
             "OwnThreadExecutor", "SocketTransport", "SqliteJournal", "SqliteSnapshots", "WatchSerializer",
         ];
         string[] stock =

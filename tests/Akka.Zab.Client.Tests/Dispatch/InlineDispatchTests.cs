@@ -3,7 +3,7 @@ using Akka.Zab.Client.Dispatch;
 
 namespace Akka.Zab.Client.Tests.Dispatch;
 
-public sealed class HandOverTests
+public sealed class InlineDispatchTests
 {
     static readonly TimeSpan _timeout = TimeSpan.FromSeconds(30);
 
@@ -20,10 +20,10 @@ public sealed class HandOverTests
             ran.Add(("first", Environment.CurrentManagedThreadId));
         });
 
-        Assert.True(HandOver.Open());
+        Assert.True(InlineDispatch.Open());
         _executor.Execute(first);
         Assert.Empty(ran);
-        HandOver.Close();
+        InlineDispatch.Close();
 
         var here = Environment.CurrentManagedThreadId;
         Assert.Equal([("first", here), ("second", here)], ran);
@@ -35,13 +35,13 @@ public sealed class HandOverTests
         // Each waits for the other, so neither would end if one had to run after the other.
         using var both = new Barrier(2);
         var ended = new TaskCompletionSource();
-        HandOver.Open();
+        InlineDispatch.Open();
         _executor.Execute(new Actor(() => Assert.True(both.SignalAndWait(_timeout))));
         _executor.Execute(new Actor(() =>
         {
             if (both.SignalAndWait(_timeout)) ended.SetResult();
         }));
-        HandOver.Close();
+        InlineDispatch.Close();
         await ended.Task.WaitAsync(_timeout);
     }
 
@@ -50,8 +50,8 @@ public sealed class HandOverTests
     {
         var ran = new List<int>();
         var here = Environment.CurrentManagedThreadId;
-        Assert.True(HandOver.Open(HandOver.Few));
-        for (var i = 0; i < HandOver.Few; i++)
+        Assert.True(InlineDispatch.Open(InlineDispatch.Few));
+        for (var i = 0; i < InlineDispatch.Few; i++)
         {
             var number = i;
             _executor.Execute(new Actor(() =>
@@ -60,8 +60,8 @@ public sealed class HandOverTests
                 ran.Add(number);
             }));
         }
-        HandOver.Close();
-        Assert.Equal(Enumerable.Range(0, HandOver.Few), ran);
+        InlineDispatch.Close();
+        Assert.Equal(Enumerable.Range(0, InlineDispatch.Few), ran);
     }
 
     [Fact]
@@ -70,10 +70,10 @@ public sealed class HandOverTests
         var here = new ThisThread();
         var first = false;
         var second = new TaskCompletionSource<bool>();
-        HandOver.Open(HandOver.Few);
+        InlineDispatch.Open(InlineDispatch.Few);
         _executor.Execute(new Actor(() => first = here.IsBusy));
         _executor.Execute(new Actor(() => second.SetResult(here.IsBusy)));
-        HandOver.Close(() => true);
+        InlineDispatch.Close(() => true);
         here.Leave();
         Assert.True(first);
         Assert.False(await second.Task.WaitAsync(_timeout));
@@ -89,9 +89,9 @@ public sealed class HandOverTests
         ping = new Actor(() => Go(pong!));
         pong = new Actor(() => Go(ping!));
 
-        HandOver.Open();
+        InlineDispatch.Open();
         _executor.Execute(ping);
-        HandOver.Close();
+        InlineDispatch.Close();
         here.Leave();
         await left.Task.WaitAsync(_timeout);
 
@@ -116,9 +116,9 @@ public sealed class HandOverTests
             _executor.Execute(busy!);
             _executor.Execute(new Actor(() => otherRan = true));
         });
-        HandOver.Open();
+        InlineDispatch.Open();
         _executor.Execute(busy);
-        HandOver.Close();
+        InlineDispatch.Close();
         Assert.True(otherRan);
         await done.Task.WaitAsync(_timeout);
     }
@@ -126,11 +126,11 @@ public sealed class HandOverTests
     [Fact]
     public void A_nested_open_returns_false()
     {
-        Assert.True(HandOver.Open());
-        Assert.False(HandOver.Open());
-        HandOver.Close();
-        Assert.True(HandOver.Open());
-        HandOver.Close();
+        Assert.True(InlineDispatch.Open());
+        Assert.False(InlineDispatch.Open());
+        InlineDispatch.Close();
+        Assert.True(InlineDispatch.Open());
+        InlineDispatch.Close();
     }
 
     /// <summary>The test's thread, until the test calls <see cref="Leave"/>. After that the pool may reuse it.</summary>

@@ -6,7 +6,7 @@ namespace Akka.Zab.Client.Dispatch;
 /// Inline dispatch: a thread runs the first actors that it schedules itself, instead of waking a pool thread. The thread pool
 /// runs the others in parallel. An actor that is dispatched this way must not block.
 /// </summary>
-internal static class HandOver
+internal static class InlineDispatch
 {
     /// <summary>The number of actors to keep when waking another thread would take longer than their work.</summary>
     public const int Few = 8;
