@@ -133,7 +133,7 @@ internal sealed class AdminPort : IAsyncDisposable
         {
             HandshakeTimeout = _timeout,
             OnConnection = context => ValueTask.FromResult(tls.ForHandshake(
-                why => tls.TellRefused($"{context.Connection.RemoteEndPoint}", why))),
+                reason => tls.TellRefused($"{context.Connection.RemoteEndPoint}", reason))),
         });
     }
 }

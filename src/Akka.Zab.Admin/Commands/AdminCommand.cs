@@ -4,11 +4,11 @@ using Akka.Zab.ZooKeeper.Words;
 namespace Akka.Zab.Admin.Commands;
 
 /// <summary>A command of ZooKeeper's AdminServer.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Aliases">Its other names.</param>
-/// <param name="Word">The four-letter word that tells the same.</param>
-/// <param name="Write">Adds to the answer what the server says.</param>
-/// <param name="NeedsServing">Whether it is answered only while the server serves.</param>
+/// <param name="Name">The primary name.</param>
+/// <param name="Aliases">Alternative names.</param>
+/// <param name="Word">The four-letter word that collects the same data.</param>
+/// <param name="Write">Adds the command's results to the JSON response.</param>
+/// <param name="NeedsServing">True if the command fails while the server does not serve clients.</param>
 internal sealed record AdminCommand(
     string Name, string[] Aliases, FourLetterWord Word, Action<ServerSnapshot, JsonObject> Write, bool NeedsServing = true)
 {

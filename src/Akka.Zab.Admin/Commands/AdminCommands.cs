@@ -10,10 +10,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Akka.Zab.Admin.Commands;
 
-/// <summary>
-/// The commands of ZooKeeper's AdminServer with its names, and its JSON: <c>command</c>, <c>error</c>, and what the command
-/// tells.
-/// </summary>
+/// <summary>The commands of ZooKeeper's AdminServer, with its names and its JSON: <c>command</c>, <c>error</c> and the results.</summary>
 internal static class AdminCommands
 {
     /// <summary>ZooKeeper's error text, which its clients compare.</summary>
@@ -61,11 +58,11 @@ internal static class AdminCommands
     /// <summary>The names, without the aliases.</summary>
     public static IEnumerable<string> Names => _all.Select(static command => command.Name);
 
-    /// <summary>The answer to a command.</summary>
+    /// <summary>Runs a command.</summary>
     /// <param name="command">The command.</param>
-    /// <param name="argument">The value of a parameter; null if it is not given.</param>
-    /// <param name="port">Tells how the server is.</param>
-    /// <param name="metrics">What it has measured.</param>
+    /// <param name="argument">Returns a query parameter's value; null if it is absent.</param>
+    /// <param name="port">Supplies the server's state.</param>
+    /// <param name="metrics">The server's metrics.</param>
     public static async Task<CommandAnswer> RunAsync(AdminCommand command, Func<string, string?> argument, ClientPort port, MetricsRegistry metrics)
     {
         if (command.Word is FourLetterWord.Gtmk or FourLetterWord.Stmk) return await TraceMaskAsync(command, argument, port).ConfigureAwait(false);
@@ -78,30 +75,28 @@ internal static class AdminCommands
         var answer = CommandAnswer.Ok(command.Name);
         var json = answer.Json;
         command.Write(server, json);
-        if (command.Word == FourLetterWord.Mntr) metrics.Tell((figure, value) => json.TryAdd(figure, ServerAnswers.Number(value)));
-        if (command.Word is FourLetterWord.Srvr or FourLetterWord.Stat) ServerAnswers.Measured(metrics, json);
+        if (command.Word == FourLetterWord.Mntr) metrics.Report((metric, value) => json.TryAdd(metric, ServerAnswers.Number(value)));
+        if (command.Word is FourLetterWord.Srvr or FourLetterWord.Stat) ServerAnswers.AddMetrics(metrics, json);
         return answer;
     }
 
-    /// <summary>
-    /// <c>shed_connections</c>: closes a part of the connections, whose clients go to other servers with their sessions.
-    /// </summary>
-    /// <param name="asked">What it is to be: <c>{"percentage": 10}</c>.</param>
-    /// <param name="port">Has the connections.</param>
-    public static CommandAnswer Shed(string asked, ClientPort port)
+    /// <summary>Runs <c>shed_connections</c>, which closes a share of the connections. Their clients keep their sessions.</summary>
+    /// <param name="body">The request body, such as <c>{"percentage": 10}</c>.</param>
+    /// <param name="port">The client port.</param>
+    public static CommandAnswer Shed(string body, ClientPort port)
     {
         const string name = "shed_connections";
         int percentage;
         try
         {
-            percentage = (int?)JsonNode.Parse(asked)?["percentage"] ?? -1;
+            percentage = (int?)JsonNode.Parse(body)?["percentage"] ?? -1;
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException or FormatException or OverflowException)
         {
             percentage = -1;
         }
         if (percentage is < 0 or > 100)
-            return CommandAnswer.Of(StatusCodes.Status400BadRequest, name, "This needs {\"percentage\": N} with N from 0 to 100.");
+            return CommandAnswer.Of(StatusCodes.Status400BadRequest, name, "The body must be {\"percentage\": N} with N from 0 to 100.");
         var answer = CommandAnswer.Ok(name);
         answer.Json["percentage_requested"] = percentage;
         answer.Json["connections_shed"] = port.Shed(percentage);
@@ -115,10 +110,10 @@ internal static class AdminCommands
     public static CommandAnswer Unknown(string name)
     {
         const string snapshot = "snapshot";
-        var meant = name.StartsWith("snap", StringComparison.OrdinalIgnoreCase) ? snapshot : Suggestion.For(name, ByName.Keys.Append(snapshot));
+        var suggestion = name.StartsWith("snap", StringComparison.OrdinalIgnoreCase) ? snapshot : Suggestion.For(name, ByName.Keys.Append(snapshot));
         return CommandAnswer.Of(
-            meant == snapshot ? StatusCodes.Status404NotFound : StatusCodes.Status200OK, name,
-            $"Unknown command: {name}{(meant is null ? "" : $"; did you mean {meant}?")}");
+            suggestion == snapshot ? StatusCodes.Status404NotFound : StatusCodes.Status200OK, name,
+            $"Unknown command: {name}{(suggestion is null ? "" : $"; did you mean {suggestion}?")}");
     }
 
     static async Task<CommandAnswer> TraceMaskAsync(AdminCommand command, Func<string, string?> argument, ClientPort port)
@@ -126,9 +121,9 @@ internal static class AdminCommands
         long? mask = null;
         if (command.Word == FourLetterWord.Stmk)
         {
-            if (!long.TryParse(argument("traceMask"), CultureInfo.InvariantCulture, out var asked))
+            if (!long.TryParse(argument("traceMask"), CultureInfo.InvariantCulture, out var requested))
                 return CommandAnswer.Of(StatusCodes.Status400BadRequest, command.Name, "setTraceMask requires long traceMask argument");
-            mask = asked;
+            mask = requested;
         }
         var answer = CommandAnswer.Ok(command.Name);
         answer.Json["tracemask"] = long.Parse(
@@ -140,7 +135,7 @@ internal static class AdminCommands
     {
     }
 
-    /// <summary>From the lines of a word's answer to names and values; numbers are numbers.</summary>
+    /// <summary>Converts the lines of a four-letter word's reply to JSON properties, with numeric values as numbers.</summary>
     static void Lines(FourLetterWord word, ServerSnapshot server, string between, JsonObject json)
     {
         foreach (var line in WordAnswers.Answer(word, server).Split('\n'))

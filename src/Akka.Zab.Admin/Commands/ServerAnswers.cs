@@ -8,7 +8,7 @@ using Akka.Zab.ZooKeeper.Words;
 
 namespace Akka.Zab.Admin.Commands;
 
-/// <summary>What the commands tell of the server, its connections and its ensemble.</summary>
+/// <summary>The JSON of the commands that describe the server, its connections and its ensemble.</summary>
 internal static class ServerAnswers
 {
     public static void Configuration(ServerSnapshot server, JsonObject json)
@@ -63,11 +63,11 @@ internal static class ServerAnswers
         json["node_count"] = server.Replica.Znodes;
     }
 
-    /// <summary>What of the statistics is measured, not asked for.</summary>
-    public static void Measured(MetricsRegistry metrics, JsonObject json)
+    /// <summary>Adds the statistics that come from metrics rather than from the server snapshot.</summary>
+    public static void AddMetrics(MetricsRegistry metrics, JsonObject json)
     {
         var values = new Dictionary<string, double>(StringComparer.Ordinal);
-        metrics.Tell((name, value) => values[name] = value);
+        metrics.Report((name, value) => values[name] = value);
         var stats = json["server_stats"]!;
         stats["provider_null"] = false;
         stats["fsync_threshold_exceed_count"] = read("fsync_threshold_exceed_count");
@@ -79,15 +79,15 @@ internal static class ServerAnswers
 
         JsonNode read(string name, double none = 0) => Number(values.GetValueOrDefault(name, none));
 
-        // -1 before there was a reply.
+        // The sizes are -1 until the first reply.
         JsonObject sizes() => new(((string[])["last", "min", "max"]).Select(which => KeyValuePair.Create(
             $"{which}_buffer_size", (JsonNode?)read($"{which}_client_response_size", -1))));
     }
 
-    /// <summary>Whole numbers are whole in JSON, too.</summary>
+    /// <summary>Converts a number to JSON, as an integer if it has no fraction.</summary>
     public static JsonNode Number(double value) => value == Math.Floor(value) && Math.Abs(value) < 1L << 53 ? (long)value : value;
 
-    /// <summary>Those with TLS have a list of their own.</summary>
+    /// <summary>Lists the connections, with TLS connections in a separate list as in ZooKeeper.</summary>
     public static void Connections(ServerSnapshot server, JsonObject json)
     {
         var bySecurity = server.Connections.ToLookup(static connection => connection.IsSecure);
@@ -162,7 +162,7 @@ internal static class ServerAnswers
                }]);
     }
 
-    /// <summary>What this runtime was started with, where ZooKeeper tells of Java's; no variables, which may be secret.</summary>
+    /// <summary>Reports .NET's settings in place of Java's properties. Environment variables are left out: they may hold secrets.</summary>
     public static void SystemProperties(ServerSnapshot server, JsonObject json)
     {
         foreach (var (name, value) in GC.GetConfigurationVariables()) json[$"dotnet.gc.{name}"] = $"{value}";
@@ -175,7 +175,7 @@ internal static class ServerAnswers
         ? new JsonArray(new JsonObject { ["zxid"] = tree.LastZxid, ["digest"] = tree.Digest().ToLowerInvariant() })
         : new JsonArray();
 
-    // ZooKeeper's servers may have several, and tell which of them answer. This is the server's own.
+    // A ZooKeeper server may have several addresses and reports which are reachable. This server has exactly one.
     static JsonObject Addresses(string host, int port)
     {
         var address = AddressOf(host, port);

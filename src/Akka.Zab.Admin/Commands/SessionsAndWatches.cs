@@ -4,7 +4,7 @@ using Akka.Zab.ZooKeeper.Words;
 
 namespace Akka.Zab.Admin.Commands;
 
-/// <summary>What the commands tell of sessions and watches.</summary>
+/// <summary>The JSON of the commands that list sessions and watches.</summary>
 internal static class SessionsAndWatches
 {
     public static void Dump(ServerSnapshot server, JsonObject json)

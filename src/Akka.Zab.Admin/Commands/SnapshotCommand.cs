@@ -8,15 +8,14 @@ using Microsoft.AspNetCore.Http;
 namespace Akka.Zab.Admin.Commands;
 
 /// <summary>
-/// ZooKeeper's command <c>snapshot</c>: gives out the whole tree as one file, whatever its ACLs say and with what proves whose
-/// the sessions are. So it is for the superuser alone.
+/// ZooKeeper's <c>snapshot</c> command: sends the whole tree as one file, regardless of ACLs and with the session passwords.
 /// </summary>
 /// <param name="member">The server.</param>
-/// <param name="interval">How long after one snapshot the next may be asked for.</param>
+/// <param name="interval">The minimum time between two snapshot requests.</param>
 /// <param name="time">The clock.</param>
 internal sealed class SnapshotCommand(Zab member, TimeSpan interval, TimeProvider time)
 {
-    static readonly TimeSpan _patience = TimeSpan.FromSeconds(10), _pause = TimeSpan.FromMilliseconds(200), _longest = TimeSpan.FromMinutes(5);
+    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(10), _pollInterval = TimeSpan.FromMilliseconds(200), _storeTimeout = TimeSpan.FromMinutes(5);
 
     readonly Lock _lock = new();
     long? _last;
@@ -31,16 +30,16 @@ internal sealed class SnapshotCommand(Zab member, TimeSpan interval, TimeProvide
     async Task<(int Status, string? Error)?> TrySendAsync(HttpContext http)
     {
         if (member.WhenStopped.IsCompleted || !member.WhenServingAsync().IsCompletedSuccessfully)
-            return (StatusCodes.Status503ServiceUnavailable, $"{AdminCommands.NotServing}: it has no leader. Ask another server, or retry later.");
-        if (!Admits(out var wait))
+            return (StatusCodes.Status503ServiceUnavailable, $"{AdminCommands.NotServing}: it has no leader. Try another server, or retry later.");
+        if (!TryAdmit(out var wait))
         {
             http.Response.Headers.RetryAfter = ((long)Math.Ceiling(wait.TotalSeconds)).ToString(CultureInfo.InvariantCulture);
             return (StatusCodes.Status429TooManyRequests,
-                $"There was a request for a snapshot less than {interval.TotalSeconds:0} s ago. Try again later (akka.zab.admin.snapshot-interval).");
+                $"Snapshot requests are limited to one every {interval.TotalSeconds:0} s. Retry later (akka.zab.admin.snapshot-interval).");
         }
 
         var actors = await member.Actors.ConfigureAwait(false);
-        var tree = (await actors.Replica.Ask<TreeSnapshot>(new GetTree(), _patience, http.RequestAborted).ConfigureAwait(false)).Tree;
+        var tree = (await actors.Replica.Ask<TreeSnapshot>(new GetTree(), _timeout, http.RequestAborted).ConfigureAwait(false)).Tree;
         var length = SnapshotFile.LengthOf(tree);
         http.Response.Headers["last_zxid"] = $"0x{tree.LastZxid:x}";
         http.Response.Headers["snapshot_size"] = length.ToString(CultureInfo.InvariantCulture);
@@ -48,7 +47,7 @@ internal sealed class SnapshotCommand(Zab member, TimeSpan interval, TimeProvide
         {
             return await IsStoredAsync(actors.History, tree, http.RequestAborted).ConfigureAwait(false)
                 ? (StatusCodes.Status200OK, null)
-                : (StatusCodes.Status500InternalServerError, "The snapshot is not written yet. If it cannot be, this server's log says why.");
+                : (StatusCodes.Status500InternalServerError, "The snapshot was not written within 5 minutes. If writing it failed, the server's log has the cause.");
         }
         http.Response.ContentType = "application/octet-stream";
         // The length lets a client tell an interrupted download from a complete one.
@@ -59,7 +58,7 @@ internal sealed class SnapshotCommand(Zab member, TimeSpan interval, TimeProvide
         return null;
     }
 
-    bool Admits(out TimeSpan wait)
+    bool TryAdmit(out TimeSpan wait)
     {
         lock (_lock)
         {
@@ -70,17 +69,17 @@ internal sealed class SnapshotCommand(Zab member, TimeSpan interval, TimeProvide
         }
     }
 
-    /// <summary>Has the server write the tree among its own snapshots, unless a later one is there already.</summary>
-    async Task<bool> IsStoredAsync(IActorRef history, ZnodeTree tree, CancellationToken stop)
+    /// <summary>Makes the server store a snapshot of the tree, unless it already has a later one. Returns false on timeout.</summary>
+    async Task<bool> IsStoredAsync(IActorRef history, ZnodeTree tree, CancellationToken cancellationToken)
     {
         var began = time.GetTimestamp();
-        while (time.GetElapsedTime(began) < _longest)
+        while (time.GetElapsedTime(began) < _storeTimeout)
         {
-            // One that is being written meanwhile comes first.
+            // The request is repeated, because a snapshot that is already being written takes precedence.
             history.Tell(new TreeSnapshot(tree), ActorRefs.NoSender);
-            var status = await history.Ask<HistoryStatus>(new GetHistoryStatus(), _patience, stop).ConfigureAwait(false);
+            var status = await history.Ask<HistoryStatus>(new GetHistoryStatus(), _timeout, cancellationToken).ConfigureAwait(false);
             if (status.SnapshotZxid >= tree.LastZxid) return true;
-            await Task.Delay(_pause, time, stop).ConfigureAwait(false);
+            await Task.Delay(_pollInterval, time, cancellationToken).ConfigureAwait(false);
         }
         return false;
     }

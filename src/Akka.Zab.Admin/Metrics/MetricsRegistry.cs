@@ -5,17 +5,18 @@ using System.Text;
 namespace Akka.Zab.Admin.Metrics;
 
 /// <summary>
-/// Listens to a member and to .NET's runtime, and writes what it has heard in Prometheus' text format. OpenTelemetry's own
-/// exporter has no summaries, which ZooKeeper's dashboards ask for. It hears a member from its start on if it is made first.
+/// Collects the metrics of a member and of the .NET runtime, and writes them in Prometheus' text format. OpenTelemetry's exporter
+/// cannot do this job: it has no summaries, which ZooKeeper's dashboards need. Create the registry before the member, to capture the
+/// startup metrics.
 /// </summary>
 internal sealed class MetricsRegistry : IDisposable
 {
-    /// <summary>The type of the text.</summary>
+    /// <summary>The content type of Prometheus' text format.</summary>
     public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";
 
     const string Runtime = "System.Runtime";
 
-    readonly ConcurrentDictionary<Instrument, Family> _families = new();
+    readonly ConcurrentDictionary<Instrument, MetricFamily> _families = new();
     readonly MeterListener _listener = new();
     readonly Lock _writing = new();
 
@@ -25,16 +26,16 @@ internal sealed class MetricsRegistry : IDisposable
         _listener.InstrumentPublished = (instrument, listener) =>
         {
             if (!IsWanted(instrument.Meter, server)) return;
-            listener.EnableMeasurementEvents(instrument, _families.GetOrAdd(instrument, static heard => new Family(heard)));
+            listener.EnableMeasurementEvents(instrument, _families.GetOrAdd(instrument, static published => new MetricFamily(published)));
         };
         _listener.MeasurementsCompleted = (instrument, _) => _families.TryRemove(instrument, out var _);
-        _listener.SetMeasurementEventCallback<double>(static (_, value, tags, family) => ((Family)family!).Record(value, tags));
-        _listener.SetMeasurementEventCallback<long>(static (_, value, tags, family) => ((Family)family!).Record(value, tags));
-        _listener.SetMeasurementEventCallback<int>(static (_, value, tags, family) => ((Family)family!).Record(value, tags));
+        _listener.SetMeasurementEventCallback<double>(static (_, value, tags, family) => ((MetricFamily)family!).Record(value, tags));
+        _listener.SetMeasurementEventCallback<long>(static (_, value, tags, family) => ((MetricFamily)family!).Record(value, tags));
+        _listener.SetMeasurementEventCallback<int>(static (_, value, tags, family) => ((MetricFamily)family!).Record(value, tags));
         _listener.Start();
     }
 
-    /// <summary>Everything, as it is now. Waits for the member.</summary>
+    /// <summary>Returns all current values. Blocks while the member's gauges are read.</summary>
     public string Write()
     {
         lock (_writing)
@@ -46,31 +47,31 @@ internal sealed class MetricsRegistry : IDisposable
         }
     }
 
-    /// <summary>Tells every figure that ZooKeeper has, too, as its command <c>monitor</c> does. Waits for the member.</summary>
-    public void Tell(Action<string, double> tell)
+    /// <summary>Reports ZooKeeper's metrics under the names of the <c>monitor</c> command. Blocks while the gauges are read.</summary>
+    public void Report(Action<string, double> report)
     {
         lock (_writing)
         {
             Observe();
-            foreach (var family in _families.Values.OrderBy(static family => family.Name, StringComparer.Ordinal)) family.Tell(tell);
+            foreach (var family in _families.Values.OrderBy(static family => family.Name, StringComparer.Ordinal)) family.Report(report);
         }
     }
 
     void Observe()
     {
-        foreach (var family in _families.Values) family.Forget();
+        foreach (var family in _families.Values) family.ClearObserved();
         try
         {
             _listener.RecordObservableInstruments();
         }
         catch (AggregateException)
         {
-            // What cannot be read at the moment, such as what has just ended, is left out.
+            // Instruments that cannot be read now, such as those of a member that has just stopped, are omitted.
         }
     }
 
-    /// <summary>How many measurements of these summaries there were of each size since they were last asked for.</summary>
-    /// <param name="names">The names, as Prometheus has them.</param>
+    /// <summary>Returns the combined bucket counts of these summaries since the previous call.</summary>
+    /// <param name="names">The Prometheus names of the summaries.</param>
     public int[] TakeLatest(params ReadOnlySpan<string> names)
     {
         int[] all = [];

@@ -4,24 +4,24 @@ using System.Text;
 namespace Akka.Zab.Admin.Metrics;
 
 /// <summary>
-/// A summary, as ZooKeeper has them: sum and count since the start, and quantiles of the last five to ten minutes, which are
-/// at most an eighth too large.
+/// A summary as in ZooKeeper: sum and count since the start, and quantiles of the last five to ten minutes. A quantile is at most an
+/// eighth too high.
 /// </summary>
-internal sealed class Quantiles : Value
+internal sealed class Quantiles : Series
 {
     const int PerOctave = 8;
     const int Octaves = 40;
-    const int LeastExponent = -12;
+    const int MinExponent = -12;
 
     static readonly TimeSpan _window = TimeSpan.FromMinutes(5);
-    // What ZooKeeper's exporter for Prometheus shows, and what its command monitor does.
+    // The quantiles of ZooKeeper's Prometheus exporter, and those of its monitor command.
     static readonly (double Quantile, string Label)[] _exported =
         [(0.5, "quantile=\"0.5\""), (0.9, "quantile=\"0.9\""), (0.95, "quantile=\"0.95\""), (0.99, "quantile=\"0.99\"")];
-    static readonly (double Quantile, string Prefix)[] _told = [(0.5, "p50"), (0.95, "p95"), (0.99, "p99"), (0.999, "p999")];
+    static readonly (double Quantile, string Prefix)[] _reported = [(0.5, "p50"), (0.95, "p95"), (0.99, "p99"), (0.999, "p999")];
 
-    int[]? _now;
-    int[]? _before;
-    int[]? _lately;
+    int[]? _current;
+    int[]? _previous;
+    int[]? _sinceLastTake;
     long _since;
     long _count;
     double _sum;
@@ -34,51 +34,51 @@ internal sealed class Quantiles : Value
         _max = Math.Max(_max, measured);
         _count++;
         _sum += measured;
-        Turn();
+        RotateWindow();
         var index = IndexOf(measured);
-        (_now ??= new int[Octaves * PerOctave])[index]++;
-        if (_lately is { } lately) lately[index]++;
+        (_current ??= new int[Octaves * PerOctave])[index]++;
+        if (_sinceLastTake is { } lately) lately[index]++;
     }
 
-    /// <summary>How many measurements there were of each size since this was last called; none at the first time.</summary>
+    /// <summary>Returns the bucket counts since the previous call. The first call starts the counting and returns zeros.</summary>
     public int[] TakeLatest()
     {
-        var latest = _lately;
-        _lately = new int[Octaves * PerOctave];
+        var latest = _sinceLastTake;
+        _sinceLastTake = new int[Octaves * PerOctave];
         return latest ?? new int[Octaves * PerOctave];
     }
 
-    /// <summary>What so many of the measurements did not exceed; null if there are none.</summary>
+    /// <summary>Returns a quantile of bucket counts; null if there are no measurements.</summary>
     /// <param name="counts">From <see cref="TakeLatest"/>.</param>
     /// <param name="quantile">Above 0, up to 1.</param>
     public static double? Read(int[] counts, double quantile) => Read(counts, null, quantile) is var value && double.IsNaN(value) ? null : value;
 
     public override void Write(StringBuilder text, string name, string labels)
     {
-        Turn();
-        foreach (var (quantile, label) in _exported) Line(text, name, With(labels, label), Read(_now, _before, quantile));
+        RotateWindow();
+        foreach (var (quantile, label) in _exported) Line(text, name, With(labels, label), Read(_current, _previous, quantile));
         Line(text, $"{name}_sum", labels, _sum);
         Line(text, $"{name}_count", labels, _count);
     }
 
-    public override void Tell(string name, Action<string, double> tell)
+    public override void Report(string name, Action<string, double> report)
     {
-        Turn();
-        tell($"avg_{name}", _count == 0 ? 0 : Math.Round(_sum / _count, 4));
-        tell($"min_{name}", _min);
-        tell($"max_{name}", _max);
-        tell($"cnt_{name}", _count);
-        tell($"sum_{name}", _sum);
-        foreach (var (quantile, prefix) in _told)
-            tell($"{prefix}_{name}", Read(_now, _before, quantile) is var value && double.IsNaN(value) ? 0 : value);
+        RotateWindow();
+        report($"avg_{name}", _count == 0 ? 0 : Math.Round(_sum / _count, 4));
+        report($"min_{name}", _min);
+        report($"max_{name}", _max);
+        report($"cnt_{name}", _count);
+        report($"sum_{name}", _sum);
+        foreach (var (quantile, prefix) in _reported)
+            report($"{prefix}_{name}", Read(_current, _previous, quantile) is var value && double.IsNaN(value) ? 0 : value);
     }
 
-    void Turn()
+    void RotateWindow()
     {
         var passed = _since == 0 ? _window : Stopwatch.GetElapsedTime(_since);
         if (passed < _window) return;
-        _before = passed < 2 * _window ? _now : null;
-        _now = null;
+        _previous = passed < 2 * _window ? _current : null;
+        _current = null;
         _since = Stopwatch.GetTimestamp();
     }
 
@@ -95,18 +95,18 @@ internal sealed class Quantiles : Value
         return double.NaN;
     }
 
-    // The first bucket is for 0 and what is next to it; each octave has eight of the same width.
+    // The first bucket holds 0 and values near it. Each power of two is then split into eight buckets of equal width.
     static int IndexOf(double value)
     {
-        if (!(value > Math.ScaleB(1, LeastExponent))) return 0;
+        if (!(value > Math.ScaleB(1, MinExponent))) return 0;
         var exponent = Math.ILogB(value);
         var within = (int)((Math.ScaleB(value, -exponent) - 1) * PerOctave);
-        return Math.Min(((exponent - LeastExponent) * PerOctave) + within + 1, (Octaves * PerOctave) - 1);
+        return Math.Min(((exponent - MinExponent) * PerOctave) + within + 1, (Octaves * PerOctave) - 1);
     }
 
     static double UpperBoundOf(int index)
     {
         var (octave, within) = Math.DivRem(index - 1, PerOctave);
-        return Math.ScaleB(1 + ((within + 1) / (double)PerOctave), octave + LeastExponent);
+        return Math.ScaleB(1 + ((within + 1) / (double)PerOctave), octave + MinExponent);
     }
 }

@@ -5,23 +5,20 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Admin.Security;
 
-/// <summary>
-/// From what a request shows to who asks, by the rules for ZooKeeper clients: address, certificate, user and password, and
-/// the superuser.
-/// </summary>
+/// <summary>Identifies the caller of a request by the rules for ZooKeeper clients: address, certificate and digest credentials.</summary>
 internal sealed class CallerResolver(ZabSettings settings)
 {
-    /// <summary>Who asks.</summary>
+    /// <summary>Returns the caller, whether or not its credentials are valid.</summary>
     /// <param name="remote">The client's address and port.</param>
-    /// <param name="certificate">Its certificate, which was checked; null for none.</param>
-    /// <param name="authorization">The header of that name.</param>
+    /// <param name="certificate">The client's verified certificate; null for none.</param>
+    /// <param name="authorization">The Authorization header.</param>
     public Caller Resolve(string remote, X509Certificate2? certificate, string? authorization)
     {
         var subject = certificate is null ? "" : SubjectName.Of(certificate.SubjectName);
         var credentials = settings.Sessions.Digest ? CredentialsOf(authorization) : null;
         return new Caller(
             remote, subject.Length > 0 ? subject : null, credentials,
-            IsKnown: subject.Length > 0 || (credentials is not null && IsSet(DigestId.Of(credentials))))
+            IsKnown: subject.Length > 0 || (credentials is not null && IsConfigured(DigestId.Of(credentials))))
         {
             IsSuper = Secret.IsNamed(settings.Sessions.SuperCertificate, subject)
                 || (credentials is not null && IsSuper(DigestId.Of(credentials))),
@@ -29,8 +26,8 @@ internal sealed class CallerResolver(ZabSettings settings)
     }
 
     /// <summary>
-    /// <c>user:password</c>, from <c>Basic</c> with its base64, as browsers and curl have it, or from <c>digest</c> as it is,
-    /// as for ZooKeeper's AdminServer. Null if there is none.
+    /// Parses <c>user:password</c> from an Authorization header: Base64 after <c>Basic</c>, or plain text after <c>digest</c> as for
+    /// ZooKeeper's AdminServer. Returns null for anything else.
     /// </summary>
     internal static byte[]? CredentialsOf(string? authorization)
     {
@@ -45,11 +42,11 @@ internal sealed class CallerResolver(ZabSettings settings)
 
     bool IsSuper(string id) => Secret.IsShown(Encoding.UTF8.GetBytes(settings.Sessions.SuperDigest), Encoding.UTF8.GetBytes(id));
 
-    bool IsSet(string id)
+    bool IsConfigured(string id)
     {
-        var shown = Encoding.UTF8.GetBytes(id);
-        var isSet = IsSuper(id);
-        foreach (var user in settings.Admin?.Users ?? []) isSet |= Secret.IsShown(Encoding.UTF8.GetBytes(user), shown);
-        return isSet;
+        var presented = Encoding.UTF8.GetBytes(id);
+        var isConfigured = IsSuper(id);
+        foreach (var user in settings.Admin?.Users ?? []) isConfigured |= Secret.IsShown(Encoding.UTF8.GetBytes(user), presented);
+        return isConfigured;
     }
 }

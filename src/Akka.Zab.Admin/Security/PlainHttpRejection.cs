@@ -3,27 +3,27 @@ using Microsoft.AspNetCore.Connections;
 
 namespace Akka.Zab.Admin.Security;
 
-/// <summary>Answers whoever asks a port with TLS without it. Otherwise he would only see that the connection ends.</summary>
+/// <summary>Replies 400 to plain HTTP on a TLS port. Without it, the client would only see the connection close.</summary>
 internal static class PlainHttpRejection
 {
     const byte Handshake = 22;
 
-    static readonly TimeSpan _patience = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(10);
 
-    static readonly byte[] _answer = Answer("This port takes only TLS: ask again with https:// instead of http://.\n");
+    static readonly byte[] _answer = Answer("This port accepts only TLS: use https:// instead of http://.\n");
 
-    /// <summary>Passes a connection on if it begins with a handshake.</summary>
+    /// <summary>Passes a connection on if its first byte starts a TLS handshake.</summary>
     public static async Task RefuseAsync(ConnectionContext connection, ConnectionDelegate next)
     {
         using (var limit = CancellationTokenSource.CreateLinkedTokenSource(connection.ConnectionClosed))
         {
-            limit.CancelAfter(_patience);
+            limit.CancelAfter(_timeout);
             try
             {
                 var input = connection.Transport.Input;
                 var begin = await input.ReadAsync(limit.Token).ConfigureAwait(false);
                 var isPlain = !begin.Buffer.IsEmpty && begin.Buffer.FirstSpan[0] != Handshake;
-                // Nothing is taken: whoever comes next reads it again.
+                // No bytes are consumed, so the TLS layer reads them again.
                 input.AdvanceTo(begin.Buffer.Start);
                 if (isPlain) await connection.Transport.Output.WriteAsync(_answer, limit.Token).ConfigureAwait(false);
                 if (isPlain || begin.IsCompleted) return;

@@ -41,7 +41,7 @@ internal sealed class SiteGuard(IEnumerable<string> names)
     public string? Refuses(in RequestSite site)
     {
         var host = NameOf(site.Host);
-        // Nobody can make an address mean another one, or has a certificate for a name by which a browser would believe it.
+        // DNS rebinding cannot affect IP literals or HTTPS, so only plain-HTTP host names are checked.
         if (site.Scheme != "https" && !IPAddress.TryParse(host, out _) && !_names.Contains(host))
             return $"\"{host}\" is not a known name of this server. If it is one of its names, add it to akka.zab.admin.names.";
         if (site.FetchSite is not ("" or "same-origin" or "none") && !site.IsVisit)
@@ -54,7 +54,7 @@ internal sealed class SiteGuard(IEnumerable<string> names)
     static string NameOf(string host)
     {
         var end = host.LastIndexOf(':');
-        // The colons of an address of IPv6 are in brackets.
+        // An IPv6 address has its colons inside brackets.
         var name = end > host.IndexOf(']') ? host[..end] : host;
         return name is ['[', .. var address, ']'] ? address : name;
     }

@@ -3,7 +3,9 @@ using Akka.Zab.Client;
 
 namespace Akka.Zab.Admin.Znodes;
 
-/// <summary>ACLs as JSON: <c>{"permissions": "cdrwa", "scheme": "digest", "id": "bob:..."}</c>, the letters as ZooKeeper's shell has them.</summary>
+/// <summary>
+/// ACLs as JSON: <c>{"permissions": "cdrwa", "scheme": "digest", "id": "bob:..."}</c>, with the letters of ZooKeeper's shell.
+/// </summary>
 internal static class AclJson
 {
     static readonly (char Letter, Permissions Permission)[] _letters =
@@ -28,7 +30,7 @@ internal static class AclJson
     }
 
     /// <summary>Reads a list of entries.</summary>
-    /// <exception cref="FormatException">It is none; the message says what is wrong.</exception>
+    /// <exception cref="FormatException">The JSON is not a valid ACL; the message says why.</exception>
     public static IReadOnlyList<Acl> Read(JsonElement acl) => acl.ValueKind == JsonValueKind.Array
         ? [.. acl.EnumerateArray().Select(ReadEntry)]
         : throw new FormatException("\"acl\" must be a list of {permissions, scheme, id}.");
@@ -43,7 +45,7 @@ internal static class AclJson
         foreach (var letter in letters)
         {
             var found = _letters.FirstOrDefault(known => known.Letter == letter).Permission;
-            if (found == Permissions.None) throw new FormatException($"\"permissions\" has the letters c, d, r, w and a, not \"{letter}\".");
+            if (found == Permissions.None) throw new FormatException($"\"permissions\" takes the letters c, d, r, w and a, not \"{letter}\".");
             permissions |= found;
         }
         return new Acl(permissions, scheme, id);

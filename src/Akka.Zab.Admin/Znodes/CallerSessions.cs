@@ -6,15 +6,15 @@ using Akka.Zab.Hosting;
 namespace Akka.Zab.Admin.Znodes;
 
 /// <summary>
-/// A session for each who asks, so that the ensemble judges his requests as those of any client. It is closed when he has
-/// not asked for anything for a while.
+/// One session for each HTTP caller, so that the ensemble checks its requests like those of any client. A session is closed after it
+/// has been idle for a while.
 /// </summary>
 internal sealed class CallerSessions(ActorSystem system, MemberActors member) : IAsyncDisposable
 {
-    const int Most = 100;
+    const int MaxSessions = 100;
 
-    static readonly TimeSpan _idle = TimeSpan.FromSeconds(30);
-    static readonly TimeSpan _patience = TimeSpan.FromSeconds(3);
+    static readonly TimeSpan _idleTimeout = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(3);
 
     readonly Lock _lock = new();
     readonly Dictionary<string, Session> _sessions = new(StringComparer.Ordinal);
@@ -27,12 +27,12 @@ internal sealed class CallerSessions(ActorSystem system, MemberActors member) : 
         public int Uses;
     }
 
-    /// <summary>Does something in the caller's session.</summary>
-    /// <exception cref="ThrottledException">Too many others have one.</exception>
-    /// <exception cref="ZabException">What the ensemble says.</exception>
+    /// <summary>Runs an operation in the caller's session, and opens the session if necessary.</summary>
+    /// <exception cref="ThrottledException">Too many other callers have a session.</exception>
+    /// <exception cref="ZabException">The operation failed.</exception>
     public async Task<T> UseAsync<T>(Caller caller, Func<ZabClient, Task<T>> use)
     {
-        var session = Take(caller);
+        var session = Acquire(caller);
         try
         {
             return await use(await session.Client.ConfigureAwait(false)).ConfigureAwait(false);
@@ -44,7 +44,7 @@ internal sealed class CallerSessions(ActorSystem system, MemberActors member) : 
         }
         finally
         {
-            Leave(session);
+            Release(session);
         }
     }
 
@@ -59,13 +59,13 @@ internal sealed class CallerSessions(ActorSystem system, MemberActors member) : 
         await Task.WhenAll(all.Select(CloseAsync)).ConfigureAwait(false);
     }
 
-    Session Take(Caller caller)
+    Session Acquire(Caller caller)
     {
         lock (_lock)
         {
             if (!_sessions.TryGetValue(caller.Key, out var session))
             {
-                if (_sessions.Count >= Most) throw new ThrottledException();
+                if (_sessions.Count >= MaxSessions) throw new ThrottledException();
                 _sessions.Add(caller.Key, session = new Session(caller.Key, ConnectAsync(caller)));
             }
             session.Users++;
@@ -78,13 +78,13 @@ internal sealed class CallerSessions(ActorSystem system, MemberActors member) : 
         system, new CallerTransport(member, caller),
         new ZabClientOptions
         {
-            ConnectTimeout = _patience,
+            ConnectTimeout = _timeout,
             AllowReadOnly = true,
             Credentials = caller.Credentials is { } credentials ? [new AddAuth("digest", credentials)] : [],
         },
         CancellationToken.None);
 
-    void Leave(Session session)
+    void Release(Session session)
     {
         lock (_lock)
         {
@@ -95,7 +95,7 @@ internal sealed class CallerSessions(ActorSystem system, MemberActors member) : 
 
     async Task CloseLaterAsync(Session session, int uses)
     {
-        await Task.Delay(_idle).ConfigureAwait(false);
+        await Task.Delay(_idleTimeout).ConfigureAwait(false);
         lock (_lock)
         {
             if (session.Uses != uses) return;
@@ -114,11 +114,11 @@ internal sealed class CallerSessions(ActorSystem system, MemberActors member) : 
         try
         {
             var client = await session.Client.ConfigureAwait(false);
-            await client.DisposeAsync().AsTask().WaitAsync(_patience).ConfigureAwait(false);
+            await client.DisposeAsync().AsTask().WaitAsync(_timeout).ConfigureAwait(false);
         }
         catch (Exception e) when (e is ZabException or TimeoutException)
         {
-            // It was never open, or ends with its timeout.
+            // The session was never opened, or it will expire.
         }
     }
 }

@@ -10,22 +10,22 @@ using Akka.Zab.Sessions;
 namespace Akka.Zab.Admin.Znodes;
 
 /// <summary>
-/// Connects a client to the member in this process as the port for ZooKeeper's clients does it: the session is known by the
-/// address and the certificate of whoever asks by HTTP.
+/// Connects a client to the member in this process, as the ZooKeeper port does. The session gets the HTTP caller's address and
+/// certificate as its identity.
 /// </summary>
 internal sealed class CallerTransport(MemberActors member, Caller caller) : ClientTransport(new ClientTelemetry("akka.zab", ""))
 {
-    IActorRef? _door;
+    IActorRef? _forwarder;
 
     public override DnsEndPoint? LastServer => null;
 
     public override int ServerCount => 1;
 
     public override IActorRef NextServer(IActorContext client) =>
-        _door ??= client.ActorOf(Props.Create(() => new Door(member, caller)));
+        _forwarder ??= client.ActorOf(Props.Create(() => new Forwarder(member, caller)));
 
-    /// <summary>Asks the member for a session in the client's name.</summary>
-    sealed class Door(MemberActors member, Caller caller) : UntypedActor
+    /// <summary>Forwards the client's connect request to the member, with the caller's identity.</summary>
+    sealed class Forwarder(MemberActors member, Caller caller) : UntypedActor
     {
         protected override void OnReceive(object message)
         {

@@ -4,14 +4,14 @@ using Akka.Zab.Client;
 
 namespace Akka.Zab.Admin.Znodes;
 
-/// <summary>What a request wants written: <c>{"text": "..."}</c> or <c>{"base64": "..."}</c>, and perhaps an <c>acl</c>.</summary>
-/// <param name="HasData">Whether it has data.</param>
+/// <summary>The body of a write request: <c>{"text": "..."}</c> or <c>{"base64": "..."}</c>, and optionally an <c>acl</c>.</summary>
+/// <param name="HasData">True if the body has <c>text</c> or <c>base64</c>.</param>
 /// <param name="Data">The data; null for none.</param>
 /// <param name="Acl">The ACL; null if it has none.</param>
 internal sealed record ZnodeBody(bool HasData, byte[]? Data, IReadOnlyList<Acl>? Acl)
 {
-    /// <summary>Reads it.</summary>
-    /// <exception cref="FormatException">It makes no sense; the message says why.</exception>
+    /// <summary>Parses a request body.</summary>
+    /// <exception cref="FormatException">The body is invalid; the message says why.</exception>
     public static async Task<ZnodeBody> ReadAsync(Stream body, CancellationToken cancellation)
     {
         try
@@ -45,7 +45,7 @@ internal sealed record ZnodeBody(bool HasData, byte[]? Data, IReadOnlyList<Acl>?
                     acl = AclJson.Read(property.Value);
                     break;
                 case "text" or "base64":
-                    throw new FormatException(property.Name == "text" ? "\"text\" must be a string." : "\"base64\" must be a string of Base64.");
+                    throw new FormatException(property.Name == "text" ? "\"text\" must be a string." : "\"base64\" must be a Base64 string.");
                 default:
                     throw new FormatException($"The body has \"{property.Name}\", but only text, base64 and acl are known.");
             }

@@ -12,9 +12,9 @@ internal sealed class ZnodeEndpoints(CallerSessions sessions)
     /// <summary>The URL path of the root znode.</summary>
     public const string Prefix = "/znodes";
 
-    const int LongestWait = 600, UsualWait = 60;
+    const int MaxWaitSeconds = 600, DefaultWaitSeconds = 60;
 
-    static readonly TimeSpan _patience = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(10);
     static readonly JsonWriterOptions _options = new() { Indented = true, Encoder = ZnodeJson.Encoder };
 
     /// <summary>A response: its status, and a function that writes the properties of its JSON object.</summary>
@@ -61,7 +61,7 @@ internal sealed class ZnodeEndpoints(CallerSessions sessions)
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
         try
         {
-            limit.CancelAfter(_patience);
+            limit.CancelAfter(_timeout);
             return await operation(http.Request, CallerIdentity.Of(http.User), $"/{http.Request.RouteValues["path"]}", limit).ConfigureAwait(false);
         }
         catch (FormatException e)
@@ -74,7 +74,7 @@ internal sealed class ZnodeEndpoints(CallerSessions sessions)
         }
         catch (OperationCanceledException) when (!http.RequestAborted.IsCancellationRequested)
         {
-            return Error(StatusCodes.Status503ServiceUnavailable, "The ensemble did not answer in time. A write may have been done all the same.");
+            return Error(StatusCodes.Status503ServiceUnavailable, "The request timed out. A write may still have been applied.");
         }
     }
 
@@ -96,15 +96,15 @@ internal sealed class ZnodeEndpoints(CallerSessions sessions)
 
     Task<Answer> GetChildrenAsync(ZnodeQuery query, Caller caller, string path, CancellationTokenSource limit)
     {
-        var (after, most, since) = (query.Text("after"), query.Int("limit", 1, 100_000, 1000), Wait(query, limit));
+        var (after, pageSize, since) = (query.Text("after"), query.Int("limit", 1, 100_000, 1000), Wait(query, limit));
         return sessions.UseAsync(caller, async zab =>
         {
             if (since is not null)
                 await LastAsync(
                     zab.WatchChildrenAsync(path, limit.Token), reply => !(reply?.Stat.ChildrenZxid <= since), limit.Token).ConfigureAwait(false);
-            // The time for waiting may be over; the answer has its own.
-            using var patience = new CancellationTokenSource(_patience);
-            var page = await zab.GetChildrenPageAsync(path, after, most, patience.Token).ConfigureAwait(false);
+            // The long poll may have used up the request's time, so the read has its own timeout.
+            using var timeout = new CancellationTokenSource(_timeout);
+            var page = await zab.GetChildrenPageAsync(path, after, pageSize, timeout.Token).ConfigureAwait(false);
             return new Answer(StatusCodes.Status200OK, writer =>
             {
                 writer.WriteString("path", path);
@@ -116,9 +116,9 @@ internal sealed class ZnodeEndpoints(CallerSessions sessions)
         });
     }
 
-    Task<Answer> GetAclAsync(Caller caller, string path, CancellationToken stop) => sessions.UseAsync(caller, async zab =>
+    Task<Answer> GetAclAsync(Caller caller, string path, CancellationToken cancellationToken) => sessions.UseAsync(caller, async zab =>
     {
-        var reply = await zab.GetAclAsync(path, stop).ConfigureAwait(false);
+        var reply = await zab.GetAclAsync(path, cancellationToken).ConfigureAwait(false);
         return new Answer(StatusCodes.Status200OK, writer =>
         {
             writer.WriteString("path", path);
@@ -127,52 +127,52 @@ internal sealed class ZnodeEndpoints(CallerSessions sessions)
         });
     });
 
-    async Task<Answer> CreateAsync(HttpRequest request, ZnodeQuery query, Caller caller, string path, CancellationToken stop)
+    async Task<Answer> CreateAsync(HttpRequest request, ZnodeQuery query, Caller caller, string path, CancellationToken cancellationToken)
     {
-        var body = await BodyAsync(request, stop).ConfigureAwait(false);
+        var body = await BodyAsync(request, cancellationToken).ConfigureAwait(false);
         var mode = query.Has("sequential") ? CreateMode.PersistentSequential : CreateMode.Persistent;
         return await sessions.UseAsync(caller, async zab =>
         {
-            var created = await zab.CreateAsync(path, body.Data, mode, body.Acl, stop).ConfigureAwait(false);
+            var created = await zab.CreateAsync(path, body.Data, mode, body.Acl, cancellationToken).ConfigureAwait(false);
             return Done(StatusCodes.Status201Created, created.Path, created.Stat);
         }).ConfigureAwait(false);
     }
 
-    async Task<Answer> SetAsync(HttpRequest request, ZnodeQuery query, Caller caller, string path, CancellationToken stop)
+    async Task<Answer> SetAsync(HttpRequest request, ZnodeQuery query, Caller caller, string path, CancellationToken cancellationToken)
     {
-        var body = await BodyAsync(request, stop).ConfigureAwait(false);
+        var body = await BodyAsync(request, cancellationToken).ConfigureAwait(false);
         var version = query.Int("version", 0, int.MaxValue, -1);
         if (body.HasData == (body.Acl is not null))
-            throw new FormatException("PUT sets the data or the ACL: one of them, since each has a version of its own.");
+            throw new FormatException("PUT sets either the data or the ACL, because each has its own version. Send exactly one of them.");
         return await sessions.UseAsync(caller, async zab => Done(
             StatusCodes.Status200OK, path,
             body.Acl is { } acl
-                ? await zab.SetAclAsync(path, acl, version, stop).ConfigureAwait(false)
-                : await zab.SetDataAsync(path, body.Data, version, stop).ConfigureAwait(false))).ConfigureAwait(false);
+                ? await zab.SetAclAsync(path, acl, version, cancellationToken).ConfigureAwait(false)
+                : await zab.SetDataAsync(path, body.Data, version, cancellationToken).ConfigureAwait(false))).ConfigureAwait(false);
     }
 
-    Task<Answer> DeleteAsync(ZnodeQuery query, Caller caller, string path, CancellationToken stop)
+    Task<Answer> DeleteAsync(ZnodeQuery query, Caller caller, string path, CancellationToken cancellationToken)
     {
         var version = query.Int("version", 0, int.MaxValue, -1);
         return sessions.UseAsync(caller, async zab =>
         {
-            await zab.DeleteAsync(path, version, stop).ConfigureAwait(false);
+            await zab.DeleteAsync(path, version, cancellationToken).ConfigureAwait(false);
             return new Answer(StatusCodes.Status200OK, writer => writer.WriteString("path", path));
         });
     }
 
-    /// <summary>The zxid after which a change is waited for; null if none is. The request may take so much longer.</summary>
+    /// <summary>Returns the <c>since</c> zxid of a long poll and extends the timeout to <c>wait</c>; null for a plain read.</summary>
     static long? Wait(ZnodeQuery query, CancellationTokenSource limit)
     {
-        var seconds = query.Int("wait", 1, LongestWait, UsualWait);
+        var seconds = query.Int("wait", 1, MaxWaitSeconds, DefaultWaitSeconds);
         if (query.Zxid("since") is not { } since)
-            return query.Has("wait") ? throw new FormatException("\"wait\" needs \"since\": the zxid after which a change is waited for.") : null;
+            return query.Has("wait") ? throw new FormatException("\"wait\" needs \"since\": the zxid after which to wait for a change.") : null;
         limit.CancelAfter(TimeSpan.FromSeconds(seconds));
         return since;
     }
 
-    /// <summary>The first state that is wanted, or the last one when the time is over. What is not there is not waited for.</summary>
-    static async Task<T?> LastAsync<T>(IAsyncEnumerable<T> states, Func<T, bool> isWanted, CancellationToken over)
+    /// <summary>Returns the first state that satisfies <paramref name="isWanted"/>, or the latest state on timeout.</summary>
+    static async Task<T?> LastAsync<T>(IAsyncEnumerable<T> states, Func<T, bool> isWanted, CancellationToken cancellationToken)
     {
         T? last = default;
         var isKnown = false;
@@ -184,17 +184,17 @@ internal sealed class ZnodeEndpoints(CallerSessions sessions)
                 if (isWanted(state)) break;
             }
         }
-        catch (OperationCanceledException) when (isKnown && over.IsCancellationRequested)
+        catch (OperationCanceledException) when (isKnown && cancellationToken.IsCancellationRequested)
         {
-            // Nothing has changed; that is an answer, too.
+            // The wait ended without a change, so the unchanged state is returned.
         }
         return last;
     }
 
-    static Task<ZnodeBody> BodyAsync(HttpRequest request, CancellationToken stop) =>
-        // A form of another site cannot say this of what it sends.
+    static Task<ZnodeBody> BodyAsync(HttpRequest request, CancellationToken cancellationToken) =>
+        // An HTML form on another site cannot send this content type.
         request.HasJsonContentType()
-            ? ZnodeBody.ReadAsync(request.Body, stop)
+            ? ZnodeBody.ReadAsync(request.Body, cancellationToken)
             : throw new FormatException("The body must be JSON, with the header Content-Type: application/json.");
 
     static Answer Found(string path, byte[]? data, Stat stat) => new(StatusCodes.Status200OK, writer =>
@@ -210,7 +210,7 @@ internal sealed class ZnodeEndpoints(CallerSessions sessions)
         ZnodeJson.Add(writer, stat);
     });
 
-    static Answer Error(int status, string sentence) => new(status, writer => writer.WriteString("error", sentence));
+    static Answer Error(int status, string message) => new(status, writer => writer.WriteString("error", message));
 
     static int StatusOf(ZabError error) => error switch
     {

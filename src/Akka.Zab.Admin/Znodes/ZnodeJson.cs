@@ -6,12 +6,12 @@ using Akka.Zab.Client;
 
 namespace Akka.Zab.Admin.Znodes;
 
-/// <summary>Znodes as JSON. Data that is text is text; other data is in base64, under another name.</summary>
+/// <summary>Znodes as JSON. UTF-8 data is written as <c>text</c>, other data as <c>base64</c>.</summary>
 internal static class ZnodeJson
 {
     static readonly UTF8Encoding _strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
-    /// <summary>Letters of every language are themselves.</summary>
+    /// <summary>An encoder that leaves non-ASCII letters unescaped.</summary>
     public static JavaScriptEncoder Encoder { get; } = JavaScriptEncoder.Create(UnicodeRanges.All);
 
     public static void Write(Utf8JsonWriter writer, IEnumerable<string> names)

@@ -6,40 +6,40 @@ using Akka.Zab.Protocol;
 namespace Akka.Zab.Pages.Clients;
 
 /// <summary>A client with an open session.</summary>
-/// <param name="Session">The session.</param>
-/// <param name="Name">What it calls itself where it holds something; else its address, or its session.</param>
-/// <param name="Address">Where it is; empty if no server says so.</param>
-/// <param name="Server">To which server it is connected; 0 if none says so.</param>
-/// <param name="For">For how long it has been connected.</param>
-/// <param name="Timeout">After how much silence the session expires.</param>
-/// <param name="Left">How much of that is left; null if the leader does not say.</param>
-/// <param name="Watches">Paths on whose data it has left a watch.</param>
+/// <param name="Session">The session id.</param>
+/// <param name="Name">The name in its lock nodes or group membership; otherwise its address or session id.</param>
+/// <param name="Address">Its address; empty if no server reports it.</param>
+/// <param name="Server">The server that it is connected to; 0 if no server reports it.</param>
+/// <param name="For">How long it has been connected.</param>
+/// <param name="Timeout">The session timeout.</param>
+/// <param name="Left">The time until the session expires; null if the leader does not report it.</param>
+/// <param name="Watches">The number of its data watches.</param>
 /// <param name="Owns">Its ephemeral znodes.</param>
 internal sealed record ClientView(
     long Session, string Name, string Address, int Server, TimeSpan For, TimeSpan Timeout, TimeSpan? Left, int Watches,
     IReadOnlyList<string> Owns)
 {
-    /// <summary>Whether it is late: a client says something three times within its timeout.</summary>
+    /// <summary>True if a heartbeat is overdue. A client sends three per session timeout.</summary>
     public bool IsSilent => Left < Timeout / 2;
 
-    /// <summary>For how long it has said nothing.</summary>
+    /// <summary>The time since its last heartbeat.</summary>
     public TimeSpan Silence => Timeout - (Left ?? Timeout);
 
     public string Id => $"0x{Session:x}";
 
-    /// <summary>Whether a text is in its name, its address or a path that it owns.</summary>
+    /// <summary>True if its name, address, session id or one of its znodes contains the text.</summary>
     public bool Has(string text) => Name.Contains(text, StringComparison.OrdinalIgnoreCase)
         || Address.Contains(text, StringComparison.OrdinalIgnoreCase) || Id.Contains(text, StringComparison.OrdinalIgnoreCase)
         || Owns.Any(path => path.Contains(text, StringComparison.OrdinalIgnoreCase));
 
-    /// <summary>All clients, by their names.</summary>
-    /// <param name="tree">Whose sessions are open.</param>
-    /// <param name="told">What the servers say of who is connected to them.</param>
-    /// <param name="locks">Where clients say their names.</param>
+    /// <summary>Lists all clients, sorted by name.</summary>
+    /// <param name="tree">Supplies the open sessions.</param>
+    /// <param name="told">The connections that the servers reported.</param>
+    /// <param name="locks">Supplies the clients' names.</param>
     public static ImmutableArray<ClientView> All(VisibleTree tree, IReadOnlyList<ServerClients> told, LockBoard? locks)
     {
         var names = new Dictionary<long, string>();
-        foreach (var one in (locks?.Lines ?? []).SelectMany(static line => line.Holders.Concat(line.Waiting)))
+        foreach (var one in (locks?.Queues ?? []).SelectMany(static queue => queue.Holders.Concat(queue.Waiting)))
             if (!one.Client.StartsWith("session ", StringComparison.Ordinal)) names.TryAdd(one.Session, one.Client);
         var members = (locks?.Groups ?? []).SelectMany(static group => group.Members.Select(member => $"{group.Path}/{member.Name}")).ToHashSet(StringComparer.Ordinal);
         var connected = new Dictionary<long, (int Server, ConnectedClient Client)>();
@@ -62,20 +62,20 @@ internal sealed record ClientView(
         ];
     }
 
-    /// <summary>What becomes of what it holds if it expires now.</summary>
-    public IEnumerable<string> Legacy(LockBoard locks)
+    /// <summary>Describes what happens to the client's locks and group memberships if its session expires now.</summary>
+    public IEnumerable<string> ExpiryEffects(LockBoard locks)
     {
-        foreach (var line in locks.Lines)
+        foreach (var queue in locks.Queues)
         {
-            if (line.Kind == LineKind.Semaphore || line.Holders is not [var holder] || holder.Session != Session) continue;
-            var what = line.Kind == LineKind.Election ? "The lead of" : "The lock";
-            var heir = line.Waiting.FirstOrDefault(one => one.Session != Session);
-            yield return heir is null ? $"{what} {line.Name} is free." : $"{what} {line.Name} goes to {heir.Client}.";
+            if (queue.Kind == RecipeKind.Semaphore || queue.Holders is not [var holder] || holder.Session != Session) continue;
+            var what = queue.Kind == RecipeKind.Election ? "Leadership of" : "The lock";
+            var successor = queue.Waiting.FirstOrDefault(one => one.Session != Session);
+            yield return successor is null ? $"{what} {queue.Name} is free." : $"{what} {queue.Name} goes to {successor.Client}.";
         }
         foreach (var group in locks.Groups)
         {
-            var gone = group.Members.Count(member => Owns.Contains($"{group.Path}/{member.Name}"));
-            if (gone > 0) yield return $"The group {group.Name} keeps {group.Members.Length - gone} of {group.Members.Length} members.";
+            var down = group.Members.Count(member => Owns.Contains($"{group.Path}/{member.Name}"));
+            if (down > 0) yield return $"The group {group.Name} keeps {group.Members.Length - down} of {group.Members.Length} members.";
         }
     }
 }

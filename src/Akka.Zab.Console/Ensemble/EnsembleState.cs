@@ -3,90 +3,90 @@ using Akka.Zab.Protocol;
 
 namespace Akka.Zab.Pages.Ensemble;
 
-/// <summary>A server as the one that shows the page knows it.</summary>
-/// <param name="Id">Its id.</param>
-/// <param name="Host">Where it is.</param>
-/// <param name="Votes">Whether it has a vote.</param>
-/// <param name="IsUp">Whether it takes part, or has just said something.</param>
-/// <param name="Last">What it said last; null if that was nothing yet.</param>
-/// <param name="HeardAt">When it did.</param>
-internal sealed record ServerView(int Id, string Host, bool Votes, bool IsUp, ServerFigures? Last, DateTimeOffset? HeardAt);
+/// <summary>A server, as seen by the server that renders the page.</summary>
+/// <param name="Id">The server id.</param>
+/// <param name="Host">Its host name or address.</param>
+/// <param name="Votes">True for a voter.</param>
+/// <param name="IsUp">True if it is connected to the leader, or answered the last poll.</param>
+/// <param name="Last">Its last report; null if there was none.</param>
+/// <param name="LastSeen">The time of that report.</param>
+internal sealed record ServerView(int Id, string Host, bool Votes, bool IsUp, ServerFigures? Last, DateTimeOffset? LastSeen);
 
 /// <summary>The ensemble at one moment, as one server sees it.</summary>
-/// <param name="At">When.</param>
+/// <param name="At">The time of the poll.</param>
 /// <param name="Self">The server whose view this is.</param>
 /// <param name="Leader">The leader's id; 0 if there is none.</param>
 /// <param name="Epoch">The epoch.</param>
-/// <param name="LeadsSince">Since when the leader leads; null if it has not said.</param>
+/// <param name="LeadsSince">The start of the leader's term; null if the leader has not reported it.</param>
 /// <param name="Servers">The members, by id.</param>
-/// <param name="Spare">How many more servers may fail before writes stop; below 0 they have.</param>
-/// <param name="Missing">How many voters have to come back before writes go on.</param>
+/// <param name="Spare">How many more servers may fail before writes stop; negative if they have stopped.</param>
+/// <param name="Missing">How many voters must return to restore the quorum.</param>
 internal sealed record EnsembleState(
     DateTimeOffset At, int Self, int Leader, int Epoch, DateTimeOffset? LeadsSince, ImmutableArray<ServerView> Servers, int Spare,
     int Missing)
 {
-    /// <summary>The last transaction that the server whose view this is has applied. It need not be a member.</summary>
+    /// <summary>The last zxid that <see cref="Self"/> has applied. That server need not be in <see cref="Servers"/>.</summary>
     public long Applied { get; init; }
 
-    /// <summary>Who is not there.</summary>
-    public IEnumerable<int> Gone => Servers.Where(static server => !server.IsUp).Select(static server => server.Id);
+    /// <summary>The ids of the servers that are down.</summary>
+    public IEnumerable<int> Down => Servers.Where(static server => !server.IsUp).Select(static server => server.Id);
 
     public int Up => Servers.Count(static server => server.IsUp);
 
-    /// <summary>Whether too few voters are left.</summary>
+    /// <summary>True if too few voters are up.</summary>
     public bool HasNoQuorum => Missing > 0;
 
-    /// <summary>Puts together what is known.</summary>
-    /// <param name="at">Now.</param>
-    /// <param name="self">What this server says of itself.</param>
-    /// <param name="ensemble">Its configuration.</param>
-    /// <param name="heard">What the others said last, and when.</param>
-    /// <param name="silent">Those of them that did not answer the last question.</param>
+    /// <summary>Combines the servers' reports.</summary>
+    /// <param name="at">The current time.</param>
+    /// <param name="self">This server's own report.</param>
+    /// <param name="ensemble">This server's configuration of the ensemble.</param>
+    /// <param name="heard">The last report of each other server, and its time.</param>
+    /// <param name="silent">The servers that did not answer the last poll.</param>
     public static EnsembleState Of(
         DateTimeOffset at, ServerFigures self, Protocol.Ensemble ensemble,
-        IReadOnlyDictionary<int, (ServerFigures Figures, DateTimeOffset At)> heard, IReadOnlySet<int> silent)
+        IReadOnlyDictionary<int, (ServerFigures Report, DateTimeOffset At)> heard, IReadOnlySet<int> silent)
     {
-        // Who has only just found a leader does not know its epoch yet.
+        // A server that has only just found a leader does not know the leader's epoch yet.
         var leader = self.Serving ? self.Leader : 0;
         ServerFigures? told(int server) => server == self.Server ? self
-            : heard.TryGetValue(server, out var said) ? said.Figures : null;
+            : heard.TryGetValue(server, out var said) ? said.Report : null;
         var leaders = leader != 0 && !silent.Contains(leader) && told(leader) is { Role: ServerRole.Leading } found ? found : null;
-        // Who follows is known from the leader, also of those without an HTTP port. Nobody is gone before he was asked.
+        // The leader also reports learners that have no HTTP port. A server counts as up until a poll fails.
         bool isUp(int server) => server == self.Server || server == leader || !silent.Contains(server)
             || leaders?.Lags.Any(lag => lag.Server == server) == true;
         var servers = ensemble.Members.OrderBy(static member => member.Id).Select(member => new ServerView(
             member.Id, member.Host, ensemble.Votes(member.Id), isUp(member.Id), told(member.Id),
             member.Id == self.Server ? at : heard.TryGetValue(member.Id, out var said) ? said.At : null)).ToImmutableArray();
         var voters = servers.Where(static server => server is { Votes: true, IsUp: true }).Select(static server => server.Id).ToArray();
-        var gone = servers.Where(static server => server is { Votes: true, IsUp: false }).Select(static server => server.Id).ToArray();
+        var down = servers.Where(static server => server is { Votes: true, IsUp: false }).Select(static server => server.Id).ToArray();
         return new EnsembleState(
             at, self.Server, leader, self.Epoch, leaders is null ? null : at - TimeSpan.FromMilliseconds(leaders.LeadsForMs), servers,
-            // Who has a leader knows of a quorum, whomever he has heard himself.
-            Math.Max(Quorums.Spare(ensemble.Quorum, voters), leader == 0 ? -1 : 0), leader == 0 ? Quorums.Missing(ensemble.Quorum, voters, gone) : 0)
+            // Having a leader proves that there is a quorum, even if this server cannot reach all of it.
+            Math.Max(Quorums.Spare(ensemble.Quorum, voters), leader == 0 ? -1 : 0), leader == 0 ? Quorums.Missing(ensemble.Quorum, voters, down) : 0)
         {
             Applied = self.LastApplied,
         };
     }
 }
 
-/// <summary>How far an ensemble is from having no quorum, or from having one again.</summary>
+/// <summary>Computes how far an ensemble is from losing its quorum, or from regaining it.</summary>
 internal static class Quorums
 {
-    /// <summary>How many of these may fail, whichever they are; -1 if they are too few already.</summary>
+    /// <summary>Returns how many of these servers may fail in the worst case; -1 if they are not a quorum.</summary>
     public static int Spare(IQuorum quorum, int[] up)
     {
         var spare = -1;
-        // Weights can make any set matter, but who has them has few servers.
+        // Every subset is tried, because of weights and groups. That is affordable, as ensembles are small.
         while (spare < up.Length && spare < 4 && Subsets(up, up.Length - spare - 1).All(left => quorum.IsReachedBy(SetOf(left)))) spare++;
         return spare;
     }
 
-    /// <summary>How many of those that are gone have to come back at least; 0 if there is a quorum.</summary>
-    public static int Missing(IQuorum quorum, int[] up, int[] gone)
+    /// <summary>Returns the fewest servers that must return to form a quorum; 0 if there is one.</summary>
+    public static int Missing(IQuorum quorum, int[] up, int[] down)
     {
-        for (var back = 0; back <= gone.Length; back++)
-            if (Subsets(gone, back).Any(returned => quorum.IsReachedBy(SetOf([.. up, .. returned])))) return back;
-        return gone.Length;
+        for (var back = 0; back <= down.Length; back++)
+            if (Subsets(down, back).Any(returned => quorum.IsReachedBy(SetOf([.. up, .. returned])))) return back;
+        return down.Length;
     }
 
     static ServerSet SetOf(IEnumerable<int> servers)

@@ -9,64 +9,62 @@ using Akka.Zab.ZooKeeper.Words;
 
 namespace Akka.Zab.Pages.Ensemble;
 
-/// <summary>
-/// Keeps the last quarter of an hour of the ensemble. It looks every second while a page is open, otherwise every five.
-/// </summary>
+/// <summary>Keeps the ensemble's last 15 minutes. It polls every second while a page is open, otherwise every five seconds.</summary>
 internal sealed class Recorder : IAsyncDisposable
 {
-    /// <summary>The name of the actor that answers <see cref="TellFigures"/>.</summary>
+    /// <summary>The name of the actor that answers other servers. They address it by this name, so it must not change.</summary>
     const string Name = "zab-figures";
 
-    const int MostHappenings = 50;
+    const int MaxEvents = 50;
 
-    static readonly TimeSpan _often = TimeSpan.FromSeconds(1);
-    static readonly TimeSpan _patience = TimeSpan.FromSeconds(2);
-    static readonly TimeSpan _glance = TimeSpan.FromMilliseconds(250);
+    static readonly TimeSpan _livePollInterval = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(2);
+    static readonly TimeSpan _shortWait = TimeSpan.FromMilliseconds(250);
 
     readonly PortContext _context;
-    readonly OwnFigures _own;
+    readonly LocalStatistics _own;
     readonly IActorRef _actor;
     readonly CancellationTokenSource _stop = new();
     readonly SemaphoreSlim _wanted = new(0);
     readonly Task _running;
 
-    // Only the loop writes these.
+    // Only the polling loop writes these fields.
     readonly Dictionary<int, Task<ServerFigures?>> _asked = [];
-    readonly Dictionary<int, (ServerFigures Figures, DateTimeOffset At)> _heard = [];
+    readonly Dictionary<int, (ServerFigures Report, DateTimeOffset At)> _heard = [];
     readonly Dictionary<int, long> _requests = [];
     ImmutableHashSet<int> _silent = [];
     EnsembleState? _recorded;
     int _lastLeader;
     TimeSpan? _election;
 
-    ImmutableList<Action> _lookers = [];
+    ImmutableList<Action> _subscribers = [];
 
     public Recorder(PortContext context)
     {
         _context = context;
-        _own = new OwnFigures(context);
-        _actor = context.System.ActorOf(Props.Create(() => new Teller(_own)), Name);
+        _own = new LocalStatistics(context);
+        _actor = context.System.ActorOf(Props.Create(() => new Responder(_own)), Name);
         _running = Task.Run(RunAsync);
     }
 
-    /// <summary>The ensemble as it is now; null before the first look.</summary>
+    /// <summary>The current state of the ensemble; null before the first poll.</summary>
     public EnsembleState? Now { get; private set; }
 
-    /// <summary>What this server counts, such as its sessions; null before the first look.</summary>
+    /// <summary>This server's counts, such as its sessions; null before the first poll.</summary>
     public ServerSnapshot? Server { get; private set; }
 
-    /// <summary>The last quarter of an hour, the latest last.</summary>
-    public ImmutableList<Moment> Moments { get; private set; } = [];
+    /// <summary>The samples of the last 15 minutes, oldest first.</summary>
+    public ImmutableList<Sample> Samples { get; private set; } = [];
 
-    /// <summary>What happened, the latest first.</summary>
-    public ImmutableList<Happening> Happenings { get; private set; } = [];
+    /// <summary>The latest events, newest first.</summary>
+    public ImmutableList<EnsembleEvent> Events { get; private set; } = [];
 
-    /// <summary>Looks every second from now on, and calls back after each time, until the result is disposed of.</summary>
-    public IDisposable Look(Action changed)
+    /// <summary>Polls every second and calls <paramref name="changed"/> after each poll, until the result is disposed.</summary>
+    public IDisposable Subscribe(Action changed)
     {
-        ImmutableInterlocked.Update(ref _lookers, static (lookers, one) => lookers.Add(one), changed);
+        ImmutableInterlocked.Update(ref _subscribers, static (subscribers, one) => subscribers.Add(one), changed);
         _wanted.Release();
-        return new Looker(this, changed);
+        return new Subscription(this, changed);
     }
 
     public async ValueTask DisposeAsync()
@@ -84,9 +82,9 @@ internal sealed class Recorder : IAsyncDisposable
         {
             while (true)
             {
-                await TryLookAsync().ConfigureAwait(false);
-                foreach (var looker in _lookers) looker();
-                await _wanted.WaitAsync(_lookers.IsEmpty ? Timeline.Step : _often, _stop.Token).ConfigureAwait(false);
+                await TryPollAsync().ConfigureAwait(false);
+                foreach (var subscriber in _subscribers) subscriber();
+                await _wanted.WaitAsync(_subscribers.IsEmpty ? Timeline.Step : _livePollInterval, _stop.Token).ConfigureAwait(false);
             }
         }
         catch (OperationCanceledException)
@@ -95,24 +93,24 @@ internal sealed class Recorder : IAsyncDisposable
         }
     }
 
-    async Task TryLookAsync()
+    async Task TryPollAsync()
     {
         try
         {
-            await LookAsync().ConfigureAwait(false);
+            await PollAsync().ConfigureAwait(false);
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
-            _context.Log.Warning(e, "The console misses a moment of the ensemble");
+            _context.Log.Warning(e, "The console could not poll the ensemble");
         }
     }
 
-    async Task LookAsync()
+    async Task PollAsync()
     {
         var at = DateTimeOffset.UtcNow;
-        var isDue = Moments.IsEmpty || at - Moments[^1].At >= Timeline.Step - _glance;
+        var isDue = Samples.IsEmpty || at - Samples[^1].At >= Timeline.Step - _shortWait;
         if (isDue) _own.Measure();
-        if (await _own.TellAsync().ConfigureAwait(false) is not var (self, server)) return;
+        if (await _own.ReportAsync().ConfigureAwait(false) is not var (self, server)) return;
         var ensemble = server.Peer.Ensemble;
         await AskOthersAsync(ensemble, self.Server).ConfigureAwait(false);
         var now = EnsembleState.Of(at, self, ensemble, _heard, _silent);
@@ -121,7 +119,7 @@ internal sealed class Recorder : IAsyncDisposable
         (Server, Now) = (server, now);
     }
 
-    /// <summary>Who answers quickly is heard in time for this look, others for the next one.</summary>
+    /// <summary>Polls the other servers. A reply that arrives too late for this poll is used by the next.</summary>
     async Task AskOthersAsync(Protocol.Ensemble ensemble, int self)
     {
         foreach (var member in ensemble.Members)
@@ -129,13 +127,13 @@ internal sealed class Recorder : IAsyncDisposable
             if (member.Id == self || member.Host.Length == 0 || _asked.ContainsKey(member.Id)) continue;
             _asked.Add(member.Id, AskAsync<ServerFigures>(member, new TellFigures(self)));
         }
-        await Task.WhenAny(Task.WhenAll(_asked.Values), Task.Delay(_glance, _stop.Token)).ConfigureAwait(false);
+        await Task.WhenAny(Task.WhenAll(_asked.Values), Task.Delay(_shortWait, _stop.Token)).ConfigureAwait(false);
         foreach (var (server, answer) in _asked.Where(static asked => asked.Value.IsCompleted).ToArray())
         {
             _asked.Remove(server);
-            if (await answer.ConfigureAwait(false) is { } figures && figures.Server == server)
+            if (await answer.ConfigureAwait(false) is { } report && report.Server == server)
             {
-                _heard[server] = (figures, DateTimeOffset.UtcNow);
+                _heard[server] = (report, DateTimeOffset.UtcNow);
                 _silent = _silent.Remove(server);
             }
             else
@@ -145,12 +143,12 @@ internal sealed class Recorder : IAsyncDisposable
         }
     }
 
-    /// <summary>Who is connected to which server; those that do not say it are left out.</summary>
+    /// <summary>Returns the clients of each server. Servers that do not respond are left out.</summary>
     public async Task<IReadOnlyList<ServerClients>> ReadClientsAsync()
     {
         if (Server is not { Peer: var peer }) return [];
         var answers = await Task.WhenAll(peer.Ensemble.Members.Where(member => !_silent.Contains(member.Id)).Select(
-            member => member.Id == peer.ServerId ? _own.TellClientsAsync() : AskAsync<ServerClients>(member, new TellClients(peer.ServerId))))
+            member => member.Id == peer.ServerId ? _own.ReportClientsAsync() : AskAsync<ServerClients>(member, new TellClients(peer.ServerId))))
             .ConfigureAwait(false);
         return [.. answers.OfType<ServerClients>()];
     }
@@ -160,7 +158,7 @@ internal sealed class Recorder : IAsyncDisposable
         try
         {
             var there = _context.System.ActorSelection($"{StandingActor.AddressOf(member, _context.System)}/user/{Name}");
-            return await there.Ask<T>(question, _patience, _stop.Token).ConfigureAwait(false);
+            return await there.Ask<T>(question, _timeout, _stop.Token).ConfigureAwait(false);
         }
         catch (Exception e) when (e is AskTimeoutException or OperationCanceledException)
         {
@@ -170,12 +168,12 @@ internal sealed class Recorder : IAsyncDisposable
 
     void Note(EnsembleState now)
     {
-        // Until the first leader is found, nobody is missed.
+        // No events are recorded before the first leader is known, so that startup reports no lost servers.
         if (Now is { } before && _lastLeader != 0)
         {
             _election = _own.TakeElection() ?? _election;
-            foreach (var happening in Happening.Between(before, now, _lastLeader, _election)) Happenings = Happenings.Insert(0, happening);
-            if (Happenings.Count > MostHappenings) Happenings = Happenings.RemoveRange(MostHappenings, Happenings.Count - MostHappenings);
+            foreach (var entry in EnsembleEvent.Between(before, now, _lastLeader, _election)) Events = Events.Insert(0, entry);
+            if (Events.Count > MaxEvents) Events = Events.RemoveRange(MaxEvents, Events.Count - MaxEvents);
         }
         if (now.Leader == 0) return;
         _lastLeader = now.Leader;
@@ -188,35 +186,35 @@ internal sealed class Recorder : IAsyncDisposable
         if (_recorded is { } before) writes = Writes(before, now);
         foreach (var server in now.Servers)
         {
-            if (server is not { IsUp: true, Last: { } figures }) continue;
-            if (_requests.TryGetValue(server.Id, out var until)) requests += Math.Max(0, figures.Requests - until);
-            _requests[server.Id] = figures.Requests;
+            if (server is not { IsUp: true, Last: { } report }) continue;
+            if (_requests.TryGetValue(server.Id, out var until)) requests += Math.Max(0, report.Requests - until);
+            _requests[server.Id] = report.Requests;
         }
-        var gone = now.Gone.ToArray();
-        Moments = Moments.Add(new Moment(
-            now.At, now.Leader, now.Epoch, gone.Length == 0 ? "" : Heading.Named(gone), now.Up,
+        var down = now.Down.ToArray();
+        Samples = Samples.Add(new Sample(
+            now.At, now.Leader, now.Epoch, down.Length == 0 ? "" : Heading.Named(down), now.Up,
             seconds > 0 ? writes / seconds : 0, seconds > 0 ? requests / seconds : 0, _own.P99, _own.P50, _own.Flush));
-        while (now.At - Moments[0].At > Timeline.Length) Moments = Moments.RemoveAt(0);
+        while (now.At - Samples[0].At > Timeline.Length) Samples = Samples.RemoveAt(0);
         _recorded = now;
     }
 
-    /// <summary>Changes since then. In a new epoch their numbers begin anew.</summary>
+    /// <summary>Counts the transactions between two polls. The zxid counter restarts in a new epoch.</summary>
     static long Writes(EnsembleState before, EnsembleState now)
     {
         var (then, until) = (before.Applied, now.Applied);
-        // Before that the server had yet to read its own history.
+        // At the earlier poll, the server had not yet loaded its history.
         if (then == 0) return 0;
         return then >> 32 == until >> 32 ? until - then : until & uint.MaxValue;
     }
 
-    sealed class Looker(Recorder recorder, Action changed) : IDisposable
+    sealed class Subscription(Recorder recorder, Action changed) : IDisposable
     {
         public void Dispose() =>
-            ImmutableInterlocked.Update(ref recorder._lookers, static (lookers, one) => lookers.Remove(one), changed);
+            ImmutableInterlocked.Update(ref recorder._subscribers, static (subscribers, one) => subscribers.Remove(one), changed);
     }
 
-    /// <summary>Answers the other servers.</summary>
-    sealed class Teller(OwnFigures own) : UntypedActor
+    /// <summary>Answers the polls of the other servers.</summary>
+    sealed class Responder(LocalStatistics own) : UntypedActor
     {
         protected override void OnReceive(object message)
         {
@@ -226,12 +224,12 @@ internal sealed class Recorder : IAsyncDisposable
 
         async Task AnswerClientsAsync(IActorRef asker)
         {
-            if (await own.TellClientsAsync().ConfigureAwait(false) is { } clients) asker.Tell(clients, ActorRefs.NoSender);
+            if (await own.ReportClientsAsync().ConfigureAwait(false) is { } clients) asker.Tell(clients, ActorRefs.NoSender);
         }
 
         async Task AnswerAsync(IActorRef asker)
         {
-            if (await own.TellAsync().ConfigureAwait(false) is var (figures, _)) asker.Tell(figures, ActorRefs.NoSender);
+            if (await own.ReportAsync().ConfigureAwait(false) is var (report, _)) asker.Tell(report, ActorRefs.NoSender);
         }
     }
 }

@@ -3,31 +3,31 @@ using Akka.Zab.Pages.Znodes;
 
 namespace Akka.Zab.Pages.Frame;
 
-/// <summary>Somewhere to go.</summary>
-/// <param name="Name">What it is called.</param>
-/// <param name="Kind">What it is.</param>
-/// <param name="Link">Where its page is.</param>
+/// <summary>A result in the "Go to" dialog.</summary>
+/// <param name="Name">The label.</param>
+/// <param name="Kind">The kind of result, such as "lock" or "znode".</param>
+/// <param name="Link">The URL of its page.</param>
 internal sealed record Destination(string Name, string Kind, string Link)
 {
-    const int MostOfAKind = 5;
+    const int MaxPerKind = 5;
 
     static readonly Destination[] _pages =
         [new("Ensemble", "page", "/"), new("Tree", "page", "/tree"), new("Sessions", "page", "/sessions"), new("Locks and leaders", "page", "/locks")];
 
-    /// <summary>What has a text in its name: pages, locks, clients that hold or want one, and znodes.</summary>
+    /// <summary>Finds the pages, locks, lock clients and znodes whose names contain the text.</summary>
     public static IReadOnlyList<Destination> Find(string text, VisibleTree tree, LockBoard? locks)
     {
         if (text.Length == 0) return _pages;
         bool fits(string name) => name.Contains(text, StringComparison.OrdinalIgnoreCase);
-        var lines = locks?.Lines ?? [];
+        var queues = locks?.Queues ?? [];
         return
         [
             .. _pages.Where(page => fits(page.Name)),
-            .. lines.Where(line => fits(line.Name)).Take(MostOfAKind)
-                .Select(static line => new Destination(line.Name, line.Kind == LineKind.Election ? "election" : "lock", "/locks")),
-            .. lines.SelectMany(static line => line.Holders.Concat(line.Waiting)).Select(static one => one.Client).Distinct().Where(fits).Take(MostOfAKind)
+            .. queues.Where(queue => fits(queue.Name)).Take(MaxPerKind)
+                .Select(static queue => new Destination(queue.Name, queue.Kind == RecipeKind.Election ? "election" : "lock", "/locks")),
+            .. queues.SelectMany(static queue => queue.Holders.Concat(queue.Waiting)).Select(static one => one.Client).Distinct().Where(fits).Take(MaxPerKind)
                 .Select(static client => new Destination(client, "client", $"/sessions?find={Uri.EscapeDataString(client)}")),
-            .. TreeRow.Find(tree, text, MostOfAKind).Select(static row => new Destination(row.Path, "znode", $"/tree?at={Uri.EscapeDataString(row.Path)}")),
+            .. TreeRow.Find(tree, text, MaxPerKind).Select(static row => new Destination(row.Path, "znode", $"/tree?at={Uri.EscapeDataString(row.Path)}")),
         ];
     }
 }

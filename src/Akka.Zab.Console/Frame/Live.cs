@@ -3,11 +3,11 @@ using Akka.Zab.ZooKeeper.Words;
 
 namespace Akka.Zab.Pages.Frame;
 
-/// <summary>The numbers of one open page: those of the recorder, unless the reader has paused them.</summary>
+/// <summary>The live data of one open page. It follows the recorder unless the user has paused it.</summary>
 internal sealed class Live : IDisposable
 {
     readonly Recorder _recorder;
-    IDisposable? _looking;
+    IDisposable? _subscription;
 
     public Live(Recorder recorder)
     {
@@ -15,7 +15,7 @@ internal sealed class Live : IDisposable
         Take();
     }
 
-    /// <summary>They are new.</summary>
+    /// <summary>Raised when the data has been updated.</summary>
     public event Action? Changed;
 
     public bool IsPaused { get; private set; }
@@ -24,30 +24,29 @@ internal sealed class Live : IDisposable
 
     public ServerSnapshot? Server { get; private set; }
 
-    public IReadOnlyList<Moment> Moments { get; private set; } = [];
+    public IReadOnlyList<Sample> Samples { get; private set; } = [];
 
-    public IReadOnlyList<Happening> Happenings { get; private set; } = [];
+    public IReadOnlyList<EnsembleEvent> Events { get; private set; } = [];
 
-    /// <summary>A browser shows the page from now on: it wants news.</summary>
-    public void Begin() => _looking ??= _recorder.Look(OnLook);
+    /// <summary>Subscribes to the recorder, once a browser is connected to the page.</summary>
+    public void Begin() => _subscription ??= _recorder.Subscribe(OnPoll);
 
-    /// <summary>Stops the numbers, or lets them go on.</summary>
+    /// <summary>Pauses or resumes the updates.</summary>
     public void Pause()
     {
         IsPaused = !IsPaused;
         if (IsPaused) return;
-        OnLook();
+        OnPoll();
     }
 
-    /// <summary>The page is closed.</summary>
-    public void Dispose() => _looking?.Dispose();
+    public void Dispose() => _subscription?.Dispose();
 
-    void OnLook()
+    void OnPoll()
     {
         if (IsPaused) return;
         Take();
         Changed?.Invoke();
     }
 
-    void Take() => (State, Server, Moments, Happenings) = (_recorder.Now, _recorder.Server, _recorder.Moments, _recorder.Happenings);
+    void Take() => (State, Server, Samples, Events) = (_recorder.Now, _recorder.Server, _recorder.Samples, _recorder.Events);
 }

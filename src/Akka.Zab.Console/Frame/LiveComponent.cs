@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Components;
 
 namespace Akka.Zab.Pages.Frame;
 
-/// <summary>A part of a page that is drawn anew when the numbers are.</summary>
+/// <summary>A component that renders again whenever the live data is updated.</summary>
 public abstract class LiveComponent : ComponentBase, IDisposable
 {
     bool _isClosed;
@@ -12,16 +12,16 @@ public abstract class LiveComponent : ComponentBase, IDisposable
     [Inject]
     private protected Live Live { get; set; } = null!;
 
-    /// <summary>The ensemble; null before the first look.</summary>
+    /// <summary>The ensemble's state; null before the first poll.</summary>
     private protected EnsembleState? State => Live.State;
 
     /// <inheritdoc/>
     protected override void OnInitialized() => Live.Changed += Refresh;
 
-    /// <summary>The numbers are new: reads what else the part shows.</summary>
-    private protected virtual Task OnNewsAsync() => Task.CompletedTask;
+    /// <summary>Called on each update, to reload any other data that the component shows.</summary>
+    private protected virtual Task OnUpdateAsync() => Task.CompletedTask;
 
-    /// <summary>Draws it anew, from any thread.</summary>
+    /// <summary>Schedules rendering, from any thread.</summary>
     void Refresh()
     {
         if (!_isClosed) _ = InvokeAsync(RefreshAsync);
@@ -31,12 +31,12 @@ public abstract class LiveComponent : ComponentBase, IDisposable
     {
         try
         {
-            await OnNewsAsync();
+            await OnUpdateAsync();
             if (!_isClosed) StateHasChanged();
         }
         catch (AskTimeoutException)
         {
-            // The server is busy; the next numbers come in a second.
+            // The server is busy; the next update follows in a second.
         }
     }
 
@@ -47,7 +47,7 @@ public abstract class LiveComponent : ComponentBase, IDisposable
         GC.SuppressFinalize(this);
     }
 
-    /// <summary>The part is not shown any more.</summary>
+    /// <summary>Unsubscribes from updates.</summary>
     protected virtual void Dispose(bool disposing)
     {
         _isClosed = true;

@@ -12,60 +12,60 @@ using Microsoft.AspNetCore.Components.Authorization;
 
 namespace Akka.Zab.Pages.Frame;
 
-/// <summary>Who has opened a page. What he reads and writes is judged by the ACLs as for any client.</summary>
+/// <summary>The user of an open page. The ACLs apply to their reads and writes as to any client's.</summary>
 internal sealed class Visitor(PortContext context, AuthenticationStateProvider login)
 {
-    const string NoAnswer = "There was no answer in time. It may still be done.";
+    const string TimedOut = "The request timed out. It may still be applied.";
 
-    static readonly TimeSpan _glance = TimeSpan.FromMilliseconds(50);
-    static readonly TimeSpan _patience = TimeSpan.FromSeconds(3);
-    static readonly TimeSpan _longest = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan _shortWait = TimeSpan.FromMilliseconds(50);
+    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(3);
+    static readonly TimeSpan _operationTimeout = TimeSpan.FromSeconds(10);
 
     Caller? _caller;
     Identities? _who;
 
-    /// <summary>The user as whom he has logged in; null if he has not.</summary>
+    /// <summary>Returns the user name or certificate subject; null without a login.</summary>
     public async Task<string?> UserAsync() => await CallerAsync().ConfigureAwait(false) switch
     {
         { Credentials: { } credentials } => DigestId.Of(credentials).Split(':')[0],
         var caller => caller.Certificate,
     };
 
-    /// <summary>Whether the settings let anybody change the members while the ensemble runs.</summary>
+    /// <summary>True if the settings allow reconfiguration.</summary>
     public bool MayChangeMembers => context.Member.Settings.Reconfigurable;
 
-    /// <summary>What this server holds now, as far as he may see it.</summary>
-    /// <exception cref="AskTimeoutException">It did not answer.</exception>
+    /// <summary>Returns this server's current tree, as far as the user may read it.</summary>
+    /// <exception cref="AskTimeoutException">The member did not respond.</exception>
     public async Task<VisibleTree> ReadAsync()
     {
         var who = _who ??= Recognize(await CallerAsync().ConfigureAwait(false));
         var actors = await context.Member.Actors.ConfigureAwait(false);
-        var now = await actors.Replica.Ask<TreeSnapshot>(new GetTree(), _patience).ConfigureAwait(false);
+        var now = await actors.Replica.Ask<TreeSnapshot>(new GetTree(), _timeout).ConfigureAwait(false);
         return new VisibleTree(now.Tree, who, context.Member.Settings.Peer.Rules.DenyOpen);
     }
 
-    /// <summary>Whose clients of this server are told when a znode changes.</summary>
+    /// <summary>Returns the watches of this server's clients.</summary>
     public async Task<IReadOnlyList<WatchOfSession>> WatchesAsync()
     {
         var actors = await context.Member.Actors.ConfigureAwait(false);
-        return (await actors.Replica.Ask<WatchesOfSessions>(new GetWatches(), _patience).ConfigureAwait(false)).Watches;
+        return (await actors.Replica.Ask<WatchesOfSessions>(new GetWatches(), _timeout).ConfigureAwait(false)).Watches;
     }
 
-    /// <summary>Does something in his name.</summary>
-    /// <returns>Why it could not be done; null if it was.</returns>
+    /// <summary>Runs an operation in the user's own session.</summary>
+    /// <returns>The error message; null on success.</returns>
     public async Task<string?> TryAsync(Func<ZabClient, Task> act)
     {
         try
         {
             return await context.Sessions.UseAsync(await CallerAsync().ConfigureAwait(false), async zab =>
             {
-                await act(zab).WaitAsync(_longest).ConfigureAwait(false);
+                await act(zab).WaitAsync(_operationTimeout).ConfigureAwait(false);
                 return (string?)null;
             }).ConfigureAwait(false);
         }
         catch (NoAuthException e) when (_caller is { IsAnonymous: true })
         {
-            return $"{e.Message} You have not logged in.";
+            return $"{e.Message} You are not logged in.";
         }
         catch (ZabException e)
         {
@@ -73,22 +73,22 @@ internal sealed class Visitor(PortContext context, AuthenticationStateProvider l
         }
         catch (TimeoutException)
         {
-            return NoAnswer;
+            return TimedOut;
         }
     }
 
-    /// <summary>Ends a client's session, as its silence would.</summary>
-    /// <returns>Why it could not be done; null if it was.</returns>
+    /// <summary>Closes a client's session, with the same effect as its expiry.</summary>
+    /// <returns>The error message; null on success.</returns>
     public async Task<string?> TryEndAsync(long session)
     {
         if (!(await ReadAsync().ConfigureAwait(false)).MayEnd(session))
-            return "Only the superuser may end it, and whoever may delete all that it owns.";
-        context.Log.Info("Session 0x{0:x} is ended in the console by {1}", session, await UserAsync().ConfigureAwait(false) ?? _caller!.Remote);
+            return "To close this session you must be the superuser, or have DELETE permission on all its ephemeral znodes.";
+        context.Log.Info("Session 0x{0:x} is closed from the console by {1}", session, await UserAsync().ConfigureAwait(false) ?? _caller!.Remote);
         var actors = await context.Member.Actors.ConfigureAwait(false);
         actors.Peer.Tell(new SubmitWrites(session, [new NumberedWrite(0, new CloseSession())]));
-        for (var began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < _longest; await Task.Delay(_glance).ConfigureAwait(false))
+        for (var began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < _operationTimeout; await Task.Delay(_shortWait).ConfigureAwait(false))
             if (!(await ReadAsync().ConfigureAwait(false)).Has(session)) return null;
-        return NoAnswer;
+        return TimedOut;
     }
 
     async Task<Caller> CallerAsync() =>
@@ -99,46 +99,46 @@ internal sealed class Visitor(PortContext context, AuthenticationStateProvider l
         var settings = context.Member.Settings.Sessions;
         var who = Recognition.Of(caller.Remote, caller.Certificate, settings.SuperCertificate);
         if (caller.Credentials is { } credentials) who = Recognition.With(who, credentials, settings.SuperDigest);
-        // Whom the settings ask for more than that sees nothing.
+        // A user who lacks a required authentication scheme gets no identities.
         if (settings.RequiredSchemes.Count > 0 && !settings.RequiredSchemes.Any(who.Has)) return Identities.None;
         return settings.SkipAcl ? Recognition.AsSuper(who) : who;
     }
 }
 
-/// <summary>The tree at one moment, with what somebody may read of it.</summary>
+/// <summary>A snapshot of the tree, read with one user's permissions.</summary>
 internal sealed class VisibleTree(ZnodeTree tree, Identities who, bool denyOpen)
 {
-    /// <summary>The last transaction in it.</summary>
+    /// <summary>The last transaction in the snapshot.</summary>
     public long Zxid => tree.LastZxid;
 
     public long Count => tree.Count;
 
-    /// <summary>The open sessions with what each owns, as the command <c>dump</c> tells it.</summary>
+    /// <summary>The open sessions and their ephemeral znodes, as the <c>dump</c> command lists them.</summary>
     public IEnumerable<(long Id, int TimeoutMs, IReadOnlyList<string> Owns)> Sessions =>
         tree.Sessions.Select(session => (session.Key, session.Value.TimeoutMs, tree.EphemeralsOf(session.Key)));
 
     public int SessionCount => tree.SessionCount;
 
-    /// <summary>Whether a session is open.</summary>
+    /// <summary>True if the session is open.</summary>
     public bool Has(long session) => tree.TryGetSession(session, out _);
 
     /// <summary>
-    /// Whether he may end a session, which deletes all that it owns. One that owns nothing is the superuser's affair: there is
-    /// nothing that lets anybody else.
+    /// True for the superuser, and for a user with DELETE permission on all of the session's ephemeral znodes. Only the superuser may
+    /// close a session that has none, because no ACL applies to it.
     /// </summary>
     public bool MayEnd(long session) => who.IsSuper || (tree.EphemeralsOf(session) is { Count: > 0 } owns && owns.All(
         path => tree.TryGet(path[..Math.Max(1, path.LastIndexOf('/'))], out var parent)
             && AclRules.Permits(parent.Acl, Permissions.Delete, who, denyOpen)));
 
-    /// <summary>What a read is answered; a refusal is an <see cref="ErrorReply"/>.</summary>
+    /// <summary>Executes a read. A failure is returned as an <see cref="ErrorReply"/>.</summary>
     public Reply Read(ReadRequest request) => tree.Read(request, who, denyOpen);
 
-    /// <summary>Null where there is none, or he may not know.</summary>
+    /// <summary>Returns the stat; null if the znode is missing or not readable.</summary>
     public Stat? StatOf(string path) => Read(new Exists(path)) is StatReply reply ? reply.Stat : null;
 
-    /// <summary>Names in their order; none where there are none, or he may not know.</summary>
+    /// <summary>Returns the sorted names of the children; empty if the znode is missing or not readable.</summary>
     public IReadOnlyList<string> NamesIn(string path) => Read(new GetChildren(path)) is ChildrenReply reply ? reply.Names : [];
 
-    /// <summary>Data and stat; null where there is none, or he may not know.</summary>
+    /// <summary>Returns the data and the stat; null if the znode is missing or not readable.</summary>
     public DataReply? DataOf(string path) => Read(new GetData(path)) as DataReply;
 }

@@ -2,16 +2,16 @@ using System.Globalization;
 
 namespace Akka.Zab.Pages.Locks;
 
-/// <summary>A client in the picture of a circle.</summary>
+/// <summary>A client's box in the deadlock diagram.</summary>
 internal readonly record struct RingBox(double X, double Y, double HalfWidth);
 
-/// <summary>The arrow from one client to the next, and where its words are.</summary>
+/// <summary>The arrow from one client to the next, and the position of its label.</summary>
 internal readonly record struct RingArrow(string Path, double X, double Y, string Anchor);
 
-/// <summary>Where a circle of clients is drawn, in a picture of 470 times 274.</summary>
+/// <summary>The layout of the deadlock diagram, in an SVG of 470 by 274.</summary>
 internal static class Ring
 {
-    /// <summary>The middle.</summary>
+    /// <summary>The centre.</summary>
     public const double X = 235, Y = 135;
 
     /// <summary>Half the height of a box.</summary>
@@ -19,8 +19,8 @@ internal static class Ring
 
     const double Radius = 100, Gap = 4;
 
-    /// <summary>The boxes, the first one on top.</summary>
-    /// <param name="letters">How many letters each has to hold.</param>
+    /// <summary>Positions the boxes, with the first one on top.</summary>
+    /// <param name="letters">The length of each box's text, in characters.</param>
     public static RingBox[] Boxes(int[] letters) => [.. letters.Select((count, i) =>
     {
         var angle = AngleOf(i, letters.Length);
@@ -40,7 +40,7 @@ internal static class Ring
             var (side, down) = (Math.Cos(middle), Math.Sin(middle));
             arrows[i] = new RingArrow(
                 string.Create(CultureInfo.InvariantCulture, $"M{XAt(begin):0.#} {YAt(begin):0.#}A{Radius} {Radius} 0 0 1 {XAt(end):0.#} {YAt(end):0.#}"),
-                // Below the arrow there is one line more between them.
+                // A label above or below the ring needs one more line of distance.
                 X + ((Radius + 10) * side), Y + ((Radius + (Math.Abs(side) < 0.3 ? 22 : 14)) * down), Math.Abs(side) < 0.3 ? "middle" : side > 0 ? "start" : "end");
         }
         return arrows;

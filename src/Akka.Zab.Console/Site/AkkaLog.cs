@@ -4,7 +4,7 @@ using LogLevel = Microsoft.Extensions.Logging.LogLevel;
 
 namespace Akka.Zab.Pages.Site;
 
-/// <summary>Writes what ASP.NET warns of into the server's log.</summary>
+/// <summary>Writes ASP.NET Core's warnings and errors to the server's log.</summary>
 internal sealed class AkkaLog(ILoggingAdapter log) : ILoggerProvider, ILogger
 {
     public ILogger CreateLogger(string categoryName) => this;
@@ -23,6 +23,6 @@ internal sealed class AkkaLog(ILoggingAdapter log) : ILoggerProvider, ILogger
 
     public void Dispose()
     {
-        // The log is the port's.
+        // The HTTP port owns the log.
     }
 }

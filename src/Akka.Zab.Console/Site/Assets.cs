@@ -5,17 +5,17 @@ using Microsoft.AspNetCore.Http;
 
 namespace Akka.Zab.Pages.Site;
 
-/// <summary>The style sheets and scripts of the pages, from this assembly. A browser keeps them until they change.</summary>
+/// <summary>Serves the embedded style sheets and scripts. An ETag lets browsers cache them until they change.</summary>
 internal static class Assets
 {
-    static readonly ConcurrentDictionary<string, Asset?> _assets = new(StringComparer.Ordinal);
+    static readonly ConcurrentDictionary<string, Asset> _assets = new(StringComparer.Ordinal);
 
     sealed record Asset(byte[] Packed, string Tag, string Type);
 
     public static async Task AnswerAsync(HttpContext http)
     {
         var (request, response) = (http.Request, http.Response);
-        if (_assets.GetOrAdd($"{request.RouteValues["name"]}", Load) is not { } asset)
+        if (Find($"{request.RouteValues["name"]}") is not { } asset)
         {
             response.StatusCode = StatusCodes.Status404NotFound;
             return;
@@ -27,12 +27,16 @@ internal static class Assets
             response.StatusCode = StatusCodes.Status304NotModified;
             return;
         }
-        // Every browser that Blazor works with takes it.
+        // Every browser that Blazor supports accepts gzip.
         response.Headers.ContentEncoding = "gzip";
         response.ContentType = asset.Type;
         response.ContentLength = asset.Packed.Length;
         if (!HttpMethods.IsHead(request.Method)) await response.Body.WriteAsync(asset.Packed, http.RequestAborted).ConfigureAwait(false);
     }
+
+    /// <summary>Missing names are not cached, so that requests cannot grow the cache without bound.</summary>
+    static Asset? Find(string name) =>
+        _assets.TryGetValue(name, out var cached) ? cached : Load(name) is { } loaded ? _assets.GetOrAdd(name, loaded) : null;
 
     static Asset? Load(string name)
     {

@@ -15,29 +15,29 @@ using MudBlazor.Services;
 namespace Akka.Zab.Pages.Site;
 
 /// <summary>
-/// An ASP.NET application without a port of its own: it gets the requests for pages from the server's HTTP port, which has
-/// judged them already.
+/// The Blazor application. It has no socket: the HTTP port forwards requests to it after authorizing them. It is separate from the
+/// port's application so that its services can be loaded on first use.
 /// </summary>
 internal sealed class PageServer : IAsyncDisposable
 {
-    static readonly TimeSpan _patience = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(1);
 
     readonly WebApplication _web;
-    readonly Door _door;
+    readonly ForwardingServer _server;
 
-    PageServer(WebApplication web, Door door) => (_web, _door) = (web, door);
+    PageServer(WebApplication web, ForwardingServer server) => (_web, _server) = (web, server);
 
     public static async Task<PageServer> StartAsync(PortContext context, Recorder recorder)
     {
-        var door = new Door();
+        var server = new ForwardingServer();
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
         builder.Logging.AddProvider(new AkkaLog(context.Log)).SetMinimumLevel(LogLevel.Warning)
             .AddFilter("Microsoft.AspNetCore.DataProtection", LogLevel.Error)
-            // A browser shows the cookie of another server on this machine, or of this one before it was started anew.
+            // Browsers send stale cookies, from another server on this machine or from before a restart.
             .AddFilter("Microsoft.AspNetCore.Antiforgery", LogLevel.Critical);
         var services = builder.Services;
-        services.AddSingleton<IServer>(door).AddSingleton(context).AddSingleton(recorder);
-        // Nothing that was protected outlives the process, so no keys are kept on disk.
+        services.AddSingleton<IServer>(server).AddSingleton(context).AddSingleton(recorder);
+        // No protected data outlives the process, so no keys are stored on disk.
         services.AddDataProtection().UseEphemeralDataProtectionProvider();
         services.AddAntiforgery(static forms => forms.Cookie.SecurePolicy = CookieSecurePolicy.SameAsRequest);
         services.AddRazorComponents().AddInteractiveServerComponents(circuits =>
@@ -45,15 +45,15 @@ internal sealed class PageServer : IAsyncDisposable
             circuits.DisconnectedCircuitRetentionPeriod = TimeSpan.FromSeconds(30);
             circuits.DisconnectedCircuitMaxRetained = 20;
         }).AddHubOptions(hub => hub.MaximumReceiveMessageSize = context.Member.Settings.Admin!.MaxRequestBytes);
-        // Above, a message would lie over the buttons of a page.
+        // At the top, a notification would cover the page's buttons.
         services.AddMudServices(static mud => mud.SnackbarConfiguration.PositionClass = Defaults.Classes.Position.BottomCenter);
-        services.AddScoped(_ => new Live(recorder)).AddScoped<Visitor>().AddScoped<LockWatch>();
+        services.AddScoped(_ => new Live(recorder)).AddScoped<Visitor>().AddScoped<LockCache>();
         var web = builder.Build();
         web.UseRouting();
         web.UseAntiforgery();
         web.MapRazorComponents<App>().AddInteractiveServerRenderMode();
         await web.StartAsync().ConfigureAwait(false);
-        return new PageServer(web, door);
+        return new PageServer(web, server);
     }
 
     public Task ForwardAsync(HttpContext http)
@@ -63,18 +63,18 @@ internal sealed class PageServer : IAsyncDisposable
         http.Request.RouteValues = [];
         http.Response.Headers.ContentSecurityPolicy =
             "default-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' data:; frame-ancestors 'none'; base-uri 'self'; form-action 'self'";
-        return _door.AnswerAsync(http.Features);
+        return _server.AnswerAsync(http.Features);
     }
 
     public async ValueTask DisposeAsync()
     {
-        using var limit = new CancellationTokenSource(_patience);
+        using var limit = new CancellationTokenSource(_timeout);
         await _web.StopAsync(limit.Token).ConfigureAwait(false);
         await _web.DisposeAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Where requests come in.</summary>
-    sealed class Door : IServer
+    /// <summary>An in-process server that passes forwarded requests to the application.</summary>
+    sealed class ForwardingServer : IServer
     {
         Func<IFeatureCollection, Task>? _answer;
 
@@ -82,7 +82,7 @@ internal sealed class PageServer : IAsyncDisposable
 
         public Task AnswerAsync(IFeatureCollection request)
         {
-            // Pages have services of their own.
+            // Removing the port's request services makes the application create its own.
             request.Set<IServiceProvidersFeature>(null);
             return _answer!(request);
         }
@@ -111,7 +111,7 @@ internal sealed class PageServer : IAsyncDisposable
 
         public void Dispose()
         {
-            // It has nothing.
+            // There are no resources to release.
         }
     }
 }

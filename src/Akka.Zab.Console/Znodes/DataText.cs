@@ -5,20 +5,20 @@ using System.Text.Json;
 
 namespace Akka.Zab.Pages.Znodes;
 
-/// <summary>How data is shown.</summary>
+/// <summary>The format in which znode data is shown.</summary>
 internal enum DataForm
 {
-    /// <summary>In lines, with the names marked.</summary>
+    /// <summary>Indented JSON with highlighted property names.</summary>
     Json,
 
-    /// <summary>As it is.</summary>
+    /// <summary>Plain text.</summary>
     Text,
 
-    /// <summary>Its bytes.</summary>
+    /// <summary>A hex dump.</summary>
     Hex,
 }
 
-/// <summary>A line of data: what is marked, and the rest.</summary>
+/// <summary>A line of output, split around its highlighted part.</summary>
 internal readonly record struct DataLine(string Before, string Marked, string After)
 {
     public DataLine(string text) : this("", "", text)
@@ -26,18 +26,18 @@ internal readonly record struct DataLine(string Before, string Marked, string Af
     }
 }
 
-/// <summary>From the bytes of a znode to lines.</summary>
+/// <summary>Formats a znode's data for display.</summary>
 internal static class DataText
 {
-    /// <summary>The most bytes that are shown; a browser has to hold them.</summary>
-    public const int Most = 64 << 10;
+    /// <summary>The maximum number of bytes shown, to keep the page small.</summary>
+    public const int MaxBytes = 64 << 10;
 
     const int PerLine = 16;
 
     static readonly UTF8Encoding _strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
     static readonly JsonSerializerOptions _indented = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>The data as text; null if it is none.</summary>
+    /// <summary>Decodes the data as text; returns null for binary data.</summary>
     public static string? TryText(byte[] data)
     {
         try
@@ -51,22 +51,22 @@ internal static class DataText
         }
     }
 
-    /// <summary>The form that says most.</summary>
+    /// <summary>Returns the most readable format for the data.</summary>
     public static DataForm FormOf(byte[] data) => TryText(data) is not { } text ? DataForm.Hex : TryJson(text) is null ? DataForm.Text : DataForm.Json;
 
-    /// <summary>The lines in a form; in the next simpler one if the data has not that form.</summary>
+    /// <summary>Formats the data. Invalid JSON falls back to plain text.</summary>
     public static IReadOnlyList<DataLine> Lines(byte[] data, DataForm form)
     {
-        var shown = data.Length > Most ? data[..Most] : data;
+        var shown = data.Length > MaxBytes ? data[..MaxBytes] : data;
         if (form == DataForm.Hex) return Hex(shown);
-        if (form == DataForm.Json && TryText(data) is { } all && data.Length <= Most && TryJson(all) is { } json) return [.. json.Split('\n').Select(Mark)];
-        // Where it is cut a letter may be half.
+        if (form == DataForm.Json && TryText(data) is { } all && data.Length <= MaxBytes && TryJson(all) is { } json) return [.. json.Split('\n').Select(Mark)];
+        // Truncation may split a character, so invalid UTF-8 is tolerated.
         return [.. Encoding.UTF8.GetString(shown).Split('\n').Select(static line => new DataLine(line.TrimEnd('\r')))];
     }
 
     static string? TryJson(string text)
     {
-        // A number alone is JSON, too, but nobody takes it for that.
+        // A bare number is valid JSON too, but reads better as text.
         if (text.AsSpan().TrimStart() is not ['{' or '[', ..]) return null;
         try
         {

@@ -2,17 +2,17 @@ using Akka.Zab.Pages.Frame;
 
 namespace Akka.Zab.Pages.Znodes;
 
-/// <summary>A line of the tree.</summary>
-/// <param name="Parent">The path of the znode that it is in; empty for the root.</param>
-/// <param name="Name">Its name.</param>
-/// <param name="Depth">How deep it is; the root is 0.</param>
+/// <summary>A row of the tree view.</summary>
+/// <param name="Parent">The parent's path; empty for the root.</param>
+/// <param name="Name">The znode's name.</param>
+/// <param name="Depth">The depth; 0 for the root.</param>
 internal readonly record struct TreeRow(string Parent, string Name, int Depth)
 {
     public string Path => Parent.Length == 0 ? "/" : Parent == "/" ? $"/{Name}" : $"{Parent}/{Name}";
 
-    /// <summary>The lines of a tree of which some znodes are open.</summary>
+    /// <summary>Lists the visible rows.</summary>
     /// <param name="tree">The tree.</param>
-    /// <param name="open">The paths of those that are.</param>
+    /// <param name="open">The paths of the expanded znodes.</param>
     public static List<TreeRow> All(VisibleTree tree, IReadOnlySet<string> open)
     {
         var rows = new List<TreeRow> { new("", "/", 0) };
@@ -22,7 +22,7 @@ internal readonly record struct TreeRow(string Parent, string Name, int Depth)
 
     static void AddChildren(VisibleTree tree, IReadOnlySet<string> open, string parent, int depth, List<TreeRow> rows)
     {
-        // Most znodes of a long list are closed: their paths need not be made to find that out.
+        // Comparing names avoids building a path for each of many collapsed children.
         var within = parent == "/" ? "/" : $"{parent}/";
         var opened = open.Where(path => path.Length > within.Length && path.StartsWith(within, StringComparison.Ordinal))
             .Select(path => path[within.Length..]).Where(static name => !name.Contains('/')).ToHashSet(StringComparer.Ordinal);
@@ -34,15 +34,15 @@ internal readonly record struct TreeRow(string Parent, string Name, int Depth)
         }
     }
 
-    /// <summary>Znodes whose name has a text in it, or whose path begins with it if it begins with a slash.</summary>
+    /// <summary>Finds znodes whose name contains the text, or whose path starts with it if the text starts with a slash.</summary>
     /// <param name="tree">The tree.</param>
-    /// <param name="text">The text; upper and lower case are the same.</param>
-    /// <param name="most">How many are enough.</param>
-    public static List<TreeRow> Find(VisibleTree tree, string text, int most)
+    /// <param name="text">The search text, compared without regard to case.</param>
+    /// <param name="limit">The maximum number of results.</param>
+    public static List<TreeRow> Find(VisibleTree tree, string text, int limit)
     {
         var found = new List<TreeRow>();
         var waiting = new Queue<string>(["/"]);
-        while (found.Count < most && waiting.TryDequeue(out var parent))
+        while (found.Count < limit && waiting.TryDequeue(out var parent))
         {
             foreach (var name in tree.NamesIn(parent))
             {
@@ -51,14 +51,14 @@ internal readonly record struct TreeRow(string Parent, string Name, int Depth)
                     ? row.Path.StartsWith(text, StringComparison.OrdinalIgnoreCase)
                     : name.Contains(text, StringComparison.OrdinalIgnoreCase);
                 if (isIt) found.Add(row);
-                if (found.Count == most) break;
+                if (found.Count == limit) break;
                 if (tree.StatOf(row.Path) is { ChildCount: > 0 }) waiting.Enqueue(row.Path);
             }
         }
         return found;
     }
 
-    /// <summary>The paths above one, from the root on.</summary>
+    /// <summary>Lists a path's ancestors, starting with the root.</summary>
     public static IEnumerable<string> Above(string path)
     {
         if (path == "/") yield break;

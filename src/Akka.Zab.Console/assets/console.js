@@ -1,4 +1,4 @@
-// What a browser does by itself: colours, and reading single moments of the charts.
+// Client-side behaviour of the console: the theme, keyboard shortcuts, and the cursor of the charts.
 'use strict';
 (() => {
     const root = document.documentElement;
@@ -13,7 +13,7 @@
         if (copied) navigator.clipboard?.writeText(copied.dataset.copy);
     });
 
-    // Keys: a slash goes somewhere, arrows walk through the tree.
+    // A slash opens "Go to"; the arrow keys move through the tree.
     document.addEventListener('keydown', event => {
         if (event.target.closest('input,textarea,select')) return;
         if (event.key === '/' && !document.querySelector('.mud-dialog')) {
@@ -33,7 +33,7 @@
         event.preventDefault();
     });
 
-    // The numbers of the moment that is pointed at lie over those of now, which go on below.
+    // The values under the cursor are shown over the live values, which keep updating underneath.
     let place = null;
     const read = strip => {
         const times = strip.dataset.times.split(' ');

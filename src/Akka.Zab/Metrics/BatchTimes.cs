@@ -2,17 +2,17 @@ using System.Diagnostics;
 
 namespace Akka.Zab.Metrics;
 
-/// <summary>When the latest batches came into the history.</summary>
-/// <param name="timing">What their age is for: while nobody wants to know, nothing is kept.</param>
+/// <summary>The times at which the latest batches entered the history.</summary>
+/// <param name="timing">The metric that uses the times. Nothing is recorded while it has no listener.</param>
 internal sealed class BatchTimes(Timing timing)
 {
-    // More than are ever under way to a server that keeps up.
+    // This exceeds the number of batches in flight to a server that keeps up.
     private const int Kept = 256;
 
     private readonly (long LastZxid, long At)[] latest = new (long, long)[Kept];
     private int next;
 
-    /// <summary>A batch has come.</summary>
+    /// <summary>Records the arrival of a batch.</summary>
     public void Add(long lastZxid)
     {
         if (!timing.IsWanted) return;
@@ -20,7 +20,7 @@ internal sealed class BatchTimes(Timing timing)
         next = (next + 1) % Kept;
     }
 
-    /// <summary>How long ago the batch came that ends with this transaction; null if that is not known.</summary>
+    /// <summary>Returns the age of the batch that ends with this transaction; null if it is unknown.</summary>
     public TimeSpan? AgeOf(long lastZxid)
     {
         for (var back = 1; back <= Kept; back++)

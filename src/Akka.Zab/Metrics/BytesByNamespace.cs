@@ -5,42 +5,42 @@ using System.Text;
 namespace Akka.Zab.Metrics;
 
 /// <summary>
-/// How much was read or written below each znode of the first level. Many reads come in little time, so they are added up
-/// here, and an exporter is told the sums.
+/// Bytes read or written below each top-level znode. Reads are too frequent to record one by one, so they are summed here and exporters
+/// observe the sums.
 /// </summary>
 internal sealed class BytesByNamespace
 {
-    // What comes after so many is added up as one, since each is a series for whoever collects them.
+    // Further namespaces share one series, to bound the metric's cardinality.
     private const int Most = 100;
     private const string Others = "(others)";
 
     private readonly ConcurrentDictionary<string, Tally> _tallies = new(StringComparer.Ordinal);
     private readonly ObservableCounter<long> _sum;
 
-    /// <param name="meter">Of the member.</param>
-    /// <param name="name">ZooKeeper's name of the figure.</param>
+    /// <param name="meter">The member's meter.</param>
+    /// <param name="name">ZooKeeper's name of the metric.</param>
     public BytesByNamespace(Meter meter, string name)
     {
         _sum = meter.CreateObservableCounter($"{name}_sum", () => Read(static tally => tally.Bytes));
         meter.CreateObservableCounter($"{name}_count", () => Read(static tally => tally.Count));
     }
 
-    /// <summary>Whether anybody wants to know.</summary>
+    /// <summary>True if the metric has a listener.</summary>
     public bool IsWanted => _sum.Enabled;
 
-    /// <summary>So many bytes were read or written at this path.</summary>
+    /// <summary>Records a read or a write.</summary>
     /// <param name="path">The znode.</param>
-    /// <param name="bytes">Of its data.</param>
-    /// <param name="times">How many operations this one stands for.</param>
+    /// <param name="bytes">The length of its data.</param>
+    /// <param name="times">The number of operations that this sample represents.</param>
     public void Add(string path, int bytes, int times = 1)
     {
         if (path.Length > 1) TallyOf(path).Add(path.Length + bytes, times);
     }
 
-    /// <summary>The same for one operation, with its path in UTF-8.</summary>
+    /// <summary>Records one operation whose path is in UTF-8.</summary>
     /// <param name="path">The znode.</param>
-    /// <param name="bytes">Of its data.</param>
-    /// <param name="last">Where the caller's last one was added; mostly the next belongs there, too.</param>
+    /// <param name="bytes">The length of its data.</param>
+    /// <param name="last">The caller's cache of the previous namespace, which the next operation usually shares.</param>
     public void Add(ReadOnlySpan<byte> path, int bytes, ref Tally? last)
     {
         if (path.Length < 2) return;
@@ -61,7 +61,7 @@ internal sealed class BytesByNamespace
         ? [new Measurement<long>(0)]
         : _tallies.Select(tally => new Measurement<long>(read(tally.Value), new KeyValuePair<string, object?>("key", tally.Key)));
 
-    /// <summary>The sums of one znode of the first level.</summary>
+    /// <summary>The sums of one top-level znode.</summary>
     internal sealed class Tally(string name)
     {
         public long Bytes;

@@ -3,9 +3,8 @@ using System.Diagnostics.Metrics;
 namespace Akka.Zab.Metrics;
 
 /// <summary>
-/// The instruments of one member that are told of what happens, when it happens. What can be asked for instead, such as the
-/// number of znodes, <c>MemberGauges</c> has. ZooKeeper's names and units go without a unit of their own, since
-/// exporters would make another name of it.
+/// The counters and histograms of one member. Values that can be polled, such as the number of znodes, are in <c>MemberGauges</c>.
+/// Instruments with ZooKeeper's names declare no unit, because exporters would append it to the name.
 /// </summary>
 internal sealed class MemberMetrics : IDisposable
 {
@@ -61,7 +60,6 @@ internal sealed class MemberMetrics : IDisposable
         Commits = Count("commit_count");
         ProposalsReceived = Count("learner_proposal_received_count");
         CommitsReceived = Count("learner_commit_received_count");
-        WritesJudged = Count("prep_processor_request_queued");
         TxnsMade = Count("outstanding_changes_queued");
         TxnsDone = Count("outstanding_changes_removed");
         TxnsJournalled = Count("sync_processor_request_queued");
@@ -88,13 +86,13 @@ internal sealed class MemberMetrics : IDisposable
         foreach (var name in WithoutCounterpart.Summaries) Summary(name);
     }
 
-    /// <summary>For actors without a member around them. Nobody listens to these.</summary>
+    /// <summary>Metrics without a listener, for actors that run outside a member.</summary>
     public static MemberMetrics None { get; } = new(new MeterOptions("Akka.Zab.None"));
 
-    /// <summary>Where further instruments of this member belong.</summary>
+    /// <summary>The meter for all instruments of this member.</summary>
     public Meter Meter { get; }
 
-    /// <summary>For the log, which tells where the time of a slow write went.</summary>
+    /// <summary>Batch times for the log, which breaks a slow write down by stage.</summary>
     public WriteStages Stages { get; } = new();
 
     public Timing Fsync { get; }
@@ -103,10 +101,10 @@ internal sealed class MemberMetrics : IDisposable
     public Timing Proposal { get; }
     public Timing Commit { get; }
 
-    /// <summary>From when this server did not serve any more until it did again.</summary>
+    /// <summary>The time from when this server stopped serving until it served again.</summary>
     public Timing Unavailable { get; }
 
-    /// <summary>The same, where it leads afterwards.</summary>
+    /// <summary>Like <see cref="Unavailable"/>, but only if this server is the leader afterwards.</summary>
     public Timing LeaderUnavailable { get; }
 
     public Timing Start { get; }
@@ -133,7 +131,7 @@ internal sealed class MemberMetrics : IDisposable
     public Histogram<double> ChangedWatches { get; }
     public Histogram<double> ChildrenWatches { get; }
 
-    /// <summary>Of data and paths, by the znodes of the first level.</summary>
+    /// <summary>Bytes of data and paths, by top-level znode.</summary>
     public BytesByNamespace BytesRead { get; }
 
     /// <inheritdoc cref="BytesRead"/>
@@ -144,7 +142,6 @@ internal sealed class MemberMetrics : IDisposable
     public Counter<long> Commits { get; }
     public Counter<long> ProposalsReceived { get; }
     public Counter<long> CommitsReceived { get; }
-    public Counter<long> WritesJudged { get; }
     public Counter<long> TxnsMade { get; }
     public Counter<long> TxnsDone { get; }
     public Counter<long> TxnsJournalled { get; }
@@ -170,7 +167,7 @@ internal sealed class MemberMetrics : IDisposable
 
     public void Dispose() => Meter.Dispose();
 
-    /// <summary>The attribute by which ZooKeeper tells learners apart.</summary>
+    /// <summary>Returns the label by which ZooKeeper's metrics distinguish learners.</summary>
     public static KeyValuePair<string, object?> Learner(int server) => new("key", server);
 
     private Timing Time(string milliseconds) => new([Summary(milliseconds)]);

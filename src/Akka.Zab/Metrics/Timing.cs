@@ -4,14 +4,14 @@ using System.Diagnostics.Metrics;
 namespace Akka.Zab.Metrics;
 
 /// <summary>
-/// How long something takes: in milliseconds under the names that ZooKeeper has for it, and in seconds under one of our own.
-/// The clock is not read while nobody listens.
+/// A duration metric, recorded in milliseconds under ZooKeeper's names and in seconds under ours. The clock is not read while the
+/// metric has no listener.
 /// </summary>
-/// <param name="milliseconds">Under ZooKeeper's names.</param>
-/// <param name="seconds">Under ours; null for none.</param>
+/// <param name="milliseconds">The instruments with ZooKeeper's names.</param>
+/// <param name="seconds">Our own instrument; null for none.</param>
 internal sealed class Timing(Histogram<double>[] milliseconds, Histogram<double>? seconds = null)
 {
-    /// <summary>Whether anybody wants to know.</summary>
+    /// <summary>True if any of the instruments has a listener.</summary>
     public bool IsWanted
     {
         get
@@ -23,16 +23,16 @@ internal sealed class Timing(Histogram<double>[] milliseconds, Histogram<double>
         }
     }
 
-    /// <summary>It begins now. The answer is for <see cref="End"/>; 0 if nobody wants to know.</summary>
+    /// <summary>Returns a start timestamp for <see cref="End"/>; 0 if there is no listener.</summary>
     public long Begin() => IsWanted ? Stopwatch.GetTimestamp() : 0;
 
-    /// <summary>What began then has ended now.</summary>
+    /// <summary>Records the time since <see cref="Begin"/>.</summary>
     public void End(long began)
     {
         if (began != 0) Record(Stopwatch.GetElapsedTime(began));
     }
 
-    /// <summary>It has taken so long.</summary>
+    /// <summary>Records a duration.</summary>
     public void Record(TimeSpan took)
     {
         seconds?.Record(took.TotalSeconds);

@@ -1,26 +1,24 @@
 namespace Akka.Zab.Metrics;
 
-/// <summary>
-/// ZooKeeper's figures of parts that this server has not: they stay 0, so that dashboards have something to show.
-/// </summary>
+/// <summary>ZooKeeper's metrics for parts that this server does not have. They stay 0, so that dashboards find them.</summary>
 internal static class WithoutCounterpart
 {
     public static IReadOnlyList<string> Counters { get; } =
     [
-        // Watches of clients that have gone are removed at once, not by a cleaner.
+        // Watches of disconnected clients are removed at once, not by a cleaner.
         "add_dead_watcher_stall_time", "dead_watchers_cleared", "dead_watchers_queued",
-        // Replies are encoded from the tree, and not kept.
+        // Replies are encoded from the tree, and not cached.
         "response_packet_cache_hits", "response_packet_cache_misses",
         "response_packet_get_children_cache_hits", "response_packet_get_children_cache_misses",
-        // Clients are refused at a limit, not by chance.
+        // Clients are refused at a limit, not at random.
         "connection_drop_probability",
         "ensemble_auth_skip", "quit_leading_due_to_disloyal_voter",
-        "request_commit_queued", "sessionless_connections_expired",
-        // What a client has asked for is answered, however late.
+        "prep_processor_request_queued", "request_commit_queued", "sessionless_connections_expired",
+        // Requests are never dropped for being late.
         "stale_requests", "stale_requests_dropped", "stale_replies", "throttled_ops", "request_throttle_wait_count",
         "requests_not_forwarded_to_commit_processor", "skip_learner_request_to_next_processor_count",
         "cnxn_closed_without_zk_server_running", "watch_bytes",
-        // A port with TLS takes nothing without it.
+        // A TLS port accepts no plain connections.
         "insecure_admin_count",
     ];
 

@@ -1,12 +1,12 @@
 namespace Akka.Zab.Metrics;
 
 /// <summary>
-/// When the latest batches came to this server, and when it knew that a quorum holds them. For any thread; nothing is kept
-/// until somebody wants to know.
+/// The times at which the latest batches reached this server and were known to be committed. Thread-safe. Nothing is recorded until
+/// <see cref="Keep"/> is called.
 /// </summary>
 internal sealed class WriteStages
 {
-    // More than are ever under way to a server that keeps up.
+    // This exceeds the number of batches in flight to a server that keeps up.
     private const int Kept = 256;
 
     private readonly Lock _lock = new();
@@ -14,10 +14,10 @@ internal sealed class WriteStages
     private int _next;
     private TimeProvider? _time;
 
-    /// <summary>Somebody wants to know from now on.</summary>
+    /// <summary>Starts recording.</summary>
     public void Keep(TimeProvider time) => Volatile.Write(ref _time, time);
 
-    /// <summary>A batch has come that ends with this transaction.</summary>
+    /// <summary>Records the arrival of the batch that ends with this transaction.</summary>
     public void Came(long lastZxid)
     {
         if (Volatile.Read(ref _time) is not { } time)
@@ -29,7 +29,7 @@ internal sealed class WriteStages
         }
     }
 
-    /// <summary>A quorum holds everything up to this transaction.</summary>
+    /// <summary>Records that a quorum holds every transaction up to this one.</summary>
     public void Held(long zxid)
     {
         if (Volatile.Read(ref _time) is not { } time)
@@ -48,7 +48,7 @@ internal sealed class WriteStages
         }
     }
 
-    /// <summary>When the batch of a transaction came, and when a quorum held it; null if that is not known.</summary>
+    /// <summary>Returns when a transaction's batch arrived and when a quorum held it; null if either is unknown.</summary>
     public (long CameAt, long HeldAt)? Find(long zxid)
     {
         lock (_lock)

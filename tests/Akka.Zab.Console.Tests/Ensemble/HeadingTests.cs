@@ -3,18 +3,18 @@ using Akka.Zab.Protocol;
 
 namespace Akka.Zab.Pages.Tests.Ensemble;
 
-/// <summary>What the page of the ensemble says first.</summary>
+/// <summary>The headline of the ensemble page.</summary>
 public sealed class HeadingTests
 {
     [Theory]
-    [InlineData(3, "Since 11:59:00 (1 min 0 s), epoch 9. All 3 servers are up: one may fail and writes go on.")]
-    [InlineData(3, "Since 11:59:00 (1 min 0 s), epoch 9. 2 of 3 servers are up, server 3 is missing: if one more fails, writes stop.", 3)]
-    [InlineData(5, "Since 11:59:00 (1 min 0 s), epoch 9. All 5 servers are up: 2 may fail and writes go on.")]
-    [InlineData(5, "Since 11:59:00 (1 min 0 s), epoch 9. 3 of 5 servers are up, servers 4 and 5 are missing: if one more fails, writes stop.", 4, 5)]
+    [InlineData(3, "Since 11:59:00 (1 min 0 s), epoch 9. All 3 servers are up: one may fail without stopping writes.")]
+    [InlineData(3, "Since 11:59:00 (1 min 0 s), epoch 9. 2 of 3 servers are up, server 3 is down: if one more fails, writes stop.", 3)]
+    [InlineData(5, "Since 11:59:00 (1 min 0 s), epoch 9. All 5 servers are up: 2 may fail without stopping writes.")]
+    [InlineData(5, "Since 11:59:00 (1 min 0 s), epoch 9. 3 of 5 servers are up, servers 4 and 5 are down: if one more fails, writes stop.", 4, 5)]
     [InlineData(2, "Since 11:59:00 (1 min 0 s), epoch 9. Both servers are up: if one more fails, writes stop.")]
-    public void Says_who_leads_and_what_may_fail(int servers, string more, params int[] gone)
+    public void Names_the_leader_and_how_many_servers_may_fail(int servers, string more, params int[] down)
     {
-        var heading = Heading.Of(States.Of(servers, 2, gone));
+        var heading = Heading.Of(States.Of(servers, 2, down));
 
         Assert.Equal("Server 2 leads", heading.Title);
         Assert.Equal(more, heading.More);
@@ -22,15 +22,15 @@ public sealed class HeadingTests
 
     [Fact]
     public void A_server_that_has_yet_to_join_says_so() =>
-        Assert.Equal("Server 1 looks for its ensemble", Heading.Of(States.Unknown).Title);
+        Assert.Equal("Server 1 is looking for its ensemble", Heading.Of(States.Unknown).Title);
 
     [Fact]
-    public void A_choice_of_a_leader_is_no_lost_quorum()
+    public void An_election_is_not_a_lost_quorum()
     {
         var state = States.Of(3, 0, 3);
 
         Assert.False(state.HasNoQuorum);
-        Assert.Equal("The servers choose a leader", Heading.Of(state).Title);
+        Assert.Equal("Leader election in progress", Heading.Of(state).Title);
     }
 
     [Theory]
@@ -38,28 +38,28 @@ public sealed class HeadingTests
     [InlineData(5, "Servers 1 and 2 are left, and", "Bring back one of the 3", 3, 4, 5)]
     [InlineData(5, "Only server 1 is left, and", "Bring back 2 of the 4", 2, 3, 4, 5)]
     [InlineData(2, "Only server 1 is left, and", "Bring it back", 2)]
-    public void Without_a_quorum_it_says_what_brings_it_back(int servers, string left, string wayBack, params int[] gone)
+    public void Without_a_quorum_it_says_how_many_servers_must_return(int servers, string left, string hint, params int[] down)
     {
-        var state = States.Of(servers, 0, gone);
+        var state = States.Of(servers, 0, down);
 
         Assert.True(state.HasNoQuorum);
-        Assert.Equal($"Writes have stopped: {gone.Length} of {servers} servers are gone", Heading.Of(state).Title);
+        Assert.Equal($"Writes have stopped: {down.Length} of {servers} servers are down", Heading.Of(state).Title);
         Assert.StartsWith(left, Heading.Of(state).More);
-        Assert.Equal(wayBack, Heading.WayBack(state));
+        Assert.Equal(hint, Heading.RecoveryHint(state));
     }
 
     [Fact]
-    public void Who_has_no_vote_does_not_count()
+    public void Observers_do_not_count_toward_the_quorum()
     {
         Member[] members = [new(1, MemberRole.Participant), new(2, MemberRole.Participant), new(3, MemberRole.Participant), new(4, MemberRole.Observer)];
 
         Assert.Equal(1, States.Of(members, 2, 4).Spare);
         Assert.Equal(0, States.Of(members, 2, 3).Spare);
-        Assert.Equal("Last. It has no vote", Advice.For(States.Of(members, 0, 2, 3, 4).Servers[3], States.Of(members, 0, 2, 3, 4)));
+        Assert.Equal("Last. It does not vote", Advice.For(States.Of(members, 0, 2, 3, 4).Servers[3], States.Of(members, 0, 2, 3, 4)));
     }
 
     [Fact]
-    public void Weights_decide_who_is_missed()
+    public void Weights_decide_whether_there_is_a_quorum()
     {
         Member[] members = [new(1, MemberRole.Participant), new(2, MemberRole.Participant) { Weight = 5 }, new(3, MemberRole.Participant)];
 
@@ -68,13 +68,13 @@ public sealed class HeadingTests
     }
 
     [Fact]
-    public void Who_had_every_change_is_to_be_started_first()
+    public void The_server_with_every_write_is_to_be_started_first()
     {
         var state = States.Of(3, 0, 2, 3);
 
-        Assert.Equal("First. It had every change", Advice.For(state.Servers[2], state));
-        Assert.Equal("Later. It catches up by itself", Advice.For(state.Servers[1], state));
-        Assert.Equal("Start server 3. It had every change.", Advice.Steps(state).First().What);
+        Assert.Equal("First. It had every write", Advice.For(state.Servers[2], state));
+        Assert.Equal("Later. It catches up automatically", Advice.For(state.Servers[1], state));
+        Assert.Equal("Start server 3. It had every write.", Advice.Steps(state).First().What);
         Assert.Contains("zab begin", Advice.Steps(state).Last().Command);
     }
 }

@@ -2,24 +2,24 @@ using Akka.Zab.Pages.Ensemble;
 
 namespace Akka.Zab.Pages.Tests.Ensemble;
 
-/// <summary>What the charts draw.</summary>
+/// <summary>The geometry of the charts.</summary>
 public sealed class TimelineTests
 {
-    static Moment At(int second, int leader = 1, double? latency = 1, string gone = "") =>
-        new(States.Noon.AddSeconds(second), leader, leader, gone, 3, 0, 0, latency, latency, latency);
+    static Sample At(int second, int leader = 1, double? latency = 1, string down = "") =>
+        new(States.Noon.AddSeconds(second), leader, leader, down, 3, 0, 0, latency, latency, latency);
 
     [Fact]
-    public void A_lead_is_one_stretch()
+    public void A_leaders_term_is_one_segment()
     {
-        var stretches = Timeline.Leaders([At(0), At(30), At(45, leader: 2), At(60, leader: 2)]);
+        var segments = Timeline.Leaders([At(0), At(30), At(45, leader: 2), At(60, leader: 2)]);
 
-        Assert.Equal([new Stretch(0, 0.75, "Server 1, epoch 1", ""), new Stretch(0.75, 1, "Server 2, epoch 2", "now")], stretches);
+        Assert.Equal([new Segment(0, 0.75, "Server 1, epoch 1", ""), new Segment(0.75, 1, "Server 2, epoch 2", "now")], segments);
     }
 
     [Fact]
     public void A_line_has_gaps_where_nothing_was_measured() => Assert.Equal(
         "M0 4L250 52M750 4L1000 100",
-        Timeline.Line([At(0, latency: 2), At(15), At(30, latency: null), At(45, latency: 2), At(60, latency: 0)], static moment => moment.P99, top: 2));
+        Timeline.Line([At(0, latency: 2), At(15), At(30, latency: null), At(45, latency: 2), At(60, latency: 0)], static sample => sample.P99, top: 2));
 
     [Theory]
     [InlineData(0, 10, 10)]
@@ -35,6 +35,6 @@ public sealed class TimelineTests
     [InlineData(142_000, "2 min 22 s")]
     [InlineData(19_020_000, "5 h 17 min")]
     [InlineData(93_600_000, "1 d 2 h")]
-    public void Times_are_said_as_people_say_them(long milliseconds, string words) =>
-        Assert.Equal(words, Words.Duration(TimeSpan.FromMilliseconds(milliseconds)));
+    public void Durations_use_readable_units(long milliseconds, string words) =>
+        Assert.Equal(words, Display.Duration(TimeSpan.FromMilliseconds(milliseconds)));
 }

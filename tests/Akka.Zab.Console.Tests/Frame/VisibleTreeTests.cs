@@ -7,7 +7,7 @@ namespace Akka.Zab.Pages.Tests.Frame;
 public class VisibleTreeTests
 {
     [Fact]
-    public void Who_may_delete_all_that_a_session_owns_may_end_it_and_the_superuser_may_end_any()
+    public void Closing_a_session_needs_the_superuser_or_DELETE_on_all_its_ephemerals()
     {
         const long mixed = 7, open = 8, idle = 9;
         var ann = Identities.None.With(new Identity("digest", "ann:x"));

@@ -13,7 +13,7 @@ public sealed class DataTextTests
     [InlineData("42", "Text")]
     [InlineData("{broken", "Text")]
     [InlineData("a\0b", "Hex")]
-    public void The_form_that_says_most_comes_first(string data, string form) =>
+    public void The_most_readable_format_is_the_default(string data, string form) =>
         Assert.Equal(form, $"{DataText.FormOf(Encoding.UTF8.GetBytes(data))}");
 
     [Fact]
@@ -22,22 +22,22 @@ public sealed class DataTextTests
         DataText.Lines("""{"a<b>":"é"}"""u8.ToArray(), DataForm.Json));
 
     [Fact]
-    public void Bytes_are_shown_with_their_letters() => Assert.Equal(
+    public void A_hex_dump_includes_printable_characters() => Assert.Equal(
         [new DataLine("", "0000", $"  00 41 ff{new string(' ', 41)}·A·")], DataText.Lines([0, 0x41, 0xff], DataForm.Hex));
 
     [Fact]
-    public void What_has_no_form_is_shown_in_the_next() =>
+    public void Invalid_json_falls_back_to_text() =>
         Assert.Equal([new DataLine("one"), new DataLine("two")], DataText.Lines("one\r\ntwo"u8.ToArray(), DataForm.Json));
 
     [Fact]
-    public void Permissions_are_said_in_words()
+    public void Permissions_are_spelled_out()
     {
-        Assert.Equal(new AclWords("Everyone", "read", "world:anyone:r"), AclWords.Of(new Acl(Permissions.Read, "world", "anyone")));
-        Assert.Equal(new AclWords("bob", "everything", "digest:bob:cdrwa"), AclWords.Of(new Acl(Permissions.All, "digest", "bob:secret")));
+        Assert.Equal(new AclText("Everyone", "read", "world:anyone:r"), AclText.Of(new Acl(Permissions.Read, "world", "anyone")));
+        Assert.Equal(new AclText("bob", "everything", "digest:bob:cdrwa"), AclText.Of(new Acl(Permissions.All, "digest", "bob:secret")));
     }
 
     [Fact]
-    public void The_way_to_a_znode_is_opened()
+    public void A_znodes_ancestors_are_listed_from_the_root()
     {
         Assert.Equal(["/", "/config", "/config/orders"], TreeRow.Above("/config/orders/limits"));
         Assert.Empty(TreeRow.Above("/"));

@@ -9,10 +9,10 @@ using Akka.Zab.ZooKeeper;
 
 namespace Akka.Zab.Server.Tests.Admin;
 
-/// <summary>A member that is alone, its port for clients and its HTTP port, in this process, with a folder of its own.</summary>
+/// <summary>A standalone member with its client port and HTTP port, in this process, with its own data folder.</summary>
 internal sealed class AdminServer : IAsyncDisposable
 {
-    static readonly TimeSpan _patience = TimeSpan.FromSeconds(60);
+    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
     static int _lastId;
 
     readonly string _folder;
@@ -22,26 +22,26 @@ internal sealed class AdminServer : IAsyncDisposable
     AdminServer(string folder, ActorSystem system, AdminPort port)
     {
         (_folder, _system, _port) = (folder, system, port);
-        // What a test shows is not remembered for the next.
+        // Cookies of one request must not affect the next.
         Http = Client(new SocketsHttpHandler { UseCookies = false });
     }
 
     public HttpClient Http { get; }
 
-    /// <summary>Where ZooKeeper's clients connect.</summary>
+    /// <summary>The address of the client port.</summary>
     public string Clients => $"{ZooKeeperPort.Get(_system).Endpoint}";
 
-    /// <summary>What the console's pages know of it, but for metrics and the sessions of callers.</summary>
+    /// <summary>The context for console classes, without metrics and caller sessions.</summary>
     public PortContext Pages => new(
         _system, Zab.Get(_system), ZooKeeperPort.Get(_system), null!, null!, Logging.GetLogger(_system, typeof(AdminServer)));
 
-    /// <summary>On loopback at the port that it took.</summary>
+    /// <summary>The loopback address of the HTTP port.</summary>
     public Uri Address => new($"{new Uri(_port.Address).Scheme}://127.0.0.1:{new Uri(_port.Address).Port}");
 
-    /// <summary>Starts it; returns when it serves.</summary>
-    /// <param name="settings">HOCON, over the test's own.</param>
-    /// <param name="hasPages">Whether it has the console, too.</param>
-    /// <param name="serves">False if the settings keep it from serving; then it is not waited for.</param>
+    /// <summary>Starts the server, and waits until it serves.</summary>
+    /// <param name="settings">HOCON that overrides the defaults here.</param>
+    /// <param name="hasPages">True to add the console.</param>
+    /// <param name="serves">False if the settings prevent serving, so that it is not awaited.</param>
     /// <param name="pages">Creates pages in place of the console.</param>
     public static async Task<AdminServer> StartAsync(
         string settings = "", bool hasPages = false, bool serves = true, Func<PortContext, IPages>? pages = null)
@@ -61,7 +61,7 @@ internal sealed class AdminServer : IAsyncDisposable
               """)));
         try
         {
-            if (serves) await Zab.Get(system).WhenServingAsync().WaitAsync(_patience);
+            if (serves) await Zab.Get(system).WhenServingAsync().WaitAsync(_timeout);
             _ = ZooKeeperPort.Get(system);
             return new AdminServer(folder, system, await AdminPort.OpenAsync(system, metrics, hasPages ? ConsolePages.Open : pages));
         }
@@ -72,10 +72,10 @@ internal sealed class AdminServer : IAsyncDisposable
         }
     }
 
-    /// <summary>A client with certificates or the like.</summary>
-    public HttpClient Client(HttpMessageHandler handler) => new(handler) { BaseAddress = Address, Timeout = _patience };
+    /// <summary>Creates a client with its own handler, such as one with a certificate.</summary>
+    public HttpClient Client(HttpMessageHandler handler) => new(handler) { BaseAddress = Address, Timeout = _timeout };
 
-    /// <summary>Asks with these headers.</summary>
+    /// <summary>Sends a GET with these headers.</summary>
     public async Task<(HttpStatusCode Status, string Text)> AskAsync(
         string path, params (string Name, string Value)[] headers)
     {
@@ -90,7 +90,7 @@ internal sealed class AdminServer : IAsyncDisposable
         Http.Dispose();
         await _port.DisposeAsync();
         await ZooKeeperPort.Get(_system).StopAsync();
-        await _system.Terminate().WaitAsync(_patience);
+        await _system.Terminate().WaitAsync(_timeout);
         Directory.Delete(_folder, recursive: true);
     }
 }

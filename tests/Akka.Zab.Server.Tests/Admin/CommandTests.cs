@@ -35,7 +35,7 @@ public class CommandTests
     [InlineData("zabstate", "zabstate", "voting", "zabstate", "last_zxid")]
     [InlineData("connection_stat_reset", "crst")]
     [InlineData("stat_reset", "srst")]
-    public async Task Each_answers_by_its_names_with_what_ZooKeepers_has(string name, string alias, params string[] fields)
+    public async Task Each_command_and_alias_returns_ZooKeepers_fields(string name, string alias, params string[] fields)
     {
         var server = await _server.Value;
         foreach (var called in (string[])[name, alias])
@@ -48,7 +48,7 @@ public class CommandTests
     }
 
     [Fact]
-    public async Task What_is_no_command_says_so()
+    public async Task An_unknown_command_gets_a_suggestion()
     {
         var json = await AskAsync(await _server.Value, "monitr");
 
@@ -56,7 +56,7 @@ public class CommandTests
     }
 
     [Fact]
-    public async Task Sessions_watches_and_connections_are_those_that_there_are()
+    public async Task Commands_list_the_current_sessions_watches_and_connections()
     {
         await using var server = await AdminServer.StartAsync();
         await using var zab = await ZabClient.ConnectAsync(server.Clients);
@@ -71,7 +71,7 @@ public class CommandTests
     }
 
     [Fact]
-    public async Task Statistics_count_who_could_not_log_in_and_who_came_without_a_certificate()
+    public async Task Statistics_count_failed_logins_and_connections_without_a_certificate()
     {
         await using var server = await AdminServer.StartAsync();
         await using var zab = await ZabClient.ConnectAsync(server.Clients);
@@ -86,7 +86,7 @@ public class CommandTests
     }
 
     [Fact]
-    public async Task Connections_are_shed_for_who_has_logged_in_and_their_sessions_live_on()
+    public async Task Shedding_connections_needs_a_login_and_keeps_the_sessions()
     {
         // The id of ann:secret.
         await using var server = await AdminServer.StartAsync($"akka.zab.admin.users = [\"{DigestId.Of("ann:secret"u8)}\"]");
@@ -110,7 +110,7 @@ public class CommandTests
     }
 
     [Fact]
-    public async Task The_superuser_gets_a_snapshot_now_and_then_and_nobody_puts_one_into_a_server_that_runs()
+    public async Task Snapshots_are_superuser_only_and_rate_limited_and_restore_is_refused()
     {
         await using var server = await AdminServer.StartAsync($"""
             akka.zab.acl.super-digest = "{DigestId.Of("root:secret"u8)}"
@@ -134,7 +134,7 @@ public class CommandTests
         Assert.Equal(HttpStatusCode.TooManyRequests, soon.Status);
         Assert.Contains("snapshot-interval", soon.Text);
 
-        // As curl sends something large: it waits for leave, and so hears the refusal before the server closes the connection.
+        // Like curl with a large body: it waits for 100 Continue, and so reads the refusal before the server closes the connection.
         using var restore = new HttpRequestMessage(HttpMethod.Post, "/commands/restore") { Content = new ByteArrayContent(new byte[3 << 20]) };
         restore.Headers.ExpectContinue = true;
         using var restored = await server.Http.SendAsync(restore);
@@ -160,7 +160,7 @@ public class CommandTests
     }
 
     [Fact]
-    public async Task Nothing_that_is_told_is_secret()
+    public async Task Commands_reveal_no_secrets()
     {
         const string secret = "sixteen-and-more-characters";
         await using var server = await AdminServer.StartAsync($$"""
@@ -173,7 +173,7 @@ public class CommandTests
             Assert.DoesNotContain(secret, (await server.AskAsync($"/commands/{command}")).Text);
     }
 
-    // One server for all that only read.
+    // The read-only tests share one server.
     static readonly Lazy<Task<AdminServer>> _server = new(() => AdminServer.StartAsync());
 
     static async Task<JsonObject> AskAsync(AdminServer server, string command) =>

@@ -12,7 +12,7 @@ public sealed partial class ConsoleTests
     static readonly LocatorAssertionsToHaveTextOptions _soon = new() { Timeout = 15_000 };
 
     [ToolFact]
-    public async Task An_open_page_sees_another_server_take_the_lead()
+    public async Task An_open_page_shows_a_leader_change()
     {
         var chromium = FindBrowser();
         await using var ensemble = await DevFixture.StartWithHttpAsync("--no-restart");
@@ -29,7 +29,7 @@ public sealed partial class ConsoleTests
         await page.GotoAsync(address.ToString());
         var heading = page.Locator("h1");
         await Expect(heading).ToHaveTextAsync($"Server {leader} leads", _soon);
-        // What is drawn by the server alone says so, too. These numbers come over the page's own connection.
+        // The prerendered page has that heading too; data-live appears only once the live connection works.
         await Expect(page.Locator("[data-live]")).ToHaveCountAsync(1, new() { Timeout = 15_000 });
 
         ensemble.Kill(leader);
@@ -37,7 +37,7 @@ public sealed partial class ConsoleTests
         await Expect(heading).ToHaveTextAsync(new Regex($"Server [^{leader}] leads"), _soon);
         await Expect(page.Locator(".ev li").Filter(new() { HasTextRegex = TookOver() })).ToHaveCountAsync(1);
 
-        // What users write is text, whatever it looks like.
+        // Names and data are shown as text, never as HTML.
         const string Name = "<img src=x onerror=alert(1)>";
         using var http = new HttpClient { BaseAddress = address };
         using var created = await http.PostAsJsonAsync($"znodes/{Uri.EscapeDataString(Name)}", new { text = "<b>bold</b>" });
@@ -49,11 +49,11 @@ public sealed partial class ConsoleTests
         Assert.Empty(complaints);
     }
 
-    /// <exception cref="MissingException">There is none.</exception>
+    /// <exception cref="MissingException">Chromium is not installed.</exception>
     internal static string FindBrowser() =>
         Environment.GetEnvironmentVariable("PATH")!.Split(':').Select(static folder => Path.Combine(folder, "chromium")).FirstOrDefault(File.Exists)
             ?? throw new MissingException("There is no chromium on the PATH.");
 
-    [GeneratedRegex("Server [0-9] took over the lead")]
+    [GeneratedRegex("Server [0-9] became the leader")]
     private static partial Regex TookOver();
 }

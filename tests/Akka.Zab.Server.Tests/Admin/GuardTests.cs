@@ -4,7 +4,7 @@ using Akka.Zab.Admin.Security;
 
 namespace Akka.Zab.Server.Tests.Admin;
 
-/// <summary>What is not answered, and whom.</summary>
+/// <summary>Requests that the port refuses: from other sites, too many, too large, or without TLS.</summary>
 public class GuardTests
 {
     [Theory]
@@ -14,7 +14,7 @@ public class GuardTests
     [InlineData("[::1]:8080")]
     [InlineData("[fe80::1]")]
     [InlineData("zab1.example.com:8080")]
-    public void A_server_is_called_by_its_names_and_addresses(string host) =>
+    public void The_servers_own_names_and_addresses_are_accepted(string host) =>
         Assert.Null(Refuses(new RequestSite("http", host, "", "")));
 
     [Theory]
@@ -24,12 +24,12 @@ public class GuardTests
     [InlineData("")]
     [InlineData("[")]
     [InlineData("[::1].evil.example")]
-    public void Another_sites_name_does_not_become_this_servers(string host) =>
+    public void Other_host_names_are_refused(string host) =>
         Assert.Contains("akka.zab.admin.names", Refuses(new RequestSite("http", host, "", "same-origin")));
 
-    /// <summary>As for Prometheus, which asks for zab7.example.com where the host only calls itself zab7.</summary>
+    /// <summary>Prometheus may use zab7.example.com for a host that knows itself only as zab7.</summary>
     [Fact]
-    public void With_TLS_the_certificate_says_whose_a_name_is()
+    public void With_TLS_any_host_name_is_accepted()
     {
         Assert.Null(Refuses(new RequestSite("https", "zab7.example.com:8443", "", "")));
         Assert.Null(Refuses(new RequestSite("https", "zab7.example.com:8443", "https://zab7.example.com:8443", "same-origin")));
@@ -49,13 +49,13 @@ public class GuardTests
     [Theory]
     [InlineData("http://localhost:8080", "same-origin")]
     [InlineData("", "none")]
-    public void The_servers_own_pages_and_the_address_bar_are_not(string origin, string fetchSite) =>
+    public void Same_origin_and_address_bar_requests_are_accepted(string origin, string fetchSite) =>
         Assert.Null(Refuses(new RequestSite("http", "localhost:8080", origin, fetchSite)));
 
     static string? Refuses(in RequestSite site) => new SiteGuard(["zab1.example.com"]).Refuses(site);
 
     [Fact]
-    public async Task The_port_asks_the_guard()
+    public async Task The_port_applies_the_site_guard()
     {
         await using var server = await AdminServer.StartAsync();
 
@@ -65,7 +65,7 @@ public class GuardTests
         Assert.Equal(HttpStatusCode.Forbidden, (await server.AskAsync("/commands", ("Origin", "http://evil.example"))).Status);
     }
 
-    /// <summary>From a dashboard, say, or a chat.</summary>
+    /// <summary>Such links appear in dashboards and chats.</summary>
     [Fact]
     public async Task A_link_on_another_site_opens_a_page_and_does_nothing_else()
     {
@@ -86,7 +86,7 @@ public class GuardTests
     {
         await using var server = await AdminServer.StartAsync("akka.zab.admin.max-requests-per-second = 1");
 
-        // Within one second of the server's clock there are two of three in a row, if they take less than two seconds.
+        // Some two consecutive requests fall into the same one-second window.
         var statuses = new List<HttpStatusCode>();
         while (!statuses.Contains(HttpStatusCode.TooManyRequests) && statuses.Count < 1000)
             statuses.Add((await server.AskAsync("/health/live")).Status);
@@ -96,7 +96,7 @@ public class GuardTests
     }
 
     [Fact]
-    public async Task A_request_that_is_too_long_is_refused_before_it_has_come()
+    public async Task An_oversized_request_is_refused_before_its_body_is_read()
     {
         await using var server = await AdminServer.StartAsync("akka.zab.admin.max-request = 1KiB");
         using var request = new HttpRequestMessage(HttpMethod.Put, "/metrics") { Content = new ByteArrayContent(new byte[2000]) };
@@ -108,7 +108,7 @@ public class GuardTests
     }
 
     [Fact]
-    public async Task Beyond_this_machine_only_health_is_answered_without_TLS()
+    public async Task A_public_port_without_TLS_serves_only_health()
     {
         await using var server = await AdminServer.StartAsync("akka.zab.admin.host = \"0.0.0.0\"");
 

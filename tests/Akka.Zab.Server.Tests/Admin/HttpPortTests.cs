@@ -7,8 +7,8 @@ namespace Akka.Zab.Server.Tests.Admin;
 [Collection("more processes")]
 public sealed class HttpPortTests : IDisposable
 {
-    // What is behind the port; the port for ZooKeeper's clients needs none of it.
-    static readonly string[] _behindIt = ["Akka.Zab.Admin.dll", "Akka.Zab.Console.dll", "Microsoft.AspNetCore.dll", "Microsoft.AspNetCore.Hosting.dll"];
+    // The assemblies that only the HTTP port needs.
+    static readonly string[] _httpAssemblies = ["Akka.Zab.Admin.dll", "Akka.Zab.Console.dll", "Microsoft.AspNetCore.dll", "Microsoft.AspNetCore.Hosting.dll"];
 
     readonly string _folder = Directory.CreateTempSubdirectory("zab-http-").FullName;
 
@@ -25,7 +25,7 @@ public sealed class HttpPortTests : IDisposable
     }
 
     [Fact]
-    public async Task A_server_with_the_port_says_where_it_is()
+    public async Task A_server_with_the_port_prints_its_address()
     {
         await using var zab = Start("0");
         var address = (await zab.LineAsync("HTTP")).Split(' ', StringSplitOptions.RemoveEmptyEntries)[^1];
@@ -33,8 +33,8 @@ public sealed class HttpPortTests : IDisposable
         using var http = new HttpClient { BaseAddress = new Uri(address) };
         Assert.Equal(HttpStatusCode.OK, (await http.GetAsync("/health/live")).StatusCode);
         if (!OperatingSystem.IsLinux()) return;
-        Assert.Equal(_behindIt, Loaded(zab));
-        // Nobody has opened a page.
+        Assert.Equal(_httpAssemblies, Loaded(zab));
+        // No page has been opened yet.
         Assert.DoesNotContain("/MudBlazor.dll", File.ReadAllText($"/proc/{zab.Id}/maps"));
     }
 
@@ -51,7 +51,7 @@ public sealed class HttpPortTests : IDisposable
     }
 
     [Fact]
-    public async Task A_development_ensemble_has_one_for_each_server()
+    public async Task A_development_ensemble_has_a_port_for_each_server()
     {
         await using var ensemble = await DevFixture.StartWithHttpAsync();
         var first = ensemble.HttpPort;
@@ -72,6 +72,6 @@ public sealed class HttpPortTests : IDisposable
     static string[] Loaded(ZabProcess zab)
     {
         var maps = File.ReadAllText($"/proc/{zab.Id}/maps");
-        return [.. _behindIt.Where(file => maps.Contains($"/{file}", StringComparison.Ordinal))];
+        return [.. _httpAssemblies.Where(file => maps.Contains($"/{file}", StringComparison.Ordinal))];
     }
 }

@@ -9,7 +9,7 @@ public class MetricsTests
     static string[] Wanted => File.ReadAllLines(Path.Combine(AppContext.BaseDirectory, "Admin", "zookeeper-metrics.txt"));
 
     [Fact]
-    public async Task Dashboards_and_alert_rules_for_ZooKeeper_find_every_figure()
+    public async Task Dashboards_and_alert_rules_for_ZooKeeper_find_every_metric()
     {
         await using var server = await AdminServer.StartAsync();
 
@@ -19,11 +19,11 @@ public class MetricsTests
     }
 
     [Fact]
-    public async Task Prometheus_takes_every_line()
+    public async Task The_output_is_valid_Prometheus_text()
     {
         await using var server = await AdminServer.StartAsync();
         await using var zab = await ZabClient.ConnectAsync(server.Clients);
-        // Its name is a label.
+        // The znode's name becomes a label value, which must be escaped.
         await zab.CreateAsync("""/of "Ann" \ Bob""", new byte[1000]);
 
         var (_, text) = await server.AskAsync("/metrics");
@@ -36,7 +36,7 @@ public class MetricsTests
     }
 
     [Fact]
-    public async Task What_clients_do_shows()
+    public async Task Client_requests_change_the_metrics()
     {
         await using var server = await AdminServer.StartAsync();
         var before = await ReadAsync(server);
@@ -70,7 +70,7 @@ public class MetricsTests
     [InlineData(1)]
     [InlineData(16)]
     [InlineData(40)]
-    public async Task All_reads_count_however_many_come_at_once(int reads)
+    public async Task Every_pipelined_read_is_counted(int reads)
     {
         await using var server = await AdminServer.StartAsync();
         await using var zab = await ZabClient.ConnectAsync(server.Clients);
@@ -84,7 +84,7 @@ public class MetricsTests
     }
 
     [Fact]
-    public async Task What_happens_at_the_start_shows()
+    public async Task Startup_is_measured()
     {
         await using var server = await AdminServer.StartAsync();
 

@@ -6,7 +6,7 @@ namespace Akka.Zab.Server.Tests.Admin;
 /// <summary>Prometheus' text format, read as strictly as Prometheus' own tools do.</summary>
 internal static partial class PrometheusText
 {
-    /// <summary>What is wrong with a text; empty if nothing is.</summary>
+    /// <summary>Lists the format errors in a text.</summary>
     public static List<string> Faults(string text)
     {
         List<string> faults = [];
@@ -41,7 +41,7 @@ internal static partial class PrometheusText
                 if (!double.TryParse(sample.Groups["value"].Value.Replace("Inf", "Infinity"), CultureInfo.InvariantCulture, out var value))
                     faults.Add($"No number: {line}");
                 if (suffix != "_bucket") continue;
-                // Each bucket has what is in those before it.
+                // Buckets are cumulative.
                 var of = family + BucketLabel().Replace(labels, "");
                 if (value < buckets.GetValueOrDefault(of)) faults.Add($"Less than in the bucket before: {line}");
                 buckets[of] = value;

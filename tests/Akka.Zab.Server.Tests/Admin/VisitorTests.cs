@@ -6,22 +6,22 @@ using Microsoft.AspNetCore.Components.Authorization;
 
 namespace Akka.Zab.Server.Tests.Admin;
 
-/// <summary>What the console does for whoever has opened it.</summary>
+/// <summary>Console actions under the user's permissions.</summary>
 public class VisitorTests
 {
-    sealed class Anybody : AuthenticationStateProvider
+    sealed class AnonymousUser : AuthenticationStateProvider
     {
         public override Task<AuthenticationState> GetAuthenticationStateAsync() => Task.FromResult(new AuthenticationState(
             new ClaimsPrincipal(new CallerIdentity(new Caller("127.0.0.1:1", null, null, IsKnown: false)))));
     }
 
     [Fact]
-    public async Task A_session_is_ended_for_who_may_delete_what_it_owns()
+    public async Task A_user_who_may_delete_a_sessions_ephemerals_can_close_it()
     {
         await using var server = await AdminServer.StartAsync();
         await using var zab = await ZabClient.ConnectAsync(server.Clients);
-        var visitor = new Visitor(server.Pages, new Anybody());
-        Assert.StartsWith("Only the superuser", await visitor.TryEndAsync(zab.SessionId), StringComparison.Ordinal);
+        var visitor = new Visitor(server.Pages, new AnonymousUser());
+        Assert.StartsWith("To close this session you must be the superuser", await visitor.TryEndAsync(zab.SessionId), StringComparison.Ordinal);
         await zab.CreateAsync("/mine", [], CreateMode.Ephemeral);
 
         Assert.Null(await visitor.TryEndAsync(zab.SessionId));

@@ -36,7 +36,7 @@ public sealed class ZnodeTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_version_that_has_passed_changes_nothing()
+    public async Task A_stale_version_changes_nothing()
     {
         await AskAsync("POST", "/znodes/app", """{"text": "first"}""");
         await AskAsync("PUT", "/znodes/app", """{"text": "second"}""");
@@ -62,19 +62,19 @@ public sealed class ZnodeTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_ACL_holds_for_who_asks()
+    public async Task The_ACL_applies_to_the_caller()
     {
         var bob = DigestId.Of("bob:builder"u8);
-        await AskAsync("POST", "/znodes/bobs", $$"""{"text": "his", "acl": [{"permissions": "cdrwa", "scheme": "digest", "id": "{{bob}}"}]}""");
+        await AskAsync("POST", "/znodes/bobs", $$"""{"text": "private", "acl": [{"permissions": "cdrwa", "scheme": "digest", "id": "{{bob}}"}]}""");
 
-        foreach (var stranger in (string?[])[null, "bob:baker"])
+        foreach (var other in (string?[])[null, "bob:baker"])
         {
-            Assert.Equal(HttpStatusCode.Forbidden, (await AskAsync("GET", "/znodes/bobs", login: stranger)).Status);
-            Assert.Equal(HttpStatusCode.Forbidden, (await AskAsync("PUT", "/znodes/bobs", """{"text": "mine"}""", stranger)).Status);
+            Assert.Equal(HttpStatusCode.Forbidden, (await AskAsync("GET", "/znodes/bobs", login: other)).Status);
+            Assert.Equal(HttpStatusCode.Forbidden, (await AskAsync("PUT", "/znodes/bobs", """{"text": "mine"}""", other)).Status);
         }
-        Assert.Equal("his", (string?)(await AskAsync("GET", "/znodes/bobs", login: "bob:builder")).Json["text"]);
-        Assert.Equal("his", (string?)(await AskAsync("GET", "/znodes/bobs", login: "root:secret")).Json["text"]);
-        // What one has shown is not the next one's.
+        Assert.Equal("private", (string?)(await AskAsync("GET", "/znodes/bobs", login: "bob:builder")).Json["text"]);
+        Assert.Equal("private", (string?)(await AskAsync("GET", "/znodes/bobs", login: "root:secret")).Json["text"]);
+        // One caller's credentials must not carry over to the next.
         Assert.Equal(HttpStatusCode.Forbidden, (await AskAsync("GET", "/znodes/bobs")).Status);
     }
 
@@ -101,12 +101,12 @@ public sealed class ZnodeTests : IAsyncLifetime
         await AskAsync("PUT", "/znodes/app", """{"text": "after"}""");
 
         Assert.Equal("after", (string?)(await waiting).Json["text"]);
-        // It has changed since then already.
+        // The znode has already changed, so this returns at once.
         Assert.Equal("after", (string?)(await AskAsync("GET", $"/znodes/app?since={since}&wait=600")).Json["text"]);
     }
 
     [Fact]
-    public async Task A_read_whose_time_is_over_says_how_it_is()
+    public async Task A_long_poll_that_times_out_returns_the_current_state()
     {
         var (_, made) = await AskAsync("POST", "/znodes/app", """{"text": "same"}""");
 
@@ -127,7 +127,7 @@ public sealed class ZnodeTests : IAsyncLifetime
     [InlineData("PUT", "/znodes/x?vresion=2", """{"text": "x"}""", "vresion")]
     [InlineData("GET", "/znodes/x?wait=5", null, "since")]
     [InlineData("GET", "/znodes/x?since=yesterday", null, "zxid")]
-    public async Task What_makes_no_sense_is_refused_with_its_cause(string method, string path, string? body, string cause)
+    public async Task An_invalid_request_is_refused_with_its_cause(string method, string path, string? body, string cause)
     {
         var (status, json) = await AskAsync(method, path, body);
 
@@ -136,7 +136,7 @@ public sealed class ZnodeTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_form_of_a_page_writes_nothing()
+    public async Task An_HTML_form_cannot_write()
     {
         using var response = await _server.Http.PostAsync("/znodes/x", new StringContent("""{"text": "x"}""", Encoding.UTF8, "text/plain"));
 
@@ -145,7 +145,7 @@ public sealed class ZnodeTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Who_asks_often_has_one_session()
+    public async Task A_caller_reuses_its_session()
     {
         for (var i = 0; i < 5; i++) await AskAsync("GET", "/znodes/");
 

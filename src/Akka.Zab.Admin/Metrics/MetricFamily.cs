@@ -4,21 +4,19 @@ using System.Text;
 
 namespace Akka.Zab.Admin.Metrics;
 
-/// <summary>One instrument as Prometheus knows it: a name, and a value for each set of labels.</summary>
-/// <param name="instrument">The instrument.</param>
-internal sealed class Family(Instrument instrument)
+/// <summary>One instrument as a Prometheus metric family: a name, and a value for each set of labels.</summary>
+internal sealed class MetricFamily(Instrument instrument)
 {
     readonly Lock _lock = new();
-    readonly Dictionary<string, Value> _values = Begin(instrument);
+    readonly Dictionary<string, Series> _values = Begin(instrument);
 
-    /// <summary>The name: ZooKeeper's as it is, others with their unit, as Prometheus' conventions have it.</summary>
+    /// <summary>The exported name. ZooKeeper's names are unchanged; others get their unit, as Prometheus' conventions require.</summary>
     public string Name { get; } = NameOf(instrument);
 
     bool IsObserved => instrument.IsObservable;
 
     bool IsHistogram => instrument is Histogram<double>;
 
-    /// <summary>Something was measured.</summary>
     public void Record(double measured, ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
         var labels = tags.IsEmpty ? "" : LabelsOf(tags);
@@ -26,7 +24,7 @@ internal sealed class Family(Instrument instrument)
         {
             if (!_values.TryGetValue(labels, out var value))
             {
-                // What is told apart by labels has no value without them.
+                // A metric with labels has no unlabelled series.
                 if (labels.Length > 0) _values.Remove("");
                 _values.Add(labels, value = New(instrument));
             }
@@ -34,20 +32,20 @@ internal sealed class Family(Instrument instrument)
         }
     }
 
-    /// <summary>What is observed is about to be observed anew: what is not there any more has no value.</summary>
-    public void Forget()
+    /// <summary>Clears an observable instrument before it is read again, so that series that have ended disappear.</summary>
+    public void ClearObserved()
     {
         if (!IsObserved) return;
         lock (_lock) _values.Clear();
     }
 
-    /// <summary>Of a summary without labels: see <see cref="Quantiles.TakeLatest"/>.</summary>
+    /// <summary>Calls <see cref="Quantiles.TakeLatest"/> on the unlabelled summary; returns null if there is none.</summary>
     public int[]? TakeLatest()
     {
         lock (_lock) return _values.GetValueOrDefault("") is Quantiles quantiles ? quantiles.TakeLatest() : null;
     }
 
-    /// <summary>Adds the lines of Prometheus' text format.</summary>
+    /// <summary>Appends the family in Prometheus' text format.</summary>
     public void Write(StringBuilder text)
     {
         lock (_lock)
@@ -61,28 +59,28 @@ internal sealed class Family(Instrument instrument)
         }
     }
 
-    /// <summary>Tells a figure that ZooKeeper has, too, as its command <c>monitor</c> does.</summary>
-    public void Tell(Action<string, double> tell)
+    /// <summary>Reports the values under the names of the <c>monitor</c> command, if ZooKeeper has this metric too.</summary>
+    public void Report(Action<string, double> report)
     {
         if (instrument.Name.Contains('.')) return;
         lock (_lock)
-            foreach (var (labels, value) in _values) value.Tell(labels.Split('"') is [_, var key, ..] ? NameOf(key) : Name, tell);
+            foreach (var (labels, value) in _values) value.Report(labels.Split('"') is [_, var key, ..] ? NameOf(key) : Name, report);
     }
 
-    // Sum and count of a summary that its owner adds up are two instruments.
+    // The per-namespace metrics are summed at their source, so their sum and count arrive as two instruments.
     string NameOf(string key) =>
         !IsObserved || !Name.Contains("_per_namespace_", StringComparison.Ordinal) ? $"{key}_{Name}"
         : Name.EndsWith("_sum", StringComparison.Ordinal) ? $"sum_{key}_{Name[..^4]}" : $"cnt_{key}_{Name[..^6]}";
 
-    // What nobody has counted yet is 0, not unknown; but only where labels do not say of what.
-    static Dictionary<string, Value> Begin(Instrument instrument)
+    // Counters and histograms start with an unlabelled 0, so that they appear before their first measurement.
+    static Dictionary<string, Series> Begin(Instrument instrument)
     {
-        var values = new Dictionary<string, Value>(StringComparer.Ordinal);
+        var values = new Dictionary<string, Series>(StringComparer.Ordinal);
         if (!instrument.IsObservable) values.Add("", New(instrument));
         return values;
     }
 
-    static Value New(Instrument instrument) =>
+    static Series New(Instrument instrument) =>
         instrument is not Histogram<double> ? new Single()
         : BoundariesOf(instrument) is { } boundaries ? new Buckets(boundaries) : new Quantiles();
 
@@ -113,8 +111,8 @@ internal sealed class Family(Instrument instrument)
         return labels.ToString();
     }
 
-    /// <summary>A number.</summary>
-    sealed class Single : Value
+    /// <summary>A counter's or a gauge's value.</summary>
+    sealed class Single : Series
     {
         double _value;
 
@@ -122,6 +120,6 @@ internal sealed class Family(Instrument instrument)
 
         public override void Write(StringBuilder text, string name, string labels) => Line(text, name, labels, _value);
 
-        public override void Tell(string name, Action<string, double> tell) => tell(name, _value);
+        public override void Report(string name, Action<string, double> report) => report(name, _value);
     }
 }

@@ -3,21 +3,21 @@ using System.Text;
 
 namespace Akka.Zab.Admin.Metrics;
 
-/// <summary>What was measured with one set of labels. The family guards it with its lock.</summary>
-internal abstract class Value
+/// <summary>One series of a metric. The lock of its <see cref="MetricFamily"/> guards it.</summary>
+internal abstract class Series
 {
-    /// <summary>Something was measured.</summary>
+    /// <summary>Records a measurement.</summary>
     /// <param name="measured">The measurement.</param>
-    /// <param name="isTotal">Whether it is the value itself, not something to add to it.</param>
+    /// <param name="isTotal">True if the measurement replaces the value instead of adding to it.</param>
     public abstract void Record(double measured, bool isTotal);
 
-    /// <summary>Adds its lines.</summary>
+    /// <summary>Appends the series in Prometheus' text format.</summary>
     public abstract void Write(StringBuilder text, string name, string labels);
 
-    /// <summary>Tells it as the command <c>monitor</c> does.</summary>
-    /// <param name="name">Its name, with what its labels say before it.</param>
-    /// <param name="tell">Is told names and numbers.</param>
-    public abstract void Tell(string name, Action<string, double> tell);
+    /// <summary>Reports the series under the names of the <c>monitor</c> command.</summary>
+    /// <param name="name">The metric's name, prefixed with its label value.</param>
+    /// <param name="report">Receives each name and value.</param>
+    public abstract void Report(string name, Action<string, double> report);
 
     protected static void Line(StringBuilder text, string name, string labels, double value)
     {
@@ -29,9 +29,9 @@ internal abstract class Value
     protected static string With(string labels, string more) => labels.Length == 0 ? more : $"{labels},{more}";
 }
 
-/// <summary>A histogram with buckets that are stated.</summary>
+/// <summary>A histogram with explicit bucket boundaries.</summary>
 /// <param name="boundaries">The upper bounds, ascending.</param>
-internal sealed class Buckets(IReadOnlyList<double> boundaries) : Value
+internal sealed class Buckets(IReadOnlyList<double> boundaries) : Series
 {
     readonly long[] _counts = new long[boundaries.Count];
     long _count;
@@ -49,8 +49,8 @@ internal sealed class Buckets(IReadOnlyList<double> boundaries) : Value
         }
     }
 
-    // ZooKeeper has none.
-    public override void Tell(string name, Action<string, double> tell)
+    // ZooKeeper's monitor command has no histograms.
+    public override void Report(string name, Action<string, double> report)
     {
     }
 

@@ -1,11 +1,11 @@
 using Akka.Zab.Client.Recipes;
 using Akka.Zab.Pages.Locks;
-using static Akka.Zab.Pages.Tests.Locks.Lines;
+using static Akka.Zab.Pages.Tests.Locks.Queues;
 
 namespace Akka.Zab.Pages.Tests.Locks;
 
-/// <summary>Whose turn it is.</summary>
-public sealed class LineTests
+/// <summary>Lock node names, and the order of a wait queue.</summary>
+public sealed class WaitQueueTests
 {
     [Theory]
     [InlineData("exclusive-0123456789abcdef0123456789abcdef-0000000007", "Lock", "exclusive", 7)]
@@ -21,41 +21,41 @@ public sealed class LineTests
     [InlineData("_c_5b1c04ff-5b0c-4c9b-9a8b-0123456789ab-__WRIT__0000000003", "Lock", "exclusive", 3)]
     [InlineData("0123456789abcdef0123456789abcdef__lock__0000000001", "Lock", "exclusive", 1)]
     [InlineData("0123456789abcdef0123456789abcdef__rlock__-2147483648", "Lock", "shared", int.MinValue)]
-    public void Places_are_known_by_their_names(string name, string line, string kind, int place)
+    public void Lock_nodes_are_recognized_by_their_names(string name, string queue, string kind, int sequence)
     {
-        var found = Place.Parse(name);
+        var found = LockNode.Parse(name);
 
-        Assert.Equal(new Ticket(name, kind, place), found?.Ticket);
-        Assert.Equal(line, $"{found?.Kind}");
+        Assert.Equal(new Ticket(name, kind, sequence), found?.Ticket);
+        Assert.Equal(queue, $"{found?.Kind}");
     }
 
     [Theory]
     [InlineData("payments-1")]
     [InlineData("task-0000000001")]
     [InlineData("0123456789abcdef0123456789abcdef")]
-    public void Others_are_no_places(string name) => Assert.Null(Place.Parse(name));
+    public void Other_names_are_not_lock_nodes(string name) => Assert.Null(LockNode.Parse(name));
 
     [Fact]
-    public void The_first_has_it_and_the_next_is_next()
+    public void The_first_contender_holds_and_the_others_wait_in_order()
     {
-        var line = Line.Of("/locks/stock", LineKind.Lock, [One("b", 2), One("c", 3), One("a", 1)]);
+        var queue = WaitQueue.Of("/locks/stock", RecipeKind.Lock, [One("b", 2), One("c", 3), One("a", 1)]);
 
-        Assert.Equal(["a"], line.Holders.Select(static one => one.Client));
-        Assert.Equal(["b", "c"], line.Waiting.Select(static one => one.Client));
+        Assert.Equal(["a"], queue.Holders.Select(static one => one.Client));
+        Assert.Equal(["b", "c"], queue.Waiting.Select(static one => one.Client));
     }
 
     [Fact]
-    public void Readers_have_it_together_until_a_writer_stands_before_them()
+    public void Readers_share_the_lock_up_to_the_first_writer()
     {
-        var line = Line.Of("/locks/stock", LineKind.Lock,
+        var queue = WaitQueue.Of("/locks/stock", RecipeKind.Lock,
             [One("a", 1, LockRules.Shared), One("b", 2, LockRules.Shared), One("c", 3), One("d", 4, LockRules.Shared)]);
 
-        Assert.Equal(["a", "b"], line.Holders.Select(static one => one.Client));
-        Assert.Equal(["b", "a"], line.Before(line.Waiting[0]).Select(static one => one.Client));
-        Assert.Equal(["c"], line.Before(line.Waiting[1]).Select(static one => one.Client));
+        Assert.Equal(["a", "b"], queue.Holders.Select(static one => one.Client));
+        Assert.Equal(["b", "a"], queue.BlockersOf(queue.Waiting[0]).Select(static one => one.Client));
+        Assert.Equal(["c"], queue.BlockersOf(queue.Waiting[1]).Select(static one => one.Client));
     }
 
     [Fact]
-    public void A_counter_that_has_run_over_goes_on() => Assert.Equal(
-        ["a"], Line.Of("/l", LineKind.Lock, [One("b", int.MinValue), One("a", int.MaxValue)]).Holders.Select(static one => one.Client));
+    public void The_order_survives_a_sequence_number_wraparound() => Assert.Equal(
+        ["a"], WaitQueue.Of("/l", RecipeKind.Lock, [One("b", int.MinValue), One("a", int.MaxValue)]).Holders.Select(static one => one.Client));
 }

@@ -6,41 +6,41 @@ using Akka.Zab.ZooKeeper.Words;
 
 namespace Akka.Zab.Pages.Ensemble;
 
-/// <summary>What this server says of itself.</summary>
-internal sealed class OwnFigures(PortContext context)
+/// <summary>This server's own statistics, for its console and for those of the other servers.</summary>
+internal sealed class LocalStatistics(PortContext context)
 {
-    /// <summary>Of so many clients another server is told; nobody reads more of them.</summary>
-    const int MostClients = 10_000;
+    /// <summary>The maximum number of clients in a report to another server.</summary>
+    const int MaxClients = 10_000;
 
-    static readonly TimeSpan _diskLasts = TimeSpan.FromSeconds(30);
-    static readonly TimeSpan _patience = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan _diskInterval = TimeSpan.FromSeconds(30);
+    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(1);
 
     (long Used, long Size, DateTimeOffset At) _disk;
 
-    /// <summary>Milliseconds within which 99 of 100 requests were answered when it was last measured; null if there were none.</summary>
+    /// <summary>The p99 request latency of the last interval, in milliseconds; null if there were no requests.</summary>
     public double? P99 { get; private set; }
 
-    /// <summary>The same for half of them.</summary>
+    /// <summary>The median of the same.</summary>
     public double? P50 { get; private set; }
 
-    /// <summary>The same for 99 of 100 writes to the disk.</summary>
+    /// <summary>The p99 of journal writes in the last interval, in milliseconds.</summary>
     public double? Flush { get; private set; }
 
-    /// <summary>Measures what has come since the last time.</summary>
+    /// <summary>Ends an interval, and computes its statistics.</summary>
     public void Measure()
     {
         var latency = context.Metrics.TakeLatest("readlatency", "updatelatency");
         (P99, P50) = (Quantiles.Read(latency, 0.99), Quantiles.Read(latency, 0.5));
         Flush = Quantiles.Read(context.Metrics.TakeLatest("fsynctime"), 0.99);
-        if (DateTimeOffset.UtcNow - _disk.At > _diskLasts) _disk = MeasureDisk(context.Member.Settings.DataFolder);
+        if (DateTimeOffset.UtcNow - _disk.At > _diskInterval) _disk = MeasureDisk(context.Member.Settings.DataFolder);
     }
 
-    /// <summary>How long this server has been without a leader since it was last asked; null if it never was.</summary>
+    /// <summary>Returns the longest election since the previous call; null if there was none.</summary>
     public TimeSpan? TakeElection() =>
         Quantiles.Read(context.Metrics.TakeLatest("election_time"), 1) is { } length ? TimeSpan.FromMilliseconds(length) : null;
 
-    /// <summary>How it is now; null if its actors do not answer.</summary>
-    public async Task<(ServerFigures Figures, ServerSnapshot Server)?> TellAsync()
+    /// <summary>Returns the current statistics; null if the member does not respond.</summary>
+    public async Task<(ServerFigures Report, ServerSnapshot Server)?> ReportAsync()
     {
         if (await context.Port.Figures.DescribeAsync(FourLetterWord.Srvr).ConfigureAwait(false) is not { } server) return null;
         var peer = server.Peer;
@@ -59,20 +59,20 @@ internal sealed class OwnFigures(PortContext context)
         }, server);
     }
 
-    /// <summary>Who is connected here; null if its actors do not answer.</summary>
-    public async Task<ServerClients?> TellClientsAsync()
+    /// <summary>Returns the clients that are connected to this server; null if the member does not respond.</summary>
+    public async Task<ServerClients?> ReportClientsAsync()
     {
         if (await context.Port.Figures.DescribeAsync(FourLetterWord.Wchs).ConfigureAwait(false) is not { } server) return null;
         var now = DateTimeOffset.UtcNow;
         var watches = server.Watches.CountBy(static watch => watch.SessionId).ToDictionary();
         var actors = await context.Member.Actors.ConfigureAwait(false);
-        var expiry = await actors.Peer.Ask<SessionExpiry>(new GetSessionExpiry(), _patience).ConfigureAwait(false);
+        var expiry = await actors.Peer.Ask<SessionExpiry>(new GetSessionExpiry(), _timeout).ConfigureAwait(false);
         return new ServerClients(
             server.Peer.ServerId,
-            [.. server.Connections.Where(static one => one.SessionId != 0).Take(MostClients).Select(one => new ConnectedClient(
+            [.. server.Connections.Where(static one => one.SessionId != 0).Take(MaxClients).Select(one => new ConnectedClient(
                 one.SessionId, one.Remote, (long)(now - one.OpenedAt).TotalMilliseconds, watches.GetValueOrDefault(one.SessionId)))],
             [.. expiry.Buckets.SelectMany(bucket => bucket.Sessions.Select(session => new SessionDue(
-                session, (long)(bucket.Due - now).TotalMilliseconds))).Take(MostClients)]);
+                session, (long)(bucket.Due - now).TotalMilliseconds))).Take(MaxClients)]);
     }
 
     static long Microseconds(double? milliseconds) => milliseconds is { } value ? (long)(value * 1000) : -1;

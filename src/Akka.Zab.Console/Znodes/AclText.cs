@@ -2,11 +2,11 @@ using Akka.Zab.Client;
 
 namespace Akka.Zab.Pages.Znodes;
 
-/// <summary>An entry of an ACL as people say it.</summary>
-/// <param name="Who">Whom it means.</param>
-/// <param name="What">What he may do.</param>
-/// <param name="Entry">As ZooKeeper's shell writes it.</param>
-internal sealed record AclWords(string Who, string What, string Entry)
+/// <summary>An ACL entry, formatted for display.</summary>
+/// <param name="Who">The identity.</param>
+/// <param name="What">The permissions, in words.</param>
+/// <param name="Entry">The entry in the syntax of ZooKeeper's shell.</param>
+internal sealed record AclText(string Who, string What, string Entry)
 {
     static readonly (Permissions Permission, char Letter, string Word)[] _all =
     [
@@ -14,10 +14,10 @@ internal sealed record AclWords(string Who, string What, string Entry)
         (Permissions.Write, 'w', "write"), (Permissions.Admin, 'a', "change permissions"),
     ];
 
-    public static AclWords Of(Acl entry)
+    public static AclText Of(Acl entry)
     {
         var given = _all.Where(one => (entry.Permissions & one.Permission) != 0).ToArray();
-        var what = given.Length == _all.Length ? "everything" : given.Length == 0 ? "nothing" : Ensemble.Words.List(given.Select(static one => one.Word));
+        var what = given.Length == _all.Length ? "everything" : given.Length == 0 ? "nothing" : Ensemble.Display.List(given.Select(static one => one.Word));
         var who = entry.Scheme switch
         {
             "world" => "Everyone",
@@ -27,6 +27,6 @@ internal sealed record AclWords(string Who, string What, string Entry)
             _ => entry.Id,
         };
         var id = entry.Scheme == "digest" ? who : entry.Id;
-        return new AclWords(who, what, $"{entry.Scheme}:{id}:{string.Concat(given.Select(static one => one.Letter))}");
+        return new AclText(who, what, $"{entry.Scheme}:{id}:{string.Concat(given.Select(static one => one.Letter))}");
     }
 }

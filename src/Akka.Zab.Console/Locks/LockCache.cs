@@ -4,20 +4,20 @@ using Akka.Zab.Pages.Frame;
 namespace Akka.Zab.Pages.Locks;
 
 /// <summary>
-/// The locks that a visitor sees, for his menu and his page. They are read again when the tree has changed, and take no more
-/// than a five-hundredth of the time.
+/// Caches the locks that a user sees, for the menu and the locks page. They are read again when the tree has changed, using at most
+/// 1/500 of the elapsed time.
 /// </summary>
-internal sealed class LockWatch(Visitor visitor)
+internal sealed class LockCache(Visitor visitor)
 {
-    const int Rest = 500;
+    const int PauseFactor = 500;
 
     long _zxid = -1;
     long _dueAt;
 
-    /// <summary>Null before they were read.</summary>
+    /// <summary>The cached locks; null before the first read.</summary>
     public LockBoard? Board { get; private set; }
 
-    /// <summary>Reads them if it is time for that.</summary>
+    /// <summary>Refreshes the cache if that is due.</summary>
     public async Task ReadAsync()
     {
         if (Stopwatch.GetTimestamp() < _dueAt) return;
@@ -26,6 +26,6 @@ internal sealed class LockWatch(Visitor visitor)
         var began = Stopwatch.GetTimestamp();
         (Board, _zxid) = (LockBoard.Of(tree), tree.Zxid);
         var ended = Stopwatch.GetTimestamp();
-        _dueAt = ended + (Rest * (ended - began));
+        _dueAt = ended + (PauseFactor * (ended - began));
     }
 }

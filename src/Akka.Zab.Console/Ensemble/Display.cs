@@ -2,8 +2,8 @@ using System.Globalization;
 
 namespace Akka.Zab.Pages.Ensemble;
 
-/// <summary>Numbers as people read them.</summary>
-internal static class Words
+/// <summary>Formats numbers, times and lists for display.</summary>
+internal static class Display
 {
     static readonly CultureInfo _english = CultureInfo.InvariantCulture;
 
@@ -21,10 +21,10 @@ internal static class Words
         };
     }
 
-    /// <summary>In whole seconds, for what is shown while it grows.</summary>
+    /// <summary>Formats an elapsed time in whole seconds, for values that update live.</summary>
     public static string Since(DateTimeOffset then, DateTimeOffset now) => Duration(TimeSpan.FromSeconds(Math.Floor((now - then).TotalSeconds)));
 
-    /// <summary><c>7·304,113</c>: change 304,113 of epoch 7.</summary>
+    /// <summary><c>7·304,113</c>: transaction 304,113 of epoch 7.</summary>
     public static string Zxid(long zxid) => string.Create(_english, $"{zxid >> 32}·{zxid & uint.MaxValue:N0}");
 
     public static string Number(double number) => number.ToString("N0", _english);
@@ -40,7 +40,7 @@ internal static class Words
         _ => string.Create(_english, $"{bytes / 1e12:0.0} TB"),
     };
 
-    /// <summary>Milliseconds, from microseconds.</summary>
+    /// <summary>Formats microseconds as milliseconds.</summary>
     public static string Milliseconds(long microseconds) => microseconds < 0 ? "–" : Milliseconds(microseconds / 1e3);
 
     public static string Milliseconds(double milliseconds) => string.Create(
