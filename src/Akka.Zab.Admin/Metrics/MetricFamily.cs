@@ -13,6 +13,9 @@ internal sealed class MetricFamily(Instrument instrument)
     /// <summary>The exported name. ZooKeeper's names are unchanged; others get their unit, as Prometheus' conventions require.</summary>
     public string Name { get; } = NameOf(instrument);
 
+    /// <summary>The Prometheus metric type.</summary>
+    public string Type => !IsHistogram ? IsCounter(instrument) ? "counter" : "gauge" : BoundariesOf(instrument) is null ? "summary" : "histogram";
+
     bool IsObserved => instrument.IsObservable;
 
     bool IsHistogram => instrument is Histogram<double>;
@@ -51,10 +54,9 @@ internal sealed class MetricFamily(Instrument instrument)
         lock (_lock)
         {
             if (_values.Count == 0) return;
-            var type = !IsHistogram ? IsCounter(instrument) ? "counter" : "gauge" : BoundariesOf(instrument) is null ? "summary" : "histogram";
             if (instrument.Description is { Length: > 0 } help)
                 text.Append(CultureInfo.InvariantCulture, $"# HELP {Name} {help.Replace("\\", "\\\\").Replace("\n", "\\n")}\n");
-            text.Append(CultureInfo.InvariantCulture, $"# TYPE {Name} {type}\n");
+            text.Append(CultureInfo.InvariantCulture, $"# TYPE {Name} {Type}\n");
             foreach (var (labels, value) in _values) value.Write(text, Name, labels);
         }
     }
