@@ -10,7 +10,7 @@ namespace Akka.Zab.Client.Jute;
 /// </summary>
 internal ref struct JuteWriter(IBufferWriter<byte> output)
 {
-    const int SmallestPiece = 4096;
+    const int MaxGrowth = 64 << 10;
 
     /// <summary>A Stat takes this many bytes.</summary>
     public const int StatSize = 68;
@@ -52,7 +52,9 @@ internal ref struct JuteWriter(IBufferWriter<byte> output)
         if (_piece.Length - _used < size)
         {
             Flush();
-            _piece = _output.GetSpan(Math.Max(size, SmallestPiece));
+            // A pipe starts a new buffer whenever the last one has less room than is asked for. So the first request is exact,
+            // which lets small writes share a buffer, and later ones grow, which keeps a long write in few buffers.
+            _piece = _output.GetSpan(Math.Max(size, (int)Math.Min(4 * Written, MaxGrowth)));
         }
         _frame = _used;
     }

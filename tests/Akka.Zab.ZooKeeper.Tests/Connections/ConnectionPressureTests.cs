@@ -51,6 +51,25 @@ public class ConnectionPressureTests : ConnectionTestKit
     }
 
     [Fact]
+    public async Task Small_events_for_a_client_that_does_not_read_share_the_transports_buffers()
+    {
+        var pipe = new Pipe();
+        var client = new TestClient(Registry.Ref, output: _ => pipe.Writer);
+        await client.SendAsync(Frame.Connect());
+        var sink = (await Registry.ExpectMsgAsync<AttachClient>()).Sink;
+        sink.Connected(new Connected(9, Secret, 4000, Session.Ref));
+
+        for (var i = 0; i < 1000; i++) sink.Deliver([Event("/a")]);
+
+        var unsent = (await pipe.Reader.ReadAsync()).Buffer;
+        var buffers = 0;
+        foreach (var _ in unsent) buffers++;
+        Assert.Equal(Accepted.Length + (1000 * 34), unsent.Length);
+        Assert.InRange(buffers, 1, 10);
+        client.Connection.Abort();
+    }
+
+    [Fact]
     public async Task The_longest_frame_is_accepted()
     {
         var (client, _) = await ConnectedAsync();
