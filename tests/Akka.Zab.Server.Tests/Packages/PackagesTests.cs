@@ -1,18 +1,25 @@
 using System.Diagnostics;
+using System.Text.Json;
 using Akka.Zab.Server.Tests.Examples;
+using Akka.Zab.Server.Tests.Manual;
 
 namespace Akka.Zab.Server.Tests.Packages;
 
-/// <summary>What <c>dotnet pack</c> makes does its job outside the clone.</summary>
+/// <summary>Installs the packages outside the clone, and runs the programs of the manual with them.</summary>
 [Collection("builds")]
 public sealed class PackagesTests : IDisposable
 {
+    const string DevServers = "127.0.0.1:2181,127.0.0.1:2182,127.0.0.1:2183";
+
+    static readonly string[] _packages =
+        ["Akka.Zab.Runtime", "Akka.Zab.Client", "Akka.Zab.Extensions", "Akka.Zab", "Akka.Zab.Hosting", "Akka.Zab.Server"];
+
     readonly string _folder = Directory.CreateTempSubdirectory("zab-packages-").FullName;
     readonly Dictionary<string, string> _environment;
 
     public PackagesTests()
     {
-        // New packages come from the folder into a cache of their own; all others may come from the machine's.
+        // The new packages are restored into a temporary cache. All others may come from the machine's cache.
         var cache = Environment.GetEnvironmentVariable("NUGET_PACKAGES") is { Length: > 0 } set
             ? set
             : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages");
@@ -21,6 +28,17 @@ public sealed class PackagesTests : IDisposable
             ["NUGET_PACKAGES"] = Path.Combine(_folder, "cache"),
             ["NUGET_FALLBACK_PACKAGES"] = cache,
         };
+        File.WriteAllText(Path.Combine(_folder, "Directory.Build.props"), $"""
+            <Project>
+              <PropertyGroup>
+                <RestoreAdditionalProjectSources>{Source}</RestoreAdditionalProjectSources>
+                <RestorePackagesPath>{_environment["NUGET_PACKAGES"]}</RestorePackagesPath>
+                <RestoreAdditionalProjectFallbackFolders>{cache}</RestoreAdditionalProjectFallbackFolders>
+                <TreatWarningsAsErrors>true</TreatWarningsAsErrors>
+                <NuGetAudit>false</NuGetAudit>
+              </PropertyGroup>
+            </Project>
+            """);
     }
 
     string Source => Path.Combine(_folder, "source");
@@ -28,9 +46,9 @@ public sealed class PackagesTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public async Task The_installed_program_starts_three_servers_and_a_trimmed_application_takes_a_lock()
+    public async Task The_installed_program_starts_three_servers_and_the_programs_of_the_manual_run()
     {
-        foreach (var project in new[] { "Akka.Zab.Runtime", "Akka.Zab.Client", "Akka.Zab.Server" }) await PackAsync(project);
+        await PackAsync();
         Assert.All(Directory.GetFiles(Source), file => Assert.Contains("-preview.", file));
 
         var tools = Path.Combine(_folder, "tools");
@@ -39,31 +57,38 @@ public sealed class PackagesTests : IDisposable
             "tool", "install", "Akka.Zab.Server", "--prerelease", "--tool-path", tools, "--add-source", Source);
         await using var ensemble = await DevFixture.StartWithAsync(Path.Combine(tools, "zab"));
 
-        var version = Path.GetFileNameWithoutExtension(Directory.GetFiles(Source, "Akka.Zab.Client.*.nupkg").Single())["Akka.Zab.Client.".Length..];
-        await File.WriteAllTextAsync(Path.Combine(_folder, "lock.cs"), $$"""
-            #:package Akka.Zab.Client@{{version}}
-            #:property RestoreAdditionalProjectSources={{Source}}
-            #:property TreatWarningsAsErrors=true
-            #:property PublishAot=false
-            #:property PublishTrimmed=true
-            using Akka.Zab.Client;
-            using Akka.Zab.Client.Recipes;
+        // The lock program is also trimmed, which the client supports over the ZooKeeper protocol.
+        Save("lock.cs", SampleTests.LockPage, ensemble.Hosts);
+        await DotNet.RunAsync(
+            _folder, _environment,
+            "publish", "lock.cs", "--self-contained", "-p:PublishAot=false", "-p:PublishTrimmed=true", "-o", "trimmed");
+        using var locking = Process.Start(new ProcessStartInfo(Path.Combine(_folder, "trimmed", "lock")) { RedirectStandardOutput = true })!;
 
-            await using var zab = await ZabClient.ConnectAsync("{{ensemble.Hosts}}");
-            await using var hold = await new ZabMutex(zab, "/locks/deploy").AcquireAsync();
-            Console.WriteLine($"token {hold.FencingToken}");
-            """);
-        await DotNet.RunAsync(_folder, _environment, "publish", "lock.cs", "--self-contained", "-o", "trimmed");
-        using var application = Process.Start(new ProcessStartInfo(Path.Combine(_folder, "trimmed", "lock")) { RedirectStandardOutput = true })!;
-        Assert.Matches("token [0-9]+", await application.StandardOutput.ReadToEndAsync());
+        Save("lead.cs", SampleTests.FailoverPage, ensemble.Hosts);
+        Assert.Matches("Process [0-9]+ sends bill 1, fencing token [0-9]+", await DotNet.RunUntilAsync(_folder, "sends bill", "run", "lead.cs"));
+        Save("orders.cs", SampleTests.EmbeddingPage, ensemble.Hosts);
+        Assert.Matches("fencing token [0-9]+", await DotNet.RunUntilAsync(_folder, "sends the bills", "run", "orders.cs"));
+        Assert.Matches("Process [0-9]+ holds the lock, fencing token [0-9]+", await locking.StandardOutput.ReadToEndAsync());
+        await locking.WaitForExitAsync();
+        Assert.Equal(0, locking.ExitCode);
     }
 
-    Task PackAsync(string project)
+    /// <summary>Saves the program of a page as it is printed, except for the ports of the servers.</summary>
+    void Save(string file, string page, string servers) =>
+        File.WriteAllText(Path.Combine(_folder, file), MarkdownPage.Read(page).Programs.Single().Replace(DevServers, servers));
+
+    /// <summary>Packs what was built with the tests. A solution filter needs only one run of MSBuild for all projects.</summary>
+    Task PackAsync()
     {
-        // What was built along with the tests.
+        var filter = Path.Combine(_folder, "packages.slnf");
+        var solution = new
+        {
+            path = Path.Combine(Repository.Folder, "Akka.Zab.sln"),
+            projects = _packages.Select(name => Path.Combine("src", name, $"{name}.csproj")),
+        };
+        File.WriteAllText(filter, JsonSerializer.Serialize(new { solution }));
         var configuration = new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name;
         return DotNet.RunAsync(
-            Repository.Folder, new Dictionary<string, string>(),
-            "pack", Path.Combine("src", project), "--no-build", "-c", configuration, "-o", Source);
+            Repository.Folder, new Dictionary<string, string>(), "pack", filter, "--no-build", "-c", configuration, "-o", Source);
     }
 }

@@ -1,0 +1,36 @@
+using Akka.Zab.Server.Tests.Examples;
+
+namespace Akka.Zab.Server.Tests.Manual;
+
+/// <summary>Every C# sample for application developers is code that a test runs.</summary>
+public class SampleTests
+{
+    /// <summary>The pages whose programs <see cref="Packages.PackagesTests"/> runs.</summary>
+    public const string LockPage = "src/docs/start/first-lock.md",
+        FailoverPage = "src/docs/start/first-failover.md",
+        EmbeddingPage = "src/docs/develop/embedding.md";
+
+    static readonly string[] _pages = ["README.md", "src/PACKAGE.md", "src/docs/start/", "src/docs/concepts/", "src/docs/develop/"];
+    static readonly string[] _projects = ["tests/Akka.Zab.Examples/", "tests/Akka.Zab.Extensions.Tests/", "tests/Akka.Zab.Aspire.Tests/"];
+
+    [Fact]
+    public void Every_sample_is_an_excerpt_of_a_test_or_a_program_that_a_test_runs()
+    {
+        var tested = MarkdownPage.SourceFiles("*.cs").Where(file => IsIn(_projects, file))
+            .Select(file => File.ReadAllText(Path.Combine(Repository.Folder, file)))
+            .Concat(new[] { LockPage, FailoverPage, EmbeddingPage }.Select(page => MarkdownPage.Read(page).Programs.Single()))
+            .Select(WithoutIndentation).ToList();
+        var samples = MarkdownPage.All.Where(page => IsIn(_pages, page.Name))
+            .SelectMany(page => page.Samples, (page, code) => (page.Name, Code: code)).ToList();
+
+        Assert.NotEmpty(samples);
+        Assert.All(samples, sample => Assert.True(
+            tested.Any(file => file.Contains(WithoutIndentation(sample.Code), StringComparison.Ordinal)),
+            $"No test has this sample of {sample.Name}. Change the page and the test together:\n{sample.Code}"));
+    }
+
+    static bool IsIn(string[] prefixes, string file) => prefixes.Any(prefix => file.StartsWith(prefix, StringComparison.Ordinal));
+
+    static string WithoutIndentation(string code) =>
+        $"\n{string.Join('\n', code.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))}\n";
+}
