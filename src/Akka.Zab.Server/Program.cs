@@ -13,7 +13,7 @@ if (Console.IsOutputRedirected)
 {
     if (args is ["server" or "dev", ..]) Console.SetOut(new LogWriter(Console.OpenStandardOutput()));
 
-    // No terminal says how wide it is, and nobody wants its colours in a file.
+    // Redirected output has no terminal width, and must not contain colour codes.
     AnsiConsole.Profile.Width = 200;
     AnsiConsole.Profile.Capabilities.Ansi = false;
     AnsiConsole.Profile.Capabilities.ColorSystem = ColorSystem.NoColors;
@@ -29,7 +29,7 @@ if (parsed.Errors.Count > 0 && parsed.Action is not HelpAction)
 
 try
 {
-    // The commands see to signals themselves.
+    // The commands handle signals themselves.
     return await parsed.InvokeAsync(
         new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null });
 }

@@ -3,7 +3,7 @@ using Akka.Zab.Server.Configuration;
 
 namespace Akka.Zab.Server.Cli;
 
-/// <summary><c>zab check</c>: what a server would be with a file, without starting it.</summary>
+/// <summary><c>zab check</c>: validates a settings file without starting a server.</summary>
 internal static class CheckCommand
 {
     public static Command Create()
@@ -11,7 +11,7 @@ internal static class CheckCommand
         var file = new Argument<string>("file") { Description = "Settings file of the server: HOCON, or a zoo.cfg." };
         var data = ServerCommand.DataOption();
         var sets = ServerCommand.SetOption();
-        var command = new Command("check", "Checks a settings file and shows what a server makes of it. Starts no server and changes no data.")
+        var command = new Command("check", "Validates a settings file and shows the resulting configuration. Starts no server and changes no data.")
         {
             file, data, sets,
         };

@@ -5,7 +5,7 @@ using Akka.Zab.Server.Configuration.ZooCfg;
 
 namespace Akka.Zab.Server.Cli;
 
-/// <summary><c>zab config</c>: the settings for a server that takes the place of a ZooKeeper.</summary>
+/// <summary><c>zab config</c>: converts a zoo.cfg to HOCON.</summary>
 internal static class ConfigCommand
 {
     public static Command Create()

@@ -4,7 +4,7 @@ using Akka.Zab.Client;
 
 namespace Akka.Zab.Server.Cli;
 
-/// <summary>What the commands that ask the ensemble for something have in common: where it is, and who asks.</summary>
+/// <summary>The connection and login options of the commands that open a session.</summary>
 internal sealed class EnsembleSession
 {
     /// <summary>How long a command tries to connect, and by default how long it may take after that.</summary>
@@ -12,7 +12,7 @@ internal sealed class EnsembleSession
 
     readonly Option<string> _servers = new("--servers")
     {
-        Description = "Addresses of the servers for ZooKeeper clients, separated by commas. "
+        Description = "Client addresses of the servers, separated by commas. "
             + "Default: the environment variable ZAB_SERVERS, or else the servers of \"zab dev\".",
         HelpName = "host:port,...",
         DefaultValueFactory = _ => DefaultServers,
@@ -20,7 +20,7 @@ internal sealed class EnsembleSession
 
     readonly Option<string?> _auth = new("--auth")
     {
-        Description = "Log in with the scheme digest, for instance as the superuser (akka.zab.acl.super-digest).",
+        Description = "Log in with the digest scheme, for example as the superuser (akka.zab.acl.super-digest).",
         HelpName = "user:password",
     };
 
@@ -30,18 +30,18 @@ internal sealed class EnsembleSession
         HelpName = "user:password",
     };
 
-    /// <summary>The servers that are asked where the command line names none.</summary>
+    /// <summary>The servers to use without <c>--servers</c>.</summary>
     public static string DefaultServers => Environment.GetEnvironmentVariable("ZAB_SERVERS") is { Length: > 0 } servers
         ? servers
         : "127.0.0.1:2181,127.0.0.1:2182,127.0.0.1:2183";
 
     public IEnumerable<Option> Options => [_servers, _auth, _sasl];
 
-    /// <summary>Opens a session, does what is to be done, and closes it. What is refused is one sentence.</summary>
-    /// <param name="parsed">What was typed.</param>
-    /// <param name="ask">What is to be done.</param>
-    /// <param name="stop">Ends it early.</param>
-    /// <param name="timeout">How long it may take once there is a session; by default 15 seconds.</param>
+    /// <summary>Runs an action in a new session, and turns its errors into a <see cref="RefusedException"/>.</summary>
+    /// <param name="parsed">The command line.</param>
+    /// <param name="ask">The action.</param>
+    /// <param name="stop">Cancels the action.</param>
+    /// <param name="timeout">The action's timeout, after connecting; by default 15 seconds.</param>
     /// <param name="options">The client's timeouts, if they are not the defaults.</param>
     public async Task<int> RunAsync(
         ParseResult parsed, Func<ZabClient, Task> ask, CancellationToken stop, TimeSpan? timeout = null,

@@ -1,14 +1,14 @@
 namespace Akka.Zab.Server;
 
-/// <summary>What the program's exit code says.</summary>
+/// <summary>The program's exit codes.</summary>
 internal static class ExitCode
 {
     public const int Ok = 0;
 
-    /// <summary>It was asked properly, but could not or would not; one sentence on standard error says why.</summary>
+    /// <summary>The command failed; one sentence on standard error says why.</summary>
     public const int Refused = 1;
 
-    /// <summary>The command line makes no sense.</summary>
+    /// <summary>The command line is invalid.</summary>
     public const int Usage = 2;
 
     /// <summary>The program of <c>zab lock</c> exists, but cannot be run.</summary>
@@ -18,7 +18,7 @@ internal static class ExitCode
     public const int NotFound = 127;
 }
 
-/// <summary>The program refuses. The message is one sentence for whoever typed the command.</summary>
+/// <summary>An expected failure. The message is printed for the user, without a stack trace.</summary>
 internal sealed class RefusedException(string message, int code = ExitCode.Refused) : Exception(message)
 {
     /// <summary>The exit code.</summary>

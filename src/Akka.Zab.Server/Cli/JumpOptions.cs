@@ -23,7 +23,7 @@ internal sealed class JumpOptions
     public Jump Read(ParseResult parsed) => new(parsed.GetValue(_epochs), parsed.GetValue(_sequenceNumbers) ?? 0);
 
     /// <summary>Prints what the jump protects and what it does not.</summary>
-    /// <param name="parsed">What was typed.</param>
+    /// <param name="parsed">The command line.</param>
     /// <param name="skipped">The last epoch that is skipped.</param>
     public void Report(ParseResult parsed, int skipped)
     {

@@ -3,7 +3,7 @@ using Akka.Zab.Client;
 
 namespace Akka.Zab.Server.Cli;
 
-/// <summary><c>zab lead</c>: hands the lead over to a named server.</summary>
+/// <summary><c>zab lead</c>: transfers leadership to a given server.</summary>
 internal static class LeadCommand
 {
     public static Command Create()
@@ -15,7 +15,7 @@ internal static class LeadCommand
             HelpName = "ID",
             Required = true,
         };
-        var command = new Command("lead", "Makes another server the leader. The present leader hands over to it.") { to };
+        var command = new Command("lead", "Transfers leadership to another server.") { to };
         foreach (var option in session.Options) command.Options.Add(option);
         command.SetAction((parsed, stop) => session.RunAsync(
             parsed,
@@ -25,8 +25,8 @@ internal static class LeadCommand
     }
 
     /// <summary>
-    /// A server may drop its clients when the lead moves, and with them the answer. To ask again does no harm: who leads
-    /// already says that it is done.
+    /// Retries after a connection loss, because the transfer itself may disconnect the client. The retry is safe: a transfer to the
+    /// current leader succeeds.
     /// </summary>
     internal static async Task SurelyAsync(Func<Task> transfer)
     {

@@ -5,7 +5,7 @@ using Akka.Zab.Client;
 
 namespace Akka.Zab.Server.Cli;
 
-/// <summary><c>zab members</c>: who the ensemble is, and how to change it while it runs.</summary>
+/// <summary><c>zab members</c>: shows and changes the membership of a running ensemble.</summary>
 internal static class MembersCommand
 {
     const string Config = "/zookeeper/config";
@@ -51,7 +51,7 @@ internal static class MembersCommand
             Arity = ArgumentArity.OneOrMore,
         };
         var version = VersionOption();
-        var command = new Command("remove", "Removes servers. A leader that is removed hands over first.") { ids, version };
+        var command = new Command("remove", "Removes servers. A leader that is removed transfers leadership first.") { ids, version };
         return Ready(command, session, parsed => async client => Print(
             await RemoveAsync(client, parsed.GetRequiredValue(ids), Version(parsed.GetValue(version)))));
     }
@@ -64,7 +64,7 @@ internal static class MembersCommand
         }
         catch (ConnectionLossException)
         {
-            // The server that was asked may be one of those, and leave before it has answered.
+            // The connected server may be among those removed, and leave before it replies.
             var data = (await client.GetDataAsync(Config, ReadConsistency.Linearizable)).Data ?? [];
             var config = Encoding.UTF8.GetString(data);
             if (ids.Any(id => config.Contains($"server.{id}=", StringComparison.Ordinal))) throw;
@@ -80,7 +80,7 @@ internal static class MembersCommand
             Description = "File with all members: lines server.ID=..., group.G=ID:ID and weight.ID=WEIGHT.",
         };
         var version = VersionOption();
-        var command = new Command("set", "Replaces all members by those in a file.") { file, version };
+        var command = new Command("set", "Replaces all members with those in a file.") { file, version };
         return Ready(command, session, parsed =>
         {
             var text = Read(parsed.GetRequiredValue(file));
@@ -107,7 +107,7 @@ internal static class MembersCommand
         var digits = text.StartsWith("0x", StringComparison.OrdinalIgnoreCase) ? text[2..] : text;
         return long.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var version)
             ? version
-            : throw new RefusedException($"--from-version must be a number in hexadecimal, not \"{text}\".");
+            : throw new RefusedException($"--from-version must be a hexadecimal number, not \"{text}\".");
     }
 
     static string Named(string server)

@@ -3,23 +3,23 @@ using Akka.Configuration;
 
 namespace Akka.Zab.Server;
 
-/// <summary>Turns what went wrong at start into one sentence.</summary>
+/// <summary>Turns startup failures into one-sentence messages.</summary>
 internal static class Refusals
 {
-    /// <summary>The exception that says most to whoever runs the server, as a sentence.</summary>
+    /// <summary>Returns the message of the most informative inner exception, as a sentence.</summary>
     public static string Sentence(Exception exception)
     {
-        var told = exception;
+        var cause = exception;
         for (var inner = exception; inner is not null; inner = Inner(inner))
         {
-            told = inner;
+            cause = inner;
             if (inner is RefusedException or ConfigurationException or IOException) break;
         }
-        var message = told.Message.ReplaceLineEndings(" ").Trim();
+        var message = cause.Message.ReplaceLineEndings(" ").Trim();
         return message is [.., '.' or '?'] ? message : message + ".";
     }
 
-    /// <summary>What is wrong with the port that could not be opened; null if it is something else that went wrong.</summary>
+    /// <summary>Returns the bind error behind an exception; null if it has another cause.</summary>
     public static SocketError? OfPort(Exception exception)
     {
         for (var inner = exception; inner is not null; inner = Inner(inner))

@@ -27,7 +27,7 @@ internal static class ServerCommand
         return command;
     }
 
-    /// <summary>For whoever starts the program from another, and wants it to end with that one.</summary>
+    /// <summary>Lets a parent process tie this program's lifetime to its own.</summary>
     public static Option<bool> UntilInputEndsOption() => new("--until-input-ends")
     {
         Description = "Stop when standard input ends.",

@@ -3,7 +3,7 @@ using Akka.Zab.Server.Configuration;
 
 namespace Akka.Zab.Server.Cli;
 
-/// <summary><c>zab service</c>: the unit by which systemd runs a server.</summary>
+/// <summary><c>zab service</c>: prints the systemd unit of a server.</summary>
 internal static class ServiceCommand
 {
     public static Command Create()

@@ -6,7 +6,7 @@ using Spectre.Console;
 
 namespace Akka.Zab.Server.Cli;
 
-/// <summary><c>zab status</c>: what the servers say of themselves.</summary>
+/// <summary><c>zab status</c>: prints the state of each server.</summary>
 internal static class StatusCommand
 {
     static readonly TimeSpan _timeout = TimeSpan.FromSeconds(2);
@@ -15,7 +15,7 @@ internal static class StatusCommand
     {
         var servers = new Option<string>("--servers")
         {
-            Description = "Addresses of the servers for ZooKeeper clients, separated by commas.",
+            Description = "Client addresses of the servers, separated by commas.",
             HelpName = "host:port,...",
             DefaultValueFactory = _ => EnsembleSession.DefaultServers,
         };

@@ -9,13 +9,13 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Server.Cli;
 
 /// <summary>
-/// <c>zab begin</c> and <c>zab rejoin</c>: what a person has to say of a server's data because no server can know it; and
-/// <c>zab restore</c>, which gives it some. The server does not run meanwhile.
+/// <c>zab begin</c>, <c>zab rejoin</c> and <c>zab restore</c>: recovery decisions that only an operator can make. They change the
+/// data of a stopped server.
 /// </summary>
 internal static class StoredDataCommands
 {
-    const string Costs = """
-        As soon as a majority of the servers is up, the ensemble goes on with the latest history that one of them has.
+    const string Consequences = """
+        As soon as a majority of the servers is up, the ensemble continues with the latest history among them.
         Servers without a history count towards that majority. Writes that only missing or emptied servers hold are lost,
         even if they were acknowledged. All sessions end, with their ephemeral znodes and locks.
         A missing server that comes back does not start until its data folder is moved away.
@@ -27,7 +27,7 @@ internal static class StoredDataCommands
 
     const string Effects = "All sessions end, fencing tokens skip ahead, and the members are taken from this server's settings.";
 
-    /// <summary>What the actor system and the database need beside the data.</summary>
+    /// <summary>The memory that the actor system and the database need in addition to the data.</summary>
     const long WorkingBytes = 24 << 20;
 
     static long HeapLimit => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
@@ -38,7 +38,7 @@ internal static class StoredDataCommands
         var jump = new JumpOptions();
         return Create(
             BeginName,
-            "Lets an ensemble start although servers are missing or have lost their data. Do not use it on a healthy ensemble. "
+            "Forces recovery: lets an ensemble start although servers are missing or have lost their data. Do not use it on a healthy ensemble. "
             + "Writes may be lost. " + Effects,
             (_, folder) =>
             {
@@ -50,18 +50,18 @@ internal static class StoredDataCommands
             },
             async (stored, settings, parsed, stop) =>
             {
-                Console.WriteLine(Costs);
+                Console.WriteLine(Consequences);
                 if (MemberChange(stored.History.Members, Wiring.Ensemble(settings)) is { } change) Console.WriteLine(change);
-                if (!parsed.GetValue(yes) && !Agrees()) throw new RefusedException("Nothing was changed.");
+                if (!parsed.GetValue(yes) && !Confirms()) throw new RefusedException("Nothing was changed.");
                 jump.Report(parsed, await stored.BeginAsync(jump.Read(parsed), stop));
-                Console.WriteLine("Start this server now. If a majority is lost for good, replace the lost servers by new ones with empty data folders.");
+                Console.WriteLine("Start this server now. If a majority is permanently lost, replace the lost servers with new ones that have empty data folders.");
             },
             [yes, .. jump.Options]);
     }
 
     public static Command Rejoin() => Create(
         "rejoin",
-        "Prepares a server whose data folder was restored from an older copy. It has no vote until the others have brought it up to date.",
+        "Prepares a server whose data folder was restored from an older copy. It cannot vote until it has caught up with the others.",
         (_, folder) =>
         {
             if (folder is { IsMissing: true })
@@ -74,9 +74,9 @@ internal static class StoredDataCommands
         async (stored, _, _, stop) =>
         {
             if (stored.History.IsAlone)
-                throw new RefusedException("No other server has a vote, so none could bring this one up to date. Nothing was changed.");
+                throw new RefusedException("The ensemble has no other voter for this server to catch up from. Nothing was changed.");
             await stored.RejoinAsync(stop);
-            Console.WriteLine("Start this server now. It gets its vote back when it is up to date.");
+            Console.WriteLine("Start this server now. It can vote again once it has caught up.");
         });
 
     public static Command Restore()
@@ -158,7 +158,7 @@ internal static class StoredDataCommands
                     $"{ServerSummary.Name(plan.Settings)}, data in {plan.Settings.DataFolder}: " + (stored.History.LastZxid == 0
                         ? "no history"
                         : $"the history ends with transaction 0x{stored.History.LastZxid:x}"
-                            + (stored.History.Vote.HasVote() ? "" : ", and the server has no vote")));
+                            + (stored.History.Vote.HasVote() ? "" : ", and the server cannot vote")));
                 if (stored.Damage is { } damage) Console.WriteLine(damage);
                 await change(stored, plan.Settings, parsed, stop);
                 return ExitCode.Ok;
@@ -179,9 +179,9 @@ internal static class StoredDataCommands
         return command;
     }
 
-    static bool Agrees()
+    static bool Confirms()
     {
-        Console.Write("Go on? Type yes: ");
+        Console.Write("Continue? Type yes: ");
         return Console.ReadLine()?.Trim().Equals("yes", StringComparison.OrdinalIgnoreCase) == true;
     }
 }

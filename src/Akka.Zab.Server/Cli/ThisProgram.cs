@@ -1,16 +1,16 @@
 namespace Akka.Zab.Server.Cli;
 
-/// <summary>How to run this program again.</summary>
+/// <summary>The command that starts another process of this program.</summary>
 internal static class ThisProgram
 {
-    /// <summary>Its own file, or <c>dotnet</c> and its <c>zab.dll</c>.</summary>
-    /// <exception cref="RefusedException">The system does not say which file it is.</exception>
+    /// <summary>The executable, or <c>dotnet</c> and <c>zab.dll</c>.</summary>
+    /// <exception cref="RefusedException">The executable's path is unknown.</exception>
     public static string[] Command { get; } = Find();
 
     static string[] Find()
     {
         var program = Environment.ProcessPath
-            ?? throw new RefusedException("The program cannot start servers: it does not find its own file.");
+            ?? throw new RefusedException("zab cannot start another process, because the path of its executable is unknown.");
         return Path.GetFileNameWithoutExtension(program) == "dotnet"
             ? [program, typeof(ThisProgram).Assembly.Location]
             : [program];

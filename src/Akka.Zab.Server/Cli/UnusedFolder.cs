@@ -32,7 +32,7 @@ internal sealed record UnusedFolder(string Path, bool IsMissing)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ConfigurationException)
         {
-            // The command's own error is the one to report, and what is left holds no history.
+            // The command's own error matters more, and the remaining files hold no history.
         }
     }
 }

@@ -3,24 +3,24 @@ using Akka.Zab.Client;
 
 namespace Akka.Zab.Server.Cli;
 
-/// <summary>Says what is wrong with a command line, and what was probably meant.</summary>
+/// <summary>Explains the errors in a command line, and suggests corrections.</summary>
 internal static class UsageErrors
 {
-    /// <summary>One sentence for each mistake.</summary>
+    /// <summary>Returns one sentence for each error.</summary>
     public static IEnumerable<string> Of(ParseResult parsed)
     {
         var unknown = parsed.UnmatchedTokens;
         for (var i = 0; i < unknown.Count; i++)
         {
-            // What follows an option or a command that there is not belongs to it.
+            // Tokens after an unknown option or command are its arguments, and not errors of their own.
             if (i == 0 || IsOption(unknown[i])
                 || (!IsOption(unknown[i - 1]) && parsed.CommandResult.Command.Subcommands.Count == 0)) yield return Unknown(unknown[i], parsed.CommandResult.Command);
         }
         foreach (var error in parsed.Errors)
         {
-            var isTold = unknown.Any(token => error.Message.Contains($"'{token}'", StringComparison.Ordinal))
+            var isReported = unknown.Any(token => error.Message.Contains($"'{token}'", StringComparison.Ordinal))
                 || (unknown.Count > 0 && parsed.CommandResult.Command.Subcommands.Count > 0);
-            if (!isTold) yield return error.Message;
+            if (!isReported) yield return error.Message;
         }
     }
 
@@ -29,22 +29,22 @@ internal static class UsageErrors
         if (!IsOption(token))
         {
             if (command.Subcommands.Count > 0)
-                return $"There is no command {token}" + Meant(Suggestion.For(token, command.Subcommands.Select(known => known.Name)));
+                return $"There is no command {token}" + DidYouMean(Suggestion.For(token, command.Subcommands.Select(known => known.Name)));
             return command.Options.Any(option => option.Name == "--config") && File.Exists(token)
                 ? $"\"{token}\" is not expected here; did you mean --config {token}?"
                 : $"\"{token}\" is not expected here.";
         }
         var name = token.Split('=')[0];
         var options = command.Options.Where(option => !option.Hidden).Select(option => option.Name).ToArray();
-        var meant = options.FirstOrDefault(option => option.EndsWith($"-{name.TrimStart('-')}", StringComparison.OrdinalIgnoreCase))
+        var suggestion = options.FirstOrDefault(option => option.EndsWith($"-{name.TrimStart('-')}", StringComparison.OrdinalIgnoreCase))
             ?? Suggestion.For(name, options);
-        if (meant is null && options.Contains("--set")
+        if (suggestion is null && options.Contains("--set")
             && Suggestion.ForSetting(name, isSection: false, ZabSettings.Reference.GetConfig(ZabSettings.Path)) is { } setting)
-            meant = $"--set {ZabSettings.Path}.{setting}=...";
-        return $"\"{command.Name}\" has no option {name}" + Meant(meant);
+            suggestion = $"--set {ZabSettings.Path}.{setting}=...";
+        return $"\"{command.Name}\" has no option {name}" + DidYouMean(suggestion);
     }
 
-    static string Meant(string? name) => name is null ? "." : $"; did you mean {name}?";
+    static string DidYouMean(string? name) => name is null ? "." : $"; did you mean {name}?";
 
     static bool IsOption(string token) => token.StartsWith('-') && token.Length > 1;
 }

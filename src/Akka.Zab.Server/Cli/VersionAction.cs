@@ -4,7 +4,7 @@ using Akka.Zab.Server.Host;
 
 namespace Akka.Zab.Server.Cli;
 
-/// <summary>The answer to <c>zab --version</c>.</summary>
+/// <summary>Prints the output of <c>zab --version</c>.</summary>
 internal sealed class VersionAction : SynchronousCommandLineAction
 {
     public override int Invoke(ParseResult parseResult)

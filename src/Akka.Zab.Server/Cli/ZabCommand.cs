@@ -10,7 +10,7 @@ internal static class ZabCommand
 {
     public static RootCommand Create()
     {
-        var root = new RootCommand("Akka.Zab: a coordination service that speaks ZooKeeper's protocol.")
+        var root = new RootCommand("Akka.Zab: a ZooKeeper-compatible coordination service.")
         {
             ServerCommand.Create(),
             CheckCommand.Create(),

@@ -4,15 +4,15 @@ using Akka.Zab.Server.Configuration.Hocon;
 
 namespace Akka.Zab.Server.Configuration;
 
-/// <summary>What a value of Akka.NET's has to be.</summary>
-/// <param name="Expected">The same for people.</param>
-/// <param name="Read">The value as Akka.NET knows it; null if it is none.</param>
+/// <summary>A validation rule for an Akka.NET setting.</summary>
+/// <param name="Expected">The valid values, for error messages.</param>
+/// <param name="Read">Returns the value in Akka.NET's spelling; null if it is invalid.</param>
 internal sealed record AkkaRule(string Expected, Func<string, string?> Read)
 {
     public static AkkaRule Where(string expected, Func<string, bool> isRight) => new(expected, text => isRight(text) ? text : null);
 }
 
-/// <summary>The settings of Akka.NET that decide where a server is reached and what it tells, whose defaults do not say enough.</summary>
+/// <summary>Rules for Akka.NET's address and logging settings, whose valid values cannot be inferred from their defaults.</summary>
 internal static class AkkaRules
 {
     const string Tcp = "akka.remote.dot-netty.tcp";
@@ -24,7 +24,7 @@ internal static class AkkaRules
         "a port from 0 to 65535", text => ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out _));
 
     static readonly AkkaRule _host = AkkaRule.Where(
-        "the name or the address of a host, without a port", text => text.Length == 0 || SettingsReader.IsHost(text));
+        "a host name or an IP address, without a port", text => text.Length == 0 || SettingsReader.IsHost(text));
 
     static readonly Dictionary<string, AkkaRule> _all = new()
     {
@@ -39,15 +39,15 @@ internal static class AkkaRules
         [$"{Tcp}.enable-ssl"] = new AkkaRule("on or off", Flag),
     };
 
-    /// <summary>The rule for a setting; null if its default says what it is.</summary>
+    /// <summary>Returns the rule for a setting; null if its type is inferred from its default.</summary>
     public static AkkaRule? Of(IReadOnlyList<string> path) => _all.GetValueOrDefault(string.Join('.', path));
 
-    /// <summary>The first of the seed nodes that is no address; null if all are.</summary>
+    /// <summary>Returns the first seed node that is not a valid address, or null.</summary>
     public static TextSetting? WrongSeedNode(Setting nodes) =>
         (nodes is ListSetting list ? list.Elements : [nodes]).OfType<TextSetting>()
             .FirstOrDefault(node => !SettingsReader.IsAddress(node.Text, out _));
 
-    /// <summary>A flag as Akka.NET reads it; null if the text is none.</summary>
+    /// <summary>Normalizes a boolean to a spelling that Akka.NET accepts; returns null for other text.</summary>
     public static string? Flag(string text) => text.ToLowerInvariant() switch
     {
         "on" or "yes" => "on",

@@ -6,7 +6,7 @@ namespace Akka.Zab.Server.Configuration;
 /// <summary>Finds the settings that were given and differ from their defaults.</summary>
 internal static class Differences
 {
-    /// <summary>Each with its name, its value as it may be shown, and where it was set.</summary>
+    /// <summary>Returns each setting's name, its value with secrets redacted, and its location.</summary>
     public static IEnumerable<(string Name, string Value, Location Location)> Of(SectionSetting settings) => Of(settings, []);
 
     static IEnumerable<(string Name, string Value, Location Location)> Of(SectionSetting settings, IReadOnlyList<string> path)

@@ -2,10 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace Akka.Zab.Server.Configuration;
 
-/// <summary>Tells what a file is that is no configuration of a server.</summary>
+/// <summary>Recognizes files that are not server settings, for a helpful error message.</summary>
 internal static partial class FileKind
 {
-    /// <summary>What it seems to be, as "a ..."; null if nothing says.</summary>
+    /// <summary>Returns a phrase such as "a YAML file"; null if the type is unknown.</summary>
     public static string? Of(string text, string file)
     {
         var start = text.TrimStart();
@@ -21,7 +21,7 @@ internal static partial class FileKind
         if (Variables().Count(text) is var variables and > 0 && variables == Settings().Count(text))
             return "a list of environment variables";
         if (ServerLines().IsMatch(start)) return "the list of servers that belongs to a zoo.cfg";
-        return extension == ".json" && !text.Contains("akka", StringComparison.OrdinalIgnoreCase) ? "a JSON file of something else" : null;
+        return extension == ".json" && !text.Contains("akka", StringComparison.OrdinalIgnoreCase) ? "an unrelated JSON file" : null;
     }
 
     [GeneratedRegex("^<([A-Za-z?]|!DOCTYPE)")]
@@ -30,7 +30,7 @@ internal static partial class FileKind
     [GeneratedRegex("""^\{[^"]*"(Logging|ConnectionStrings|AllowedHosts|Kestrel|Serilog|Zab)"\s*:""")]
     private static partial Regex DotNet();
 
-    // A name and a colon alone on a line, and what belongs to it indented on the next.
+    // Matches "name:" alone on a line, followed by an indented line.
     [GeneratedRegex(@"^([ ]*)[\w.-]+:[ \t]*\r?\n(?:[ \t]*#.*\n|\s*\n)*\1[ ]+(- |[\w.-]+:)", RegexOptions.Multiline)]
     private static partial Regex Yaml();
 

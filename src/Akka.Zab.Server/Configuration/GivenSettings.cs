@@ -4,27 +4,25 @@ using Akka.Zab.Server.Configuration.Hocon;
 
 namespace Akka.Zab.Server.Configuration;
 
-/// <summary>
-/// What a server was given: its file, and the options of the command line over it. Each setting knows where it was set.
-/// </summary>
+/// <summary>The settings from a server's file, overridden by its command line. Each setting records its location.</summary>
 /// <param name="Settings">The settings.</param>
-/// <param name="Problems">What no server would take, each with its place; it is not among the settings.</param>
-/// <param name="Notes">What is to be told but keeps no server from starting.</param>
+/// <param name="Problems">The errors, each with its location. Invalid values are not in the settings.</param>
+/// <param name="Notes">Warnings that do not prevent a start.</param>
 internal sealed partial record GivenSettings(
     SectionSetting Settings, IReadOnlyList<string> Problems, IReadOnlyList<string> Notes)
 {
-    /// <summary>Reads everything.</summary>
-    /// <exception cref="RefusedException">Something cannot be read, or nothing of it concerns Akka.Zab.</exception>
+    /// <summary>Reads the file and applies the command line.</summary>
+    /// <exception cref="RefusedException">The input cannot be parsed, or has no Akka.Zab settings.</exception>
     public static GivenSettings Read(ServerOptions options) => Read(() => SettingsFile.Read(options.ConfigFile), options);
 
-    /// <summary>Reads everything, with a file that is read already.</summary>
+    /// <summary>Reads the file with the given function, and applies the command line.</summary>
     public static GivenSettings Read(Func<SettingsFile> readFile, ServerOptions options)
     {
         try
         {
             var file = readFile();
             var given = Resolve(file, options);
-            // The command line may name another server than the file myid does.
+            // The command line may override the server id in the myid file.
             return file.ForServer is { } reread && given.ServerId() is { } id ? Resolve(reread(id), options) : given;
         }
         catch (HoconException e)
@@ -33,31 +31,31 @@ internal sealed partial record GivenSettings(
         }
     }
 
-    /// <summary>The settings for Akka.NET.</summary>
+    /// <summary>Converts the settings to an Akka.NET configuration.</summary>
     public Config ToConfig() => Settings.ToConfig();
 
-    /// <summary>A sentence that names a setting, with the place where that is set.</summary>
+    /// <summary>Prefixes a message with the location of the first setting that it names.</summary>
     public string WithLocation(string sentence) => LocationOf(sentence) is { } location ? $"{location}: {sentence}" : sentence;
 
-    /// <summary>The settings and sections that a sentence names, of those that were set.</summary>
+    /// <summary>Returns the explicitly set settings and sections that a message names.</summary>
     public IEnumerable<string> NamesIn(string sentence) => Names(sentence).Select(found => found.Name);
 
     static GivenSettings Resolve(SettingsFile file, ServerOptions options)
     {
         var resolver = new HoconResolver(KnownSettings.Find, Environment.GetEnvironmentVariable);
         resolver.Add(file.Members);
-        var saysSomething = file.SaysSomething;
+        var hasServerSettings = file.HasServerSettings;
         foreach (var set in options.Sets)
         {
             var member = Set(set);
-            saysSomething |= member.Path is ["akka", "zab", ..] or ["akka"];
+            hasServerSettings |= member.Path is ["akka", "zab", ..] or ["akka"];
             resolver.Add([member]);
         }
-        if (!saysSomething) throw new RefusedException(file.WhyNothing());
+        if (!hasServerSettings) throw new RefusedException(file.ExplainMissingSettings());
         if (options.Data is { } data) resolver.Add([DataFolder(data)]);
         var settings = resolver.Resolve();
         var values = new AkkaValues(resolver.Referred);
-        return new GivenSettings(values.Fit(settings), values.Problems, [.. file.Notes, .. values.Warnings]);
+        return new GivenSettings(values.Normalize(settings), values.Problems, [.. file.Notes, .. values.Warnings]);
     }
 
     /// <summary>The effective server id; null if the settings are invalid, which planning the server reports.</summary>
@@ -87,7 +85,7 @@ internal sealed partial record GivenSettings(
         }
     }
 
-    // A list, an object or a quoted text is HOCON as it stands; everything else is one value, whatever is in it.
+    // A list, an object or a quoted string is parsed as HOCON. Any other value is taken literally.
     static MemberSyntax Set(string set)
     {
         var equals = set.IndexOf('=');

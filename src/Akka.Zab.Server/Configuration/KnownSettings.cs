@@ -9,10 +9,10 @@ using Akka.Zab.Server.Configuration.Hocon;
 
 namespace Akka.Zab.Server.Configuration;
 
-/// <summary>The defaults of everything that a file may set: those of Akka.Zab and those of Akka.NET.</summary>
+/// <summary>The defaults of all known settings, both Akka.Zab's and Akka.NET's.</summary>
 internal static class KnownSettings
 {
-    /// <summary>What remoting's transport reads beside Akka.NET's defaults; two are misspelt, as earlier versions had them.</summary>
+    /// <summary>Transport settings that are missing from Akka.NET's defaults. The two misspelt keys are from earlier versions.</summary>
     const string Transport = """
         akka.remote.dot-netty.tcp.ssl {
           authorities = ""
@@ -25,10 +25,10 @@ internal static class KnownSettings
 
     static readonly Lazy<SectionSetting> _all = new(ReadAll);
 
-    /// <summary>What stands at a path by default; null if nothing is known of it.</summary>
+    /// <summary>Returns the default at a path; null if the path is unknown.</summary>
     public static Setting? Find(IReadOnlyList<string> path) => _all.Value.Find([.. path]);
 
-    /// <summary>All of them, for Akka.NET.</summary>
+    /// <summary>Returns all defaults as an Akka.NET configuration.</summary>
     public static Config ToConfig() => _all.Value.ToConfig();
 
     static SectionSetting ReadAll()
@@ -41,7 +41,7 @@ internal static class KnownSettings
             ConfigurationFactory.ParseString(Transport),
             Resource("Akka.Cluster.Configuration.Cluster.conf", typeof(Cluster.Cluster).Assembly),
             Persistence.Persistence.DefaultConfig(),
-            // The journal and the snapshots have whatever Akka.Persistence.Sql knows.
+            // The journal and snapshot sections accept all settings of Akka.Persistence.Sql.
             Plugin(persistence, "persistence.conf", "akka.persistence.journal.sql", "journal"),
             Plugin(persistence, "snapshot.conf", "akka.persistence.snapshot-store.sql", "snapshots"),
             ZabClientSettings.Reference,

@@ -3,14 +3,14 @@ using Akka.Zab.Server.Configuration.Hocon;
 
 namespace Akka.Zab.Server.Configuration;
 
-/// <summary>What may be shown of a setting.</summary>
+/// <summary>Redacts secrets in settings.</summary>
 internal static class Secrets
 {
     const string Hidden = "(set, not shown)";
 
     static readonly string[] _names = ["password", "secret", "hash", "digest", "cookie", "token", "credentials"];
 
-    /// <summary>The value of a setting without what is secret in it.</summary>
+    /// <summary>Returns a setting's value with secrets redacted.</summary>
     public static string Shown(string name, Setting value) => value switch
     {
         _ when name == "auth" || IsNamedIn(name) => Hidden,
@@ -20,7 +20,7 @@ internal static class Secrets
         _ => HoconWriter.Write(value),
     };
 
-    /// <summary>A connection string without its password.</summary>
+    /// <summary>Returns a connection string without its password.</summary>
     public static string Shown(string connectionString)
     {
         try
@@ -36,6 +36,6 @@ internal static class Secrets
         }
     }
 
-    /// <summary>Whether a text has the name of a secret.</summary>
+    /// <summary>True if the text contains the name of a secret.</summary>
     public static bool IsNamedIn(string text) => _names.Any(secret => text.Contains(secret, StringComparison.OrdinalIgnoreCase));
 }

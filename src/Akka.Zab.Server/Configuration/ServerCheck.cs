@@ -3,28 +3,27 @@ using Akka.Zab.Server.Configuration.Hocon;
 
 namespace Akka.Zab.Server.Configuration;
 
-/// <summary>Everything that is wrong with what a server is given, and what may be missing on this machine only.</summary>
-/// <param name="Given">What it was given.</param>
-/// <param name="Plan">What it would be; null if it would not start.</param>
-/// <param name="Problems">Why it would not start, each with its place.</param>
-/// <param name="Warnings">What keeps it from starting on this machine, or means nothing.</param>
+/// <summary>The result of <c>zab check</c>: all errors and warnings for a server's settings.</summary>
+/// <param name="Given">The settings that were checked.</param>
+/// <param name="Plan">The validated configuration; null if there are errors.</param>
+/// <param name="Problems">The errors, each with its location.</param>
+/// <param name="Warnings">Problems that are specific to this machine, and settings that have no effect.</param>
 internal sealed record ServerCheck(
     GivenSettings Given, ServerPlan? Plan, IReadOnlyList<string> Problems, IReadOnlyList<string> Warnings)
 {
-    const int MostProblems = 50;
+    const int MaxProblems = 50;
 
     /// <summary>
-    /// Checks everything. The settings are read up to the first that is wrong; so that is left out, and they are read
-    /// again.
+    /// Collects all errors. Validation stops at the first invalid setting, so that one is removed and validation is repeated.
     /// </summary>
     public static ServerCheck Of(GivenSettings given)
     {
         var problems = new List<string>(given.Problems);
         var warnings = new List<string>(given.Notes);
-        var leftOut = new HashSet<string>();
+        var removed = new HashSet<string>();
         var rest = given;
         ServerPlan? plan = null;
-        while (plan is null && problems.Count < MostProblems)
+        while (plan is null && problems.Count < MaxProblems)
         {
             try
             {
@@ -34,11 +33,11 @@ internal sealed record ServerCheck(
             {
                 var sentence = Refusals.Sentence(e);
                 var name = rest.NamesIn(sentence).FirstOrDefault();
-                // What only follows from something that was left out is none of its own.
-                if (!leftOut.Any(left => given.NamesIn(sentence).Any(named => $"{left}.".StartsWith($"{named}.", StringComparison.Ordinal))))
+                // An error that is caused by a removed setting is not reported.
+                if (!removed.Any(left => given.NamesIn(sentence).Any(named => $"{left}.".StartsWith($"{named}.", StringComparison.Ordinal))))
                     (name is not null && GivenFiles.IsMissing(given.Settings, name) ? warnings : problems).Add(given.WithLocation(sentence));
                 if (name is null) break;
-                leftOut.Add(name);
+                removed.Add(name);
                 rest = rest with { Settings = Without(rest.Settings, name.Split('.')) };
             }
         }

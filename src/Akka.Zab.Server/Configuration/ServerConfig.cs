@@ -4,35 +4,29 @@ using Akka.Zab.Server.Logs;
 
 namespace Akka.Zab.Server.Configuration;
 
-/// <summary>What a server needs besides the settings that it is given.</summary>
+/// <summary>Builds the configuration of a server's actor system from the user's settings and the defaults.</summary>
 internal static class ServerConfig
 {
     /// <summary>The embedded <c>defaults.conf</c>.</summary>
     const string Defaults = "Akka.Zab.Server.defaults.conf";
 
     /// <summary>
-    /// What every server has, whatever its file says: the program sees to signals and to the end of the process, and its
-    /// exit code says how it ended. A cluster that removes the server does not stop it.
+    /// Settings that cannot be overridden. The program handles signals and its exit code itself, and removal from the Akka cluster
+    /// must not stop a server.
     /// </summary>
     const string Fixed = """
         akka.coordinated-shutdown { run-by-clr-shutdown-hook = off, exit-clr = off }
         akka.cluster.run-coordinated-shutdown-when-down = off
         """;
 
-    /// <summary>
-    /// Where one of these is given, other actor systems are to reach a server that has no other members; otherwise it opens
-    /// no port for them.
-    /// </summary>
+    /// <summary>A standalone server opens a remoting port only if one of these is set.</summary>
     static readonly string[] _remoting =
     [
         "akka.actor.provider", "akka.cluster.seed-nodes", "akka.remote.enabled-transports",
         .. from key in (string[])["hostname", "port", "public-hostname", "public-port"] select $"akka.remote.dot-netty.tcp.{key}",
     ];
 
-    /// <summary>
-    /// Adds the defaults, and what follows from the list of members: the address of this server, and the seed nodes of
-    /// the cluster, which are the members.
-    /// </summary>
+    /// <summary>Adds the defaults, and derives this server's address and the cluster's seed nodes from the member list.</summary>
     public static Config Complete(Config config, ZabSettings settings)
     {
         var complete = ConfigurationFactory.ParseString(Fixed)
@@ -47,7 +41,7 @@ internal static class ServerConfig
             return ConfigurationFactory.ParseString("akka.actor.provider = local").WithFallback(complete);
         complete = Guard(config).WithFallback(complete).WithFallback(FailureDetectors(settings));
         if (settings.Self.Address is not { } self) return complete;
-        // A server that is to join an ensemble joins its cluster, too; itself it would found one.
+        // A joining server uses the existing servers as seed nodes. With only itself, it would start a second cluster.
         var nodes = settings.Join.Count > 0 ? settings.Join : [.. settings.Members.Select(member => member.Address!)];
         var seeds = string.Join(", ", nodes.Select(address => $"\"{address}\""));
         complete = complete.WithFallback(ConfigurationFactory.ParseString(
@@ -55,7 +49,7 @@ internal static class ServerConfig
             akka.remote.dot-netty.tcp { hostname = "{{self.Host}}", port = {{self.Port}} }
             akka.cluster.seed-nodes = [{{seeds}}]
             """));
-        // Who listens on every address is known by the one that the list of members has.
+        // A server that binds all addresses advertises the one in the member list.
         return complete.GetString("akka.remote.dot-netty.tcp.hostname") is "0.0.0.0" or "::"
             ? complete.WithFallback(ConfigurationFactory.ParseString(
                 $"akka.remote.dot-netty.tcp.public-hostname = \"{self.Host}\""))
@@ -81,15 +75,15 @@ internal static class ServerConfig
     }
 
     /// <summary>
-    /// How late the scheduler may be, so that an idle server does several things at once. All that the ensemble measures is a
-    /// part of <c>tick-time</c>.
+    /// Sets the scheduler's resolution to a fraction of <c>tick-time</c>, from which all ensemble timeouts derive. A coarse
+    /// resolution lets an idle server handle several timers in one wake-up.
     /// </summary>
     static Config SchedulerTick(ZabSettings settings) => ConfigurationFactory.ParseString(
         $"akka.scheduler.tick-duration = {Math.Clamp(settings.TickMs / 20, 10, 100)}ms");
 
     /// <summary>
-    /// Neither the cluster nor remoting gives a silent server up before the ensemble does. The cluster's own heartbeats are
-    /// a good part of what an idle server does, so they come no more often than that needs.
+    /// Keeps the failure detectors of the cluster and of remoting from firing before the ensemble's own. Cluster heartbeats are much
+    /// of an idle server's work, so they are as rare as that allows.
     /// </summary>
     static Config FailureDetectors(ZabSettings settings)
     {

@@ -1,6 +1,6 @@
 namespace Akka.Zab.Server.Configuration;
 
-/// <summary>What <c>zab server</c> was asked for.</summary>
+/// <summary>The options of <c>zab server</c>.</summary>
 /// <param name="ConfigFile">The HOCON file.</param>
 /// <param name="Data">The data folder, or null for the configured one.</param>
 /// <param name="Sets">Single settings, as <c>path=value</c>.</param>

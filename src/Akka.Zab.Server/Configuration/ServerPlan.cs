@@ -8,9 +8,9 @@ using Akka.Zab.ZooKeeper.Words;
 
 namespace Akka.Zab.Server.Configuration;
 
-/// <summary>What a server is to be, as it follows from what it was given. Nothing is started or written yet.</summary>
-/// <param name="Given">What it was given.</param>
-/// <param name="Settings">The settings of Akka.Zab, checked.</param>
+/// <summary>A server's validated configuration. Creating it starts nothing and writes nothing.</summary>
+/// <param name="Given">The settings from the file and the command line.</param>
+/// <param name="Settings">The validated Akka.Zab settings.</param>
 /// <param name="Config">The configuration of its actor system, without Akka.NET's own defaults.</param>
 internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Config Config)
 {
@@ -21,13 +21,13 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
     /// <summary>The name of the actor system.</summary>
     public string SystemName => Settings.Self.Address?.System ?? "zab";
 
-    /// <summary>Whether it speaks with other actor systems.</summary>
+    /// <summary>True if Akka.Remote is enabled.</summary>
     public bool HasRemoting => _whole.GetString("akka.actor.provider") is not ("local" or "Akka.Actor.LocalActorRefProvider");
 
-    /// <summary>Whether what it says to other actor systems is encrypted.</summary>
+    /// <summary>True if Akka.Remote uses TLS.</summary>
     public bool IsEncrypted => _whole.GetBoolean($"{Tcp}.enable-ssl");
 
-    /// <summary>The address at which others would reach it; its port may be 0 yet.</summary>
+    /// <summary>The public address. Its port is 0 if it is chosen dynamically.</summary>
     public Address Address => HasRemoting
         ? new Address(
             IsEncrypted ? "akka.ssl.tcp" : "akka.tcp", SystemName,
@@ -35,7 +35,7 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
             _whole.GetInt($"{Tcp}.public-port") is > 0 and var port ? port : _whole.GetInt($"{Tcp}.port"))
         : new Address("akka", SystemName);
 
-    /// <summary>The ids that log in with SASL and may do everything.</summary>
+    /// <summary>The SASL superusers.</summary>
     public IEnumerable<string> SuperUsers =>
         (Given.Settings.Find("akka", "zab", "sasl", "super-users") switch
         {
@@ -44,12 +44,12 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
             _ => [],
         }).OfType<TextSetting>().Select(user => user.Text);
 
-    /// <summary>Plans a server.</summary>
-    /// <exception cref="RefusedException">It cannot be; the message says why, and where that was set.</exception>
+    /// <summary>Reads and validates the settings of a server.</summary>
+    /// <exception cref="RefusedException">A setting is invalid; the message has its location.</exception>
     public static ServerPlan Read(ServerOptions options) => Read(GivenSettings.Read(options));
 
-    /// <summary>Plans a server with what it was given.</summary>
-    /// <exception cref="RefusedException">It cannot be.</exception>
+    /// <summary>Validates settings that were already read.</summary>
+    /// <exception cref="RefusedException">A setting is invalid; the message has its location.</exception>
     public static ServerPlan Read(GivenSettings given)
     {
         if (given.Problems is [var problem, ..]) throw new RefusedException(problem);
@@ -63,8 +63,8 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
         }
     }
 
-    /// <summary>Plans a server.</summary>
-    /// <exception cref="ConfigurationException">It cannot be; the message names the setting.</exception>
+    /// <summary>Validates settings that were already read.</summary>
+    /// <exception cref="ConfigurationException">A setting is invalid; the message names it.</exception>
     public static ServerPlan Of(GivenSettings given)
     {
         var config = given.ToConfig();
@@ -80,10 +80,10 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
         return plan;
     }
 
-    /// <summary>What is probably not meant.</summary>
+    /// <summary>Valid settings that are probably mistakes.</summary>
     public IEnumerable<string> Warnings => MismatchedMembers.Concat(UnusedTlsSettings);
 
-    /// <summary>Other servers that are not reached like this one.</summary>
+    /// <summary>Members whose protocol or actor system name differs from this server's.</summary>
     IEnumerable<string> MismatchedMembers =>
         from member in Settings.Members.Index()
         let own = Settings.Self.Address
@@ -93,7 +93,7 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
             $"Entry {member.Index + 1} of {ZabSettings.Path}.members has the address {other}, but this server has {own}: "
             + $"did you mean {own.Protocol}://{own.System}@{other.Host}:{other.Port}?");
 
-    /// <summary>Settings for TLS where nothing is encrypted.</summary>
+    /// <summary>TLS settings of a port that does not use TLS.</summary>
     IEnumerable<string> UnusedTlsSettings =>
         from port in ((string Settings, string Switch, bool IsOn)[])
         [
@@ -124,11 +124,11 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
             if (word == "*" || known.Contains(word)) continue;
             throw new ConfigurationException(
                 $"akka.zab.four-letter-words has \"{word}\"" + (Suggestion.For(word, known) is { } meant
-                    ? $"; did you mean {meant}?" : $", which is not one of them: {string.Join(", ", known)}. [\"*\"] stands for all, [] for none."));
+                    ? $"; did you mean {meant}?" : $", which is not one of {string.Join(", ", known)}. Write [\"*\"] for all, [] for none."));
         }
     }
 
-    // As linq2db recognises them, which tells of any other only once the server runs.
+    // Matches provider names as linq2db does. linq2db itself reports an unknown one only after the server has started.
     static void RefuseUnknownDatabase(StoreSettings store)
     {
         if (!((string[])["SQLite", "Sqlite", "PostgreSQL", "Npgsql"]).Any(store.Provider.Contains))
@@ -137,7 +137,7 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
     }
 
     /// <summary>
-    /// A folder with the data of a ZooKeeper is left alone: whoever starts a server there expects to find that data.
+    /// Rejects a folder with ZooKeeper's data. The operator expects that data, but the server would start with an empty tree.
     /// </summary>
     static void RefuseZooKeepersData(string folder)
     {
@@ -146,7 +146,7 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
         {
             throw new ConfigurationException(
                 $"The folder {folder} of akka.zab.data-dir holds data of Apache ZooKeeper ({log}), which Akka.Zab cannot use. "
-                + "Nothing was changed there. Choose another folder, for instance with --data.");
+                + "Nothing was changed there. Choose another folder, for example with --data.");
         }
     }
 }

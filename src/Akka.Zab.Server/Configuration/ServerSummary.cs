@@ -2,28 +2,28 @@ using Akka.Actor;
 
 namespace Akka.Zab.Server.Configuration;
 
-/// <summary>Where a server that runs is reached, with the ports that it took.</summary>
-/// <param name="Akka">Its actor system.</param>
-/// <param name="Clients">ZooKeeper's clients.</param>
-/// <param name="SecureClients">The same with TLS.</param>
+/// <summary>The addresses that a running server has bound.</summary>
+/// <param name="Akka">The actor system's address.</param>
+/// <param name="Clients">The ZooKeeper client port.</param>
+/// <param name="SecureClients">The ZooKeeper client port with TLS.</param>
 /// <param name="Http">Its HTTP port; empty if it has none.</param>
 internal sealed record ServerAddresses(Address Akka, string Clients, string SecureClients, string Http = "");
 
-/// <summary>Says in a few lines what a server is: with whom it speaks, where it listens, who may do everything.</summary>
+/// <summary>Summarizes a server's peers, ports, storage and superusers, for <c>zab check</c> and the startup log.</summary>
 internal static class ServerSummary
 {
-    /// <summary>Which server it is, such as <c>server 1 of 3</c>.</summary>
+    /// <summary>Describes the server, such as <c>server 1 of 3</c>.</summary>
     public static string Name(ZabSettings settings)
     {
         var (id, all) = (settings.ServerId, settings.Members.Count);
-        return settings.Join.Count > 0 ? $"server {id}, to join an ensemble"
-            : (id <= all ? $"server {id} of {all}" : all == 1 ? $"server {id}, alone" : $"server {id}, one of {all}")
+        return settings.Join.Count > 0 ? $"server {id}, joining an ensemble"
+            : (id <= all ? $"server {id} of {all}" : all == 1 ? $"server {id}, standalone" : $"server {id}, one of {all}")
                 + (settings.Self.IsObserver ? " (observer)" : "");
     }
 
-    /// <summary>The lines for a plan.</summary>
-    /// <param name="plan">What the server is to be.</param>
-    /// <param name="running">Where it is reached, if it runs.</param>
+    /// <summary>Returns the lines of the summary.</summary>
+    /// <param name="plan">The server's configuration.</param>
+    /// <param name="running">The bound addresses; null if the server is not running.</param>
     public static IEnumerable<string> Of(ServerPlan plan, ServerAddresses? running = null)
     {
         var settings = plan.Settings;
@@ -58,13 +58,13 @@ internal static class ServerSummary
     static string Superusers(ServerPlan plan)
     {
         var settings = plan.Settings;
-        if (settings.Sessions.SkipAcl) return "everybody: akka.zab.acl.skip is on";
+        if (settings.Sessions.SkipAcl) return "all clients: akka.zab.acl.skip is on";
         var who = new List<string>();
         if (settings.Sessions.SuperDigest.Length > 0) who.Add($"digest {settings.Sessions.SuperDigest.Split(':')[0]}");
         if (settings.Sessions.SuperCertificate.Length > 0) who.Add($"the certificate {settings.Sessions.SuperCertificate}");
         if (settings.Sessions.Sasl is not null)
             who.AddRange(plan.SuperUsers.Select(user => $"sasl {user}"));
-        return who.Count == 0 ? "nobody" : string.Join(", ", who);
+        return who.Count == 0 ? "none" : string.Join(", ", who);
     }
 
     static string Line(string name, string text) => $"  {name,-18} {text}";

@@ -4,10 +4,10 @@ using Akka.Zab.Server.Configuration.ZooCfg;
 
 namespace Akka.Zab.Server.Configuration;
 
-/// <summary>The file that a server is given: HOCON, or the zoo.cfg of a ZooKeeper.</summary>
+/// <summary>A server's settings file: HOCON, or a zoo.cfg.</summary>
 /// <param name="Name">The file.</param>
-/// <param name="Members">What is in it.</param>
-/// <param name="Notes">What is to be told of it.</param>
+/// <param name="Members">The parsed settings.</param>
+/// <param name="Notes">Warnings about the file.</param>
 internal sealed record SettingsFile(string Name, IReadOnlyList<MemberSyntax> Members, IReadOnlyList<string> Notes)
 {
     string Text { get; init; } = "";
@@ -15,17 +15,17 @@ internal sealed record SettingsFile(string Name, IReadOnlyList<MemberSyntax> Mem
     /// <summary>Reads a zoo.cfg again for a server id, on which its ports depend; null for HOCON.</summary>
     public Func<int, SettingsFile>? ForServer { get; init; }
 
-    /// <summary>Whether it has a word on Akka.Zab.</summary>
-    public bool SaysSomething => Own.Any() && !IsForClients;
+    /// <summary>True if the file has Akka.Zab settings for a server.</summary>
+    public bool HasServerSettings => Own.Any() && !IsForClients;
 
-    /// <summary>Whether it only has what an application needs that asks the servers.</summary>
+    /// <summary>True if the file has only client settings.</summary>
     bool IsForClients => Own.Any(path => path is [_, _, "client", ..]) && Own.All(path => path is [_, _] or [_, _, "client", ..]);
 
     IEnumerable<string[]> Own => Sections(Members, []).Select(section => section.Path).Where(path => path is ["akka", "zab", ..]);
 
-    /// <summary>Reads a file, whichever of the two it is.</summary>
-    /// <exception cref="RefusedException">It cannot be read.</exception>
-    /// <exception cref="HoconException">It is neither.</exception>
+    /// <summary>Reads a file in either format.</summary>
+    /// <exception cref="RefusedException">The file cannot be read.</exception>
+    /// <exception cref="HoconException">The file has a syntax error.</exception>
     public static SettingsFile Read(string file) => Parse(TextFile.Read(file), file);
 
     /// <summary>Reads the text of a file.</summary>
@@ -43,13 +43,13 @@ internal sealed record SettingsFile(string Name, IReadOnlyList<MemberSyntax> Mem
         }
     }
 
-    /// <summary>Why it starts no server: a sentence that says what the file seems to be.</summary>
-    public string WhyNothing()
+    /// <summary>Explains why the file has no server settings, and what kind of file it seems to be.</summary>
+    public string ExplainMissingSettings()
     {
         const string needed = "a server needs a section akka.zab.";
         if (Text.All(char.IsWhiteSpace)) return $"The file {Name} is empty; {needed}";
         var sections = Sections(Members, []).ToArray();
-        if (IsForClients) return $"{Name} has settings for clients only (akka.zab.client); a server needs others of akka.zab.";
+        if (IsForClients) return $"{Name} has settings for clients only (akka.zab.client); a server needs its own settings in akka.zab.";
         if (Members.Count == 0) return $"The file {Name} has no settings; {needed}";
         foreach (var (path, location) in sections)
         {
@@ -62,14 +62,14 @@ internal sealed record SettingsFile(string Name, IReadOnlyList<MemberSyntax> Mem
             if (UnknownKeys.DotsWithin(path) is { } dots) return $"{location}: {dots}";
         if (FileKind.Of(Text, Name) is { } kind) return $"{Name} seems to be {kind}; {needed}";
         var known = string.Join(", ", sections.Where(section => section.Path.Length == 1).Select(section => section.Path[0]).Distinct().Take(5));
-        return $"{Name} has settings of {known}, but none of akka.zab; {needed}";
+        return $"{Name} has settings for {known}, but none for akka.zab; {needed}";
     }
 
-    // AkkaZab, Akka.Zab, akka.zba; what is akka or zab alone is something else.
+    // Matches AkkaZab, Akka.Zab or akka.zba, but not akka or zab alone.
     static bool IsMisspelt(string[] path) =>
         (path.Length == 2 || (path.Length == 1 && path[0].Length > 4)) && Suggestion.For(string.Join('.', path), ["akka.zab"]) is not null;
 
-    /// <summary>The path of everything down to the second level, and of every section named zab.</summary>
+    /// <summary>Returns the path of every section and setting.</summary>
     static IEnumerable<(string[] Path, Location Location)> Sections(IReadOnlyList<MemberSyntax> members, string[] within)
     {
         foreach (var member in members)

@@ -3,18 +3,17 @@ using System.Text;
 namespace Akka.Zab.Server.Configuration;
 
 /// <summary>
-/// Reads text as people save it: UTF-8 with or without a byte-order mark, UTF-16 and UTF-32 as Windows writes them. What
-/// is none of these is refused; a wrong guess would make another name of a folder or a password.
+/// Reads UTF-8, UTF-16 and UTF-32 text files. Other encodings are rejected, because a wrong guess would change a path or a password.
 /// </summary>
 internal static class TextFile
 {
-    /// <summary>No configuration is longer, in bytes.</summary>
+    /// <summary>The size limit of a settings file, in bytes.</summary>
     public const int MaxLength = 1 << 20;
 
     static readonly UTF8Encoding _utf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
     /// <summary>Reads a file.</summary>
-    /// <exception cref="RefusedException">It is not there, or no text; the message says which.</exception>
+    /// <exception cref="RefusedException">The file is missing, too large, or not text.</exception>
     public static string Read(string file)
     {
         if (Directory.Exists(file)) throw new RefusedException($"{file} is a folder, not a file.");
@@ -37,8 +36,8 @@ internal static class TextFile
         }
     }
 
-    /// <summary>Makes text of bytes, without a byte-order mark.</summary>
-    /// <exception cref="RefusedException">They are no text; the message says where.</exception>
+    /// <summary>Decodes bytes, and removes the byte-order mark.</summary>
+    /// <exception cref="RefusedException">The bytes are not text in a supported encoding.</exception>
     public static string Decode(ReadOnlySpan<byte> bytes, string file)
     {
         var (encoding, mark) = EncodingOf(bytes);
@@ -69,7 +68,7 @@ internal static class TextFile
         [0, 0, 0xFE, 0xFF, ..] => (new UTF32Encoding(bigEndian: true, byteOrderMark: false, throwOnInvalidCharacters: true), 4),
         [0xFF, 0xFE, ..] => (Utf16(bigEndian: false), 2),
         [0xFE, 0xFF, ..] => (Utf16(bigEndian: true), 2),
-        // Without a mark: every second byte of plain letters is 0.
+        // In UTF-16 without a byte-order mark, every second byte of ASCII text is 0.
         [not 0, 0, not 0, 0, ..] => (Utf16(bigEndian: false), 0),
         [0, not 0, 0, not 0, ..] => (Utf16(bigEndian: true), 0),
         _ => (_utf8, 0),

@@ -3,10 +3,10 @@ using Akka.Zab.Server.Configuration.Hocon;
 
 namespace Akka.Zab.Server.Configuration;
 
-/// <summary>Tells which setting was probably meant by one that nobody reads.</summary>
+/// <summary>Suggests the intended setting for an unknown key.</summary>
 internal static class UnknownKeys
 {
-    /// <summary>A sentence on a name in quotation marks whose dots make another setting of it; null if it has none.</summary>
+    /// <summary>Returns an error for a quoted key whose dots were meant as a path; otherwise null.</summary>
     public static string? DotsWithin(IReadOnlyList<string> path)
     {
         if (!path[^1].Contains('.')) return null;
@@ -16,13 +16,13 @@ internal static class UnknownKeys
             : $"\"{path[^1]}\" in quotation marks is a single name, dots included: write {string.Join('.', names)} without them.";
     }
 
-    /// <summary>A sentence on what was meant; null where anything may stand.</summary>
-    public static string? Meant(Setting item, IReadOnlyList<string> path)
+    /// <summary>Returns a message about an unknown key; null if its section allows arbitrary keys.</summary>
+    public static string? Explain(Setting item, IReadOnlyList<string> path)
     {
         var (name, whole) = (path[^1], string.Join('.', path));
         if (path.Count == 1)
         {
-            // Whoever has settings of his own for ${...} has them beside ours.
+            // Users may define their own top-level keys for substitutions.
             return item is SectionSetting own && Suggestion.For(name, ["zab"]) is not null
                 && own.Items.Keys.Any(key => KnownSettings.Find(["akka", "zab", key]) is not null)
                 ? $"the section {name} has no effect; did you mean akka.zab?" : null;
@@ -30,17 +30,17 @@ internal static class UnknownKeys
         if (path[0] != "akka" || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_')
             || KnownSettings.Find([.. path.SkipLast(1)]) is not SectionSetting section) return null;
         var isSection = item is SectionSetting;
-        var meant = WithDots(name, section)
+        var suggestion = WithDots(name, section)
             ?? Suggestion.For(name, section.Items.Where(known => known.Value is SectionSetting == isSection).Select(known => known.Key))
             ?? section.Items.Where(known => known.Value is SectionSetting below && below.Items.TryGetValue(name, out var same)
                 && same is SectionSetting == isSection).Select(known => $"{known.Key}.{name}").FirstOrDefault();
-        // Remoting has no settings but its own; elsewhere others may have theirs.
-        return meant is not null ? $"{whole} is not a setting of Akka.NET; did you mean {meant}?"
+        // All of remoting's settings are known. Other sections may hold settings of extensions.
+        return suggestion is not null ? $"{whole} is not a setting of Akka.NET; did you mean {suggestion}?"
             : path is ["akka", "remote", _] or ["akka", "remote", "dot-netty", ..] ? $"{whole} is not a setting of Akka.NET, and has no effect."
             : null;
     }
 
-    /// <summary>The path below a section that is the same with its dots left out, as actorprovider is actor.provider.</summary>
+    /// <summary>Finds the path that equals a name with its dots omitted, such as actor.provider for actorprovider.</summary>
     static string? WithDots(string name, SectionSetting section)
     {
         foreach (var (part, item) in section.Items)

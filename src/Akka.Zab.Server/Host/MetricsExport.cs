@@ -5,17 +5,15 @@ using OpenTelemetry.Resources;
 
 namespace Akka.Zab.Server.Host;
 
-/// <summary>
-/// Sends a server's metrics to an OpenTelemetry collector, if one is named. Otherwise nothing of OpenTelemetry is loaded.
-/// </summary>
+/// <summary>Exports a server's metrics to an OpenTelemetry collector. OpenTelemetry is loaded only if a collector is configured.</summary>
 internal static class MetricsExport
 {
     const string Endpoint = "OTEL_EXPORTER_OTLP_ENDPOINT";
 
-    /// <summary>Begins, until disposed; null if no collector is named.</summary>
+    /// <summary>Exports until the result is disposed. Returns null if no collector is configured.</summary>
     public static IDisposable? Start(ZabSettings settings)
     {
-        // OpenTelemetry reads this and all the other variables of its own, and makes of it what the protocol wants.
+        // OpenTelemetry combines this variable with its others, and derives the URL for the chosen protocol.
         if (settings.MetricsCollector.Length > 0) Environment.SetEnvironmentVariable(Endpoint, settings.MetricsCollector);
         return IsSet(Endpoint) || IsSet("OTEL_EXPORTER_OTLP_METRICS_ENDPOINT") ? Export(settings.ServerId) : null;
     }
@@ -32,7 +30,7 @@ internal static class MetricsExport
 
     sealed class Exporter(MeterProvider provider) : IDisposable
     {
-        /// <summary>A collector that does not answer keeps no server from ending.</summary>
+        /// <summary>An unresponsive collector must not block the shutdown.</summary>
         const int TimeoutMs = 1000;
 
         public void Dispose()

@@ -1,12 +1,12 @@
 namespace Akka.Zab.Server.Host;
 
 /// <summary>
-/// Takes a server of a development ensemble out of the terminal's session. Linux shares the processors among sessions, not
-/// among processes: beside a busy program in the same terminal, three servers and their clients would share what one gets.
+/// Moves a development server into its own process session. Linux divides CPU time among sessions, so otherwise all servers and
+/// clients started from one terminal would compete for a single share.
 /// </summary>
 internal static class OwnSession
 {
-    /// <summary>Does nothing where there are no sessions, or where the process has one of its own already.</summary>
+    /// <summary>Does nothing outside Linux, or if the process already leads a session.</summary>
     public static void Begin()
     {
         if (OperatingSystem.IsLinux()) _ = Libc.setsid();

@@ -10,20 +10,17 @@ using Microsoft.Extensions.Hosting;
 
 namespace Akka.Zab.Server.Host;
 
-/// <summary>
-/// One server in this process, until it is asked to stop or fails: its actor systems, one after the other, and its orderly
-/// end.
-/// </summary>
+/// <summary>Runs one server in this process until it is asked to stop or fails, and restarts its actor system when necessary.</summary>
 internal static class ServerHost
 {
     static readonly TimeSpan _stopTimeout = TimeSpan.FromSeconds(4);
 
-    // An actor system that did not last this long is followed by the next only after a pause.
+    // An actor system that ran for less than this is restarted only after a pause.
     static readonly TimeSpan _stableUptime = TimeSpan.FromSeconds(10);
     static readonly TimeSpan _pause = TimeSpan.FromSeconds(5);
 
     /// <summary>Runs a server in a .NET host, which ends with it.</summary>
-    /// <exception cref="RefusedException">It cannot be started, or has failed.</exception>
+    /// <exception cref="RefusedException">The server cannot start, or has failed.</exception>
     public static async Task<int> RunAsync(ServerOptions options)
     {
         JournalLines.Begin();
@@ -36,14 +33,14 @@ internal static class ServerHost
         var plan = ServerPlan.Read(options);
         ServerLog.Open(plan.Settings.Log, options.Log, plan.Settings.DataFolder);
 
-        // Nothing of the environment or the working folder has a say in this.
+        // The empty builder ignores environment variables and appsettings.json.
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddSingleton<IHostLifetime>(all => new SignalLifetime(signal, all.GetRequiredService<IHostApplicationLifetime>()));
         builder.Services.AddSingleton(all => new ServerService(
             stop => ServeAsync(plan, signal, hasLog: options.Log is not null || plan.Settings.Log.File.Length > 0, stop),
             all.GetRequiredService<IHostApplicationLifetime>()));
         builder.Services.AddHostedService(static all => all.GetRequiredService<ServerService>());
-        // The signal ends the process before that.
+        // StopSignal ends the process before this timeout.
         builder.Services.Configure<HostOptions>(static host => host.ShutdownTimeout = 2 * StopSignal.ShutdownTimeout);
         using var host = builder.Build();
         var server = host.Services.GetRequiredService<ServerService>();
@@ -61,19 +58,19 @@ internal static class ServerHost
             var cluster = ClusterPlan.Of(plan);
             var knownNodes = new KnownNodes();
             var server = await StartAsync(plan, cluster, knownNodes, isFirst: true, stop).ConfigureAwait(false);
-            Introduce(plan, server.Addresses);
+            PrintSummary(plan, server.Addresses);
 
-            var asked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            using var registration = stop.Register(() => asked.TrySetResult());
+            var stopRequested = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            using var registration = stop.Register(() => stopRequested.TrySetResult());
             while (true)
             {
                 var began = Stopwatch.GetTimestamp();
                 var end = server.EndAsync();
-                await Task.WhenAny(asked.Task, end).ConfigureAwait(false);
-                if (asked.Task.IsCompleted) return await StopAsync(server, signal.Reason).ConfigureAwait(false);
+                await Task.WhenAny(stopRequested.Task, end).ConfigureAwait(false);
+                if (stopRequested.Task.IsCompleted) return await StopAsync(server, signal.Reason).ConfigureAwait(false);
                 await end.ConfigureAwait(false);
 
-                // Whoever else ended the actor system does not end the server: that is for its operator to say.
+                // Only the operator stops the server, so an actor system that ended for another reason is restarted.
                 Console.WriteLine("This server restarts with a new actor system.");
                 cluster = cluster with { Config = server.Ports.WithFallback(cluster.Config) };
                 await server.StopAsync().ConfigureAwait(false);
@@ -93,8 +90,8 @@ internal static class ServerHost
     }
 
     /// <summary>
-    /// Starts an actor system as soon as its databases answer. For one that is not the first, everything else is waited for,
-    /// too: what is missing now, such as the network, was there before.
+    /// Starts an actor system once its databases respond. A restart retries other errors too: the first start succeeded, so they are
+    /// probably transient.
     /// </summary>
     static async Task<ServerSystem> StartAsync(
         ServerPlan plan, ClusterPlan cluster, KnownNodes knownNodes, bool isFirst, CancellationToken stop)
@@ -102,52 +99,52 @@ internal static class ServerHost
         while (true)
         {
             var stores = await MemberSystem.WaitForStoresAsync(plan.Settings, cluster.Config, Console.WriteLine, stop).ConfigureAwait(false);
-            // While the actor system starts on one processor, another reads the tree.
+            // The tree is read in parallel with the start of the actor system.
             var tree = stores is null ? null : MemberSystem.ReadTree(plan.Settings, cluster.Config.WithFallback(stores));
             try
             {
                 var server = await ServerSystem.StartAsync(plan, cluster, knownNodes, tree).ConfigureAwait(false);
-                _ = TellWhenServingAsync(server, stop);
+                _ = NotifyWhenServingAsync(server, stop);
                 return server;
             }
             catch (ConfigurationException e) when (DatabaseLoss.Passes(e))
             {
-                // A database has gone away again meanwhile.
+                // The database became unreachable again; retry.
             }
             catch (Exception e) when (!isFirst && e is not OutOfMemoryException)
             {
-                Console.WriteLine($"This server could not restart its actor system, and tries again in {_pause.TotalSeconds} s: {Refusals.Sentence(e)}");
+                Console.WriteLine($"This server could not restart its actor system, and retries in {_pause.TotalSeconds} s: {Refusals.Sentence(e)}");
                 await Task.Delay(_pause, stop).ConfigureAwait(false);
             }
         }
     }
 
-    static async Task TellWhenServingAsync(ServerSystem server, CancellationToken stop)
+    static async Task NotifyWhenServingAsync(ServerSystem server, CancellationToken stop)
     {
-        SystemdNotifier.Own.Waits();
+        SystemdNotifier.Own.Waiting();
         await server.WhenServingAsync(stop).ConfigureAwait(false);
-        SystemdNotifier.Own.Serves();
+        SystemdNotifier.Own.Ready();
     }
 
     static async Task<int> StopAsync(ServerSystem server, string reason)
     {
-        // The other servers are not to wait for a reader of this one's output.
-        var said = Task.Run(() => Console.WriteLine($"This server stops: {reason}."));
-        await said.WaitAsync(StopSignal.OutputTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        SystemdNotifier.Own.Stops();
+        // Blocked output must not delay the leadership transfer.
+        var logged = Task.Run(() => Console.WriteLine($"This server stops: {reason}."));
+        await logged.WaitAsync(StopSignal.OutputTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        SystemdNotifier.Own.Stopping();
         try
         {
             await server.StopAsync().WaitAsync(_stopTimeout).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {
-            Console.WriteLine("The shutdown took too long: stopped without waiting for the rest.");
+            Console.WriteLine("The shutdown timed out; exiting without completing it.");
         }
-        await said.ConfigureAwait(false);
+        await logged.ConfigureAwait(false);
         return ExitCode.Ok;
     }
 
-    static void Introduce(ServerPlan plan, ServerAddresses addresses)
+    static void PrintSummary(ServerPlan plan, ServerAddresses addresses)
     {
         foreach (var line in ServerSummary.Of(plan, addresses)) Console.WriteLine(line);
         foreach (var note in plan.Given.Notes.Concat(plan.Warnings)) Console.WriteLine($"note: {note}");

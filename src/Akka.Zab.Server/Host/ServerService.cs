@@ -2,7 +2,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Akka.Zab.Server.Host;
 
-/// <summary>The server as a service of its host. When it has ended, the host ends.</summary>
+/// <summary>Runs the server as a hosted service, and stops the host when the server ends.</summary>
 /// <param name="serve">Runs the server until it is asked to stop or fails; returns the program's exit code.</param>
 /// <param name="host">The host.</param>
 internal sealed class ServerService(Func<CancellationToken, Task<int>> serve, IHostApplicationLifetime host) : IHostedService, IDisposable
@@ -15,7 +15,7 @@ internal sealed class ServerService(Func<CancellationToken, Task<int>> serve, IH
     public Task StartAsync(CancellationToken cancellationToken)
     {
         Ended = Task.Run(() => serve(_stop.Token), CancellationToken.None);
-        // A host that is to stop while it starts would say that it could not start.
+        // Stopping the host during its startup would be reported as a failed start.
         host.ApplicationStarted.Register(() => Ended.ContinueWith(_ => host.StopApplication(), TaskScheduler.Default));
         return Task.CompletedTask;
     }
@@ -23,14 +23,14 @@ internal sealed class ServerService(Func<CancellationToken, Task<int>> serve, IH
     public async Task StopAsync(CancellationToken cancellationToken)
     {
         await _stop.CancelAsync().ConfigureAwait(false);
-        // Whoever started the host asks how it ended.
+        // The caller of the host reads the result from Ended.
         await Task.WhenAny(Ended, Task.Delay(Timeout.Infinite, cancellationToken)).ConfigureAwait(false);
     }
 
     public void Dispose() => _stop.Dispose();
 }
 
-/// <summary>Ends the host at the program's own signals.</summary>
+/// <summary>Stops the host when <see cref="StopSignal"/> fires.</summary>
 internal sealed class SignalLifetime(StopSignal signal, IHostApplicationLifetime host) : IHostLifetime
 {
     public Task WaitForStartAsync(CancellationToken cancellationToken)

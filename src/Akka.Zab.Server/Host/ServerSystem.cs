@@ -13,8 +13,8 @@ using Akka.Zab.ZooKeeper;
 namespace Akka.Zab.Server.Host;
 
 /// <summary>
-/// One actor system of a server, with the member of the ensemble, the port for ZooKeeper clients and the place in the
-/// cluster. When it has ended, the server goes on with another one.
+/// One actor system of a server, with its ensemble member, ZooKeeper client port and cluster membership. When it terminates,
+/// <see cref="ServerHost"/> starts another.
 /// </summary>
 internal sealed class ServerSystem
 {
@@ -31,11 +31,11 @@ internal sealed class ServerSystem
     ServerSystem(ActorSystem system, ZooKeeperPort port, Task<string?> stopped, Task restartRequested, HttpPort? http) =>
         (_system, _port, _stopped, _restartRequested, _http) = (system, port, stopped, restartRequested, http);
 
-    /// <summary>Starts everything.</summary>
-    /// <param name="plan">What the server is to be.</param>
-    /// <param name="cluster">The configuration of this actor system, and how it is in a cluster.</param>
-    /// <param name="knownNodes">Whom the server knows from the cluster.</param>
-    /// <param name="tree">The tree that it had last, if that is being read.</param>
+    /// <summary>Starts the actor system and opens the ports.</summary>
+    /// <param name="plan">The server's validated configuration.</param>
+    /// <param name="cluster">The actor system's configuration and its role in the Akka cluster.</param>
+    /// <param name="knownNodes">The cluster nodes known from earlier actor systems.</param>
+    /// <param name="tree">The stored tree, if it is already being read.</param>
     public static async Task<ServerSystem> StartAsync(
         ServerPlan plan, ClusterPlan cluster, KnownNodes knownNodes, EarlyTree? tree = null)
     {
@@ -57,20 +57,18 @@ internal sealed class ServerSystem
             tree?.Stop();
             figures?.Dispose();
             if (system is null) throw;
-            // The next try needs the ports; who gives up does not wait for long.
+            // A retry needs the ports, so it waits for the termination. A fatal error waits only for the timeout.
             var ended = system.Terminate();
             await (DatabaseLoss.Passes(e) ? ended : Task.WhenAny(ended, Task.Delay(_stopTimeout))).ConfigureAwait(false);
             throw;
         }
     }
 
-    /// <summary>Where it is reached.</summary>
+    /// <summary>The addresses that the server listens on.</summary>
     public ServerAddresses Addresses => new(
         ((ExtendedActorSystem)_system).Provider.DefaultAddress, $"{_port.Endpoint}", $"{_port.SecureEndpoint}", _http?.Address ?? "");
 
-    /// <summary>
-    /// The ports that it has, so that the next one has the same where it may take any.
-    /// </summary>
+    /// <summary>The bound ports as settings, so that a restart keeps the ports that were chosen dynamically.</summary>
     public Config Ports
     {
         get
@@ -83,11 +81,11 @@ internal sealed class ServerSystem
         }
     }
 
-    /// <summary>Completes when it serves clients for the first time.</summary>
+    /// <summary>Completes when the server first serves clients.</summary>
     public Task WhenServingAsync(CancellationToken stop) => Zab.Get(_system).WhenServingAsync(stop);
 
-    /// <summary>Completes when it has ended, or is to end so that the server can begin anew.</summary>
-    /// <exception cref="RefusedException">The member has failed, which another actor system does not mend.</exception>
+    /// <summary>Completes when the actor system has terminated or must be restarted.</summary>
+    /// <exception cref="RefusedException">The member has failed, which a new actor system does not fix.</exception>
     public async Task EndAsync()
     {
         await Task.WhenAny(_stopped, _restartRequested).ConfigureAwait(false);
@@ -96,7 +94,7 @@ internal sealed class ServerSystem
         throw new RefusedException(failure);
     }
 
-    /// <summary>Hands over the lead, lets the clients go, and ends.</summary>
+    /// <summary>Transfers leadership, disconnects the clients, and terminates the actor system.</summary>
     public async Task StopAsync()
     {
         await Zab.Get(_system).LeaveLeadAsync().ConfigureAwait(false);
@@ -121,10 +119,7 @@ internal sealed class ServerSystem
         }
     }
 
-    /// <summary>
-    /// Fails if a port is taken, before anything is started: remoting would make much of the log of it, and an actor system
-    /// that ends while it starts, too.
-    /// </summary>
+    /// <summary>Checks the ports before anything starts. A bind failure during startup would fill the log with Akka.NET's errors.</summary>
     static void RefuseTakenPorts(ServerPlan plan, Config config)
     {
         if (plan.HasRemoting && IsTaken(config.GetString($"{Tcp}.hostname"), config.GetInt($"{Tcp}.port")))
@@ -149,7 +144,7 @@ internal sealed class ServerSystem
         }
         catch (SocketException e)
         {
-            // Whatever else is wrong with it, who opens it for good will say.
+            // Other errors are reported by the real bind.
             return e.SocketErrorCode == SocketError.AddressAlreadyInUse;
         }
     }

@@ -3,15 +3,15 @@ using System.Runtime.InteropServices;
 namespace Akka.Zab.Server.Host;
 
 /// <summary>
-/// Becomes cancelled when the process is asked to stop: Ctrl-C, SIGTERM, or the end of standard input if that is
-/// watched. A process that is still there <see cref="ShutdownTimeout"/> later ends all the same, whatever it waits for.
+/// Cancels a token when the process is asked to stop: by Ctrl-C, SIGTERM, SIGQUIT, or optionally the end of standard input. Forces
+/// the process to exit after <see cref="ShutdownTimeout"/>.
 /// </summary>
 internal sealed class StopSignal : IDisposable
 {
-    /// <summary>Longer than an orderly end takes, and less than the 10 s after which containers are killed.</summary>
+    /// <summary>Longer than a graceful shutdown, and shorter than the 10 s after which Docker kills a container.</summary>
     public static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(8);
 
-    /// <summary>How long a process that stops waits for its output: that may be a pipe that nobody reads.</summary>
+    /// <summary>How long a stopping process waits for its output, which may be a blocked pipe.</summary>
     public static readonly TimeSpan OutputTimeout = TimeSpan.FromSeconds(1);
 
     readonly CancellationTokenSource _stop = new();
@@ -23,12 +23,11 @@ internal sealed class StopSignal : IDisposable
 
     public CancellationToken Token => _stop.Token;
 
-    /// <summary>What has asked the process to stop, as a part of a sentence; empty until then.</summary>
+    /// <summary>Why the process is stopping, as part of a sentence; empty before that.</summary>
     public string Reason { get; private set; } = "";
 
     /// <summary>
-    /// Stops when standard input ends. The parent holds the other end of that pipe, so it ends with the parent, however
-    /// the parent dies.
+    /// Stops when standard input ends. The parent holds the other end of the pipe, so this also detects a parent that was killed.
     /// </summary>
     public void WatchStandardInput()
     {
@@ -66,9 +65,9 @@ internal sealed class StopSignal : IDisposable
 
     static void End()
     {
-        var lastWords = new Thread(() => Console.WriteLine("The shutdown took too long: stopped without waiting for the rest."));
-        lastWords.Start();
-        lastWords.Join(OutputTimeout);
+        var logging = new Thread(() => Console.WriteLine("The shutdown timed out; exiting without completing it."));
+        logging.Start();
+        logging.Join(OutputTimeout);
         Environment.Exit(ExitCode.Ok);
     }
 }

@@ -4,7 +4,7 @@ namespace Akka.Zab.Server.Tests.Settings;
 public class InputTests
 {
     [Theory]
-    [InlineData("extra-brace.conf", "line 35", "a \"}\" too many")]
+    [InlineData("extra-brace.conf", "line 35", "an extra \"}\"")]
     [InlineData("missing-brace.conf", "line 68", "a \"}\" is missing", "the \"{\" of line 22")]
     [InlineData("missing-quote.conf", "line 64", "a quotation mark is missing")]
     [InlineData("missing-bracket.conf", "line 1", "a \"]\" is missing")]

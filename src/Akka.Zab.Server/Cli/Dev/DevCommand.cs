@@ -24,7 +24,7 @@ internal static class DevCommand
         var adminPort = Port(
             "--admin-port", "Port of the first server for HTTP (health, metrics); the other servers use the next ones. 0: no HTTP.", 8080, min: 0);
         var fresh = new Option<bool>("--fresh") { Description = "Delete the data of an earlier ensemble in DIR first." };
-        var noRestart = new Option<bool>("--no-restart") { Description = "Do not restart a server that ends." };
+        var noRestart = new Option<bool>("--no-restart") { Description = "Do not restart a server that exits." };
         var sets = ServerCommand.SetOption();
         var untilInputEnds = ServerCommand.UntilInputEndsOption();
         var command = new Command("dev", "Runs an ensemble of several server processes on this machine, until Ctrl-C.")
@@ -60,7 +60,7 @@ internal static class DevCommand
         return option;
     }
 
-    // What is no number at all is refused by the parser itself.
+    // The parser itself rejects values that are not numbers.
     static void Range(Option<int> option, int min, int max) => option.Validators.Add(result =>
     {
         if (result.Tokens is [var token] && int.TryParse(token.Value, out var value) && (value < min || value > max))

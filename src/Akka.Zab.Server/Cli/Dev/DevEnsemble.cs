@@ -8,17 +8,15 @@ using Spectre.Console;
 
 namespace Akka.Zab.Server.Cli.Dev;
 
-/// <summary>
-/// Starts the servers of a development ensemble, tells when it serves and who leads, and keeps it running.
-/// </summary>
+/// <summary>Starts the servers of a development ensemble, reports its state, and restarts servers that exit.</summary>
 internal sealed class DevEnsemble(DevOptions options)
 {
     static readonly TimeSpan _stopTimeout = TimeSpan.FromSeconds(5);
     static readonly TimeSpan _statusTimeout = TimeSpan.FromMilliseconds(500);
-    static readonly TimeSpan _soon = TimeSpan.FromMilliseconds(25);
-    static readonly TimeSpan _oftenEnough = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan _shortInterval = TimeSpan.FromMilliseconds(25);
+    static readonly TimeSpan _steadyInterval = TimeSpan.FromSeconds(1);
 
-    // A server that lasted this long is started again at once; one that did not, only after a pause.
+    // A server that ran for this long is restarted at once; otherwise the restarts back off.
     static readonly TimeSpan _stableUptime = TimeSpan.FromSeconds(10);
     static readonly TimeSpan _longestPause = TimeSpan.FromSeconds(10);
 
@@ -72,28 +70,28 @@ internal sealed class DevEnsemble(DevOptions options)
         }
     }
 
-    // Otherwise an ensemble that runs already would be taken for this one.
-    /// <summary>Says where health and metrics are. A server whose port for that is taken goes without it.</summary>
+    /// <summary>Prints the HTTP addresses. A server whose HTTP port is in use runs without it.</summary>
     void SayHttp()
     {
-        var taken = options.Ids.Where(id => WhyNot(options.AdminPort + id - 1) is not null).ToArray();
+        var taken = options.Ids.Where(id => BindError(options.AdminPort + id - 1) is not null).ToArray();
         var open = options.Ids.Except(taken).Select(options.HttpAddress).ToArray();
         if (open.Length > 0) Say($"HTTP at {string.Join(", ", open)}");
         foreach (var id in taken)
             Say($"warning: port {options.AdminPort + id - 1} is in use, so server {id} has no HTTP port; choose others with --admin-port");
     }
 
+    /// <summary>Fails early, so that a running ensemble is not mistaken for this one.</summary>
     static void RefuseTakenPort(int port)
     {
-        if (WhyNot(port) is not { } e) return;
+        if (BindError(port) is not { } e) return;
         throw new RefusedException(
             e.SocketErrorCode == SocketError.AddressAlreadyInUse
                 ? $"Port {port} of {DevOptions.Host} is in use; another ensemble may be running there."
                 : $"Port {port} of {DevOptions.Host} cannot be used: {e.Message}.");
     }
 
-    /// <summary>Why a port cannot be opened; null if it can.</summary>
-    static SocketException? WhyNot(int port)
+    /// <summary>Returns the error from binding a port; null if it is free.</summary>
+    static SocketException? BindError(int port)
     {
         try
         {
@@ -127,8 +125,8 @@ internal sealed class DevEnsemble(DevOptions options)
     }
 
     /// <summary>
-    /// Deletes what servers have in their folders, or nothing if one of them still runs. The file by which a server holds
-    /// its folder stays, so that none can start there meanwhile.
+    /// Clears the servers' folders, or none of them if a server is still running. The lock files stay, so that no server can start
+    /// meanwhile.
     /// </summary>
     static void DeleteServers(string[] folders)
     {
@@ -144,15 +142,15 @@ internal sealed class DevEnsemble(DevOptions options)
         }
     }
 
-    // Only what this command made itself.
+    // Only folders that this command created are deleted.
     static bool IsServerFolder(string folder)
         => int.TryParse(Path.GetFileName(folder), NumberStyles.None, CultureInfo.InvariantCulture, out _)
             && File.Exists(Path.Combine(folder, ServerProcess.ConfigFile));
 
-    /// <summary>Starts a server that ended again, if that is wanted.</summary>
+    /// <summary>Restarts a server whenever it exits, unless <c>--no-restart</c> is set.</summary>
     async Task KeepAsync(ServerProcess server, CancellationToken stop)
     {
-        var pause = _soon;
+        var pause = _shortInterval;
         while (true)
         {
             var exitCode = await server.ExitAsync(stop);
@@ -161,21 +159,18 @@ internal sealed class DevEnsemble(DevOptions options)
                     $"Server {server.Id} did not start; its log is {options.Folder(server.Id)}/server.log.");
             if (!options.Restart)
             {
-                Say($"server {server.Id} ended with exit code {exitCode}");
+                Say($"server {server.Id} exited with code {exitCode}");
                 return;
             }
-            pause = DateTime.UtcNow - server.StartedAt > _stableUptime ? _soon : pause;
-            Say($"server {server.Id} ended with exit code {exitCode}; starting it again");
+            pause = DateTime.UtcNow - server.StartedAt > _stableUptime ? _shortInterval : pause;
+            Say($"server {server.Id} exited with code {exitCode}; restarting it");
             await Task.Delay(pause, stop);
             pause = TimeSpan.FromTicks(Math.Min(pause.Ticks * 4, _longestPause.Ticks));
             server.Start();
         }
     }
 
-    /// <summary>
-    /// Prints the line that says "ready" once every server serves; who leads, whenever that changes; and when a server
-    /// that was started again serves again.
-    /// </summary>
+    /// <summary>Prints "ready" once every server serves, then each leader change and each restarted server that serves again.</summary>
     async Task WatchAsync(CancellationToken stop)
     {
         string? leader = null;
@@ -194,7 +189,7 @@ internal sealed class DevEnsemble(DevOptions options)
             }
             for (var i = 0; i < reports.Length; i++)
             {
-                // What is heard may be of a process that has died since.
+                // A report may come from a process that has exited since.
                 if (!reports[i].Serves || serving[i] == starts[i] || starts[i] != _servers[i].Starts) continue;
                 serving[i] = starts[i];
                 if (_ready) Say($"server {i + 1} serves again");
@@ -205,7 +200,7 @@ internal sealed class DevEnsemble(DevOptions options)
                 Console.WriteLine($"ready: {string.Join(',', options.Ids.Select(options.ClientAddress))}");
             }
             var settled = _ready && leading >= 0 && reports.All(report => report.Serves);
-            await Task.Delay(settled ? _oftenEnough : _soon, stop);
+            await Task.Delay(settled ? _steadyInterval : _shortInterval, stop);
         }
     }
 

@@ -1,13 +1,13 @@
 namespace Akka.Zab.Server.Cli.Dev;
 
-/// <summary>What <c>zab dev</c> was asked for.</summary>
+/// <summary>The options of <c>zab dev</c>.</summary>
 /// <param name="Servers">How many servers.</param>
 /// <param name="Data">Server i keeps its data in the folder i below this one.</param>
 /// <param name="ClientPort">The first server's port for ZooKeeper clients.</param>
 /// <param name="RemotePort">The first server's port for Akka.</param>
 /// <param name="AdminPort">The first server's port for HTTP; 0 for none.</param>
-/// <param name="Fresh">Delete what is there.</param>
-/// <param name="Restart">Start a server that died again.</param>
+/// <param name="Fresh">Delete existing data first.</param>
+/// <param name="Restart">Restart a server that exits.</param>
 /// <param name="Sets">Settings for every server, as <c>path=value</c>.</param>
 /// <param name="UntilInputEnds">Stop when standard input ends.</param>
 internal sealed record DevOptions(

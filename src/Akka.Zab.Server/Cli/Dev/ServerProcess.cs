@@ -22,11 +22,11 @@ internal sealed class ServerProcess(DevOptions options, int id) : IDisposable
     /// <summary>How often it was started.</summary>
     public int Starts { get; private set; }
 
-    /// <summary>When it was started, for how long it lasted.</summary>
+    /// <summary>The time of the last start.</summary>
     public DateTime StartedAt { get; private set; }
 
-    /// <summary>Verifies that it would take its settings. Writes nothing.</summary>
-    /// <exception cref="RefusedException">It would not; the message names the setting.</exception>
+    /// <summary>Validates the server's settings. Writes nothing.</summary>
+    /// <exception cref="RefusedException">A setting is invalid; the message names it.</exception>
     public void Check()
     {
         if (options.Sets.Count == 0) return;
@@ -37,14 +37,14 @@ internal sealed class ServerProcess(DevOptions options, int id) : IDisposable
             new ServerOptions(file, folder, options.Sets, Log: null, UntilInputEnds: true)));
     }
 
-    /// <summary>Makes its folder ready, and verifies that it could start there.</summary>
-    /// <exception cref="RefusedException">It could not; the message says why.</exception>
+    /// <summary>Creates the server's folder and settings file.</summary>
+    /// <exception cref="RefusedException">The folder is in use or cannot be written.</exception>
     public void Prepare()
     {
         var folder = options.Folder(id);
         try
         {
-            // Nobody else may run there, or write its log.
+            // Fails if another server uses the folder, or if the log cannot be written.
             DataFolder.Open(folder).Dispose();
             OwnerOnly.Open(Path.Combine(folder, LogFile), FileMode.Append).Dispose();
             WritePrivate(ConfigFile, options.Hocon(id));
@@ -59,7 +59,7 @@ internal sealed class ServerProcess(DevOptions options, int id) : IDisposable
         }
     }
 
-    /// <summary>Starts the process. Its standard input is the pipe by which it learns that it shall end.</summary>
+    /// <summary>Starts the process. Closing its standard input stops it.</summary>
     public void Start()
     {
         var folder = options.Folder(id);
@@ -90,18 +90,18 @@ internal sealed class ServerProcess(DevOptions options, int id) : IDisposable
         }
         catch (IOException)
         {
-            // The server runs; only those who look for the file miss it.
+            // The server runs without the pid file.
         }
     }
 
-    /// <summary>Waits until it has ended, and says how.</summary>
+    /// <summary>Waits for the process to exit, and returns its exit code.</summary>
     public async Task<int> ExitAsync(CancellationToken stop)
     {
         await _process!.WaitForExitAsync(stop);
         return _process.ExitCode;
     }
 
-    /// <summary>Asks it to stop, and ends it if it has not after <paramref name="timeout"/>.</summary>
+    /// <summary>Asks the process to stop, and kills it after <paramref name="timeout"/>.</summary>
     public async Task StopAsync(TimeSpan timeout)
     {
         if (_process is null) return;

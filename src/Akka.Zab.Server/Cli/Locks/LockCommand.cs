@@ -36,7 +36,7 @@ internal sealed class LockCommand
 
     readonly Option<double?> _sessionTimeout = Seconds(
         "--session-timeout",
-        "Session timeout to ask for. Without servers, the program gets SIGTERM after half of it at the latest, "
+        "Session timeout to request. If no server is reachable, the program gets SIGTERM within half of it, "
         + "and SIGKILL a quarter of it later. Default: 10.",
         0.001, MaxSeconds);
 
@@ -48,7 +48,7 @@ internal sealed class LockCommand
             "Takes a lock, runs a program, and holds the lock until the program and all its child processes have ended. "
             + "If the lock is lost, they are stopped before the session can expire. Signals are passed on. "
             + "The exit code is the program's; 128+N after signal N, 126 or 127 if it cannot be run, 1 if the lock was not acquired or was lost. "
-            + $"The environment variable {TokenVariable} tells the program its fencing token. Example: zab lock /deploy -- ./deploy.sh")
+            + $"The program gets its fencing token in the environment variable {TokenVariable}. Example: zab lock /deploy -- ./deploy.sh")
         {
             self._path, self._program, self._wait, self._killAfter, self._sessionTimeout,
         };
@@ -60,7 +60,7 @@ internal sealed class LockCommand
     async Task<int> RunAsync(ParseResult parsed)
     {
         var path = parsed.GetRequiredValue(_path);
-        // A misspelt option is taken for an argument.
+        // The parser reads a misspelt option as an argument.
         if (new[] { path, parsed.GetRequiredValue(_program)[0] }.FirstOrDefault(static word => word is ['-', '-', _, ..]) is { } option)
             throw new RefusedException($"{option} is not an option of zab lock. See zab lock --help.", ExitCode.Usage);
         var wait = parsed.GetValue(_wait) ?? double.PositiveInfinity;
@@ -78,7 +78,7 @@ internal sealed class LockCommand
         }
         catch (OperationCanceledException) when (signals.Waiting.IsCancellationRequested)
         {
-            // The outcome says so.
+            // The outcome is already Cancelled.
         }
         catch (RefusedException e) when (outcome.Kind == MessageKind.Cancelled)
         {

@@ -5,7 +5,7 @@ using Akka.Zab.Server.Host;
 
 namespace Akka.Zab.Server.Cli.Locks;
 
-/// <summary>Runs a program while a lock is held: passes on the lease, its loss and signals, and words the outcome.</summary>
+/// <summary>Runs a program while a lock is held: forwards lease renewals, the lock's loss and signals, and explains the outcome.</summary>
 /// <param name="path">The lock.</param>
 /// <param name="program">The program and its arguments.</param>
 /// <param name="killAfter">The time between a stop signal and SIGKILL.</param>
@@ -59,7 +59,7 @@ internal sealed class LockedRun(string path, string[] program, TimeSpan killAfte
         MessageKind.EndedUnconfirmed => (
             ExitCode.Refused,
             $"The lock {path} was lost while zab lock was suspended. The program ended with exit code {outcome.Value}, "
-            + "and may have run beside the next holder."),
+            + "and may have overlapped with the next holder."),
         MessageKind.Revoked => (
             ExitCode.Refused, $"The lock {path} was lost, and the program was stopped. Its lock node was deleted, or its session was closed."),
         MessageKind.SupervisorDied => (

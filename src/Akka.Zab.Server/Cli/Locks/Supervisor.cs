@@ -126,7 +126,7 @@ internal static class Supervisor
         }
     }
 
-    /// <summary>All messages that have arrived, so that the lease is judged by its latest renewal.</summary>
+    /// <summary>Returns all pending messages, so that the lease is checked against its latest renewal.</summary>
     static List<Message> Receive(MessageChannel channel, TimeSpan timeout)
     {
         var messages = new List<Message>();

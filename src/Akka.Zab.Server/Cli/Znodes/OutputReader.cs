@@ -3,7 +3,7 @@ using Akka.Zab.Server.Host;
 
 namespace Akka.Zab.Server.Cli.Znodes;
 
-/// <summary>The reader of standard output. .NET ignores SIGPIPE and hides EPIPE, so a writer never learns that it is gone.</summary>
+/// <summary>Detects that standard output was closed. .NET ignores SIGPIPE and hides EPIPE, so a write does not show it.</summary>
 internal static class OutputReader
 {
     /// <summary>A token that is cancelled when the reader closes the pipe, even while nothing is written. Never on Windows.</summary>

@@ -29,7 +29,7 @@ internal static class ReadCommands
 
     public static Command List()
     {
-        var recursive = new Option<bool>("--recursive", "-R") { Description = "List all znodes below it, with their paths." };
+        var recursive = new Option<bool>("--recursive", "-R") { Description = "List all descendants, with their full paths." };
         var command = new ZnodeCommand("ls", "Lists the children of a znode.", "zab ls -R /services");
         command.Command.Options.Add(recursive);
         return command.Reads(async (client, request, stop) =>
@@ -51,7 +51,7 @@ internal static class ReadCommands
     }
 
     public static Command Watch() => new ZnodeCommand(
-        "watch", "Prints a znode and all below it, and then every change until Ctrl-C, or until its reader or the session ends.", "zab watch /config")
+        "watch", "Prints a znode and its descendants, then every change, until Ctrl-C, a closed pipe or the end of the session.", "zab watch /config")
         .Follows(async (client, request, stop) =>
         {
             await foreach (var changes in client.WatchSubtreeAsync(request.Path, stop))
@@ -60,7 +60,7 @@ internal static class ReadCommands
                     else Console.WriteLine($"{Verb(change)} {change.Path}");
         });
 
-    /// <summary>What happened to a znode.</summary>
+    /// <summary>Names the kind of a change.</summary>
     public static string Verb(ZnodeChange change) => change switch
     {
         { Before: null } => "created",
@@ -92,7 +92,7 @@ internal static class ReadCommands
     {
         using var output = Console.OpenStandardOutput();
         output.Write(data);
-        // A file or a program gets the data alone.
+        // Redirected output gets the exact bytes.
         if (!Console.IsOutputRedirected && data is not [.., (byte)'\n']) output.WriteByte((byte)'\n');
     }
 

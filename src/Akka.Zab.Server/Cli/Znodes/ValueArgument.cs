@@ -30,7 +30,8 @@ internal sealed class ValueArgument(bool isRequired)
 
     static byte[] ReadInput()
     {
-        // An inherited descriptor is never close-on-exec. Such a one is the runtime's own, and a read would wait forever.
+        // An inherited descriptor is never close-on-exec. If descriptor 0 is, the runtime has reused it, and a read would block
+        // forever.
         if (!OperatingSystem.IsWindows() && Libc.fcntl(0, Libc.F_GETFD) != 0) throw new RefusedException("Standard input is closed. Nothing was changed.");
         using var input = Console.OpenStandardInput();
         using var all = new MemoryStream();

@@ -45,7 +45,7 @@ internal static class WriteCommands
     public static Command Delete()
     {
         var version = VersionOption();
-        var recursive = new Option<bool>("--recursive", "-R") { Description = "Delete all znodes below it, too." };
+        var recursive = new Option<bool>("--recursive", "-R") { Description = "Delete all its descendants, too." };
         var command = new ZnodeCommand("delete", "Deletes a znode.", "zab delete -R /config");
         command.Command.Options.Add(version);
         command.Command.Options.Add(recursive);

@@ -4,17 +4,17 @@ using Akka.Zab.Server.Host;
 
 namespace Akka.Zab.Server.Cli.Znodes;
 
-/// <summary>What the commands about one znode have in common.</summary>
+/// <summary>The shared arguments and session handling of the znode commands.</summary>
 internal sealed class ZnodeCommand
 {
     readonly EnsembleSession _session = new();
     readonly Argument<string> _path = new("path") { Description = "The znode's absolute path, such as /config." };
     readonly Option<bool> _json = new("--json") { Description = "Print JSON." };
 
-    /// <summary>A command of this name.</summary>
+    /// <summary>Creates a command.</summary>
     /// <param name="name">Its name.</param>
     /// <param name="description">What it does.</param>
-    /// <param name="example">A line that one can type.</param>
+    /// <param name="example">An example command line.</param>
     public ZnodeCommand(string name, string description, string example)
     {
         Command = new Command(name, $"{description} Example: {example}") { _path, _json };
@@ -23,14 +23,14 @@ internal sealed class ZnodeCommand
 
     public Command Command { get; }
 
-    /// <summary>Has the command ask the ensemble once.</summary>
+    /// <summary>Sets an action that sends requests and has no output.</summary>
     public Command Asks(Func<ZabClient, ZnodeRequest, CancellationToken, Task> ask)
     {
         Command.SetAction((parsed, stop) => RunAsync(parsed, ask, stop));
         return Command;
     }
 
-    /// <summary>Has the command write a value. It is read before connecting, so bad or slow input involves no session.</summary>
+    /// <summary>Sets an action that writes a value. The value is read before connecting, so bad or slow input needs no session.</summary>
     public Command Writes(ValueArgument value, Func<ZabClient, ZnodeRequest, byte[], CancellationToken, Task> write)
     {
         Command.Arguments.Add(value.Argument);
@@ -42,14 +42,14 @@ internal sealed class ZnodeCommand
         return Command;
     }
 
-    /// <summary>Has the command read and print, and end early if nobody reads its output any more.</summary>
+    /// <summary>Sets an action that prints, and ends early if standard output is closed.</summary>
     public Command Reads(Func<ZabClient, ZnodeRequest, CancellationToken, Task> read)
     {
         Command.SetAction((parsed, stop) => ReadAsync(parsed, read, stop));
         return Command;
     }
 
-    /// <summary>As <see cref="Reads"/>, for a command that goes on until it is stopped.</summary>
+    /// <summary>Like <see cref="Reads"/>, for a command that runs until it is stopped.</summary>
     public Command Follows(Func<ZabClient, ZnodeRequest, CancellationToken, Task> follow)
     {
         Command.SetAction(async (parsed, _) =>
@@ -80,8 +80,8 @@ internal sealed class ZnodeCommand
     ZnodeRequest Request(ParseResult parsed) => new(parsed.GetRequiredValue(_path), parsed.GetValue(_json), parsed);
 }
 
-/// <summary>What was typed.</summary>
+/// <summary>The parsed arguments of a znode command.</summary>
 /// <param name="Path">The znode.</param>
-/// <param name="Json">Whether JSON is wanted.</param>
-/// <param name="Line">The whole line.</param>
+/// <param name="Json">True to print JSON.</param>
+/// <param name="Line">The whole command line.</param>
 internal sealed record ZnodeRequest(string Path, bool Json, ParseResult Line);

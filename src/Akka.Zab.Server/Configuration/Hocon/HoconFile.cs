@@ -1,16 +1,13 @@
 namespace Akka.Zab.Server.Configuration.Hocon;
 
-/// <summary>
-/// Reads a file of settings with what it includes. An included file is looked for beside the one that includes it, and
-/// must be there.
-/// </summary>
+/// <summary>Parses a HOCON file and its includes. An include is resolved relative to the including file, and must exist.</summary>
 internal static class HoconFile
 {
-    const int MostFiles = 100;
+    const int MaxFiles = 100;
 
     /// <summary>Reads a file.</summary>
-    /// <exception cref="RefusedException">It cannot be read.</exception>
-    /// <exception cref="HoconException">It, or one that it includes, is not HOCON.</exception>
+    /// <exception cref="RefusedException">The file cannot be read.</exception>
+    /// <exception cref="HoconException">The file or an included file is not valid HOCON.</exception>
     public static IReadOnlyList<MemberSyntax> Read(string file) => Parse(TextFile.Read(file), file);
 
     /// <summary>Reads the text of a file.</summary>
@@ -26,7 +23,7 @@ internal static class HoconFile
         {
             var path = Find(Path.GetFullPath(name, Path.GetDirectoryName(open[^1])!));
             if (open.Contains(path)) throw new HoconException(location, $"{path} includes itself.");
-            if (++files > MostFiles) throw new HoconException(location, $"more than {MostFiles} files are included.");
+            if (++files > MaxFiles) throw new HoconException(location, $"more than {MaxFiles} files are included.");
             try
             {
                 return Parse(TextFile.Read(path), path, within, [.. open, path]);
@@ -38,7 +35,7 @@ internal static class HoconFile
         }
     }
 
-    // As HOCON has it, the end of the name may be left out.
+    // HOCON allows an include to omit the file extension.
     static string Find(string path) => File.Exists(path) ? path
         : File.Exists(path + ".conf") ? path + ".conf"
         : File.Exists(path + ".json") ? path + ".json"

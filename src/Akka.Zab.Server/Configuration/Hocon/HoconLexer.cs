@@ -18,30 +18,30 @@ internal enum TokenKind
     OpenList,
     CloseList,
 
-    /// <summary>Text without quotation marks, up to what ends it.</summary>
+    /// <summary>An unquoted string.</summary>
     Text,
     Quoted,
 
-    /// <summary>What stands between <c>${</c> and <c>}</c>.</summary>
+    /// <summary>A substitution, <c>${...}</c>.</summary>
     Reference,
 }
 
-/// <param name="Kind">What it is.</param>
+/// <param name="Kind">The token's type.</param>
 /// <param name="Text">The text, without quotation marks and escapes.</param>
 /// <param name="Location">Where it begins.</param>
-/// <param name="Indent">The column of the first character of its line that is no blank.</param>
+/// <param name="Indent">The column of the first non-blank character in its line.</param>
 internal readonly record struct Token(TokenKind Kind, string Text, Location Location, int Indent)
 {
-    /// <summary>Of a reference that may stand for nothing: <c>${?...}</c>.</summary>
+    /// <summary>True for an optional substitution, <c>${?...}</c>.</summary>
     public bool IsOptional { get; init; }
 
-    /// <summary>Whether it is the first of its line.</summary>
+    /// <summary>True for the first token in a line.</summary>
     public bool IsFirst => Indent == Location.Column;
 }
 
 /// <summary>
-/// Cuts HOCON into tokens. Comments are left out. It refuses what HOCON's specification allows but hardly anybody means:
-/// a comment that begins within a word, a variable within quotation marks, a Windows path with single backslashes.
+/// Splits HOCON into tokens, and skips comments. Rejects input that the specification allows but that is almost always a mistake: a
+/// comment that starts inside a word, a substitution inside quotation marks, a Windows path with single backslashes.
 /// </summary>
 internal sealed class HoconLexer(string text, string source)
 {
@@ -51,8 +51,8 @@ internal sealed class HoconLexer(string text, string source)
     static readonly SearchValues<char> _dashes = SearchValues.Create("‐‑‒–—―−");
     static readonly SearchValues<char> _invisible = SearchValues.Create("\u200b\u200e\u200f\u2060\u00ad\ufeff");
 
-    // They look like a blank, and make another name of a folder or a type.
-    static readonly SearchValues<char> _hardBlanks = SearchValues.Create("\u00a0\u2007\u202f");
+    // These look like a space, but would change a path or a type name.
+    static readonly SearchValues<char> _nonBreakingSpaces = SearchValues.Create("\u00a0\u2007\u202f");
 
     readonly List<int> _lineStarts = [0];
     int _at;
@@ -91,10 +91,10 @@ internal sealed class HoconLexer(string text, string source)
         };
     }
 
-    /// <summary>Whether a blank or the end of the line follows the last token.</summary>
+    /// <summary>True if white space or the end of the line follows the last token.</summary>
     public bool IsBeforeBlank => _at >= text.Length || LineEnd(_at) > 0 || IsBlank(text[_at]);
 
-    /// <summary>The word around a place, as it might have been meant within quotation marks.</summary>
+    /// <summary>Returns the word around a location, to suggest quoting it.</summary>
     public string WordAt(Location location)
     {
         var lineStart = _lineStarts[location.Line - 1];
@@ -105,7 +105,7 @@ internal sealed class HoconLexer(string text, string source)
         return Shown(location, text[start..end].Replace('\\', '/'));
     }
 
-    /// <summary>What a message may show of a place: no word that follows the name of a secret in its line.</summary>
+    /// <summary>Redacts a word for an error message if it follows the name of a secret in its line.</summary>
     public string Shown(Location location, string word)
     {
         var start = _lineStarts[location.Line - 1];
@@ -142,33 +142,33 @@ internal sealed class HoconLexer(string text, string source)
         var word = text.AsSpan(_at, end - _at);
         if (word.IsEmpty || (word is "/" && At(end) == '*') || (word is "<" && At(end) == '!'))
         {
-            throw Wrong(_at, text[_at] switch
+            throw Error(_at, text[_at] switch
             {
                 '<' => "a comment begins with \"#\" or \"//\".",
-                '`' when text.AsSpan(_at).StartsWith("```") => "``` is Markdown's, around the settings; leave it out.",
+                '`' when text.AsSpan(_at).StartsWith("```") => "``` is a Markdown code fence; remove it.",
                 '/' when At(_at + 1) == '*' => "a comment begins with \"#\" or \"//\", and ends with its line.",
                 '$' => "a variable is written ${NAME}, or ${?NAME} if it may be missing.",
                 var other => $"text with a \"{other}\" needs quotation marks.",
             });
         }
         if (word.IndexOfAny(_typographic) is var curly and >= 0)
-            throw Wrong(_at + curly, $"{word[curly]} is a typographic quotation mark; the plain one is meant: \"");
+            throw Error(_at + curly, $"{word[curly]} is a typographic quotation mark; use a plain one: \"");
         if (word.IndexOfAny(_dashes) is var dash and >= 0)
-            throw Wrong(
-                _at + dash, $"{word[dash]} is a typographic dash; the plain one is meant: -. If not, the text needs quotation marks.");
+            throw Error(
+                _at + dash, $"{word[dash]} is a typographic dash; use a plain hyphen (-), or put the text in quotation marks.");
         for (var i = 0; i < word.Length; i++)
             if (IsInvisible(word[i])) throw Invisible(_at + i);
         if (word[0] == '\'')
-            throw Wrong(_at, "HOCON has no single quotation marks: put the text in double ones, \"...\".");
-        if (word is "--" && _indent == _at - LineStart + 1) throw Wrong(_at, "a comment begins with \"#\" or \"//\".");
+            throw Error(_at, "HOCON has no single quotation marks: use double ones, \"...\".");
+        if (word is "--" && _indent == _at - LineStart + 1) throw Error(_at, "a comment begins with \"#\" or \"//\".");
         if (word is "<<<<<<<" or ">>>>>>>")
-            throw Wrong(_at, "two versions of this file were merged, and the conflict is not resolved.");
-        if (word[0] == ';' && _indent == _at - LineStart + 1) throw Wrong(_at, "a comment begins with \"#\" or \"//\".");
-        if (word[^1] == ';') throw Wrong(end - 1, "there is no semicolon after a setting; its line ends it.");
+            throw Error(_at, "this is a merge conflict marker; the conflict is not resolved.");
+        if (word[0] == ';' && _indent == _at - LineStart + 1) throw Error(_at, "a comment begins with \"#\" or \"//\".");
+        if (word[^1] == ';') throw Error(end - 1, "a setting takes no semicolon; it ends with its line.");
         if (end < text.Length && IsComment(end) && !IsNumber(word))
         {
-            throw Wrong(
-                end, $"a comment would begin within a word here: put \"{WordAt(Here(end))}\" in quotation marks, or a blank "
+            throw Error(
+                end, $"a comment would begin within a word here: put \"{WordAt(Here(end))}\" in quotation marks, or add a space "
                 + "before the comment.");
         }
         return Make(TokenKind.Text, word.ToString(), word.Length);
@@ -189,20 +189,20 @@ internal sealed class HoconLexer(string text, string source)
                     value.Append(Escaped(ref at));
                     break;
                 case '$' when IsVariable(at):
-                    throw Wrong(
-                        at, "a variable within quotation marks stays as it is: end them before it, as in "
+                    throw Error(
+                        at, "a variable within quotation marks is not expanded: close them before it, as in "
                         + "\"akka.tcp://zab@\"${HOST}\":4051\".");
                 case var c when IsInvisible(c):
                     throw Invisible(at);
-                case var c when _hardBlanks.Contains(c):
-                    throw Wrong(
-                        at, $"this blank is not a plain one but U+{(int)c:X4}; type it again, or write \\u{(int)c:x4} if it is meant.");
+                case var c when _nonBreakingSpaces.Contains(c):
+                    throw Error(
+                        at, $"this is a non-breaking space, U+{(int)c:X4}; replace it with a plain space, or write \\u{(int)c:x4} to keep it.");
                 case var c:
                     value.Append(c);
                     break;
             }
         }
-        throw Wrong(start, "a quotation mark is missing: the text that begins here does not end in its line.");
+        throw Error(start, "a quotation mark is missing: the text that begins here does not end in its line.");
     }
 
     Token TripleQuoted()
@@ -210,7 +210,7 @@ internal sealed class HoconLexer(string text, string source)
         const string mark = "\"\"\"";
         var start = _at;
         var end = text.IndexOf(mark, start + 3, StringComparison.Ordinal);
-        if (end < 0) throw Wrong(start, "the text that begins here with three quotation marks does not end.");
+        if (end < 0) throw Error(start, "the text that begins here with three quotation marks does not end.");
         while (At(end + 3) == '"') end++;
         var token = Make(TokenKind.Quoted, text[(start + 3)..end], end + 3 - start);
         for (var at = start; at < end; at++)
@@ -230,13 +230,13 @@ internal sealed class HoconLexer(string text, string source)
             var known = "\"\\/bfnrt".IndexOf(escape);
             return known >= 0 && escape != '\0'
                 ? "\"\\/\b\f\n\r\t"[known]
-                : throw Wrong(at - 1, "a backslash within quotation marks stands for something else: write \\\\, or /.");
+                : throw Error(at - 1, "a backslash within quotation marks starts an escape sequence: write \\\\, or /.");
         }
         if (at + 4 >= text.Length || !ushort.TryParse(
             text.AsSpan(at + 1, 4), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var code)
             || code == 0)
         {
-            throw Wrong(at - 1, "\\u is followed by four hexadecimal digits.");
+            throw Error(at - 1, "\\u must be followed by four hexadecimal digits.");
         }
         at += 4;
         return (char)code;
@@ -248,20 +248,20 @@ internal sealed class HoconLexer(string text, string source)
         var isDrive = char.IsAsciiLetter(At(at)) && At(at + 1) == ':' && At(at + 2) == '\\' && At(at + 3) != '\\';
         var isShare = At(at) == '\\' && At(at + 1) == '\\' && char.IsAsciiLetterOrDigit(At(at + 2));
         if (isDrive || isShare)
-            throw Wrong(at, "within quotation marks a backslash is written twice, or as /: \"C:/zab/data\".");
+            throw Error(at, "within quotation marks a backslash must be doubled, or written as /: \"C:/zab/data\".");
     }
 
     Token Reference()
     {
         var end = _at + 2;
         while (end < text.Length && text[end] != '}' && LineEnd(end) == 0) end++;
-        if (At(end) != '}') throw Wrong(_at, "a \"}\" is missing after the name of the variable.");
+        if (At(end) != '}') throw Error(_at, "a \"}\" is missing after the name of the variable.");
         var isOptional = At(_at + 2) == '?';
         var name = text[(_at + (isOptional ? 3 : 2))..end].Trim();
-        if (name.Length == 0) throw Wrong(_at, "the name of the variable is missing.");
+        if (name.Length == 0) throw Error(_at, "the name of the variable is missing.");
         if (name.IndexOf(':') is var colon and > 0)
-            throw Wrong(
-                _at, "a variable has no default within its braces: set the default in the line before, and here "
+            throw Error(
+                _at, "a variable cannot have a default inside its braces: set the default on the previous line, and write "
                 + $"${{?{name[..colon]}}}.");
         return Make(TokenKind.Reference, name, end + 1 - _at) with { IsOptional = isOptional };
     }
@@ -281,7 +281,7 @@ internal sealed class HoconLexer(string text, string source)
         return at - LineStart + 1;
     }
 
-    /// <summary>The length of the line end that stands here; 0 if none does.</summary>
+    /// <summary>Returns the length of the line break at an index; 0 if there is none.</summary>
     int LineEnd(int at) => text[at] switch
     {
         '\r' => At(at + 1) == '\n' ? 2 : 1,
@@ -295,10 +295,10 @@ internal sealed class HoconLexer(string text, string source)
 
     Location Here(int at) => new(source, Line, at - LineStart + 1);
 
-    HoconException Wrong(int at, string why) => new(Here(at), why);
+    HoconException Error(int at, string why) => new(Here(at), why);
 
     HoconException Invisible(int at) =>
-        Wrong(at, $"there is an invisible character here, U+{(int)text[at]:X4}; delete it.");
+        Error(at, $"there is an invisible character here, U+{(int)text[at]:X4}; delete it.");
 
     static bool IsInvisible(char c) => (char.IsControl(c) && c != '\t') || _invisible.Contains(c);
 

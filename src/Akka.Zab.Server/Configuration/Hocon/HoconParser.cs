@@ -1,17 +1,15 @@
 namespace Akka.Zab.Server.Configuration.Hocon;
 
-/// <summary>Reads the file that an <c>include</c> names, as if it stood there.</summary>
-/// <param name="name">The name as it is written.</param>
-/// <param name="within">The section in which the include stands.</param>
-/// <param name="location">Where it stands.</param>
+/// <summary>Returns the members of an included file.</summary>
+/// <param name="name">The file name as written.</param>
+/// <param name="within">The section that contains the include.</param>
+/// <param name="location">The location of the include.</param>
 internal delegate IReadOnlyList<MemberSyntax> Include(string name, IReadOnlyList<string> within, Location location);
 
-/// <summary>
-/// Reads HOCON, and is strict about its structure: whatever does not close, or is no setting, is refused where it stands.
-/// </summary>
+/// <summary>A strict HOCON parser. Unbalanced brackets and malformed settings are reported with their location.</summary>
 internal sealed class HoconParser
 {
-    const int DeepestNesting = 64;
+    const int MaxDepth = 64;
 
     readonly HoconLexer _lexer;
     readonly Include _include;
@@ -29,10 +27,10 @@ internal sealed class HoconParser
 
     /// <summary>Reads a whole text.</summary>
     /// <param name="text">The text.</param>
-    /// <param name="source">What it is called in messages.</param>
+    /// <param name="source">The name of the source, for error messages.</param>
     /// <param name="include">Reads other files.</param>
     /// <param name="within">The section in which it is included; empty for none.</param>
-    /// <exception cref="HoconException">It is not HOCON.</exception>
+    /// <exception cref="HoconException">The text is not valid HOCON.</exception>
     public static IReadOnlyList<MemberSyntax> Parse(
         string text, string source, Include include, IReadOnlyList<string> within)
     {
@@ -45,7 +43,7 @@ internal sealed class HoconParser
         {
             TokenKind.End => members,
             TokenKind.CloseObject => throw parser._open.TooMany(parser._token),
-            _ => throw Wrong(parser._token, "the settings ended with the \"}\" before this; what follows belongs to none."),
+            _ => throw Error(parser._token, "the settings ended at the previous \"}\", so this text is outside of them."),
         };
     }
 
@@ -56,10 +54,10 @@ internal sealed class HoconParser
             text, source, (_, _, location) => throw new HoconException(location, "an include is not possible here."), []);
         parser.Skip(TokenKind.Blank);
         var value = parser.Value([], isElement: false);
-        return parser._token.Kind == TokenKind.End ? value : throw Wrong(parser._token, "the value has ended before this.");
+        return parser._token.Kind == TokenKind.End ? value : throw Error(parser._token, "unexpected text after the value.");
     }
 
-    /// <summary>Reads a key, and cuts it at its dots.</summary>
+    /// <summary>Parses a key, and splits it at its dots.</summary>
     public static IReadOnlyList<string> ParsePath(string text, Location location)
     {
         var parser = new HoconParser(text, location.Source, (_, _, _) => [], []);
@@ -67,7 +65,7 @@ internal sealed class HoconParser
         return parser._token.Kind is TokenKind.Text or TokenKind.Quoted && parser.Path() is var path
             && parser._token.Kind == TokenKind.End
             ? path
-            : throw new HoconException(location, $"\"{text}\" is no name of a setting.");
+            : throw new HoconException(location, $"\"{text}\" is not a valid setting name.");
     }
 
     List<MemberSyntax> Members(IReadOnlyList<string> within, TokenKind close)
@@ -87,19 +85,19 @@ internal sealed class HoconParser
                     Take();
                     continue;
                 case TokenKind.Comma:
-                    throw Wrong(_token, "there is a comma too many.");
+                    throw Error(_token, "there is an extra comma.");
                 case TokenKind.End:
                     throw _open.Missing(_token);
                 case TokenKind.CloseObject:
                     throw _open.TooMany(_token);
                 case TokenKind.CloseList:
-                    throw Wrong(_token, "there is a \"]\" too many: no list is open here.");
+                    throw Error(_token, "there is an extra \"]\": no list is open here.");
                 case TokenKind.OpenList when close == TokenKind.End:
-                    throw Wrong(_token, "a file of settings has no lists or headings in brackets by themselves.");
+                    throw Error(_token, "a list needs a setting name, and HOCON has no [section] headings.");
                 case TokenKind.OpenObject:
-                    throw Wrong(_token, "there is a \"{\" too many, or the name before it is missing.");
+                    throw Error(_token, "there is an extra \"{\", or the name before it is missing.");
                 case not (TokenKind.Text or TokenKind.Quoted):
-                    throw Wrong(_token, $"the name of a setting should stand here, not \"{_lexer.Shown(_token.Location, _token.Text)}\".");
+                    throw Error(_token, $"expected the name of a setting, not \"{_lexer.Shown(_token.Location, _token.Text)}\".");
             }
             if (_token is { Kind: TokenKind.Text, Text: "include" } && Included(within) is { } included)
                 members.AddRange(included);
@@ -124,22 +122,22 @@ internal sealed class HoconParser
                 Take();
                 break;
             default:
-                throw Wrong(key, $"{_lexer.Shown(key.Location, string.Join('.', path))} has no value: " + (isAfterComma
-                    ? "a comma ends a setting. Text with a comma needs quotation marks, several values stand in [brackets]."
-                    : "a name is followed by \"=\" or \"{\"."));
+                throw Error(key, $"{_lexer.Shown(key.Location, string.Join('.', path))} has no value: " + (isAfterComma
+                    ? "a comma ends a setting. Text with a comma needs quotation marks, and several values need [brackets]."
+                    : "a name must be followed by \"=\" or \"{\"."));
         }
         Skip(TokenKind.Blank);
         if (_token.Kind == TokenKind.NewLine)
         {
             Skip(TokenKind.Blank, TokenKind.NewLine);
             if (_token.Kind is not (TokenKind.OpenObject or TokenKind.OpenList or TokenKind.Quoted))
-                throw Wrong(separator, $"{string.Join('.', path)} has no value; an empty text is \"\".");
+                throw Error(separator, $"{string.Join('.', path)} has no value; write \"\" for an empty string.");
         }
         if (_token.Kind is TokenKind.Equals or TokenKind.Colon or TokenKind.Append
             || (_token.Kind == TokenKind.Text && _token.Text[0] == '>'))
-            throw Wrong(_token, $"there is a \"{_token.Text[..1]}\" too many.");
+            throw Error(_token, $"there is an extra \"{_token.Text[..1]}\".");
         if (_token.Kind is TokenKind.End or TokenKind.Comma or TokenKind.CloseObject or TokenKind.CloseList)
-            throw Wrong(separator, $"{string.Join('.', path)} has no value; an empty text is \"\".");
+            throw Error(separator, $"{string.Join('.', path)} has no value; write \"\" for an empty string.");
         return new MemberSyntax(path, Value(full, isElement: false), separator.Kind == TokenKind.Append, key.Location);
     }
 
@@ -155,8 +153,8 @@ internal sealed class HoconParser
                 isOver = true;
                 continue;
             }
-            // HOCON would take the blank for a part of the name.
-            if (isOver) throw Wrong(_token, $"a \"=\" or a \"{{\" is missing after {string.Join('.', [.. path, part])}.");
+            // HOCON would make the space a part of the key.
+            if (isOver) throw Error(_token, $"a \"=\" or a \"{{\" is missing after {string.Join('.', [.. path, part])}.");
             var names = _token.Kind == TokenKind.Quoted ? [_token.Text] : _token.Text.Split('.');
             part += names[0];
             foreach (var name in names.AsSpan(1))
@@ -171,13 +169,13 @@ internal sealed class HoconParser
 
         void End()
         {
-            if (part.Length == 0 && !isQuoted) throw Wrong(start, "a name begins or ends with a dot, or has two in a row.");
+            if (part.Length == 0 && !isQuoted) throw Error(start, "a name begins or ends with a dot, or has two in a row.");
             path.Add(part);
             (part, isQuoted) = ("", false);
         }
     }
 
-    /// <summary>What an include brings; null if "include" is the name of a setting here.</summary>
+    /// <summary>Parses an include, and returns the members of its file.</summary>
     IReadOnlyList<MemberSyntax>? Included(IReadOnlyList<string> within)
     {
         var include = _token;
@@ -185,20 +183,20 @@ internal sealed class HoconParser
         Skip(TokenKind.Blank);
         var form = Words();
         if (form is not ("" or "file(" or "required(" or "required(file("))
-            throw Wrong(include, "only files can be included: include \"other.conf\".");
+            throw Error(include, "only files can be included: include \"other.conf\".");
         if (_token.Kind != TokenKind.Quoted)
-            throw Wrong(include, "an include names a file in quotation marks: include \"other.conf\".");
+            throw Error(include, "an include names a file in quotation marks: include \"other.conf\".");
         var file = _token;
         Take();
         var closing = Words();
         if (closing != new string(')', form.Count(c => c == '(')))
-            throw Wrong(file, "after the name of the included file stand as many \")\" as \"(\" before it, and nothing else.");
+            throw Error(file, "the name of the included file must be followed by as many \")\" as there are \"(\" before it, and nothing else.");
         if (_token.Kind is not (TokenKind.NewLine or TokenKind.Comma or TokenKind.CloseObject or TokenKind.End))
-            throw Wrong(_token, "a new line or a comma is missing after the include.");
+            throw Error(_token, "a new line or a comma is missing after the include.");
         return _include(file.Text, within, include.Location);
     }
 
-    /// <summary>Takes all text without quotation marks that stands here, without the blanks in it.</summary>
+    /// <summary>Consumes consecutive unquoted strings, and joins them without spaces.</summary>
     string Words()
     {
         var words = "";
@@ -236,11 +234,11 @@ internal sealed class HoconParser
                     Take();
                     continue;
                 case TokenKind.Comma:
-                    throw Wrong(_token, "there is a comma too many.");
+                    throw Error(_token, "there is an extra comma.");
                 case TokenKind.CloseObject when !isSeparated && !_token.IsFirst && elements[^1].Pieces[^1] is SectionPiece:
-                    throw Wrong(_token, $"there is a \"}}\" too many: it closes nothing in the list of line {start.Location.Line}.");
+                    throw Error(_token, $"there is an extra \"}}\": it closes nothing in the list of line {start.Location.Line}.");
                 case TokenKind.End or TokenKind.CloseObject:
-                    throw Wrong(start, "a \"]\" is missing: the list that begins here does not end.");
+                    throw Error(start, "a \"]\" is missing: the list that begins here does not end.");
             }
             elements.Add(Value([], isElement: true));
             isSeparated = false;
@@ -249,7 +247,7 @@ internal sealed class HoconParser
 
     void Enter(Token bracket)
     {
-        if (_open.Count == DeepestNesting) throw Wrong(bracket, $"this is nested more than {DeepestNesting} levels deep.");
+        if (_open.Count == MaxDepth) throw Error(bracket, $"this is nested more than {MaxDepth} levels deep.");
         _open.Open(bracket);
         Take();
     }
@@ -287,7 +285,7 @@ internal sealed class HoconParser
         }
     }
 
-    // HOCON joins what stands side by side: [{ id = 1 } { id = 2 }] would be a list of one.
+    // HOCON concatenates adjacent values, so [{ id = 1 } { id = 2 }] would be a list with one element.
     static void RefuseLikelyMistakes(List<PieceSyntax> before, PieceSyntax piece, bool isElement)
     {
         if (before.Count == 0) return;
@@ -295,7 +293,7 @@ internal sealed class HoconParser
         var last = isApart ? before[^2] : before[^1];
         if (!isApart && last is TextPiece one && piece is TextPiece other && one.IsQuoted != other.IsQuoted)
             throw new HoconException(
-                piece.Location, "a quotation mark is missing or too many: quoted text and other text touch here.");
+                piece.Location, "there is a missing or extra quotation mark: quoted and unquoted text are adjacent here.");
         var isBracket = piece is SectionPiece or ListPiece;
         var isMissing = last switch
         {
@@ -306,7 +304,7 @@ internal sealed class HoconParser
         if (isMissing) throw new HoconException(piece.Location, "a comma or a new line is missing before this.");
     }
 
-    /// <summary>Says what a "=" or ":" within a value comes from.</summary>
+    /// <summary>Explains the likely cause of a "=" or ":" inside a value.</summary>
     HoconException MisplacedSeparator(Token start, List<PieceSyntax> pieces, bool isElement)
     {
         var separator = _token;
@@ -319,7 +317,7 @@ internal sealed class HoconParser
         var name = pieces.FindLastIndex(piece => piece is not TextPiece { IsBlank: true });
         return !isText && name > 0 && pieces[name - 1] is TextPiece { IsBlank: true }
             ? new HoconException(pieces[name].Location, "a comma or a new line is missing before this.")
-            : Wrong(start, $"text with a \"{separator.Text}\" needs quotation marks: \"{word}\".");
+            : Error(start, $"text with a \"{separator.Text}\" needs quotation marks: \"{word}\".");
     }
 
     void Skip(params ReadOnlySpan<TokenKind> kinds)
@@ -329,5 +327,5 @@ internal sealed class HoconParser
 
     void Take() => _token = _lexer.Next();
 
-    static HoconException Wrong(Token token, string why) => new(token.Location, why);
+    static HoconException Error(Token token, string why) => new(token.Location, why);
 }

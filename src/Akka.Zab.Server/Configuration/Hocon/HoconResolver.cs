@@ -1,30 +1,30 @@
 namespace Akka.Zab.Server.Configuration.Hocon;
 
 /// <summary>
-/// Puts settings together in the order in which they were written: a later one counts, sections are joined, and
-/// <c>${...}</c> stands for another setting, for a default, or for a variable of the environment, in this order.
+/// Merges settings in the order in which they were written: later values win, and sections are merged. <c>${...}</c> resolves to
+/// another setting, a default, or an environment variable, in that order.
 /// </summary>
-/// <param name="defaults">What holds where nothing is written, for <c>+=</c> and <c>${...}</c>; null for nothing.</param>
-/// <param name="environment">The value of a variable; null if it is not set.</param>
+/// <param name="defaults">Looks up a default, for <c>+=</c> and <c>${...}</c>; returns null if there is none.</param>
+/// <param name="environment">Looks up an environment variable; returns null if it is not set.</param>
 internal sealed class HoconResolver(
     Func<IReadOnlyList<string>, Setting?> defaults, Func<string, string?> environment)
 {
-    // A few lines in which each names the one before twice would stand for more than any memory holds.
-    const int MostWork = 1_000_000;
+    // Bounds exponential expansion, where each line refers to the previous one twice.
+    const int MaxWork = 1_000_000;
 
     readonly Section _root = new(new Location("", 0, 0));
     readonly Stack<(Field Field, int Layer)> _inProgress = new();
     readonly HashSet<string> _referred = new(StringComparer.Ordinal);
     int _work;
 
-    /// <summary>Adds settings over those that were added before.</summary>
+    /// <summary>Adds settings that override the earlier ones.</summary>
     public void Add(IEnumerable<MemberSyntax> members) => Add(members, _root);
 
-    /// <summary>The outermost sections and settings that others refer to, once they are resolved.</summary>
+    /// <summary>The top-level names that substitutions refer to. Filled by <see cref="Resolve()"/>.</summary>
     public IReadOnlySet<string> Referred => _referred;
 
-    /// <summary>Everything that was added, as it stands now.</summary>
-    /// <exception cref="HoconException">Something cannot be put together.</exception>
+    /// <summary>Returns the merged settings, with all substitutions resolved.</summary>
+    /// <exception cref="HoconException">A substitution or a concatenation is invalid.</exception>
     public SectionSetting Resolve() => Resolve(_root);
 
     void Add(IEnumerable<MemberSyntax> members, Section section)
@@ -48,7 +48,7 @@ internal sealed class HoconResolver(
         return setting;
     }
 
-    /// <summary>What the lowest layers of a field make; null if they say nothing.</summary>
+    /// <summary>Merges the lowest layers of a field; returns null if none has a value.</summary>
     Setting? Resolve(Field field, int layers)
     {
         SectionSetting? above = null;
@@ -82,7 +82,7 @@ internal sealed class HoconResolver(
         }
     }
 
-    /// <summary><c>+=</c>: one element more than the list had so far, or has by default.</summary>
+    /// <summary><c>+=</c>: appends to the list's previous value, or to its default.</summary>
     Setting? Append(Field field, int index, Written written)
     {
         if (Resolve(written.Value) is not { } value) return null;
@@ -91,7 +91,7 @@ internal sealed class HoconResolver(
             ? new ListSetting(
                 written.Location,
                 [.. (before as ListSetting)?.Elements ?? [], .. value is ListSetting more ? more.Elements : [value]])
-            : throw new HoconException(written.Location, $"{string.Join('.', field.Path)} is no list, so nothing can be added to it.");
+            : throw new HoconException(written.Location, $"{string.Join('.', field.Path)} is not a list, so += cannot append to it.");
     }
 
     Setting? Resolve(ValueSyntax value)
@@ -115,7 +115,7 @@ internal sealed class HoconResolver(
                 (TextSetting one, TextSetting two) => new TextSetting(value.Location, one.Text + blank + two.Text),
                 (ListSetting one, ListSetting two) => new ListSetting(value.Location, [.. one.Elements, .. two.Elements]),
                 (SectionSetting one, SectionSetting two) => two.Over(one),
-                _ => throw new HoconException(piece.Location, "a text, a list and a section cannot be joined."),
+                _ => throw new HoconException(piece.Location, "strings, lists and sections cannot be concatenated with each other."),
             };
             blank = "";
             Spend(joined switch
@@ -132,7 +132,7 @@ internal sealed class HoconResolver(
     void Spend(int work, Location location)
     {
         _work += work;
-        if (_work > MostWork) throw new HoconException(location, "the variables here expand to more than a configuration can hold.");
+        if (_work > MaxWork) throw new HoconException(location, "the variables here expand to more than a configuration can hold.");
     }
 
     Setting? Resolve(PieceSyntax piece)
@@ -164,7 +164,7 @@ internal sealed class HoconResolver(
             _referred.Add(reference.Path[0]);
             return found;
         }
-        // A secret that was read from a file often has that file's last line end.
+        // A secret that was read from a file often has a trailing line break.
         if (environment(reference.Name) is { } value) return new TextSetting(reference.Location, value.TrimEnd('\r', '\n'));
         return reference.IsOptional
             ? null
@@ -178,7 +178,7 @@ internal sealed class HoconResolver(
 
     Setting? Find(Field field, IReadOnlyList<string> path, int depth)
     {
-        // A setting that refers to itself means what it was before.
+        // A self-reference resolves to the setting's previous value.
         var layers = field.Layers.Count;
         foreach (var (other, layer) in _inProgress)
             if (other == field && (depth == path.Count || other.Layers[layer] is Written)) layers = Math.Min(layers, layer);
@@ -202,7 +202,7 @@ internal sealed class HoconResolver(
         return above;
     }
 
-    /// <summary>Everything that was written for one setting, the last on top.</summary>
+    /// <summary>All assignments to one setting, in order.</summary>
     sealed class Field(IReadOnlyList<string> path)
     {
         public IReadOnlyList<string> Path => path;
@@ -245,7 +245,7 @@ internal sealed class HoconResolver(
         public bool IsAppended => isAppended;
     }
 
-    /// <summary><c>null</c>: what was set before does not hold any more, so the default does.</summary>
+    /// <summary><c>null</c>: discards the earlier values, so that the default applies.</summary>
     sealed record Nothing(Location Location) : Setting(Location)
     {
         public override Akka.Configuration.Hocon.HoconValue ToAkka() => new();

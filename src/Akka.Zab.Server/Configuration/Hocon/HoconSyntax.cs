@@ -1,29 +1,29 @@
 namespace Akka.Zab.Server.Configuration.Hocon;
 
 /// <summary>One setting or section as it is written.</summary>
-/// <param name="Path">Its key, cut at the dots.</param>
-/// <param name="Value">What it is set to.</param>
-/// <param name="IsAppended">Whether the value is a further element of a list: <c>+=</c>.</param>
-/// <param name="Location">Where the key stands.</param>
+/// <param name="Path">The key, split at the dots.</param>
+/// <param name="Value">The value.</param>
+/// <param name="IsAppended">True for <c>+=</c>.</param>
+/// <param name="Location">The location of the key.</param>
 internal sealed record MemberSyntax(IReadOnlyList<string> Path, ValueSyntax Value, bool IsAppended, Location Location);
 
-/// <summary>A value: its pieces follow each other on a line and make one text, one list or one section.</summary>
+/// <summary>A value. Its pieces are concatenated to one string, list or section.</summary>
 internal sealed record ValueSyntax(Location Location, IReadOnlyList<PieceSyntax> Pieces);
 
 internal abstract record PieceSyntax(Location Location);
 
-/// <summary>A text; blanks between two pieces are one, too.</summary>
+/// <summary>A string, or the white space between two pieces.</summary>
 internal sealed record TextPiece(Location Location, string Text, bool IsQuoted) : PieceSyntax(Location)
 {
     public bool IsBlank => !IsQuoted && Text == " ";
 }
 
-/// <summary><c>${path}</c>: another setting, or a variable of the environment.</summary>
-/// <param name="Location">Where it stands.</param>
-/// <param name="Name">What stands between the braces.</param>
-/// <param name="Path">The same, cut at the dots.</param>
-/// <param name="IsOptional">Whether it may stand for nothing.</param>
-/// <param name="Within">The section in which its file is included; it is looked for there first.</param>
+/// <summary><c>${path}</c>: a substitution of another setting or an environment variable.</summary>
+/// <param name="Location">The location of the substitution.</param>
+/// <param name="Name">The text between the braces.</param>
+/// <param name="Path">The name, split at the dots.</param>
+/// <param name="IsOptional">True for <c>${?path}</c>.</param>
+/// <param name="Within">The section in which the file is included. The path is first resolved relative to it.</param>
 internal sealed record ReferencePiece(
     Location Location, string Name, IReadOnlyList<string> Path, bool IsOptional, IReadOnlyList<string> Within)
     : PieceSyntax(Location);

@@ -2,10 +2,10 @@ using System.Text;
 
 namespace Akka.Zab.Server.Configuration.Hocon;
 
-/// <summary>Writes settings as HOCON that leaves nothing to chance: every text in quotation marks.</summary>
+/// <summary>Writes settings as HOCON, and quotes every string that could be misread.</summary>
 internal static class HoconWriter
 {
-    /// <summary>The text, with a line feed after the last line.</summary>
+    /// <summary>Writes all settings, with a final line break.</summary>
     public static string Write(SectionSetting settings)
     {
         var text = new StringBuilder();
@@ -13,7 +13,7 @@ internal static class HoconWriter
         return text.ToString();
     }
 
-    /// <summary>One value, on one line.</summary>
+    /// <summary>Writes one value on one line.</summary>
     public static string Write(Setting value) => value switch
     {
         TextSetting text => IsPlain(text.Text) ? text.Text : Quote(text.Text),
@@ -27,7 +27,7 @@ internal static class HoconWriter
         var indent = new string(' ', 2 * depth);
         foreach (var (name, item) in section.Items)
         {
-            // A section of one is written with a dot.
+            // A section with a single item is written as a dotted key.
             var (path, value) = (Name(name), item);
             while (value is SectionSetting { Items.Count: 1 } only)
                 (path, value) = ($"{path}.{Name(only.Items.GetAt(0).Key)}", only.Items.GetAt(0).Value);

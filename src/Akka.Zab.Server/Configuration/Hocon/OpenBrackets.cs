@@ -1,8 +1,7 @@
 namespace Akka.Zab.Server.Configuration.Hocon;
 
 /// <summary>
-/// The brackets that are open where the parser reads. What does not match shows at the end of the file only; the
-/// indentation of the lines tells where it comes from.
+/// Tracks the parser's open brackets. A mismatch only shows at the end of the file, so indentation is used to find its likely cause.
 /// </summary>
 internal sealed class OpenBrackets
 {
@@ -12,7 +11,7 @@ internal sealed class OpenBrackets
 
     public int Count => _open.Count;
 
-    /// <summary>The innermost; null if none is open.</summary>
+    /// <summary>The location of the innermost open bracket, or null.</summary>
     public Location? Last => _open.TryPeek(out var last) ? last.Location : null;
 
     public void Open(Token bracket) => _open.Push(bracket);
@@ -25,13 +24,13 @@ internal sealed class OpenBrackets
         if (bracket.Indent < opened.Indent) _notClosed ??= opened;
     }
 
-    /// <summary>A "}" closes nothing.</summary>
+    /// <summary>Creates the error for an unmatched "}".</summary>
     public HoconException TooMany(Token bracket) => _tooEarly is { } early
         ? new HoconException(
-            early.Location, $"there is a \"}}\" too many: this one, it seems, for that of line {bracket.Location.Line} closes nothing.")
-        : new HoconException(bracket.Location, "there is a \"}\" too many: it closes nothing.");
+            early.Location, $"there is an extra \"}}\", probably this one: the one in line {bracket.Location.Line} closes nothing.")
+        : new HoconException(bracket.Location, "there is an extra \"}\": it closes nothing.");
 
-    /// <summary>The file ends before everything is closed.</summary>
+    /// <summary>Creates the error for a "{" that is still open at the end of the file.</summary>
     public HoconException Missing(Token end) => new(
         end.Location,
         $"a \"}}\" is missing at the end of the file, or before: the \"{{\" of line {(_notClosed ?? _open.Peek()).Location.Line} "

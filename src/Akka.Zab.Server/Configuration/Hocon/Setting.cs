@@ -3,13 +3,11 @@ using Akka.Configuration.Hocon;
 
 namespace Akka.Zab.Server.Configuration.Hocon;
 
-/// <summary>A setting as it stands when everything is put together: a text, a list, or a section of others.</summary>
+/// <summary>A resolved setting: a string, a list or a section.</summary>
 /// <param name="Location">Where it was set.</param>
 internal abstract record Setting(Location Location)
 {
-    /// <summary>
-    /// The same for Akka.NET, as a tree and not as text, so that nothing of it is read a second time.
-    /// </summary>
+    /// <summary>Converts the setting to Akka.NET's tree directly, so that no value is parsed a second time.</summary>
     public abstract HoconValue ToAkka();
 
     protected static HoconValue Value(IHoconElement element)
@@ -36,7 +34,7 @@ internal sealed record ListSetting(Location Location, IReadOnlyList<Setting> Ele
 }
 
 /// <param name="Location">Where it was opened first.</param>
-/// <param name="Items">What is in it, in the order of the file.</param>
+/// <param name="Items">The section's items, in file order.</param>
 internal sealed record SectionSetting(Location Location, OrderedDictionary<string, Setting> Items) : Setting(Location)
 {
     public static SectionSetting Empty(Location location) => new(location, new OrderedDictionary<string, Setting>(StringComparer.Ordinal));
@@ -50,7 +48,7 @@ internal sealed record SectionSetting(Location Location, OrderedDictionary<strin
 
     public Config ToConfig() => new(new HoconRoot(ToAkka()));
 
-    /// <summary>What stands at a path; null if nothing does.</summary>
+    /// <summary>Returns the setting at a path, or null.</summary>
     public Setting? Find(params ReadOnlySpan<string> path)
     {
         Setting? found = this;
@@ -58,7 +56,7 @@ internal sealed record SectionSetting(Location Location, OrderedDictionary<strin
         return found;
     }
 
-    /// <summary>These settings over others: sections are joined, everything else is replaced.</summary>
+    /// <summary>Merges these settings over others. Sections are merged, and all other values are replaced.</summary>
     public SectionSetting Over(SectionSetting other)
     {
         var items = new OrderedDictionary<string, Setting>(other.Items, StringComparer.Ordinal);

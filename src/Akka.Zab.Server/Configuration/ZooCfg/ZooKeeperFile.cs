@@ -6,10 +6,7 @@ using Line = Akka.Zab.Server.Configuration.ZooCfg.ZooKeeperLine;
 
 namespace Akka.Zab.Server.Configuration.ZooCfg;
 
-/// <summary>
-/// A <c>zoo.cfg</c>, ZooKeeper's own configuration, read as the settings of the server that it describes. What has no
-/// counterpart here is told, each line by itself.
-/// </summary>
+/// <summary>Converts ZooKeeper's <c>zoo.cfg</c> to server settings. Each line without a counterpart gets a note.</summary>
 internal sealed partial class ZooKeeperFile
 {
     readonly string _file;
@@ -19,14 +16,14 @@ internal sealed partial class ZooKeeperFile
 
     ZooKeeperFile(string file, List<Line> lines) => (_file, _lines) = (file, lines);
 
-    /// <summary>Whether a text is such a file, and not HOCON.</summary>
+    /// <summary>True if the text is a zoo.cfg and not HOCON.</summary>
     public static bool IsOne(string text) => text.ReplaceLineEndings("\n") is var lines && Known().IsMatch(lines) && !Hocon().IsMatch(lines);
 
-    /// <summary>Reads its text.</summary>
+    /// <summary>Converts the text of a zoo.cfg.</summary>
     /// <param name="text">The content of the file.</param>
     /// <param name="file">Its path.</param>
     /// <param name="serverId">The server whose <c>server.N</c> line names the ports; null for the one in the file myid.</param>
-    /// <exception cref="HoconException">A line makes no sense.</exception>
+    /// <exception cref="HoconException">A line is invalid.</exception>
     public static SettingsFile Read(string text, string file, int? serverId = null)
     {
         var read = new ZooKeeperFile(file, Lines(text, file));
@@ -43,7 +40,7 @@ internal sealed partial class ZooKeeperFile
         if (line.Key.Split('.') is ["server" or "group" or "weight", _]) return;
         if (!ZooKeeperKeys.All.TryGetValue(line.Key, out var key))
         {
-            Tell(line, ZooKeeperKeys.Without.GetValueOrDefault(line.Key, "has no counterpart here"));
+            Note(line, ZooKeeperKeys.Unsupported.GetValueOrDefault(line.Key, "has no counterpart in Akka.Zab"));
             return;
         }
         if (key.Read(line.Value) is { } values)
@@ -58,7 +55,7 @@ internal sealed partial class ZooKeeperFile
         var servers = _lines.Where(line => line.Key.Split('.') is ["server" or "group" or "weight", _]).ToArray();
         if (servers.Length == 0)
         {
-            // A ZooKeeper by itself has no port for others.
+            // A standalone ZooKeeper has no quorum port.
             Set(new Location(_file, 0, 0), "akka.actor.provider", new TextPiece(new Location(_file, 0, 0), "local", IsQuoted: false));
             return;
         }
@@ -82,7 +79,7 @@ internal sealed partial class ZooKeeperFile
         {
             var where = servers.First(line => line.Key == $"server.{member.Id}").Location;
             if (member.Host is "0.0.0.0" or "::")
-                throw new HoconException(where, $"server.{member.Id} needs the name by which the others reach it, not {member.Host}.");
+                throw new HoconException(where, $"server.{member.Id} needs the host name at which the other servers reach it, not {member.Host}.");
             var client = member.Client.Replace("0.0.0.0:", $"{member.Host}:", StringComparison.Ordinal);
             var items = new List<(string Name, string Value)>
             {
@@ -126,23 +123,23 @@ internal sealed partial class ZooKeeperFile
     }
 
     /// <summary>
-    /// A port that the file does not name stays closed, and so does one that it switches off, wherever it does so. Without
-    /// an address, the port is for this machine only, whereas ZooKeeper's AdminServer lets everybody in.
+    /// Opens the HTTP port only if the file names it and does not disable it. Unlike ZooKeeper's AdminServer, it listens on localhost
+    /// by default.
     /// </summary>
     void AddHttpPort()
     {
         var (port, enabled) = (Find("admin.serverPort"), Find("admin.enableServer"));
-        if ((port ?? enabled) is not { } named || (enabled is not null && ZooKeeperKeys.IsFlag(enabled.Value) == false)) return;
+        if ((port ?? enabled) is not { } named || (enabled is not null && ZooKeeperKeys.ParseFlag(enabled.Value) == false)) return;
         Set(named.Location, "akka.zab.admin.port", new TextPiece(named.Location, port?.Value ?? "8080", IsQuoted: false));
         if (Find("admin.serverAddress") is null)
-            Tell(named, "opens the HTTP port to this machine only; admin.serverAddress=0.0.0.0 opens it to others, who need TLS and a login");
+            Note(named, "opens the HTTP port to this machine only; admin.serverAddress=0.0.0.0 opens it to other machines, which need TLS and a login");
     }
 
     Line? Find(string key) => _lines.FindLast(line => line.Key == key);
 
-    bool IsOn(string key) => Find(key) is { } line && ZooKeeperKeys.IsFlag(line.Value) == true;
+    bool IsOn(string key) => Find(key) is { } line && ZooKeeperKeys.ParseFlag(line.Value) == true;
 
-    /// <summary>The name of the actor systems, where nothing says another.</summary>
+    /// <summary>The default name of the actor systems.</summary>
     const string DefaultSystem = "zab";
 
     /// <summary>ZooKeeper keeps a server's own id in the file myid of its data folder.</summary>
@@ -182,9 +179,9 @@ internal sealed partial class ZooKeeperFile
         ? new ListPiece(location, [.. texts.Select(text => new ValueSyntax(location, [new TextPiece(location, text, IsQuoted: true)]))])
         : new TextPiece(location, string.Create(CultureInfo.InvariantCulture, $"{value}"), IsQuoted: true));
 
-    void Tell(Line line, string what) => _notes.Add($"{line.Location.Source}, line {line.Location.Line}: {line.Key} {what}.");
+    void Note(Line line, string what) => _notes.Add($"{line.Location.Source}, line {line.Location.Line}: {line.Key} {what}.");
 
-    /// <summary>The lines of Java's properties: <c>key=value</c>, with comments, and a backslash before a line that goes on.</summary>
+    /// <summary>Parses the Java properties format: <c>key=value</c>, comments, and continuation lines.</summary>
     static List<Line> Lines(string text, string file)
     {
         var lines = new List<Line>();
@@ -201,7 +198,7 @@ internal sealed partial class ZooKeeperFile
             if (key.StartsWith("zookeeper.", StringComparison.Ordinal)) key = key["zookeeper.".Length..];
             var value = row[separator..].TrimStart().TrimStart('=', ':').Trim().Replace("\\\\", "\\").Replace("\\:", ":");
             key = ZooKeeperKeys.NameOf(key);
-            // ZooKeeper would take both for a part of the value.
+            // ZooKeeper would treat quotation marks and trailing comments as part of the value.
             if (value is ['"', .., '"'] or ['\'', .., '\'']) throw new HoconException(location, $"remove the quotation marks around the value of {key}: zoo.cfg has none.");
             if (value.Contains(" #", StringComparison.Ordinal) && !Secrets.IsNamedIn(key))
                 throw new HoconException(location, $"a comment needs a line of its own: move the one after {key}.");

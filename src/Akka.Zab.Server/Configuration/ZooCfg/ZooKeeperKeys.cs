@@ -2,21 +2,21 @@ using System.Globalization;
 
 namespace Akka.Zab.Server.Configuration.ZooCfg;
 
-/// <summary>How a key of a zoo.cfg is read.</summary>
-/// <param name="Expected">What its value has to be.</param>
-/// <param name="Read">The settings that it stands for, each with its value; null if the value makes no sense.</param>
+/// <summary>Describes how a zoo.cfg key is converted.</summary>
+/// <param name="Expected">The valid values, for error messages.</param>
+/// <param name="Read">Returns the equivalent settings; null if the value is invalid.</param>
 internal sealed record ZooKeeperKey(string Expected, Func<string, IReadOnlyList<(string Path, object Value)>?> Read);
 
-/// <summary>What the keys of a zoo.cfg are called here.</summary>
+/// <summary>Maps zoo.cfg keys to Akka.Zab settings.</summary>
 internal static class ZooKeeperKeys
 {
     const string Port = "akka.zab.client-port";
     const string Tls = $"{Port}.tls";
     const string Certificate = "akka.remote.dot-netty.tcp.ssl.certificate";
 
-    const string Metrics = "has no counterpart: the HTTP port of admin.serverPort has /metrics";
+    const string Metrics = "has no counterpart: the HTTP port (admin.serverPort) serves /metrics";
 
-    /// <summary>Those that have a counterpart.</summary>
+    /// <summary>The keys that have a counterpart.</summary>
     public static IReadOnlyDictionary<string, ZooKeeperKey> All { get; } = new Dictionary<string, ZooKeeperKey>
     {
         ["tickTime"] = Time("akka.zab.tick-time"),
@@ -48,7 +48,7 @@ internal static class ZooKeeperKeys
         ["superUser"] = Texts("akka.zab.sasl.super-users"),
         ["enforce.auth.schemes"] = Texts("akka.zab.acl.required-schemes"),
         ["sessionRequireClientSASLAuth"] = new(
-            "true or false", value => IsFlag(value) is { } flag ? flag ? [("akka.zab.acl.required-schemes", new[] { "sasl" })] : [] : null),
+            "true or false", value => ParseFlag(value) is { } flag ? flag ? [("akka.zab.acl.required-schemes", new[] { "sasl" })] : [] : null),
         ["allowSaslFailedClients"] = Flag("akka.zab.sasl.allow-failed"),
         ["kerberos.removeHostFromPrincipal"] = Flag("akka.zab.sasl.kerberos.remove-host"),
         ["kerberos.removeRealmFromPrincipal"] = Flag("akka.zab.sasl.kerberos.remove-realm"),
@@ -67,28 +67,28 @@ internal static class ZooKeeperKeys
             "none" => [($"{Tls}.client-certificates", "none")],
             _ => null,
         }),
-        // Read with the lines of the servers.
+        // ZooKeeperFile reads these together with the server.N lines.
         ["clientPort"] = PortNumber,
         ["clientPortAddress"] = Address,
         ["secureClientPort"] = PortNumber,
         ["secureClientPortAddress"] = Address,
         ["dynamicConfigFile"] = new("a file", _ => []),
-        ["quorumListenOnAllIPs"] = new("true or false", value => IsFlag(value) is null ? null : []),
-        // Read together.
+        ["quorumListenOnAllIPs"] = new("true or false", value => ParseFlag(value) is null ? null : []),
+        // ZooKeeperFile combines these two.
         ["admin.serverPort"] = PortNumber,
-        ["admin.enableServer"] = new("true or false", value => IsFlag(value) is null ? null : []),
-        // They only say what holds here anyway.
-        ["enforce.auth.enabled"] = new("true or false", value => IsFlag(value) is null ? null : []),
-        ["standaloneEnabled"] = new("true or false", value => IsFlag(value) is null ? null : []),
+        ["admin.enableServer"] = new("true or false", value => ParseFlag(value) is null ? null : []),
+        // These are validated, but need no setting.
+        ["enforce.auth.enabled"] = new("true or false", value => ParseFlag(value) is null ? null : []),
+        ["standaloneEnabled"] = new("true or false", value => ParseFlag(value) is null ? null : []),
         ["peerType"] = new("participant or observer", value => value is "participant" or "observer" ? [] : null),
         ["electionAlg"] = new("a number", value => IsNumber(value) ? [] : null),
         ["ssl.trustStore.password"] = new("a password", _ => []),
     };
 
-    /// <summary>Why some have none.</summary>
-    public static IReadOnlyDictionary<string, string> Without { get; } = new Dictionary<string, string>
+    /// <summary>The keys without a counterpart, each with the reason.</summary>
+    public static IReadOnlyDictionary<string, string> Unsupported { get; } = new Dictionary<string, string>
     {
-        ["dataLogDir"] = "has no counterpart: the log is in dataDir, which therefore belongs on the faster disk",
+        ["dataLogDir"] = "has no counterpart: the journal is in dataDir, so put dataDir on the faster disk",
         ["autopurge.purgeInterval"] = "is not needed: old snapshots are deleted whenever a new one is written",
         ["forceSync"] = "has no counterpart: every write is on the disk before it is acknowledged",
         ["metricsProvider.className"] = Metrics,
@@ -97,9 +97,9 @@ internal static class ZooKeeperKeys
         ["globalOutstandingLimit"] = "has no counterpart; akka.zab.max-outstanding-requests is the limit for one connection",
     };
 
-    /// <summary>A key as ZooKeeper spells it, whatever its letters are; any other as it is.</summary>
+    /// <summary>Returns a known key in ZooKeeper's capitalization, and any other key unchanged.</summary>
     public static string NameOf(string key) =>
-        All.Keys.Concat(Without.Keys).FirstOrDefault(known => known.Equals(key, StringComparison.OrdinalIgnoreCase)) ?? key;
+        All.Keys.Concat(Unsupported.Keys).FirstOrDefault(known => known.Equals(key, StringComparison.OrdinalIgnoreCase)) ?? key;
 
     static ZooKeeperKey PortNumber => new("a whole number", value => IsNumber(value) ? [] : null);
 
@@ -109,9 +109,9 @@ internal static class ZooKeeperKeys
         "a PKCS #12 file, as \"keytool -importkeystore -deststoretype PKCS12\" makes from a JKS",
         value => value.Length == 0 || value.EndsWith(".jks", StringComparison.OrdinalIgnoreCase) ? null : [($"{Certificate}.path", value)]);
 
-    static ZooKeeperKey Text(string path) => new("a text", value => value.Length > 0 ? [(path, value)] : null);
+    static ZooKeeperKey Text(string path) => new("a non-empty string", value => value.Length > 0 ? [(path, value)] : null);
 
-    static ZooKeeperKey Texts(string path) => new("a list with commas", value =>
+    static ZooKeeperKey Texts(string path) => new("a comma-separated list", value =>
         value.Length > 0 ? [(path, value.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))] : null);
 
     static ZooKeeperKey Number(string path) => new("a whole number", value => IsNumber(value) ? [(path, value)] : null);
@@ -122,12 +122,12 @@ internal static class ZooKeeperKeys
         "a number of milliseconds", value => value == "-1" ? [(path, "auto")] : IsNumber(value) ? [(path, $"{value}ms")] : null);
 
     static ZooKeeperKey Flag(string path) => new(
-        "true or false", value => IsFlag(value) is { } flag ? [(path, flag ? "on" : "off")] : null);
+        "true or false", value => ParseFlag(value) is { } flag ? [(path, flag ? "on" : "off")] : null);
 
     static bool IsNumber(string value) => long.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out _);
 
-    /// <summary>What a word says; null if it is neither.</summary>
-    public static bool? IsFlag(string value) => value.ToLowerInvariant() switch
+    /// <summary>Parses true/yes and false/no; returns null otherwise.</summary>
+    public static bool? ParseFlag(string value) => value.ToLowerInvariant() switch
     {
         "true" or "yes" => true,
         "false" or "no" => false,

@@ -8,10 +8,10 @@ using Akka.Zab.Server.Seats;
 
 namespace Akka.Zab.Server.Host.ClusterMembership;
 
-/// <summary>How a server's actor system is in a cluster.</summary>
-/// <param name="Config">The configuration for the actor system. It joins nobody by itself: that is up to <see cref="MembershipActor"/>.</param>
-/// <param name="Seeds">Whom the server asks for the cluster, besides the members of the ensemble; empty: it joins none.</param>
-/// <param name="Bootstraps">Whether the ensemble founds a cluster where there is none; otherwise that is up to others.</param>
+/// <summary>Describes how a server's actor system takes part in an Akka cluster.</summary>
+/// <param name="Config">The actor system's configuration, without seed nodes: <see cref="MembershipActor"/> does the joining.</param>
+/// <param name="Seeds">The seed nodes to contact besides the ensemble's members. If empty, the server joins no cluster.</param>
+/// <param name="Bootstraps">True if the ensemble may start a new cluster; false if an application does.</param>
 internal sealed record ClusterPlan(Config Config, ImmutableArray<Address> Seeds, bool Bootstraps)
 {
     const string Provider = "akka.actor.provider";
@@ -31,11 +31,11 @@ internal sealed record ClusterPlan(Config Config, ImmutableArray<Address> Seeds,
         return new ClusterPlan(ours.WithFallback(config), seeds, seeds.Length > 0 && servers.Contains(seeds[0]));
     }
 
-    /// <summary>Takes the seat of a server whose actor system may be in a cluster.</summary>
-    /// <param name="system">Its actor system.</param>
+    /// <summary>Starts the <see cref="MembershipActor"/>, if the actor system has a cluster provider.</summary>
+    /// <param name="system">The server's actor system.</param>
     /// <param name="server">The server's actors.</param>
-    /// <param name="knownNodes">Whom it knows from the cluster, kept from one actor system to the next.</param>
-    /// <returns>Completes when the server is to begin anew with another actor system.</returns>
+    /// <param name="knownNodes">The cluster nodes known from earlier actor systems.</param>
+    /// <returns>A task that completes when the server must restart its actor system.</returns>
     public Task StartMembership(ActorSystem system, MemberActors server, KnownNodes knownNodes)
     {
         var restartRequested = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

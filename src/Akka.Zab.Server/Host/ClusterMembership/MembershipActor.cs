@@ -7,10 +7,10 @@ using Akka.Zab.Protocol;
 
 namespace Akka.Zab.Server.Host.ClusterMembership;
 
-/// <summary><c>/user/seat</c>: keeps this server in the Akka cluster, as <see cref="MembershipState"/> has it.</summary>
+/// <summary><c>/user/seat</c>: keeps this server in the Akka cluster, as <see cref="MembershipState"/> decides.</summary>
 internal sealed class MembershipActor : ReceiveActor, IWithTimers
 {
-    /// <summary>So often in a row the others must say that their cluster is without this server, which may be joining.</summary>
+    /// <summary>The consecutive checks in which the others must lack this node. Fewer could mean that it is still joining.</summary>
     const int MissingThreshold = 4;
 
     static readonly TimeSpan _fastInterval = TimeSpan.FromSeconds(1);
@@ -82,14 +82,14 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
                 JoinCluster(status, _plan.Bootstraps);
                 break;
             case MembershipAction.Leave:
-                _log.Info("This server is in another Akka cluster than the other servers; it leaves its own to join theirs");
+                _log.Info("This server is in a different Akka cluster from the other servers; leaving it to join theirs");
                 _cluster.Down(_cluster.SelfAddress);
                 break;
             case MembershipAction.Restart:
                 Restart();
                 break;
             case MembershipAction.RollingRestart when Now >= _nextRestartCheck:
-                // Two that try at the same moment find each other gone, and try again at different ones.
+                // Two servers that check at the same time each find the other unavailable, so retries are staggered by server id.
                 _nextRestartCheck = Now + (3 * _fastInterval) + (status.ServerId * TimeSpan.FromMilliseconds(370));
                 _server.Standing.Tell(new StandingActor.Withdraw());
                 CheckRestartAsync(Context.System, status).PipeTo(Self);
@@ -97,7 +97,7 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
         }
     }
 
-    /// <summary>Remembers who is in the cluster with this server; from its removal on, who was.</summary>
+    /// <summary>Tracks the cluster's nodes. The set is frozen when this node is removed, so that it can rejoin through them.</summary>
     void OnMember(ClusterEvent.IMemberEvent change)
     {
         var isGone = change is ClusterEvent.MemberDowned or ClusterEvent.MemberRemoved;
@@ -107,7 +107,9 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
         _knownNodes.Known = isGone ? known.Remove(change.Member.Address) : known.Add(change.Member.Address);
     }
 
-    /// <summary>Asks for a cluster until one lets this server in, with itself first if it may found one.</summary>
+    /// <summary>
+    /// Contacts the seed nodes. Akka lets the first seed node start a cluster, so a bootstrapping server lists itself first.
+    /// </summary>
     void JoinCluster(PeerStatus status, bool bootstraps)
     {
         var self = _cluster.SelfAddress;
@@ -123,7 +125,9 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
     static Protocol.Member[] Others(PeerStatus status) =>
         [.. status.Ensemble.Members.Where(member => member.Id != status.ServerId && member.Host.Length > 0)];
 
-    /// <summary>Whether the cluster in which the others are has this server's node. The leader decides, or a quorum.</summary>
+    /// <summary>
+    /// Checks whether the other servers see this node in their cluster. The leader's answer decides, or that of a quorum.
+    /// </summary>
     static async Task<VisibilityChecked> CheckVisibilityAsync(ActorSystem system, PeerStatus status, int node)
     {
         var others = await StandingActor.AskAsync(system, Others(status), node, _fastInterval);
@@ -131,11 +135,11 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
         return new VisibilityChecked(IsMissing: without.Contains(status.Leader) || status.Ensemble.Quorum.IsReachedBy(without));
     }
 
-    /// <summary>Whether the others can do without this server for a moment.</summary>
+    /// <summary>Checks whether the ensemble keeps its quorum while this server restarts.</summary>
     static async Task<RestartChecked> CheckRestartAsync(ActorSystem system, PeerStatus status)
     {
         var (quorum, others) = (status.Ensemble.Quorum, Others(status));
-        // Where the quorum needs every server, there is no better time.
+        // If the quorum needs every server, waiting does not help.
         if (!quorum.IsReachedBy(new ServerSet([.. others.Select(other => other.Id)]))) return new RestartChecked(IsSafe: true);
         var serving = Matching(await StandingActor.AskAsync(system, others, node: 0, _fastInterval), other => other.Serves);
         return new RestartChecked(quorum.IsReachedBy(serving));
@@ -151,17 +155,17 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
         Context.Stop(Self);
     }
 
-    /// <summary>Time to see how things stand.</summary>
+    /// <summary>Triggers the next check.</summary>
     sealed record Tick;
 
-    /// <summary>Whether the others' cluster is without this server.</summary>
+    /// <summary>Reports whether the other servers' cluster lacks this node.</summary>
     sealed record VisibilityChecked(bool IsMissing);
 
-    /// <summary>Whether it is this server's turn to begin anew.</summary>
+    /// <summary>Reports whether this server may restart now.</summary>
     sealed record RestartChecked(bool IsSafe);
 }
 
-/// <summary>Whom a server knows from the Akka cluster, from one of its actor systems to the next.</summary>
+/// <summary>The Akka cluster nodes that a server knows, kept across restarts of its actor system.</summary>
 internal sealed class KnownNodes
 {
     public ImmutableHashSet<Address> Known { get; set; } = [];

@@ -1,64 +1,61 @@
 namespace Akka.Zab.Server.Host.ClusterMembership;
 
-/// <summary>Where a server stands with the Akka cluster.</summary>
+/// <summary>The state of a server's node in the Akka cluster.</summary>
 internal enum NodeState
 {
-    /// <summary>Its actor system is no member yet.</summary>
+    /// <summary>The node has not joined yet.</summary>
     NotJoined,
 
-    /// <summary>It is a member, or about to be one.</summary>
+    /// <summary>The node is a member, or is joining.</summary>
     Joined,
 
-    /// <summary>It was removed. Only a new actor system can join again.</summary>
+    /// <summary>The node was removed. Only a new actor system can join again.</summary>
     Removed,
 }
 
-/// <summary>What a server does about its place in the cluster.</summary>
+/// <summary>What a server does next about its cluster membership.</summary>
 internal enum MembershipAction
 {
     /// <summary>Nothing.</summary>
     None,
 
-    /// <summary>Ask the others for their cluster; found none.</summary>
+    /// <summary>Join an existing cluster; do not start one.</summary>
     Join,
 
-    /// <summary>Ask the others, too, and found a cluster if nobody has one.</summary>
+    /// <summary>Join an existing cluster, or start one if there is none.</summary>
     Bootstrap,
 
-    /// <summary>
-    /// Leave a cluster that is not the one of the other servers, or in which this one has been removed without a word
-    /// reaching it.
-    /// </summary>
+    /// <summary>Leave the cluster: the other servers are in a different one, or this node missed its own removal.</summary>
     Leave,
 
-    /// <summary>Begin anew with another actor system as soon as the ensemble can do without this server meanwhile.</summary>
+    /// <summary>Restart the actor system once the ensemble has a quorum without this server.</summary>
     RollingRestart,
 
-    /// <summary>Begin anew at once: nobody is served here.</summary>
+    /// <summary>Restart the actor system now, because the server is not serving anyway.</summary>
     Restart,
 }
 
 /// <summary>
-/// A server's place in the Akka cluster, which follows from the ensemble: whoever leads a quorum founds the cluster, so
-/// there are never two founders, and the removal of a server never costs the ensemble its quorum.
+/// Decides a server's Akka cluster membership from the state of the ensemble. Only the leader starts a cluster, so two servers never
+/// start one at once. Removal from the cluster never costs the ensemble its quorum.
 /// </summary>
-/// <param name="Node">Where it stands.</param>
-/// <param name="IsMissing">Whether the cluster of the other servers is without it, and has been for a while.</param>
-/// <param name="Serves">Whether it has a leader or leads.</param>
-/// <param name="Leads">Whether it leads.</param>
-/// <param name="AllMembersSynced">Whether every member of the ensemble follows this leader.</param>
-/// <param name="Since">For how long it has served or not, led or not, as now.</param>
+/// <param name="Node">The state of this server's node.</param>
+/// <param name="IsMissing">True if the other servers' cluster has lacked this node for several checks.</param>
+/// <param name="Serves">True if this server leads or follows a leader.</param>
+/// <param name="Leads">True if this server leads.</param>
+/// <param name="AllMembersSynced">True if every member of the ensemble follows this leader.</param>
+/// <param name="Since">The time since <paramref name="Serves"/> or <paramref name="Leads"/> last changed.</param>
 internal readonly record struct MembershipState(
     NodeState Node, bool IsMissing, bool Serves, bool Leads, bool AllMembersSynced, TimeSpan Since)
 {
     /// <summary>
-    /// Who is absent may still be in a cluster, and gets this time to answer before another one is founded. It is also the
-    /// longest that an election is taken for one, and not for the loss of the quorum; and a leader lets the others begin
-    /// anew first, so that the lead changes once.
+    /// How long a leader waits for absent members, which may still be in a cluster, before it starts a new one. A removed server also
+    /// waits this long for an election to end before it restarts. A removed leader waits this long so that the followers restart
+    /// first and the leader changes only once.
     /// </summary>
     public static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(10);
 
-    /// <summary>What to do.</summary>
+    /// <summary>The action to take.</summary>
     public MembershipAction Next => this switch
     {
         { Node: NodeState.Joined } => IsMissing ? MembershipAction.Leave : MembershipAction.None,

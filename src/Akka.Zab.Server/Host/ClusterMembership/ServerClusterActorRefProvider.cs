@@ -8,9 +8,8 @@ using Akka.Remote;
 namespace Akka.Zab.Server.Seats;
 
 /// <summary>
-/// Akka.NET's provider for clusters, but for two things. Whom the cluster has removed is not cut off: the members of the
-/// ensemble talk on, whatever the cluster around them thinks of one of them, and so do Akka clients. And the cluster's actors
-/// run on the dispatcher that <c>akka.cluster.use-dispatcher</c> names.
+/// Akka.NET's cluster provider with two changes. Removed nodes are not quarantined, so servers and Akka clients keep communicating
+/// whatever the cluster decides. All cluster actors run on the dispatcher in <c>akka.cluster.use-dispatcher</c>.
 /// </summary>
 /// <param name="name">The name of the actor system.</param>
 /// <param name="settings">Its settings.</param>
@@ -22,11 +21,12 @@ internal sealed class ServerClusterActorRefProvider(string name, Akka.Actor.Sett
         ? named
         : "akka.actor.internal-dispatcher";
 
-    /// <summary>What stands in <c>akka.actor.provider</c>.</summary>
+    /// <summary>The type name for <c>akka.actor.provider</c>.</summary>
     public static string FullName { get; } =
         $"{typeof(ServerClusterActorRefProvider).FullName}, {typeof(ServerClusterActorRefProvider).Assembly.GetName().Name}";
 
-    // Akka.NET gives it to one of them. The others would wake threads of the pool several times a second in an idle server.
+    // Akka.NET applies that dispatcher to only one cluster actor. The others would wake pool threads several times a second in an
+    // idle server.
     IInternalActorRef IActorRefProvider.ActorOf(
         ActorSystemImpl system, Props props, IInternalActorRef supervisor, ActorPath path, bool systemService, Deploy deploy,
         bool lookupDeploy, bool async)
@@ -37,7 +37,7 @@ internal sealed class ServerClusterActorRefProvider(string name, Akka.Actor.Sett
 
     void IRemoteActorRefProvider.Quarantine(Address address, int? uid)
     {
-        // Nothing of a server relies on the death of an actor elsewhere, for which others need this.
+        // Quarantine makes remote death watch reliable, and a server does not depend on that.
     }
 
     static bool IsClusterActor(ActorPath path) =>

@@ -3,8 +3,8 @@ using System.Text;
 namespace Akka.Zab.Server.Host.Logs;
 
 /// <summary>
-/// Tells systemd's journal the level of each line, so that <c>journalctl -p warning</c> finds it: as <c>&lt;4&gt;</c> before
-/// it, which the journal takes away.
+/// Prefixes each line with its syslog priority, such as <c>&lt;4&gt;</c>, so that <c>journalctl -p warning</c> works. systemd's
+/// journal removes the prefix.
 /// </summary>
 internal sealed class JournalLines(TextWriter log) : TextWriter
 {
@@ -12,7 +12,7 @@ internal sealed class JournalLines(TextWriter log) : TextWriter
 
     const string Error = "<3>", Warning = "<4>", Info = "<6>", Debug = "<7>";
 
-    /// <summary>Does so for all that this process prints, if the journal is what it prints to.</summary>
+    /// <summary>Wraps standard output and standard error, if they are connected to the journal.</summary>
     public static void Begin()
     {
         // DEVICE:INODE of the journal's socket.
@@ -23,7 +23,7 @@ internal sealed class JournalLines(TextWriter log) : TextWriter
 
     public override Encoding Encoding => log.Encoding;
 
-    /// <summary>What has no end of line yet waits for it.</summary>
+    /// <summary>Buffers characters until the end of the line.</summary>
     public override void Write(char value)
     {
         if (value != '\n') _line.Append(value);
@@ -52,10 +52,10 @@ internal sealed class JournalLines(TextWriter log) : TextWriter
         }
     }
 
-    // The last words of a program that fails begin with its name. In JSON the level comes after the time.
+    // A fatal error begins with the program's name. In a JSON entry, the level follows the time.
     static string LevelOf(string text)
     {
-        if (text.StartsWith('{') && text.Split('"', 9) is [_, "time", _, _, _, "level", _, var told, _]) text = $"[{told.ToUpperInvariant()}]";
+        if (text.StartsWith('{') && text.Split('"', 9) is [_, "time", _, _, _, "level", _, var level, _]) text = $"[{level.ToUpperInvariant()}]";
         return begins("[ERROR]") || begins("zab: ") ? Error
             : begins("[WARNING]") || begins("warning: ") ? Warning
             : begins("[DEBUG]") ? Debug : Info;

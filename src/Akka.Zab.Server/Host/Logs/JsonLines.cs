@@ -8,21 +8,21 @@ using Akka.Event;
 namespace Akka.Zab.Server.Host.Logs;
 
 /// <summary>
-/// Writes each entry of the log as an object of JSON on a line of its own: <c>time</c>, <c>level</c>, <c>message</c>, and where
-/// there are any <c>source</c> and <c>error</c>.
+/// Writes each log entry as one line of JSON, with <c>time</c>, <c>level</c>, <c>message</c>, and optionally <c>source</c> and
+/// <c>error</c>.
 /// </summary>
 internal sealed class JsonLines(TextWriter log, TimeProvider time) : TextWriter
 {
     const string Warning = "warning: ";
 
-    // Text is to be read by people, too, and never becomes part of a page here.
+    // Relaxed escaping keeps the log readable. The output is never embedded in HTML.
     static readonly JsonWriterOptions _options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     readonly StringBuilder _line = new();
 
     public override Encoding Encoding => log.Encoding;
 
-    /// <summary>What has no end of line yet waits for it.</summary>
+    /// <summary>Buffers characters until the end of the line.</summary>
     public override void Write(char value)
     {
         if (value != '\n') _line.Append(value);

@@ -6,10 +6,10 @@ using Akka.Zab.Server.Host.Logs;
 // Released HOCON type strings name this namespace, so it does not follow the folder.
 namespace Akka.Zab.Server.Logs;
 
-/// <summary>Akka.NET's log, given to <see cref="JsonLines"/> entry by entry.</summary>
+/// <summary>Passes Akka.NET's log events to <see cref="JsonLines"/>.</summary>
 internal sealed class JsonLogger : UntypedActor, IRequiresMessageQueue<ILoggerMessageQueueSemantics>
 {
-    /// <summary>The settings that put these in the place of Akka.NET's own.</summary>
+    /// <summary>The settings that replace Akka.NET's default loggers.</summary>
     public const string Settings = """
         akka {
           loggers = ["Akka.Zab.Server.Logs.JsonLogger, zab"]
@@ -24,7 +24,7 @@ internal sealed class JsonLogger : UntypedActor, IRequiresMessageQueue<ILoggerMe
     }
 }
 
-/// <summary>The same while an actor system starts or ends, and has no actors for it.</summary>
+/// <summary>Passes on log events while the actor system starts or stops, when no logger actor exists.</summary>
 internal sealed class JsonStartLogger : MinimalLogger
 {
     protected override void Log(object message) => Console.Out.WriteLine(message);

@@ -3,8 +3,8 @@ using System.Text;
 namespace Akka.Zab.Server.Host.Logs;
 
 /// <summary>
-/// Where a program that serves writes its log: a file, or what its output was directed to. Where that cannot be written,
-/// because the disk is full for instance, the program goes on, and the log says later what is missing.
+/// Writes a server's log to a file or to redirected output. If a write fails, for example on a full disk, the server keeps running,
+/// and the log later reports how many entries were lost.
 /// </summary>
 internal sealed class LogWriter(Stream stream) : TextWriter
 {
@@ -33,7 +33,7 @@ internal sealed class LogWriter(Stream stream) : TextWriter
     {
         try
         {
-            // What came last may have been cut off in the middle.
+            // The last entry may be incomplete, so the notice starts on a new line.
             if (_missing > 0)
                 stream.Write(_utf8.GetBytes($"{NewLine}{_missing} log entries are missing here, because they could not be written: {_reason}{NewLine}"));
             _missing = 0;

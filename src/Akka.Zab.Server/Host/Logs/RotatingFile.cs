@@ -1,12 +1,12 @@
 namespace Akka.Zab.Server.Host.Logs;
 
 /// <summary>
-/// A log file that never becomes longer than it may: it is renamed before that, and a new one is begun. The latest of the
-/// earlier ones ends in .1, the one before in .2. What is written at once stays together.
+/// A log file that rotates before it exceeds its size limit. The newest rotated file ends in .1, the next in .2. A single write is
+/// never split.
 /// </summary>
 /// <param name="path">The file.</param>
-/// <param name="maxBytes">The longest that it becomes, unless a single entry is longer.</param>
-/// <param name="keep">How many earlier ones are kept.</param>
+/// <param name="maxBytes">The size limit. Only a single larger entry exceeds it.</param>
+/// <param name="keep">The number of rotated files to keep.</param>
 internal sealed class RotatingFile(string path, long maxBytes, int keep) : Stream
 {
     FileStream _file = Open(path);
@@ -28,7 +28,7 @@ internal sealed class RotatingFile(string path, long maxBytes, int keep) : Strea
     public override void Write(byte[] buffer, int offset, int count)
     {
         // A pipe or a terminal has no length.
-        if (_file.CanSeek && _file.Length > 0 && _file.Length + count > maxBytes) Turn();
+        if (_file.CanSeek && _file.Length > 0 && _file.Length + count > maxBytes) Rotate();
         _file.Write(buffer, offset, count);
     }
 
@@ -46,7 +46,7 @@ internal sealed class RotatingFile(string path, long maxBytes, int keep) : Strea
         base.Dispose(disposing);
     }
 
-    void Turn()
+    void Rotate()
     {
         try
         {
@@ -60,7 +60,7 @@ internal sealed class RotatingFile(string path, long maxBytes, int keep) : Strea
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // Whoever may not rename it goes on with it as it is.
+            // If the file cannot be renamed, logging continues in it.
         }
     }
 

@@ -1,13 +1,13 @@
 namespace Akka.Zab.Server.Host.Logs;
 
-/// <summary>Puts what a server prints where its settings want it.</summary>
+/// <summary>Redirects a server's output to the configured log.</summary>
 internal static class ServerLog
 {
     /// <summary>Opens the log.</summary>
-    /// <param name="settings">Which form it has, and how long it becomes.</param>
-    /// <param name="named">The file that the command line names; null for the one of the settings.</param>
+    /// <param name="settings">The log's format, file and size limit.</param>
+    /// <param name="named">The file from <c>--log</c>; null to use the settings.</param>
     /// <param name="dataFolder">The server's data folder, absolute.</param>
-    /// <exception cref="RefusedException">It cannot be written.</exception>
+    /// <exception cref="RefusedException">The log file cannot be written.</exception>
     public static void Open(LogSettings settings, string? named, string dataFolder)
     {
         if (named is not null && string.IsNullOrWhiteSpace(named)) throw new RefusedException("--log needs the name of a file.");
