@@ -7,26 +7,26 @@ using Akka.Zab.Pages.Site;
 namespace Akka.Zab.Server.Host;
 
 /// <summary>
-/// The HTTP port of a server that has one. Nothing else of the program names what is behind it, so a server without one
-/// loads nothing of it. What is compiled ahead would do so for a method that it has made a part of its caller.
+/// A server's HTTP port. The HTTP assemblies are used only in this class, whose methods are never inlined, so a server without the
+/// port does not load them.
 /// </summary>
 /// <param name="Address">Where it listens, such as <c>http://127.0.0.1:8080</c>.</param>
-/// <param name="Port">To be closed.</param>
+/// <param name="Port">Closes the port when disposed.</param>
 internal sealed record HttpPort(string Address, IAsyncDisposable Port)
 {
-    /// <summary>Listens to the metrics of the member that is about to be started.</summary>
+    /// <summary>Starts collecting metrics. Call it before the member starts.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static IDisposable Listen(ZabSettings settings) => new MetricsRegistry(settings.ServerId);
 
-    /// <summary>Opens the port; null, and a warning, if it cannot be opened.</summary>
+    /// <summary>Opens the port. Logs a warning and returns null if that fails.</summary>
     /// <param name="system">The member's actor system.</param>
-    /// <param name="figures">What <see cref="Listen"/> gave.</param>
+    /// <param name="metrics">The result of <see cref="Listen"/>.</param>
     [MethodImpl(MethodImplOptions.NoInlining)]
-    public static async Task<HttpPort?> OpenAsync(ActorSystem system, IDisposable figures)
+    public static async Task<HttpPort?> OpenAsync(ActorSystem system, IDisposable metrics)
     {
         try
         {
-            var port = await AdminPort.OpenAsync(system, (MetricsRegistry)figures, ConsolePages.Open).ConfigureAwait(false);
+            var port = await AdminPort.OpenAsync(system, (MetricsRegistry)metrics, ConsolePages.Open).ConfigureAwait(false);
             return new HttpPort(port.Address, port);
         }
         catch (IOException e)

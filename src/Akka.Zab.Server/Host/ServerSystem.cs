@@ -39,7 +39,7 @@ internal sealed class ServerSystem
     public static async Task<ServerSystem> StartAsync(
         ServerPlan plan, ClusterPlan cluster, KnownNodes knownNodes, EarlyTree? tree = null)
     {
-        var figures = plan.Settings.Admin is null ? null : HttpPort.Listen(plan.Settings);
+        var metrics = plan.Settings.Admin is null ? null : HttpPort.Listen(plan.Settings);
         ActorSystem? system = null;
         try
         {
@@ -49,13 +49,13 @@ internal sealed class ServerSystem
             var port = ZooKeeperPort.Get(system);
             var actors = await member.Actors.ConfigureAwait(false);
             var restartRequested = cluster.StartMembership(system, actors, knownNodes);
-            var http = figures is null ? null : await HttpPort.OpenAsync(system, figures).ConfigureAwait(false);
+            var http = metrics is null ? null : await HttpPort.OpenAsync(system, metrics).ConfigureAwait(false);
             return new ServerSystem(system, port, member.WhenStopped, restartRequested, http);
         }
         catch (Exception e)
         {
             tree?.Stop();
-            figures?.Dispose();
+            metrics?.Dispose();
             if (system is null) throw;
             // A retry needs the ports, so it waits for the termination. A fatal error waits only for the timeout.
             var ended = system.Terminate();

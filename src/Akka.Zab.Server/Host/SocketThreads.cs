@@ -1,15 +1,14 @@
 namespace Akka.Zab.Server.Host;
 
-/// <summary>Where a server does what follows when something has come over a connection.</summary>
+/// <summary>Chooses the threads that run socket continuations.</summary>
 internal static class SocketThreads
 {
-    /// <summary>.NET reads this when the first connection of the process waits for something.</summary>
+    /// <summary>.NET reads this variable at the process's first asynchronous socket operation.</summary>
     const string Variable = "DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS";
 
     /// <summary>
-    /// Lets the thread that learns of a request answer it, unless the environment says otherwise. To wake another one takes
-    /// longer than a read. A client of a database may wait in such a place for another of its connections, which the same
-    /// thread would have to tell it of; so with a database server each gets a thread of its own.
+    /// Enables inline socket completions, unless the variable is already set: waking another thread takes longer than a read. They
+    /// stay off with a database server, whose driver may block in a continuation and so deadlock the I/O thread.
     /// </summary>
     public static void Choose(ZabSettings settings)
     {
