@@ -43,7 +43,8 @@ internal sealed record ServerCheck(
         }
         if (plan is not null)
         {
-            warnings.AddRange(plan.Warnings);
+            // After an error the plan lacks the invalid settings, so its warnings would describe a different file.
+            if (problems.Count == 0) warnings.AddRange(plan.Warnings);
             if (problems.Count == 0 && given.Settings.Find("akka", "zab", "data-dir") is not null && !Directory.Exists(plan.Settings.DataFolder))
                 warnings.Add(given.WithLocation(
                     $"akka.zab.data-dir: the folder {plan.Settings.DataFolder} does not exist on this machine yet; the server creates it."));

@@ -81,7 +81,8 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
     }
 
     /// <summary>Valid settings that are probably mistakes.</summary>
-    public IEnumerable<string> Warnings => MismatchedMembers.Concat(UnusedTlsSettings);
+    public IEnumerable<string> Warnings => MismatchedMembers.Concat(UnusedTlsSettings)
+        .Concat(MemoryWarnings.Find(Given.Settings, Settings.Memory.Available, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes));
 
     /// <summary>Members whose protocol or actor system name differs from this server's.</summary>
     IEnumerable<string> MismatchedMembers =>
@@ -111,7 +112,8 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
         if (!isPort && !(HasRemoting && IsEncrypted)) return;
         if (((string[])["path", "thumbprint", "thumpbrint", "common-name"]).All(key => Text($"ssl.certificate.{key}") is null))
             throw new ConfigurationException(
-                $"{(isPort ? $"{ZabSettings.Path}.client-port.tls.enabled" : $"{Tcp}.enable-ssl")} is on, but {Tcp}.ssl.certificate.path is empty.");
+                $"{(isPort ? $"{ZabSettings.Path}.client-port.tls.enabled" : $"{Tcp}.enable-ssl")} is on, but {Tcp}.ssl.certificate.path is empty. "
+                + $"Set it to a PKCS #12 file; in a zoo.cfg, set ssl.{(isPort ? "" : "quorum.")}keyStore.location.");
     }
 
     string? Text(string key) => _whole.GetString($"{Tcp}.{key}") is { Length: > 0 } text ? text : null;

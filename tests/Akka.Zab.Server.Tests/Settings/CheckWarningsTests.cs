@@ -1,0 +1,55 @@
+namespace Akka.Zab.Server.Tests.Settings;
+
+/// <summary>The warnings of <c>zab check</c>.</summary>
+public sealed class CheckWarningsTests : IDisposable
+{
+    readonly FolderOfFiles _files = new();
+
+    public void Dispose() => _files.Dispose();
+
+    [Theory]
+    [InlineData("memory.max-tree = 16TiB", "memory.max-tree")]
+    [InlineData("memory { available = 300MiB, max-tree = 101MiB }", "memory.max-tree")]
+    [InlineData("memory.available = 16TiB", "memory.available")]
+    [InlineData("memory.available = 300MiB, batch.max-waiting = 1GiB", "batch.max-waiting")]
+    [InlineData("memory.available = 300MiB, max-behind = 1GiB", "max-behind")]
+    [InlineData("memory.available = 300MiB, history-in-memory = 1GiB", "history-in-memory")]
+    [InlineData("memory.available = 300MiB, client-port.max-outstanding-bytes = 1GiB", "client-port.max-outstanding-bytes")]
+    public void A_limit_that_does_not_fit_in_memory_is_a_warning(string line, string setting)
+    {
+        var check = Check("zab.conf", $"akka.zab {{\n  {line}\n}}\n");
+
+        Assert.Empty(check.Problems);
+        Assert.Matches($@"zab.conf, line 2, column \d+: akka.zab.{setting} is \S+, but .* MiB", Assert.Single(check.Warnings));
+    }
+
+    [Theory]
+    [InlineData("memory { available = 300MiB, max-tree = 100MiB }")]
+    [InlineData("memory { available = 32MiB, max-tree = auto }")]
+    [InlineData("memory.max-tree = off")]
+    public void A_limit_that_fits_is_no_warning(string line) => Assert.Empty(Check("zab.conf", $"akka.zab {{ {line} }}").Warnings);
+
+    [Theory]
+    [InlineData("secureClientPort=2291")]
+    [InlineData("secureClientPort=2291\nssl.clientAuth=want")]
+    [InlineData("clientPort=2191\nsecureClientPort=2281\nsecureClientPortAddress=127.0.0.1")]
+    public void A_secure_port_without_a_key_store_is_one_error_that_names_the_key(string lines)
+    {
+        var check = Check("zoo.cfg", lines);
+
+        Assert.Empty(check.Warnings);
+        Assert.Contains("ssl.keyStore.location", Assert.Single(check.Problems));
+    }
+
+    [Fact]
+    public void An_invalid_TLS_switch_is_not_also_reported_as_off()
+    {
+        var check = Check("zab.conf", "akka.zab.server-id = 1\nakka.remote.dot-netty.tcp { port = 1, enable-ssl = 1, ssl.certificate.password = x }");
+
+        Assert.Empty(check.Warnings);
+        Assert.Contains("on or off", Assert.Single(check.Problems));
+    }
+
+    ServerCheck Check(string name, string text) =>
+        ServerCheck.Of(GivenSettings.Read(new ServerOptions(_files.Write(name, text), null, [], null, false)));
+}
