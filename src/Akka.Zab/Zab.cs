@@ -93,6 +93,9 @@ public sealed class Zab : IExtension
     /// </summary>
     public Task<string?> WhenStopped => _state.Stopped;
 
+    /// <summary>True if a restart cannot fix the failure that <see cref="WhenStopped"/> reports.</summary>
+    internal bool IsFailurePermanent => _state.IsFailurePermanent;
+
     internal ZabSettings Settings { get; }
 
     /// <summary>What the member tells of itself, before its actors are there.</summary>

@@ -11,6 +11,12 @@ internal static class ExitCode
     /// <summary>The command line is invalid.</summary>
     public const int Usage = 2;
 
+    /// <summary>
+    /// EX_DATAERR: a server's data needs an operator, so systemd must not restart it. Used only under systemd, because other
+    /// callers may rely on <see cref="Refused"/> for every failure.
+    /// </summary>
+    public const int DataError = 65;
+
     /// <summary>The program of <c>zab lock</c> exists, but cannot be run.</summary>
     public const int NotExecutable = 126;
 

@@ -42,8 +42,8 @@ internal sealed record ServiceUnit(string Name, string User, IReadOnlyList<strin
         TimeoutStopSec={StopSignal.ShutdownTimeout.TotalSeconds + 2}
         Restart=always
         RestartSec=2
-        # A wrong command line is not tried again.
-        RestartPreventExitStatus={ExitCode.Usage}
+        # A restart fixes neither an invalid command line nor conflicting or damaged data.
+        RestartPreventExitStatus={ExitCode.Usage} {ExitCode.DataError}
         # Each client connection uses one file descriptor.
         LimitNOFILE={(MaxConnections == 0 ? MaxFiles : Math.Min(MaxConnections, MaxFiles - OtherFiles) + OtherFiles)}
         NoNewPrivileges=yes

@@ -85,7 +85,9 @@ internal static class ServerHost
         catch (Exception e)
         {
             if (hasLog) Console.WriteLine(e);
-            throw new RefusedException(plan.Given.WithLocation(Refusals.Sentence(e)));
+            var isPermanent = e is DamagedDataException or RefusedException { Code: ExitCode.DataError };
+            throw new RefusedException(
+                plan.Given.WithLocation(Refusals.Sentence(e)), isPermanent && SystemdNotifier.Own.IsEnabled ? ExitCode.DataError : ExitCode.Refused);
         }
     }
 

@@ -9,6 +9,9 @@ internal sealed class SystemdNotifier(string? socket)
     /// <summary>The notifier for the socket in NOTIFY_SOCKET.</summary>
     public static SystemdNotifier Own { get; } = new(Environment.GetEnvironmentVariable("NOTIFY_SOCKET"));
 
+    /// <summary>True if systemd started this process.</summary>
+    public bool IsEnabled => socket is { Length: > 0 };
+
     /// <summary>Reports that the server waits for a leader.</summary>
     public void Waiting() => Notify("STATUS=Waiting for a leader");
 

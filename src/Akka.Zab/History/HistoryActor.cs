@@ -198,7 +198,7 @@ internal sealed class HistoryActor : UntypedPersistentActor
         }
         catch (InvariantViolatedException violated)
         {
-            Fail($"The journal of '{PersistenceId}' contradicts itself. {violated.Message}");
+            Fail($"The journal of '{PersistenceId}' contradicts itself. {violated.Message}", isPermanent: true);
             return;
         }
 
@@ -244,7 +244,7 @@ internal sealed class HistoryActor : UntypedPersistentActor
         else
         {
             Fail($"{damage} No other server can bring it up to date. Restore the database, or run 'zab begin' to continue "
-                + "without the lost writes.");
+                + "without the lost writes.", isPermanent: true);
         }
     }
 
@@ -399,15 +399,15 @@ internal sealed class HistoryActor : UntypedPersistentActor
         snapshots.RequestTreeIfDue();
     }
 
-    private void Report(string reason)
+    private void Report(string reason, bool isPermanent = false)
     {
         log.Error("{0}", reason);
-        Context.Parent.Tell(new HistoryFailed(reason));
+        Context.Parent.Tell(new HistoryFailed(reason, isPermanent));
     }
 
-    private void Fail(string reason)
+    private void Fail(string reason, bool isPermanent = false)
     {
-        Report(reason);
+        Report(reason, isPermanent);
         Context.Stop(Self);
     }
 

@@ -93,7 +93,8 @@ internal sealed record Durable(long Number);
 /// has to stop.
 /// </summary>
 /// <param name="Reason">One sentence that says what is wrong, and which row, if one is.</param>
-internal sealed record HistoryFailed(string Reason);
+/// <param name="IsPermanent">True if the stored data is the cause, so that a restart would fail in the same way.</param>
+internal sealed record HistoryFailed(string Reason, bool IsPermanent = false);
 
 /// <summary>Anyone to history: answered by <see cref="HistoryStatus"/>.</summary>
 internal sealed record GetHistoryStatus;

@@ -8,7 +8,7 @@ namespace Akka.Zab.History;
 /// </summary>
 internal sealed class RefusingHistory(string reason) : UntypedActor
 {
-    protected override void PreStart() => Context.Parent.Tell(new HistoryFailed(reason));
+    protected override void PreStart() => Context.Parent.Tell(new HistoryFailed(reason, IsPermanent: true));
 
     protected override void OnReceive(object message)
     {

@@ -36,6 +36,9 @@ internal sealed class MemberState
     /// <summary>Completes when the member has stopped: with a sentence that says what failed, or with null.</summary>
     public Task<string?> Stopped => _stopped.Task;
 
+    /// <summary>True if a restart cannot fix the failure. It is set before <see cref="Stopped"/> completes.</summary>
+    public bool IsFailurePermanent { get; set; }
+
     /// <summary>The supervisor heard from the peer.</summary>
     public void Changed(ServingChanged changed)
     {

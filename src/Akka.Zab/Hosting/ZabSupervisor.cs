@@ -111,6 +111,7 @@ internal sealed class ZabSupervisor : UntypedActor
                 Context.Stop(Self);
                 break;
             case HistoryFailed failed:
+                if (_failure is null) _state.IsFailurePermanent = failed.IsPermanent;
                 Fail(failed.Reason);
                 break;
             case Terminated terminated:

@@ -441,7 +441,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
         catch (HistoryConflictException conflict)
         {
             // The supervisor logs one error; an actor failure would add a second one with a stack trace.
-            UntypedActor.Context.Parent.Tell(new HistoryFailed(conflict.Explain(World.DataFolder)), Self);
+            UntypedActor.Context.Parent.Tell(new HistoryFailed(conflict.Explain(World.DataFolder), IsPermanent: true), Self);
             Stop(Self);
         }
     }

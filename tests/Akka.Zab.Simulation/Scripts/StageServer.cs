@@ -87,7 +87,7 @@ internal sealed class StageServer(Stage stage, int id)
 
         protected override void OnReceive(object message)
         {
-            if (message is HistoryFailed failed)
+            if (message is HistoryFailed { IsPermanent: true } failed)
                 stage.Failed(server, failed.Reason);
         }
     }

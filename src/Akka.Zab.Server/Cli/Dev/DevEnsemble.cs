@@ -154,7 +154,7 @@ internal sealed class DevEnsemble(DevOptions options)
         while (true)
         {
             var exitCode = await server.ExitAsync(stop);
-            if (!_ready && exitCode is ExitCode.Refused or ExitCode.Usage)
+            if (!_ready && exitCode is ExitCode.Refused or ExitCode.Usage or ExitCode.DataError)
                 throw new RefusedException(
                     $"Server {server.Id} did not start; its log is {options.Folder(server.Id)}/server.log.");
             if (!options.Restart)
