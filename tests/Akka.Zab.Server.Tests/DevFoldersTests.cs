@@ -11,7 +11,7 @@ public sealed class DevFoldersTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public async Task Fresh_leaves_the_folder_of_servers_that_run_as_it_is()
+    public async Task Fresh_deletes_nothing_while_a_server_runs()
     {
         var server = Path.Combine(_folder, "1");
         using (DataFolder.Open(server))
@@ -28,7 +28,7 @@ public sealed class DevFoldersTests : IDisposable
     }
 
     [Fact]
-    public async Task Fresh_deletes_nothing_before_everything_else_is_right()
+    public async Task Fresh_deletes_nothing_if_a_setting_is_invalid()
     {
         var kept = Path.Combine(Directory.CreateDirectory(Path.Combine(_folder, "1")).FullName, "zab.conf");
         File.WriteAllText(kept, "kept");
@@ -37,7 +37,7 @@ public sealed class DevFoldersTests : IDisposable
     }
 
     [Fact]
-    public void The_folder_of_a_server_that_ended_is_cleared_while_it_is_held()
+    public void The_folder_of_a_server_that_exited_is_cleared_except_for_its_lock_file()
     {
         Directory.CreateDirectory(Path.Combine(_folder, "deeper", "still"));
         File.WriteAllText(Path.Combine(_folder, "journal.db"), "old");
@@ -55,13 +55,13 @@ public sealed class DevFoldersTests : IDisposable
     [Fact]
     public Task A_log_that_cannot_be_written_is_named()
     {
-        // A folder in its place stands for one that somebody else owns: the superuser may write everything else.
+        // A folder simulates a file without write permission, because root may write any file.
         var log = Directory.CreateDirectory(Path.Combine(_folder, "1", "server.log")).FullName;
         return RefusedAsync($"zab: Server 1 cannot keep its data in {_folder}/1: Access to the path '{log}' is denied.");
     }
 
     [Fact]
-    public Task A_setting_that_no_server_would_take_is_told_once() =>
+    public Task An_invalid_setting_is_reported_once() =>
         RefusedAsync("zab: --set akka.zab.tick-time: akka.zab.tick-time must be a time", "--set", "akka.zab.tick-time=1h");
 
     async Task RefusedAsync(string sentence, params string[] more)

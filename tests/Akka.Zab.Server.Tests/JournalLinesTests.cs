@@ -2,7 +2,7 @@ using Akka.Zab.Server.Host.Logs;
 
 namespace Akka.Zab.Server.Tests;
 
-/// <summary>What systemd's journal is told of how much a line matters.</summary>
+/// <summary>The syslog priority of lines in systemd's journal.</summary>
 public class JournalLinesTests
 {
     [Theory]

@@ -8,7 +8,7 @@ namespace Akka.Zab.Server.Tests;
 public class LogWriterTests
 {
     [Fact]
-    public void What_the_disk_has_no_room_for_is_missing_and_the_log_says_so()
+    public void Entries_lost_on_a_full_disk_are_counted_and_reported()
     {
         using var disk = new Disk();
         using var log = new LogWriter(disk) { NewLine = "\n" };
@@ -28,7 +28,7 @@ public class LogWriterTests
     }
 
     [Fact]
-    public void A_file_that_would_become_too_long_is_kept_under_another_name()
+    public void A_file_is_rotated_before_it_exceeds_its_limit()
     {
         var folder = Directory.CreateTempSubdirectory("zab-test-").FullName;
         try
@@ -52,7 +52,7 @@ public class LogWriterTests
     }
 
     [Fact]
-    public void An_entry_in_JSON_is_one_line_whatever_is_in_it()
+    public void A_JSON_entry_is_always_one_line()
     {
         var text = new StringWriter { NewLine = "\n" };
         using var log = new JsonLines(text, TimeProvider.System);

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace Akka.Zab.Server.Tests;
 
-/// <summary>Strangers who open more connections to remoting than the server may have.</summary>
+/// <summary>Unauthenticated peers open more remoting connections than the server has file descriptors.</summary>
 [Collection("processes")]
 public sealed class RemotingOpenFilesTests : IDisposable
 {
@@ -12,7 +12,7 @@ public sealed class RemotingOpenFilesTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [ToolFact("/bin/bash")]
-    public async Task Remoting_goes_on_when_there_are_open_files_again()
+    public async Task Remoting_recovers_when_file_descriptors_are_free_again()
     {
         var port = FreePorts.One();
         var file = Path.Combine(_folder, "zab.conf");
@@ -25,35 +25,35 @@ public sealed class RemotingOpenFilesTests : IDisposable
         await using var zab = ZabProcess.StartWithOpenFiles(
             300, "server", "--config", file, "--data", Path.Combine(_folder, "data"));
         await zab.LineAsync("ZooKeeper clients");
-        var strangers = new List<TcpClient>();
+        var peers = new List<TcpClient>();
         for (var i = 0; i < 320; i++)
         {
-            strangers.Add(new TcpClient());
-            await strangers[i].ConnectAsync(IPAddress.Loopback, port);
+            peers.Add(new TcpClient());
+            await peers[i].ConnectAsync(IPAddress.Loopback, port);
         }
         await zab.LineAsync("Akka.Remote accepts no connections for now, ");
-        strangers.ForEach(stranger => stranger.Dispose());
+        peers.ForEach(peer => peer.Dispose());
 
-        // That somebody has read what the next one says shows that it was accepted. The server may still be closing the
-        // connections of the strangers, and turns the next one away until it has done that.
-        var heard = zab.LineAsync("it speaks HTTP");
-        while (!heard.IsCompleted) await Task.WhenAny(heard, SayAsync("GET / HTTP/1.1\r\n\r\n"u8.ToArray(), port));
-        await heard;
+        // The log line shows that a new connection was accepted and read. The server may reject connections while it still closes
+        // the earlier ones, so the test retries.
+        var logged = zab.LineAsync("it speaks HTTP");
+        while (!logged.IsCompleted) await Task.WhenAny(logged, SendAsync("GET / HTTP/1.1\r\n\r\n"u8.ToArray(), port));
+        await logged;
     }
 
-    /// <summary>Says this, and waits until the server has ended the connection.</summary>
-    static async Task SayAsync(byte[] words, int port)
+    /// <summary>Sends the bytes, and waits until the server closes the connection.</summary>
+    static async Task SendAsync(byte[] bytes, int port)
     {
         using var client = new TcpClient();
         await client.ConnectAsync(IPAddress.Loopback, port);
         try
         {
-            await client.GetStream().WriteAsync(words);
+            await client.GetStream().WriteAsync(bytes);
             _ = await client.GetStream().ReadAsync(new byte[1]);
         }
         catch (IOException)
         {
-            // It was turned away.
+            // The connection was rejected.
         }
     }
 }

@@ -5,7 +5,7 @@ using Akka.Zab.Protocol;
 
 namespace Akka.Zab.Server.Tests;
 
-/// <summary>What a server's actor system gets besides its file.</summary>
+/// <summary>The defaults of a server's actor system.</summary>
 public sealed class ServerConfigTests
 {
     [Theory]
@@ -13,7 +13,7 @@ public sealed class ServerConfigTests
     [InlineData("akka.zab.tick-time = 1s", 50)]
     [InlineData("akka.zab.tick-time = 20ms", 10)]
     [InlineData("akka.scheduler.tick-duration = 30ms", 30)]
-    public void Its_clock_is_as_exact_as_the_ensemble_measures(string given, int milliseconds)
+    public void The_scheduler_resolution_follows_the_tick_time(string given, int milliseconds)
     {
         var config = ConfigurationFactory.ParseString(given);
         var complete = ServerConfig.Complete(config, ZabSettings.Read(config));
@@ -26,9 +26,9 @@ public sealed class ServerConfigTests
     [InlineData("Akka.Zab.Server.Seats.ServerClusterActorRefProvider, zab")]
     public void Released_type_strings_resolve(string name) => Assert.NotNull(Type.GetType(name));
 
-    /// <summary>Other servers speak to it as soon as its port is open, which is before it is a member.</summary>
+    /// <summary>Messages can arrive as soon as the port is open, before the member has started.</summary>
     [Fact]
-    public async Task What_servers_say_to_each_other_is_understood_from_the_beginning()
+    public async Task Server_messages_can_be_deserialized_before_the_member_starts()
     {
         var config = ConfigurationFactory.ParseString("akka.loglevel = WARNING");
         var system = ActorSystem.Create("early", ServerConfig.Complete(config, ZabSettings.Read(config)));
@@ -46,32 +46,32 @@ public sealed class ServerConfigTests
         }
     }
 
-    /// <summary>The log may go to a pipe that nobody reads, and a part of a snapshot takes milliseconds.</summary>
+    /// <summary>The log may go to a blocked pipe, and a snapshot chunk takes milliseconds.</summary>
     [Theory]
     [InlineData("logger")]
     [InlineData("child")]
-    public async Task The_actors_that_serve_wait_for_no_other_one(string slow)
+    public async Task Serving_actors_are_not_blocked_by_slow_actors(string slow)
     {
         var config = ConfigurationFactory.ParseString($"akka.loggers = [\"{typeof(Slow).AssemblyQualifiedName}\"]");
         var complete = ServerConfig.Complete(config, ZabSettings.Read(config));
         var system = ActorSystem.Create("slow", complete.WithFallback(ZabSettings.Reference));
-        using var goOn = new ManualResetEventSlim();
+        using var release = new ManualResetEventSlim();
         try
         {
             var next = system.ActorOf(Props.Create(() => new Serving(null)).WithDispatcher(ZabSettings.Dispatcher));
             var first = system.ActorOf(Props.Create(() => new Serving(next)).WithDispatcher(ZabSettings.Dispatcher));
             await next.Ask<ActorIdentity>(new Identify(null), TimeSpan.FromSeconds(30));
 
-            Assert.Equal("served", await first.Ask<string>(new Job(slow, goOn), TimeSpan.FromSeconds(30)));
+            Assert.Equal("served", await first.Ask<string>(new Job(slow, release), TimeSpan.FromSeconds(30)));
         }
         finally
         {
-            goOn.Set();
+            release.Set();
             await system.Terminate();
         }
     }
 
-    private sealed record Job(string For, ManualResetEventSlim GoOn);
+    private sealed record Job(string For, ManualResetEventSlim Release);
 
     private sealed class Serving(IActorRef? next) : UntypedActor
     {
@@ -94,7 +94,7 @@ public sealed class ServerConfigTests
         protected override void OnReceive(object message)
         {
             if (message is InitializeLogger) Sender.Tell(new LoggerInitialized());
-            if (message is Warning { Message: Job job }) job.GoOn.Wait();
+            if (message is Warning { Message: Job job }) job.Release.Wait();
         }
     }
 }

@@ -11,13 +11,13 @@ public sealed class ServerSystemTests : IDisposable
 {
     readonly string _folder = Directory.CreateTempSubdirectory("zab-system-").FullName;
 
-    /// <summary>The database was there when the server looked, and is away when its actor system needs it.</summary>
+    /// <summary>The database was up during the server's check, and is down when the actor system needs it.</summary>
     [Fact]
-    public async Task What_fails_for_want_of_a_database_leaves_the_ports_to_the_next_try()
+    public async Task A_start_that_fails_without_its_database_releases_the_ports_for_the_retry()
     {
-        // A port of our own on which nobody listens.
-        using var away = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        away.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        // A bound port that does not listen.
+        using var closed = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         var file = Path.Combine(_folder, "zab.conf");
         await File.WriteAllTextAsync(file, $$"""
             akka.extensions = ["{{typeof(SlowToEnd).FullName}}, {{typeof(SlowToEnd).Assembly.GetName().Name}}"]
@@ -26,7 +26,7 @@ public sealed class ServerSystemTests : IDisposable
               client-port { host = "127.0.0.1", port = 0 }
               journal {
                 provider-name = "PostgreSQL.15"
-                connection-string = "Host=127.0.0.1;Port={{((IPEndPoint)away.LocalEndPoint!).Port}};Username=nobody"
+                connection-string = "Host=127.0.0.1;Port={{((IPEndPoint)closed.LocalEndPoint!).Port}};Username=nobody"
               }
             }
             """);
@@ -43,7 +43,7 @@ public sealed class ServerSystemTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 }
 
-/// <summary>Lets an actor system take some time to end, as it does on a machine that has much to do.</summary>
+/// <summary>Delays an actor system's termination, as a busy machine does.</summary>
 public sealed class SlowToEnd : ExtensionIdProvider<SlowToEnd>, IExtension
 {
     public override SlowToEnd CreateExtension(ExtendedActorSystem system)

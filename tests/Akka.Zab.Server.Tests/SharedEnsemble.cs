@@ -1,8 +1,6 @@
 namespace Akka.Zab.Server.Tests;
 
-/// <summary>
-/// An ensemble that the tests of a class share, each with znodes of its own. It starts when the first of them wants it.
-/// </summary>
+/// <summary>An ensemble shared by the tests of a class, which use separate znodes. It starts on first use.</summary>
 public sealed class SharedEnsemble : IAsyncLifetime
 {
     DevFixture? _ensemble;
@@ -14,7 +12,7 @@ public sealed class SharedEnsemble : IAsyncLifetime
         if (_ensemble is not null) await _ensemble.DisposeAsync();
     }
 
-    /// <summary>The ensemble, all well: whatever an earlier test has done to it is over.</summary>
+    /// <summary>Returns the ensemble once it has recovered from earlier tests.</summary>
     internal async Task<DevFixture> SettledAsync()
     {
         if (_ensemble is null) _ensemble = await DevFixture.StartAsync();

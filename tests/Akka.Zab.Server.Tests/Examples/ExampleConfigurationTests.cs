@@ -2,7 +2,7 @@ namespace Akka.Zab.Server.Tests.Examples;
 
 public class ExampleConfigurationTests
 {
-    // What sasl.conf takes from the environment, and would be refused without.
+    // sasl.conf requires these variables.
     static ExampleConfigurationTests()
     {
         foreach (var name in new[] { "ZAB_APP_HASH", "ZAB_ADMIN_HASH" })

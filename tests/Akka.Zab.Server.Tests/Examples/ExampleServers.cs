@@ -3,10 +3,7 @@ using Akka.Zab.Client;
 
 namespace Akka.Zab.Server.Tests.Examples;
 
-/// <summary>
-/// Servers on loopback that are started from files of <c>hocon/</c>, in which nothing is replaced but names, ports and
-/// folders.
-/// </summary>
+/// <summary>Starts servers on loopback from the files in <c>hocon/</c>. Only host names, ports and folders are replaced.</summary>
 internal sealed partial class ExampleServers : IAsyncDisposable
 {
     const int Servers = 4;
@@ -16,7 +13,7 @@ internal sealed partial class ExampleServers : IAsyncDisposable
     readonly int[] _client = FreePorts.Of(Servers);
     readonly Dictionary<int, ZabProcess> _processes = [];
 
-    /// <summary>What the servers find in their environment.</summary>
+    /// <summary>The servers' environment variables.</summary>
     public Dictionary<string, string> Environment { get; } = [];
 
     public string ClientAddress(int server) => $"127.0.0.1:{_client[server - 1]}";
@@ -41,7 +38,7 @@ internal sealed partial class ExampleServers : IAsyncDisposable
     /// <param name="example">The name of the file.</param>
     /// <param name="server">Its id.</param>
     /// <param name="build">The other build's <c>zab.dll</c>.</param>
-    /// <param name="meanwhile">What is done while there is none.</param>
+    /// <param name="meanwhile">Runs while the server is down.</param>
     public async Task<ZabProcess> ReplaceAsync(string example, int server, string build, Func<Task> meanwhile)
     {
         _processes[server].Terminate();
@@ -67,7 +64,7 @@ internal sealed partial class ExampleServers : IAsyncDisposable
         }
     }
 
-    /// <summary>The text of a file as this server on this machine needs it.</summary>
+    /// <summary>Returns an example file, adapted to this server and machine.</summary>
     public string Read(string example, int server)
     {
         var text = File.ReadAllText(Path.Combine(Repository.Hocon, example));
@@ -91,7 +88,7 @@ internal sealed partial class ExampleServers : IAsyncDisposable
     string Write(string example, int server)
     {
         var folder = Directory.CreateDirectory(Path.Combine(_folder, $"{server}")).FullName;
-        // Some include others, which lie beside them.
+        // Some examples include others from the same folder.
         foreach (var file in Directory.GetFiles(Repository.Hocon, "*.conf"))
             File.WriteAllText(Path.Combine(folder, Path.GetFileName(file)), Read(Path.GetFileName(file), server));
         var given = Path.Combine(folder, Path.ChangeExtension(example, ".conf"));
@@ -99,7 +96,7 @@ internal sealed partial class ExampleServers : IAsyncDisposable
         return given;
     }
 
-    /// <summary>What the pod of a server is given: its settings are a text within the file, and its name has its number.</summary>
+    /// <summary>Extracts a pod's settings from the YAML file. The server id would come from the pod's name.</summary>
     static string ReadPod(string yaml, int server) => PodsName().Replace(
         PodsSettings().Match(yaml).Value
             .Replace("server-id = auto", $"server-id = {server}", StringComparison.Ordinal)

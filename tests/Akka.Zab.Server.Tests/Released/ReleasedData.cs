@@ -7,14 +7,12 @@ using Akka.Zab.Client;
 
 namespace Akka.Zab.Server.Tests.Released;
 
-/// <summary>
-/// A folder that a released version wrote, with what its running servers showed to a client before they were killed.
-/// </summary>
+/// <summary>A data folder written by a released version, and what clients saw before its servers were killed.</summary>
 /// <param name="Servers">How many servers it belongs to.</param>
-/// <param name="Sets">The settings under akka.zab that they had.</param>
+/// <param name="Sets">The servers' settings under akka.zab.</param>
 /// <param name="Tree">Data, ACL and stat of each znode; long data as its length and SHA-256.</param>
 /// <param name="Sessions">The open sessions, with their ephemeral znodes.</param>
-/// <param name="Next">The number that the next sequential znode below each of these gets.</param>
+/// <param name="Next">The next sequence number below each of these znodes.</param>
 internal sealed record ReleasedData(
     int Servers, string[] Sets, Dictionary<string, JsonElement[]> Tree, ReleasedSession[] Sessions,
     Dictionary<string, string> Next)
@@ -31,7 +29,7 @@ internal sealed record ReleasedData(
         return (await JsonSerializer.DeserializeAsync<ReleasedData>(expected, Web))!;
     }
 
-    /// <summary>What a client is shown of a znode, in the form of the archive: each byte of short data is a character.</summary>
+    /// <summary>Formats a znode as in the archive. Short data is Latin-1 text.</summary>
     public static async Task<string> ShowAsync(ZabClient zab, string path)
     {
         var (data, acl) = (await zab.GetDataAsync(path), await zab.GetAclAsync(path));

@@ -4,15 +4,15 @@ using Akka.Zab.Client;
 namespace Akka.Zab.Server.Tests.Released;
 
 /// <summary>
-/// What a released version stored opens whole: data, ACLs, stats, sessions, counters. These archives stay for ever, and
-/// each later format adds one.
+/// Data stored by a released version opens without loss: values, ACLs, stats, sessions and counters. Never remove an archive; add one
+/// for each new format.
 /// </summary>
 public class ReleasedDataTests
 {
-    /// <summary>The servers are others here, so the ensemble's own record of them may differ.</summary>
+    /// <summary>The test uses different addresses, so the stored configuration may differ.</summary>
     private const string Servers = "/zookeeper/config";
 
-    /// <summary>Below it were ephemeral znodes of clients that came and went when the archive was made.</summary>
+    /// <summary>Its ephemeral children were changing while the archive was made.</summary>
     private const string Fleeting = "/fleeting";
 
     [Theory]
@@ -20,7 +20,7 @@ public class ReleasedDataTests
     [InlineData("96f58f4-single.tar.br")]
     [InlineData("2e507a0-ensemble.tar.br")]
     [InlineData("2e507a0-single.tar.br")]
-    public async Task What_a_release_stored_opens_whole(string archive)
+    public async Task Data_of_a_release_opens_without_loss(string archive)
     {
         var (started, data) = await DevFixture.StartOnAsync(
             folder => ReleasedData.UnpackAsync(archive, folder),

@@ -1,22 +1,22 @@
 using System.Text.Json;
 using Akka.Zab.Client;
-using Akka.Zab.Server.Tests.Seats;
+using Akka.Zab.Server.Tests.ClusterMembership;
 
 namespace Akka.Zab.Server.Tests.Released;
 
-/// <summary>Servers take the place of those of the first release, which they cannot talk to, one after the other.</summary>
+/// <summary>A rolling upgrade from the first release, whose servers speak an incompatible protocol.</summary>
 [Collection("processes")]
 public class UpgradeTests
 {
     private const string Many = "/first/many";
 
     [Fact]
-    public async Task Servers_of_the_first_release_are_replaced_in_turn_and_nobody_has_to_decide_anything()
+    public async Task Servers_of_the_first_release_are_upgraded_one_at_a_time_without_a_recovery_command()
     {
         await using var servers = new ThreeServers();
         var data = await ReleasedData.UnpackAsync("96f58f4-ensemble.tar.br", servers.Folder);
 
-        // Server 3 is one of the first release still. Its data say nothing of votes, nor do those of the other two.
+        // Server 3 still runs the first release. No server's data records its voting eligibility.
         servers.Start(1, 2);
         await servers.ServeAsync(1, 2);
         await using (var zab = await ZabClient.ConnectAsync(servers.ClientAddress(1))) await zab.CreateAsync("/upgraded", []);

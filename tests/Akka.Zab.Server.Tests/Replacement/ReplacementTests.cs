@@ -5,12 +5,12 @@ using Akka.Zab.Server.Tests.Examples;
 
 namespace Akka.Zab.Server.Tests.Replacement;
 
-/// <summary>A new version of the program takes the place of the old one, server by server.</summary>
+/// <summary>A rolling upgrade to a later version of the program.</summary>
 [Collection("builds")]
 public class ReplacementTests
 {
     [Fact]
-    public async Task Servers_are_replaced_by_a_next_version_in_turn_while_clients_write()
+    public async Task Servers_are_upgraded_one_at_a_time_while_clients_write()
     {
         using var next = await NextVersion.BuildAsync();
         await using var servers = new ExampleServers { Environment = { ["ZAB_SECRET"] = "a secret of the ensemble" } };
@@ -30,7 +30,7 @@ public class ReplacementTests
         var replaced = new Dictionary<int, ZabProcess>();
         for (var id = 1; id <= 3; id++)
         {
-            // While it is away another one leads, so each follows when it comes back: the last one a leader that is new, too.
+            // Another server leads meanwhile, so each one returns as a follower. The last one follows an upgraded leader.
             var server = replaced[id] = await servers.ReplaceAsync("three-servers.conf", id, next.Program, WriteAsync);
             if (id == 3) await server.LineAsync("The leader's motto: onward");
             var serving = await server.LineAsync("serving in epoch");

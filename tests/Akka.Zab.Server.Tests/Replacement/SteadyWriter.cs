@@ -3,12 +3,12 @@ using Akka.Zab.Client;
 namespace Akka.Zab.Server.Tests.Replacement;
 
 /// <summary>
-/// A client that creates one znode after the other, and remembers which were acknowledged. What was under way when its
-/// connection broke may be there or not.
+/// A client that creates znodes one by one, and records which were acknowledged. A write in flight during a connection loss may or
+/// may not be applied.
 /// </summary>
 internal sealed class SteadyWriter : IAsyncDisposable
 {
-    static readonly TimeSpan _patience = TimeSpan.FromSeconds(60);
+    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     readonly ZabClient _client;
     readonly string _name;
@@ -25,18 +25,18 @@ internal sealed class SteadyWriter : IAsyncDisposable
 
     public List<string> Acknowledged { get; } = [];
 
-    /// <summary>Waits until some more writes are acknowledged, that begin after this.</summary>
+    /// <summary>Waits until several new writes are acknowledged.</summary>
     public async Task SomeMoreAsync()
     {
         for (var i = 0; i < 20; i++)
         {
-            var first = await Task.WhenAny(_next.Task, _running).WaitAsync(_patience);
+            var first = await Task.WhenAny(_next.Task, _running).WaitAsync(_timeout);
             await first;
             Assert.NotSame(_running, first);
         }
     }
 
-    /// <summary>Ends with the session that it began with.</summary>
+    /// <summary>Stops writing, and asserts that the session has survived.</summary>
     public async Task StopAsync()
     {
         await _stop.CancelAsync();

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Akka.Zab.Server.Tests.Settings;
 
-/// <summary>Files of settings in a folder of their own, and what becomes of them.</summary>
+/// <summary>A temporary folder for settings files.</summary>
 public sealed class FolderOfFiles : IDisposable
 {
     public string Folder { get; } = Directory.CreateTempSubdirectory("zab-settings-").FullName;
@@ -22,7 +22,7 @@ public sealed class FolderOfFiles : IDisposable
     internal static ServerPlan Read(string file, params string[] sets) =>
         ServerPlan.Read(new ServerOptions(file, null, sets, null, false));
 
-    /// <summary>The sentence with which a file is refused.</summary>
+    /// <summary>Returns the error for an invalid file.</summary>
     public static string Refusal(string file, params string[] sets) =>
         Assert.Throws<RefusedException>(() => Read(file, sets)).Message;
 }

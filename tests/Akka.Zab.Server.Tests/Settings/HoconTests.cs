@@ -2,7 +2,7 @@ using Akka.Zab.Server.Configuration.Hocon;
 
 namespace Akka.Zab.Server.Tests.Settings;
 
-/// <summary>What HOCON's specification says, and where it is read more strictly.</summary>
+/// <summary>The HOCON specification, and the cases in which the parser is stricter.</summary>
 public class HoconTests
 {
     [Theory]
@@ -32,7 +32,7 @@ public class HoconTests
     [InlineData("a = [${?UNSET}, x]", "[x]")]
     [InlineData("a = [\n  x\n  ${?UNSET}\n]", "[x]")]
     [InlineData("a = [${?PORT}, x]", "[8080, x]")]
-    public void A_variable_stands_where_it_is_named(string hocon, string expected) => Assert.Equal(expected, Read(hocon));
+    public void A_substitution_is_replaced_by_its_value(string hocon, string expected) => Assert.Equal(expected, Read(hocon));
 
     [Theory]
     [InlineData("{ \"a\": { \"b\": [1, 2.5, true, null, \"x y\"] } }", "{ b = [1, \"2.5\", true, \"x y\"] }")]
@@ -85,7 +85,7 @@ public class HoconTests
     [InlineData("a..b = 1", 1, "dot")]
     [InlineData(".a = 1", 1, "dot")]
     [InlineData("= 1", 1, "the name of a setting")]
-    public void What_does_not_close_or_means_nothing_is_refused_with_its_line(string hocon, int line, string why)
+    public void A_syntax_error_is_reported_with_its_line(string hocon, int line, string why)
     {
         var refusal = Assert.Throws<HoconException>(() => Read(hocon));
         Assert.Equal(line, refusal.Location.Line);
@@ -93,7 +93,7 @@ public class HoconTests
     }
 
     [Fact]
-    public void A_few_lines_that_stand_for_more_than_memory_holds_are_refused_quickly()
+    public void Exponential_expansion_and_deep_nesting_are_refused()
     {
         var lines = Enumerable.Range(1, 60).Select(i => $"a{i} = ${{a{i - 1}}}${{a{i - 1}}}");
         var refusal = Assert.Throws<HoconException>(() => Read("a0 = xxxxxxxxxx\n" + string.Join('\n', lines)));
@@ -101,7 +101,7 @@ public class HoconTests
         Assert.Throws<HoconException>(() => Read($"a = {new string('[', 100_000)}"));
     }
 
-    /// <summary>The setting a, as it is written again.</summary>
+    /// <summary>Parses the text, and writes its setting "a" as HOCON.</summary>
     static string Read(string hocon)
     {
         var resolver = new HoconResolver(_ => null, ValueOf);

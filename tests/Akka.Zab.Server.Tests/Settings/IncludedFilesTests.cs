@@ -8,7 +8,7 @@ public sealed class IncludedFilesTests : IDisposable
     public void Dispose() => _files.Dispose();
 
     [Fact]
-    public void Settings_of_an_included_file_belong_where_the_include_stands()
+    public void Included_settings_belong_to_the_section_of_the_include()
     {
         _files.Write("common.conf", "tick-time = 500ms, init-limit = 5\ninclude \"deeper/more.conf\"");
         _files.Write("deeper/more.conf", "sync-limit = 3\ninclude \"../last.conf\"");
@@ -42,7 +42,7 @@ public sealed class IncludedFilesTests : IDisposable
     [InlineData("include", "quotation marks")]
     [InlineData("include file(\"other.conf\"", "as many \")\"")]
     [InlineData("include \"other.conf\" a = 1", "nothing else")]
-    public void Any_other_is_refused(string include, string why)
+    public void Other_forms_of_include_are_refused(string include, string why)
     {
         _files.Write("other.conf", "akka.zab.tick-time = 500ms");
         var refusal = FolderOfFiles.Refusal(_files.Write("server.conf", "akka.zab.server-id = 1\n" + include));
@@ -51,7 +51,7 @@ public sealed class IncludedFilesTests : IDisposable
     }
 
     [Fact]
-    public void A_reference_in_an_included_file_means_its_own_settings_first()
+    public void A_reference_in_an_included_file_is_first_resolved_relative_to_the_include()
     {
         _files.Write("ours.conf", "base = 300ms, tick-time = ${base}, sync-limit = ${limit}");
         var server = _files.Write("server.conf", "base = 1ms, limit = 8\nakka.zab { include \"ours.conf\" }");
@@ -63,7 +63,7 @@ public sealed class IncludedFilesTests : IDisposable
     }
 
     [Fact]
-    public void An_included_file_that_is_not_there_is_named()
+    public void A_missing_included_file_is_named()
     {
         var refusal = FolderOfFiles.Refusal(_files.Write("server.conf", "a = 1\ninclude \"absent.conf\""));
         Assert.Contains("server.conf, line 2, column 1", refusal);

@@ -1,6 +1,6 @@
 namespace Akka.Zab.Server.Tests.Settings;
 
-/// <summary>Files as people write them: each is read as it was meant, or refused by its cause.</summary>
+/// <summary>Realistic settings files: each is read as intended, or refused with its cause.</summary>
 public class InputTests
 {
     [Theory]
@@ -13,7 +13,7 @@ public class InputTests
     [InlineData("single-quotes.conf", "line 1", "single quotation marks")]
     [InlineData("cp1252.conf", "line 1", "not UTF-8", "0xFC")]
     [InlineData("appsettings.json", "a .NET application", "akka.zab")]
-    public void What_cannot_be_meant_is_refused_by_its_cause(string file, params string[] parts)
+    public void An_invalid_file_is_refused_with_its_cause(string file, params string[] parts)
     {
         var refusal = FolderOfFiles.Refusal(Input(file));
         Assert.Contains(file, refusal);
@@ -28,7 +28,7 @@ public class InputTests
     }
 
     [Fact]
-    public void A_text_where_a_list_belongs_is_its_one_element()
+    public void A_string_is_accepted_as_a_list_of_one()
     {
         Assert.Equal(["sasl"], FolderOfFiles.Read(Input("schemes-text.conf")).Settings.Sessions.RequiredSchemes);
         Assert.Equal(
@@ -52,7 +52,7 @@ public class InputTests
     }
 
     [Fact]
-    public void A_variable_may_have_small_letters()
+    public void A_variable_may_be_lowercase()
     {
         Assert.Equal(7, FolderOfFiles.Read(Input("lowercase-variable.conf")).Settings.ServerId);
         Environment.SetEnvironmentVariable("zab_id", "9");

@@ -3,7 +3,7 @@ using Akka.Zab.Server.Cli.Dev;
 
 namespace Akka.Zab.Server.Tests.Settings;
 
-/// <summary>Command lines with a slip are answered with what was meant.</summary>
+/// <summary>Errors in a command line come with a suggestion.</summary>
 public class UsageErrorsTests
 {
     [Theory]
@@ -18,7 +18,7 @@ public class UsageErrorsTests
     [InlineData("dev --xyzzy", "\"dev\" has no option --xyzzy.")]
     [InlineData("dev more", "\"more\" is not expected here.")]
     [InlineData("server", "Option '--config' is required.")]
-    public void A_slip_is_answered_with_what_was_meant(string line, string sentence)
+    public void A_mistake_is_explained(string line, string sentence)
     {
         var root = new RootCommand { ServerCommand.Create(), DevCommand.Create(), StatusCommand.Create() };
         Assert.Equal(sentence, UsageErrors.Of(root.Parse(line)).First());

@@ -1,6 +1,6 @@
 namespace Akka.Zab.Server.Tests.Settings;
 
-/// <summary>The configuration of a ZooKeeper, given to a server in its place.</summary>
+/// <summary>A server that is configured with a zoo.cfg.</summary>
 public sealed class ZooKeeperFileTests : IDisposable
 {
     readonly FolderOfFiles _files = new();
@@ -8,7 +8,7 @@ public sealed class ZooKeeperFileTests : IDisposable
     public void Dispose() => _files.Dispose();
 
     [Fact]
-    public void One_of_three_servers_is_the_one_that_myid_says()
+    public void The_server_id_comes_from_myid()
     {
         _files.Write("data/myid", "2\n");
         var plan = FolderOfFiles.Read(_files.Write("zoo.cfg", $"""
@@ -27,7 +27,7 @@ public sealed class ZooKeeperFileTests : IDisposable
     }
 
     [Fact]
-    public void Without_myid_nobody_guesses()
+    public void Without_myid_the_server_id_must_be_set()
     {
         var file = _files.Write("zoo.cfg", $"dataDir={_files.Folder}\nserver.1=a:2888:3888\nserver.2=b:2888:3888\n");
         Assert.Contains($"there is no file {_files.Folder}/myid", FolderOfFiles.Refusal(file));
@@ -38,14 +38,14 @@ public sealed class ZooKeeperFileTests : IDisposable
     [InlineData("ticktime=500\nCLIENTPORT=2191\n")]
     [InlineData("tickTime=500\rclientPort=2191\r")]
     [InlineData("\ufefftickTime : 500\r\nclientPort 2191\r\n")]
-    public void However_it_was_saved_it_says_the_same(string text)
+    public void Case_separators_and_line_breaks_do_not_matter(string text)
     {
         var settings = FolderOfFiles.Read(_files.Write("zoo.cfg", text)).Settings;
         Assert.Equal((500, 2191), (settings.TickMs, settings.ClientPort));
     }
 
     [Fact]
-    public void Each_line_without_a_counterpart_is_told()
+    public void Each_line_without_a_counterpart_gets_a_note()
     {
         var notes = FolderOfFiles.Read(_files.Write("zoo.cfg", """
             tickTime=2000
@@ -161,7 +161,7 @@ public sealed class ZooKeeperFileTests : IDisposable
     [InlineData("dataDir=/var/lib/zookeeper # on its own disk", "a comment needs a line of its own")]
     [InlineData("ssl.keyStore.location=/etc/zk.jks", "a PKCS #12 file")]
     [InlineData("ssl.trustStore.location=/etc/zk.jks", "a file with PEM certificates")]
-    public void What_cannot_be_taken_over_is_refused(string line, string cause)
+    public void An_unsupported_value_is_refused(string line, string cause)
     {
         var refusal = FolderOfFiles.Refusal(_files.Write("zoo.cfg", $"clientPort=2181\n{line}\n"));
         Assert.Contains("zoo.cfg, line 2", refusal);
@@ -169,7 +169,7 @@ public sealed class ZooKeeperFileTests : IDisposable
     }
 
     [Fact]
-    public void The_data_of_a_ZooKeeper_stays_as_it_is()
+    public void A_folder_with_ZooKeeper_data_is_refused_and_unchanged()
     {
         _files.Write("data/version-2/log.1", "theirs");
         var file = _files.Write("zoo.cfg", $"clientPort=2181\ndataDir={_files.Folder}/data\n");

@@ -30,7 +30,7 @@ public sealed class LockCommandTests(SingleServer server) : IClassFixture<Single
         }
         Assert.Null(await new ZabMutex(server.Client, _path).TryAcquireAsync(TimeSpan.Zero));
         zab.Type("done\n");
-        await AssertGoneAtHandOverAsync(pids);
+        await AssertGoneAtReleaseAsync(pids);
         Assert.Equal(7, await zab.ExitAsync());
         Assert.DoesNotContain("zab:", zab.Output);
     }
@@ -41,7 +41,7 @@ public sealed class LockCommandTests(SingleServer server) : IClassFixture<Single
         await using var zab = Lock(Stubborn, "--kill-after", "0.2");
         var pids = await PidsAsync(zab);
         zab.Terminate();
-        await AssertGoneAtHandOverAsync(pids);
+        await AssertGoneAtReleaseAsync(pids);
         Assert.Equal(128 + 9, await zab.ExitAsync());
     }
 
@@ -53,7 +53,7 @@ public sealed class LockCommandTests(SingleServer server) : IClassFixture<Single
         await zab.LineAsync($"waiting for the processes that it left running, such as {pids[1]}.");
         Assert.Null(await new ZabMutex(server.Client, _path).TryAcquireAsync(TimeSpan.Zero));
         zab.Terminate();
-        await AssertGoneAtHandOverAsync(pids);
+        await AssertGoneAtReleaseAsync(pids);
         Assert.Equal(3, await zab.ExitAsync());
     }
 
@@ -68,7 +68,7 @@ public sealed class LockCommandTests(SingleServer server) : IClassFixture<Single
         await using var zab = Lock(Stubborn);
         var pids = await PidsAsync(zab);
         ZabProcess.Signal(pids[0], "KILL");
-        await AssertGoneAtHandOverAsync(pids);
+        await AssertGoneAtReleaseAsync(pids);
         Assert.Equal(1, await zab.ExitAsync());
         Assert.Contains("so the program was killed", zab.Output);
     }
@@ -139,7 +139,7 @@ public sealed class LockCommandTests(SingleServer server) : IClassFixture<Single
         await using var zab = Lock(Stubborn, "--session-timeout", "6");
         var pids = await PidsAsync(zab);
         ZabProcess.Signal(zab.Id, "KILL");
-        await AssertGoneAtHandOverAsync(pids);
+        await AssertGoneAtReleaseAsync(pids);
     }
 
     async Task SuspendedAsync()
@@ -147,7 +147,7 @@ public sealed class LockCommandTests(SingleServer server) : IClassFixture<Single
         await using var zab = Lock(Stubborn, "--session-timeout", "6");
         var pids = await PidsAsync(zab);
         ZabProcess.Signal(zab.Id, "STOP");
-        await AssertGoneAtHandOverAsync(pids);
+        await AssertGoneAtReleaseAsync(pids);
         ZabProcess.Signal(zab.Id, "CONT");
         await AssertLostAsync(zab);
     }
@@ -162,7 +162,7 @@ public sealed class LockCommandTests(SingleServer server) : IClassFixture<Single
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         while ((await server.Client.GetChildrenAsync(_path)).Names.Count < 2) await Task.Delay(20, timeout.Token);
         proxy.Become(Fault.Drop);
-        await AssertGoneAtHandOverAsync(pids);
+        await AssertGoneAtReleaseAsync(pids);
         await AssertLostAsync(zab);
         Assert.Equal(1, await waiter.ExitAsync());
         Assert.Matches("^zab: .*no server could be reached.*; the program was not run.$", waiter.Output.TrimEnd());
@@ -175,7 +175,7 @@ public sealed class LockCommandTests(SingleServer server) : IClassFixture<Single
         => [.. (await zab.LineAsync("pids")).Split(' ').Skip(1).Select(pid => int.Parse(pid, CultureInfo.InvariantCulture))];
 
     /// <summary>Takes the lock next, and checks that none of the pids but the first, the supervisor's, exists by then.</summary>
-    async Task AssertGoneAtHandOverAsync(int[] pids)
+    async Task AssertGoneAtReleaseAsync(int[] pids)
     {
         await using var hold = await new ZabMutex(server.Client, _path).TryAcquireAsync(TimeSpan.FromSeconds(60));
         Assert.NotNull(hold);

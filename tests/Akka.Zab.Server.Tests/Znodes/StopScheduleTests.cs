@@ -69,7 +69,7 @@ public sealed class StopScheduleTests
     }
 
     [Fact]
-    public void Background_processes_run_on_while_nobody_asks_to_stop()
+    public void Background_processes_keep_running_without_a_stop_signal()
     {
         Renew(1000, now: 0);
         Assert.Empty(Due(1, hasEnded: true));

@@ -39,13 +39,13 @@ public sealed class ZnodeCommandTests(SharedEnsemble shared) : IClassFixture<Sha
         Assert.Equal("zab: /config: The znode does not exist.", await ZabAsync(1, "get", "/config"));
         Assert.StartsWith("zab: ", await ZabAsync(2, "get"));
 
-        // ZooKeeper's own, and those of the tests before.
+        // Omits /zookeeper and the znodes of other tests.
         static string WithoutOthers(string lines) => string.Join(
             '\n', lines.Split('\n').Where(line => line.Split('/')[1] is not ("zookeeper" or "w" or "deploy")));
     }
 
     [Fact]
-    public async Task A_watch_tells_of_each_change()
+    public async Task A_watch_prints_each_change()
     {
         await using var watch = ZabProcess.Start("watch", "/w", "--servers", _ensemble.Hosts);
         await ZabAsync(0, "create", "/w", "1");
@@ -64,9 +64,9 @@ public sealed class ZnodeCommandTests(SharedEnsemble shared) : IClassFixture<Sha
         Assert.Matches("token [0-9]+", await first.LineAsync("token"));
         Assert.Contains("is held by another client", await ZabAsync(1, "lock", "/deploy", "--wait", "0", "--", "/bin/true"));
 
-        // Who deletes its place in the line takes the lock away.
-        var place = (await ZabAsync(0, "ls", "/deploy")).Split('\n').Single();
-        await ZabAsync(0, "delete", $"/deploy/{place}");
+        // Deleting the lock node revokes the lock.
+        var node = (await ZabAsync(0, "ls", "/deploy")).Split('\n').Single();
+        await ZabAsync(0, "delete", $"/deploy/{node}");
         Assert.Equal(1, await first.ExitAsync());
         Assert.Contains("The lock /deploy was lost, and the program was stopped.", first.Output);
         Assert.Equal("", await ZabAsync(3, "lock", "/deploy", "--", "/bin/sh", "-c", "exit 3"));

@@ -1,9 +1,9 @@
 using Akka.Zab.Server.Host.ClusterMembership;
 
-namespace Akka.Zab.Server.Tests.Seats;
+namespace Akka.Zab.Server.Tests.ClusterMembership;
 
-/// <summary>What a server does about its place in the Akka cluster.</summary>
-public class SeatTests
+/// <summary>A server's decisions about its Akka cluster membership.</summary>
+public class MembershipStateTests
 {
     const int Long = 10;
 
@@ -24,6 +24,6 @@ public class SeatTests
         Assert.Equal((MembershipAction)action, new MembershipState((NodeState)node, false, serves, leads, allSynced, TimeSpan.FromSeconds(seconds)).Next);
 
     [Fact]
-    public void A_server_leaves_a_cluster_in_which_the_others_are_not() =>
+    public void A_server_leaves_a_cluster_that_the_other_servers_are_not_in() =>
         Assert.Equal(MembershipAction.Leave, new MembershipState(NodeState.Joined, IsMissing: true, true, false, false, TimeSpan.Zero).Next);
 }

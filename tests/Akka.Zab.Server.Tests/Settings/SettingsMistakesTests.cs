@@ -1,7 +1,7 @@
 namespace Akka.Zab.Server.Tests.Settings;
 
-/// <summary>Slips of the pen: each is refused by its cause, with its line, or told where it only changes nothing.</summary>
-public sealed class SlipsTests : IDisposable
+/// <summary>Typical mistakes in settings. Each is refused with its cause and line, or gets a warning if it only has no effect.</summary>
+public sealed class SettingsMistakesTests : IDisposable
 {
     readonly FolderOfFiles _files = new();
 
@@ -104,7 +104,7 @@ public sealed class SlipsTests : IDisposable
     [InlineData("akka.log-level = DEBUG", "did you mean loglevel?")]
     [InlineData("zabb.tick-time = 3s", "did you mean akka.zab?")]
     [InlineData("akka.extensions = [\"Akka.Zab.ZabExtensionProvider Akka.Zab\"]", "there is no type")]
-    public void What_changes_nothing_is_told(string line, string note) => Assert.Contains(note, Assert.Single(
+    public void A_setting_without_effect_gets_a_warning(string line, string note) => Assert.Contains(note, Assert.Single(
         FolderOfFiles.Read(_files.Write("zab.conf", $"akka.zab.server-id = 1\n{line}\n")).Given.Notes));
 
     [Theory]
@@ -118,7 +118,7 @@ public sealed class SlipsTests : IDisposable
     [InlineData("cluster.name = mine")]
     [InlineData("data-dir = \"/var/lib\", akka.zab.data-dir = ${data-dir}/zab")]
     [InlineData("mine { dir = \"/var/lib\" }, akka.zab.data-dir = ${mine.dir}/zab")]
-    public void What_is_meant_so_is_taken_without_a_word(string line) =>
+    public void A_valid_setting_gets_no_warning(string line) =>
         Assert.Empty(FolderOfFiles.Read(_files.Write("zab.conf", $"akka.zab.server-id = 1\n{line}\n")).Given.Notes);
 
     [Theory]
@@ -135,11 +135,11 @@ public sealed class SlipsTests : IDisposable
     }
 
     [Fact]
-    public void What_an_application_needs_starts_no_server() => Assert.Contains(
+    public void Client_settings_alone_start_no_server() => Assert.Contains(
         "settings for clients only", FolderOfFiles.Refusal(_files.Write("zab.conf", "akka.zab.client.servers = [\"a:2181\"]")));
 
     [Fact]
-    public void What_only_follows_from_a_problem_is_none_of_its_own()
+    public void An_error_that_follows_from_another_is_not_reported()
     {
         var file = _files.Write("zab.conf", "akka.zab {\n  sasl.users = [{ name = app }]\n  acl.required-schemes = [sasl]\n}\n");
         Assert.Contains("either a password or a hash", Assert.Single(ServerCheck.Of(GivenSettings.Read(
@@ -147,7 +147,7 @@ public sealed class SlipsTests : IDisposable
     }
 
     [Fact]
-    public void Another_server_that_is_not_reached_like_this_one_is_told()
+    public void A_member_with_another_system_name_gets_a_warning()
     {
         var file = _files.Write("zab.conf", """
             akka.zab.members = [
@@ -155,23 +155,23 @@ public sealed class SlipsTests : IDisposable
               { id = 2, address = "akka.tcp://zba@b:1" }
             ]
             """);
-        var doubt = Assert.Single(FolderOfFiles.Read(file).Warnings);
-        Assert.Contains("zab.conf, line 3", doubt);
-        Assert.Contains("did you mean akka.tcp://zab@b:1?", doubt);
+        var warning = Assert.Single(FolderOfFiles.Read(file).Warnings);
+        Assert.Contains("zab.conf, line 3", warning);
+        Assert.Contains("did you mean akka.tcp://zab@b:1?", warning);
     }
 
     [Theory]
     [InlineData("akka.zab.client-port.tls.port = 2282", "akka.zab.client-port.tls.enabled is off")]
     [InlineData("akka.remote.dot-netty.tcp { port = 1, ssl.certificate.path = \"/a.p12\" }", "akka.remote.dot-netty.tcp.enable-ssl is off")]
-    public void TLS_that_is_set_up_but_off_is_told(string line, string cause)
+    public void TLS_that_is_configured_but_off_gets_a_warning(string line, string cause)
     {
-        var doubt = Assert.Single(FolderOfFiles.Read(_files.Write("zab.conf", $"akka.zab.server-id = 1\n{line}\n")).Warnings);
-        Assert.Contains("zab.conf, line 2", doubt);
-        Assert.Contains(cause, doubt);
+        var warning = Assert.Single(FolderOfFiles.Read(_files.Write("zab.conf", $"akka.zab.server-id = 1\n{line}\n")).Warnings);
+        Assert.Contains("zab.conf, line 2", warning);
+        Assert.Contains(cause, warning);
     }
 
     [Fact]
-    public void Every_problem_is_told_at_once()
+    public void All_errors_are_reported_at_once()
     {
         var file = _files.Write("zab.conf", "akka.loglevel = WARN\nakka.zab { tick-time = 2\n  serverId = 2\n  data-dir = ~/zab }\n");
         var check = ServerCheck.Of(GivenSettings.Read(new ServerOptions(file, null, [], null, false)));
@@ -182,7 +182,7 @@ public sealed class SlipsTests : IDisposable
     }
 
     [Fact]
-    public void A_line_end_after_a_variable_is_none_of_its_value()
+    public void A_trailing_line_break_is_removed_from_a_variable()
     {
         Environment.SetEnvironmentVariable("ZAB_TEST_SECRET", "super:hash\r\n");
         try

@@ -4,9 +4,9 @@ using Akka.Zab.Client;
 
 namespace Akka.Zab.Server.Tests;
 
-/// <summary>Whoever reaches the port for Akka can send any message to any actor of a server, and gets nowhere with it.</summary>
+/// <summary>Messages from an unauthenticated peer on the remoting port have no effect on a server's actors.</summary>
 [Collection("processes")]
-public sealed class StrangersTests : IDisposable
+public sealed class UnauthenticatedPeerTests : IDisposable
 {
     static readonly string[] _actors = ["", "/peer", "/history", "/replica", "/sessions", "/clients"];
 
@@ -15,7 +15,7 @@ public sealed class StrangersTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public async Task A_stranger_neither_stops_an_actor_nor_makes_objects_of_his_choice()
+    public async Task A_peer_can_neither_stop_actors_nor_instantiate_arbitrary_types()
     {
         var port = FreePorts.One();
         var file = Path.Combine(_folder, "zab.conf");
@@ -28,24 +28,24 @@ public sealed class StrangersTests : IDisposable
         await using var zab = ZabProcess.Start("server", "--config", file, "--data", Path.Combine(_folder, "data"));
         await zab.LineAsync("ZooKeeper clients");
 
-        var (stranger, application) = (Outside("stranger"), Outside("application"));
+        var (peer, application) = (RemoteSystem("peer"), RemoteSystem("application"));
         try
         {
             var server = $"akka.tcp://zab@127.0.0.1:{port}";
-            var provider = ((ExtendedActorSystem)stranger).Provider;
+            var provider = ((ExtendedActorSystem)peer).Provider;
             foreach (var path in from root in (string[])["user", "system"] from path in _actors select $"/{root}/zab{path}")
             {
                 var actor = (IInternalActorRef)provider.ResolveActorRef($"{server}{path}");
                 actor.Suspend();
-                actor.Restart(new InvalidOperationException("because a stranger wants it"));
+                actor.Restart(new InvalidOperationException("requested by a peer"));
                 actor.Stop();
                 actor.Tell(PoisonPill.Instance);
                 actor.Tell(Kill.Instance);
                 actor.Tell(new System.Version(1, 2));
                 actor.Tell(new Google.Protobuf.WellKnownTypes.Duration());
-                stranger.ActorSelection($"{server}{path}").Tell(PoisonPill.Instance);
+                peer.ActorSelection($"{server}{path}").Tell(PoisonPill.Instance);
             }
-            stranger.ActorSelection($"{server}/user/*").Tell(PoisonPill.Instance);
+            peer.ActorSelection($"{server}/user/*").Tell(PoisonPill.Instance);
             await zab.LineAsync("is refused: that actor does not accept such a message");
 
             await using var client = await ZabClient.ConnectAsync(application, [server]);
@@ -53,12 +53,12 @@ public sealed class StrangersTests : IDisposable
         }
         finally
         {
-            await Task.WhenAll(stranger.Terminate(), application.Terminate());
+            await Task.WhenAll(peer.Terminate(), application.Terminate());
         }
     }
 
     [Fact]
-    public async Task A_server_without_a_port_for_Akka_starts()
+    public async Task A_server_without_a_remoting_port_starts()
     {
         var file = Path.Combine(_folder, "zab.conf");
         await File.WriteAllTextAsync(file, "akka.zab.client-port { host = \"127.0.0.1\", port = 0 }");
@@ -66,7 +66,7 @@ public sealed class StrangersTests : IDisposable
         await zab.LineAsync("ZooKeeper clients");
     }
 
-    static ActorSystem Outside(string name) => ActorSystem.Create(name, ConfigurationFactory.ParseString(
+    static ActorSystem RemoteSystem(string name) => ActorSystem.Create(name, ConfigurationFactory.ParseString(
         """
         akka { loglevel = OFF, stdout-loglevel = OFF, actor.provider = remote }
         akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }

@@ -1,13 +1,11 @@
-namespace Akka.Zab.Server.Tests.Seats;
+namespace Akka.Zab.Server.Tests.ClusterMembership;
 
-/// <summary>
-/// Three servers, each a process that nobody starts again. Their cluster gives up after few seconds who is silent.
-/// </summary>
+/// <summary>Three server processes that are not restarted. Their cluster downs an unreachable node after a few seconds.</summary>
 internal sealed class ThreeServers : IAsyncDisposable
 {
-    static readonly TimeSpan _patience = TimeSpan.FromSeconds(60);
+    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
-    readonly string _folder = Directory.CreateTempSubdirectory("zab-seats-").FullName;
+    readonly string _folder = Directory.CreateTempSubdirectory("zab-cluster-").FullName;
     readonly int[] _ports = FreePorts.Of(6);
     readonly Dictionary<int, ZabProcess> _processes = [];
 
@@ -55,15 +53,15 @@ internal sealed class ThreeServers : IAsyncDisposable
     /// <summary>Waits until all of these serve.</summary>
     public async Task ServeAsync(params int[] servers)
     {
-        using var patience = new CancellationTokenSource(_patience);
+        using var timeout = new CancellationTokenSource(_timeout);
         foreach (var id in servers)
-            while (!(await ServerReport.AskAsync(ClientAddress(id), _patience, patience.Token)).Serves)
-                await Task.Delay(50, patience.Token);
+            while (!(await ServerReport.AskAsync(ClientAddress(id), _timeout, timeout.Token)).Serves)
+                await Task.Delay(50, timeout.Token);
     }
 
     public async ValueTask DisposeAsync()
     {
-        // One that was stopped by a signal does not hear another.
+        // A suspended process handles no other signal.
         foreach (var process in _processes.Values) ZabProcess.Signal(process.Id, "CONT");
         await Task.WhenAll(_processes.Values.Select(process => process.DisposeAsync().AsTask()));
         Directory.Delete(_folder, recursive: true);

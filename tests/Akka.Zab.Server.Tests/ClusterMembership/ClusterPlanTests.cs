@@ -2,9 +2,9 @@ using Akka.Actor;
 using Akka.Zab.Server.Host.ClusterMembership;
 using Akka.Zab.Server.Tests.Settings;
 
-namespace Akka.Zab.Server.Tests.Seats;
+namespace Akka.Zab.Server.Tests.ClusterMembership;
 
-/// <summary>What a server's settings make of its actor system and its cluster.</summary>
+/// <summary>How a server's settings configure its actor system and its cluster membership.</summary>
 public sealed class ClusterPlanTests : IDisposable
 {
     const string Three = """
@@ -28,7 +28,7 @@ public sealed class ClusterPlanTests : IDisposable
     [InlineData("akka.remote.dot-netty.tcp.port = 4051", true)]
     [InlineData("akka.remote.dot-netty.tcp.hostname = localhost", true)]
     [InlineData("akka.actor.provider = remote", true)]
-    public void A_server_by_itself_opens_a_port_for_Akka_where_one_is_configured(string more, bool opens) =>
+    public void A_standalone_server_opens_a_remoting_port_only_if_one_is_configured(string more, bool opens) =>
         Assert.Equal(opens, FolderOfFiles.Read(_files.Write("zab.conf", $"akka.zab.client-port.port = 2182\n{more}")).HasRemoting);
 
     [Theory]
@@ -36,7 +36,7 @@ public sealed class ClusterPlanTests : IDisposable
     [InlineData("akka.zab { tick-time = 100ms }", 3)]
     [InlineData("akka.zab { tick-time = 4s, sync-limit = 100 }", 400)]
     [InlineData("akka.cluster.failure-detector.acceptable-heartbeat-pause = 7s", 7)]
-    public void The_cluster_gives_no_server_up_before_the_ensemble_does(string more, int seconds)
+    public void The_failure_detectors_do_not_fire_before_that_of_the_ensemble(string more, int seconds)
     {
         var config = FolderOfFiles.Read(_files.Write("zab.conf", $"{Three}\n{more}")).Config;
         Assert.Equal(TimeSpan.FromSeconds(seconds), config.GetTimeSpan("akka.cluster.failure-detector.acceptable-heartbeat-pause"));
@@ -47,10 +47,10 @@ public sealed class ClusterPlanTests : IDisposable
     [InlineData("", 3, true)]
     [InlineData("akka.cluster.seed-nodes = [\"akka.tcp://zab@127.0.0.1:5000\", \"akka.tcp://zab@127.0.0.1:4051\"]", 2, false)]
     [InlineData("akka.cluster.seed-nodes = []", 0, false)]
-    public void The_ensemble_founds_the_cluster_unless_an_application_does(string more, int seeds, bool founds)
+    public void The_ensemble_bootstraps_the_cluster_unless_an_application_does(string more, int seeds, bool bootstraps)
     {
         var plan = ClusterPlan.Of(FolderOfFiles.Read(_files.Write("zab.conf", $"{Three}\n{more}")));
-        Assert.Equal((seeds, founds), (plan.Seeds.Length, plan.Bootstraps));
+        Assert.Equal((seeds, bootstraps), (plan.Seeds.Length, plan.Bootstraps));
         Assert.Empty(plan.Config.GetStringList("akka.cluster.seed-nodes"));
     }
 

@@ -2,12 +2,12 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Configuration;
 
-namespace Akka.Zab.Server.Tests.Seats;
+namespace Akka.Zab.Server.Tests.ClusterMembership;
 
-/// <summary>An application of this process in the cluster of some servers.</summary>
+/// <summary>An in-process application that joins the servers' Akka cluster.</summary>
 internal sealed class Application : IAsyncDisposable
 {
-    static readonly TimeSpan _patience = TimeSpan.FromSeconds(90);
+    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(90);
 
     readonly ActorSystem _system;
 
@@ -30,7 +30,7 @@ internal sealed class Application : IAsyncDisposable
         var application = new Application(system);
         try
         {
-            await up.Task.WaitAsync(_patience);
+            await up.Task.WaitAsync(_timeout);
             return application;
         }
         catch
@@ -40,27 +40,27 @@ internal sealed class Application : IAsyncDisposable
         }
     }
 
-    /// <summary>The node at each address that is up now.</summary>
+    /// <summary>Returns the uid of each node that is up, by address.</summary>
     public Dictionary<string, int> Nodes() => Cluster.Cluster.Get(_system).State.Members
         .Where(member => member.Status == MemberStatus.Up).ToDictionary(member => $"{member.Address}", member => member.UniqueAddress.Uid);
 
-    /// <summary>Waits until the cluster has nobody at an address.</summary>
-    public async Task SeesNobodyAsync(string server)
+    /// <summary>Waits until the cluster has no node at an address.</summary>
+    public async Task WaitForRemovalAsync(string server)
     {
-        using var patience = new CancellationTokenSource(_patience);
+        using var timeout = new CancellationTokenSource(_timeout);
         while (Cluster.Cluster.Get(_system).State.Members.Any(member => $"{member.Address}" == server))
-            await Task.Delay(100, patience.Token);
+            await Task.Delay(100, timeout.Token);
     }
 
-    /// <summary>Waits until a node is up at each of these addresses, and none of the earlier ones.</summary>
-    public async Task SeesAsync(IEnumerable<string> servers, params int[] earlier)
+    /// <summary>Waits until a node is up at each address, with none of the earlier uids.</summary>
+    public async Task WaitForNodesAsync(IEnumerable<string> servers, params int[] earlier)
     {
-        using var patience = new CancellationTokenSource(_patience);
+        using var timeout = new CancellationTokenSource(_timeout);
         while (Nodes() is var nodes && !servers.All(server => nodes.TryGetValue(server, out var node) && !earlier.Contains(node)))
-            await Task.Delay(100, patience.Token);
+            await Task.Delay(100, timeout.Token);
     }
 
-    /// <summary>Has the cluster remove a node.</summary>
+    /// <summary>Downs a node.</summary>
     public void Down(string server) => Cluster.Cluster.Get(_system).Down(Address.Parse(server));
 
     public async ValueTask DisposeAsync() => await _system.Terminate();

@@ -1,21 +1,21 @@
-namespace Akka.Zab.Server.Tests.Seats;
+namespace Akka.Zab.Server.Tests.ClusterMembership;
 
 /// <summary>The Akka cluster removes servers; the ensemble keeps them, and they join the cluster again.</summary>
 public class RemovedServersTests
 {
     [Fact]
-    public async Task Servers_that_an_application_has_removed_serve_on_and_join_again()
+    public async Task Servers_that_an_application_has_downed_keep_serving_and_rejoin()
     {
         await using var servers = new ThreeServers();
         servers.Start(1, 2, 3);
         await servers.ServeAsync(1, 2, 3);
         string[] addresses = [servers.Address(1), servers.Address(2), servers.Address(3)];
         await using var application = await Application.JoinAsync(addresses);
-        await application.SeesAsync(addresses);
+        await application.WaitForNodesAsync(addresses);
         var before = application.Nodes();
 
         foreach (var address in addresses) application.Down(address);
-        await application.SeesAsync(addresses, [.. before.Values]);
+        await application.WaitForNodesAsync(addresses, [.. before.Values]);
         await servers.ServeAsync(1, 2, 3);
     }
 
@@ -26,13 +26,13 @@ public class RemovedServersTests
         servers.Start(1, 2, 3);
         await servers.ServeAsync(1, 2, 3);
         await using (var application = await Application.JoinAsync(servers.Address(3)))
-            await application.SeesAsync([servers.Address(1), servers.Address(2), servers.Address(3)]);
+            await application.WaitForNodesAsync([servers.Address(1), servers.Address(2), servers.Address(3)]);
 
         await servers.KillAsync(1, 2);
         await servers[3].LineAsync("restarts");
         servers.Start(2);
         await servers.ServeAsync(2, 3);
         await using var next = await Application.JoinAsync(servers.Address(2));
-        await next.SeesAsync([servers.Address(2), servers.Address(3)]);
+        await next.WaitForNodesAsync([servers.Address(2), servers.Address(3)]);
     }
 }
