@@ -41,6 +41,7 @@ public class EveryRequestTests
         var writer = new JuteWriter(output);
         WireRequests.Write(ref writer, new NumberedRequest(1, request));
         writer.Flush();
+        Assert.InRange(writer.Written - sizeof(int), 1, WireRequests.MaxSize(request));
         var read = RequestDecoder.Decode(output.WrittenSpan[sizeof(int)..], new PendingShapes()).Operation;
         Assert.Equivalent(request, read, strict: true);
     }
