@@ -4,8 +4,8 @@ using Akka.Dispatch;
 namespace Akka.Zab.Client.Dispatch;
 
 /// <summary>
-/// Creates an executor with inline dispatch: <c>executor = "Akka.Zab.Client.Dispatch.HandOverExecutorConfigurator,
-/// Akka.Zab.Client"</c>.
+/// Creates an executor with inline dispatch:
+/// <c>executor = "Akka.Zab.Client.Dispatch.HandOverExecutorConfigurator, Akka.Zab.Client"</c>.
 /// </summary>
 internal sealed class HandOverExecutorConfigurator(Config config, IDispatcherPrerequisites prerequisites)
     : ExecutorServiceConfigurator(config, prerequisites)

@@ -153,6 +153,20 @@ public sealed class CertificatesTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_certificate_that_the_applications_callback_rejects_is_reported_as_rejected()
+    {
+        using var certificate = _root.Sign("CN=unwanted");
+        var setup = new DotNettySslSetup(certificate, false, false, (_, _, _, _, _) => false);
+        using var system = ActorSystem.Create("program", ActorSystemSetup.Create(
+            BootstrapSetup.Create().WithConfig(ConfigurationFactory.ParseString(Log)), setup));
+        await using var end = await OpenAsync(system, "");
+
+        var failure = await Assert.ThrowsAsync<Remote.Transport.InvalidAssociationException>(() => end.ConnectAsync(end.Address));
+
+        Assert.EndsWith("The certificate \"CN=unwanted\" was rejected by the application's validation callback.", failure.Message);
+    }
+
+    [Fact]
     public async Task A_certificate_without_clientAuth_is_refused_at_start_with_mutual_TLS()
     {
         var certificate = $"path = \"{File("CN=public", uses: Authority.ServerUse)}\", password = \"{Authority.Password}\"";
