@@ -2,10 +2,10 @@ using Microsoft.Extensions.Hosting;
 
 namespace Aspire.Hosting;
 
-/// <summary>A folder for the data of a server, gone when the application has stopped.</summary>
+/// <summary>A temporary data folder for a server, deleted when the application stops.</summary>
 internal sealed class TemporaryData(string name) : IHostedLifecycleService
 {
-    /// <summary>No other application has it, be it the same one in another test.</summary>
+    /// <summary>The folder, unique even among instances of the same application in parallel tests.</summary>
     public string Folder { get; } = Path.Combine(Path.GetTempPath(), $"zab-{name}-{Guid.NewGuid():n}");
 
     public Task StoppedAsync(CancellationToken cancellationToken)
@@ -16,7 +16,7 @@ internal sealed class TemporaryData(string name) : IHostedLifecycleService
         }
         catch (IOException)
         {
-            // The server is still about to end. The system clears its temporary folder sometime.
+            // The server is still exiting. The operating system will clean up its temporary folder eventually.
         }
         return Task.CompletedTask;
     }

@@ -2,14 +2,14 @@ using Aspire.Hosting.ApplicationModel;
 
 namespace Aspire.Hosting;
 
-/// <summary>Where the program is.</summary>
+/// <summary>Locates the server program.</summary>
 internal static class ZabProgram
 {
     /// <summary>
-    /// The path of a program that is named by a path or a name. A name is looked for as a shell does, and where .NET puts its
-    /// global tools: an IDE that was started without a shell may not have that folder in its PATH.
+    /// Resolves a path or a program name. A name is searched in PATH, then in .NET's global tools folder, which an IDE
+    /// started without a shell may not have in its PATH.
     /// </summary>
-    /// <returns>The path, or the name if there is no such program.</returns>
+    /// <returns>The path, or the name if the program was not found.</returns>
     public static string Find(string program, string folder)
     {
         if (ZabResource.IsLibrary(program)) return program;
@@ -22,6 +22,6 @@ internal static class ZabProgram
             ?? program;
     }
 
-    /// <summary>Whether there is a program that <see cref="Find"/> gave, or the one that runs a .dll.</summary>
+    /// <summary>True if a command returned by <see cref="Find"/> exists, or is the host that runs a .dll.</summary>
     public static bool IsThere(string command) => command == "dotnet" || File.Exists(command);
 }

@@ -1,6 +1,6 @@
 namespace Aspire.Hosting.ApplicationModel;
 
-/// <summary>A server of Akka.Zab that runs while the application does. <c>AddZab</c> makes it.</summary>
+/// <summary>An Akka.Zab server that runs with the application. Created by <c>AddZab</c>.</summary>
 public sealed class ZabResource : ExecutableResource, IResourceWithConnectionString
 {
     internal const string ClientEndpoint = "client", AkkaEndpoint = "akka", HttpEndpoint = "http";
@@ -10,14 +10,14 @@ public sealed class ZabResource : ExecutableResource, IResourceWithConnectionStr
     {
     }
 
-    /// <summary>Where its clients connect, over ZooKeeper's protocol.</summary>
+    /// <summary>The endpoint for clients that use ZooKeeper's protocol.</summary>
     public EndpointReference Client => new(this, ClientEndpoint);
 
-    /// <summary>What a client of the service connects with: <c>HOST:PORT</c>.</summary>
+    /// <summary>The connection string: <c>HOST:PORT</c>.</summary>
     public ReferenceExpression ConnectionStringExpression =>
         ReferenceExpression.Create($"{Client.Property(EndpointProperty.HostAndPort)}");
 
-    /// <summary>The folder that its data stay in; null if they go with it.</summary>
+    /// <summary>The persistent data folder; null for a temporary one.</summary>
     internal string? DataFolder { get; set; }
 
     internal static bool IsLibrary(string program) => program.EndsWith(".dll", StringComparison.OrdinalIgnoreCase);

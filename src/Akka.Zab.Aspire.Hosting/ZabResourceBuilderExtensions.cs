@@ -4,23 +4,24 @@ using Microsoft.Extensions.Hosting;
 
 namespace Aspire.Hosting;
 
-/// <summary>Adds a server of Akka.Zab to an application.</summary>
+/// <summary>Adds an Akka.Zab server to an Aspire application.</summary>
 public static class ZabResourceBuilderExtensions
 {
     /// <summary>
-    /// Runs a server while the application does. What has a reference to it gets the connection string, which
-    /// <c>builder.AddZabClient(name)</c> of the package Akka.Zab.Extensions reads; what waits for it starts when it serves.
+    /// Runs a server with the application. Resources that reference it get the connection string, which
+    /// <c>builder.AddZabClient(name)</c> of Akka.Zab.Extensions reads. Resources that wait for it start once it serves.
     /// </summary>
     /// <remarks>
-    /// It is for development and tests: one process, no container engine, and data that go when the application stops. When
-    /// the application is published, <c>AddConnectionString(name)</c> in its place names the servers that there are.
+    /// Intended for development and tests: it runs one process without a container engine, and deletes its data when
+    /// the application stops. When publishing, use <c>AddConnectionString(name)</c> instead to name the real servers.
     /// </remarks>
     /// <param name="builder">The application.</param>
     /// <param name="name">The name of the resource and of its connection string, such as <c>zab</c>.</param>
     /// <param name="port">The port for clients; null for a free one.</param>
     /// <param name="program">
-    /// The program <c>zab</c>, by default the tool that <c>dotnet tool install --global Akka.Zab.Server</c> installs; a path
-    /// is relative to the AppHost's folder, and may be that of <c>zab.dll</c>. The resource does not start without it.
+    /// The <c>zab</c> program; by default the tool installed by <c>dotnet tool install --global Akka.Zab.Server</c>. A
+    /// path is relative to the AppHost's folder, and may point to <c>zab.dll</c>. The resource fails to start if the
+    /// program is missing.
     /// </param>
     /// <returns>The resource's builder.</returns>
     public static IResourceBuilder<ZabResource> AddZab(
@@ -57,9 +58,9 @@ public static class ZabResourceBuilderExtensions
             resource.GetEndpoint(endpoint).Property(EndpointProperty.TargetPort);
     }
 
-    /// <summary>Keeps the data of a server in a folder, for the next time that the application runs.</summary>
+    /// <summary>Stores the server's data in a folder, so that it survives restarts of the application.</summary>
     /// <param name="builder">The resource's builder.</param>
-    /// <param name="folder">The folder, relative to that of the AppHost; no two applications use it at the same time.</param>
+    /// <param name="folder">The folder, relative to the AppHost's. Only one application can use it at a time.</param>
     /// <returns>The resource's builder.</returns>
     public static IResourceBuilder<ZabResource> WithDataFolder(this IResourceBuilder<ZabResource> builder, string folder)
     {

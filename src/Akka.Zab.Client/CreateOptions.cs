@@ -1,56 +1,57 @@
 namespace Akka.Zab.Client;
 
-/// <summary>What to do about the znodes above the one to create, where they are missing.</summary>
+/// <summary>What a create does when ancestors of the znode are missing.</summary>
 public enum MissingParents
 {
-    /// <summary>Nothing: the create fails with <see cref="NoNodeException"/>.</summary>
+    /// <summary>Fail with <see cref="NoNodeException"/>.</summary>
     Refuse,
 
-    /// <summary>Create them, to stay.</summary>
+    /// <summary>Create them as persistent znodes.</summary>
     Create,
 
-    /// <summary>Create them as containers, which the ensemble deletes some time after their last child.</summary>
+    /// <summary>
+    /// Create them as containers, which the ensemble deletes some time after their last child is deleted.
+    /// </summary>
     CreateContainers,
 }
 
-/// <summary>How a znode is created.</summary>
+/// <summary>Options for creating a znode.</summary>
 public sealed record CreateOptions
 {
-    /// <summary>Its kind. Default <see cref="CreateMode.Persistent"/>.</summary>
+    /// <summary>The kind of znode. Default <see cref="CreateMode.Persistent"/>.</summary>
     public CreateMode Mode { get; init; } = CreateMode.Persistent;
 
-    /// <summary>Its access control list. Default null: open to everybody.</summary>
+    /// <summary>The znode's access control list. Default null: open to everyone.</summary>
     public IReadOnlyList<Acl>? Acl { get; init; }
 
-    /// <summary>
-    /// For the modes with a time to live, how long it may be childless and unmodified: 1 ms to about 34 years.
-    /// </summary>
+    /// <summary>For TTL modes, how long the znode may stay childless and unmodified: 1 ms to about 34 years.</summary>
     public TimeSpan TimeToLive { get; init; }
 
     /// <summary>
-    /// What to do about missing znodes above it. Clients that do so at the same time, or delete them meanwhile, do not
-    /// get into each other's way. Default <see cref="MissingParents.Refuse"/>.
+    /// What to do if ancestors are missing. Safe while other clients create or delete the same ancestors. Default
+    /// <see cref="MissingParents.Refuse"/>.
     /// </summary>
     public MissingParents Parents { get; init; }
 
-    /// <summary>The access control list of those. Default null: open to everybody.</summary>
+    /// <summary>The access control list of created ancestors. Default null: open to everyone.</summary>
     public IReadOnlyList<Acl>? ParentAcl { get; init; }
 
     /// <summary>
-    /// Whether to find out, when the connection broke while the create was under way, if it was done, and to do it
-    /// again if not. Default false: then it fails with <see cref="ConnectionLossException"/>.
+    /// True to recover from a connection loss while the create is in flight: the client checks whether the znode was
+    /// created, and retries if not. Default false: the call fails with <see cref="ConnectionLossException"/>.
     /// </summary>
     /// <remarks>
     /// <para>
-    /// With a sequential mode the name gets a unique prefix, <c>_c_GUID-</c>, as with Curator's protected creates, by
-    /// which the znode is found again: exactly one is created, unless somebody else deletes it at once.
+    /// With a sequential mode, the name gets the unique prefix <c>_c_GUID-</c>, as in Curator's protected creates, and
+    /// the client finds the znode by that prefix. Exactly one znode is created, unless another client deletes it
+    /// immediately.
     /// </para>
     /// <para>
-    /// Without one the znode has the name that it was given. If it is there after the break, its stat and data tell: an
-    /// ephemeral one is this session's or another's; another one was created by this call if it is younger than the
-    /// call, was never set again, and has the data that was asked for. Another client that creates the same with the
-    /// same data at that time cannot be told apart: put something of your own into the data where that matters. If it
-    /// was set meanwhile, nobody can tell any more, and the call fails with <see cref="ConnectionLossException"/>.
+    /// With other modes the name is unchanged, and after reconnecting the client inspects the znode. An ephemeral znode
+    /// counts as created by this call if this session owns it; any other znode, if it is newer than the call, was never
+    /// modified and has the requested data. A concurrent create with identical data cannot be told apart, so put a
+    /// unique value in the data if that matters. If the znode has been modified, the outcome is unknown and the call
+    /// fails with <see cref="ConnectionLossException"/>.
     /// </para>
     /// </remarks>
     public bool Protected { get; init; }

@@ -1,17 +1,18 @@
 namespace Akka.Zab.Client;
 
-/// <summary>What a read promises.</summary>
+/// <summary>The consistency guarantee of a read.</summary>
 public enum ReadConsistency
 {
     /// <summary>
-    /// A state at least as late as everything that the session has seen. Answered by the server alone: ZooKeeper's promise.
+    /// The read is at least as recent as everything the session has seen. The connected server answers it locally. This
+    /// is ZooKeeper's guarantee.
     /// </summary>
     Sequential,
 
     /// <summary>
-    /// A state at least as late as everything that was committed before the read was asked for, by whomever. Costs what a
-    /// <see cref="Sync"/> does: the leader has a quorum confirm that it leads still, and names the transaction that the
-    /// read waits for. An Apache ZooKeeper cannot promise it: <see cref="ZabError.Unimplemented"/>.
+    /// The read reflects every write committed before it started, by any client. It costs as much as a
+    /// <see cref="Sync"/>: the leader confirms its leadership with a quorum, and the read waits for the leader's last
+    /// commit. Fails with <see cref="ZabError.Unimplemented"/> against Apache ZooKeeper.
     /// </summary>
     Linearizable,
 }

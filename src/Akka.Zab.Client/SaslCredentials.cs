@@ -1,13 +1,13 @@
 namespace Akka.Zab.Client;
 
 /// <summary>
-/// Who logs in with SASL's mechanism DIGEST-MD5, as ZooKeeper's clients do with a JAAS file of DigestLoginModule. The
-/// password does not travel. The connection is known as <c>sasl:USER</c> then.
+/// Credentials for SASL DIGEST-MD5, the equivalent of a JAAS file with DigestLoginModule in ZooKeeper's Java client.
+/// The password is never sent. The connection gets the identity <c>sasl:USER</c>.
 /// </summary>
 /// <param name="User">The user's name; not empty.</param>
 /// <param name="Password">The password.</param>
 public sealed record SaslCredentials(string User, string Password)
 {
-    /// <summary>Without the password: what is printed may be logged.</summary>
+    /// <summary>Omits the password, so that it cannot end up in a log.</summary>
     public override string ToString() => $"{nameof(SaslCredentials)} {{ User = {User} }}";
 }

@@ -1,15 +1,15 @@
 namespace Akka.Zab.Client;
 
-/// <summary>Who may do what, and who this client is.</summary>
+/// <summary>ACLs and authentication.</summary>
 public sealed partial class ZabClient
 {
     /// <summary>
-    /// The ACL of a znode and its stat. Whoever may not change it sees of the ids of <c>digest</c> only the users.
+    /// Reads a znode's ACL and stat. Without ADMIN permission, <c>digest</c> ids show only the user name.
     /// </summary>
     /// <param name="path">The znode's absolute path.</param>
-    /// <param name="cancellation">Stops the waiting.</param>
-    /// <exception cref="NoNodeException">It does not exist.</exception>
-    /// <exception cref="ZabException">As for every call.</exception>
+    /// <param name="cancellation">Cancels the wait.</param>
+    /// <exception cref="NoNodeException">The znode does not exist.</exception>
+    /// <exception cref="ZabException">Any of the common errors listed on <see cref="ZabClient"/>.</exception>
     public async Task<AclReply> GetAclAsync(string path, CancellationToken cancellation = default) =>
         await Ask<AclReply>(new GetAcl(path), path, cancellation).ConfigureAwait(false);
 
@@ -17,36 +17,39 @@ public sealed partial class ZabClient
     /// <param name="path">The znode's absolute path.</param>
     /// <param name="acl">The new ACL; not empty.</param>
     /// <param name="version">The expected version of the ACL (<see cref="Stat.AclVersion"/>), or -1 for any.</param>
-    /// <param name="cancellation">Stops the waiting.</param>
-    /// <returns>The stat after it.</returns>
-    /// <exception cref="NoNodeException">It does not exist.</exception>
-    /// <exception cref="BadVersionException">Its ACL has another version.</exception>
-    /// <exception cref="InvalidAclException">The ACL is empty, or not legal.</exception>
+    /// <param name="cancellation">Cancels the wait.</param>
+    /// <returns>The new stat.</returns>
+    /// <exception cref="NoNodeException">The znode does not exist.</exception>
+    /// <exception cref="BadVersionException">The ACL has a different version.</exception>
+    /// <exception cref="InvalidAclException">The ACL is empty or invalid.</exception>
     /// <exception cref="ConnectionLossException">
-    /// The ACL may have been set. With an expected version, a read tells: it was not if the version is still that one.
+    /// The ACL may have been set. If you passed an expected version and a read still shows it, the ACL was not set.
     /// </exception>
-    /// <exception cref="ZabException">As for every call.</exception>
+    /// <exception cref="ZabException">Any of the common errors listed on <see cref="ZabClient"/>.</exception>
     public async Task<Stat> SetAclAsync(
         string path, IReadOnlyList<Acl> acl, int version = -1, CancellationToken cancellation = default) =>
         (await Ask<StatReply>(new SetAcl(path, acl, version), path, cancellation).ConfigureAwait(false)).Stat;
 
     /// <summary>
-    /// Adds credentials to the session's connections, this one and every later one: they are kept, and shown again to
-    /// each server.
+    /// Adds credentials to the current connection. The client keeps them and sends them again after every reconnect.
     /// </summary>
     /// <param name="scheme">The scheme: <c>digest</c>.</param>
-    /// <param name="credentials">The scheme's own form; <c>user:password</c> for <c>digest</c>.</param>
-    /// <param name="cancellation">Stops the waiting.</param>
-    /// <exception cref="AuthFailedException">They were refused; some servers end the connection, too.</exception>
+    /// <param name="credentials">
+    /// The credentials in the scheme's format; <c>user:password</c> for <c>digest</c>.
+    /// </param>
+    /// <param name="cancellation">Cancels the wait.</param>
+    /// <exception cref="AuthFailedException">
+    /// The credentials were rejected; some servers also close the connection.
+    /// </exception>
     /// <exception cref="ConnectionLossException">
-    /// The connection broke before the answer: they are not kept. To add them again does no harm.
+    /// The connection was lost before the response, and the credentials were not kept. It is safe to retry.
     /// </exception>
     public Task AddAuthAsync(string scheme, byte[] credentials, CancellationToken cancellation = default) =>
         Ask<DoneReply>(new AddAuth(scheme, credentials), null, cancellation);
 
-    /// <summary>What the server knows this connection by; of <c>digest</c> only the users' names.</summary>
-    /// <param name="cancellation">Stops the waiting.</param>
-    /// <exception cref="ZabException">As for every call.</exception>
+    /// <summary>Returns the identities of this connection; for <c>digest</c>, only the user names.</summary>
+    /// <param name="cancellation">Cancels the wait.</param>
+    /// <exception cref="ZabException">Any of the common errors listed on <see cref="ZabClient"/>.</exception>
     public async Task<IReadOnlyList<Identity>> WhoAmIAsync(CancellationToken cancellation = default) =>
         (await Ask<WhoAmIReply>(new WhoAmI(), null, cancellation).ConfigureAwait(false)).Identities;
 }

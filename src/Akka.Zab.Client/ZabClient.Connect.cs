@@ -6,7 +6,7 @@ using Akka.Zab.Client.Transport;
 
 namespace Akka.Zab.Client;
 
-/// <summary>How a session is opened.</summary>
+/// <summary>Opening a session.</summary>
 public sealed partial class ZabClient
 {
     /// <summary>Opens a session.</summary>
@@ -15,11 +15,11 @@ public sealed partial class ZabClient
     /// The servers' actor systems, such as <c>akka.tcp://zab@server1:4051</c>; empty for the member in
     /// <paramref name="system"/> itself.
     /// </param>
-    /// <param name="options">How; null for the defaults.</param>
-    /// <param name="cancellation">Gives the attempt up.</param>
-    /// <exception cref="ArgumentException">An address is not one.</exception>
+    /// <param name="options">The options; null for the defaults.</param>
+    /// <param name="cancellation">Cancels the attempt.</param>
+    /// <exception cref="ArgumentException">An address is malformed.</exception>
     /// <exception cref="ConfigurationException">
-    /// The servers are elsewhere, and <paramref name="system"/> has no remoting.
+    /// The servers are remote, but <paramref name="system"/> has no remoting.
     /// </exception>
     /// <exception cref="OperationTimeoutException">
     /// No server was serving within <see cref="ZabClientOptions.ConnectTimeout"/>.
@@ -39,16 +39,16 @@ public sealed partial class ZabClient
     }
 
     /// <summary>
-    /// Opens a session over ZooKeeper's protocol: with servers of Akka.Zab that have the port open, or with an Apache
-    /// ZooKeeper of 3.6 or later.
+    /// Opens a session over ZooKeeper's protocol, with Akka.Zab servers whose client port is enabled or with Apache
+    /// ZooKeeper 3.6 or later.
     /// </summary>
     /// <param name="connectString">
-    /// The servers as ZooKeeper's clients name them, such as <c>host1:2181,host2:2181,host3:2181/app</c>; what follows
-    /// the slash is the <see cref="ZabClientOptions.Chroot"/>.
+    /// A ZooKeeper connect string, such as <c>host1:2181,host2:2181,host3:2181/app</c>. The part from the slash is the
+    /// <see cref="ZabClientOptions.Chroot"/>.
     /// </param>
-    /// <param name="options">How; null for the defaults.</param>
-    /// <param name="cancellation">Gives the attempt up.</param>
-    /// <exception cref="ArgumentException">The connect string is not one.</exception>
+    /// <param name="options">The options; null for the defaults.</param>
+    /// <param name="cancellation">Cancels the attempt.</param>
+    /// <exception cref="ArgumentException">The connect string is malformed.</exception>
     /// <exception cref="OperationTimeoutException">
     /// No server was serving within <see cref="ZabClientOptions.ConnectTimeout"/>.
     /// </exception>
@@ -63,14 +63,12 @@ public sealed partial class ZabClient
     }
 
     /// <summary>
-    /// Opens a session as <c>akka.zab.client</c> of an actor system's configuration says; <c>reference.conf</c> of this
-    /// assembly explains each setting.
+    /// Opens a session with the <c>akka.zab.client</c> settings of an actor system. This assembly's
+    /// <c>reference.conf</c> documents each setting.
     /// </summary>
     /// <param name="system">The actor system to connect from.</param>
-    /// <param name="cancellation">Gives the attempt up.</param>
-    /// <exception cref="ConfigurationException">
-    /// A setting is wrong or unknown; the message is one sentence that names it.
-    /// </exception>
+    /// <param name="cancellation">Cancels the attempt.</param>
+    /// <exception cref="ConfigurationException">A setting is invalid or unknown; the message names it.</exception>
     /// <exception cref="OperationTimeoutException">No server was serving within <c>connect-timeout</c>.</exception>
     /// <exception cref="AuthFailedException">The credentials of <c>auth</c> were refused.</exception>
     public static Task<ZabClient> ConnectAsync(ActorSystem system, CancellationToken cancellation = default)
@@ -79,15 +77,13 @@ public sealed partial class ZabClient
         return ConnectAsync(system.Settings.Config, system, cancellation);
     }
 
-    /// <summary>Opens a session as <c>akka.zab.client</c> of a configuration says.</summary>
+    /// <summary>Opens a session with the <c>akka.zab.client</c> settings of a configuration.</summary>
     /// <param name="config">The configuration.</param>
     /// <param name="system">
     /// The actor system to connect from; with <c>transport = wire</c> it may be null.
     /// </param>
-    /// <param name="cancellation">Gives the attempt up.</param>
-    /// <exception cref="ConfigurationException">
-    /// A setting is wrong or unknown; the message is one sentence that names it.
-    /// </exception>
+    /// <param name="cancellation">Cancels the attempt.</param>
+    /// <exception cref="ConfigurationException">A setting is invalid or unknown; the message names it.</exception>
     /// <exception cref="OperationTimeoutException">No server was serving within <c>connect-timeout</c>.</exception>
     /// <exception cref="AuthFailedException">The credentials of <c>auth</c> were refused.</exception>
     public static Task<ZabClient> ConnectAsync(

@@ -1,60 +1,62 @@
 namespace Akka.Zab.Client;
 
 /// <summary>
-/// Reads with a say in what they promise. Where the server is an Apache ZooKeeper,
-/// <see cref="ReadConsistency.Linearizable"/> is refused with <see cref="UnimplementedException"/>: it could not keep it.
+/// Reads with a choice of consistency. Against Apache ZooKeeper, which cannot guarantee it,
+/// <see cref="ReadConsistency.Linearizable"/> fails with <see cref="UnimplementedException"/>.
 /// </summary>
 public sealed partial class ZabClient
 {
     /// <summary>Reads data and stat.</summary>
     /// <param name="path">The znode's absolute path.</param>
-    /// <param name="consistency">What the read promises.</param>
-    /// <param name="watch">Leave a one-shot watch on its data.</param>
-    /// <param name="cancellation">Stops the waiting.</param>
-    /// <exception cref="NoNodeException">It does not exist.</exception>
+    /// <param name="consistency">The consistency guarantee.</param>
+    /// <param name="watch">Whether to set a one-shot watch on the data.</param>
+    /// <param name="cancellation">Cancels the wait.</param>
+    /// <exception cref="NoNodeException">The znode does not exist.</exception>
     /// <exception cref="UnimplementedException">
-    /// The server is an Apache ZooKeeper, and the read was to be linearizable.
+    /// A linearizable read was requested from an Apache ZooKeeper server.
     /// </exception>
-    /// <exception cref="ZabException">As for every call.</exception>
+    /// <exception cref="ZabException">Any of the common errors listed on <see cref="ZabClient"/>.</exception>
     public Task<DataReply> GetDataAsync(
         string path, ReadConsistency consistency, bool watch = false, CancellationToken cancellation = default) =>
         AfterAsync(Confirmed(consistency, cancellation), GetDataAsync(path, watch, cancellation));
 
     /// <summary>The stat of a znode, or null if it does not exist.</summary>
     /// <param name="path">The znode's absolute path.</param>
-    /// <param name="consistency">What the read promises.</param>
-    /// <param name="watch">Leave a one-shot watch: on its data if it exists, on its creation if not.</param>
-    /// <param name="cancellation">Stops the waiting.</param>
+    /// <param name="consistency">The consistency guarantee.</param>
+    /// <param name="watch">
+    /// Whether to set a one-shot watch: on the znode's data if it exists, otherwise on its creation.
+    /// </param>
+    /// <param name="cancellation">Cancels the wait.</param>
     /// <exception cref="UnimplementedException">
-    /// The server is an Apache ZooKeeper, and the read was to be linearizable.
+    /// A linearizable read was requested from an Apache ZooKeeper server.
     /// </exception>
-    /// <exception cref="ZabException">As for every call.</exception>
+    /// <exception cref="ZabException">Any of the common errors listed on <see cref="ZabClient"/>.</exception>
     public Task<Stat?> ExistsAsync(
         string path, ReadConsistency consistency, bool watch = false, CancellationToken cancellation = default) =>
         AfterAsync(Confirmed(consistency, cancellation), ExistsAsync(path, watch, cancellation));
 
     /// <summary>The names of a znode's children, in ordinal order, and its stat.</summary>
     /// <param name="path">The znode's absolute path.</param>
-    /// <param name="consistency">What the read promises.</param>
-    /// <param name="watch">Leave a one-shot watch on the list of children.</param>
-    /// <param name="cancellation">Stops the waiting.</param>
-    /// <exception cref="NoNodeException">It does not exist.</exception>
+    /// <param name="consistency">The consistency guarantee.</param>
+    /// <param name="watch">Whether to set a one-shot watch on the list of children.</param>
+    /// <param name="cancellation">Cancels the wait.</param>
+    /// <exception cref="NoNodeException">The znode does not exist.</exception>
     /// <exception cref="UnimplementedException">
-    /// The server is an Apache ZooKeeper, and the read was to be linearizable.
+    /// A linearizable read was requested from an Apache ZooKeeper server.
     /// </exception>
-    /// <exception cref="ZabException">As for every call.</exception>
+    /// <exception cref="ZabException">Any of the common errors listed on <see cref="ZabClient"/>.</exception>
     public Task<ChildrenReply> GetChildrenAsync(
         string path, ReadConsistency consistency, bool watch = false, CancellationToken cancellation = default) =>
         AfterAsync(Confirmed(consistency, cancellation), GetChildrenAsync(path, watch, cancellation));
 
     /// <summary>Several reads of one state of the tree; see <see cref="MultiRead"/>.</summary>
     /// <param name="operations">Any of <see cref="GetData"/> and <see cref="GetChildren"/>, in order.</param>
-    /// <param name="consistency">What they promise.</param>
-    /// <param name="cancellation">Stops the waiting.</param>
+    /// <param name="consistency">The consistency guarantee.</param>
+    /// <param name="cancellation">Cancels the wait.</param>
     /// <exception cref="UnimplementedException">
-    /// The server is an Apache ZooKeeper, and the read was to be linearizable.
+    /// A linearizable read was requested from an Apache ZooKeeper server.
     /// </exception>
-    /// <exception cref="ZabException">As for every call.</exception>
+    /// <exception cref="ZabException">Any of the common errors listed on <see cref="ZabClient"/>.</exception>
     public Task<IReadOnlyList<Reply>> MultiReadAsync(
         IReadOnlyList<ReadRequest> operations, ReadConsistency consistency, CancellationToken cancellation = default) =>
         AfterAsync(Confirmed(consistency, cancellation), MultiReadAsync(operations, cancellation));

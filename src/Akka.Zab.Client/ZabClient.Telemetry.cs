@@ -2,7 +2,7 @@ using Akka.Zab.Client.Diagnostics;
 
 namespace Akka.Zab.Client;
 
-/// <summary>Calls that are measured where somebody listens; see <see cref="ZabTelemetry"/>.</summary>
+/// <summary>Metrics and tracing of calls; see <see cref="ZabTelemetry"/>.</summary>
 public sealed partial class ZabClient
 {
     /// <summary>What this client tells of itself.</summary>

@@ -1,20 +1,24 @@
 namespace Akka.Zab.Client;
 
-/// <summary>Several operations as one.</summary>
+/// <summary>Transactions and multi-reads.</summary>
 public sealed partial class ZabClient
 {
     /// <summary>Begins a transaction: add operations to it, and commit it. Nothing is sent before that.</summary>
     public ZabTransaction Transaction() => new(this);
 
-    /// <summary>All of these or none, as one transaction; <see cref="Transaction"/> is the convenient form.</summary>
+    /// <summary>
+    /// Executes operations as one atomic transaction. <see cref="Transaction"/> offers a builder for this.
+    /// </summary>
     /// <param name="operations">
     /// <see cref="Create"/>, <see cref="Delete"/>, <see cref="SetData"/>, <see cref="Check"/>.
     /// </param>
-    /// <param name="cancellation">Stops the waiting.</param>
+    /// <param name="cancellation">Cancels the wait.</param>
     /// <returns>An answer for each operation, in order.</returns>
-    /// <exception cref="ZabMultiException">One of them failed; nothing was done.</exception>
-    /// <exception cref="ConnectionLossException">All of them may have been done, or none.</exception>
-    /// <exception cref="ZabException">As for every call.</exception>
+    /// <exception cref="ZabMultiException">An operation failed; nothing was changed.</exception>
+    /// <exception cref="ConnectionLossException">
+    /// The transaction may have been applied, completely or not at all.
+    /// </exception>
+    /// <exception cref="ZabException">Any of the common errors listed on <see cref="ZabClient"/>.</exception>
     public async Task<IReadOnlyList<Reply>> MultiAsync(
         IReadOnlyList<WriteRequest> operations, CancellationToken cancellation = default)
     {
@@ -30,10 +34,12 @@ public sealed partial class ZabClient
     }
 
     /// <summary>Several reads of one state of the tree.</summary>
-    /// <param name="operations"><see cref="GetData"/> and <see cref="GetChildren"/>; they leave no watches.</param>
-    /// <param name="cancellation">Stops the waiting.</param>
+    /// <param name="operations">
+    /// <see cref="GetData"/> and <see cref="GetChildren"/> requests; they set no watches.
+    /// </param>
+    /// <param name="cancellation">Cancels the wait.</param>
     /// <returns>An answer for each, in order; an <see cref="ErrorReply"/> for one that failed.</returns>
-    /// <exception cref="ZabException">As for every call.</exception>
+    /// <exception cref="ZabException">Any of the common errors listed on <see cref="ZabClient"/>.</exception>
     public async Task<IReadOnlyList<Reply>> MultiReadAsync(
         IReadOnlyList<ReadRequest> operations, CancellationToken cancellation = default)
     {

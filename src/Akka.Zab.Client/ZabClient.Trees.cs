@@ -2,34 +2,36 @@ using System.Runtime.CompilerServices;
 
 namespace Akka.Zab.Client;
 
-/// <summary>What takes more than one request: creates that know how, subtrees, long lists of children.</summary>
+/// <summary>
+/// Operations that take several requests: creates with options, subtrees and paged lists of children.
+/// </summary>
 public sealed partial class ZabClient
 {
     private const int DeletesAtOnce = 500;
     private const int MostChildrenAtOnce = 100_000;
 
     /// <summary>
-    /// Creates a znode in any way there is: with the znodes above it, with a time to live, and with an answer to
-    /// whether it was created when the connection breaks meanwhile.
+    /// Creates a znode with options: missing ancestors, a time to live, and protection against connection loss.
     /// </summary>
     /// <param name="path">Its absolute path; for a sequential mode without the counter.</param>
     /// <param name="data">Its data; null and empty differ.</param>
-    /// <param name="options">How.</param>
-    /// <param name="cancellation">Stops the waiting; it may still be created.</param>
+    /// <param name="options">The options.</param>
+    /// <param name="cancellation">Cancels the wait; the znode may still be created.</param>
     /// <returns>
-    /// The path that it has, with the counter if sequential and with an id if it is protected besides, and the stat.
+    /// The stat and the actual path, which for a sequential znode includes the counter and, if protected, the unique
+    /// prefix.
     /// </returns>
-    /// <exception cref="NodeExistsException">It exists already, and it was not this call that created it.</exception>
-    /// <exception cref="NoNodeException">Its parent does not exist, and is not to be created.</exception>
+    /// <exception cref="NodeExistsException">The znode already exists, and was not created by this call.</exception>
+    /// <exception cref="NoNodeException">The parent does not exist, and the options do not create it.</exception>
     /// <exception cref="ConnectionLossException">
-    /// It may have been created. With <see cref="CreateOptions.Protected"/> only if it was found set by others after
-    /// the break, or must not be read. Missing znodes above it may have been created in any case.
+    /// The znode may have been created. With <see cref="CreateOptions.Protected"/>, thrown only if the znode was
+    /// modified by another client or cannot be read. Missing ancestors may have been created in either case.
     /// </exception>
     /// <exception cref="SessionExpiredException">
-    /// The session is over. If that came while the create was under way, it may have been created; an ephemeral one is
-    /// gone again.
+    /// The session has ended. If the create was in flight, it may have been applied; an ephemeral znode has been
+    /// deleted again.
     /// </exception>
-    /// <exception cref="ZabException">As for every create.</exception>
+    /// <exception cref="ZabException">Any other error of a create.</exception>
     public async Task<CreatedReply> CreateAsync(
         string path, byte[]? data, CreateOptions options, CancellationToken cancellation = default)
     {
@@ -53,18 +55,22 @@ public sealed partial class ZabClient
         }
     }
 
-    /// <summary>Sets a znode's data, or creates it if it does not exist; whatever others do at the same time.</summary>
+    /// <summary>
+    /// Sets a znode's data, or creates the znode if it does not exist. Safe under concurrent creates and deletes.
+    /// </summary>
     /// <param name="path">The znode's absolute path.</param>
     /// <param name="data">The data; null and empty differ.</param>
-    /// <param name="options">How to create it; null for a persistent one, open to everybody. Not sequential.</param>
-    /// <param name="cancellation">Stops the waiting; it may still be done.</param>
-    /// <returns>The stat after it: version 0 if it was created.</returns>
+    /// <param name="options">
+    /// The create options, not sequential; null for a persistent znode that is open to everyone.
+    /// </param>
+    /// <param name="cancellation">Cancels the wait; the write may still be applied.</param>
+    /// <returns>The new stat; version 0 if the znode was created.</returns>
     /// <exception cref="ArgumentException">The mode is sequential.</exception>
-    /// <exception cref="NoNodeException">Its parent does not exist, and is not to be created.</exception>
+    /// <exception cref="NoNodeException">The parent does not exist, and the options do not create it.</exception>
     /// <exception cref="ConnectionLossException">
-    /// It may have been done; it is not done again, as others may have set other data since.
+    /// The write may have been applied. It is not retried, because that could overwrite newer data.
     /// </exception>
-    /// <exception cref="ZabException">As for every create.</exception>
+    /// <exception cref="ZabException">Any other error of a create.</exception>
     public async Task<Stat> SetOrCreateAsync(
         string path, byte[]? data, CreateOptions? options = null, CancellationToken cancellation = default)
     {
@@ -93,19 +99,19 @@ public sealed partial class ZabClient
     }
 
     /// <summary>
-    /// Deletes a znode, and if so wished everything below it, children first. That is not one transaction: it may be
-    /// seen half done, and what others create below it meanwhile is deleted, too.
+    /// Deletes a znode and optionally its descendants, children first. A recursive delete is not atomic: others can see
+    /// it partly done, and znodes that they create meanwhile are deleted too.
     /// </summary>
     /// <param name="path">The znode's absolute path; not the root.</param>
-    /// <param name="recursive">Whether what is below it goes, too.</param>
-    /// <param name="cancellation">Stops it, perhaps half done.</param>
+    /// <param name="recursive">Whether to delete the descendants too.</param>
+    /// <param name="cancellation">Cancels the operation, which may leave it partly done.</param>
     /// <exception cref="ArgumentException">The path is the root.</exception>
-    /// <exception cref="NoNodeException">It does not exist.</exception>
-    /// <exception cref="NotEmptyException">It has children, which are to stay.</exception>
+    /// <exception cref="NoNodeException">The znode does not exist.</exception>
+    /// <exception cref="NotEmptyException">The znode has children, and the delete is not recursive.</exception>
     /// <exception cref="ConnectionLossException">
-    /// It may have been deleted. Not thrown if recursive: then it is tried again, as it is to be gone anyhow.
+    /// The znode may have been deleted. A recursive delete retries instead of throwing this.
     /// </exception>
-    /// <exception cref="ZabException">As for every call.</exception>
+    /// <exception cref="ZabException">Any of the common errors listed on <see cref="ZabClient"/>.</exception>
     public async Task DeleteAsync(string path, bool recursive, CancellationToken cancellation = default)
     {
         if (!recursive)
@@ -119,16 +125,17 @@ public sealed partial class ZabClient
     }
 
     /// <summary>
-    /// The names of a znode's children, in ordinal order, a page at a time, so that there may be more than fit into one
-    /// reply. A child that is there all the while is told once; one that comes or goes meanwhile may be told or not.
+    /// Yields the names of a znode's children in ordinal order, fetching them page by page, so the list may be larger
+    /// than one reply. A child that exists throughout is returned exactly once; one that is created or deleted
+    /// meanwhile may be missing.
     /// </summary>
-    /// <remarks>An Apache ZooKeeper has no pages: from it, all names are read at once.</remarks>
+    /// <remarks>Apache ZooKeeper has no paging, so all names are read from it at once.</remarks>
     /// <param name="path">The znode's absolute path.</param>
-    /// <param name="pageSize">How many names to ask for at a time: 1 to 100,000.</param>
-    /// <param name="cancellation">Ends it.</param>
-    /// <exception cref="ArgumentOutOfRangeException">The page size is another.</exception>
-    /// <exception cref="NoNodeException">It does not exist, or has been deleted between two pages.</exception>
-    /// <exception cref="ZabException">As for every call.</exception>
+    /// <param name="pageSize">The number of names per request: 1 to 100,000.</param>
+    /// <param name="cancellation">Ends the operation.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The page size is out of range.</exception>
+    /// <exception cref="NoNodeException">The znode does not exist, or was deleted between two pages.</exception>
+    /// <exception cref="ZabException">Any of the common errors listed on <see cref="ZabClient"/>.</exception>
     public IAsyncEnumerable<string> ReadChildrenAsync(
         string path, int pageSize = 1000, CancellationToken cancellation = default)
     {

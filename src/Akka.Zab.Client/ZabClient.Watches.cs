@@ -4,17 +4,17 @@ using Akka.Actor;
 
 namespace Akka.Zab.Client;
 
-/// <summary>Watches, and what they and the connection tell.</summary>
+/// <summary>Watches, and the streams of watch events and connection states.</summary>
 public sealed partial class ZabClient
 {
     /// <summary>
-    /// Leaves a watch that stays when it has fired, until it is taken back or the session ends. What happens while the
-    /// client is between two servers is not told; <c>WatchSubtreeAsync</c> of the recipes finds that, too.
+    /// Sets a persistent watch, which lasts until it is removed or the session ends. Changes made while the client is
+    /// disconnected are not reported; use <c>WatchSubtreeAsync</c> if you need them.
     /// </summary>
     /// <param name="path">The znode's absolute path; it need not exist.</param>
-    /// <param name="mode">What it covers.</param>
-    /// <param name="cancellation">Stops the waiting.</param>
-    /// <exception cref="ZabException">As for every call.</exception>
+    /// <param name="mode">What the watch covers.</param>
+    /// <param name="cancellation">Cancels the wait.</param>
+    /// <exception cref="ZabException">Any of the common errors listed on <see cref="ZabClient"/>.</exception>
     public Task AddWatchAsync(
         string path, AddWatchMode mode = AddWatchMode.Persistent, CancellationToken cancellation = default)
     {
@@ -23,20 +23,21 @@ public sealed partial class ZabClient
     }
 
     /// <summary>
-    /// Leaves a watch that stays, and is told first what it would have told since a zxid, without a gap: after a break,
-    /// or in another process that carries on. The events come as those of other watches do. Servers remember the latest
+    /// Sets a persistent watch and first replays its events since a zxid, so that none is missed after a disconnect or
+    /// when another process takes over. The events are delivered like those of other watches. Servers retain the latest
     /// 16,384 changes.
     /// </summary>
     /// <param name="path">The znode's absolute path; it need not exist.</param>
-    /// <param name="sinceZxid">The last zxid up to which everything is known: of an event, or of a stat.</param>
-    /// <param name="mode">What it covers.</param>
-    /// <param name="cancellation">Stops the waiting.</param>
+    /// <param name="sinceZxid">The last zxid that you have processed, taken from an event or a stat.</param>
+    /// <param name="mode">What the watch covers.</param>
+    /// <param name="cancellation">Cancels the wait.</param>
     /// <exception cref="UnimplementedException">The server is an Apache ZooKeeper.</exception>
     /// <exception cref="ConnectionLossException">
-    /// The watch may be there, and some of the events may have come: they come again if it is asked for again.
+    /// The watch may have been set and some events delivered; a retry delivers them again.
     /// </exception>
     /// <exception cref="ZabException">
-    /// <see cref="ZabError.ChangesForgotten"/>: that is too long ago; read everything anew. And as for every call.
+    /// <see cref="ZabError.ChangesForgotten"/>: the zxid is too old, so read everything again. Also the common errors
+    /// listed on <see cref="ZabClient"/>.
     /// </exception>
     public Task ResumeWatchAsync(
         string path, long sinceZxid, AddWatchMode mode = AddWatchMode.Persistent,
@@ -46,21 +47,22 @@ public sealed partial class ZabClient
         return Ask<DoneReply>(new ResumeWatch(path, mode, sinceZxid), path, cancellation);
     }
 
-    /// <summary>Takes watches back.</summary>
-    /// <param name="path">The path that they are on.</param>
-    /// <param name="type">Which of them.</param>
-    /// <param name="cancellation">Stops the waiting.</param>
-    /// <exception cref="ConnectionLossException">The watches may be there still.</exception>
+    /// <summary>Removes watches.</summary>
+    /// <param name="path">The watched path.</param>
+    /// <param name="type">The kind of watch to remove.</param>
+    /// <param name="cancellation">Cancels the wait.</param>
+    /// <exception cref="ConnectionLossException">The watches may still be set.</exception>
     /// <exception cref="ZabException">
-    /// <see cref="ZabError.NoWatcher"/>: there were none. And as for every call.
+    /// <see cref="ZabError.NoWatcher"/>: there was no such watch. Also the common errors listed on
+    /// <see cref="ZabClient"/>.
     /// </exception>
     public Task RemoveWatchesAsync(
         string path, WatchType type = WatchType.Any, CancellationToken cancellation = default) =>
         Ask<DoneReply>(new RemoveWatches(path, type), path, cancellation);
 
     /// <summary>
-    /// Tells <paramref name="subscriber"/> every <see cref="WatchEvent"/> and <see cref="ConnectionStateChanged"/> from
-    /// now on, and the present state first, until it stops.
+    /// Sends <paramref name="subscriber"/> the current connection state, then every <see cref="WatchEvent"/> and
+    /// <see cref="ConnectionStateChanged"/>, until that actor stops.
     /// </summary>
     /// <param name="subscriber">An actor.</param>
     public void Subscribe(IActorRef subscriber)
@@ -70,11 +72,11 @@ public sealed partial class ZabClient
     }
 
     /// <summary>
-    /// The watch events as they come, from the first that was not read yet, until the session has expired or is closed.
-    /// Events are shared among those who read at the same time: let one reader be enough.
+    /// Yields watch events, starting with the oldest unread one, until the session expires or is closed. Each event
+    /// goes to only one of several concurrent readers, so use a single reader.
     /// </summary>
-    /// <param name="cancellation">Ends the reading.</param>
-    /// <exception cref="OperationCanceledException">It was cancelled. It throws nothing else.</exception>
+    /// <param name="cancellation">Ends the stream.</param>
+    /// <exception cref="OperationCanceledException">The stream was cancelled. No other exception is thrown.</exception>
     public async IAsyncEnumerable<WatchEvent> ReadWatchEventsAsync(
         [EnumeratorCancellation] CancellationToken cancellation = default)
     {
@@ -83,11 +85,11 @@ public sealed partial class ZabClient
     }
 
     /// <summary>
-    /// The state of the connection: as it is now, and then every change, none left out, until the session is over;
-    /// <see cref="ConnectionState.Expired"/> or <see cref="ConnectionState.Closed"/> is the last.
+    /// Yields the current connection state, then every change. The last state is <see cref="ConnectionState.Expired"/>
+    /// or <see cref="ConnectionState.Closed"/>.
     /// </summary>
-    /// <param name="cancellation">Ends the reading.</param>
-    /// <exception cref="OperationCanceledException">It was cancelled. It throws nothing else.</exception>
+    /// <param name="cancellation">Ends the stream.</param>
+    /// <exception cref="OperationCanceledException">The stream was cancelled. No other exception is thrown.</exception>
     public async IAsyncEnumerable<ConnectionState> ReadStatesAsync(
         [EnumeratorCancellation] CancellationToken cancellation = default)
     {

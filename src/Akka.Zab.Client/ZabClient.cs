@@ -4,35 +4,32 @@ using System.Text;
 namespace Akka.Zab.Client;
 
 /// <summary>
-/// A session with the ensemble: over Akka's messages, from an actor system in the cluster or from any other that has
-/// remoting, or over ZooKeeper's protocol. It tries the servers it was given and keeps its session, with its ephemeral
-/// znodes and its watches, when a server is lost. It may be used by many threads; requests take effect in the order of
-/// the calls.
+/// A session with the ensemble, over Akka.Remote (from any actor system with remoting) or over ZooKeeper's protocol.
+/// When a server fails, the client reconnects to another and keeps its session, ephemeral znodes and watches.
+/// Thread-safe; requests take effect in call order.
 /// </summary>
 /// <remarks>
 /// <para>
-/// What every call may throw, beside what it names itself: <see cref="SessionExpiredException"/>, once the session is
-/// over; <see cref="NoAuthException"/>; <see cref="BadArgumentsException"/>, for an invalid path;
-/// <see cref="ArgumentNullException"/>; and
-/// <see cref="OperationCanceledException"/>. A token that is cancelled stops the waiting, not the request: a write may
-/// still be done.
+/// Every call can throw <see cref="SessionExpiredException"/> once the session has ended,
+/// <see cref="NoAuthException"/>, <see cref="BadArgumentsException"/> for an invalid path,
+/// <see cref="ArgumentNullException"/> and <see cref="OperationCanceledException"/>. Cancellation stops the wait, not
+/// the request: a write may still be applied.
 /// </para>
 /// <para>
-/// What a lost connection means: a call that only reads is asked again, as that has no effect but the answer. A call
-/// that writes and was under way fails with <see cref="ConnectionLossException"/>: it may have been done, and nothing
-/// that writes is sent twice unless the call says that it does so, and why that is safe. What was called while there is
-/// no connection waits for the next one, which is sought at once and then again and again, with pauses that grow, until
-/// the session has expired: the servers say so, or none has been reached for the session timeout
+/// After a connection loss, reads are retried. A write that was in flight fails with
+/// <see cref="ConnectionLossException"/> and may have been applied; writes are never resent unless the method says so.
+/// Calls made while disconnected are queued. The client reconnects immediately, then with exponential backoff, until
+/// the session expires: a server reports that, or no server was reachable for the session timeout
 /// (<see cref="ZabClientOptions.ExpireSessionLocally"/>).
 /// </para>
 /// <para>
-/// Writes are linearizable; a read shows a state at least as late as everything this client has seen, and after
-/// <see cref="SyncAsync"/>, or with <see cref="ReadConsistency.Linearizable"/>, everything that was committed before.
+/// Writes are linearizable. A read is at least as recent as everything this client has seen. After
+/// <see cref="SyncAsync"/>, or with <see cref="ReadConsistency.Linearizable"/>, it reflects everything committed
+/// before.
 /// </para>
 /// <para>
-/// Over Akka, a process that could not be reached is not tried again by the transport for
-/// <c>akka.remote.retry-gate-closed-for</c>, by default 5 s: set it well below the session timeout, or a session may
-/// expire while its server is back.
+/// Akka.Remote does not retry an unreachable process for <c>akka.remote.retry-gate-closed-for</c>, by default 5 s. Set
+/// that well below the session timeout, or a session may expire although its server is up again.
 /// </para>
 /// </remarks>
 public sealed partial class ZabClient : IAsyncDisposable
@@ -53,24 +50,24 @@ public sealed partial class ZabClient : IAsyncDisposable
     /// <summary>The session's id; the owner of the ephemeral znodes that this client creates.</summary>
     public long SessionId => _hub.SessionId;
 
-    /// <summary>The state of the connection at this moment; <see cref="ReadStatesAsync"/> tells every change.</summary>
+    /// <summary>The current connection state; <see cref="ReadStatesAsync"/> reports every change.</summary>
     public ConnectionState State => _hub.State;
 
     /// <summary>
-    /// Waits until the server has everything that was committed before this call, as a quorum confirms: a read after it
-    /// is linearizable.
+    /// Waits until the connected server has applied everything committed before this call, as confirmed by a quorum. A
+    /// read after it is linearizable.
     /// </summary>
-    /// <param name="cancellation">Stops the waiting.</param>
-    /// <remarks>A lost connection is no failure: it is asked again over the next one.</remarks>
-    /// <exception cref="SessionExpiredException">The session is over.</exception>
+    /// <param name="cancellation">Cancels the wait.</param>
+    /// <remarks>Retried after a connection loss.</remarks>
+    /// <exception cref="SessionExpiredException">The session has ended.</exception>
     public Task SyncAsync(CancellationToken cancellation = default) =>
         Ask<SyncReply>(new Sync("/"), null, cancellation);
 
     /// <summary>
-    /// Closes the session, which deletes its ephemeral znodes. If no server answers in time, the session is left to its
-    /// timeout.
+    /// Closes the session, which deletes its ephemeral znodes. If no server responds in time, the session expires after
+    /// its timeout.
     /// </summary>
-    /// <remarks>Throws nothing.</remarks>
+    /// <remarks>Never throws.</remarks>
     public async ValueTask DisposeAsync()
     {
         _host.Run(static machine => machine.Close());

@@ -2,13 +2,13 @@ using System.Net.Security;
 
 namespace Akka.Zab.Client;
 
-/// <summary>How a <see cref="ZabClient"/> connects.</summary>
+/// <summary>Connection options of a <see cref="ZabClient"/>.</summary>
 public sealed record ZabClientOptions
 {
     /// <summary>
-    /// The session timeout to ask for, at least 1 ms; the server grants it within its own bounds. Default 10 s.
-    /// The client gives up a server that has answered nothing that was sent in the last two thirds of it, be it
-    /// because of a slow write; writes under way then fail with <see cref="ConnectionLossException"/>.
+    /// The requested session timeout, at least 1 ms; the server clamps it to its own bounds. Default 10 s. The client
+    /// disconnects from a server that has answered no request sent within the last two thirds of the timeout, even if
+    /// the cause is a slow write. Writes in flight then fail with <see cref="ConnectionLossException"/>.
     /// </summary>
     public TimeSpan SessionTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
@@ -20,78 +20,75 @@ public sealed record ZabClientOptions
     /// </summary>
     public bool ExpireSessionLocally { get; init; } = true;
 
-    /// <summary>
-    /// How long the first connection is tried for, altogether, over all servers. Default 30 s.
-    /// </summary>
+    /// <summary>The total timeout for the first connection, across all servers. Default 30 s.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>How long one server has to answer before the next one is tried. Default 2 s.</summary>
     public TimeSpan AttemptTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// The pauses of the first round over the servers when all are tried in vain, together. The next round has twice
-    /// that, and so on up to <see cref="MaxRetryPause"/>; up to half of each pause is taken off by chance. The first
-    /// attempt after a lost connection is made at once. Default 200 ms.
+    /// The total backoff of the first round of failed attempts over all servers. It doubles each round, up to
+    /// <see cref="MaxRetryPause"/>, and jitter shortens each pause by up to half. The first attempt after a connection
+    /// loss is immediate. Default 200 ms.
     /// </summary>
     public TimeSpan RetryPause { get; init; } = TimeSpan.FromMilliseconds(200);
 
     /// <summary>
-    /// What the pauses of a round grow to, but no more than a quarter of the session timeout. Default 2 s.
+    /// The maximum backoff of a round, also limited to a quarter of the session timeout. Default 2 s.
     /// </summary>
     public TimeSpan MaxRetryPause { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>
-    /// Whether the list of servers is tried in a random order; so clients spread over the servers. Default true.
-    /// </summary>
+    /// <summary>Whether to try the servers in random order, which spreads clients across them. Default true.</summary>
     public bool Shuffle { get; init; } = true;
 
     /// <summary>
-    /// Whether a server will do that has no leader and answers reads only, as long as no other takes this client; the
-    /// servers need <c>akka.zab.read-only-mode</c> for it. It goes on with a new session as soon as one with a leader is
-    /// found. A client that has a session of the ensemble waits for that instead. Default false.
+    /// Whether to accept a read-only session on a server without a leader while no other server is available. The
+    /// servers need <c>akka.zab.read-only-mode</c>. The client switches to a new session as soon as it finds a server
+    /// with a leader. A client that already has a read-write session waits for that session instead. Default false.
     /// </summary>
     public bool AllowReadOnly { get; init; }
 
     /// <summary>
-    /// The znode that is the root for this client, such as <c>/app</c>; it has to exist before anything can be created
-    /// in it. Paths that the client gives and gets are relative to it. Default empty: the real root.
+    /// The znode that acts as this client's root, such as <c>/app</c>. All paths are relative to it, and it must exist
+    /// before znodes can be created under it. Default empty: the real root.
     /// </summary>
     public string Chroot { get; init; } = "";
 
     /// <summary>
-    /// Over ZooKeeper's protocol: how to encrypt, with a client certificate if the server wants one. The name to check
-    /// the server's certificate for is the host's, unless one is given. Default null: not encrypted.
+    /// TLS options for ZooKeeper's protocol, including a client certificate if the server requires one. The server's
+    /// certificate is checked against the host name unless a target host is set. Default null: no TLS.
     /// </summary>
     public SslClientAuthenticationOptions? Tls { get; init; }
 
     /// <summary>
-    /// Who logs in with SASL's DIGEST-MD5, on each new connection before anything else; what servers that demand it
-    /// (<c>sessionRequireClientSASLAuth</c>) need. If the first server refuses, to connect fails with
-    /// <see cref="ZabError.AuthFailed"/>; one that does so later is left for the next. Default null: nobody.
+    /// Credentials for a SASL DIGEST-MD5 login at the start of each connection, as servers with
+    /// <c>sessionRequireClientSASLAuth</c> require. If the first server rejects them, connecting fails with
+    /// <see cref="ZabError.AuthFailed"/>; after a later rejection the client tries the next server. Default null: no
+    /// login.
     /// </summary>
     public SaslCredentials? Sasl { get; init; }
 
     /// <summary>
-    /// Over ZooKeeper's protocol: the largest reply to accept, in bytes; the read that gets a larger one fails.
-    /// Default 64 MiB.
+    /// The largest reply to accept over ZooKeeper's protocol, in bytes; a read with a larger reply fails. Default 64
+    /// MiB.
     /// </summary>
     public int MaxFrame { get; init; } = 64 * 1024 * 1024;
 
     /// <summary>
-    /// How many requests may be under way; later ones wait in this process. No more than the servers'
-    /// <c>max-outstanding-requests</c>, which refuse what is beyond it. Default 5000.
+    /// The maximum number of requests in flight; further ones are queued in this process. Keep it at or below the
+    /// servers' <c>max-outstanding-requests</c>, beyond which they reject requests. Default 5000.
     /// </summary>
     public int MaxOutstandingRequests { get; init; } = 5000;
 
     /// <summary>
-    /// Credentials that are shown to every server, from the first on; as by <see cref="ZabClient.AddAuthAsync"/>. If
-    /// they are refused, connecting fails with <see cref="AuthFailedException"/>. Default none.
+    /// Credentials sent on every connection, as with <see cref="ZabClient.AddAuthAsync"/>. If they are rejected,
+    /// connecting fails with <see cref="AuthFailedException"/>. Default none.
     /// </summary>
     public IReadOnlyList<AddAuth> Credentials { get; init; } = [];
 
     /// <summary>
-    /// What this client is called where operators look: the places that it takes in the lines of locks have its machine,
-    /// its process and this as their data. Default null: only the first two.
+    /// A label that identifies this client to operators. The client's lock nodes store it with the host name and
+    /// process id. Default null: no label.
     /// </summary>
     public string? Label { get; init; }
 

@@ -1,16 +1,16 @@
 namespace Akka.Zab.Client;
 
 /// <summary>
-/// A request failed. What is thrown is the exception of its <see cref="Error"/>, such as <see cref="NoNodeException"/>;
-/// this one itself stands for the errors that have none of their own.
+/// A request failed. Most errors have their own subclass, such as <see cref="NoNodeException"/>; the others use this
+/// class directly. <see cref="Error"/> has the code.
 /// </summary>
 public class ZabException : Exception
 {
     private string? _detailedMessage;
 
-    /// <summary>The failure of a request; see also <see cref="For"/>.</summary>
-    /// <param name="error">Why.</param>
-    /// <param name="path">The znode that the request was about, if it was about one.</param>
+    /// <summary>Creates the exception; see also <see cref="For"/>.</summary>
+    /// <param name="error">The error code.</param>
+    /// <param name="path">The path of the request, if it has one.</param>
     public ZabException(ZabError error, string? path = null) : base(Describe(error, path))
     {
         Error = error;
@@ -24,18 +24,18 @@ public class ZabException : Exception
         Path = path;
     }
 
-    /// <summary>Why.</summary>
+    /// <summary>The error code.</summary>
     public ZabError Error { get; }
 
-    /// <summary>The znode that the request was about, if it was about one.</summary>
+    /// <summary>The path of the request, if it has one.</summary>
     public string? Path { get; }
 
     /// <inheritdoc/>
     public override string Message => _detailedMessage ?? base.Message;
 
-    /// <summary>The exception of an error: the one place where these are made.</summary>
-    /// <param name="error">Why.</param>
-    /// <param name="path">The znode that the request was about, if it was about one.</param>
+    /// <summary>Creates the exception of the subclass that matches an error code.</summary>
+    /// <param name="error">The error code.</param>
+    /// <param name="path">The path of the request, if it has one.</param>
     public static ZabException For(ZabError error, string? path = null) => error switch
     {
         ZabError.NoNode => new NoNodeException(path),
@@ -97,13 +97,13 @@ public class ZabException : Exception
 }
 
 /// <summary>
-/// A transaction failed: nothing of it was done. <see cref="ZabException.Error"/> and <see cref="ZabException.Path"/>
-/// are those of the operation that failed; its own exception is the inner one.
+/// A transaction failed and changed nothing. <see cref="ZabException.Error"/>, <see cref="ZabException.Path"/> and the
+/// inner exception describe the operation that failed.
 /// </summary>
 public sealed class ZabMultiException : ZabException
 {
-    /// <summary>The failure of a transaction.</summary>
-    /// <param name="error">Why the operation that failed did.</param>
+    /// <summary>Creates the exception.</summary>
+    /// <param name="error">The error of the operation that failed.</param>
     /// <param name="results">An answer for each operation; see <see cref="MultiReply"/>.</param>
     /// <param name="path">The znode of the operation that failed.</param>
     public ZabMultiException(ZabError error, IReadOnlyList<Reply> results, string? path)
@@ -116,7 +116,7 @@ public sealed class ZabMultiException : ZabException
     /// <summary>An answer for each operation, in order.</summary>
     public IReadOnlyList<Reply> Results { get; }
 
-    /// <summary>Which operation failed, counted from 0; -1 if the servers did not say.</summary>
+    /// <summary>The zero-based index of the operation that failed; -1 if the server did not report it.</summary>
     public int Operation { get; }
 
     private static int Find(IReadOnlyList<Reply> results, ZabError error)

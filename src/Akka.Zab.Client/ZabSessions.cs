@@ -3,17 +3,18 @@ using Akka.Zab.Client.Recipes;
 namespace Akka.Zab.Client;
 
 /// <summary>
-/// One session after the other. A <see cref="ZabClient"/> is its session, and no session lives for ever: this gives the
-/// client of the moment, which all who ask share, and opens the next session when one has ended.
+/// Maintains a shared client across sessions. A <see cref="ZabClient"/> is bound to one session, which can expire; this
+/// class returns the current client, and opens a new session when the previous one has ended.
 /// </summary>
 /// <remarks>
-/// Ask whenever you need a client, and keep it only for as long as what you hold in it. Do not dispose of it: that is done
-/// when its session has ended, or with this. A session also ends when its client has reached no server for the session
-/// timeout (<see cref="ZabClientOptions.ExpireSessionLocally"/>); the next one is then opened as soon as a server answers.
+/// Get the client each time you need it, and keep it only as long as you hold something in its session. Do not dispose
+/// it; it is disposed when its session ends or with this object. A session also ends when no server was reachable for
+/// the session timeout (<see cref="ZabClientOptions.ExpireSessionLocally"/>); the next one is then opened as soon as a
+/// server responds.
 /// </remarks>
 /// <param name="connect">
 /// Opens a session, such as <c>cancellation => ZabClient.ConnectAsync("host1:2181,host2:2181", null, cancellation)</c>.
-/// Never called while the session before lives, or while an earlier call has not ended.
+/// Never called while the previous session is alive or an earlier call is pending.
 /// </param>
 public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect) : IAsyncDisposable
 {
@@ -23,9 +24,7 @@ public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect
     private Task<ZabClient>? _connecting;
     private Task? _closed;
 
-    /// <summary>
-    /// The client of the moment; null before the first connection, and from the end of a session to the next one.
-    /// </summary>
+    /// <summary>The current client; null before the first connection and between sessions.</summary>
     public ZabClient? Current
     {
         get
@@ -34,7 +33,7 @@ public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect
         }
     }
 
-    /// <summary>The client that there was last, its session alive or not; null if there never was one.</summary>
+    /// <summary>The most recent client, even if its session has ended; null before the first connection.</summary>
     internal ZabClient? Last
     {
         get
@@ -43,9 +42,9 @@ public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect
         }
     }
 
-    /// <summary>A client whose session has not ended; it is connected now, if there is none.</summary>
-    /// <param name="cancellation">Stops the waiting; the connection is still made for others.</param>
-    /// <exception cref="ObjectDisposedException">This has been disposed of.</exception>
+    /// <summary>Returns a client with a live session, connecting first if necessary.</summary>
+    /// <param name="cancellation">Cancels the wait; the connection attempt continues for other callers.</param>
+    /// <exception cref="ObjectDisposedException">This object has been disposed.</exception>
     /// <exception cref="ZabException">The session could not be opened; the next call tries again.</exception>
     public ValueTask<ZabClient> GetAsync(CancellationToken cancellation = default)
     {
@@ -57,27 +56,27 @@ public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect
             connecting = _connecting ??= Task.Run(ConnectAsync, CancellationToken.None);
         }
         var waiting = connecting.WaitAsync(cancellation);
-        // Every caller may have stopped waiting when the attempt fails, with or without its token.
+        // Both tasks are observed, because all callers may have stopped waiting by the time the attempt fails.
         connecting.Forget();
         waiting.Forget();
         return new ValueTask<ZabClient>(waiting);
     }
 
-    /// <summary>Closes the session of the moment, which deletes its ephemeral znodes; there is none after it.</summary>
-    /// <remarks>Throws nothing.</remarks>
+    /// <summary>Closes the current session, which deletes its ephemeral znodes, and opens no further one.</summary>
+    /// <remarks>Never throws.</remarks>
     public ValueTask DisposeAsync()
     {
         lock (_lock) _closed ??= CloseAsync(_connecting);
         return new ValueTask(_closed);
     }
 
-    /// <summary>Does something with a client, and again with the next one, until it is cancelled.</summary>
-    /// <param name="clients">Gives a client whose session is alive.</param>
-    /// <param name="work">What to do; if it ends, it is begun again.</param>
-    /// <param name="isPassing">Hears what failed, and says whether it is worth another attempt: else it is thrown on.</param>
-    /// <param name="pause">How long to wait after a failure, unless it was the end of the session.</param>
+    /// <summary>Runs work repeatedly, with a new client after each session, until cancelled.</summary>
+    /// <param name="clients">Returns a client with a live session.</param>
+    /// <param name="work">The work, which is restarted when it completes.</param>
+    /// <param name="isPassing">Receives each failure, and returns true to retry or false to rethrow it.</param>
+    /// <param name="pause">The delay after a failure other than the end of the session.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="cancellation">Ends it.</param>
+    /// <param name="cancellation">Ends the loop.</param>
     internal static async Task RepeatAsync(
         Func<CancellationToken, ValueTask<ZabClient>> clients, Func<ZabClient, CancellationToken, Task> work,
         Func<Exception, bool> isPassing, TimeSpan pause, TimeProvider time, CancellationToken cancellation)
@@ -128,7 +127,7 @@ public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect
             lock (_lock)
             {
                 _connecting = null;
-                // Nobody's own token was cancelled.
+                // Disposal cancelled the attempt, not a caller's token, so callers must not see a cancellation.
                 ObjectDisposedException.ThrowIf(e is OperationCanceledException && _closed is not null, this);
             }
             throw;

@@ -1,7 +1,7 @@
 namespace Akka.Zab.Client;
 
-/// <summary>What an operation of a <see cref="ZabTransaction"/> gave; known when that is committed.</summary>
-/// <typeparam name="T">What the operation gives.</typeparam>
+/// <summary>The result of one operation of a <see cref="ZabTransaction"/>, available after the commit.</summary>
+/// <typeparam name="T">The type of the result.</typeparam>
 public sealed class TransactionResult<T>
 {
     private T _value = default!;
@@ -11,7 +11,7 @@ public sealed class TransactionResult<T>
     {
     }
 
-    /// <summary>What it gave.</summary>
+    /// <summary>The result.</summary>
     /// <exception cref="InvalidOperationException">The transaction is not committed, or has failed.</exception>
     public T Value =>
         _known ? _value : throw new InvalidOperationException("This result is not available, because its transaction has not been committed.");
@@ -24,8 +24,8 @@ public sealed class TransactionResult<T>
 }
 
 /// <summary>
-/// Operations that are done all or none, as one transaction, in the order in which they are added: each sees what those
-/// before it did.
+/// Builds an atomic transaction. Operations run in the order in which they are added, and each sees the effects of the
+/// earlier ones.
 /// <code>
 /// await zab.Transaction()
 ///     .Check("/accounts", version: 7)
@@ -35,7 +35,7 @@ public sealed class TransactionResult<T>
 /// Console.WriteLine(entry.Value.Path);
 /// </code>
 /// </summary>
-/// <remarks>Not thread-safe, and for one commit: begin another for the next.</remarks>
+/// <remarks>Not thread-safe. A transaction can be committed only once.</remarks>
 public sealed class ZabTransaction
 {
     private readonly ZabClient _zab;
@@ -45,27 +45,27 @@ public sealed class ZabTransaction
 
     internal ZabTransaction(ZabClient zab) => _zab = zab;
 
-    /// <summary>How many operations it has.</summary>
+    /// <summary>The number of operations.</summary>
     public int Count => _operations.Count;
 
     /// <summary>Create a znode.</summary>
     /// <param name="path">Its absolute path; for a sequential mode without the counter.</param>
     /// <param name="data">Its data; null and empty differ.</param>
     /// <param name="mode">Its kind; not one with a time to live.</param>
-    /// <param name="acl">Its access control list; null for one that is open to everybody.</param>
+    /// <param name="acl">The access control list; null for one that is open to everyone.</param>
     /// <returns>This transaction.</returns>
     public ZabTransaction Create(
         string path, byte[]? data, CreateMode mode = CreateMode.Persistent, IReadOnlyList<Acl>? acl = null) =>
         Create(path, data, out _, mode, acl);
 
-    /// <summary>Create a znode, and tell which it is.</summary>
+    /// <summary>Create a znode, and return its path and stat.</summary>
     /// <param name="path">Its absolute path; for a sequential mode without the counter.</param>
     /// <param name="data">Its data; null and empty differ.</param>
     /// <param name="created">
-    /// Its path and stat; an Apache ZooKeeper before 3.9 leaves the stat out, and all of it is 0.
+    /// The path and stat. Apache ZooKeeper before 3.9 omits the stat, whose fields are then 0.
     /// </param>
     /// <param name="mode">Its kind; not one with a time to live.</param>
-    /// <param name="acl">Its access control list; null for one that is open to everybody.</param>
+    /// <param name="acl">The access control list; null for one that is open to everyone.</param>
     /// <returns>This transaction.</returns>
     public ZabTransaction Create(
         string path, byte[]? data, out TransactionResult<CreatedReply> created,
@@ -84,7 +84,7 @@ public sealed class ZabTransaction
     /// <returns>This transaction.</returns>
     public ZabTransaction Set(string path, byte[]? data, int version = -1) => Set(path, data, out _, version);
 
-    /// <summary>Set a znode's data, and tell its stat after it.</summary>
+    /// <summary>Set a znode's data, and return the new stat.</summary>
     /// <param name="path">The znode's absolute path.</param>
     /// <param name="data">The new data; null and empty differ.</param>
     /// <param name="stat">The stat.</param>
@@ -103,24 +103,24 @@ public sealed class ZabTransaction
     /// <returns>This transaction.</returns>
     public ZabTransaction Delete(string path, int version = -1) => Add(new Delete(path, version), null);
 
-    /// <summary>Go on only if a znode exists, with this version.</summary>
+    /// <summary>Fail the transaction unless a znode exists with this version.</summary>
     /// <param name="path">The znode's absolute path.</param>
     /// <param name="version">The expected version of its data, or -1 for any.</param>
     /// <returns>This transaction.</returns>
     public ZabTransaction Check(string path, int version = -1) => Add(new Check(path, version), null);
 
-    /// <summary>Does it all, or nothing.</summary>
-    /// <param name="cancellation">Stops the waiting; it may still be done.</param>
+    /// <summary>Commits all operations atomically.</summary>
+    /// <param name="cancellation">Cancels the wait; the write may still be applied.</param>
     /// <exception cref="ZabMultiException">
-    /// One operation failed, and nothing was done: <see cref="ZabMultiException.Operation"/> says which, the path is
-    /// its znode's, and the inner exception is what it would have thrown alone.
+    /// An operation failed, and nothing was changed. <see cref="ZabMultiException.Operation"/>, the path and the inner
+    /// exception describe that operation.
     /// </exception>
     /// <exception cref="ConnectionLossException">
-    /// All of it may have been done, or nothing; it is not tried again. To be able to tell, let it create something
-    /// with a name that nothing else has.
+    /// The transaction may have been applied, completely or not at all, and is not retried. To find out, include a
+    /// create of a uniquely named znode.
     /// </exception>
-    /// <exception cref="InvalidOperationException">It has been committed, or tried, before.</exception>
-    /// <exception cref="ZabException">As for every call.</exception>
+    /// <exception cref="InvalidOperationException">A commit was already attempted.</exception>
+    /// <exception cref="ZabException">Any of the common errors listed on <see cref="ZabClient"/>.</exception>
     public async Task CommitAsync(CancellationToken cancellation = default)
     {
         if (_sent) throw new InvalidOperationException("This transaction was committed, or tried, before. Begin a new one.");

@@ -3,12 +3,11 @@ using System.Text;
 namespace Akka.Zab.Client;
 
 /// <summary>
-/// Reads text that people put into znodes, often from a file: its byte-order mark, and the line end at its end, are no part
-/// of it.
+/// Decodes text stored in a znode. It often comes from a file, so a byte-order mark and a final line break are ignored.
 /// </summary>
 internal static class ZnodeText
 {
-    /// <summary>The text, in UTF-8, or in what a byte-order mark says.</summary>
+    /// <summary>Decodes as UTF-8, or in the encoding that a byte-order mark names.</summary>
     public static string Read(byte[]? data)
     {
         if (data is not { Length: > 0 }) return "";
@@ -19,7 +18,7 @@ internal static class ZnodeText
             : text;
     }
 
-    /// <summary>The same for readers of JSON, which take UTF-8 without a mark.</summary>
+    /// <summary>Returns the text as UTF-8 without a byte-order mark, as JSON readers require.</summary>
     public static ReadOnlySpan<byte> Json(byte[]? data) => data switch
     {
         null => [],

@@ -5,20 +5,19 @@ using Microsoft.Extensions.Options;
 
 namespace Microsoft.Extensions.Hosting;
 
-/// <summary>Adds a client whose servers are a connection string of the application.</summary>
+/// <summary>Adds a client that is configured by one of the application's connection strings.</summary>
 public static class ZabHostExtensions
 {
     private const string Section = "Zab";
 
     /// <summary>
-    /// Adds a client, as <c>Services.AddZabClient</c> does, to the servers of the connection string
-    /// <c>ConnectionStrings:NAME</c>. Whatever else <see cref="ZabOptions"/> have comes from the section <c>Zab</c>, if there
-    /// is one.
+    /// Adds a client, like <c>Services.AddZabClient</c>, for the servers in <c>ConnectionStrings:NAME</c>. The other
+    /// <see cref="ZabOptions"/> are bound from the optional section <c>Zab</c>.
     /// </summary>
     /// <param name="builder">The application.</param>
     /// <param name="connectionName">The name of the connection string, such as <c>zab</c>.</param>
-    /// <param name="configure">Sets options last; null for nothing more.</param>
-    /// <returns>The options of the client. Without the connection string the application does not start.</returns>
+    /// <param name="configure">Sets options after binding; null for none.</param>
+    /// <returns>The options builder. The application fails to start if the connection string is missing.</returns>
     /// <exception cref="ArgumentException">The name is empty.</exception>
     public static OptionsBuilder<ZabOptions> AddZabClient(
         this IHostApplicationBuilder builder, string connectionName, Action<ZabOptions>? configure = null)

@@ -5,17 +5,16 @@ using Akka.Zab.Client;
 namespace Akka.Zab.Extensions;
 
 /// <summary>
-/// How an application reaches its ensemble: what <c>AddZabClient</c> binds from the configuration. Over ZooKeeper's
-/// protocol with <see cref="ConnectionString"/>; over Akka's messages with <see cref="Servers"/>; with neither, it is
-/// the member in the application's own <c>ActorSystem</c>, as <c>AddZabMember</c> registers it.
+/// The client options that <c>AddZabClient</c> binds from configuration. Set <see cref="ConnectionString"/> for
+/// ZooKeeper's protocol, or <see cref="Servers"/> for Akka.Remote. With neither, the client uses the member in the
+/// application's own <c>ActorSystem</c>, which <c>AddZabMember</c> registers.
 /// </summary>
 public sealed class ZabOptions
 {
     private static readonly ZabClientOptions Defaults = new();
 
     /// <summary>
-    /// The servers as ZooKeeper's clients name them, such as <c>host1:2181,host2:2181/app</c>. What follows the slash
-    /// is the chroot.
+    /// A ZooKeeper connect string, such as <c>host1:2181,host2:2181/app</c>. The part from the slash is the chroot.
     /// </summary>
     public string? ConnectionString { get; set; }
 
@@ -35,34 +34,31 @@ public sealed class ZabOptions
     /// </summary>
     public bool ExpireSessionLocally { get; set; } = Defaults.ExpireSessionLocally;
 
-    /// <summary>How long a connection is tried for before those who wait for it are told. Default 30 s.</summary>
+    /// <summary>How long to try to connect before waiting callers get an error. Default 30 s.</summary>
     public TimeSpan ConnectTimeout { get; set; } = Defaults.ConnectTimeout;
 
     /// <summary>How long one server has to answer before the next one is tried. Default 2 s.</summary>
     public TimeSpan AttemptTimeout { get; set; } = Defaults.AttemptTimeout;
 
-    /// <summary>
-    /// The pause after every server was tried in vain; it grows from one to the next. Default 200 ms.
-    /// </summary>
+    /// <summary>The backoff after every server has failed; it grows with each round. Default 200 ms.</summary>
     public TimeSpan RetryPause { get; set; } = Defaults.RetryPause;
 
-    /// <summary>What the pause does not grow beyond; at least <see cref="RetryPause"/>. Default 2 s.</summary>
+    /// <summary>The maximum backoff; at least <see cref="RetryPause"/>. Default 2 s.</summary>
     public TimeSpan MaxRetryPause { get; set; } = Defaults.MaxRetryPause;
 
     /// <summary>
-    /// Credentials that are shown to each server, each as <c>scheme:credentials</c>, such as
-    /// <c>digest:user:password</c>.
+    /// Credentials sent on every connection, each as <c>scheme:credentials</c>, such as <c>digest:user:password</c>.
     /// </summary>
     public IList<string> Auth { get; set; } = [];
 
     /// <summary>
-    /// Who logs in with SASL's DIGEST-MD5, on each new connection before anything else: what servers that demand it
-    /// need. If they refuse, connecting fails with <see cref="AuthFailedException"/>. Default null: nobody.
+    /// Credentials for a SASL DIGEST-MD5 login at the start of each connection. If the servers reject them, connecting
+    /// fails with <see cref="AuthFailedException"/>. Default null: no login.
     /// </summary>
     public ZabSaslOptions? Sasl { get; set; }
 
     /// <summary>
-    /// Over ZooKeeper's protocol: whether to encrypt, and to trust whom the system trusts. For anything else set
+    /// Whether to use TLS over ZooKeeper's protocol, trusting the system's CAs. For other TLS options, set
     /// <see cref="ZabClientOptions.Tls"/> in <see cref="ConfigureClient"/>. Default false.
     /// </summary>
     public bool Tls { get; set; }
@@ -70,27 +66,27 @@ public sealed class ZabOptions
     /// <summary>The znode that is this client's root, such as <c>/app</c>. Default empty: the real root.</summary>
     public string Chroot { get; set; } = "";
 
-    /// <summary>How many requests may be under way. Default 5000.</summary>
+    /// <summary>The maximum number of requests in flight. Default 5000.</summary>
     public int MaxOutstandingRequests { get; set; } = Defaults.MaxOutstandingRequests;
 
     /// <summary>
-    /// Whether the client connects when the host starts, and has a new session made when one has expired; if not, it
-    /// connects when it is asked for. Default true.
+    /// Whether to connect when the host starts, and to open a new session when one expires. If false, the client
+    /// connects on demand. Default true.
     /// </summary>
     public bool ConnectOnStart { get; set; } = true;
 
     /// <summary>
-    /// How long the start of the host waits for the first connection. After that, or with the default of zero at once,
-    /// the host goes on without, and the client goes on trying.
+    /// How long host startup waits for the first connection. After that the host starts, and the client keeps trying.
+    /// Default zero: no wait.
     /// </summary>
     public TimeSpan StartTimeout { get; set; }
 
-    /// <summary>Where the locks of <see cref="IZabLockProvider"/> are. Default <c>/locks</c>.</summary>
+    /// <summary>The parent znode of the locks of <see cref="IZabLockProvider"/>. Default <c>/locks</c>.</summary>
     public string LockPath { get; set; } = "/locks";
 
     /// <summary>
-    /// From code only: changes how the client connects, for what has no key, such as
-    /// <see cref="ZabClientOptions.Tls"/>.
+    /// Customizes the client options that have no configuration key, such as <see cref="ZabClientOptions.Tls"/>. Can
+    /// only be set in code.
     /// </summary>
     public Func<ZabClientOptions, ZabClientOptions>? ConfigureClient { get; set; }
 
@@ -128,15 +124,15 @@ public sealed class ZabOptions
     }
 }
 
-/// <summary>Who logs in with SASL: a user and a password, or neither.</summary>
+/// <summary>SASL credentials. Set both user and password, or neither.</summary>
 public sealed class ZabSaslOptions
 {
     /// <summary>The user's name.</summary>
     public string User { get; set; } = "";
 
-    /// <summary>The password. It is in no log, and in no sentence about what is wrong.</summary>
+    /// <summary>The password. It never appears in logs or error messages.</summary>
     public string Password { get; set; } = "";
 
-    /// <summary>Without the password: what is printed may be logged.</summary>
+    /// <summary>Omits the password, so that it cannot end up in a log.</summary>
     public override string ToString() => $"{nameof(ZabSaslOptions)} {{ {nameof(User)} = {User} }}";
 }

@@ -6,8 +6,8 @@ using Microsoft.Extensions.Configuration;
 namespace Akka.Zab.Extensions;
 
 /// <summary>
-/// Reads what .NET's binder leaves out of a section without a word, or takes for something else: a text where a list or a
-/// section belongs, and a time that is a bare number, which it takes for days.
+/// Handles the settings that .NET's configuration binder silently ignores or misreads: a string in place of a list or
+/// section, and a bare number as a duration, which it reads as days.
 /// </summary>
 internal static class ZabOptionsSection
 {
@@ -21,7 +21,7 @@ internal static class ZabOptionsSection
         nameof(ZabOptions.RetryPause), nameof(ZabOptions.MaxRetryPause), nameof(ZabOptions.StartTimeout),
     ];
 
-    /// <summary>What the binder would leave out: a list or a section where a text belongs. Each is one sentence.</summary>
+    /// <summary>Returns an error message for each setting whose structure the binder would silently ignore.</summary>
     /// <param name="section">The section.</param>
     public static IEnumerable<string> Faults(IConfiguration section)
     {
@@ -33,7 +33,7 @@ internal static class ZabOptionsSection
             if (property.PropertyType == typeof(IList<string>))
             {
                 if (parts.Any(part => part.Value is null || !part.Key.All(char.IsAsciiDigit)))
-                    yield return $"{child.Path} must be a list of texts: [\"one\", \"two\"].";
+                    yield return $"{child.Path} must be a list of strings: [\"one\", \"two\"].";
             }
             else if (property.PropertyType == typeof(ZabSaslOptions))
             {
@@ -55,7 +55,7 @@ internal static class ZabOptionsSection
         var children = section.GetChildren().ToArray();
         foreach (var property in Properties)
         {
-            // The binder makes a 0 of a null, which stands for the default here.
+            // The binder turns null into 0, but here null means the default.
             if (children.Any(child => child.Value is null && property.Name.Equals(child.Key, StringComparison.OrdinalIgnoreCase)
                 && !child.GetChildren().Any()))
                 property.SetValue(options, property.GetValue(new ZabOptions()));
@@ -75,13 +75,13 @@ internal static class ZabOptionsSection
             if (section[key]?.Trim() is { } time && IsDays(time))
                 options.Unreadable.Add((key, $"is {time}, which .NET reads as days: write 00:00:02 for two seconds."));
         }
-        // Everything that the process has is in a configuration without a path.
+        // A root configuration contains all settings of the process, so unknown keys are expected.
         if (section is not IConfigurationSection) return;
         string[] keys = [.. Properties.Select(property => property.Name)];
         foreach (var child in children)
         {
             if (keys.Contains(child.Key, StringComparer.OrdinalIgnoreCase)) continue;
-            // Who asks for it so must not go without.
+            // A misspelt TLS setting is an error, because the client must not silently connect unencrypted.
             if (child.Key.Contains("tls", StringComparison.OrdinalIgnoreCase) || child.Key.Contains("ssl", StringComparison.OrdinalIgnoreCase))
                 options.Unreadable.Add((child.Key, $"is not a setting; {nameof(options.Tls)} says whether to encrypt."));
             else if (Suggestion.For(child.Key, keys) is { } meant) options.Misspelt.Add((child.Key, meant));
@@ -90,14 +90,14 @@ internal static class ZabOptionsSection
         IList<string> List(string key, IList<string> bound)
         {
             if (section[key] is not { Length: > 0 } text) return bound;
-            // Several in one text would be none of them. It may be a secret, so it is not shown.
+            // A string with several values would be misread as one. It may be a secret, so the error omits it.
             if (text.AsSpan().IndexOfAny(", ;") < 0) return [text];
             options.Unreadable.Add((key, "must be a list: [\"one\", \"two\"]."));
             return bound;
         }
     }
 
-    // 2 is two days to .NET, and 24:00:00 is 24 of them.
+    // .NET parses 2 as two days, and 24:00:00 as 24 days.
     private static bool IsDays(string time) =>
         int.TryParse(time.Split(':')[0], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var first)
         && first != 0 && (first >= 24 || !time.Contains(':', StringComparison.Ordinal));

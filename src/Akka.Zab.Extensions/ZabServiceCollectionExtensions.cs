@@ -12,19 +12,19 @@ using Microsoft.Extensions.Options;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Registers a client of the ensemble, and what works with one.</summary>
+/// <summary>Registers a client of the ensemble, and the services that use it.</summary>
 public static class ZabServiceCollectionExtensions
 {
     private static readonly TimeSpan MemberStartTime = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Adds a client: an <see cref="IZabClientProvider"/> and an <see cref="IZabLockProvider"/>. It connects when the
-    /// host starts, without keeping it waiting, and its session is closed when the host stops.
+    /// Adds a client: an <see cref="IZabClientProvider"/> and an <see cref="IZabLockProvider"/>. It connects in the
+    /// background when the host starts, and closes its session when the host stops.
     /// </summary>
     /// <param name="services">The services.</param>
     /// <param name="configuration">
-    /// The section that <see cref="ZabOptions"/> are bound from. What is wrong in it keeps the host from starting, with
-    /// a sentence that names the key.
+    /// The section to bind <see cref="ZabOptions"/> from. An invalid setting fails host startup with an error that
+    /// names the key.
     /// </param>
     public static OptionsBuilder<ZabOptions> AddZabClient(
         this IServiceCollection services, IConfiguration configuration) =>
@@ -43,12 +43,9 @@ public static class ZabServiceCollectionExtensions
     public static OptionsBuilder<ZabOptions> AddZabClient(this IServiceCollection services, string connectionString) =>
         services.AddZabClient(options => options.ConnectionString = connectionString);
 
-    /// <summary>
-    /// Adds a client with a name, beside others: its providers are keyed services
-    /// (<c>[FromKeyedServices("name")]</c>).
-    /// </summary>
+    /// <summary>Adds a named client, whose providers are keyed services (<c>[FromKeyedServices("name")]</c>).</summary>
     /// <param name="services">The services.</param>
-    /// <param name="name">The name, which is the key; empty for the one without a key.</param>
+    /// <param name="name">The service key; empty for the default client.</param>
     /// <param name="configuration">The section that its <see cref="ZabOptions"/> are bound from.</param>
     [DynamicDependency(DynamicallyAccessedMemberTypes.All, typeof(ZabOptions))]
     [DynamicDependency(DynamicallyAccessedMemberTypes.All, typeof(ZabSaslOptions))]
@@ -71,9 +68,9 @@ public static class ZabServiceCollectionExtensions
             .Configure(options => ZabOptionsSection.Complete(options, configuration));
     }
 
-    /// <summary>Adds a client with a name, beside others.</summary>
+    /// <summary>Adds a named client.</summary>
     /// <param name="services">The services.</param>
-    /// <param name="name">The name, which is the key; empty for the one without a key.</param>
+    /// <param name="name">The service key; empty for the default client.</param>
     /// <param name="configure">Sets its options; null for the member in the application's own actor system.</param>
     public static OptionsBuilder<ZabOptions> AddKeyedZabClient(
         this IServiceCollection services, string name, Action<ZabOptions>? configure = null)
@@ -83,20 +80,20 @@ public static class ZabServiceCollectionExtensions
     }
 
     /// <summary>
-    /// Adds a service that runs in one process of all that have it: in each it stands for an election, and is made and
-    /// started, in a scope of its own, whenever this process leads, and stopped when it does not any more.
+    /// Adds a hosted service that runs in only one process at a time. Every process joins an election; the leader
+    /// creates and starts the service in a new scope, and stops it when leadership is lost.
     /// </summary>
     /// <remarks>
-    /// <typeparamref name="T"/> is written like any other hosted service; <see cref="ILeadership"/> has the fencing
-    /// token. The lead is let go when it has stopped. When it fails, so does the host, as with other background
-    /// services, and another process leads; when it has nothing more to do, it keeps the lead.
+    /// Write <typeparamref name="T"/> like any other hosted service; <see cref="ILeadership"/> provides the fencing
+    /// token. Leadership is released after the service has stopped. If the service fails, the host fails, as with other
+    /// background services, and another process takes over. If it completes, the process stays the leader.
     /// </remarks>
     /// <typeparam name="T">The service: a <see cref="BackgroundService"/> or another hosted service.</typeparam>
-    /// <param name="services">The services; a client has to be among them.</param>
+    /// <param name="services">The services, which must include a client.</param>
     /// <param name="path">The znode of the election, such as <c>/leaders/billing</c>.</param>
-    /// <param name="id">What this process calls itself; null for its machine and number.</param>
-    /// <param name="client">The name of the client; empty for the one without a key.</param>
-    /// <exception cref="ArgumentException">The path is not absolute, or the root.</exception>
+    /// <param name="id">This process's candidate id; null for the machine name and process id.</param>
+    /// <param name="client">The name of the client; empty for the default client.</param>
+    /// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
     public static IServiceCollection AddLeaderService<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] T>(
         this IServiceCollection services, string path, string? id = null, string client = "")
         where T : class, IHostedService
@@ -112,14 +109,12 @@ public static class ZabServiceCollectionExtensions
             TimeOf(all), all.GetRequiredService<ILogger<LeaderService<T>>>()));
     }
 
-    /// <summary>
-    /// Lists the application in a service registry from when it has started until it begins to stop.
-    /// </summary>
-    /// <param name="services">The services; a client has to be among them.</param>
+    /// <summary>Registers the application in a service registry once it has started, until it begins to stop.</summary>
+    /// <param name="services">The services, which must include a client.</param>
     /// <param name="configure">
-    /// Says what is listed. It is called when the application has started, so that the services can tell its address.
+    /// Describes the instance. Called after the application has started, so its listening address is known.
     /// </param>
-    /// <param name="client">The name of the client; empty for the one without a key.</param>
+    /// <param name="client">The name of the client; empty for the default client.</param>
     public static IServiceCollection AddZabServiceRegistration(
         this IServiceCollection services, Action<IServiceProvider, ZabServiceRegistrationOptions> configure,
         string client = "")
@@ -133,15 +128,15 @@ public static class ZabServiceCollectionExtensions
     }
 
     /// <summary>
-    /// Adds a check of a client: healthy while it is connected, degraded while it looks for another server, unhealthy
-    /// before the first connection, when its session has ended, and when it has reached no server for the session timeout.
-    /// It asks nobody.
+    /// Adds a health check for a client. It reports healthy while connected and degraded while reconnecting. It reports
+    /// unhealthy before the first connection, after the session has ended, and when no server has been reachable for
+    /// the session timeout. The check sends no request.
     /// </summary>
     /// <param name="checks">The health checks.</param>
     /// <param name="name">The name of the check.</param>
-    /// <param name="failureStatus">What to say instead of unhealthy; null for that.</param>
+    /// <param name="failureStatus">The status to report instead of unhealthy; null for unhealthy.</param>
     /// <param name="tags">The check's tags.</param>
-    /// <param name="client">The name of the client; empty for the one without a key.</param>
+    /// <param name="client">The name of the client; empty for the default client.</param>
     public static IHealthChecksBuilder AddZab(
         this IHealthChecksBuilder checks, string name = "zab", HealthStatus? failureStatus = null,
         IEnumerable<string>? tags = null, string client = "")

@@ -65,7 +65,7 @@ internal sealed partial class ZabMemberService(
     }
 
     [LoggerMessage(LogLevel.Warning,
-        "The member does not serve clients after {Timeout}, which takes a majority of the ensemble. The host starts all the same.")]
+        "The member does not serve clients after {Timeout}, because that needs a quorum. The host starts anyway.")]
     private static partial void DoesNotServeYet(ILogger log, TimeSpan timeout);
 
     [LoggerMessage(LogLevel.Critical, "The member of the ensemble in this process has failed: {Reason}")]

@@ -15,14 +15,14 @@ public static class ZabMemberServiceCollectionExtensions
         ConfigurationFactory.ParseString("akka.coordinated-shutdown.run-by-clr-shutdown-hook = off");
 
     /// <summary>
-    /// Adds a member of the ensemble: an <see cref="ActorSystem"/> and <see cref="Zab"/> in it are services from now
-    /// on, there before other services start and until these have stopped, in whatever order they were added.
-    /// <c>AddZabClient</c> without a connection string uses it.
+    /// Adds a member of the ensemble, and registers its <see cref="ActorSystem"/> and <see cref="Zab"/> as services.
+    /// They start before other services and stop after them, regardless of registration order. <c>AddZabClient</c>
+    /// without a connection string uses this member.
     /// </summary>
     /// <param name="services">The services.</param>
     /// <param name="hocon">
-    /// The actor system's configuration, with <c>akka.zab</c>. What is wrong in it keeps the host from starting, with a
-    /// sentence that names the key.
+    /// The actor system's configuration, including <c>akka.zab</c>. An invalid setting fails host startup with an error
+    /// that names the key.
     /// </param>
     public static IServiceCollection AddZabMember(this IServiceCollection services, string hocon)
     {
@@ -31,13 +31,13 @@ public static class ZabMemberServiceCollectionExtensions
     }
 
     /// <summary>
-    /// Adds a member of the ensemble; without a configuration, in the <see cref="ActorSystem"/> that is among the
-    /// services.
+    /// Adds a member of the ensemble. Without a configuration it runs in the already registered
+    /// <see cref="ActorSystem"/>.
     /// </summary>
     /// <param name="services">The services.</param>
     /// <param name="configure">Sets the options; null for the defaults.</param>
     /// <exception cref="InvalidOperationException">
-    /// There is a member already, or a configuration for an actor system that is there already.
+    /// A member is already registered, or a configuration is given although an actor system is already registered.
     /// </exception>
     public static IServiceCollection AddZabMember(
         this IServiceCollection services, Action<ZabMemberOptions>? configure = null)
@@ -64,12 +64,12 @@ public static class ZabMemberServiceCollectionExtensions
     }
 
     /// <summary>
-    /// Adds two checks of the member in this process: NAME-live with the tag <c>live</c>, healthy while it runs, and
-    /// NAME-ready with the tag <c>ready</c>, healthy while it serves. Their data say its role, epoch and zxid.
+    /// Adds two health checks for the member in this process: NAME-live (tag <c>live</c>), healthy while it runs, and
+    /// NAME-ready (tag <c>ready</c>), healthy while it serves. Their data includes the role, epoch and zxid.
     /// </summary>
     /// <param name="checks">The health checks.</param>
-    /// <param name="name">What their names begin with.</param>
-    /// <param name="tags">Tags that both have besides.</param>
+    /// <param name="name">The prefix of the checks' names.</param>
+    /// <param name="tags">Additional tags for both checks.</param>
     public static IHealthChecksBuilder AddZabMember(
         this IHealthChecksBuilder checks, string name = "zab-member", IEnumerable<string>? tags = null)
     {

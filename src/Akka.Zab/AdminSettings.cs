@@ -7,19 +7,19 @@ namespace Akka.Zab;
 
 /// <summary>The program's HTTP port. An embedded member has none.</summary>
 /// <param name="Host">The address or name to listen on.</param>
-/// <param name="Port">0 takes a free one.</param>
-/// <param name="Names">By which the server is called, beside those that it knows.</param>
-/// <param name="Users">Who may log in beside the superuser: ids of the scheme digest.</param>
-/// <param name="MaxRequestBytes">The longest request.</param>
-/// <param name="MaxRequestsPerSecond">Of one address.</param>
+/// <param name="Port">The port; 0 picks a free one.</param>
+/// <param name="Names">Additional host names under which the server is reached.</param>
+/// <param name="Users">The digest ids that may log in, in addition to the superuser.</param>
+/// <param name="MaxRequestBytes">The maximum request size.</param>
+/// <param name="MaxRequestsPerSecond">The rate limit per client address.</param>
 internal sealed record AdminSettings(
     string Host, int Port, IReadOnlyList<string> Names, IReadOnlyList<string> Users, int MaxRequestBytes,
     int MaxRequestsPerSecond)
 {
-    /// <summary>How long after a snapshot the next may be asked for.</summary>
+    /// <summary>The minimum interval between snapshot downloads.</summary>
     public TimeSpan SnapshotInterval { get; init; }
 
-    /// <summary>Null if there is no such port.</summary>
+    /// <summary>Reads <c>akka.zab.admin</c>; null if the port is off.</summary>
     public static AdminSettings? Read(SettingsReader reader)
     {
         string[] names = [.. reader.Texts("admin.names")];
@@ -45,7 +45,7 @@ internal sealed record AdminSettings(
             if (user.AsSpan().Count(':') != 1 || user.StartsWith(':') || user.EndsWith(':'))
                 throw SettingsReader.WrongSecret(
                     ZabSettings.Path, "admin.users", "a list of USER:HASH, as in an ACL of the scheme digest");
-            // What an unset variable leaves of a password is no secret.
+            // An empty password usually comes from an unset variable, and must not grant access.
             if (user == DigestId.Of(Encoding.UTF8.GetBytes(user[..(user.IndexOf(':') + 1)])))
                 throw new ConfigurationException($"{ZabSettings.Path}.admin.users has the hash of an empty password.");
         }

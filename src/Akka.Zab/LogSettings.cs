@@ -2,14 +2,14 @@ using Akka.Zab.Client;
 
 namespace Akka.Zab;
 
-/// <summary>What the log says, and for the program where it is written.</summary>
-/// <param name="SlowFsync">A write to the journal that takes longer is told.</param>
-/// <param name="SlowRequest">A request of a ZooKeeper client that takes longer is told.</param>
-/// <param name="HasAudit">Whether it is told who changed what.</param>
-/// <param name="IsJson">Whether each entry is an object of JSON.</param>
+/// <summary>What is logged and, for the server program, where.</summary>
+/// <param name="SlowFsync">Journal writes that take longer are logged.</param>
+/// <param name="SlowRequest">Requests of ZooKeeper clients that take longer are logged.</param>
+/// <param name="HasAudit">Whether the audit log is on.</param>
+/// <param name="IsJson">Whether each entry is a JSON object.</param>
 /// <param name="File">Empty for standard output.</param>
-/// <param name="MaxFileBytes">The longest file.</param>
-/// <param name="Keep">How many earlier files stay.</param>
+/// <param name="MaxFileBytes">The size at which the file is rotated.</param>
+/// <param name="Keep">The number of rotated files to keep.</param>
 internal sealed record LogSettings(
     TimeSpan SlowFsync, TimeSpan SlowRequest, bool HasAudit, bool IsJson, string File, long MaxFileBytes, int Keep)
 {

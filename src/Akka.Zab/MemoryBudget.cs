@@ -60,7 +60,7 @@ internal sealed record MemoryBudget(long Available, int Members)
     public int ReplyBuffer => (int)Math.Clamp(Available / 4096, 32 << 10, 512 << 10);
 
     /// <summary>Reads <c>akka.zab.memory.available</c>.</summary>
-    /// <exception cref="ConfigurationException">The setting is wrong.</exception>
+    /// <exception cref="ConfigurationException">The setting is invalid.</exception>
     public static MemoryBudget Read(SettingsReader reader, int members) => new(
         reader.Is("memory.available", "auto")
             ? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes

@@ -12,13 +12,12 @@ using Akka.Zab.Sessions;
 namespace Akka.Zab;
 
 /// <summary>
-/// A member of the ensemble within an actor system. With configuration alone:
+/// A member of the ensemble inside an actor system. Start it from configuration:
 /// <code>
 /// akka.extensions = ["Akka.Zab.ZabExtensionProvider, Akka.Zab"]
 /// akka.zab { server-id = 1, members = [...], data-dir = "..." }
 /// </code>
-/// or by <see cref="Get"/>. It takes its part in the ensemble as long as the actor system runs; what it must remember
-/// is in its data folder.
+/// or with <see cref="Get"/>. The member runs as long as the actor system, and stores its state in its data folder.
 /// </summary>
 public sealed class Zab : IExtension
 {
@@ -76,10 +75,10 @@ public sealed class Zab : IExtension
         if (ZabListing.IsWanted(system.Settings.Config)) system.WithExtension<ZabListing, ZabListingProvider>();
     }
 
-    /// <summary>The member of this actor system; it becomes one if it is none yet.</summary>
+    /// <summary>Returns the member of an actor system, and starts it if necessary.</summary>
     /// <param name="system">The actor system, with the settings of <c>akka.zab</c>.</param>
     /// <exception cref="ConfigurationException">
-    /// A setting is wrong, or the data folder cannot be used; the message is one sentence that names it.
+    /// A setting is invalid, or the data folder cannot be used; the message names the cause.
     /// </exception>
     public static Zab Get(ActorSystem system)
     {
@@ -88,8 +87,8 @@ public sealed class Zab : IExtension
     }
 
     /// <summary>
-    /// Completes when this server has stopped taking part: with null if its actor system was shut down, else with one
-    /// sentence that says what failed. The rest of the process is not touched by that.
+    /// Completes when this member has stopped: with null if its actor system was shut down, otherwise with a
+    /// description of the failure. A failure does not affect the rest of the process.
     /// </summary>
     public Task<string?> WhenStopped => _state.Stopped;
 
@@ -105,7 +104,7 @@ public sealed class Zab : IExtension
     internal Task<MemberActors> Actors => _actors.Task;
 
     /// <summary>Waits until this server serves clients: it leads, or follows a leader.</summary>
-    /// <param name="cancellation">Stops the waiting.</param>
+    /// <param name="cancellation">Cancels the wait.</param>
     public Task WhenServingAsync(CancellationToken cancellation = default) => _state.Serving.WaitAsync(cancellation);
 
     /// <summary>
@@ -114,9 +113,9 @@ public sealed class Zab : IExtension
     /// </summary>
     internal Task LeaveLeadAsync() => _leadIsLeft.Value;
 
-    /// <summary>How things stand with this server.</summary>
-    /// <param name="cancellation">Stops the waiting.</param>
-    /// <exception cref="AskTimeoutException">It did not say within 3 s.</exception>
+    /// <summary>Returns the status of this member.</summary>
+    /// <param name="cancellation">Cancels the wait.</param>
+    /// <exception cref="AskTimeoutException">The member did not respond within 3 s.</exception>
     public async Task<ZabStatus> StatusAsync(CancellationToken cancellation = default)
     {
         var actors = await Actors.WaitAsync(cancellation).ConfigureAwait(false);
@@ -147,7 +146,7 @@ public sealed class Zab : IExtension
     }
 }
 
-/// <summary>Names <see cref="Zab"/> to an actor system, in <c>akka.extensions</c>.</summary>
+/// <summary>The extension id of <see cref="Zab"/>, for <c>akka.extensions</c>.</summary>
 public sealed class ZabExtensionProvider : ExtensionIdProvider<Zab>
 {
     /// <summary>Makes the actor system a member.</summary>

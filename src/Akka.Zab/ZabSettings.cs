@@ -118,7 +118,7 @@ internal sealed record ZabSettings
         {
             foreach (var member in Members)
                 if (member.Id == ServerId) return member;
-            throw new InvalidOperationException("A server is one of the members.");
+            throw new InvalidOperationException("This server's id is not in the list of members.");
         }
     }
 

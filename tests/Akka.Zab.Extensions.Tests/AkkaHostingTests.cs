@@ -75,7 +75,7 @@ public sealed class AkkaHostingTests(OneServer server) : IClassFixture<OneServer
 
     [Theory]
     [InlineData("", "\"\" names no server")]
-    [InlineData("akka.tcp://zab@a:1,b:2181", "Either all servers are addresses of actor systems, or all are HOST:PORT.")]
+    [InlineData("akka.tcp://zab@a:1,b:2181", "The servers must be either all actor system addresses or all HOST:PORT.")]
     public async Task Servers_that_make_no_sense_are_refused(string servers, string reason)
     {
         var refusal = await Assert.ThrowsAsync<ArgumentException>(() => StartAsync(akka => akka.WithZabClient(servers)));

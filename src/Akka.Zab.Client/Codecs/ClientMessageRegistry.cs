@@ -5,8 +5,8 @@ using static Akka.Zab.Client.Codecs.MessageFormat;
 namespace Akka.Zab.Client.Codecs;
 
 /// <summary>
-/// What Akka clients and servers say to each other. A field that is added comes last in its line; a message that means
-/// something else from now on gets the next version in its name, beside the old one.
+/// The messages between Akka clients and servers. Append new fields at the end of a format. If a message's meaning
+/// changes, add a format with the next version in its name and keep the old one.
 /// </summary>
 internal static class ClientMessageRegistry
 {
@@ -82,7 +82,7 @@ internal static class ClientMessageRegistry
         Of<WatchEvent>("event/1", (f, m) => new(f.Choice(m.Type), f.Text(m.Path), f.Int64(m.Zxid))),
     ];
 
-    /// <summary>The same for the processes that an actor system speaks with.</summary>
+    /// <summary>Returns the registry that resolves actor references in an actor system.</summary>
     public static MessageRegistry For(ActorSystem system) => Known.GetValue(
         system, static system => new MessageRegistry((ExtendedActorSystem)system, Formats));
 

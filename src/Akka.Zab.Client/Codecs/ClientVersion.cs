@@ -1,16 +1,14 @@
 namespace Akka.Zab.Client.Codecs;
 
 /// <summary>
-/// The versions of the conversation between Akka clients and servers that this program speaks. Client and server use the
-/// highest that they have in common.
+/// The supported versions of the protocol between Akka clients and servers. Both sides use the highest that they share.
 /// </summary>
 internal static class ClientVersion
 {
     public const int Oldest = 1;
 
     /// <summary>
-    /// From this version on the messages of a connection between processes are numbered, and what is larger than a frame comes
-    /// in parts.
+    /// The first version in which remote messages are numbered, and those larger than a frame are split into parts.
     /// </summary>
     public const int Numbered = 2;
 

@@ -9,28 +9,28 @@ using Hyperion.ValueSerializers;
 namespace Akka.Zab.Client.Codecs;
 
 /// <summary>
-/// The body of a message: its fields, one after the other. One description of a message serves for both directions: it
-/// names each field with its value; that value is written and returned, or another is read in its place.
+/// Encodes and decodes the fields of a message body, in order. One format function serves both directions: it passes
+/// each field's value, which is written and returned, or replaced by the value that is read.
 /// </summary>
 /// <remarks>
-/// Hyperion writes each value, with the byte that says what kind it is. So a body holds plain values only, and names no
-/// type. A message in a message has its length before it. A reader therefore skips what a later version has appended, and
-/// returns the given value, a default, for what an earlier version did not write.
+/// Hyperion writes each value with a one-byte type tag, so a body contains only primitives and no type names. Nested
+/// messages are length-prefixed. A reader therefore skips fields that a later version has appended, and returns the
+/// passed default for fields that an earlier version did not write.
 /// </remarks>
 internal sealed class FieldCodec
 {
-    /// <summary>How deep messages may be in each other.</summary>
+    /// <summary>The maximum nesting depth of messages.</summary>
     private const int MaxDepth = 8;
 
-    /// <summary>Akka.NET resolves a path recursively, and caches it.</summary>
+    /// <summary>Actor paths are bounded, because Akka.NET resolves them recursively and caches them.</summary>
     private const int LongestPath = 2048;
 
     private const int LengthBytes = sizeof(int);
 
-    /// <summary>Each thread that writes messages keeps so much for the next one: a full batch of writes fits.</summary>
+    /// <summary>The largest buffer that a thread keeps for reuse; a full batch of writes fits.</summary>
     private const int KeptBuffer = 512 << 10;
 
-    /// <summary>What the fields beside a long one take, mostly.</summary>
+    /// <summary>The typical size of the fields that accompany a large one.</summary>
     private const int RoomForOthers = 256;
 
     private static readonly Serializer Hyperion = new(SerializerOptions.Default.WithPreserveObjectReferences(false));
@@ -62,7 +62,7 @@ internal sealed class FieldCodec
         Read,
     }
 
-    /// <summary>The message as bytes, with its name if the bytes have to say it themselves.</summary>
+    /// <summary>Encodes a message, optionally preceded by its name.</summary>
     public static byte[] Write(MessageRegistry registry, MessageFormat format, object message, bool named)
     {
         var fields = Begin(Mode.Write, registry);
@@ -74,7 +74,9 @@ internal sealed class FieldCodec
         return bytes;
     }
 
-    /// <summary>No fewer bytes than <see cref="Write"/> would make. Cheap: no value is written.</summary>
+    /// <summary>
+    /// Returns an upper bound on the size of <see cref="Write"/>'s result, without encoding any value.
+    /// </summary>
     public static long Measure(MessageRegistry registry, MessageFormat format, object message)
     {
         var fields = Begin(Mode.Measure, registry);
@@ -84,11 +86,13 @@ internal sealed class FieldCodec
         return fields._size;
     }
 
-    /// <summary>The message of these bytes.</summary>
-    /// <param name="registry">What may be in them.</param>
-    /// <param name="format">What they are; null if they say so themselves.</param>
+    /// <summary>Decodes a message.</summary>
+    /// <param name="registry">The allowed messages.</param>
+    /// <param name="format">The format; null if the bytes start with its name.</param>
     /// <param name="bytes">The bytes.</param>
-    /// <exception cref="SerializationException">They make no sense, or are not in the registry.</exception>
+    /// <exception cref="SerializationException">
+    /// The bytes are malformed, or name a message that is not registered.
+    /// </exception>
     public static object Read(MessageRegistry registry, MessageFormat? format, byte[] bytes)
     {
         var fields = Begin(Mode.Read, registry);
@@ -118,14 +122,14 @@ internal sealed class FieldCodec
 
     public bool Flag(bool value) => Field(Flags, value, sizeof(bool));
 
-    /// <summary>A choice travels as its number, whether the reader knows that or not.</summary>
+    /// <summary>An enum, encoded as its number even if the reader does not know that value.</summary>
     public T Choice<T>(T value) where T : struct, Enum
     {
         var number = Int32(Unsafe.As<T, int>(ref value));
         return Unsafe.As<int, T>(ref number);
     }
 
-    /// <summary>A text that may be null.</summary>
+    /// <summary>A nullable string.</summary>
     public string? TextOrNull(string? value) => _mode switch
     {
         Mode.Measure => Count(value, 2 + LengthBytes + (3L * value?.Length ?? 0)),
@@ -133,10 +137,10 @@ internal sealed class FieldCodec
         _ => (string?)ReadReference(Texts, value),
     };
 
-    /// <summary>A text; null only if the other side wrote none, which is for the message's receiver to refuse.</summary>
+    /// <summary>A string. It is null only if the sender wrote null, which the message's receiver must reject.</summary>
     public string Text(string value) => TextOrNull(value)!;
 
-    /// <summary>Bytes that may be null. Never changed.</summary>
+    /// <summary>A nullable byte array, which must not be modified.</summary>
     public byte[]? BytesOrNull(byte[]? value) => _mode switch
     {
         Mode.Measure => Count(value, 1 + LengthBytes + (value?.Length ?? 0)),
@@ -144,7 +148,7 @@ internal sealed class FieldCodec
         _ => (byte[]?)ReadReference(ByteArrays, value),
     };
 
-    /// <summary>Bytes; null only if the other side wrote none.</summary>
+    /// <summary>A byte array. It is null only if the sender wrote null.</summary>
     public byte[] Bytes(byte[] value) => BytesOrNull(value)!;
 
     /// <summary>An actor, by its path.</summary>
@@ -157,7 +161,7 @@ internal sealed class FieldCodec
             : _registry.System!.Provider.ResolveActorRef(path);
     }
 
-    /// <summary>A message of the registry, or null.</summary>
+    /// <summary>A nested registered message, or null.</summary>
     public T Message<T>(T value) where T : class
     {
         switch (_mode)
@@ -178,12 +182,12 @@ internal sealed class FieldCodec
                 {
                     null => null!,
                     T message => message,
-                    var other => throw new SerializationException($"There is a {other.GetType().Name} for a {typeof(T).Name}."),
+                    var other => throw new SerializationException($"Expected a {typeof(T).Name}, but found a {other.GetType().Name}."),
                 };
         }
     }
 
-    /// <summary>Several fields that may get more of them in a later version.</summary>
+    /// <summary>A length-prefixed group of fields, which later versions can extend.</summary>
     public T Group<T>(T value, Func<FieldCodec, T, T> fields)
     {
         switch (_mode)
@@ -205,7 +209,7 @@ internal sealed class FieldCodec
         }
     }
 
-    /// <summary>A list; null stays null. What is read is an array.</summary>
+    /// <summary>A nullable list. It is decoded as an array.</summary>
     public IReadOnlyList<T> List<T>(IReadOnlyList<T> value, Func<FieldCodec, T, T> item)
     {
         if (_mode == Mode.Read && IsAtEnd) return value ?? Array.Empty<T>();
@@ -216,12 +220,12 @@ internal sealed class FieldCodec
             return value!;
         }
         if (count < 0) return null!;
-        // Each takes a byte at least, so no list is made that is much longer than what came.
-        if (count > _end - _stream.Position) throw new SerializationException($"A list of {count} is not there.");
+        // Each item takes at least one byte, which bounds the allocation by the size of the input.
+        if (count > _end - _stream.Position) throw new SerializationException($"A list of {count} items does not fit in its message.");
         var items = new T[count];
         for (var i = 0; i < items.Length; i++)
         {
-            if (IsAtEnd) throw new SerializationException($"A list of {count} ends after {i}.");
+            if (IsAtEnd) throw new SerializationException($"A list of {count} items ends after {i}.");
             items[i] = item(this, default!);
         }
         return items;
@@ -238,7 +242,7 @@ internal sealed class FieldCodec
         return fields;
     }
 
-    // What has become large is not kept for the next message.
+    // A codec whose buffer has grown large is not reused.
     private void End(int bytes)
     {
         if (bytes <= KeptBuffer) _idle = this;
@@ -271,7 +275,7 @@ internal sealed class FieldCodec
         return value;
     }
 
-    // Room for many bytes is made at once: a stream that grows by itself copies what it has several times.
+    // Reserves the capacity up front, because a growing stream would copy its contents several times.
     private byte[]? WriteBytes(byte[]? value)
     {
         var end = (int)_stream.Position + RoomForOthers + (value?.Length ?? 0);
@@ -290,15 +294,15 @@ internal sealed class FieldCodec
     private object ReadValue(Kind kind)
     {
         var at = (int)_stream.Position;
-        if (_bytes[at] != kind.Mark) throw new SerializationException($"There is a value of kind {_bytes[at]} for one of {kind.Mark}.");
-        // Hyperion makes room for what a length says before it looks whether so much is there.
+        if (_bytes[at] != kind.Mark) throw new SerializationException($"Expected a value with type tag {kind.Mark}, but found {_bytes[at]}.");
+        // Hyperion allocates the declared length before it checks that the input is that long.
         if (kind.LengthOf(_bytes.AsSpan(at + 1, _end - at - 1)) > _end - at - 1)
             throw new SerializationException("A value is longer than its message.");
         _stream.Position = at + 1;
         return kind.Read(_stream, _read);
     }
 
-    // The first message of a kind says its name; later ones say which of those names it was.
+    // The first message of each format carries the name; later ones refer to it by index.
     private void WriteMessage(object? message, MessageFormat? format)
     {
         if (format is null)
@@ -327,7 +331,7 @@ internal sealed class FieldCodec
         if (number > _formats.Count + 1) throw new SerializationException("A message has no name.");
         if (number > _formats.Count) _formats.Add(_registry.Named(Name()));
         var format = _formats[number - 1];
-        if (++_depth > MaxDepth) throw new SerializationException("Messages are too deep in each other.");
+        if (++_depth > MaxDepth) throw new SerializationException($"Messages are nested more than {MaxDepth} levels deep.");
         var outer = EnterLength();
         var message = format.Read(this);
         Leave(outer);
@@ -374,7 +378,7 @@ internal sealed class FieldCodec
         _end = outer;
     }
 
-    /// <summary>One kind of value as Hyperion writes it: a byte that marks it, and what it is.</summary>
+    /// <summary>A primitive type as Hyperion encodes it: a one-byte tag, followed by the value.</summary>
     private sealed class Kind
     {
         private readonly ValueSerializer? _serializer;
@@ -385,10 +389,10 @@ internal sealed class FieldCodec
             _serializer = Hyperion.GetSerializerByType(example.GetType());
             var stream = new MemoryStream();
             _serializer.WriteManifest(stream, Hyperion.GetSerializerSession());
-            Mark = stream.Length == 1 ? stream.GetBuffer()[0] : throw new InvalidOperationException("A plain value has one byte.");
+            Mark = stream.Length == 1 ? stream.GetBuffer()[0] : throw new InvalidOperationException("Hyperion's type tag for a primitive must be one byte.");
         }
 
-        /// <summary>0 is Hyperion's mark for null.</summary>
+        /// <summary>The type tag; 0 is Hyperion's tag for null.</summary>
         public byte Mark { get; }
 
         public void Write(Stream stream, object? value, SerializerSession session)
@@ -399,7 +403,7 @@ internal sealed class FieldCodec
 
         public object Read(Stream stream, DeserializerSession session) => _serializer!.ReadValue(stream, session);
 
-        /// <summary>How many bytes it says that it has.</summary>
+        /// <summary>The length that a value declares, in bytes.</summary>
         public long LengthOf(ReadOnlySpan<byte> value)
         {
             if (this == ByteArrays) return value.Length < LengthBytes ? long.MaxValue : Length(value);

@@ -3,21 +3,21 @@ using Akka.Configuration;
 
 namespace Akka.Zab.Client.Codecs;
 
-/// <summary>How much Akka.Remote carries at once: <c>maximum-frame-size</c> of its transport. It drops what is larger.</summary>
+/// <summary>The <c>maximum-frame-size</c> of Akka.Remote's transport, which drops larger messages.</summary>
 internal static class FrameSize
 {
-    /// <summary>The least that Akka.Remote accepts as a setting: what a process has of which nothing else is known.</summary>
+    /// <summary>The smallest value that Akka.Remote allows; assumed for a peer whose setting is unknown.</summary>
     public const int Least = 32_000;
 
-    /// <summary>Room for what travels beside a message: the paths of sender and receiver, names, a part's numbers.</summary>
+    /// <summary>The space reserved for the envelope: actor paths, manifests and the header of a part.</summary>
     public const int Envelope = 2_048;
 
     private const int Default = 128_000;
 
-    /// <summary>That of an actor system, in bytes; the least of its transports if there are several.</summary>
+    /// <summary>Returns an actor system's frame size in bytes; the smallest if it has several transports.</summary>
     public static int Of(ActorSystem system) => Of(system.Settings.Config);
 
-    /// <summary>The same, of an actor system that would have this configuration.</summary>
+    /// <summary>Returns the frame size in a configuration.</summary>
     public static int Of(Config config)
     {
         var least = int.MaxValue;

@@ -3,8 +3,8 @@ using System.Runtime.CompilerServices;
 
 namespace Akka.Zab.Client.Codecs;
 
-/// <summary>How one kind of message travels: under which name, and with which fields.</summary>
-/// <param name="name">Short, with its version: <c>create/1</c>. Never given to anything else.</param>
+/// <summary>The wire format of one message type: its name and its fields.</summary>
+/// <param name="name">A short name with a version, such as <c>create/1</c>. Names are never reused.</param>
 /// <param name="type">The message's type in this program.</param>
 internal abstract class MessageFormat(string name, Type type)
 {
@@ -13,7 +13,7 @@ internal abstract class MessageFormat(string name, Type type)
 
     public const int MaxNameLength = 40;
 
-    public string Name { get; } = name.Length <= MaxNameLength ? name : throw new ArgumentException($"{name} is no short name.");
+    public string Name { get; } = name.Length <= MaxNameLength ? name : throw new ArgumentException($"The message name {name} is too long.");
 
     public Type Type => type;
 
@@ -21,9 +21,9 @@ internal abstract class MessageFormat(string name, Type type)
 
     public abstract object Read(FieldCodec fields);
 
-    /// <param name="name">Its name.</param>
+    /// <param name="name">The wire name.</param>
     /// <param name="fields">
-    /// Makes the message anew from its fields, in an order that never changes. A new field comes last.
+    /// Rebuilds the message from its fields. Their order must never change; append new ones.
     /// </param>
     public static MessageFormat Of<[DynamicallyAccessedMembers(Constructors)] T>(string name, Func<FieldCodec, T, T> fields)
         where T : class => new Record<T>(name, fields);
@@ -31,7 +31,7 @@ internal abstract class MessageFormat(string name, Type type)
     private sealed class Record<[DynamicallyAccessedMembers(Constructors)] T>(string name, Func<FieldCodec, T, T> fields)
         : MessageFormat(name, typeof(T)) where T : class
     {
-        // What a field is that the other side did not write.
+        // Supplies the defaults for fields that the sender did not write.
         private readonly T _blank = (T)RuntimeHelpers.GetUninitializedObject(typeof(T));
 
         public override void Write(FieldCodec to, object message) => fields(to, (T)message);

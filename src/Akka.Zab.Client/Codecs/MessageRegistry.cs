@@ -5,11 +5,11 @@ using Akka.Actor;
 namespace Akka.Zab.Client.Codecs;
 
 /// <summary>
-/// The messages of one conversation between processes. What is not in it is neither sent nor taken: no name of a .NET
-/// type travels, and none is looked up.
+/// The messages of one protocol between processes. Only registered messages can be sent or received; .NET type names
+/// are never sent or resolved.
 /// </summary>
-/// <param name="system">Where the actors that messages refer to are looked up; null if no message refers to one.</param>
-/// <param name="formats">Each kind of message.</param>
+/// <param name="system">Resolves actor references; null if no message contains one.</param>
+/// <param name="formats">The format of each message type.</param>
 internal sealed class MessageRegistry(ExtendedActorSystem? system, IReadOnlyList<MessageFormat> formats)
 {
     private readonly FrozenDictionary<Type, MessageFormat> _byType = formats.ToFrozenDictionary(static format => format.Type);
@@ -17,32 +17,32 @@ internal sealed class MessageRegistry(ExtendedActorSystem? system, IReadOnlyList
 
     public ExtendedActorSystem? System => system;
 
-    /// <summary>How a message travels.</summary>
-    /// <exception cref="ArgumentException">It does not belong to this conversation.</exception>
+    /// <summary>Returns the format of a message.</summary>
+    /// <exception cref="ArgumentException">The message type is not registered.</exception>
     public MessageFormat Of(object message) => _byType.TryGetValue(message.GetType(), out var format)
         ? format
-        : throw new ArgumentException($"A {message.GetType().Name} is no message of this conversation.");
+        : throw new ArgumentException($"{message.GetType().Name} is not a message of this protocol.");
 
-    /// <summary>What travels under a name.</summary>
-    /// <exception cref="SerializationException">Nothing does.</exception>
+    /// <summary>Returns the format with a wire name.</summary>
+    /// <exception cref="SerializationException">The name is not registered.</exception>
     public MessageFormat Named(string name) => _byName.TryGetValue(name, out var format)
         ? format
-        : throw new SerializationException($"This program knows no message \"{name}\" here.");
+        : throw new SerializationException($"The message name \"{name}\" is unknown in this protocol.");
 
-    /// <summary>No fewer bytes than the message has as bytes. Cheap.</summary>
+    /// <summary>Returns a cheap upper bound on the encoded size, in bytes.</summary>
     public long Measure(object message) => FieldCodec.Measure(this, Of(message), message);
 
-    /// <summary>The message with its name, as bytes.</summary>
+    /// <summary>Encodes a message with its name.</summary>
     public byte[] Write(object message) => FieldCodec.Write(this, Of(message), message, named: true);
 
-    /// <summary>The message of the bytes that <see cref="Write(object)"/> made.</summary>
-    /// <exception cref="SerializationException">They make no sense, or nothing travels under that name.</exception>
+    /// <summary>Decodes the result of <see cref="Write(object)"/>.</summary>
+    /// <exception cref="SerializationException">The bytes are malformed, or the name is not registered.</exception>
     public object Read(byte[] bytes) => FieldCodec.Read(this, null, bytes);
 
-    /// <summary>The message without its name, which travels beside it.</summary>
+    /// <summary>Encodes a message without its name, which is sent as the manifest.</summary>
     public byte[] WriteBody(object message) => FieldCodec.Write(this, Of(message), message, named: false);
 
-    /// <summary>The message of a name and the bytes that <see cref="WriteBody"/> made.</summary>
-    /// <exception cref="SerializationException">They make no sense, or nothing travels under that name.</exception>
+    /// <summary>Decodes the result of <see cref="WriteBody"/>.</summary>
+    /// <exception cref="SerializationException">The bytes are malformed, or the name is not registered.</exception>
     public object ReadBody(string name, byte[] bytes) => FieldCodec.Read(this, Named(name), bytes);
 }

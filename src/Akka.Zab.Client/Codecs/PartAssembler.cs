@@ -3,11 +3,11 @@ using System.Runtime.Serialization;
 namespace Akka.Zab.Client.Codecs;
 
 /// <summary>
-/// Puts the messages of one conversation together that were cut by <see cref="PartSender"/>. It holds one that is not
-/// complete, at most. If a part is missing the message is lost, as any message may be.
+/// Reassembles the messages that <see cref="PartSender"/> has split. It buffers at most one incomplete message, and
+/// discards it if a part is missing, because any remote message may be lost.
 /// </summary>
-/// <param name="registry">What may arrive.</param>
-/// <param name="maxBytes">The longest message; no room is made for a longer one.</param>
+/// <param name="registry">The allowed messages.</param>
+/// <param name="maxBytes">The maximum message size; nothing is allocated for a larger one.</param>
 internal sealed class PartAssembler(MessageRegistry registry, int maxBytes)
 {
     private readonly List<byte[]> _parts = [];
@@ -15,8 +15,8 @@ internal sealed class PartAssembler(MessageRegistry registry, int maxBytes)
     private int _length;
     private int _held;
 
-    /// <summary>Takes a part. Returns the message if it is complete by that, otherwise null.</summary>
-    /// <exception cref="SerializationException">What has come makes no sense; nothing is held any more.</exception>
+    /// <summary>Adds a part. Returns the message once it is complete, otherwise null.</summary>
+    /// <exception cref="SerializationException">The parts are malformed; the buffer has been cleared.</exception>
     public object? Add(MessagePart part)
     {
         if (part.At == 0) Begin(part);
@@ -44,7 +44,7 @@ internal sealed class PartAssembler(MessageRegistry registry, int maxBytes)
     {
         Clear();
         if (part.Length <= 0 || part.Length > maxBytes)
-            throw new SerializationException($"A message of {part.Length} bytes is not taken; the longest has {maxBytes}.");
+            throw new SerializationException($"A message of {part.Length} bytes is rejected; the limit is {maxBytes}.");
         (_number, _length) = (part.Number, part.Length);
     }
 

@@ -3,15 +3,15 @@ using Akka.Actor;
 namespace Akka.Zab.Client.Codecs;
 
 /// <summary>
-/// Sends the messages of one conversation to an actor in another process, and cuts those that are larger than a frame.
-/// They arrive in order, as with <c>Tell</c>, or not at all: <see cref="PartAssembler"/> puts the parts together.
+/// Sends messages to a remote actor, and splits those larger than a frame for <see cref="PartAssembler"/> to
+/// reassemble. As with <c>Tell</c>, they arrive in order or not at all.
 /// </summary>
 /// <remarks>
-/// Akka.Delivery's chunks are not used: its controllers are two more actors on the way of every message, and send again
-/// what was lost, where a conversation between servers has to end.
+/// Akka.Delivery's chunking is not used: its controllers add two actor hops to every message, and they resend lost
+/// messages, whereas a link between servers must end on a loss.
 /// </remarks>
-/// <param name="registry">What the receiver understands.</param>
-/// <param name="stream">What both sides know the conversation by.</param>
+/// <param name="registry">The messages that the receiver supports.</param>
+/// <param name="stream">The id of the link.</param>
 internal sealed class PartSender(MessageRegistry registry, long stream)
 {
     private int _number;

@@ -12,7 +12,9 @@ internal sealed class ActorSubscriber : UntypedActor
 
     public ActorSubscriber(IActorRef subscriber, WatchHub hub, Action<object> tell) => (_subscriber, _hub, _tell) = (subscriber, hub, tell);
 
-    /// <summary>Tells the subscriber the present state and every later event, until it stops or the session ends.</summary>
+    /// <summary>
+    /// Sends the subscriber the current state and every later event, until it stops or the session ends.
+    /// </summary>
     public static void Subscribe(IActorRef subscriber, WatchHub hub)
     {
         Action<object> tell = message => subscriber.Tell(message, ActorRefs.NoSender);

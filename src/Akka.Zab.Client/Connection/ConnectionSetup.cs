@@ -1,6 +1,6 @@
 namespace Akka.Zab.Client;
 
-/// <summary>What a server knows per connection, and each new connection must be told again: credentials and watches.</summary>
+/// <summary>The per-connection state that must be restored after each reconnect: credentials and watches.</summary>
 internal sealed class ConnectionSetup
 {
     private readonly List<AddAuth> _credentials = [];
@@ -9,8 +9,8 @@ internal sealed class ConnectionSetup
     private int _watchPartsInFlight;
 
     /// <summary>
-    /// Notes from which zxid the watches are to be restored. The replies to a login or to credentials can show a later state
-    /// than the watches have reported, and be the last ones before the connection breaks again.
+    /// Records the zxid from which watches are restored. Replies to a login or to credentials can carry a later zxid
+    /// than the watches have reported, and the connection may be lost again right after them.
     /// </summary>
     public void Attached(long lastZxid) => _watchesSince ??= lastZxid;
 

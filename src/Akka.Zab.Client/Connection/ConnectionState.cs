@@ -1,28 +1,29 @@
 namespace Akka.Zab.Client;
 
-/// <summary>How things stand between a client and the ensemble.</summary>
+/// <summary>The state of a client's connection to the ensemble.</summary>
 public enum ConnectionState
 {
-    /// <summary>Looking for a server. The session may be alive; requests wait.</summary>
+    /// <summary>Connecting or reconnecting. The session may still be alive; requests are queued.</summary>
     Disconnected,
 
-    /// <summary>Connected to a server, with the session.</summary>
+    /// <summary>Connected to a server, with a live session.</summary>
     Connected,
 
     /// <summary>
-    /// Connected to a server that has no leader, with a session that only this server knows: reads are answered, and may
-    /// be out of date; whatever else is asked fails with <see cref="ZabError.NotReadOnly"/>. Only with
-    /// <see cref="ZabClientOptions.AllowReadOnly"/>.
+    /// Connected to a server that has no leader, with a session local to that server. Reads may be stale; all other
+    /// requests fail with <see cref="ZabError.NotReadOnly"/>. Requires <see cref="ZabClientOptions.AllowReadOnly"/>.
     /// </summary>
     ConnectedReadOnly,
 
-    /// <summary>The session has expired: its ephemeral znodes are gone, and this client is of no more use.</summary>
+    /// <summary>
+    /// The session has expired: its ephemeral znodes are deleted, and this client can no longer be used.
+    /// </summary>
     Expired,
 
     /// <summary>The client closed the session.</summary>
     Closed,
 }
 
-/// <summary>Told to the subscribers of a <see cref="ZabClient"/>: the connection is in another state.</summary>
-/// <param name="State">The state it is in now.</param>
+/// <summary>Sent to the subscribers of a <see cref="ZabClient"/> when the connection state changes.</summary>
+/// <param name="State">The new state.</param>
 public sealed record ConnectionStateChanged(ConnectionState State);

@@ -3,13 +3,13 @@ namespace Akka.Zab.Client;
 /// <summary>The timers of a session.</summary>
 internal enum SessionTimer
 {
-    /// <summary>No server has taken the session back in time.</summary>
+    /// <summary>The session could not be reattached within its timeout.</summary>
     Expiry,
 
     /// <summary>The server that was asked has not answered.</summary>
     Attempt,
 
-    /// <summary>The pause before the next attempt is over.</summary>
+    /// <summary>The backoff before the next attempt has elapsed.</summary>
     Retry,
 
     /// <summary>A ping, or the answer to one, is due.</summary>

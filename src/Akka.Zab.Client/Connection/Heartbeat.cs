@@ -9,8 +9,8 @@ internal enum HeartbeatAction
 }
 
 /// <summary>
-/// Decides when to ping on one connection: a third of the session timeout after the server has surely heard from the client.
-/// After another third without an answer the client gives the server up, which leaves a third to find another.
+/// Decides when to ping on one connection: a third of the session timeout after the server last certainly heard from
+/// the client. After another third without a response the client disconnects, which leaves a third to reconnect.
 /// </summary>
 /// <param name="time">The clock.</param>
 /// <param name="timeoutMs">The session timeout, in milliseconds.</param>
@@ -19,7 +19,7 @@ internal sealed class Heartbeat(TimeProvider time, int timeoutMs)
     private bool _isHeard = true;
     private long? _answeredCallSentAt;
 
-    /// <summary>The delay of the first beat.</summary>
+    /// <summary>The delay of the first tick.</summary>
     public TimeSpan Interval { get; } = TimeSpan.FromMilliseconds(Math.Max(1, timeoutMs / 3));
 
     /// <summary>Records that something arrived from the server.</summary>
@@ -28,7 +28,9 @@ internal sealed class Heartbeat(TimeProvider time, int timeoutMs)
     /// <summary>Records the reply to a call, which is as good as that to a ping.</summary>
     public void Answered(long sentAt) => _answeredCallSentAt = sentAt;
 
-    /// <summary>Returns the action, and the delay of the next beat. After a late beat the server has the whole interval.</summary>
+    /// <summary>
+    /// Returns the action and the delay of the next tick. After a late tick the server still gets a full interval.
+    /// </summary>
     public (HeartbeatAction Action, TimeSpan Next) Beat()
     {
         if (!_isHeard) return (HeartbeatAction.GiveUp, TimeSpan.Zero);

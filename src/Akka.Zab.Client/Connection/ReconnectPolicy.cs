@@ -1,7 +1,7 @@
 namespace Akka.Zab.Client;
 
-/// <summary>Counts failures, and decides how long a client pauses before it asks the next server.</summary>
-/// <param name="options">The pauses, and the source of jitter.</param>
+/// <summary>Counts failures, and computes the backoff before the client tries the next server.</summary>
+/// <param name="options">The backoff settings, and the source of jitter.</param>
 /// <param name="serverCount">The number of servers.</param>
 internal sealed class ReconnectPolicy(ZabClientOptions options, int serverCount)
 {

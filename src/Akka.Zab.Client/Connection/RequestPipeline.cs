@@ -44,8 +44,8 @@ internal sealed class RequestPipeline(ZabClientOptions options, Chroot? chroot, 
     }
 
     /// <summary>
-    /// Handles the loss of the connection. Reads in flight go first on the next one. A write in flight may have been done, so
-    /// it fails, and so do the writes that wait behind it: requests take effect in the order of the calls.
+    /// Handles a connection loss. Reads in flight are retried first on the next connection. A write in flight may have
+    /// been applied, so it fails, and so do the writes queued behind it, to preserve call order.
     /// </summary>
     /// <param name="requestLimit">The limit that the server had announced, in bytes; null for none.</param>
     public void ConnectionLost(int? requestLimit)

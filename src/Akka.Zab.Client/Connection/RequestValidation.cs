@@ -14,11 +14,11 @@ internal static class RequestValidation
         return FaultOf(request) is { } fault ? new ErrorReply(ZabError.BadArguments) { Detail = fault } : null;
     }
 
-    /// <summary>A sentence that says what is wrong with a request's path; null if nothing is.</summary>
+    /// <summary>Describes what is wrong with a request's path; null if it is valid.</summary>
     public static string? FaultOf(Request request) =>
         PathOf(request) is { } path ? FaultOf(path, request is Create create && create.Mode.IsSequential()) : null;
 
-    /// <summary>The path that a request is about; null if it is about none.</summary>
+    /// <summary>Returns the path of a request; null if it has none.</summary>
     public static string? PathOf(Request request) => request switch
     {
         ReadRequest read => read.Path,

@@ -56,10 +56,10 @@ internal sealed class SessionMachine
         Send();
     }
 
-    /// <summary>Handles a server's consent to an attempt, which may be one that was given up.</summary>
+    /// <summary>Handles a granted session, which may answer an attempt that was already abandoned.</summary>
     public void OnGranted(SessionGrant grant, IServerConnection connection)
     {
-        // A server that is behind what the last one has shown would let reads go back in time.
+        // A server that is behind the previous one would let reads go back in time.
         var isCurrent = grant.LastZxidSeen >= _lastZxid;
         if (IsSearching && isCurrent && (_session.SessionId == 0 || grant.SessionId == _session.SessionId))
         {
@@ -161,7 +161,7 @@ internal sealed class SessionMachine
     }
 
     /// <summary>Stops at once, and leaves the session to its timeout.</summary>
-    /// <param name="why">The sentence with which calls fail.</param>
+    /// <param name="why">The error message for pending calls.</param>
     public void Abandon(string why) => End(ConnectionState.Closed, why);
 
     private static ErrorReply SessionEnded(string? why) => new(ZabError.SessionExpired) { Detail = why };
@@ -330,7 +330,7 @@ internal sealed class SessionMachine
         _deadlines.Cancel(SessionTimer.Heartbeat);
         _deadlines.Cancel(SessionTimer.Probe);
         connection.Detach();
-        // The session of a server without a leader is of no use anywhere else; it owns nothing.
+        // A read-only session is local to its server and owns nothing, so it is not reattached.
         if (_session.IsReadOnly) _session = _session with { SessionId = 0, Secret = [] };
         // Calls that were made before the loss must not overtake a write that is lost with it.
         TakeCalls();

@@ -4,7 +4,7 @@ using Akka.Zab.Client.Recipes;
 
 namespace Akka.Zab.Client.Coordination;
 
-/// <summary>The hold of a lease's znode, and a delete that cannot hit a later znode of the same name.</summary>
+/// <summary>The hold on a lease's znode, with a delete that cannot affect a later znode of the same name.</summary>
 /// <remarks>
 /// A delete can depend only on the data version, which is 0 for every lease. But a later znode advances the sequence
 /// counter of the parent. So the transaction first creates a sequential sibling and deletes it under the name that the
@@ -24,7 +24,7 @@ internal sealed class LeaseHold : Hold
 
     /// <summary>Deletes the znode that a transaction created.</summary>
     /// <returns>True if it is gone; false if other leases were created during every attempt.</returns>
-    /// <exception cref="ZabException">The session is over, or the servers refuse it.</exception>
+    /// <exception cref="ZabException">The session has ended, or the servers rejected the request.</exception>
     public static async Task<bool> TryDeleteAsync(ZabClient zab, string path, long createdZxid)
     {
         var turn = Turns.GetValue(zab, static _ => new SemaphoreSlim(1));

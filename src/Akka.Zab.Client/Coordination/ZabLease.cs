@@ -7,8 +7,8 @@ using Akka.Zab.Client.Recipes;
 namespace Akka.Zab.Client.Coordination;
 
 /// <summary>
-/// A lease that the ensemble keeps, for the split-brain resolver's lease-majority, the cluster singleton and sharding.
-/// Its section of the configuration:
+/// An Akka.Coordination lease stored in the ensemble, for the split-brain resolver's lease-majority, the cluster
+/// singleton and sharding. Configuration:
 /// <code>
 /// my-lease {
 ///   lease-class = "Akka.Zab.Client.Coordination.ZabLease, Akka.Zab.Client"
@@ -20,16 +20,15 @@ namespace Akka.Zab.Client.Coordination;
 /// </code>
 /// </summary>
 /// <remarks>
-/// The lease is an ephemeral znode, whose data is the owner's name. <see cref="CheckLease"/> is true only while it is
-/// certainly held: not any more when the session has ended, when the leader has answered nothing that was sent within
-/// the last half of the session timeout, or when somebody has deleted the znode. A process that was stopped for longer
-/// finds it false at once when it goes on. An owner that was started again takes its lease over from its earlier run:
-/// so no two processes that run may have the same owner's name. Neither <see cref="CheckLease"/> nor the callback for a
-/// lost lease needs the thread pool.
+/// The lease is an ephemeral znode whose data is the owner's name. <see cref="CheckLease"/> returns true only while the
+/// lease is certainly held. It returns false once the session has ended, the leader has answered no request sent within
+/// the last half of the session timeout, or the znode has been deleted. A process that was paused for longer sees false
+/// as soon as it resumes. A restarted owner takes over the lease of its previous run, so two running processes must
+/// never use the same owner name. Neither <see cref="CheckLease"/> nor the lease-lost callback needs the thread pool.
 /// <para>
-/// All leases of an actor system that name the same servers share one session, which is closed with the actor system.
-/// <c>heartbeat-timeout</c> and <c>heartbeat-interval</c> have no effect: the session has its own. Timeouts of three of
-/// the servers' ticks and more are safe.
+/// All leases of an actor system that use the same servers share one session, which is closed with the actor system.
+/// <c>heartbeat-timeout</c> and <c>heartbeat-interval</c> have no effect, because the session has its own heartbeat.
+/// Session timeouts of at least three server ticks are safe.
 /// </para>
 /// </remarks>
 public sealed class ZabLease : Lease
@@ -42,12 +41,12 @@ public sealed class ZabLease : Lease
     private Action<Exception?>? _lost;
 
     /// <summary>
-    /// Made by Akka.NET. It connects and tries at once whether a lease can be created, so that what is wrong is in the
-    /// log before it is needed.
+    /// Called by Akka.NET. Connects and checks right away that a lease can be created, so that problems are logged
+    /// before the lease is needed.
     /// </summary>
-    /// <param name="settings">Its settings.</param>
+    /// <param name="settings">The lease settings.</param>
     /// <param name="system">The actor system.</param>
-    /// <exception cref="ArgumentException"><c>path</c> is not absolute, or the root.</exception>
+    /// <exception cref="ArgumentException"><c>path</c> is not absolute, or is the root.</exception>
     public ZabLease(LeaseSettings settings, ExtendedActorSystem system) : base(settings)
     {
         ArgumentNullException.ThrowIfNull(settings);
@@ -64,28 +63,29 @@ public sealed class ZabLease : Lease
 
     /// <inheritdoc/>
     /// <exception cref="LeaseTimeoutException">
-    /// There was no answer within <c>lease-operation-timeout</c>; what is acquired after that is released.
+    /// No response within <c>lease-operation-timeout</c>. A lease that is acquired later is released.
     /// </exception>
     /// <exception cref="LeaseException">
-    /// The servers refuse it, or the session is over; the next call tries with a new one.
+    /// The servers rejected the request, or the session has ended; the next call uses a new session.
     /// </exception>
     public override Task<bool> Acquire() => AcquireAsync(null);
 
     /// <inheritdoc/>
     /// <exception cref="LeaseTimeoutException">
-    /// There was no answer within <c>lease-operation-timeout</c>; what is acquired after that is released.
+    /// No response within <c>lease-operation-timeout</c>. A lease that is acquired later is released.
     /// </exception>
     /// <exception cref="LeaseException">
-    /// The servers refuse it, or the session is over; the next call tries with a new one.
+    /// The servers rejected the request, or the session has ended; the next call uses a new session.
     /// </exception>
     public override Task<bool> Acquire(Action<Exception?> leaseLostCallback) => AcquireAsync(leaseLostCallback);
 
     /// <inheritdoc/>
     /// <exception cref="LeaseTimeoutException">
-    /// There was no answer within <c>lease-operation-timeout</c>; it is not held any more, and goes on being released.
+    /// No response within <c>lease-operation-timeout</c>. The lease no longer counts as held, and the release continues
+    /// in the background.
     /// </exception>
     /// <exception cref="LeaseException">
-    /// The servers refuse it; it is not held any more, and is free when the session ends.
+    /// The servers rejected the request. The lease no longer counts as held, and becomes free when the session ends.
     /// </exception>
     public override async Task<bool> Release()
     {

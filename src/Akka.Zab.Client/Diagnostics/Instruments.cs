@@ -33,31 +33,31 @@ internal static class Instruments
         "db.client.operation.duration", "s", "Duration of database client operations.", tags: null, Seconds);
 
     public static readonly UpDownCounter<long> ActiveOperations = Meter.CreateUpDownCounter<long>(
-        "zab.client.operation.active", "{operation}", "Calls that wait for an answer.");
+        "zab.client.operation.active", "{operation}", "Calls in flight.");
 
     public static readonly Counter<long> Retries = Meter.CreateCounter<long>(
-        "zab.client.operation.retries", "{retry}", "Calls that were asked again of another server.");
+        "zab.client.operation.retries", "{retry}", "Calls retried after a connection loss.");
 
     public static readonly Counter<long> ConnectionChanges = Meter.CreateCounter<long>(
-        "zab.client.connection.changes", "{change}", "Changes of the connection's state.");
+        "zab.client.connection.changes", "{change}", "Connection state changes.");
 
     public static readonly Histogram<double> Interruptions = Meter.CreateHistogram(
-        "zab.client.connection.interruption.duration", "s", "How long a client was without a connection.",
+        "zab.client.connection.interruption.duration", "s", "How long a client was disconnected.",
         tags: null, LongSeconds);
 
     public static readonly Counter<long> WatchEvents = Meter.CreateCounter<long>(
         "zab.client.watch.events", "{event}", "Watch events received.");
 
     public static readonly UpDownCounter<long> Holds = Meter.CreateUpDownCounter<long>(
-        "zab.client.hold.count", "{hold}", "Locks, permits and leads that are held.");
+        "zab.client.hold.count", "{hold}", "Locks, permits and leaderships currently held.");
 
     public static readonly Counter<long> HoldLosses = Meter.CreateCounter<long>(
-        "zab.client.hold.losses", "{hold}", "Holds that were lost before they were let go.");
+        "zab.client.hold.losses", "{hold}", "Holds that were lost before they were released.");
 
     public static readonly Histogram<double> HoldWaits = Meter.CreateHistogram(
-        "zab.client.hold.wait.duration", "s", "From asking for a hold to having it.", tags: null, LongSeconds);
+        "zab.client.hold.wait.duration", "s", "Time spent waiting to acquire a hold.", tags: null, LongSeconds);
 
     static Instruments() => Meter.CreateObservableUpDownCounter(
         "db.client.connection.count", ClientTelemetry.CountConnections, "{connection}",
-        "Open clients, by the state of their connection.");
+        "Open clients, by connection state.");
 }

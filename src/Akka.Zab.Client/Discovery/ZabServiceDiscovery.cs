@@ -9,8 +9,8 @@ using Akka.Zab.Client.Recipes;
 namespace Akka.Zab.Client.Discovery;
 
 /// <summary>
-/// A method of Akka.Discovery that finds what is in a <see cref="ZabServiceRegistry"/>, and lists its own node there if
-/// it is to. Its section of the configuration, with the defaults:
+/// An Akka.Discovery method that looks up instances in a <see cref="ZabServiceRegistry"/>, and can register its own
+/// node there. Configuration, with the defaults:
 /// <code>
 /// akka.discovery.method = zab
 /// akka.discovery.zab {
@@ -29,15 +29,15 @@ namespace Akka.Zab.Client.Discovery;
 /// </code>
 /// </summary>
 /// <remarks>
-/// A look-up gives the healthy instances, in the order of their ids. A port's name asks for those that have such a port
-/// (<c>port.NAME</c> in their metadata); without one it is the port of the address. A protocol asks for those that name
-/// no other (<c>protocol</c> in their metadata).
+/// A lookup returns the healthy instances, ordered by id. A port name selects the instances that have <c>port.NAME</c>
+/// in their metadata; without one, the port of the address is returned. A protocol excludes the instances whose
+/// <c>protocol</c> metadata names a different one.
 /// <para>
-/// The first look-up of a service reads it and leaves watches, by which later ones are answered at once; while the
-/// servers are unreachable, even for longer than the session, with what was last seen. Nothing of that name is an empty
-/// answer; a look-up that gets none in its time fails with <see cref="TimeoutException"/>, and one that the servers
-/// refuse with a <see cref="ZabException"/>.
-/// Leases and discovery that name the same servers share one session, which is closed with the actor system.
+/// The first lookup of a service reads it and sets watches. Later lookups are answered from that cache, also while the
+/// servers are unreachable for longer than the session timeout. An unknown service yields an empty result. A lookup
+/// that times out fails with <see cref="TimeoutException"/>; one that the servers reject, with
+/// <see cref="ZabException"/>. Leases and discovery that use the same servers share one session, which is closed with
+/// the actor system.
 /// </para>
 /// </remarks>
 public sealed class ZabServiceDiscovery : ServiceDiscovery
@@ -47,10 +47,10 @@ public sealed class ZabServiceDiscovery : ServiceDiscovery
     private readonly ZabSessions _sessions;
     private readonly string _path;
 
-    /// <summary>Made by Akka.Discovery.</summary>
+    /// <summary>Called by Akka.Discovery.</summary>
     /// <param name="system">The actor system.</param>
-    /// <param name="config">The method's section.</param>
-    /// <exception cref="ConfigurationException">A setting is wrong; the message is one sentence that names it.</exception>
+    /// <param name="config">The method's configuration section.</param>
+    /// <exception cref="ConfigurationException">A setting is invalid; the message names it.</exception>
     public ZabServiceDiscovery(ExtendedActorSystem system, Config config)
     {
         ArgumentNullException.ThrowIfNull(system);
@@ -73,8 +73,8 @@ public sealed class ZabServiceDiscovery : ServiceDiscovery
     }
 
     /// <inheritdoc/>
-    /// <exception cref="TimeoutException">There was no answer within <paramref name="resolveTimeout"/>.</exception>
-    /// <exception cref="ZabException">The servers refuse it.</exception>
+    /// <exception cref="TimeoutException">No response within <paramref name="resolveTimeout"/>.</exception>
+    /// <exception cref="ZabException">The servers rejected the request.</exception>
     public override async Task<Resolved> Lookup(Lookup lookup, TimeSpan resolveTimeout)
     {
         ArgumentNullException.ThrowIfNull(lookup);

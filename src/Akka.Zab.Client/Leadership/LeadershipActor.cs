@@ -106,7 +106,7 @@ internal sealed class LeadershipActor : UntypedActor, IWithTimers
         }, null);
         await told.Task.ConfigureAwait(false);
         if (lead.Lost.IsCancellationRequested)
-            _log.Info("This process has lost the lead of {0} (fencing token {1}).", _path, lead.FencingToken);
+            _log.Info("This process has lost the leadership of {0} (fencing token {1}).", _path, lead.FencingToken);
     }
 
     private void OnFailed(Exception why)
@@ -115,7 +115,7 @@ internal sealed class LeadershipActor : UntypedActor, IWithTimers
         {
             case ZabException { Error: ZabError.ConnectionLoss or ZabError.OperationTimeout or ZabError.NoNode } e:
                 // Somebody deleted the ticket, or the servers have no leader: that passes.
-                _log.Warning("The election {0} could not be joined, and is tried again: {1}", _path, e.Message);
+                _log.Warning("Could not join the election {0}; retrying: {1}", _path, e.Message);
                 Timers.StartSingleTimer("again", new TryAgain(), _pause);
                 break;
             case ZabException e:

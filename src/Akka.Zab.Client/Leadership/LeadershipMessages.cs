@@ -1,45 +1,50 @@
 namespace Akka.Zab.Client.Leadership;
 
-/// <summary>To the candidate: you lead from now on, until <see cref="LostLeadership"/> with the same token.</summary>
+/// <summary>
+/// Sent to the candidate when it becomes the leader. It leads until <see cref="LostLeadership"/> with the same token.
+/// </summary>
 /// <param name="Path">The election's znode.</param>
 /// <param name="FencingToken">
-/// Larger for every later leader. Hand it to whatever only a leader may change, and let that refuse a lower one than
-/// it has seen.
+/// Increases with every new leader. Pass it to the resource that only the leader may change, which must reject a token
+/// lower than the highest it has seen.
 /// </param>
 public sealed record BecomeLeader(string Path, long FencingToken);
 
 /// <summary>
-/// To the candidate: you lead no longer. It was told no later than another could lead, as far as this process is awake.
+/// Sent to the candidate when it is no longer the leader. Unless this process is paused, the message is sent before
+/// another candidate can lead.
 /// </summary>
 /// <param name="Path">The election's znode.</param>
-/// <param name="FencingToken">That of the <see cref="BecomeLeader"/> before it.</param>
+/// <param name="FencingToken">The token of the preceding <see cref="BecomeLeader"/>.</param>
 public sealed record LostLeadership(string Path, long FencingToken);
 
 /// <summary>
-/// To the candidate: it stands no longer, and cannot with this client. The actor that told it has stopped.
+/// Sent to the candidate when it has left the election and cannot rejoin with this client. The election actor has
+/// stopped.
 /// </summary>
 /// <param name="Path">The election's znode.</param>
 /// <param name="Error">
-/// Why; <see cref="ZabError.SessionExpired"/> if the session is over. Null for what the log tells.
+/// The cause: <see cref="ZabError.SessionExpired"/> if the session has ended; null for other failures, which are
+/// logged.
 /// </param>
 public sealed record LeadershipOver(string Path, ZabError? Error);
 
 /// <summary>
-/// From anybody to the actor that <see cref="ZabLeadership.Start"/> gave: give up the lead, and stand no longer. The
-/// candidate is told <see cref="LostLeadership"/> if it led.
+/// Send this to the actor returned by <see cref="ZabLeadership.Start"/> to step down and leave the election. A
+/// candidate that was leading receives <see cref="LostLeadership"/>.
 /// </summary>
 public sealed record Resign
 {
-    /// <summary>It says nothing else.</summary>
+    /// <summary>The only instance.</summary>
     public static Resign Instance { get; } = new();
 }
 
 /// <summary>
-/// From anybody to the actor that <see cref="ZabLeadership.Start"/> gave: stand again, at the end of the line. Nothing
-/// happens if it does.
+/// Send this to the actor returned by <see cref="ZabLeadership.Start"/> to rejoin the election at the end of the queue.
+/// Ignored if the candidate has not left.
 /// </summary>
 public sealed record StandAgain
 {
-    /// <summary>It says nothing else.</summary>
+    /// <summary>The only instance.</summary>
     public static StandAgain Instance { get; } = new();
 }

@@ -4,13 +4,13 @@ using Akka.Zab.Client.Recipes;
 namespace Akka.Zab.Client.Leadership;
 
 /// <summary>
-/// An election for actors: it stands for an actor of yours, and tells it <see cref="BecomeLeader"/> and
-/// <see cref="LostLeadership"/>, one after the other and never twice the same, each pair with a token of its own.
+/// Leader election for actors. Runs for election on behalf of your actor, and sends it alternating
+/// <see cref="BecomeLeader"/> and <see cref="LostLeadership"/> messages. Each pair has its own fencing token.
 /// </summary>
 /// <remarks>
-/// After <see cref="LostLeadership"/> it stands again by itself, with a new token, unless it was told
-/// <see cref="Resign"/>. When your actor dies, the lead is given up. The election is that of <see cref="ZabElection"/>:
-/// actors and others may stand in it together.
+/// After <see cref="LostLeadership"/> the candidate rejoins automatically, with a new token, unless it has sent
+/// <see cref="Resign"/>. Leadership is released when your actor terminates. The protocol is that of
+/// <see cref="ZabElection"/>, so both can take part in the same election.
 /// <para>
 /// <see cref="LostLeadership"/> reaches your actor's mailbox without the thread pool. Akka.NET's default dispatcher needs
 /// the pool to deliver it, so give an actor that must react while the pool is starved a pinned dispatcher.
@@ -18,18 +18,21 @@ namespace Akka.Zab.Client.Leadership;
 /// </remarks>
 public static class ZabLeadership
 {
-    /// <summary>Begins to stand for an actor.</summary>
-    /// <param name="parent">The actor system, or the context of the actor that is to supervise it.</param>
-    /// <param name="zab">The client. Its session leads; when that is over, so is this (<see cref="LeadershipOver"/>).</param>
-    /// <param name="path">A znode for this election alone; created when missing.</param>
-    /// <param name="candidate">
-    /// Your actor, of this actor system: a message to another process may be lost, and this one must not be.
+    /// <summary>Joins an election on behalf of an actor.</summary>
+    /// <param name="parent">The actor system, or the context of the actor that supervises the election actor.</param>
+    /// <param name="zab">
+    /// The client. When its session ends, the candidate receives <see cref="LeadershipOver"/>.
     /// </param>
-    /// <param name="id">What the candidate calls itself, for others to see; null for its path.</param>
+    /// <param name="path">A znode used only by this election; created if missing.</param>
+    /// <param name="candidate">
+    /// Your actor. It must be in this actor system, because remote messages can be lost.
+    /// </param>
+    /// <param name="id">The candidate's id, visible to others; null for its actor path.</param>
     /// <returns>
-    /// An actor: it takes <see cref="Resign"/> and <see cref="StandAgain"/>; stop it to give up for good.
+    /// The election actor. It accepts <see cref="Resign"/> and <see cref="StandAgain"/>; stop it to leave the election
+    /// permanently.
     /// </returns>
-    /// <exception cref="ArgumentException">The path is not absolute, or the root.</exception>
+    /// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
     public static IActorRef Start(
         IActorRefFactory parent, ZabClient zab, string path, IActorRef candidate, string? id = null)
     {

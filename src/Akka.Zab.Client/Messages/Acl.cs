@@ -22,7 +22,7 @@ public enum Permissions
     /// <summary>Set the ACL.</summary>
     Admin = 16,
 
-    /// <summary>All five.</summary>
+    /// <summary>All permissions.</summary>
     All = Read | Write | Create | Delete | Admin,
 }
 
@@ -31,20 +31,20 @@ public enum Permissions
 /// <param name="Scheme">
 /// How the client is identified: <c>world</c>, <c>auth</c>, <c>digest</c>, <c>ip</c>, <c>x509</c>, <c>sasl</c>.
 /// </param>
-/// <param name="Id">Who, in the scheme's own form; <c>anyone</c> for <c>world</c>.</param>
+/// <param name="Id">The identity, in the scheme's format; <c>anyone</c> for <c>world</c>.</param>
 public sealed record Acl(Permissions Permissions, string Scheme, string Id)
 {
-    /// <summary>Everybody may do everything: the ACL of a znode that does not say otherwise.</summary>
+    /// <summary>Grants all permissions to everyone. The default ACL.</summary>
     public static IReadOnlyList<Acl> Open { get; } =
         new Acl[] { new(Permissions.All, "world", "anyone") };
 
-    /// <summary>Everybody may read, and nobody may do more.</summary>
+    /// <summary>Grants only read permission, to everyone.</summary>
     public static IReadOnlyList<Acl> ReadOnly { get; } =
         new Acl[] { new(Permissions.Read, "world", "anyone") };
 
     /// <summary>
-    /// Whoever the creating connection is known as, by <see cref="ZabClient.AddAuthAsync"/> or its certificate, may do
-    /// everything, and nobody else anything. A create with it by one who is not known fails with
+    /// Grants all permissions to the identities of the creating connection (from <see cref="ZabClient.AddAuthAsync"/>
+    /// or its certificate), and none to others. An unauthenticated client that uses it gets
     /// <see cref="InvalidAclException"/>.
     /// </summary>
     public static IReadOnlyList<Acl> Creator { get; } =

@@ -1,6 +1,6 @@
 namespace Akka.Zab.Client;
 
-/// <summary>The kind of znode that a create makes. The numbers are ZooKeeper's create flags.</summary>
+/// <summary>The kind of znode to create. The values are ZooKeeper's create flags.</summary>
 public enum CreateMode
 {
     /// <summary>Stays until deleted.</summary>
@@ -25,7 +25,7 @@ public enum CreateMode
     PersistentSequentialWithTtl = 6,
 }
 
-/// <summary>What a <see cref="CreateMode"/> implies.</summary>
+/// <summary>Properties of a <see cref="CreateMode"/>.</summary>
 public static class CreateModes
 {
     /// <summary>
@@ -37,7 +37,7 @@ public static class CreateModes
     /// <summary>Whether it is deleted after its last child.</summary>
     internal static bool IsContainer(this CreateMode mode) => mode is CreateMode.Container or SequentialContainer;
 
-    /// <summary>Whether the znode dies with its session.</summary>
+    /// <summary>Whether the znode is deleted when its session ends.</summary>
     public static bool IsEphemeral(this CreateMode mode) =>
         mode is CreateMode.Ephemeral or CreateMode.EphemeralSequential;
 

@@ -1,7 +1,7 @@
 namespace Akka.Zab.Client;
 
 /// <summary>
-/// Marks every message that Akka.Zab sends between actor systems. Serialisation is bound to this one interface;
-/// anything else that arrives on the wire is refused.
+/// Marks the messages that Akka.Zab sends between actor systems. The serializer is bound to this interface and rejects
+/// every other type.
 /// </summary>
 public interface IZabMessage;

@@ -1,6 +1,8 @@
 namespace Akka.Zab.Client;
 
-/// <summary>One of the things that a connection is known by.</summary>
-/// <param name="Scheme">How it was identified: <c>digest</c>, <c>ip</c>, <c>x509</c>, <c>sasl</c>, <c>super</c>.</param>
-/// <param name="Id">Who, in the scheme's own form.</param>
+/// <summary>An authenticated identity of a connection.</summary>
+/// <param name="Scheme">
+/// The authentication scheme: <c>digest</c>, <c>ip</c>, <c>x509</c>, <c>sasl</c>, <c>super</c>.
+/// </param>
+/// <param name="Id">The identity, in the scheme's format.</param>
 public readonly record struct Identity(string Scheme, string Id);

@@ -4,7 +4,7 @@ namespace Akka.Zab.Client;
 public abstract record Reply : IZabMessage;
 
 /// <summary>The request failed and changed nothing.</summary>
-/// <param name="Error">Why.</param>
+/// <param name="Error">The error code.</param>
 public sealed record ErrorReply(ZabError Error) : Reply
 {
     /// <summary>Sentences that name the cause, where the client knows more than the code; never sent.</summary>
@@ -14,10 +14,10 @@ public sealed record ErrorReply(ZabError Error) : Reply
     internal ZabException ToException(string? path = null) => ZabException.For(Error, path).Because(Detail);
 }
 
-/// <summary>Done; there is nothing more to say.</summary>
+/// <summary>The request succeeded and has no result.</summary>
 public sealed record DoneReply : Reply
 {
-    /// <summary>The one instance that a server needs.</summary>
+    /// <summary>The shared instance.</summary>
     public static DoneReply Instance { get; } = new();
 }
 
@@ -44,13 +44,13 @@ public sealed record ChildrenReply(IReadOnlyList<string> Names, Stat Stat) : Rep
     public IReadOnlyList<string> Names { get; init; } = Wire.Array(Names);
 }
 
-/// <summary>Some of the children, and the stat of the znode.</summary>
-/// <param name="Names">Their names, in ordinal order, without the parent's path.</param>
+/// <summary>One page of children, and the stat of the znode.</summary>
+/// <param name="Names">The names of the children, in ordinal order, without the parent's path.</param>
 /// <param name="Stat">The stat.</param>
 /// <param name="More">Whether there are children after these.</param>
 public sealed record ChildrenPageReply(IReadOnlyList<string> Names, Stat Stat, bool More) : Reply
 {
-    /// <summary>Their names.</summary>
+    /// <summary>The names of the children.</summary>
     public IReadOnlyList<string> Names { get; init; } = Wire.Array(Names);
 }
 
@@ -65,19 +65,19 @@ public sealed record AclReply(IReadOnlyList<Acl> Acl, Stat Stat) : Reply
 
 /// <summary>The answer to a <see cref="SaslLogin"/>.</summary>
 /// <param name="Token">
-/// What the mechanism makes of it; null if there is nothing to say, or if the servers know nobody by SASL.
+/// The server's token; null if the mechanism has none, or if SASL is not configured on the servers.
 /// </param>
 public sealed record SaslReply(byte[]? Token) : Reply
 {
-    /// <summary>Without the token: what is printed may be logged.</summary>
+    /// <summary>Omits the token, so that it cannot end up in a log.</summary>
     public override string ToString() => nameof(SaslReply);
 }
 
 /// <summary>The answer to a <see cref="WhoAmI"/>.</summary>
-/// <param name="Identities">Everything that the connection is known by; of <c>digest</c> only the user's name.</param>
+/// <param name="Identities">The identities of the connection; for <c>digest</c>, only the user name.</param>
 public sealed record WhoAmIReply(IReadOnlyList<Identity> Identities) : Reply
 {
-    /// <summary>Everything that the connection is known by.</summary>
+    /// <summary>The identities of the connection.</summary>
     public IReadOnlyList<Identity> Identities { get; init; } = Wire.Array(Identities);
 }
 
@@ -89,7 +89,7 @@ public sealed record PathsReply(IReadOnlyList<string> Paths) : Reply
     public IReadOnlyList<string> Paths { get; init; } = Wire.Array(Paths);
 }
 
-/// <summary>How many there are.</summary>
+/// <summary>The result of a count.</summary>
 /// <param name="Count">The number.</param>
 public sealed record CountReply(int Count) : Reply;
 
@@ -98,9 +98,9 @@ public sealed record CountReply(int Count) : Reply;
 public sealed record SyncReply(string Path) : Reply;
 
 /// <summary>
-/// An answer for each operation of a <see cref="MultiRead"/>, or of a <see cref="Multi"/>: if one of these failed, that
-/// one has its error, those before it have an <see cref="ErrorReply"/> with <see cref="ZabError.Ok"/>, those after it
-/// <see cref="ZabError.RuntimeInconsistency"/>.
+/// One result for each operation of a <see cref="MultiRead"/> or <see cref="Multi"/>. In a failed multi, the operation
+/// that failed has its error, earlier ones have an <see cref="ErrorReply"/> with <see cref="ZabError.Ok"/>, and later
+/// ones have <see cref="ZabError.RuntimeInconsistency"/>.
 /// </summary>
 /// <param name="Results">In the order of the operations.</param>
 /// <param name="Error">The error of the operation that failed, or <see cref="ZabError.Ok"/>.</param>

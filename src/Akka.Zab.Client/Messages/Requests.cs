@@ -1,6 +1,6 @@
 namespace Akka.Zab.Client;
 
-/// <summary>Something a client asks of the ensemble within its session.</summary>
+/// <summary>A request that a client sends within its session.</summary>
 public abstract record Request : IZabMessage
 {
     /// <summary>Whether it may be asked again when its answer got lost, with no effect but the answer.</summary>
@@ -18,37 +18,39 @@ public abstract record WriteRequest : Request;
 
 /// <summary>Does the znode exist? Answered by <see cref="StatReply"/>, or by <see cref="ZabError.NoNode"/>.</summary>
 /// <param name="Path">The znode's absolute path.</param>
-/// <param name="Watch">Leave a one-shot watch: on its data if it exists, on its creation if not.</param>
+/// <param name="Watch">
+/// Whether to set a one-shot watch: on the znode's data if it exists, otherwise on its creation.
+/// </param>
 public sealed record Exists(string Path, bool Watch = false) : ReadRequest(Path);
 
 /// <summary>Read data and stat. Answered by <see cref="DataReply"/>.</summary>
 /// <param name="Path">The znode's absolute path.</param>
-/// <param name="Watch">Leave a one-shot watch on its data.</param>
+/// <param name="Watch">Whether to set a one-shot watch on the data.</param>
 public sealed record GetData(string Path, bool Watch = false) : ReadRequest(Path);
 
 /// <summary>List the names of the children. Answered by <see cref="ChildrenReply"/>.</summary>
 /// <param name="Path">The znode's absolute path.</param>
-/// <param name="Watch">Leave a one-shot watch on the list of children.</param>
+/// <param name="Watch">Whether to set a one-shot watch on the list of children.</param>
 public sealed record GetChildren(string Path, bool Watch = false) : ReadRequest(Path);
 
 /// <summary>
-/// List some of the children, in the order of their names. Answered by <see cref="ChildrenPageReply"/>. Pages that are
-/// read one after the other are of different states of the tree: a child that was there all the time is on one of them.
-/// An extension: ZooKeeper does not have it.
+/// List one page of children, ordered by name. Answered by <see cref="ChildrenPageReply"/>. Successive pages may come
+/// from different states of the tree; a child that exists throughout appears on exactly one. Apache ZooKeeper does not
+/// support this request.
 /// </summary>
 /// <param name="Path">The znode's absolute path.</param>
-/// <param name="After">The name after which the page begins, whether it is there or not; null for the first page.</param>
-/// <param name="Limit">How many names at most: 1 to 100,000.</param>
+/// <param name="After">The name after which the page starts, which need not exist; null for the first page.</param>
+/// <param name="Limit">The maximum number of names: 1 to 100,000.</param>
 public sealed record GetChildrenPage(string Path, string? After, int Limit) : ReadRequest(Path);
 
 /// <summary>
-/// Leave a watch that stays, as <see cref="AddWatch"/> does, and be told first what it would have told since a zxid: so
-/// there is no gap, whatever server the client was connected to before. Answered by <see cref="DoneReply"/> after those
-/// events, or by <see cref="ZabError.ChangesForgotten"/>. An extension: ZooKeeper does not have it.
+/// Set a persistent watch, like <see cref="AddWatch"/>, and first replay the events since a zxid, so that none is
+/// missed even after a change of server. Answered by <see cref="DoneReply"/> after those events, or by
+/// <see cref="ZabError.ChangesForgotten"/>. Apache ZooKeeper does not support this request.
 /// </summary>
 /// <param name="Path">The znode's absolute path; it need not exist.</param>
 /// <param name="Mode">What the watch covers.</param>
-/// <param name="SinceZxid">The last zxid up to which the client knows everything.</param>
+/// <param name="SinceZxid">The last zxid that the client has processed.</param>
 public sealed record ResumeWatch(string Path, AddWatchMode Mode, long SinceZxid) : ReadRequest(Path);
 
 /// <summary>
@@ -59,7 +61,7 @@ public sealed record ResumeWatch(string Path, AddWatchMode Mode, long SinceZxid)
 public sealed record GetAcl(string Path) : ReadRequest(Path);
 
 /// <summary>
-/// Register watches again after a reattachment. What changed since <paramref name="SinceZxid"/> is told at once.
+/// Register watches again after reconnecting. Changes since <paramref name="SinceZxid"/> fire them immediately.
 /// Answered by <see cref="DoneReply"/>, after those events.
 /// </summary>
 /// <param name="SinceZxid">The last zxid that the client saw.</param>
@@ -79,45 +81,45 @@ public sealed record SetWatches(
     /// <summary>Paths with a watch on their children.</summary>
     public IReadOnlyList<string> Children { get; init; } = Wire.Array(Children);
 
-    /// <summary>Paths with a persistent watch; of them nothing is told late.</summary>
+    /// <summary>Paths with a persistent watch. Missed events are not replayed.</summary>
     public IReadOnlyList<string> Persistent { get; init => field = Wire.Array(value); } = Array.Empty<string>();
 
-    /// <summary>Paths with a recursive watch; of them nothing is told late.</summary>
+    /// <summary>Paths with a recursive watch. Missed events are not replayed.</summary>
     public IReadOnlyList<string> Recursive { get; init => field = Wire.Array(value); } = Array.Empty<string>();
 }
 
 /// <summary>
-/// Leave a watch that stays when it has fired. The path need not exist. Answered by <see cref="DoneReply"/>.
+/// Set a persistent watch, which remains after it fires. The path need not exist. Answered by <see cref="DoneReply"/>.
 /// </summary>
 /// <param name="Path">The znode's absolute path.</param>
-/// <param name="Mode">What it covers.</param>
+/// <param name="Mode">What the watch covers.</param>
 public sealed record AddWatch(string Path, AddWatchMode Mode) : ReadRequest(Path);
 
 /// <summary>
-/// Take watches of this connection back. Answered by <see cref="DoneReply"/>, or by <see cref="ZabError.NoWatcher"/> if
+/// Remove watches of this connection. Answered by <see cref="DoneReply"/>, or by <see cref="ZabError.NoWatcher"/> if
 /// there are none.
 /// </summary>
-/// <param name="Path">The path that they are on.</param>
-/// <param name="Type">Which of them.</param>
+/// <param name="Path">The watched path.</param>
+/// <param name="Type">The kind of watch to remove.</param>
 public sealed record RemoveWatches(string Path, WatchType Type) : ReadRequest(Path);
 
 /// <summary>
-/// Has this connection such a watch? Answered by <see cref="DoneReply"/> or by <see cref="ZabError.NoWatcher"/>.
+/// Check that this connection has a watch. Answered by <see cref="DoneReply"/> or by <see cref="ZabError.NoWatcher"/>.
 /// </summary>
-/// <param name="Path">The path that it is on.</param>
-/// <param name="Type">Which kind.</param>
+/// <param name="Path">The watched path.</param>
+/// <param name="Type">The kind of watch.</param>
 public sealed record CheckWatches(string Path, WatchType Type) : ReadRequest(Path);
 
 /// <summary>List the ephemeral znodes of this session. Answered by <see cref="PathsReply"/>.</summary>
-/// <param name="Prefix">What their paths begin with; <c>/</c>, or nothing at all, for all of them.</param>
+/// <param name="Prefix">The path prefix; <c>/</c> or empty for all.</param>
 public sealed record GetEphemerals(string Prefix = "/") : ReadRequest("/");
 
-/// <summary>Count everything below a znode, not only its children. Answered by <see cref="CountReply"/>.</summary>
+/// <summary>Count all descendants of a znode. Answered by <see cref="CountReply"/>.</summary>
 /// <param name="Path">The znode's absolute path.</param>
 public sealed record GetAllChildrenNumber(string Path) : ReadRequest(Path);
 
 /// <summary>
-/// Several reads of one state of the tree. Each fails by itself, and leaves no watch. Answered by
+/// Several reads from one consistent state of the tree. Each read fails independently and sets no watch. Answered by
 /// <see cref="MultiReply"/>.
 /// </summary>
 /// <param name="Operations">Any of <see cref="GetData"/> and <see cref="GetChildren"/>, in order. May be empty.</param>
@@ -168,14 +170,14 @@ public sealed record SetAcl(string Path, IReadOnlyList<Acl> Acl, int Version = -
 }
 
 /// <summary>
-/// Within a <see cref="Multi"/>: go on only if the znode exists with this version. Answered by <see cref="DoneReply"/>.
+/// Within a <see cref="Multi"/>: fail unless the znode exists with this version. Answered by <see cref="DoneReply"/>.
 /// </summary>
 /// <param name="Path">The znode's absolute path.</param>
 /// <param name="Version">The expected version of its data, or -1 for any.</param>
 public sealed record Check(string Path, int Version = -1) : WriteRequest;
 
 /// <summary>
-/// All of these or none, as one transaction. Answered by <see cref="MultiReply"/>, also when it failed.
+/// Several operations as one atomic transaction. Answered by <see cref="MultiReply"/>, also on failure.
 /// </summary>
 /// <param name="Operations">Creates, deletes, sets and checks, in order. May be empty.</param>
 public sealed record Multi(IReadOnlyList<WriteRequest> Operations) : WriteRequest
@@ -185,15 +187,15 @@ public sealed record Multi(IReadOnlyList<WriteRequest> Operations) : WriteReques
 }
 
 /// <summary>
-/// Answered by <see cref="SyncReply"/> when this server has applied everything that was committed when the leader,
-/// confirmed by a quorum, took the request: a read after it is linearizable.
+/// Makes the next read linearizable. Answered by <see cref="SyncReply"/> once this server has applied everything that
+/// was committed when the leader received the request, and a quorum has confirmed that leader.
 /// </summary>
-/// <param name="Path">Returned as it came; ZooKeeper's clients name a path here, which means nothing.</param>
+/// <param name="Path">Echoed in the reply and otherwise ignored, as in ZooKeeper.</param>
 public sealed record Sync(string Path) : WriteRequest
 {
     /// <summary>
-    /// Whether a server that would not ask a quorum has to refuse it, with <see cref="ZabError.Unimplemented"/>: an Apache
-    /// ZooKeeper, over its protocol.
+    /// True to fail with <see cref="ZabError.Unimplemented"/> if the server is an Apache ZooKeeper, whose sync is not
+    /// confirmed by a quorum.
     /// </summary>
     public bool Confirmed { get; init; }
 }
@@ -207,11 +209,11 @@ public sealed record Ping : Request;
 /// <summary>
 /// Adds credentials to this connection. Answered by <see cref="DoneReply"/> or <see cref="ZabError.AuthFailed"/>.
 /// </summary>
-/// <param name="Scheme">The scheme, <c>digest</c> say.</param>
-/// <param name="Credentials">The scheme's own form; <c>user:password</c> for <c>digest</c>.</param>
+/// <param name="Scheme">The scheme, such as <c>digest</c>.</param>
+/// <param name="Credentials">The credentials in the scheme's format; <c>user:password</c> for <c>digest</c>.</param>
 public sealed record AddAuth(string Scheme, byte[] Credentials) : Request
 {
-    /// <summary>Without the credentials: what is printed may be logged.</summary>
+    /// <summary>Omits the credentials, so that they cannot end up in a log.</summary>
     public override string ToString() => $"{nameof(AddAuth)} {{ Scheme = {Scheme} }}";
 
     internal bool IsSame(AddAuth other) =>
@@ -219,21 +221,22 @@ public sealed record AddAuth(string Scheme, byte[] Credentials) : Request
 }
 
 /// <summary>
-/// A token of a login with SASL, an empty one to begin with. Answered by <see cref="SaslReply"/>, or by
-/// <see cref="ZabError.AuthFailed"/>. A <see cref="ZabClient"/> does this by itself.
+/// One step of a SASL login. Answered by <see cref="SaslReply"/>, or by <see cref="ZabError.AuthFailed"/>.
+/// <see cref="ZabClient"/> sends these automatically.
 /// </summary>
-/// <param name="Token">What the mechanism makes; empty to begin DIGEST-MD5.</param>
+/// <param name="Token">The mechanism's token; empty to start DIGEST-MD5.</param>
 public sealed record SaslLogin(byte[] Token) : Request
 {
-    /// <summary>Without the token: what is printed may be logged.</summary>
+    /// <summary>Omits the token, so that it cannot end up in a log.</summary>
     public override string ToString() => nameof(SaslLogin);
 }
 
-/// <summary>Who is this connection? Answered by <see cref="WhoAmIReply"/>.</summary>
+/// <summary>List the identities of this connection. Answered by <see cref="WhoAmIReply"/>.</summary>
 public sealed record WhoAmI : Request;
 
 /// <summary>
-/// An operation that this server does not have. Answered by <see cref="ZabError.Unimplemented"/> in its turn.
+/// Stands in for an operation that this server does not support. Answered by <see cref="ZabError.Unimplemented"/>, in
+/// request order.
 /// </summary>
 /// <param name="Error">The code to answer with.</param>
 public sealed record Refused(ZabError Error) : Request;

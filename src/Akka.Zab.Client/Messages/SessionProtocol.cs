@@ -9,20 +9,21 @@ namespace Akka.Zab.Client;
 /// </summary>
 /// <param name="SessionId">0 to open a session, else the one to reattach to.</param>
 /// <param name="Secret">The secret of the session to reattach to; empty to open one.</param>
-/// <param name="TimeoutMs">The session timeout that the client wishes, in milliseconds.</param>
-/// <param name="LastZxidSeen">The highest zxid that the client has seen; a server behind it refuses.</param>
+/// <param name="TimeoutMs">The requested session timeout, in milliseconds.</param>
+/// <param name="LastZxidSeen">
+/// The highest zxid that the client has seen; a server that is behind it refuses the connection.
+/// </param>
 public sealed record Connect(long SessionId, byte[] Secret, int TimeoutMs, long LastZxidSeen) : IZabMessage
 {
-    /// <summary>
-    /// Whether a server may take the client that has no leader and answers nothing but reads, from what it knows.
-    /// </summary>
+    /// <summary>Whether the client accepts a read-only session on a server that has no leader.</summary>
     public bool ReadOnlyAllowed { get; init; }
 
-    /// <summary>The oldest version of these messages that the client speaks.</summary>
+    /// <summary>The oldest protocol version that the client supports.</summary>
     public int OldestVersion { get; init; } = ClientVersion.Oldest;
 
     /// <summary>
-    /// The newest one; a server refuses a client with which it has none in common. Who says nothing speaks the first one.
+    /// The newest protocol version that the client supports; by default the first. A server refuses a client with which
+    /// it shares no version.
     /// </summary>
     public int NewestVersion { get; init; } = ClientVersion.Oldest;
 
@@ -31,25 +32,25 @@ public sealed record Connect(long SessionId, byte[] Secret, int TimeoutMs, long 
 }
 
 /// <summary>The session is open and attached.</summary>
-/// <param name="SessionId">Its id; never 0.</param>
-/// <param name="Secret">What proves that it is yours: 16 bytes.</param>
-/// <param name="TimeoutMs">The timeout that was agreed, in milliseconds.</param>
-/// <param name="Session">Where its requests go.</param>
+/// <param name="SessionId">The session id; never 0.</param>
+/// <param name="Secret">The session password: 16 bytes.</param>
+/// <param name="TimeoutMs">The negotiated session timeout, in milliseconds.</param>
+/// <param name="Session">The actor to send requests to.</param>
 public sealed record Connected(long SessionId, byte[] Secret, int TimeoutMs, IActorRef Session) : IZabMessage
 {
     /// <summary>
-    /// Whether the server has no leader: it answers reads, which may be out of date, and refuses everything else with
-    /// <see cref="ZabError.NotReadOnly"/>. It lets the client go when it has found one.
+    /// True if the server has no leader. It answers reads, which may be stale, and rejects everything else with
+    /// <see cref="ZabError.NotReadOnly"/>. It disconnects the client when it finds a leader.
     /// </summary>
     public bool ReadOnly { get; init; }
 
     /// <summary>
-    /// <see cref="Connect.LastZxidSeen"/> of the question. An answer may come late, when the client has been with another
-    /// server meanwhile and has seen more there: then this server may be behind that, and the client does without it.
+    /// Echoes <see cref="Connect.LastZxidSeen"/>. If this reply arrives late and the client has since seen a higher
+    /// zxid on another server, this server may be behind, so the client discards the reply.
     /// </summary>
     public long LastZxidSeen { get; init; }
 
-    /// <summary>The version of these messages that both sides speak from now on.</summary>
+    /// <summary>The negotiated protocol version.</summary>
     public int Version { get; init; } = ClientVersion.Newest;
 
     /// <summary>The largest frame that the server takes, in bytes.</summary>
@@ -71,10 +72,10 @@ public sealed record Connected(long SessionId, byte[] Secret, int TimeoutMs, IAc
     internal int WindowInUse => Window > 0 ? Window : ClientLink.Window;
 }
 
-/// <summary>Why a server did not attach, or let go of, a client.</summary>
+/// <summary>Why a server refused or disconnected a client.</summary>
 public enum DisconnectReason
 {
-    /// <summary>The server has no leader to follow at the moment. Try another, or again.</summary>
+    /// <summary>The server currently has no leader. Try another server, or retry later.</summary>
     NotServing,
 
     /// <summary>The server is behind what the client has seen. Try another.</summary>
@@ -89,15 +90,15 @@ public enum DisconnectReason
     /// <summary>The client closed the session.</summary>
     Closed,
 
-    /// <summary>The client sent something that makes no sense, or was refused as who it says it is.</summary>
+    /// <summary>The client sent an invalid message, or failed authentication.</summary>
     ProtocolError,
 
-    /// <summary>Something that client or server had sent did not arrive. Attach again.</summary>
+    /// <summary>A message between client and server was lost. Reconnect.</summary>
     MessageLost,
 }
 
-/// <summary>The answer to a <see cref="Connect"/> that did not attach.</summary>
-/// <param name="Reason">Why.</param>
+/// <summary>The reply to a <see cref="Connect"/> that was refused.</summary>
+/// <param name="Reason">The reason.</param>
 public sealed record ConnectRefused(DisconnectReason Reason) : IZabMessage;
 
 /// <summary>A request with the number that its reply will carry.</summary>
@@ -105,7 +106,7 @@ public sealed record ConnectRefused(DisconnectReason Reason) : IZabMessage;
 /// <param name="Operation">The request.</param>
 public readonly record struct NumberedRequest(int Xid, Request Operation);
 
-/// <summary>Requests of one client, in order. To the session that <see cref="Connected"/> named.</summary>
+/// <summary>Requests of one client, in order. Sent to the session actor named in <see cref="Connected"/>.</summary>
 /// <param name="Requests">The requests; not empty. Do not change the array.</param>
 public sealed record ClientRequests(NumberedRequest[] Requests) : IZabMessage
 {
@@ -139,15 +140,15 @@ public sealed record ClientOutputs(ClientOutput[] Outputs) : IZabMessage
     internal bool IsToBeConfirmed { get; init; }
 }
 
-/// <summary>From the session to its client: this connection has ended. The session itself may live on.</summary>
-/// <param name="Reason">Why.</param>
+/// <summary>Sent to the client when the server ends the connection. The session may still be alive.</summary>
+/// <param name="Reason">The reason.</param>
 public sealed record Disconnected(DisconnectReason Reason) : IZabMessage
 {
     /// <summary>That of <see cref="Connected"/>.</summary>
     internal long Link { get; init; }
 }
 
-/// <summary>From a client to its session: it detaches, the session lives on until its timeout.</summary>
+/// <summary>Sent by a client to disconnect. The session stays alive until its timeout.</summary>
 public sealed record Detach : IZabMessage
 {
     /// <summary>That of <see cref="Connected"/>.</summary>

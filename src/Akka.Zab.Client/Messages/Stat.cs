@@ -1,6 +1,6 @@
 namespace Akka.Zab.Client;
 
-/// <summary>What the ensemble knows of a znode beside its data. Field by field ZooKeeper's <c>Stat</c>.</summary>
+/// <summary>A znode's metadata, with the same fields as ZooKeeper's <c>Stat</c>.</summary>
 /// <param name="CreatedZxid">czxid: zxid of the transaction that created the znode.</param>
 /// <param name="ModifiedZxid">mzxid: zxid of the transaction that last set its data.</param>
 /// <param name="CreatedTime">ctime: the leader's wall clock at creation, in Unix milliseconds.</param>

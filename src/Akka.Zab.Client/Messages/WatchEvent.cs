@@ -19,5 +19,7 @@ public enum WatchEventType
 /// <summary>A watch has fired. It arrives before any reply that shows the change.</summary>
 /// <param name="Type">What happened.</param>
 /// <param name="Path">The znode that the watch was on.</param>
-/// <param name="Zxid">The transaction that did it; -1 if it is told late, by <see cref="SetWatches"/>.</param>
+/// <param name="Zxid">
+/// The transaction that made the change; -1 for an event triggered by <see cref="SetWatches"/>.
+/// </param>
 public sealed record WatchEvent(WatchEventType Type, string Path, long Zxid) : IZabMessage;

@@ -1,16 +1,19 @@
 namespace Akka.Zab.Client;
 
-/// <summary>What a watch covers that stays when it has fired. The numbers are ZooKeeper's.</summary>
+/// <summary>The scope of a persistent watch. The values are ZooKeeper's.</summary>
 public enum AddWatchMode
 {
     /// <summary>The znode, its data, and its list of children.</summary>
     Persistent = 0,
 
-    /// <summary>The znode and everything below it; of a list of children that changes, the children tell.</summary>
+    /// <summary>
+    /// The znode and all its descendants. Reports the creation and deletion of each child instead of changes to the
+    /// list of children.
+    /// </summary>
     PersistentRecursive = 1,
 }
 
-/// <summary>Which watches on a path are meant. The numbers are ZooKeeper's.</summary>
+/// <summary>Selects watches on a path. The values are ZooKeeper's.</summary>
 public enum WatchType
 {
     /// <summary>The one-shot watch on the list of children.</summary>

@@ -3,34 +3,34 @@ namespace Akka.Zab.Client;
 /// <summary>Why a request failed. The numbers are ZooKeeper's error codes.</summary>
 public enum ZabError
 {
-    /// <summary>It did not fail.</summary>
+    /// <summary>No error.</summary>
     Ok = 0,
 
     /// <summary>
-    /// The server cannot do it. An Akka.Zab server refuses with this code a write that would grow the tree beyond its memory
-    /// limit, <c>akka.zab.memory.max-tree</c>; nothing was changed.
+    /// The server cannot execute the request. Akka.Zab returns this code for a write that would grow the tree beyond
+    /// its memory limit, <c>akka.zab.memory.max-tree</c>; nothing was changed.
     /// </summary>
     SystemError = -1,
 
     /// <summary>In a multi: an operation after the one that failed; it was not tried.</summary>
     RuntimeInconsistency = -2,
 
-    /// <summary>The connection broke while the request was under way: whether it was done is not known.</summary>
+    /// <summary>The connection was lost while the request was in flight; its outcome is unknown.</summary>
     ConnectionLoss = -4,
 
-    /// <summary>The request could not be parsed, or is not allowed where it stands.</summary>
+    /// <summary>The request could not be parsed, or is not allowed in this context.</summary>
     MarshallingError = -5,
 
-    /// <summary>This server does not have the operation.</summary>
+    /// <summary>The server does not support the operation.</summary>
     Unimplemented = -6,
 
-    /// <summary>No answer within the time that the caller allowed: whether it was done is not known.</summary>
+    /// <summary>No response within the caller's timeout; the outcome is unknown.</summary>
     OperationTimeout = -7,
 
-    /// <summary>A path, flag or other argument is not legal.</summary>
+    /// <summary>A path, flag or other argument is invalid.</summary>
     BadArguments = -8,
 
-    /// <summary>Of the ensemble as it is to be, not enough servers follow the leader.</summary>
+    /// <summary>Too few servers of the new configuration are following the leader.</summary>
     NewConfigNoQuorum = -13,
 
     /// <summary>An earlier change of the ensemble is not committed yet.</summary>
@@ -57,28 +57,28 @@ public enum ZabError
     /// <summary>The session has expired or was closed.</summary>
     SessionExpired = -112,
 
-    /// <summary>The ACL is empty or has an entry that is not legal.</summary>
+    /// <summary>The ACL is empty or has an invalid entry.</summary>
     InvalidAcl = -114,
 
     /// <summary>The credentials were refused.</summary>
     AuthFailed = -115,
 
-    /// <summary>The session is attached to another server by now.</summary>
+    /// <summary>The session has moved to another server.</summary>
     SessionMoved = -118,
 
     /// <summary>There was no such watch to remove.</summary>
     NoWatcher = -121,
 
-    /// <summary>The server changes nothing at the moment: it has no leader, and lets clients read only.</summary>
+    /// <summary>The server is read-only, because it has no leader.</summary>
     NotReadOnly = -119,
 
     /// <summary>A local session cannot own ephemeral znodes.</summary>
     EphemeralOnLocalSession = -120,
 
-    /// <summary>The server wants to know first who the client is; the connection is closed.</summary>
+    /// <summary>The server requires authentication first, and closes the connection.</summary>
     SessionClosedRequireAuth = -124,
 
-    /// <summary>The servers do not have <c>akka.zab.reconfig</c> on.</summary>
+    /// <summary><c>akka.zab.reconfig</c> is off on the servers.</summary>
     ReconfigDisabled = -123,
 
     /// <summary>A hard quota would be exceeded.</summary>
@@ -88,7 +88,7 @@ public enum ZabError
     ThrottledOp = -127,
 
     /// <summary>
-    /// The server does not remember the changes since the zxid any more: read everything anew. Not one of ZooKeeper's.
+    /// The server no longer has the changes since the zxid; read everything again. Specific to Akka.Zab.
     /// </summary>
     ChangesForgotten = -1001,
 }

@@ -6,28 +6,28 @@ using Akka.Zab.Client.Codecs;
 namespace Akka.Zab.Client;
 
 /// <summary>
-/// Serialises what Akka clients and servers say to each other, <see cref="IZabMessage"/>: a short name, then the fields as
-/// Hyperion writes plain values. Nothing else passes it, in either direction; an application's own use of Hyperion is not
-/// touched by it.
+/// Serializes the <see cref="IZabMessage"/> messages between Akka clients and servers: a short name, followed by the
+/// fields as Hyperion primitives. Rejects every other type in both directions, and does not affect the application's
+/// own use of Hyperion.
 /// </summary>
 /// <param name="system">The actor system.</param>
 public sealed class ZabMessageSerializer(ExtendedActorSystem system) : HyperionSerializer(system)
 {
     private readonly MessageRegistry _registry = ClientMessageRegistry.For(system);
 
-    /// <summary>Stands on the wire for this serializer; the same in every release.</summary>
+    /// <summary>The serializer id on the wire; the same in every release.</summary>
     public override int Identifier => 2181;
 
-    /// <summary>The message as bytes.</summary>
+    /// <summary>Serializes a message.</summary>
     /// <param name="obj">The message.</param>
-    /// <exception cref="ArgumentException">It is none that a client and a server exchange.</exception>
+    /// <exception cref="ArgumentException">The object is not a message of the client protocol.</exception>
     public override byte[] ToBinary(object obj) => _registry.Write(obj);
 
-    /// <summary>The message of these bytes.</summary>
+    /// <summary>Deserializes a message.</summary>
     /// <param name="bytes">The bytes.</param>
-    /// <param name="type">Not used: the bytes say what they are.</param>
+    /// <param name="type">Ignored; the bytes contain the message's name.</param>
     /// <exception cref="System.Runtime.Serialization.SerializationException">
-    /// They make no sense, or are no message that a client and a server exchange.
+    /// The bytes are malformed, or not a message of the client protocol.
     /// </exception>
     public override object FromBinary(byte[] bytes, Type type) => _registry.Read(bytes);
 

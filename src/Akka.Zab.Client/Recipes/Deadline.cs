@@ -19,7 +19,7 @@ internal sealed class Deadline : IDisposable
     private volatile bool _isExpired;
     private bool _isDisposed;
 
-    /// <summary>Creates a deadline that never expires; it need not be disposed of.</summary>
+    /// <summary>Creates a deadline that never expires; it need not be disposed.</summary>
     public Deadline(CancellationToken cancellationToken) => Token = WaitToken = cancellationToken;
 
     /// <param name="timeout">Infinite or <see cref="TimeSpan.MaxValue"/> for none. Other negative values count as zero.</param>

@@ -4,11 +4,10 @@ using System.Threading.Channels;
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>
-/// What one follows and any number read: the state of the moment, and those that come after it. A reader who is slow gets
-/// the last of what he has missed.
+/// Publishes the latest value of a watched state to any number of readers. A slow reader skips intermediate values.
 /// </summary>
-/// <typeparam name="T">A state; never changed afterwards.</typeparam>
-/// <param name="first">The state before any was told.</param>
+/// <typeparam name="T">An immutable state.</typeparam>
+/// <param name="first">The initial state.</param>
 internal sealed class Followed<T>(T first) where T : class?
 {
     private readonly TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -18,13 +17,13 @@ internal sealed class Followed<T>(T first) where T : class?
     private ZabException? _failure;
     private bool _ended;
 
-    /// <summary>The last state that was told.</summary>
+    /// <summary>The last published state.</summary>
     public T Current => _current;
 
-    /// <summary>Done when the states are the followed one's; fails if they never will be.</summary>
+    /// <summary>Completes when the initial load has finished; fails if it never will.</summary>
     public Task Begun => _begun.Task;
 
-    /// <summary>There is another state.</summary>
+    /// <summary>Publishes a new state.</summary>
     public void Tell(T state)
     {
         lock (_lock)
@@ -34,11 +33,11 @@ internal sealed class Followed<T>(T first) where T : class?
         }
     }
 
-    /// <summary>From now on the states are the followed one's.</summary>
+    /// <summary>Marks the initial load as finished.</summary>
     public void Begin() => _begun.TrySetResult();
 
-    /// <summary>Follows until that is cancelled or fails, which is the end for all readers.</summary>
-    /// <remarks>Throws nothing that the readers are told.</remarks>
+    /// <summary>Runs the watch loop until it is cancelled or fails, which ends all readers.</summary>
+    /// <remarks>A <see cref="ZabException"/> is passed to the readers instead of being thrown.</remarks>
     public async Task FollowAsync(Func<Task> follow)
     {
         try
@@ -55,7 +54,7 @@ internal sealed class Followed<T>(T first) where T : class?
         }
     }
 
-    /// <summary>The state of the moment, and then those that follow, until the end.</summary>
+    /// <summary>Yields the current state, then later ones until the watch loop ends.</summary>
     public async IAsyncEnumerable<T> ReadAsync([EnumeratorCancellation] CancellationToken cancellation)
     {
         var told = Channel.CreateBounded<T>(

@@ -4,13 +4,13 @@ using Akka.Zab.Client.Diagnostics;
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>
-/// Something that this client holds: a lock, a permit, the lead. It is held until it is disposed of, or until the
-/// session that holds it can no longer be taken for alive.
+/// A lock, permit or leadership that this client holds. It is held until it is disposed, or until its session may have
+/// expired.
 /// </summary>
 /// <remarks>
-/// No lock over a network can be certain to be the only one: a process may be paused between its last look at
-/// <see cref="Lost"/> and its write to the thing that the lock protects. So hand <see cref="FencingToken"/> to that
-/// thing and let it refuse a lower one than it has seen.
+/// No distributed lock can guarantee exclusion by itself: a process may be paused between checking <see cref="Lost"/>
+/// and writing to the protected resource. Pass <see cref="FencingToken"/> to that resource, which must reject a token
+/// lower than the highest it has seen.
 /// </remarks>
 public class Hold : ILead
 {
@@ -34,40 +34,39 @@ public class Hold : ILead
         Guard();
     }
 
-    /// <summary>The ephemeral znode that stands for it.</summary>
+    /// <summary>The path of the ephemeral znode that represents the hold.</summary>
     public string Path { get; }
 
-    /// <summary>
-    /// A number that is larger for every later holder: the zxid of the transaction that took the place in the line.
-    /// </summary>
+    /// <summary>A number that increases with every new holder: the zxid that created the lock node.</summary>
     public long FencingToken { get; }
 
     /// <summary>
-    /// Cancelled when the hold is lost, before anybody else can have it as far as this process is awake: the session
-    /// has ended, the leader has answered nothing that was sent within the last half of the session timeout (while
-    /// something is held it is asked six times in a timeout), or somebody has deleted the znode. Not cancelled by
-    /// disposal. It needs no thread of the pool: its callbacks run on a thread of their own.
+    /// Cancelled when the hold is lost: the session has ended, the znode has been deleted, or the leader has answered
+    /// no request sent within the last half of the session timeout (a holder sends six heartbeats per timeout). Unless
+    /// this process is paused, that happens before another client can acquire it. Disposal does not cancel it.
+    /// Callbacks run on a dedicated thread, so they do not depend on the thread pool.
     /// </summary>
     public CancellationToken Lost => _lost.Token;
 
     /// <summary>
-    /// Cancelled when somebody asks the holder to let go, with <see cref="ZabMutex.RequestReleaseAsync"/> or with
-    /// Curator's <c>Revoker</c>. It stays held: the holder decides when, and whether.
+    /// Cancelled when another client asks the holder to release, with <see cref="ZabMutex.RequestReleaseAsync"/> or
+    /// Curator's <c>Revoker</c>. The hold remains valid; the holder decides whether and when to release it.
     /// </summary>
     public CancellationToken ReleaseRequested => _asked.Token;
 
     /// <summary>
-    /// Whether it is certainly held at this moment. A process that was stopped and goes on finds it false at once, when
-    /// nobody has had the time yet to cancel <see cref="Lost"/>.
+    /// True if the hold is certainly valid right now. A process that resumes from a long pause sees false immediately,
+    /// even before <see cref="Lost"/> is cancelled.
     /// </summary>
     public bool IsHeld => _disposed == 0 && !_lost.IsCancellationRequested && _zab.Hub.Lease.IsCertain;
 
     /// <summary>
-    /// Releases it. Without a connection this waits for the next one, or until the client expires the session, which
-    /// releases it too: for the session timeout at most, unless <see cref="ZabClientOptions.ExpireSessionLocally"/> is off.
+    /// Releases the hold. While disconnected, waits until the client reconnects or expires the session, which also
+    /// releases it. That takes at most the session timeout, unless <see cref="ZabClientOptions.ExpireSessionLocally"/>
+    /// is off.
     /// </summary>
     /// <exception cref="NoAuthException">
-    /// The ACLs do not let this client delete what stands for it: it is held until the session ends.
+    /// The ACLs do not allow this client to delete the znode; it stays held until the session ends.
     /// </exception>
     public async ValueTask DisposeAsync()
     {

@@ -1,14 +1,16 @@
 namespace Akka.Zab.Client.Recipes;
 
-/// <summary>The lead, once it is won. Disposal gives it up, and is done when another can have it.</summary>
+/// <summary>
+/// A leadership that has been won. Disposal releases it, and completes when another candidate can lead.
+/// </summary>
 internal interface ILead : IAsyncDisposable
 {
-    /// <summary>Larger for every later leader.</summary>
+    /// <summary>Increases with every new leader.</summary>
     long FencingToken { get; }
 
-    /// <summary>Whether it is certainly held now.</summary>
+    /// <summary>True if leadership is certainly held right now.</summary>
     bool IsHeld { get; }
 
-    /// <summary>Cancelled when it is lost.</summary>
+    /// <summary>Cancelled when leadership is lost.</summary>
     CancellationToken Lost { get; }
 }

@@ -1,22 +1,22 @@
 namespace Akka.Zab.Client.Recipes;
 
-/// <summary>Chooses among the instances of a service that are healthy. Thread-safe.</summary>
+/// <summary>Chooses among the healthy instances of a service. Thread-safe.</summary>
 public abstract class LoadBalancer
 {
-    /// <summary>One after the other.</summary>
+    /// <summary>Picks the instances in turn.</summary>
     public static LoadBalancer RoundRobin() => new RoundRobinBalancer();
 
-    /// <summary>By chance, in proportion to the weights.</summary>
-    /// <param name="random">The source of chance; null for the shared one.</param>
+    /// <summary>Picks at random, in proportion to the weights.</summary>
+    /// <param name="random">The random number generator; null for the shared one.</param>
     public static LoadBalancer Weighted(Random? random = null) => new WeightedBalancer(random ?? Random.Shared);
 
-    /// <summary>The same for as long as it is there.</summary>
-    /// <param name="random">The source of the choice; null for the shared one.</param>
+    /// <summary>Picks the same instance for as long as it is available.</summary>
+    /// <param name="random">The random number generator; null for the shared one.</param>
     public static LoadBalancer Sticky(Random? random = null) => new StickyBalancer(random ?? Random.Shared);
 
     /// <summary>The next instance to use.</summary>
     /// <param name="instances">All instances of the service.</param>
-    /// <returns>An instance that is healthy, or null if there is none.</returns>
+    /// <returns>A healthy instance, or null if there is none.</returns>
     public ServiceInstance? Pick(IReadOnlyList<ServiceInstance> instances)
     {
         ArgumentNullException.ThrowIfNull(instances);

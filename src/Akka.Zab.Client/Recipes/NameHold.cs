@@ -1,14 +1,14 @@
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>
-/// The hold of a name that others may have before and after: of a znode that is called as they want it to be called.
-/// Only the znode that it was given out for is deleted when it is let go of, never one that somebody else has created
-/// under the name since.
+/// A hold on a znode whose name the caller chose, and which other clients may use before and after it. Releasing
+/// deletes only the znode that this hold created, never a later one with the same name.
 /// </summary>
 /// <remarks>
-/// A delete can be bound to the version of the data, not to the transaction that created the znode. So that is looked
-/// at first, in the latest state, and the delete is bound to the version that was found: a successor could only be
-/// mistaken for one's own if it came between the two, after somebody has deleted a znode that was not his.
+/// A delete can be conditional on the data version, but not on the creating transaction. The release therefore first
+/// checks the creating transaction in the latest state, then deletes with the version it found. A successor's znode
+/// could be deleted by mistake only if a third party deleted this one, and the successor created its own, between those
+/// two steps.
 /// </remarks>
 public sealed class NameHold : Hold
 {

@@ -27,7 +27,9 @@ internal static class NodeTags
         ? ""
         : string.Create(CultureInfo.InvariantCulture, $"{marker}{sortKey:D10}-{(marker == Reader ? "rlock" : "lock")}-");
 
-    /// <summary>True if Curator and this client agree on which of Curator's nodes are before a node with this sort key.</summary>
+    /// <summary>
+    /// True if Curator and this client agree on which of Curator's nodes precede a node with this sort key.
+    /// </summary>
     public static bool IsSortedRight(IReadOnlyList<Ticket> line, Ticket mine, int? sortKey) =>
         !(unchecked(sortKey - mine.Place) > 0) && !line.Any(other =>
             unchecked(other.Place - mine.Place) < 0 && other.ReadsSortKeys && !(unchecked(other.Place - sortKey) <= 0));

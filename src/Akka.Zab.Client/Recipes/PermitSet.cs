@@ -1,6 +1,9 @@
 namespace Akka.Zab.Client.Recipes;
 
-/// <summary>A znode whose children are the permits of a semaphore. A client adds its own, and holds it once there are few enough.</summary>
+/// <summary>
+/// A znode whose children are the permits of a semaphore. A client adds its own, and holds it once the count is within
+/// the limit.
+/// </summary>
 /// <param name="zab">The client.</param>
 /// <param name="path">The parent of the permits.</param>
 /// <param name="permits">How many may be held.</param>

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Akka.Zab.Client.Recipes;
 
-/// <summary>A wait queue as one listing showed it.</summary>
+/// <summary>One listing of a wait queue.</summary>
 /// <param name="Line">The lock nodes, in order.</param>
 /// <param name="Stat">The stat of their parent.</param>
 internal sealed record LineState(List<Ticket> Line, Stat Stat)
@@ -11,8 +11,8 @@ internal sealed record LineState(List<Ticket> Line, Stat Stat)
 }
 
 /// <summary>
-/// What the waiters of one client know about one wait queue. They share it so that each need not list the whole queue when it
-/// joins and whenever it is woken, which costs quadratic time and memory.
+/// A client's cached view of one wait queue. Its waiters share the cache, because listing the whole queue on every join
+/// and wake-up would cost quadratic time and memory.
 /// </summary>
 /// <remarks>
 /// No node can be created before an existing one. So a listing that contains a node also contains all that it will ever wait

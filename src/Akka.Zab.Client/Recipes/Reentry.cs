@@ -47,7 +47,9 @@ internal sealed class Reentry(ZabClient zab)
         }
     }
 
-    /// <summary>One acquisition. It keeps its parent's gate, or the lock, until it and all nested in it have ended.</summary>
+    /// <summary>
+    /// One acquisition. It keeps its parent's semaphore, or the lock, until it and all nested ones have ended.
+    /// </summary>
     private sealed class Level(Reentry owner, Level? previous)
     {
         private readonly SemaphoreSlim _gate = new(1);
@@ -89,7 +91,7 @@ internal sealed class Reentry(ZabClient zab)
             }
         }
 
-        /// <summary>Waits for the gate after <see cref="TryRetain"/>, which it undoes if it fails.</summary>
+        /// <summary>Waits for the semaphore after <see cref="TryRetain"/>, which it undoes on failure.</summary>
         public async Task<bool> AdmitAsync(Deadline deadline)
         {
             var isAdmitted = false;

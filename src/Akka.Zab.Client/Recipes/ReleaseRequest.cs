@@ -1,18 +1,17 @@
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>
-/// What is written on a place in a line to ask whoever has it to let go. Apache Curator's recipes write and understand
-/// the same.
+/// The marker written to a lock node to ask its holder to release it. Compatible with Apache Curator's revocation.
 /// </summary>
 internal static class ReleaseRequest
 {
     private static ReadOnlySpan<byte> Text => "__REVOKE__"u8;
 
-    /// <summary>Whether the data of a place says so.</summary>
+    /// <summary>True if a lock node's data is the marker.</summary>
     public static bool Is(byte[]? data) => Text.SequenceEqual(data);
 
-    /// <summary>Writes it on places; one that is gone has been let go of already.</summary>
-    /// <returns>Whether there was one.</returns>
+    /// <summary>Writes the marker to lock nodes, skipping those that no longer exist.</summary>
+    /// <returns>True if at least one node existed.</returns>
     public static async Task<bool> WriteAsync(
         ZabClient zab, WaitingLine line, IEnumerable<Ticket> tickets, CancellationToken cancellation)
     {
@@ -26,7 +25,7 @@ internal static class ReleaseRequest
             }
             catch (ZabException e) when (e.Error == ZabError.NoNode)
             {
-                // Let go meanwhile.
+                // The lock was released meanwhile.
             }
         }
         return found;

@@ -2,8 +2,8 @@ using System.Runtime.CompilerServices;
 
 namespace Akka.Zab.Client.Recipes;
 
-/// <summary>A znode as it was at some time.</summary>
-/// <param name="Data">Its data; null also where it does not exist.</param>
+/// <summary>The state of a znode at one point in time.</summary>
+/// <param name="Data">The data; also null if the znode does not exist.</param>
 /// <param name="Stat">Its stat; null if it does not exist.</param>
 public sealed record ZnodeState(byte[]? Data, Stat? Stat)
 {
@@ -12,18 +12,17 @@ public sealed record ZnodeState(byte[]? Data, Stat? Stat)
 }
 
 /// <summary>
-/// Watching as streams. They go on over lost connections and other servers, never give the same state twice or an older
-/// one later, and always come to the last state; of states that follow each other faster than they are read, only the
-/// last is given.
+/// Watches as asynchronous streams. They survive reconnects, never repeat a state or go back in time, and always reach
+/// the latest state. If states change faster than they are read, intermediate ones are skipped.
 /// </summary>
 public static class WatchStreams
 {
-    /// <summary>A znode: as it is now, and then whenever it was created, set or deleted.</summary>
+    /// <summary>Yields a znode's current state, then a new one whenever it is created, set or deleted.</summary>
     /// <param name="zab">The client.</param>
     /// <param name="path">The znode's absolute path; it need not exist.</param>
-    /// <param name="cancellation">Ends it.</param>
-    /// <exception cref="SessionExpiredException">The session is over.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client read it.</exception>
+    /// <param name="cancellation">Ends the operation.</param>
+    /// <exception cref="SessionExpiredException">The session has ended.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to read the znode.</exception>
     public static async IAsyncEnumerable<ZnodeState> WatchDataAsync(
         this ZabClient zab, string path, [EnumeratorCancellation] CancellationToken cancellation = default)
     {
@@ -45,12 +44,12 @@ public static class WatchStreams
         }
     }
 
-    /// <summary>The children of a znode: as they are now, and then whenever one was created or deleted.</summary>
+    /// <summary>Yields a znode's current children, then a new list whenever a child is created or deleted.</summary>
     /// <param name="zab">The client.</param>
-    /// <param name="path">The znode's absolute path; while it does not exist, null is given.</param>
-    /// <param name="cancellation">Ends it.</param>
-    /// <exception cref="SessionExpiredException">The session is over.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client read it.</exception>
+    /// <param name="path">The znode's absolute path. The stream yields null while it does not exist.</param>
+    /// <param name="cancellation">Ends the operation.</param>
+    /// <exception cref="SessionExpiredException">The session has ended.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to read the znode.</exception>
     public static async IAsyncEnumerable<ChildrenReply?> WatchChildrenAsync(
         this ZabClient zab, string path, [EnumeratorCancellation] CancellationToken cancellation = default)
     {
@@ -72,15 +71,14 @@ public static class WatchStreams
     }
 
     /// <summary>
-    /// A subtree: first as it is now, each znode as one that was created, be it none; then its changes, state by state.
-    /// What one transaction did comes together, nothing is left out over lost connections and other servers, and
-    /// nothing comes twice: each batch leads from the state that the one before it led to, to a later one that the
-    /// subtree had. A reader who is slow gets the sum of what he has missed.
+    /// Yields a subtree's current znodes as creations (possibly none), then batches of changes. The changes of one
+    /// transaction arrive together, and none is lost or repeated across reconnects: each batch leads from the previous
+    /// state to a later state that the subtree really had. A slow reader gets the net change since its last batch.
     /// </summary>
-    /// <param name="zab">The client; what it may not read is left out.</param>
+    /// <param name="zab">The client. Znodes that it may not read are omitted.</param>
     /// <param name="path">The root of the subtree, which need not exist. All of it is kept in memory.</param>
-    /// <param name="cancellation">Ends it.</param>
-    /// <exception cref="SessionExpiredException">The session is over.</exception>
+    /// <param name="cancellation">Ends the operation.</param>
+    /// <exception cref="SessionExpiredException">The session has ended.</exception>
     public static async IAsyncEnumerable<IReadOnlyList<ZnodeChange>> WatchSubtreeAsync(
         this ZabClient zab, string path, [EnumeratorCancellation] CancellationToken cancellation = default)
     {

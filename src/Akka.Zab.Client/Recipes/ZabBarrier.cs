@@ -1,36 +1,34 @@
 namespace Akka.Zab.Client.Recipes;
 
-/// <summary>A gate that somebody closes and opens; the others wait while it is closed.</summary>
+/// <summary>A barrier that one client closes and opens; other clients wait while it is closed.</summary>
 /// <param name="zab">The client.</param>
-/// <param name="path">The znode that is there while the gate is closed.</param>
-/// <exception cref="ArgumentException">The path is not absolute, or the root.</exception>
+/// <param name="path">The znode that exists while the barrier is closed.</param>
+/// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
 public sealed class ZabBarrier(ZabClient zab, string path)
 {
     private readonly string _path = Paths.Check(zab, path);
 
-    /// <summary>Closes it; it stays closed when this client goes. Closed already is no error.</summary>
-    /// <param name="cancellation">Stops the waiting.</param>
-    /// <remarks>
-    /// If the connection breaks meanwhile, it is tried again over the next one: twice is as good as once.
-    /// </remarks>
-    /// <exception cref="SessionExpiredException">The session is over; it may be closed.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client close it.</exception>
+    /// <summary>
+    /// Closes the barrier. It stays closed after this client's session ends. Does nothing if it is already closed.
+    /// </summary>
+    /// <param name="cancellation">Cancels the wait.</param>
+    /// <remarks>The operation is idempotent, and is retried after a connection loss.</remarks>
+    /// <exception cref="SessionExpiredException">The session has ended; the barrier may have been closed.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to close the barrier.</exception>
     public Task CloseAsync(CancellationToken cancellation = default) =>
         zab.CreatePathAsync(_path, CreateMode.Persistent, cancellation);
 
-    /// <summary>Opens it, for good or until it is closed again. Open already is no error.</summary>
-    /// <param name="cancellation">Stops the waiting.</param>
-    /// <remarks>
-    /// If the connection breaks meanwhile, it is tried again over the next one: twice is as good as once.
-    /// </remarks>
-    /// <exception cref="SessionExpiredException">The session is over; it may be open.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client open it.</exception>
+    /// <summary>Opens the barrier. Does nothing if it is already open.</summary>
+    /// <param name="cancellation">Cancels the wait.</param>
+    /// <remarks>The operation is idempotent, and is retried after a connection loss.</remarks>
+    /// <exception cref="SessionExpiredException">The session has ended; the barrier may have been opened.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to open the barrier.</exception>
     public Task OpenAsync(CancellationToken cancellation = default) => zab.DeleteTreeAsync(_path, cancellation);
 
-    /// <summary>Waits until it is open.</summary>
-    /// <param name="cancellation">Stops the waiting.</param>
-    /// <exception cref="SessionExpiredException">The session is over.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client read whether it is closed.</exception>
+    /// <summary>Waits until the barrier is open.</summary>
+    /// <param name="cancellation">Cancels the wait.</param>
+    /// <exception cref="SessionExpiredException">The session has ended.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to read the barrier's znode.</exception>
     public async Task WaitAsync(CancellationToken cancellation = default)
     {
         using var listener = zab.Hub.Listen(_path);

@@ -4,10 +4,12 @@ using System.Text.Json.Serialization.Metadata;
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>
-/// Settings that all clients share: a znode with a JSON document, of which each has a copy that follows it. It goes on
-/// over lost connections and other servers; a document that is none changes nothing.
+/// Shared settings: a JSON document in a znode, of which each client keeps an up-to-date copy. The copy survives
+/// reconnects, and an invalid document leaves it unchanged.
 /// </summary>
-/// <typeparam name="T">What the document is: a record, best, as it is handed to everybody.</typeparam>
+/// <typeparam name="T">
+/// The document's type. Prefer an immutable record, because all readers share the instance.
+/// </typeparam>
 public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
 {
     private readonly ZabClient _zab;
@@ -26,26 +28,25 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
         _following = _settings.FollowAsync(FollowAsync);
     }
 
-    /// <summary>
-    /// The settings as they were last told; null if there are none: the znode does not exist, or is empty.
-    /// </summary>
+    /// <summary>The latest valid settings; null if the znode does not exist or is empty.</summary>
     public T? Current => _settings.Current;
 
     /// <summary>
-    /// Why the document that is there now is none, while <see cref="Current"/> stays what it was; null if it is one.
+    /// The parse error of the current document, or null if it is valid. <see cref="Current"/> keeps its last valid
+    /// value.
     /// </summary>
     public JsonException? Invalid => _invalid;
 
-    /// <summary>Reads the settings and begins to follow them.</summary>
+    /// <summary>Reads the settings and starts watching them.</summary>
     /// <param name="zab">The client.</param>
     /// <param name="path">The znode with the document; it need not exist.</param>
     /// <param name="json">
-    /// How to read it, from a <c>JsonSerializerContext</c> of yours: <c>Settings.Default.Limits</c>, say.
+    /// The type information from your <c>JsonSerializerContext</c>, such as <c>Settings.Default.Limits</c>.
     /// </param>
-    /// <param name="cancellation">Gives up.</param>
-    /// <exception cref="ArgumentException">The path is not absolute, or the root.</exception>
-    /// <exception cref="SessionExpiredException">The session is over.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client read it.</exception>
+    /// <param name="cancellation">Cancels the operation.</param>
+    /// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
+    /// <exception cref="SessionExpiredException">The session has ended.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to read the znode.</exception>
     public static async Task<ZabConfiguration<T>> StartAsync(
         ZabClient zab, string path, JsonTypeInfo<T> json, CancellationToken cancellation = default)
     {
@@ -65,32 +66,30 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
     }
 
     /// <summary>
-    /// The settings as they are now, and again whenever they have changed. A reader who is slow gets the last of what
-    /// he has missed. It ends when this is disposed of.
+    /// Yields the current settings, then every change. A slow reader gets only the latest. Ends when this object is
+    /// disposed.
     /// </summary>
-    /// <param name="cancellation">Ends it.</param>
-    /// <exception cref="SessionExpiredException">The session is over.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client read it any more.</exception>
+    /// <param name="cancellation">Ends the operation.</param>
+    /// <exception cref="SessionExpiredException">The session has ended.</exception>
+    /// <exception cref="NoAuthException">The ACLs no longer allow this client to read the znode.</exception>
     public IAsyncEnumerable<T?> ReadAsync(CancellationToken cancellation = default) => _settings.ReadAsync(cancellation);
 
-    /// <summary>
-    /// Changes the settings for everybody, however many others do so at the same time; creates the znode if need be.
-    /// </summary>
+    /// <summary>Updates the settings atomically, retrying on conflicts. Creates the znode if necessary.</summary>
     /// <param name="change">
-    /// The new settings from the present ones, null if there are none; a pure function, as it may be called several
-    /// times.
+    /// Computes the new settings from the current ones (null if there are none). It may be called several times, so it
+    /// must have no side effects.
     /// </param>
-    /// <param name="cancellation">Stops the waiting; the change may have been made.</param>
-    /// <returns>The settings that were set. <see cref="Current"/> follows.</returns>
-    /// <exception cref="JsonException">What is there is no such document.</exception>
+    /// <param name="cancellation">Cancels the wait; the change may still be applied.</param>
+    /// <returns>The settings that were written. <see cref="Current"/> is updated asynchronously.</returns>
+    /// <exception cref="JsonException">The stored document is invalid.</exception>
     /// <exception cref="ConnectionLossException">
-    /// The connection broke, and the settings have been changed since by others, so that nobody can tell whether this
-    /// change was made: read them to decide whether to make it again.
+    /// The connection was lost and others have since changed the settings, so the outcome is unknown. Read them to
+    /// decide whether to retry.
     /// </exception>
     /// <exception cref="SessionExpiredException">
-    /// The session is over. If that came while the request was under way, the change may have been made.
+    /// The session has ended. If the request was in flight, the change may have been applied.
     /// </exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client read them, or set them.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to read or write the settings.</exception>
     public async Task<T> UpdateAsync(Func<T?, T> change, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(change);
@@ -105,8 +104,8 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
         return changed!;
     }
 
-    /// <summary>Stops following.</summary>
-    /// <remarks>Throws nothing.</remarks>
+    /// <summary>Stops watching the settings.</summary>
+    /// <remarks>Never throws.</remarks>
     public async ValueTask DisposeAsync()
     {
         if (_stop.IsCancellationRequested) return;

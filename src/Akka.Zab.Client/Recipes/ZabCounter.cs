@@ -3,41 +3,40 @@ using System.Text;
 
 namespace Akka.Zab.Client.Recipes;
 
-/// <summary>A number that all clients share.</summary>
+/// <summary>A counter shared by all clients.</summary>
 /// <param name="zab">The client.</param>
 /// <param name="path">
-/// The znode that holds it, as decimal digits; created with 0 when missing, and never deleted.
+/// The znode that stores the counter as decimal digits; created with 0 if missing, and never deleted.
 /// </param>
-/// <exception cref="ArgumentException">The path is not absolute, or the root.</exception>
+/// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
 public sealed class ZabCounter(ZabClient zab, string path)
 {
     private readonly ZabValue _value = new(zab, path);
 
-    /// <summary>The number, as this client's server knows it.</summary>
-    /// <param name="cancellation">Stops the waiting.</param>
-    /// <remarks>A lost connection is no failure: it is asked again over the next one.</remarks>
-    /// <exception cref="InvalidDataException">The znode holds something else.</exception>
-    /// <exception cref="SessionExpiredException">The session is over.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client read it.</exception>
+    /// <summary>Reads the counter from the connected server.</summary>
+    /// <param name="cancellation">Cancels the wait.</param>
+    /// <remarks>Retried after a connection loss.</remarks>
+    /// <exception cref="InvalidDataException">The znode does not contain a number.</exception>
+    /// <exception cref="SessionExpiredException">The session has ended.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to read the znode.</exception>
     public async Task<long> GetAsync(CancellationToken cancellation = default) =>
         Parse((await _value.GetAsync(cancellation).ConfigureAwait(false)).Data);
 
-    /// <summary>Adds to the number, exactly once.</summary>
+    /// <summary>Adds to the counter, exactly once.</summary>
     /// <param name="amount">What to add; negative to subtract.</param>
-    /// <param name="cancellation">Stops the waiting; the amount may have been added.</param>
-    /// <returns>The number with the amount added.</returns>
-    /// <remarks>After a lost connection it finds out whether the amount was added, and adds it if not.</remarks>
-    /// <exception cref="OverflowException">The sum is beyond 64 bits; nothing was added.</exception>
-    /// <exception cref="InvalidDataException">The znode holds something else.</exception>
+    /// <param name="cancellation">Cancels the wait; the amount may still be added.</param>
+    /// <returns>The new value.</returns>
+    /// <remarks>After a connection loss, checks whether the amount was added, and retries if not.</remarks>
+    /// <exception cref="OverflowException">The sum does not fit in 64 bits; nothing was added.</exception>
+    /// <exception cref="InvalidDataException">The znode does not contain a number.</exception>
     /// <exception cref="ConnectionLossException">
-    /// The connection broke, and the number has been changed since by others, so that nobody can tell whether the
-    /// amount was added. To add again may add twice: where that matters, have a <see cref="ZabValue"/> that remembers
-    /// who has added.
+    /// The connection was lost and others have since changed the counter, so the outcome is unknown. A retry may add
+    /// twice; if that matters, use a <see cref="ZabValue"/> that records who has added.
     /// </exception>
     /// <exception cref="SessionExpiredException">
-    /// The session is over. If that came while the request was under way, the amount may have been added.
+    /// The session has ended. If the request was in flight, the amount may have been added.
     /// </exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client read it, or set it.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to read or write the znode.</exception>
     public async Task<long> AddAsync(long amount = 1, CancellationToken cancellation = default)
     {
         var changed = await _value.UpdateAsync(

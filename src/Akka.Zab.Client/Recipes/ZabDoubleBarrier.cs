@@ -1,11 +1,12 @@
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>
-/// A computation that several parties begin together and end together: nobody begins before all are there, nobody
-/// leaves before all are done. A party whose session ends counts as one that is done.
+/// Lets several parties start and finish a computation together: none starts before all have entered, and none leaves
+/// before all are done. A party whose session ends counts as done.
 /// </summary>
 /// <remarks>
-/// For hundreds of parties, not tens of thousands: who comes last writes to the znode of each, in one transaction.
+/// Scales to hundreds of parties, not tens of thousands: the last to enter writes to every party's znode in one
+/// transaction.
 /// </remarks>
 public sealed class ZabDoubleBarrier
 {
@@ -17,15 +18,16 @@ public sealed class ZabDoubleBarrier
     private Ticket? _mine;
 
     /// <param name="zab">The client.</param>
-    /// <param name="path">A znode for this computation alone; a new one for each time.</param>
-    /// <param name="parties">How many take part; at least 1, the same for all.</param>
+    /// <param name="path">A znode used only by this computation; use a new one for each run.</param>
+    /// <param name="parties">The number of parties; at least 1, and the same for all.</param>
     /// <param name="name">
-    /// Who this party is: one component of a path. Whatever comes under the same name is one party, so a process that
-    /// takes the place of one that died is counted once, even while the session of that one goes on; until that ends,
-    /// the party is there. Null for a party of its own, which no other object is.
+    /// The party's name: one path component. Objects with the same name count as one party, so a process that replaces
+    /// a crashed one is counted once, even while the old session is alive; the party remains present until that session
+    /// ends. Null for a unique party.
     /// </param>
     /// <exception cref="ArgumentException">
-    /// The path is not absolute, or the root; there is no party; the name is empty, or not one component.
+    /// The path is not absolute, or is the root; the number of parties is below 1; or the name is not one path
+    /// component.
     /// </exception>
     public ZabDoubleBarrier(ZabClient zab, string path, int parties, string? name = null)
     {
@@ -41,18 +43,18 @@ public sealed class ZabDoubleBarrier
             ?? Guid.NewGuid().ToString("N");
     }
 
-    /// <summary>Waits until all parties are there.</summary>
+    /// <summary>Waits until all parties have entered.</summary>
     /// <param name="cancellation">
-    /// Withdraws. Whoever returns nevertheless has entered: all were there before that was known. While there is no
-    /// connection nobody can tell, so that the next one, or the end of the session, is waited for.
+    /// Withdraws this party. If all parties had already entered, the call returns normally. While disconnected that
+    /// cannot be determined, so the call waits for a reconnect or the end of the session.
     /// </param>
-    /// <remarks>A lost connection is no failure: it goes on over the next one.</remarks>
-    /// <exception cref="InvalidOperationException">This object has entered already.</exception>
-    /// <exception cref="OperationCanceledException">It has withdrawn, and is not counted.</exception>
+    /// <remarks>Continues after a connection loss.</remarks>
+    /// <exception cref="InvalidOperationException">This object has already entered.</exception>
+    /// <exception cref="OperationCanceledException">The party has withdrawn, and is not counted.</exception>
     /// <exception cref="SessionExpiredException">
-    /// The session is over; if this party was counted, it counts as done.
+    /// The session has ended; if this party was counted, it counts as done.
     /// </exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client take part.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to take part.</exception>
     public async Task EnterAsync(CancellationToken cancellation = default)
     {
         if (_mine is not null) throw new InvalidOperationException("This party has entered the barrier already.");
@@ -90,12 +92,12 @@ public sealed class ZabDoubleBarrier
         }
     }
 
-    /// <summary>Says that this party is done, and waits until all are.</summary>
-    /// <param name="cancellation">Stops the waiting; this party stays done.</param>
-    /// <remarks>A lost connection is no failure: it goes on over the next one.</remarks>
+    /// <summary>Marks this party as done, and waits until all parties are.</summary>
+    /// <param name="cancellation">Cancels the wait; this party stays done.</param>
+    /// <remarks>Continues after a connection loss.</remarks>
     /// <exception cref="InvalidOperationException">This object has not entered.</exception>
-    /// <exception cref="SessionExpiredException">The session is over; this party counts as done.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client take part.</exception>
+    /// <exception cref="SessionExpiredException">The session has ended; this party counts as done.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to take part.</exception>
     public async Task LeaveAsync(CancellationToken cancellation = default)
     {
         var mine = _mine ?? throw new InvalidOperationException("This party has not entered the barrier.");

@@ -4,32 +4,34 @@ using Akka.Zab.Client.Diagnostics;
 
 namespace Akka.Zab.Client.Recipes;
 
-/// <summary>A candidate of an election.</summary>
-/// <param name="Id">What it calls itself.</param>
-/// <param name="FencingToken">The token that it has, or will have, when it leads.</param>
+/// <summary>A candidate in an election.</summary>
+/// <param name="Id">The id that the candidate chose.</param>
+/// <param name="FencingToken">The fencing token that it has, or will have, as leader.</param>
 public sealed record Candidate(string Id, long FencingToken);
 
 /// <summary>
-/// Elects one leader among the clients that stand for it: the one that has stood the longest. When it goes, one other
-/// is woken.
+/// Leader election: the candidate that has waited longest leads. When the leader leaves, only its successor is
+/// notified.
 /// </summary>
-/// <param name="zab">The client. Its session leads.</param>
-/// <param name="path">A znode for this election alone; created when missing, gone some time after its last use.</param>
-/// <param name="id">What this candidate calls itself, for the others to see.</param>
-/// <exception cref="ArgumentException">The path is not absolute, or the root.</exception>
+/// <param name="zab">The client whose session holds the leadership.</param>
+/// <param name="path">
+/// A znode used only by this election; created if missing, and deleted some time after its last use.
+/// </param>
+/// <param name="id">This candidate's id, visible to others.</param>
+/// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
 public sealed class ZabElection(ZabClient zab, string path, string id)
 {
     private readonly WaitingLine _line = new(zab, Paths.Check(path));
     private readonly byte[] _id = Encoding.UTF8.GetBytes(id ?? throw new ArgumentNullException(nameof(id)));
 
-    /// <summary>Stands until it leads. Dispose of the result to step down.</summary>
-    /// <param name="cancellation">Withdraws.</param>
+    /// <summary>Joins the election and waits until this candidate leads. Dispose the result to step down.</summary>
+    /// <param name="cancellation">Withdraws from the election.</param>
     /// <remarks>
-    /// A lost connection is no failure: it finds out over the next one whether it stands in the line.
+    /// Survives a connection loss: after reconnecting, the client checks whether its lock node exists.
     /// </remarks>
-    /// <exception cref="SessionExpiredException">The session is over, and the place in the line with it.</exception>
-    /// <exception cref="NoNodeException">Somebody has deleted the place in the line.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client stand in the line.</exception>
+    /// <exception cref="SessionExpiredException">The session has ended, which deleted the lock node.</exception>
+    /// <exception cref="NoNodeException">The lock node was deleted while waiting.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to create a lock node.</exception>
     public Task<Hold> LeadAsync(CancellationToken cancellation = default) =>
         MeasuredHold.WaitAsync(
             zab, "election", path, this, static (election, cancelled) => election.StandAsync(cancelled), cancellation);
@@ -37,24 +39,24 @@ public sealed class ZabElection(ZabClient zab, string path, string id)
     private Task<Hold> StandAsync(CancellationToken cancellation) => _line.HoldAsync(NodeTags.Latch, _id, new Deadline(cancellation))!;
 
     /// <summary>
-    /// Runs something whenever this client leads, again and again, until it is cancelled. When the lead is lost, what
-    /// runs is cancelled and waited for before it stands again.
+    /// Runs <paramref name="work"/> every time this client leads, until cancelled. When leadership is lost, the work is
+    /// cancelled and awaited before the client rejoins the election.
     /// </summary>
     /// <param name="work">
-    /// What to do while leading: it gets the lead, and a token that is cancelled when it has to stop. When it returns,
-    /// this client steps down and stands again at the end of the line.
+    /// The leader's work. It receives the hold, and a token that is cancelled when it must stop. When it returns, this
+    /// client steps down and rejoins at the end of the queue.
     /// </param>
-    /// <param name="cancellation">Ends it.</param>
+    /// <param name="cancellation">Ends the operation.</param>
     /// <remarks>
-    /// A lost connection is no failure: it finds out over the next one whether it stands in the line. What
-    /// <paramref name="work"/> throws ends it and is thrown on, unless it was cancelled because the lead was lost.
+    /// Survives a connection loss. An exception from <paramref name="work"/> ends the call and is rethrown, unless it
+    /// is the cancellation caused by losing leadership.
     /// </remarks>
-    /// <exception cref="OperationCanceledException">It was cancelled.</exception>
-    /// <exception cref="SessionExpiredException">The session is over; go on with a new client.</exception>
+    /// <exception cref="OperationCanceledException">The call was cancelled.</exception>
+    /// <exception cref="SessionExpiredException">The session has ended; continue with a new client.</exception>
     /// <exception cref="NoNodeException">
-    /// Somebody has deleted the place in the line while it stood; what runs while it leads is cancelled instead.
+    /// The lock node was deleted while waiting. If that happens while leading, the work is cancelled instead.
     /// </exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client stand in the line.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to create a lock node.</exception>
     public Task RunWhileLeadingAsync(
         Func<Hold, CancellationToken, Task> work, CancellationToken cancellation = default)
     {
@@ -65,7 +67,7 @@ public sealed class ZabElection(ZabClient zab, string path, string id)
     /// <summary>The loop of every candidate: it stands, works while it leads, steps down, and stands again.</summary>
     /// <param name="stand">Stands until it leads.</param>
     /// <param name="work">What to do while leading.</param>
-    /// <param name="cancellation">Ends it.</param>
+    /// <param name="cancellation">Ends the operation.</param>
     internal static async Task StandAgainAsync<T>(
         Func<CancellationToken, Task<T>> stand, Func<T, CancellationToken, Task> work, CancellationToken cancellation)
         where T : ILead
@@ -91,10 +93,10 @@ public sealed class ZabElection(ZabClient zab, string path, string id)
         }
     }
 
-    /// <summary>Who leads; null if nobody stands.</summary>
-    /// <param name="cancellation">Stops the waiting.</param>
-    /// <exception cref="SessionExpiredException">The session is over.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client read who stands.</exception>
+    /// <summary>Returns the leader, or null if there is no candidate.</summary>
+    /// <param name="cancellation">Cancels the wait.</param>
+    /// <exception cref="SessionExpiredException">The session has ended.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to read the candidates.</exception>
     public async Task<Candidate?> GetLeaderAsync(CancellationToken cancellation = default)
     {
         foreach (var ticket in await _line.ReadAsync(cancellation).ConfigureAwait(false))
@@ -102,10 +104,10 @@ public sealed class ZabElection(ZabClient zab, string path, string id)
         return null;
     }
 
-    /// <summary>All who stand, the leader first.</summary>
-    /// <param name="cancellation">Stops the waiting.</param>
-    /// <exception cref="SessionExpiredException">The session is over.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client read who stands.</exception>
+    /// <summary>Returns all candidates, the leader first.</summary>
+    /// <param name="cancellation">Cancels the wait.</param>
+    /// <exception cref="SessionExpiredException">The session has ended.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to read the candidates.</exception>
     public async Task<IReadOnlyList<Candidate>> GetCandidatesAsync(CancellationToken cancellation = default)
     {
         var candidates = new List<Candidate>();
@@ -116,13 +118,13 @@ public sealed class ZabElection(ZabClient zab, string path, string id)
     }
 
     /// <summary>
-    /// Who leads now, and then every new leader; null while nobody stands. Of leaders that follow each other faster
-    /// than they are read, only the last is given. Who watches is woken when the leader goes, not when others stand or
-    /// withdraw.
+    /// Yields the current leader, then every new one; null while there is no candidate. If leaders change faster than
+    /// they are read, intermediate ones are skipped. The watch fires when the leader leaves, not when other candidates
+    /// join or withdraw.
     /// </summary>
-    /// <param name="cancellation">Ends it.</param>
-    /// <exception cref="SessionExpiredException">The session is over.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client read who stands.</exception>
+    /// <param name="cancellation">Ends the operation.</param>
+    /// <exception cref="SessionExpiredException">The session has ended.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to read the candidates.</exception>
     public async IAsyncEnumerable<Candidate?> WatchLeaderAsync(
         [EnumeratorCancellation] CancellationToken cancellation = default)
     {

@@ -5,33 +5,33 @@ namespace Akka.Zab.Client.Recipes;
 
 /// <summary>A member of a group.</summary>
 /// <param name="Name">Its name, unique in the group.</param>
-/// <param name="Data">What it says of itself; do not change it.</param>
+/// <param name="Data">The member's data; do not change it.</param>
 /// <param name="FencingToken">Larger than that of every earlier member of the name.</param>
 public sealed record GroupMember(string Name, byte[] Data, long FencingToken);
 
-/// <summary>Who is there: clients that join are members until they leave or their session ends.</summary>
+/// <summary>Group membership: a client that joins is a member until it leaves or its session ends.</summary>
 /// <param name="zab">The client.</param>
-/// <param name="path">A znode for this group alone; created when missing, gone some time after its last use.</param>
-/// <exception cref="ArgumentException">The path is not absolute, or the root.</exception>
+/// <param name="path">
+/// A znode used only by this group; created if missing, and deleted some time after its last use.
+/// </param>
+/// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
 public sealed class ZabGroup(ZabClient zab, string path)
 {
     private readonly string _path = Paths.Check(zab, path);
 
-    /// <summary>Joins. Dispose of the result to leave.</summary>
+    /// <summary>Joins the group. Dispose the result to leave.</summary>
     /// <param name="name">The member's name: one component of a path.</param>
-    /// <param name="data">What it says of itself; null for nothing.</param>
-    /// <param name="cancellation">Stops the waiting; whoever has become a member meanwhile leaves again.</param>
-    /// <remarks>
-    /// If the connection breaks meanwhile, it finds out whether it has become a member.
-    /// </remarks>
+    /// <param name="data">The member's data; null for none.</param>
+    /// <param name="cancellation">Cancels the wait; a membership that was created meanwhile is removed.</param>
+    /// <remarks>After a connection loss, checks whether the join succeeded.</remarks>
     /// <exception cref="NodeExistsException">
-    /// There is a member of that name: wait for its end, or choose another name.
+    /// The name is taken. Wait until that member leaves, or choose another name.
     /// </exception>
     /// <exception cref="ConnectionLossException">
-    /// The connection broke, and the ACLs do not let this client read whether it has become a member.
+    /// The connection was lost, and the ACLs do not allow this client to check whether it has joined.
     /// </exception>
-    /// <exception cref="SessionExpiredException">The session is over; it is no member.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client join.</exception>
+    /// <exception cref="SessionExpiredException">The session has ended; this client is not a member.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to join.</exception>
     /// <exception cref="ArgumentException">The name is not one component of a path.</exception>
     public Task<Hold> JoinAsync(string name, byte[]? data = null, CancellationToken cancellation = default) =>
         MeasuredHold.WaitAsync(
@@ -40,15 +40,15 @@ public sealed class ZabGroup(ZabClient zab, string path)
                 await NameHold.TakeAsync(joining.Zab, joining.Path, joining.Data, cancelled).ConfigureAwait(false),
             cancellation);
 
-    /// <summary>Says something else of oneself.</summary>
-    /// <param name="membership">What <see cref="JoinAsync"/> gave.</param>
-    /// <param name="data">What to say.</param>
-    /// <param name="cancellation">Stops the waiting; it may still be said.</param>
+    /// <summary>Updates a member's data.</summary>
+    /// <param name="membership">The hold returned by <see cref="JoinAsync"/>.</param>
+    /// <param name="data">The new data.</param>
+    /// <param name="cancellation">Cancels the wait; the update may still be applied.</param>
     /// <exception cref="NoNodeException">
-    /// No member any more; whoever has the name now is left alone.
+    /// The membership has ended. A later member with the same name is not affected.
     /// </exception>
-    /// <exception cref="ConnectionLossException">It may have been said: say it again.</exception>
-    /// <exception cref="SessionExpiredException">The session is over; it is no member any more.</exception>
+    /// <exception cref="ConnectionLossException">The update may have been applied; it is safe to retry.</exception>
+    /// <exception cref="SessionExpiredException">The session has ended, and with it the membership.</exception>
     public Task UpdateAsync(Hold membership, byte[] data, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(membership);
@@ -56,9 +56,9 @@ public sealed class ZabGroup(ZabClient zab, string path)
     }
 
     /// <summary>The members, in ordinal order of their names.</summary>
-    /// <param name="cancellation">Stops the waiting.</param>
-    /// <exception cref="SessionExpiredException">The session is over.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client read it.</exception>
+    /// <param name="cancellation">Cancels the wait.</param>
+    /// <exception cref="SessionExpiredException">The session has ended.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to read the znode.</exception>
     public async Task<IReadOnlyList<GroupMember>> GetMembersAsync(CancellationToken cancellation = default)
     {
         var list = await zab.CallAsync(new GetChildren(_path), cancellation).ConfigureAwait(false);
@@ -68,11 +68,11 @@ public sealed class ZabGroup(ZabClient zab, string path)
     }
 
     /// <summary>
-    /// The members as they are now, and again whenever one has come, gone, or said something else of itself.
+    /// Yields the current members, then a new list whenever a member joins, leaves or updates its data.
     /// </summary>
-    /// <param name="cancellation">Ends it.</param>
-    /// <exception cref="SessionExpiredException">The session is over.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client read it.</exception>
+    /// <param name="cancellation">Ends the operation.</param>
+    /// <exception cref="SessionExpiredException">The session has ended.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to read the znode.</exception>
     public async IAsyncEnumerable<IReadOnlyList<GroupMember>> WatchAsync(
         [EnumeratorCancellation] CancellationToken cancellation = default)
     {

@@ -1,8 +1,7 @@
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>
-/// Numbers that are never given out twice, each larger than every one given out before it was asked for; not
-/// consecutive.
+/// Generates unique ids. Each is larger than every id issued before it was requested; ids are not consecutive.
 /// </summary>
 /// <remarks>
 /// The numbers also keep growing after <c>zab restore</c> and <c>zab begin</c>, which skip ahead. They then exceed 2^53, so
@@ -10,17 +9,17 @@ namespace Akka.Zab.Client.Recipes;
 /// </remarks>
 /// <param name="zab">The client.</param>
 /// <param name="path">
-/// A znode for these numbers alone; created when missing. The numbers are zxids of its changes.
+/// A znode used only by this generator; created if missing. The ids are the zxids of its changes.
 /// </param>
-/// <exception cref="ArgumentException">The path is not absolute, or the root.</exception>
+/// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
 public sealed class ZabIds(ZabClient zab, string path)
 {
     private readonly string _path = Paths.Check(zab, path);
 
-    /// <summary>The next number. A lost connection costs at most a number that nobody gets.</summary>
-    /// <param name="cancellation">Stops the waiting.</param>
-    /// <exception cref="SessionExpiredException">The session is over.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client take numbers.</exception>
+    /// <summary>Returns the next id. A connection loss can only skip an id.</summary>
+    /// <param name="cancellation">Cancels the wait.</param>
+    /// <exception cref="SessionExpiredException">The session has ended.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to generate ids.</exception>
     public async Task<long> NextAsync(CancellationToken cancellation = default)
     {
         while (true)

@@ -1,12 +1,12 @@
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>
-/// Several locks that are had together or not at all, such as those of the two accounts of a transfer. Whoever takes them
-/// this way takes them in the same order, so that no two wait for each other.
+/// Acquires several locks together or not at all, such as those of both accounts of a transfer. All clients acquire
+/// them in the same order, which prevents deadlock.
 /// </summary>
 /// <remarks>
-/// The locks are those of <see cref="ZabMutex"/>: who wants one of them only uses that. Who takes several of them one
-/// after another by himself can still wait in a circle with others.
+/// The locks are <see cref="ZabMutex"/> locks, so use that class to acquire just one. A client that acquires several of
+/// them individually can still cause a deadlock.
 /// </remarks>
 public sealed class ZabMultiLock
 {
@@ -15,10 +15,10 @@ public sealed class ZabMultiLock
     private readonly List<ZabMutex> _locks;
     private readonly TimeProvider _time;
 
-    /// <param name="zab">The client. Its session holds the locks.</param>
-    /// <param name="paths">The znodes of the locks, at least one; one that is named twice is taken once.</param>
-    /// <param name="time">The clock; null for the system's.</param>
-    /// <exception cref="ArgumentException">There is no path, or one is not absolute, or the root.</exception>
+    /// <param name="zab">The client whose session holds the locks.</param>
+    /// <param name="paths">The znodes of the locks, at least one; duplicates are ignored.</param>
+    /// <param name="time">The clock; null for the system clock.</param>
+    /// <exception cref="ArgumentException">No path is given, or a path is not absolute or is the root.</exception>
     public ZabMultiLock(ZabClient zab, IEnumerable<string> paths, TimeProvider? time = null)
     {
         ArgumentNullException.ThrowIfNull(zab);
@@ -31,33 +31,37 @@ public sealed class ZabMultiLock
         if (_locks.Count == 0) throw new ArgumentException("At least one lock is needed.", nameof(paths));
     }
 
-    /// <summary>Waits for all of them.</summary>
-    /// <param name="cancellation">Stops waiting, and lets go of those that it has.</param>
+    /// <summary>Waits for all the locks.</summary>
+    /// <param name="cancellation">Cancels the wait, and releases the locks acquired so far.</param>
     /// <remarks>
-    /// A lost connection is no failure: it finds out over the next one where it stands in the lines.
+    /// Survives a connection loss: after reconnecting, the client checks whether its lock nodes exist.
     /// </remarks>
-    /// <exception cref="SessionExpiredException">The session is over; nothing is held.</exception>
-    /// <exception cref="NoNodeException">Somebody has deleted a place in a line, or one of the locks was lost.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client stand in a line.</exception>
+    /// <exception cref="SessionExpiredException">The session has ended; nothing is held.</exception>
+    /// <exception cref="NoNodeException">
+    /// A lock node was deleted while waiting, or one of the locks was lost.
+    /// </exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to create a lock node.</exception>
     public Task<MultiHold> AcquireAsync(CancellationToken cancellation = default) =>
         TryAcquireAsync(Timeout.InfiniteTimeSpan, cancellation)!;
 
-    /// <summary>Takes all of them if that is possible within a time.</summary>
+    /// <summary>Tries to acquire all the locks within a timeout.</summary>
     /// <param name="patience">
-    /// How long to wait for other holders, in all: zero for not at all, <see cref="Timeout.InfiniteTimeSpan"/> or
-    /// <see cref="TimeSpan.MaxValue"/> for ever. What is free is granted however short it is.
+    /// The total time to wait for other holders: zero to not wait, <see cref="Timeout.InfiniteTimeSpan"/> or
+    /// <see cref="TimeSpan.MaxValue"/> to wait indefinitely. Free locks are granted however short the timeout.
     /// </param>
-    /// <param name="cancellation">Stops waiting, and lets go of those that it has.</param>
-    /// <returns>All of them, or null if somebody else has one.</returns>
+    /// <param name="cancellation">Cancels the wait, and releases the locks acquired so far.</param>
+    /// <returns>The holds, or null if another client holds one of the locks.</returns>
     /// <remarks>
-    /// A lost connection is no failure: it finds out over the next one where it stands in the lines.
+    /// Survives a connection loss: after reconnecting, the client checks whether its lock nodes exist.
     /// </remarks>
     /// <exception cref="OperationTimeoutException">
     /// No server was reachable when the timeout ended, so the holder is unknown; nothing is held.
     /// </exception>
-    /// <exception cref="SessionExpiredException">The session is over; nothing is held.</exception>
-    /// <exception cref="NoNodeException">Somebody has deleted a place in a line, or one of the locks was lost.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client stand in a line.</exception>
+    /// <exception cref="SessionExpiredException">The session has ended; nothing is held.</exception>
+    /// <exception cref="NoNodeException">
+    /// A lock node was deleted while waiting, or one of the locks was lost.
+    /// </exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to create a lock node.</exception>
     public Task<MultiHold?> TryAcquireAsync(TimeSpan patience, CancellationToken cancellation = default) =>
         Deadline.RunAsync(_zab, _paths, patience, _time, TakeAsync, cancellation);
 
@@ -72,7 +76,7 @@ public sealed class ZabMultiLock
                 if (await one.TakeAsync(deadline).ConfigureAwait(false) is not { } hold) return null;
                 holds.Add(hold);
             }
-            // While it waited for the later ones it may have lost an earlier one.
+            // An earlier lock may have been lost while waiting for the later ones.
             if (holds.Find(static hold => !hold.IsHeld) is { } lost)
                 throw new NoNodeException(lost.Path).Because("The lock was lost while the others were acquired. Nothing is held; try again.");
             isComplete = true;
@@ -99,19 +103,19 @@ public sealed class MultiHold : IAsyncDisposable
     /// <summary>The locks, in the order of their paths; each has its own fencing token.</summary>
     public IReadOnlyList<Hold> Holds { get; }
 
-    /// <summary>Cancelled when the first of them is lost, as <see cref="Hold.Lost"/> is.</summary>
+    /// <summary>Cancelled as soon as any of the locks is lost; see <see cref="Hold.Lost"/>.</summary>
     public CancellationToken Lost { get; }
 
-    /// <summary>Whether all of them are certainly held at this moment.</summary>
+    /// <summary>True if all the locks are certainly held right now.</summary>
     public bool IsHeld => Holds.All(static hold => hold.IsHeld);
 
-    /// <summary>Lets go of all of them, the last one first.</summary>
+    /// <summary>Releases all the locks, in reverse order.</summary>
     /// <exception cref="NoAuthException">
-    /// The ACLs do not let this client delete what stands for one of them: it is held until the session ends.
+    /// The ACLs do not allow this client to delete one of the lock nodes; that lock stays held until the session ends.
     /// </exception>
     public ValueTask DisposeAsync() => new(ReleaseAsync(Holds));
 
-    /// <summary>Lets go of each, whatever becomes of the others.</summary>
+    /// <summary>Releases every hold, even if releasing another fails.</summary>
     internal static Task ReleaseAsync(IEnumerable<Hold> holds) =>
         Task.WhenAll(holds.Reverse().Select(static hold => hold.DisposeAsync().AsTask()));
 }

@@ -3,12 +3,12 @@ using Akka.Zab.Client.Diagnostics;
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>
-/// A lock that one client of the ensemble holds at a time, in the order in which they asked. When a holder leaves or
-/// dies, one waiting client is woken.
+/// A fair distributed lock: one client holds it at a time, in request order. When the holder releases it or dies, only
+/// the next waiter is notified.
 /// </summary>
 /// <remarks>
-/// It belongs to the <see cref="Hold"/> that it gives out, not to a thread or to this object: whoever has that, and
-/// nobody else, lets go. Not re-entrant unless asked for.
+/// The lock is owned by the returned <see cref="Hold"/>, not by a thread or by this object, and is released by
+/// disposing that hold. It is not re-entrant by default.
 /// </remarks>
 public sealed class ZabMutex
 {
@@ -17,17 +17,18 @@ public sealed class ZabMutex
     private readonly TimeProvider _time;
     private readonly Reentry? _reentry;
 
-    /// <param name="zab">The client. Its session holds the lock.</param>
+    /// <param name="zab">The client whose session holds the lock.</param>
     /// <param name="path">
-    /// A znode for this lock alone, such as <c>/locks/orders</c>; created when missing, gone some time after its last
-    /// use.
+    /// A znode used only by this lock, such as <c>/locks/orders</c>; created if missing, and deleted some time after
+    /// its last use.
     /// </param>
     /// <param name="reentrant">
-    /// Whether an asynchronous flow that holds it gets it again at once; it is free when every hold is disposed of.
-    /// Parallel child tasks of the holder take turns. A hold that an <c>async</c> method returns needs <see cref="Adopt"/>.
+    /// Whether an asynchronous flow that holds the lock can acquire it again immediately. The lock is released when all
+    /// holds are disposed. Parallel child tasks of the holder take turns. A hold that an <c>async</c> method returns
+    /// needs <see cref="Adopt"/>.
     /// </param>
-    /// <param name="time">The clock; null for the system's.</param>
-    /// <exception cref="ArgumentException">The path is not absolute, or the root.</exception>
+    /// <param name="time">The clock; null for the system clock.</param>
+    /// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
     public ZabMutex(ZabClient zab, string path, bool reentrant = false, TimeProvider? time = null)
     {
         ArgumentNullException.ThrowIfNull(zab);
@@ -38,32 +39,32 @@ public sealed class ZabMutex
     }
 
     /// <summary>Waits for the lock.</summary>
-    /// <param name="cancellation">Leaves the line.</param>
+    /// <param name="cancellation">Cancels the wait and leaves the queue.</param>
     /// <remarks>
-    /// A lost connection is no failure: it finds out over the next one whether it stands in the line.
+    /// Survives a connection loss: after reconnecting, the client checks whether its lock node exists.
     /// </remarks>
-    /// <exception cref="SessionExpiredException">The session is over, and the place in the line with it.</exception>
-    /// <exception cref="NoNodeException">Somebody has deleted the place in the line.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client stand in the line.</exception>
+    /// <exception cref="SessionExpiredException">The session has ended, which deleted the lock node.</exception>
+    /// <exception cref="NoNodeException">The lock node was deleted while waiting.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to create a lock node.</exception>
     public Task<Hold> AcquireAsync(CancellationToken cancellation = default) =>
         TryAcquireAsync(Timeout.InfiniteTimeSpan, cancellation)!;
 
-    /// <summary>Takes the lock if that is possible within a time.</summary>
+    /// <summary>Tries to acquire the lock within a timeout.</summary>
     /// <param name="patience">
-    /// How long to wait for other holders: zero for not at all, <see cref="Timeout.InfiniteTimeSpan"/> or
-    /// <see cref="TimeSpan.MaxValue"/> for ever. What is free is granted however short it is.
+    /// How long to wait for other holders: zero to not wait, <see cref="Timeout.InfiniteTimeSpan"/> or
+    /// <see cref="TimeSpan.MaxValue"/> to wait indefinitely. A free lock is granted however short the timeout.
     /// </param>
-    /// <param name="cancellation">Leaves the line.</param>
-    /// <returns>The hold, or null if somebody else has it.</returns>
+    /// <param name="cancellation">Cancels the wait and leaves the queue.</param>
+    /// <returns>The hold, or null if the lock is held by another.</returns>
     /// <remarks>
-    /// A lost connection is no failure: it finds out over the next one whether it stands in the line.
+    /// Survives a connection loss: after reconnecting, the client checks whether its lock node exists.
     /// </remarks>
     /// <exception cref="OperationTimeoutException">
     /// No server was reachable when the timeout ended, so the holder is unknown; nothing is held.
     /// </exception>
-    /// <exception cref="SessionExpiredException">The session is over; nothing is held.</exception>
-    /// <exception cref="NoNodeException">Somebody has deleted the place in the line.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client stand in the line.</exception>
+    /// <exception cref="SessionExpiredException">The session has ended; nothing is held.</exception>
+    /// <exception cref="NoNodeException">The lock node was deleted while waiting.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to create a lock node.</exception>
     public Task<Hold?> TryAcquireAsync(TimeSpan patience, CancellationToken cancellation = default) =>
         Deadline.RunAsync(_zab, _line.Path, patience, _time, _reentry?.Begin(TakeAsync) ?? TakeAsync, cancellation);
 
@@ -85,13 +86,16 @@ public sealed class ZabMutex
     }
 
     /// <summary>
-    /// Asks whoever has the lock to let go: his <see cref="Hold.ReleaseRequested"/> is cancelled, and he decides.
+    /// Asks the holder to release the lock, by cancelling its <see cref="Hold.ReleaseRequested"/>. The holder may
+    /// ignore the request.
     /// </summary>
-    /// <param name="cancellation">Stops the waiting; he may have been asked.</param>
-    /// <returns>Whether somebody had it.</returns>
-    /// <exception cref="ConnectionLossException">The connection broke; he may have been asked.</exception>
-    /// <exception cref="SessionExpiredException">The session is over.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client ask.</exception>
+    /// <param name="cancellation">Cancels the wait; the request may still be delivered.</param>
+    /// <returns>True if the lock was held.</returns>
+    /// <exception cref="ConnectionLossException">
+    /// The connection was lost; the request may have been delivered.
+    /// </exception>
+    /// <exception cref="SessionExpiredException">The session has ended.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to request a release.</exception>
     public async Task<bool> RequestReleaseAsync(CancellationToken cancellation = default)
     {
         var line = await _line.ReadAsync(cancellation).ConfigureAwait(false);

@@ -4,90 +4,92 @@ using Akka.Zab.Client.Diagnostics;
 
 namespace Akka.Zab.Client.Recipes;
 
-/// <summary>A name that somebody has.</summary>
+/// <summary>The owner of a name.</summary>
 /// <param name="Name">The name.</param>
-/// <param name="Owner">What the one who has it calls itself.</param>
-/// <param name="IsKept">Whether it is kept over the end of sessions, until it is given up.</param>
-/// <param name="FencingToken">Larger than that of everyone who has had the name before.</param>
+/// <param name="Owner">The owner's id.</param>
+/// <param name="IsKept">True if the name outlives sessions, until it is given up.</param>
+/// <param name="FencingToken">Larger than that of every earlier owner of the name.</param>
 public sealed record NameOwner(string Name, string Owner, bool IsKept, long FencingToken);
 
 /// <summary>
-/// Names that one has and nobody else: a name of one's choice, or the next one with a prefix; claimed for as long as
-/// the session lives, or kept until they are given up.
+/// Unique names: one that you choose, or the next one with a prefix. A claimed name lasts as long as the session; a
+/// kept name lasts until it is given up.
 /// </summary>
 /// <remarks>
-/// The names with a prefix are numbered, from 1, and none is given out twice, as long as nobody deletes the znode of
-/// the names. A lost connection costs at most a number that nobody gets.
+/// Names with a prefix are numbered from 1, and are never reused unless the recipe's znode is deleted. A connection
+/// loss can only skip a number.
 /// </remarks>
-/// <param name="zab">The client. Its session has the names that are claimed.</param>
-/// <param name="path">A znode for these names alone; created when missing.</param>
+/// <param name="zab">The client whose session owns the claimed names.</param>
+/// <param name="path">A znode used only by these names; created if missing.</param>
 /// <param name="owner">
-/// What the one who wants names calls itself, for others to see. By it, it is known again as the one who keeps a name:
-/// so it must be nobody else's, and the same after a restart.
+/// The owner's id, visible to others. It identifies the owner of kept names, so it must be unique and stay the same
+/// across restarts.
 /// </param>
-/// <exception cref="ArgumentException">The path is not absolute, or the root.</exception>
+/// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
 public sealed class ZabNames(ZabClient zab, string path, string owner)
 {
     private readonly string _names = Paths.Check(zab, path) + "/names";
     private readonly string _numbers = path + "/numbers";
     private readonly byte[] _owner = Encoding.UTF8.GetBytes(owner ?? throw new ArgumentNullException(nameof(owner)));
 
-    /// <summary>Claims a name. Dispose of the result to give it back.</summary>
+    /// <summary>Claims a name for this session. Dispose the result to release it.</summary>
     /// <param name="name">The name: one component of a path.</param>
-    /// <param name="cancellation">Stops the waiting; a name that is claimed meanwhile is given back.</param>
-    /// <returns>The hold, or null if somebody has the name, be it this client.</returns>
-    /// <remarks>If the connection breaks meanwhile, it finds out whether the name was claimed.</remarks>
+    /// <param name="cancellation">Cancels the wait; a name that was claimed meanwhile is released.</param>
+    /// <returns>The hold, or null if the name is taken, even by this client.</returns>
+    /// <remarks>After a connection loss, checks whether the claim succeeded.</remarks>
     /// <exception cref="ArgumentException">The name is not one component of a path.</exception>
     /// <exception cref="ConnectionLossException">
-    /// The connection broke, and the ACLs do not let this client read whether it has the name.
+    /// The connection was lost, and the ACLs do not allow this client to check whether it has the name.
     /// </exception>
-    /// <exception cref="SessionExpiredException">The session is over, and nothing is claimed.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client claim names.</exception>
+    /// <exception cref="SessionExpiredException">The session has ended; nothing is claimed.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to claim names.</exception>
     public Task<NameHold?> TryClaimAsync(string name, CancellationToken cancellation = default) =>
         MeasuredHold.WaitAsync(
             zab, "name", path, (Names: this, At: At(name)),
             static (claim, cancelled) => claim.Names.TakeAsync(claim.At, cancelled), cancellation);
 
     /// <summary>Claims the next name with a prefix: <c>worker-1</c>, <c>worker-2</c>, ...</summary>
-    /// <param name="prefix">What the name begins with, and a series of numbers of its own: not empty.</param>
-    /// <param name="cancellation">Stops the waiting; a name that is claimed meanwhile is given back.</param>
+    /// <param name="prefix">The prefix; not empty. Each prefix has its own counter.</param>
+    /// <param name="cancellation">Cancels the wait; a name that was claimed meanwhile is released.</param>
     /// <exception cref="ArgumentException">The prefix cannot begin a component of a path.</exception>
     /// <exception cref="ConnectionLossException">
-    /// The connection broke, and the ACLs do not let this client read whether it has the name: call it again, for
-    /// another; this session may have one name more.
+    /// The connection was lost, and the ACLs do not allow this client to check whether it has the name. Retry to get
+    /// another; the session may then own one extra name.
     /// </exception>
-    /// <exception cref="SessionExpiredException">The session is over, and nothing is claimed.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client claim names.</exception>
+    /// <exception cref="SessionExpiredException">The session has ended; nothing is claimed.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to claim names.</exception>
     public Task<NameHold> ClaimNextAsync(string prefix, CancellationToken cancellation = default) =>
         MeasuredHold.WaitAsync(
             zab, "name", path, (Names: this, Prefix: Paths.CheckName(prefix)),
             static (claim, cancelled) => claim.Names.TakeNextAsync(claim.Prefix, cancelled), cancellation);
 
-    /// <summary>
-    /// Keeps a name until it is given up, whatever becomes of the session. To keep it again is no error.
-    /// </summary>
+    /// <summary>Keeps a name until it is given up, independently of the session. Idempotent.</summary>
     /// <param name="name">The name: one component of a path.</param>
-    /// <param name="cancellation">Stops the waiting; the name may be kept.</param>
-    /// <returns>This owner with the name, or null if somebody else keeps it or somebody has claimed it.</returns>
+    /// <param name="cancellation">Cancels the wait; the name may still be kept.</param>
+    /// <returns>The ownership, or null if another owner keeps the name or any client has claimed it.</returns>
     /// <remarks>
-    /// If the connection breaks meanwhile, it is tried again: the owner's name tells whether it was kept.
+    /// Retried after a connection loss; the stored owner id shows whether the first attempt succeeded.
     /// </remarks>
     /// <exception cref="ArgumentException">The name is not one component of a path.</exception>
     /// <exception cref="SessionExpiredException">
-    /// The session is over; the name may be kept: try again with a new client.
+    /// The session has ended; the name may have been kept. Retry with a new client.
     /// </exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client keep names, or read who has them.</exception>
+    /// <exception cref="NoAuthException">
+    /// The ACLs do not allow this client to keep names or read their owners.
+    /// </exception>
     public Task<NameOwner?> TryKeepAsync(string name, CancellationToken cancellation = default) =>
         KeepAsync(At(name), since: 0, cancellation);
 
-    /// <summary>Keeps the next name with a prefix until it is given up, whatever becomes of the session.</summary>
-    /// <param name="prefix">What the name begins with, and a series of numbers of its own: not empty.</param>
-    /// <param name="cancellation">Stops the waiting; a name may be kept that nobody knows of.</param>
+    /// <summary>Keeps the next name with a prefix until it is given up, independently of the session.</summary>
+    /// <param name="prefix">The prefix; not empty. Each prefix has its own counter.</param>
+    /// <param name="cancellation">Cancels the wait; a name may be kept without being returned.</param>
     /// <exception cref="ArgumentException">The prefix cannot begin a component of a path.</exception>
     /// <exception cref="SessionExpiredException">
-    /// The session is over; a name may be kept that nobody knows of.
+    /// The session has ended; a name may be kept without being returned.
     /// </exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client keep names, or read who has them.</exception>
+    /// <exception cref="NoAuthException">
+    /// The ACLs do not allow this client to keep names or read their owners.
+    /// </exception>
     public async Task<NameOwner> KeepNextAsync(string prefix, CancellationToken cancellation = default)
     {
         Paths.CheckName(prefix);
@@ -99,15 +101,17 @@ public sealed class ZabNames(ZabClient zab, string path, string owner)
         }
     }
 
-    /// <summary>Gives up a name that this owner keeps. To give up what it does not keep is no error.</summary>
+    /// <summary>Gives up a name that this owner keeps. Does nothing if it does not keep the name.</summary>
     /// <param name="name">The name.</param>
-    /// <param name="cancellation">Stops the waiting; the name may be given up.</param>
-    /// <remarks>If the connection breaks meanwhile, it is looked at again; another's name is left alone.</remarks>
+    /// <param name="cancellation">Cancels the wait; the name may still be given up.</param>
+    /// <remarks>Retried after a connection loss. Another owner's name is never deleted.</remarks>
     /// <exception cref="ArgumentException">The name is not one component of a path.</exception>
     /// <exception cref="SessionExpiredException">
-    /// The session is over; the name may be given up: try again with a new client.
+    /// The session has ended; the name may have been given up. Retry with a new client.
     /// </exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client give it up, or read who has it.</exception>
+    /// <exception cref="NoAuthException">
+    /// The ACLs do not allow this client to give up the name or read its owner.
+    /// </exception>
     public async Task GiveUpAsync(string name, CancellationToken cancellation = default)
     {
         var at = At(name);
@@ -127,12 +131,12 @@ public sealed class ZabNames(ZabClient zab, string path, string owner)
         }
     }
 
-    /// <summary>Who has a name, as this client's server knows it; null if nobody has.</summary>
+    /// <summary>Reads the owner of a name from the connected server; null if the name is free.</summary>
     /// <param name="name">The name.</param>
-    /// <param name="cancellation">Stops the waiting.</param>
+    /// <param name="cancellation">Cancels the wait.</param>
     /// <exception cref="ArgumentException">The name is not one component of a path.</exception>
-    /// <exception cref="SessionExpiredException">The session is over.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client read it.</exception>
+    /// <exception cref="SessionExpiredException">The session has ended.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to read the znode.</exception>
     public async Task<NameOwner?> FindAsync(string name, CancellationToken cancellation = default) =>
         await ReadAsync(At(name), cancellation).ConfigureAwait(false) is { } there ? Owner(name, there) : null;
 

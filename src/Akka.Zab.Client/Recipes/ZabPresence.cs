@@ -3,20 +3,20 @@ using System.Runtime.ExceptionServices;
 
 namespace Akka.Zab.Client.Recipes;
 
-/// <summary>Whether the znode of a <see cref="ZabPresence"/> is there.</summary>
-/// <param name="IsThere">Whether it is.</param>
+/// <summary>The state of a <see cref="ZabPresence"/>.</summary>
+/// <param name="IsThere">True if the znode exists.</param>
 /// <param name="Failure">
-/// Why it could not be created; null if it is there, and while nothing has gone wrong. It is tried again.
+/// Why the last attempt to create the znode failed; null if it exists or nothing has failed. The attempt is retried.
 /// </param>
 public sealed record PresenceState(bool IsThere, Exception? Failure);
 
 /// <summary>
-/// An ephemeral znode that comes back: with the next session when one has ended, and when somebody has deleted it.
-/// Curator's <c>PersistentNode</c> does this.
+/// An ephemeral znode that is recreated after its session ends or after it is deleted, like Curator's
+/// <c>PersistentNode</c>.
 /// </summary>
 /// <remarks>
-/// If the name is taken, by an earlier run of the same process or by somebody else, it is created when it is free. What
-/// goes wrong passes or not; it is told in the states, and tried again after a second.
+/// If the path is taken, such as by a previous run of this process, the znode is created once it is free. Every failure
+/// is reported in the states, and retried after one second.
 /// </remarks>
 public sealed class ZabPresence : IAsyncDisposable
 {
@@ -32,15 +32,15 @@ public sealed class ZabPresence : IAsyncDisposable
 
     /// <summary>Creates the znode as soon as there is a session, and whenever it is missing.</summary>
     /// <param name="clients">
-    /// Gives a client whose session is alive: <see cref="ZabSessions.GetAsync"/>, or in a .NET host
+    /// Returns a client with a live session: <see cref="ZabSessions.GetAsync"/>, or in a .NET host
     /// <c>IZabClientProvider.GetAsync</c>.
     /// </param>
     /// <param name="path">
-    /// The znode's absolute path. What is missing above it is created, and gone some time after its last use.
+    /// The znode's absolute path. Missing ancestors are created, and deleted some time after their last use.
     /// </param>
     /// <param name="data">Its data; null for none.</param>
-    /// <param name="time">The clock; null for the system's.</param>
-    /// <exception cref="ArgumentException">The path is not absolute, or the root.</exception>
+    /// <param name="time">The clock; null for the system clock.</param>
+    /// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
     public ZabPresence(
         Func<CancellationToken, ValueTask<ZabClient>> clients, string path, byte[]? data = null,
         TimeProvider? time = null)
@@ -55,14 +55,12 @@ public sealed class ZabPresence : IAsyncDisposable
     /// <summary>The znode's path.</summary>
     public string Path { get; }
 
-    /// <summary>Whether the znode is there, as far as this client has heard.</summary>
+    /// <summary>True if the znode exists, as far as this client knows.</summary>
     public bool IsThere => _now.State.IsThere;
 
-    /// <summary>
-    /// Whether it is there: as it is now, and then every change, none left out, until this is disposed of.
-    /// </summary>
-    /// <param name="cancellation">Ends the reading.</param>
-    /// <exception cref="OperationCanceledException">It was cancelled. It throws nothing else.</exception>
+    /// <summary>Yields the current state, then every change, until this object is disposed.</summary>
+    /// <param name="cancellation">Ends the stream.</param>
+    /// <exception cref="OperationCanceledException">The stream was cancelled. No other exception is thrown.</exception>
     public async IAsyncEnumerable<PresenceState> ReadStatesAsync(
         [EnumeratorCancellation] CancellationToken cancellation = default)
     {
@@ -73,22 +71,23 @@ public sealed class ZabPresence : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until the znode is there: through an outage, and while another session has the name.</summary>
-    /// <param name="cancellation">Stops the waiting.</param>
+    /// <summary>Waits until the znode exists, even through an outage or while another session owns the path.</summary>
+    /// <param name="cancellation">Cancels the wait.</param>
     /// <exception cref="ZabException">
-    /// The servers refuse it, for its size, its ACL or a missing chroot. It is still tried again in the background.
+    /// The servers rejected the znode because of its size, an ACL or a missing chroot. Retries continue in the
+    /// background.
     /// </exception>
-    /// <exception cref="ObjectDisposedException">This has been disposed of.</exception>
+    /// <exception cref="ObjectDisposedException">This object has been disposed.</exception>
     public Task WhenThereAsync(CancellationToken cancellation = default) => ThereAsync(IsRefusal, cancellation);
 
-    /// <summary>Changes the data, of the znode that is there and of those that follow.</summary>
+    /// <summary>Changes the data of the current znode, and of those that are created later.</summary>
     /// <param name="data">The data; null for none.</param>
-    /// <param name="cancellation">Stops the waiting; it is changed nevertheless.</param>
-    /// <returns>Done when a znode is there that has the data.</returns>
-    /// <exception cref="ConnectionLossException">The data may have been changed: call it again.</exception>
-    /// <exception cref="OperationTimeoutException">No session could be opened; the data stays as it was.</exception>
-    /// <exception cref="ZabException">The servers refuse it; the data stays as it was.</exception>
-    /// <exception cref="ObjectDisposedException">This has been disposed of.</exception>
+    /// <param name="cancellation">Cancels the wait, but not the change.</param>
+    /// <returns>A task that completes when the znode exists with the new data.</returns>
+    /// <exception cref="ConnectionLossException">The data may have been changed; it is safe to retry.</exception>
+    /// <exception cref="OperationTimeoutException">No session could be opened; the data is unchanged.</exception>
+    /// <exception cref="ZabException">The servers rejected the data; it is unchanged.</exception>
+    /// <exception cref="ObjectDisposedException">This object has been disposed.</exception>
     public Task SetDataAsync(byte[]? data, CancellationToken cancellation = default)
     {
         var setting = SetInTurnAsync([.. data ?? []]);
@@ -96,12 +95,12 @@ public sealed class ZabPresence : IAsyncDisposable
         return setting.WaitAsync(cancellation);
     }
 
-    /// <summary>Deletes the znode, for good.</summary>
+    /// <summary>Deletes the znode, and stops recreating it.</summary>
     /// <remarks>
-    /// If the connection is broken, it waits for the next one, or for the end of the session, which deletes it, too.
+    /// While disconnected, waits for a reconnect or for the end of the session, which also deletes it.
     /// </remarks>
     /// <exception cref="NoAuthException">
-    /// The ACLs do not let this client delete it: it stays until the session ends.
+    /// The ACLs do not allow this client to delete the znode; it remains until the session ends.
     /// </exception>
     public async ValueTask DisposeAsync()
     {
@@ -123,12 +122,12 @@ public sealed class ZabPresence : IAsyncDisposable
         long created;
         try
         {
-            // Not cancelled: whoever ends this has to know what there is to delete.
+            // Not cancellable, because disposal must know whether there is a znode to delete.
             created = await NameHold.CreateAsync(zab, Path, data, CancellationToken.None).ConfigureAwait(false);
         }
         catch (NodeExistsException e)
         {
-            // Perhaps by an earlier run of this process, until that session ends.
+            // The znode may belong to a previous run of this process, until that session expires.
             Tell(new PresenceState(false, e));
             await foreach (var other in zab.WatchDataAsync(Path, cancellation).ConfigureAwait(false))
                 if (!other.Exists) break;
@@ -142,7 +141,7 @@ public sealed class ZabPresence : IAsyncDisposable
 
     private bool IsPassing(Exception failure)
     {
-        // A session that has ended is no failure: the next one is on its way.
+        // An ended session is not reported as a failure, because a new one is opened.
         Tell(new PresenceState(false, failure is SessionExpiredException ? null : failure));
         return failure is not ObjectDisposedException;
     }
@@ -177,10 +176,10 @@ public sealed class ZabPresence : IAsyncDisposable
         var before = _data;
         try
         {
-            _data = data; // what is created from now on has it
+            _data = data; // Znodes created from now on get the new data.
             while (!await IsSetAsync(data).ConfigureAwait(false))
             {
-                // That znode is gone; the next one may have been created before it could have the data.
+                // The znode was deleted, and its replacement may have been created with the old data.
             }
         }
         catch (ZabException)
@@ -194,7 +193,7 @@ public sealed class ZabPresence : IAsyncDisposable
         }
     }
 
-    /// <summary>Sets the data of the znode that is there; false if it is gone.</summary>
+    /// <summary>Sets the data of the current znode; false if it has been deleted.</summary>
     private async Task<bool> IsSetAsync(byte[] data)
     {
         var there = await ThereAsync(static error => error == ZabError.OperationTimeout || IsRefusal(error), CancellationToken.None)
@@ -214,10 +213,10 @@ public sealed class ZabPresence : IAsyncDisposable
         }
     }
 
-    /// <summary>The znode, as this created it.</summary>
+    /// <summary>The znode that this object created.</summary>
     private sealed record Znode(ZabClient Client, long CreatedZxid, byte[] Data);
 
-    /// <summary>A state, which knows the one after it as soon as there is one.</summary>
+    /// <summary>An entry in the linked list of states.</summary>
     private sealed class Moment(PresenceState state, Znode? znode)
     {
         private readonly TaskCompletionSource<Moment?> _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -226,7 +225,7 @@ public sealed class ZabPresence : IAsyncDisposable
 
         public Znode? Znode => znode;
 
-        /// <summary>Null when there is none any more.</summary>
+        /// <summary>The next state; null after disposal.</summary>
         public Task<Moment?> Next => _next.Task;
 
         public void Follow(Moment next) => _next.SetResult(next);

@@ -3,20 +3,20 @@ using System.Globalization;
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>
-/// A queue whose items are taken, worked on and then acknowledged: an item whose taker dies comes back. Items come in
-/// order of priority, then of arrival, and not before their time.
+/// A work queue whose items are taken, processed and then acknowledged. An item is redelivered if its consumer dies.
+/// Items are delivered by priority, then in arrival order, and not before their delay has passed.
 /// </summary>
 /// <remarks>
-/// For thousands of items, not millions: each is a znode, and the znodes of one queue are siblings. An item may be
-/// worked on twice, when its taker dies before the acknowledgement. When an item comes, one taker is woken.
+/// Scales to thousands of items, not millions: each item is a znode under one parent. Delivery is at least once: an
+/// item is processed again if its consumer dies before acknowledging it. A new item wakes only one consumer.
 /// </remarks>
 /// <param name="zab">The client.</param>
-/// <param name="path">A znode for this queue alone; created when missing.</param>
-/// <param name="time">The clock by which delays are measured; null for the system's.</param>
-/// <exception cref="ArgumentException">The path is not absolute, or the root.</exception>
+/// <param name="path">A znode used only by this queue; created if missing.</param>
+/// <param name="time">The clock for delays; null for the system clock.</param>
+/// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
 public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = null)
 {
-    /// <summary>The priority of an item unless another is given.</summary>
+    /// <summary>The default priority of an item.</summary>
     public const int DefaultPriority = 500;
 
     private const int MaxPriority = 999;
@@ -28,22 +28,22 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
     private readonly ZabMutex _takers = new(zab, path + "/takers");
     private readonly TimeProvider _time = time ?? TimeProvider.System;
 
-    /// <summary>Adds an item, once, whatever breaks meanwhile.</summary>
-    /// <param name="data">The item; with its request at most 1 MiB.</param>
-    /// <param name="priority">0, which comes first, to 999.</param>
+    /// <summary>Adds an item exactly once, even across connection losses.</summary>
+    /// <param name="data">The item; at most 1 MiB including the request's overhead.</param>
+    /// <param name="priority">0 (delivered first) to 999.</param>
     /// <param name="delay">
-    /// How long it stays out of sight, by the clocks of sender and taker; zero for not at all.
+    /// How long the item stays invisible, by the clocks of producer and consumer; zero for no delay.
     /// </param>
-    /// <param name="cancellation">Stops the waiting; the item may have been added.</param>
-    /// <exception cref="ArgumentOutOfRangeException">The priority is another.</exception>
+    /// <param name="cancellation">Cancels the wait; the item may still be added.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The priority is out of range.</exception>
     /// <exception cref="SessionExpiredException">
-    /// The session is over. If that came while the request was under way, the item may have been added.
+    /// The session has ended. If the request was in flight, the item may have been added.
     /// </exception>
     /// <exception cref="ZabMultiException">
     /// It was not added: the ACLs do not permit it (<see cref="ZabError.NoAuth"/>), or a hard quota would be exceeded
     /// (<see cref="ZabError.QuotaExceeded"/>).
     /// </exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client create the queue.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to create the queue.</exception>
     public async Task EnqueueAsync(
         byte[] data, int priority = DefaultPriority, TimeSpan delay = default, CancellationToken cancellation = default)
     {
@@ -81,12 +81,14 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
     }
 
     /// <summary>Waits for an item and takes it.</summary>
-    /// <param name="cancellation">Stops the waiting; nothing is taken.</param>
-    /// <remarks>A lost connection is no failure: it finds out over the next one whether an item was taken.</remarks>
-    /// <exception cref="SessionExpiredException">The session is over; nothing is taken.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client read the queue, or create it.</exception>
+    /// <param name="cancellation">Cancels the wait; nothing is taken.</param>
+    /// <remarks>
+    /// Survives a connection loss: after reconnecting, the client checks whether it has taken an item.
+    /// </remarks>
+    /// <exception cref="SessionExpiredException">The session has ended; nothing is taken.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to read or create the queue.</exception>
     /// <exception cref="ZabMultiException">
-    /// The ACLs do not let this client take items (<see cref="ZabError.NoAuth"/>).
+    /// The ACLs do not allow this client to take items (<see cref="ZabError.NoAuth"/>).
     /// </exception>
     public async Task<QueueItem> TakeAsync(CancellationToken cancellation = default)
     {
@@ -129,10 +131,10 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
         }
     }
 
-    /// <summary>How many items there are, those taken but not acknowledged among them.</summary>
-    /// <param name="cancellation">Stops the waiting.</param>
-    /// <exception cref="SessionExpiredException">The session is over.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client read it.</exception>
+    /// <summary>Counts the items, including those taken but not yet acknowledged.</summary>
+    /// <param name="cancellation">Cancels the wait.</param>
+    /// <exception cref="SessionExpiredException">The session has ended.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to read the znode.</exception>
     public async Task<int> CountAsync(CancellationToken cancellation = default) =>
         (await zab.TryReadAsync<ChildrenReply>(new GetChildren(_items), cancellation).ConfigureAwait(false))?.Names.Count(IsItem) ?? 0;
 
@@ -221,7 +223,7 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
     }
 }
 
-/// <summary>An item that was taken from a queue. Disposed of without acknowledgement, it goes back.</summary>
+/// <summary>An item taken from a queue. Disposing it without acknowledging it returns it to the queue.</summary>
 public sealed class QueueItem : Hold
 {
     private readonly ZabClient _zab;
@@ -243,14 +245,14 @@ public sealed class QueueItem : Hold
     private protected override Task ReleaseAsync() =>
         _isDone ? Task.CompletedTask : NameHold.DeleteOwnAsync(_zab, Path, FencingToken);
 
-    /// <summary>Says that the work on it is done: it is deleted.</summary>
-    /// <remarks>If the connection breaks meanwhile, it is tried again over the next one.</remarks>
+    /// <summary>Marks the item as processed, which deletes it.</summary>
+    /// <remarks>Retried after a connection loss.</remarks>
     /// <exception cref="ZabMultiException">
-    /// With <see cref="ZabError.NoNode"/>: it was not held any more, and another may be working on it.
+    /// With <see cref="ZabError.NoNode"/>: the item was no longer held, and another consumer may be processing it.
     /// </exception>
     /// <exception cref="SessionExpiredException">
-    /// The session is over, and another may be working on it; if that came while the request was under way, it may have
-    /// been done.
+    /// The session has ended, and another consumer may be processing the item. If the request was in flight, it may
+    /// have been acknowledged.
     /// </exception>
     public async Task AcknowledgeAsync()
     {

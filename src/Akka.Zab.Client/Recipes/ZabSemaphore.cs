@@ -3,18 +3,19 @@ using Akka.Zab.Client.Diagnostics;
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>
-/// A number of permits, given out in the order in which they were asked for. Those who wait stand in a line of which
-/// only the first watches the permits.
+/// A fair distributed semaphore: permits are granted in request order. Only the first waiter watches the permits.
 /// </summary>
-/// <param name="zab">The client. Its session holds the permits.</param>
+/// <param name="zab">The client whose session holds the permits.</param>
 /// <param name="path">
-/// A znode for this semaphore alone; created when missing, gone some time after its last use.
+/// A znode used only by this semaphore; created if missing, and deleted some time after its last use.
 /// </param>
 /// <param name="permits">
-/// How many permits there are; at least 1, and the same for all who use it. It can change only while no permit is held.
+/// The number of permits; at least 1, and the same for all clients. It can change only while no permit is held.
 /// </param>
-/// <param name="time">The clock; null for the system's.</param>
-/// <exception cref="ArgumentException">The path is not absolute, or the root; there is no permit.</exception>
+/// <param name="time">The clock; null for the system clock.</param>
+/// <exception cref="ArgumentException">
+/// The path is not absolute, or is the root; or the number of permits is below 1.
+/// </exception>
 public sealed class ZabSemaphore(ZabClient zab, string path, int permits, TimeProvider? time = null)
 {
     private readonly WaitingLine _waiting = new(zab, Paths.Check(path) + "/waiting", Ticket.ParseOwn);
@@ -26,43 +27,43 @@ public sealed class ZabSemaphore(ZabClient zab, string path, int permits, TimePr
     private readonly TimeProvider _time = time ?? TimeProvider.System;
 
     /// <summary>Waits for a permit.</summary>
-    /// <param name="cancellation">Leaves the line.</param>
+    /// <param name="cancellation">Cancels the wait and leaves the queue.</param>
     /// <remarks>
-    /// A lost connection is no failure: it finds out over the next one whether it stands in the line.
+    /// Survives a connection loss: after reconnecting, the client checks whether its lock node exists.
     /// </remarks>
-    /// <exception cref="SessionExpiredException">The session is over, and the place in the line with it.</exception>
-    /// <exception cref="NoNodeException">Somebody has deleted the place in the line.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client stand in the line.</exception>
-    /// <exception cref="InvalidOperationException">The holders use another number of permits.</exception>
+    /// <exception cref="SessionExpiredException">The session has ended, which deleted the lock node.</exception>
+    /// <exception cref="NoNodeException">The lock node was deleted while waiting.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to create a lock node.</exception>
+    /// <exception cref="InvalidOperationException">The current holders use a different number of permits.</exception>
     public Task<Hold> AcquireAsync(CancellationToken cancellation = default) =>
         TryAcquireAsync(Timeout.InfiniteTimeSpan, cancellation)!;
 
-    /// <summary>Takes a permit if that is possible within a time.</summary>
+    /// <summary>Tries to acquire a permit within a timeout.</summary>
     /// <param name="patience">
-    /// How long to wait for other holders: zero for not at all, <see cref="Timeout.InfiniteTimeSpan"/> or
-    /// <see cref="TimeSpan.MaxValue"/> for ever. What is free is granted however short it is.
+    /// How long to wait for other holders: zero to not wait, <see cref="Timeout.InfiniteTimeSpan"/> or
+    /// <see cref="TimeSpan.MaxValue"/> to wait indefinitely. A free lock is granted however short the timeout.
     /// </param>
-    /// <param name="cancellation">Leaves the line.</param>
-    /// <returns>The hold, or null if others are in the way.</returns>
+    /// <param name="cancellation">Cancels the wait and leaves the queue.</param>
+    /// <returns>The hold, or null if no permit became available.</returns>
     /// <remarks>
-    /// A lost connection is no failure: it finds out over the next one whether it stands in the line.
+    /// Survives a connection loss: after reconnecting, the client checks whether its lock node exists.
     /// </remarks>
     /// <exception cref="OperationTimeoutException">
     /// No server was reachable when the timeout ended, so the holder is unknown; nothing is held.
     /// </exception>
-    /// <exception cref="SessionExpiredException">The session is over; nothing is held.</exception>
-    /// <exception cref="NoNodeException">Somebody has deleted the place in the line.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client stand in the line.</exception>
-    /// <exception cref="InvalidOperationException">The holders use another number of permits.</exception>
+    /// <exception cref="SessionExpiredException">The session has ended; nothing is held.</exception>
+    /// <exception cref="NoNodeException">The lock node was deleted while waiting.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to create a lock node.</exception>
+    /// <exception cref="InvalidOperationException">The current holders use a different number of permits.</exception>
     public Task<Hold?> TryAcquireAsync(TimeSpan patience, CancellationToken cancellation = default) =>
         MeasuredHold.WaitAsync(
             zab, "semaphore", path, this,
             (semaphore, cancelled) => Deadline.RunAsync(zab, path, patience, _time, semaphore.TakeAsync, cancelled), cancellation);
 
-    /// <summary>How many permits are out, or asked for by the one whose turn it is.</summary>
-    /// <param name="cancellation">Stops the waiting.</param>
-    /// <exception cref="SessionExpiredException">The session is over.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client read it.</exception>
+    /// <summary>Counts the permits that are held, plus the one requested by the first waiter.</summary>
+    /// <param name="cancellation">Cancels the wait.</param>
+    /// <exception cref="SessionExpiredException">The session has ended.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to read the znode.</exception>
     public async Task<int> CountAsync(CancellationToken cancellation = default) =>
         (await _given.Nodes.ReadAsync(cancellation).ConfigureAwait(false)).Count;
 

@@ -3,31 +3,31 @@ using System.Text.Json;
 
 namespace Akka.Zab.Client.Recipes;
 
-/// <summary>Services, and which instances of them there are: an instance is listed while its session lives.</summary>
+/// <summary>A service registry. An instance stays registered while its session is alive.</summary>
 /// <param name="zab">The client.</param>
-/// <param name="path">A znode for this registry alone, such as <c>/services</c>; created when missing.</param>
-/// <param name="time">The clock; null for the system's.</param>
-/// <exception cref="ArgumentException">The path is not absolute, or the root.</exception>
+/// <param name="path">A znode used only by this registry, such as <c>/services</c>; created if missing.</param>
+/// <param name="time">The clock; null for the system clock.</param>
+/// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
 public sealed class ZabServiceRegistry(ZabClient zab, string path, TimeProvider? time = null)
 {
     private readonly string _path = Paths.Check(zab, path);
     private readonly TimeProvider _time = time ?? TimeProvider.System;
 
-    /// <summary>Lists an instance. Dispose of the result to take it off the list.</summary>
+    /// <summary>Registers an instance. Dispose the result to deregister it.</summary>
     /// <param name="service">The service: one component of a path.</param>
     /// <param name="instance">The instance.</param>
-    /// <param name="health">Asked again and again whether the instance can serve; null if it always can.</param>
-    /// <param name="interval">How often it is asked. Default 5 s.</param>
-    /// <param name="cancellation">Gives up.</param>
-    /// <remarks>If the connection breaks meanwhile, it finds out whether it is on the list.</remarks>
+    /// <param name="health">A health check that is called periodically; null if the instance is always healthy.</param>
+    /// <param name="interval">The interval between health checks. Default 5 s.</param>
+    /// <param name="cancellation">Cancels the operation.</param>
+    /// <remarks>After a connection loss, checks whether the registration succeeded.</remarks>
     /// <exception cref="NodeExistsException">
-    /// There is an instance of that id: wait for the end of its session, or choose another.
+    /// The id is taken. Wait until that instance's session ends, or choose another id.
     /// </exception>
     /// <exception cref="ConnectionLossException">
-    /// The connection broke, and the ACLs do not let this client read whether it is on the list.
+    /// The connection was lost, and the ACLs do not allow this client to check whether it is registered.
     /// </exception>
-    /// <exception cref="SessionExpiredException">The session is over; it is not on the list.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client register.</exception>
+    /// <exception cref="SessionExpiredException">The session has ended; the instance is not registered.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to register.</exception>
     /// <exception cref="ArgumentException">
     /// The service or the id of the instance cannot be a component of a path.
     /// </exception>
@@ -55,18 +55,20 @@ public sealed class ZabServiceRegistry(ZabClient zab, string path, TimeProvider?
 
     /// <summary>The instances of a service, in ordinal order of their ids.</summary>
     /// <param name="service">The service.</param>
-    /// <param name="cancellation">Stops the waiting.</param>
-    /// <exception cref="SessionExpiredException">The session is over.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client read it.</exception>
+    /// <param name="cancellation">Cancels the wait.</param>
+    /// <exception cref="SessionExpiredException">The session has ended.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to read the znode.</exception>
     public async Task<IReadOnlyList<ServiceInstance>> GetInstancesAsync(
         string service, CancellationToken cancellation = default) =>
         Read(await Group(service).GetMembersAsync(cancellation).ConfigureAwait(false));
 
-    /// <summary>The instances of a service as they are now, and again whenever one comes, goes or changes.</summary>
+    /// <summary>
+    /// Yields the current instances of a service, then a new list whenever one is added, removed or updated.
+    /// </summary>
     /// <param name="service">The service.</param>
-    /// <param name="cancellation">Ends it.</param>
-    /// <exception cref="SessionExpiredException">The session is over.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client read it.</exception>
+    /// <param name="cancellation">Ends the operation.</param>
+    /// <exception cref="SessionExpiredException">The session has ended.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to read the znode.</exception>
     public async IAsyncEnumerable<IReadOnlyList<ServiceInstance>> WatchAsync(
         string service, [EnumeratorCancellation] CancellationToken cancellation = default)
     {
@@ -125,7 +127,7 @@ public sealed class ZabServiceRegistry(ZabClient zab, string path, TimeProvider?
     }
 }
 
-/// <summary>An instance that is on the list.</summary>
+/// <summary>The registration of a service instance.</summary>
 public sealed class ServiceRegistration : IAsyncDisposable
 {
     private readonly Func<byte[], CancellationToken, Task> _say;
@@ -157,19 +159,19 @@ public sealed class ServiceRegistration : IAsyncDisposable
         _checking = health is null ? Task.CompletedTask : CheckAsync(health, interval, time);
     }
 
-    /// <summary>Cancelled when the instance is off the list because its session is over.</summary>
+    /// <summary>Cancelled when the registration is lost because its session has ended.</summary>
     public CancellationToken Lost { get; }
 
-    /// <summary>Says something else of the instance.</summary>
+    /// <summary>Updates the registered instance.</summary>
     /// <param name="instance">
-    /// The instance, with the same id. If its health is asked for, the answer counts, and not what this one says of it.
+    /// The instance, with the same id. If a health check was given, its result overrides the instance's health.
     /// </param>
-    /// <param name="cancellation">Stops the waiting; it may still be said.</param>
+    /// <param name="cancellation">Cancels the wait; the update may still be applied.</param>
     /// <exception cref="NoNodeException">
-    /// It is not on the list any more; whoever has the id now is left alone.
+    /// The instance is no longer registered. A later instance with the same id is not affected.
     /// </exception>
-    /// <exception cref="ConnectionLossException">It may have been said: say it again.</exception>
-    /// <exception cref="SessionExpiredException">The session is over; it is not on the list any more.</exception>
+    /// <exception cref="ConnectionLossException">The update may have been applied; it is safe to retry.</exception>
+    /// <exception cref="SessionExpiredException">The session has ended, and with it the registration.</exception>
     public Task UpdateAsync(ServiceInstance instance, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(instance);
@@ -177,12 +179,12 @@ public sealed class ServiceRegistration : IAsyncDisposable
             said => _isChecked ? instance with { Healthy = said.Healthy } : instance, cancellation);
     }
 
-    /// <summary>Takes it off the list.</summary>
+    /// <summary>Deregisters the instance.</summary>
     /// <remarks>
-    /// If the connection is broken, it waits for the next one, or for the end of the session, which takes it off, too.
+    /// While disconnected, waits for a reconnect or for the end of the session, which also deregisters it.
     /// </remarks>
     /// <exception cref="NoAuthException">
-    /// The ACLs do not let this client delete what stands for it: it stays on the list until the session ends.
+    /// The ACLs do not allow this client to delete the znode; the instance stays registered until the session ends.
     /// </exception>
     public async ValueTask DisposeAsync()
     {

@@ -3,103 +3,107 @@ using Akka.Zab.Client.Diagnostics;
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>
-/// A lock that many readers or one writer hold, in the order in which they asked. A reader waits for the writer before
-/// him, a writer for the one before him: nobody is woken in vain.
+/// A fair distributed reader-writer lock. A reader watches only the last writer ahead of it, and a writer only its
+/// predecessor, so a release causes no herd effect.
 /// </summary>
-/// <param name="zab">The client. Its session holds the lock.</param>
-/// <param name="path">A znode for this lock alone; created when missing, gone some time after its last use.</param>
-/// <param name="time">The clock; null for the system's.</param>
-/// <exception cref="ArgumentException">The path is not absolute, or the root.</exception>
+/// <param name="zab">The client whose session holds the lock.</param>
+/// <param name="path">
+/// A znode used only by this lock; created if missing, and deleted some time after its last use.
+/// </param>
+/// <param name="time">The clock; null for the system clock.</param>
+/// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
 public sealed class ZabSharedLock(ZabClient zab, string path, TimeProvider? time = null)
 {
     private readonly SharedLockLine _line = new(zab, Paths.Check(path));
     private readonly TimeProvider _time = time ?? TimeProvider.System;
 
-    /// <summary>Waits to read, along with others.</summary>
-    /// <param name="cancellation">Leaves the line.</param>
+    /// <summary>Waits for a shared (read) lock.</summary>
+    /// <param name="cancellation">Cancels the wait and leaves the queue.</param>
     /// <remarks>
-    /// A lost connection is no failure: it finds out over the next one whether it stands in the line.
+    /// Survives a connection loss: after reconnecting, the client checks whether its lock node exists.
     /// </remarks>
-    /// <exception cref="SessionExpiredException">The session is over, and the place in the line with it.</exception>
-    /// <exception cref="NoNodeException">Somebody has deleted the place in the line.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client stand in the line.</exception>
+    /// <exception cref="SessionExpiredException">The session has ended, which deleted the lock node.</exception>
+    /// <exception cref="NoNodeException">The lock node was deleted while waiting.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to create a lock node.</exception>
     public Task<Hold> AcquireSharedAsync(CancellationToken cancellation = default) =>
         TryAcquireSharedAsync(Timeout.InfiniteTimeSpan, cancellation)!;
 
-    /// <summary>Reads, along with others, if that is possible within a time.</summary>
+    /// <summary>Tries to acquire a shared (read) lock within a timeout.</summary>
     /// <param name="patience">
-    /// How long to wait for other holders: zero for not at all, <see cref="Timeout.InfiniteTimeSpan"/> or
-    /// <see cref="TimeSpan.MaxValue"/> for ever. What is free is granted however short it is.
+    /// How long to wait for other holders: zero to not wait, <see cref="Timeout.InfiniteTimeSpan"/> or
+    /// <see cref="TimeSpan.MaxValue"/> to wait indefinitely. A free lock is granted however short the timeout.
     /// </param>
-    /// <param name="cancellation">Leaves the line.</param>
-    /// <returns>The hold, or null if others are in the way.</returns>
+    /// <param name="cancellation">Cancels the wait and leaves the queue.</param>
+    /// <returns>The hold, or null if the lock did not become available.</returns>
     /// <remarks>
-    /// A lost connection is no failure: it finds out over the next one whether it stands in the line.
+    /// Survives a connection loss: after reconnecting, the client checks whether its lock node exists.
     /// </remarks>
     /// <exception cref="OperationTimeoutException">
     /// No server was reachable when the timeout ended, so the holder is unknown; nothing is held.
     /// </exception>
-    /// <exception cref="SessionExpiredException">The session is over; nothing is held.</exception>
-    /// <exception cref="NoNodeException">Somebody has deleted the place in the line.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client stand in the line.</exception>
+    /// <exception cref="SessionExpiredException">The session has ended; nothing is held.</exception>
+    /// <exception cref="NoNodeException">The lock node was deleted while waiting.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to create a lock node.</exception>
     public Task<Hold?> TryAcquireSharedAsync(TimeSpan patience, CancellationToken cancellation = default) =>
         TryAcquireAsync("lock.shared", LockRules.Shared, patience, cancellation);
 
-    /// <summary>Waits to write, alone.</summary>
-    /// <param name="cancellation">Leaves the line.</param>
+    /// <summary>Waits for the exclusive (write) lock.</summary>
+    /// <param name="cancellation">Cancels the wait and leaves the queue.</param>
     /// <remarks>
-    /// A lost connection is no failure: it finds out over the next one whether it stands in the line.
+    /// Survives a connection loss: after reconnecting, the client checks whether its lock node exists.
     /// </remarks>
-    /// <exception cref="SessionExpiredException">The session is over, and the place in the line with it.</exception>
-    /// <exception cref="NoNodeException">Somebody has deleted the place in the line.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client stand in the line.</exception>
+    /// <exception cref="SessionExpiredException">The session has ended, which deleted the lock node.</exception>
+    /// <exception cref="NoNodeException">The lock node was deleted while waiting.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to create a lock node.</exception>
     public Task<Hold> AcquireExclusiveAsync(CancellationToken cancellation = default) =>
         TryAcquireExclusiveAsync(Timeout.InfiniteTimeSpan, cancellation)!;
 
-    /// <summary>Writes, alone, if that is possible within a time.</summary>
+    /// <summary>Tries to acquire the exclusive (write) lock within a timeout.</summary>
     /// <param name="patience">
-    /// How long to wait for other holders: zero for not at all, <see cref="Timeout.InfiniteTimeSpan"/> or
-    /// <see cref="TimeSpan.MaxValue"/> for ever. What is free is granted however short it is.
+    /// How long to wait for other holders: zero to not wait, <see cref="Timeout.InfiniteTimeSpan"/> or
+    /// <see cref="TimeSpan.MaxValue"/> to wait indefinitely. A free lock is granted however short the timeout.
     /// </param>
-    /// <param name="cancellation">Leaves the line.</param>
-    /// <returns>The hold, or null if others are in the way.</returns>
+    /// <param name="cancellation">Cancels the wait and leaves the queue.</param>
+    /// <returns>The hold, or null if the lock did not become available.</returns>
     /// <remarks>
-    /// A lost connection is no failure: it finds out over the next one whether it stands in the line.
+    /// Survives a connection loss: after reconnecting, the client checks whether its lock node exists.
     /// </remarks>
     /// <exception cref="OperationTimeoutException">
     /// No server was reachable when the timeout ended, so the holder is unknown; nothing is held.
     /// </exception>
-    /// <exception cref="SessionExpiredException">The session is over; nothing is held.</exception>
-    /// <exception cref="NoNodeException">Somebody has deleted the place in the line.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client stand in the line.</exception>
+    /// <exception cref="SessionExpiredException">The session has ended; nothing is held.</exception>
+    /// <exception cref="NoNodeException">The lock node was deleted while waiting.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to create a lock node.</exception>
     public Task<Hold?> TryAcquireExclusiveAsync(TimeSpan patience, CancellationToken cancellation = default) =>
         TryAcquireAsync("lock.exclusive", LockRules.Exclusive, patience, cancellation);
 
     /// <summary>
-    /// Waits to read with the right to write later without letting go. Readers may hold it at the same time, but only
-    /// one has that right, so two can never wait for each other.
+    /// Waits for a shared lock that can later be upgraded without releasing it. It coexists with other readers, but
+    /// only one client holds an upgradeable lock at a time, so upgrades cannot deadlock.
     /// </summary>
-    /// <param name="cancellation">Leaves the line.</param>
+    /// <param name="cancellation">Cancels the wait and leaves the queue.</param>
     /// <remarks>
-    /// A lost connection is no failure: it finds out over the next one whether it stands in the line.
+    /// Survives a connection loss: after reconnecting, the client checks whether its lock node exists.
     /// </remarks>
-    /// <exception cref="SessionExpiredException">The session is over, and the place in the line with it.</exception>
-    /// <exception cref="NoNodeException">Somebody has deleted the place in the line.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client stand in the line.</exception>
+    /// <exception cref="SessionExpiredException">The session has ended, which deleted the lock node.</exception>
+    /// <exception cref="NoNodeException">The lock node was deleted while waiting.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to create a lock node.</exception>
     public Task<UpgradeableHold> AcquireUpgradeableAsync(CancellationToken cancellation = default) =>
         MeasuredHold.WaitAsync(
             zab, "lock.upgradeable", path, this, static (self, cancelled) => self.HoldUpgradeableAsync(cancelled),
             cancellation);
 
     /// <summary>
-    /// Asks whoever has the lock, readers or a writer, to let go: their <see cref="Hold.ReleaseRequested"/> is cancelled,
-    /// and they decide.
+    /// Asks all holders, readers or writer, to release the lock, by cancelling their
+    /// <see cref="Hold.ReleaseRequested"/>. They may ignore the request.
     /// </summary>
-    /// <param name="cancellation">Stops the waiting; some may have been asked.</param>
-    /// <returns>Whether somebody had it.</returns>
-    /// <exception cref="ConnectionLossException">The connection broke; some may have been asked.</exception>
-    /// <exception cref="SessionExpiredException">The session is over.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client ask.</exception>
+    /// <param name="cancellation">Cancels the wait; some holders may still get the request.</param>
+    /// <returns>True if the lock was held.</returns>
+    /// <exception cref="ConnectionLossException">
+    /// The connection was lost; some holders may have received the request.
+    /// </exception>
+    /// <exception cref="SessionExpiredException">The session has ended.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to request a release.</exception>
     public Task<bool> RequestReleaseAsync(CancellationToken cancellation = default) =>
         _line.RequestReleaseAsync(cancellation);
 
@@ -119,7 +123,7 @@ public sealed class ZabSharedLock(ZabClient zab, string path, TimeProvider? time
     }
 }
 
-/// <summary>The right to read, and to write after <see cref="UpgradeAsync"/>.</summary>
+/// <summary>A shared lock that <see cref="UpgradeAsync"/> can make exclusive.</summary>
 public sealed class UpgradeableHold : Hold
 {
     private readonly ZabClient _zab;
@@ -134,17 +138,17 @@ public sealed class UpgradeableHold : Hold
     }
 
     /// <summary>
-    /// Waits until the readers of the moment have left; new ones wait. Dispose of the result to read on; it ends with
-    /// this hold at the latest.
+    /// Waits until the current readers have released the lock; new readers wait. Dispose the result to downgrade. It is
+    /// also released together with this hold.
     /// </summary>
-    /// <param name="cancellation">Gives up writing; reading goes on.</param>
+    /// <param name="cancellation">Cancels the upgrade; the shared lock stays held.</param>
     /// <remarks>
-    /// A lost connection is no failure: it finds out over the next one whether it stands in the line.
+    /// Survives a connection loss: after reconnecting, the client checks whether its lock node exists.
     /// </remarks>
-    /// <exception cref="InvalidOperationException">It is not held any more.</exception>
-    /// <exception cref="SessionExpiredException">The session is over, and with it what was held.</exception>
-    /// <exception cref="NoNodeException">Somebody has deleted the place in the line.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client stand in the line.</exception>
+    /// <exception cref="InvalidOperationException">The shared lock is no longer held.</exception>
+    /// <exception cref="SessionExpiredException">The session has ended, and with it the hold.</exception>
+    /// <exception cref="NoNodeException">The lock node was deleted while waiting.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to create a lock node.</exception>
     public Task<Hold> UpgradeAsync(CancellationToken cancellation = default) =>
         MeasuredHold.WaitAsync(
             _zab, "lock.upgrade", _line.Path, this, static (hold, cancelled) => hold.TakeAsync(cancelled),

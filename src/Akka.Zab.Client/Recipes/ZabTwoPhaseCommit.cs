@@ -2,50 +2,48 @@ using System.Text;
 
 namespace Akka.Zab.Client.Recipes;
 
-/// <summary>What was decided about a transaction.</summary>
+/// <summary>The outcome of a two-phase commit.</summary>
 public enum Decision
 {
-    /// <summary>Every participant does it.</summary>
+    /// <summary>Every participant commits.</summary>
     Commit,
 
-    /// <summary>No participant does it.</summary>
+    /// <summary>Every participant rolls back.</summary>
     Abort,
 }
 
 /// <summary>
-/// Two-phase commit among participants that may die at any time, and nobody waits for the dead: the decision is a
-/// znode, created once, by whoever sees first that it is due. Who began the transaction is not needed any more.
+/// Non-blocking two-phase commit among participants that may crash at any time. The decision is a znode, created once
+/// by the first client that sees it is due, so the initiator is not needed after the start.
 /// </summary>
 /// <remarks>
-/// A participant that has voted yes must keep, durably, what it takes to do it and to undo it, until it has the
-/// decision; after a restart it asks again by voting again. Every participant gets the same decision.
+/// A participant that has voted yes must durably keep what it needs to commit or roll back until it learns the
+/// decision. After a restart it learns the decision by voting again. All participants get the same decision.
 /// </remarks>
 /// <param name="zab">The client.</param>
-/// <param name="path">A znode for these transactions alone; created when missing.</param>
-/// <param name="time">The clock that measures patience; null for the system's.</param>
-/// <exception cref="ArgumentException">The path is not absolute, or the root.</exception>
+/// <param name="path">A znode used only by these transactions; created if missing.</param>
+/// <param name="time">The clock for timeouts; null for the system clock.</param>
+/// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
 public sealed class ZabTwoPhaseCommit(ZabClient zab, string path, TimeProvider? time = null)
 {
     private readonly string _path = Paths.Check(zab, path);
     private readonly TimeProvider _time = time ?? TimeProvider.System;
 
     /// <summary>Begins a transaction: from now on its participants may vote.</summary>
-    /// <param name="id">Its name, unique among all transactions ever; one component of a path.</param>
-    /// <param name="participants">Their names; at least one, none twice, no line breaks.</param>
-    /// <param name="data">What it is about, for the participants to read.</param>
-    /// <param name="cancellation">Stops the waiting; it may have begun.</param>
-    /// <exception cref="ArgumentException">The participants are not as they should be.</exception>
+    /// <param name="id">The transaction id, which must never be reused; one path component.</param>
+    /// <param name="participants">The participants' names: at least one, all distinct, without line breaks.</param>
+    /// <param name="data">A payload for the participants to read.</param>
+    /// <param name="cancellation">Cancels the wait; the transaction may still begin.</param>
+    /// <exception cref="ArgumentException">The list of participants is invalid.</exception>
     /// <exception cref="ZabMultiException">
-    /// It has not begun: there is one of that name (<see cref="ZabError.NodeExists"/>), or the ACLs do not permit it
+    /// The transaction has not begun: the id exists (<see cref="ZabError.NodeExists"/>), or the ACLs do not permit it
     /// (<see cref="ZabError.NoAuth"/>).
     /// </exception>
     /// <exception cref="ConnectionLossException">
-    /// Whether it has begun is not known; <see cref="AbortAsync"/> settles that.
+    /// The transaction may have begun; call <see cref="AbortAsync"/> to resolve it.
     /// </exception>
-    /// <exception cref="SessionExpiredException">The session is over, and it has not begun.</exception>
-    /// <exception cref="NoAuthException">
-    /// The ACLs do not let this client create the znode of the transactions.
-    /// </exception>
+    /// <exception cref="SessionExpiredException">The session has ended; the transaction has not begun.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to create the recipe's znode.</exception>
     public async Task BeginAsync(
         string id, IReadOnlyCollection<string> participants, byte[] data, CancellationToken cancellation = default)
     {
@@ -64,11 +62,11 @@ public sealed class ZabTwoPhaseCommit(ZabClient zab, string path, TimeProvider? 
         ], cancellation).ConfigureAwait(false);
     }
 
-    /// <summary>What a transaction is about; null if there is none of that name.</summary>
-    /// <param name="id">Its name.</param>
-    /// <param name="cancellation">Stops the waiting.</param>
-    /// <exception cref="SessionExpiredException">The session is over.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client read it.</exception>
+    /// <summary>Returns a transaction's payload, or null if the transaction does not exist.</summary>
+    /// <param name="id">The transaction id.</param>
+    /// <param name="cancellation">Cancels the wait.</param>
+    /// <exception cref="SessionExpiredException">The session has ended.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to read the znode.</exception>
     public async Task<byte[]?> GetDataAsync(string id, CancellationToken cancellation = default)
     {
         var reply = await zab.CallAsync(new GetData(At(id)), cancellation).ConfigureAwait(false);
@@ -78,20 +76,20 @@ public sealed class ZabTwoPhaseCommit(ZabClient zab, string path, TimeProvider? 
     }
 
     /// <summary>
-    /// Votes, and waits for the decision. To vote again, after a restart, is no error; the first vote counts.
+    /// Votes, and waits for the decision. Voting again, such as after a restart, is allowed; the first vote counts.
     /// </summary>
-    /// <param name="id">The transaction.</param>
-    /// <param name="participant">Who votes.</param>
-    /// <param name="yes">Whether this participant can do it, and will if the others can.</param>
+    /// <param name="id">The transaction id.</param>
+    /// <param name="participant">The name of the voting participant.</param>
+    /// <param name="yes">True if this participant is prepared to commit.</param>
     /// <param name="patience">How long to wait for the others' votes before the transaction is aborted.</param>
-    /// <param name="cancellation">Stops the waiting; the vote stands.</param>
-    /// <remarks>A lost connection is no failure: it goes on over the next one.</remarks>
+    /// <param name="cancellation">Cancels the wait; the vote remains cast.</param>
+    /// <remarks>Continues after a connection loss.</remarks>
     /// <exception cref="ArgumentException">The transaction has no such participant.</exception>
     /// <exception cref="NoNodeException">There is no such transaction.</exception>
     /// <exception cref="SessionExpiredException">
-    /// The session is over; the vote may be cast, and may be cast again by a new client.
+    /// The session has ended; the vote may have been cast. A new client can vote again.
     /// </exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client vote.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to vote.</exception>
     public async Task<Decision> VoteAsync(
         string id, string participant, bool yes, TimeSpan patience, CancellationToken cancellation = default)
     {
@@ -104,44 +102,49 @@ public sealed class ZabTwoPhaseCommit(ZabClient zab, string path, TimeProvider? 
         return await DecideAsync(id, participants.Length, patience, cancellation).ConfigureAwait(false);
     }
 
-    /// <summary>Waits for the decision without a vote: for the one who began it.</summary>
-    /// <param name="id">The transaction.</param>
+    /// <summary>Waits for the decision without voting, typically as the initiator.</summary>
+    /// <param name="id">The transaction id.</param>
     /// <param name="patience">How long to wait for votes before the transaction is aborted.</param>
-    /// <param name="cancellation">Stops the waiting.</param>
-    /// <remarks>A lost connection is no failure: it goes on over the next one.</remarks>
+    /// <param name="cancellation">Cancels the wait.</param>
+    /// <remarks>Continues after a connection loss.</remarks>
     /// <exception cref="NoNodeException">There is no such transaction.</exception>
-    /// <exception cref="SessionExpiredException">The session is over; wait with a new client.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client read it, or decide.</exception>
+    /// <exception cref="SessionExpiredException">The session has ended; wait with a new client.</exception>
+    /// <exception cref="NoAuthException">
+    /// The ACLs do not allow this client to read or decide the transaction.
+    /// </exception>
     public async Task<Decision> WaitAsync(string id, TimeSpan patience, CancellationToken cancellation = default)
     {
         var participants = await ParticipantsAsync(id, cancellation).ConfigureAwait(false);
         return await DecideAsync(id, participants.Length, patience, cancellation).ConfigureAwait(false);
     }
 
-    /// <summary>Aborts, unless it is decided already.</summary>
-    /// <param name="id">The transaction.</param>
-    /// <param name="cancellation">Stops the waiting; it may have been aborted.</param>
-    /// <returns>What was decided.</returns>
-    /// <remarks>A lost connection is no failure: it goes on over the next one.</remarks>
+    /// <summary>Aborts a transaction, unless it is already decided.</summary>
+    /// <param name="id">The transaction id.</param>
+    /// <param name="cancellation">Cancels the wait; the transaction may still be aborted.</param>
+    /// <returns>The decision.</returns>
+    /// <remarks>Continues after a connection loss.</remarks>
     /// <exception cref="NoNodeException">There is no such transaction.</exception>
     /// <exception cref="SessionExpiredException">
-    /// The session is over; it may be aborted: ask again with a new client.
+    /// The session has ended; the transaction may have been aborted. Retry with a new client.
     /// </exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client read it, or decide.</exception>
+    /// <exception cref="NoAuthException">
+    /// The ACLs do not allow this client to read or decide the transaction.
+    /// </exception>
     public Task<Decision> AbortAsync(string id, CancellationToken cancellation = default) =>
         SettleAsync(id, Decision.Abort, cancellation);
 
     /// <summary>
-    /// Forgets a transaction; to be called when every participant has done or undone it, as none can ask any more.
+    /// Deletes a transaction. Call it only when every participant has committed or rolled back, because the decision
+    /// can no longer be read afterwards.
     /// </summary>
-    /// <param name="id">The transaction.</param>
-    /// <param name="cancellation">Stops it half done.</param>
-    /// <remarks>After a lost connection it goes on over the next one; what is gone already is no error.</remarks>
-    /// <exception cref="InvalidOperationException">It is not decided yet.</exception>
+    /// <param name="id">The transaction id.</param>
+    /// <param name="cancellation">Cancels the operation, which may leave it partly done.</param>
+    /// <remarks>Continues after a connection loss; znodes that are already deleted are skipped.</remarks>
+    /// <exception cref="InvalidOperationException">The transaction is not decided yet.</exception>
     /// <exception cref="SessionExpiredException">
-    /// The session is over, and some of it may be forgotten: call it again with a new client.
+    /// The session has ended; the transaction may be partly deleted. Retry with a new client.
     /// </exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client delete it.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to delete the transaction.</exception>
     public async Task ForgetAsync(string id, CancellationToken cancellation = default)
     {
         if (await zab.ExistsAsync(At(id), false, cancellation).ConfigureAwait(false) is null) return;

@@ -1,18 +1,18 @@
 namespace Akka.Zab.Client.Recipes;
 
-/// <summary>A value that all clients share, changed by comparing and setting.</summary>
+/// <summary>A value shared by all clients, updated by compare-and-set.</summary>
 /// <param name="zab">The client.</param>
-/// <param name="path">The znode that holds it; created empty when missing, and never deleted.</param>
-/// <exception cref="ArgumentException">The path is not absolute, or the root.</exception>
+/// <param name="path">The znode that stores the value; created empty if missing, and never deleted.</param>
+/// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
 public sealed class ZabValue(ZabClient zab, string path)
 {
     private readonly string _path = Paths.Check(zab, path);
 
-    /// <summary>The value, as this client's server knows it; null if it was never set.</summary>
-    /// <param name="cancellation">Stops the waiting.</param>
-    /// <remarks>A lost connection is no failure: it is asked again over the next one.</remarks>
-    /// <exception cref="SessionExpiredException">The session is over.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client read it.</exception>
+    /// <summary>Reads the value from the connected server; null if it was never set.</summary>
+    /// <param name="cancellation">Cancels the wait.</param>
+    /// <remarks>Retried after a connection loss.</remarks>
+    /// <exception cref="SessionExpiredException">The session has ended.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to read the znode.</exception>
     public async Task<ZnodeState> GetAsync(CancellationToken cancellation = default)
     {
         var data = await zab.TryReadAsync<DataReply>(new GetData(_path), cancellation).ConfigureAwait(false);
@@ -20,24 +20,22 @@ public sealed class ZabValue(ZabClient zab, string path)
     }
 
     /// <summary>
-    /// Changes the value, however many others do so at the same time. A change that is lost to another's is worked out
-    /// again from the newer value.
+    /// Updates the value atomically. On a conflict, the change is computed again from the newer value.
     /// </summary>
     /// <param name="change">
-    /// The new value from the present one; a pure function, as it may be called several times.
+    /// Computes the new value from the current one. It may be called several times, so it must have no side effects.
     /// </param>
-    /// <param name="cancellation">Stops the waiting; the change may have been made.</param>
+    /// <param name="cancellation">Cancels the wait; the change may still be applied.</param>
     /// <returns>The value that was set.</returns>
-    /// <remarks>After a lost connection it finds out whether the change was made, and makes it again if not.</remarks>
+    /// <remarks>After a connection loss, checks whether the change was applied, and retries if not.</remarks>
     /// <exception cref="ConnectionLossException">
-    /// The connection broke, and the value has been changed since by others, so that nobody can tell whether this
-    /// change was made. Read it to decide whether to make the change again; a value that carries the ids of its changes
-    /// tells.
+    /// The connection was lost and others have since changed the value, so the outcome is unknown. Read the value to
+    /// decide whether to retry; storing change ids in it makes that possible.
     /// </exception>
     /// <exception cref="SessionExpiredException">
-    /// The session is over. If that came while the request was under way, the change may have been made.
+    /// The session has ended. If the request was in flight, the change may have been applied.
     /// </exception>
-    /// <exception cref="NoAuthException">The ACLs do not let this client read it, or set it.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to read or write the znode.</exception>
     /// <exception cref="QuotaExceededException">A hard quota would be exceeded; nothing was changed.</exception>
     public async Task<ZnodeState> UpdateAsync(Func<byte[]?, byte[]> change, CancellationToken cancellation = default)
     {

@@ -16,18 +16,17 @@ public sealed record CachedZnode(byte[]? Data, long CreatedZxid, long ModifiedZx
 
 /// <summary>A difference between one state of a <see cref="ZnodeCache"/> and the next.</summary>
 /// <param name="Path">The znode's absolute path.</param>
-/// <param name="Before">As it was; null if it has been created.</param>
-/// <param name="After">As it is; null if it has been deleted.</param>
+/// <param name="Before">The previous state; null if the znode was created.</param>
+/// <param name="After">The new state; null if the znode was deleted.</param>
 public sealed record ZnodeChange(string Path, CachedZnode? Before, CachedZnode? After);
 
 /// <summary>
-/// A copy of a subtree that follows the original. Each of its states is one that the original had, whole: what one
-/// transaction did is never seen by halves, and states never go back. It goes on over lost connections and other
-/// servers.
+/// An up-to-date local copy of a subtree. Every state of the cache is one that the subtree really had: transactions
+/// appear atomically, and the cache never goes back in time. It survives reconnects.
 /// </summary>
 /// <remarks>
-/// After a change only the znodes that it touched are read again, in one request; after a lost connection everything
-/// is. The whole subtree is in memory.
+/// After a change, only the affected znodes are read again, in one request; after a connection loss, the whole subtree
+/// is. The whole subtree is kept in memory.
 /// </remarks>
 public sealed class ZnodeCache : IAsyncDisposable
 {
@@ -50,7 +49,7 @@ public sealed class ZnodeCache : IAsyncDisposable
     }
 
     /// <summary>
-    /// The znodes by path, in ordinal order, as they were at one time. Empty while the root does not exist.
+    /// A consistent snapshot of the znodes by path, in ordinal order. Empty while the root does not exist.
     /// </summary>
     public IReadOnlyDictionary<string, CachedZnode> Current => _states.Current;
 
@@ -61,11 +60,11 @@ public sealed class ZnodeCache : IAsyncDisposable
     internal static IReadOnlyList<ZnodeChange> FromNothing(ImmutableSortedDictionary<string, CachedZnode> state) =>
         Changes(Empty, state);
 
-    /// <summary>Reads a subtree and begins to follow it.</summary>
-    /// <param name="zab">The client; needs permission to read all of it, what it may not read is left out.</param>
+    /// <summary>Reads a subtree and starts watching it.</summary>
+    /// <param name="zab">The client. Znodes that it may not read are omitted.</param>
     /// <param name="path">The root of the subtree; it need not exist.</param>
-    /// <param name="cancellation">Gives up.</param>
-    /// <exception cref="SessionExpiredException">The session is over.</exception>
+    /// <param name="cancellation">Cancels the operation.</param>
+    /// <exception cref="SessionExpiredException">The session has ended.</exception>
     public static async Task<ZnodeCache> StartAsync(
         ZabClient zab, string path, CancellationToken cancellation = default)
     {
@@ -85,11 +84,10 @@ public sealed class ZnodeCache : IAsyncDisposable
     }
 
     /// <summary>
-    /// The changes from the state of the call on, state by state. A reader who is slow gets the sum of what he has
-    /// missed.
+    /// Yields the changes from now on, one batch per state. A slow reader gets the net change since its last batch.
     /// </summary>
-    /// <param name="cancellation">Ends it.</param>
-    /// <exception cref="SessionExpiredException">The session is over.</exception>
+    /// <param name="cancellation">Ends the operation.</param>
+    /// <exception cref="SessionExpiredException">The session has ended.</exception>
     public async IAsyncEnumerable<IReadOnlyList<ZnodeChange>> ReadChangesAsync(
         [EnumeratorCancellation] CancellationToken cancellation = default)
     {
@@ -109,8 +107,8 @@ public sealed class ZnodeCache : IAsyncDisposable
         }
     }
 
-    /// <summary>Stops following, and takes the watch back.</summary>
-    /// <remarks>Throws nothing.</remarks>
+    /// <summary>Stops updating the cache, and removes its watch.</summary>
+    /// <remarks>Never throws.</remarks>
     public async ValueTask DisposeAsync()
     {
         if (_stop.IsCancellationRequested) return;

@@ -1,23 +1,23 @@
 namespace Akka.Zab.Client.Recipes;
 
-/// <summary>What takes more than one request.</summary>
+/// <summary>Operations that take several requests.</summary>
 public static class ZnodeExtensions
 {
-    /// <summary>Creates a znode and whatever is missing above it. What exists already stays as it is.</summary>
+    /// <summary>Creates a znode and its missing ancestors. Existing znodes are not changed.</summary>
     /// <param name="zab">The client.</param>
     /// <param name="path">An absolute path.</param>
     /// <param name="mode">
-    /// The kind of the missing znodes: <see cref="CreateMode.Persistent"/>, or <see cref="CreateMode.Container"/> for
-    /// those that are to go when they are not needed any more.
+    /// The kind of the missing znodes: <see cref="CreateMode.Persistent"/>, or <see cref="CreateMode.Container"/> to
+    /// have them deleted when they become empty.
     /// </param>
-    /// <param name="cancellation">Stops the waiting.</param>
-    /// <remarks>If the connection breaks meanwhile, it is tried again over the next one.</remarks>
+    /// <param name="cancellation">Cancels the wait.</param>
+    /// <remarks>Retried after a connection loss.</remarks>
     /// <exception cref="NoAuthException">The ACLs do not permit it.</exception>
-    /// <exception cref="NoChildrenForEphemeralsException">A znode above it is ephemeral.</exception>
+    /// <exception cref="NoChildrenForEphemeralsException">An ancestor is ephemeral.</exception>
     /// <exception cref="SessionExpiredException">
-    /// The session is over; some of the znodes may have been created.
+    /// The session has ended; some of the znodes may have been created.
     /// </exception>
-    /// <exception cref="BadArgumentsException">The path is none.</exception>
+    /// <exception cref="BadArgumentsException">The path is invalid.</exception>
     public static async Task CreatePathAsync(
         this ZabClient zab, string path, CreateMode mode = CreateMode.Persistent,
         CancellationToken cancellation = default)
@@ -33,10 +33,10 @@ public static class ZnodeExtensions
     /// </summary>
     /// <param name="zab">The client.</param>
     /// <param name="path">An absolute path; a znode that does not exist is no error.</param>
-    /// <param name="cancellation">Stops it half done.</param>
-    /// <remarks>If the connection breaks meanwhile, it is tried again over the next one.</remarks>
-    /// <exception cref="NoAuthException">The ACLs do not permit it; some may be deleted.</exception>
-    /// <exception cref="SessionExpiredException">The session is over; some may be deleted.</exception>
+    /// <param name="cancellation">Cancels the operation, which may leave it partly done.</param>
+    /// <remarks>Retried after a connection loss.</remarks>
+    /// <exception cref="NoAuthException">The ACLs do not permit it; some znodes may have been deleted.</exception>
+    /// <exception cref="SessionExpiredException">The session has ended; some znodes may have been deleted.</exception>
     public static async Task DeleteTreeAsync(
         this ZabClient zab, string path, CancellationToken cancellation = default)
     {

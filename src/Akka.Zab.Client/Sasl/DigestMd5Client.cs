@@ -26,7 +26,7 @@ internal sealed class DigestMd5Client(SaslCredentials credentials, Action<byte[]
         if (twice || nonce is not { Length: > 0 } || algorithm != "md5-sess")
             return SaslStep.Fail("the server's challenge is not valid DIGEST-MD5");
         if (qualities is not null && !qualities.Split(',', StringSplitOptions.TrimEntries).Contains(DigestMd5.Quality))
-            return SaslStep.Fail("the server requires another qop than auth");
+            return SaslStep.Fail("the server requires a qop other than auth");
         var realms = challenge.All("realm").ToArray();
         if (realms.Length > 0 && !realms.Contains(DigestMd5.Realm))
             return SaslStep.Fail($"the server does not offer the realm {DigestMd5.Realm}");

@@ -19,7 +19,7 @@ internal sealed class DigestMd5Server(Func<string, byte[]?> hashOf, Action<byte[
     /// <summary>Takes the client's next token.</summary>
     public SaslStep Take(ReadOnlySpan<byte> token)
     {
-        if (_over) return SaslStep.Fail("the login is over, and the client has sent more");
+        if (_over) return SaslStep.Fail("the client sent more data after the login had ended");
         if (_nonce is { } nonce)
         {
             _over = true;
@@ -58,9 +58,9 @@ internal sealed class DigestMd5Server(Func<string, byte[]?> hashOf, Action<byte[
             return SaslStep.Fail("the client's answer is to another challenge");
         if (realm != DigestMd5.Realm || !uri.Equals(DigestMd5.Uri, StringComparison.OrdinalIgnoreCase))
             return SaslStep.Fail($"the client's answer is for another realm or server than {DigestMd5.Uri}");
-        if (quality is not (null or DigestMd5.Quality)) return SaslStep.Fail($"the client asks for another qop than {DigestMd5.Quality}");
+        if (quality is not (null or DigestMd5.Quality)) return SaslStep.Fail($"the client requests a qop other than {DigestMd5.Quality}");
         if (charset is not null && !charset.Equals("utf-8", StringComparison.OrdinalIgnoreCase))
-            return SaslStep.Fail("the client uses another charset than utf-8");
+            return SaslStep.Fail("the client uses a charset other than utf-8");
         if (DigestMd5.FromWire(name, charset is not null) is not { } user)
             return SaslStep.Fail("the user's name is not UTF-8");
 

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Akka.Zab.Client;
 
-/// <summary>Reads times and sizes with their units, as HOCON has them.</summary>
+/// <summary>Parses durations and sizes with HOCON's units.</summary>
 internal static class Quantity
 {
     private static readonly (string[] Names, double Value)[] Times =
@@ -32,7 +32,7 @@ internal static class Quantity
     /// <summary>Reads a time such as <c>1.5s</c>; without a unit it is in milliseconds.</summary>
     /// <param name="text">The text.</param>
     /// <param name="milliseconds">The time.</param>
-    /// <param name="hint">What is wrong with the unit, if that is what is wrong.</param>
+    /// <param name="hint">An explanation if the unit is invalid.</param>
     public static bool TryReadTime(string text, out double milliseconds, out string? hint) =>
         TryRead(text, Times, out milliseconds, out hint)
         || (hint is null ? false : Refine(ref hint, "a time", "ms, s, m, h and d", text, Sizes));
@@ -40,7 +40,7 @@ internal static class Quantity
     /// <summary>Reads a size such as <c>1.5MiB</c>; without a unit it is in bytes.</summary>
     /// <param name="text">The text.</param>
     /// <param name="bytes">The size.</param>
-    /// <param name="hint">What is wrong with the unit, if that is what is wrong.</param>
+    /// <param name="hint">An explanation if the unit is invalid.</param>
     public static bool TryReadSize(string text, out double bytes, out string? hint) =>
         TryRead(text, Sizes, out bytes, out hint)
         || (hint is null ? false : Refine(ref hint, "a size", "b, KiB, MiB and GiB", text, Times));

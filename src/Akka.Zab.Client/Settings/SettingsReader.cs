@@ -29,7 +29,7 @@ internal sealed class SettingsReader(Config config, string section)
         : throw new ConfigurationException($"{path} is a section and cannot be set to a value.");
 
     public string Text(string key) =>
-        Read(key, "a text", value => value.GetString()) is { } text ? text : throw Wrong(key, "a text");
+        Read(key, "a string", value => value.GetString()) is { } text ? text : throw Wrong(key, "a string");
 
     public int Int(string key, int min, int max)
     {
@@ -76,7 +76,7 @@ internal sealed class SettingsReader(Config config, string section)
     /// <summary>A list. A text where a list belongs is its one element, never a list without elements.</summary>
     public IList<string> Texts(string key)
     {
-        const string expected = "a list of texts such as [one, two], or [] for none";
+        const string expected = "a list of strings such as [one, two], or [] for none";
         var value = Read(key, expected, value => value);
         if (!value.IsString())
         {

@@ -2,12 +2,12 @@ using Akka.Configuration;
 
 namespace Akka.Zab.Client;
 
-/// <summary>Finds the name that was meant by a misspelt one.</summary>
+/// <summary>Suggests the intended name for a misspelt one.</summary>
 internal static class Suggestion
 {
-    /// <summary>The name among <paramref name="known"/> that is meant; null if none is close.</summary>
-    /// <param name="typed">What was written.</param>
-    /// <param name="known">The names that there are; of equally close ones the first counts.</param>
+    /// <summary>Returns the closest name in <paramref name="known"/>; null if none is close.</summary>
+    /// <param name="typed">The name as it was typed.</param>
+    /// <param name="known">The valid names; the first wins a tie.</param>
     public static string? For(string typed, IEnumerable<string> known)
     {
         string[] names = [.. known];
@@ -21,22 +21,22 @@ internal static class Suggestion
             if (distance >= least) continue;
             (best, least) = (name, distance);
         }
-        // provider stands for provider-name, and netty for dot-netty.
+        // Prefixes and suffixes match too: provider suggests provider-name, and netty suggests dot-netty.
         return best ?? (plain.Length < 4 ? null : names.FirstOrDefault(name =>
             Plain(name).StartsWith(plain, StringComparison.Ordinal) || Plain(name).EndsWith(plain, StringComparison.Ordinal)));
     }
 
-    /// <summary>The setting of a section that is meant, as a path below it; null if none is close.</summary>
-    /// <param name="typed">The key that was written there.</param>
-    /// <param name="isSection">Whether it was written as a section.</param>
-    /// <param name="section">The section as the reference has it.</param>
+    /// <summary>Returns the closest setting, as a path within a section; null if none is close.</summary>
+    /// <param name="typed">The key as it was typed.</param>
+    /// <param name="isSection">True if the key was written as a section.</param>
+    /// <param name="section">The section in the reference configuration.</param>
     public static string? ForSetting(string typed, bool isSection, Config section)
     {
         var near = section.AsEnumerable().ToDictionary(item => item.Key, item => item.Value.IsObject());
         if (For(typed, near.Keys) is { } name)
         {
             if (isSection || !near[name]) return name;
-            // clientPort = 2181 stands for client-port.port.
+            // clientPort = 2181 suggests client-port.port.
             var inside = section.GetConfig(name).AsEnumerable().Select(item => item.Key);
             return inside.FirstOrDefault(key => Plain(typed).EndsWith(Plain(key), StringComparison.Ordinal)) is { } key
                 ? $"{name}.{key}" : name;
@@ -48,10 +48,10 @@ internal static class Suggestion
         return found is null ? null : below.Where(item => item.Key == found).Select(item => $"{item.Parent}.{found}").First();
     }
 
-    // tickTime, TICK_TIME and tick-time are the same word.
+    // Normalizes a name, so that tickTime, TICK_TIME and tick-time are equal.
     private static string Plain(string name) => string.Concat(name.Where(char.IsLetterOrDigit)).ToLowerInvariant();
 
-    /// <summary>How many letters are to be changed, left out, added, or swapped with the next.</summary>
+    /// <summary>The edit distance, counting substitutions, deletions, insertions and adjacent transpositions.</summary>
     private static int Distance(string one, string other)
     {
         if (Math.Abs(one.Length - other.Length) > 8) return int.MaxValue;

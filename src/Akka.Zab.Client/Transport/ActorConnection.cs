@@ -5,8 +5,8 @@ using Akka.Zab.Client.Codecs;
 namespace Akka.Zab.Client.Transport;
 
 /// <summary>
-/// The connection of a <see cref="ClientActor"/> to a session actor. With one in another process it has a
-/// <see cref="ClientLink"/>, because messages may be lost there, and others may arrive that are not the session's.
+/// The connection from a <see cref="ClientActor"/> to a session actor. A remote session needs a
+/// <see cref="ClientLink"/>, because messages can be lost or can come from another sender.
 /// </summary>
 /// <param name="context">The context of the client's actor, within which all members are called.</param>
 /// <param name="connected">The server's answer.</param>
@@ -86,7 +86,7 @@ internal sealed class ActorConnection(IActorContext context, Connected connected
         Session.Tell(new ClientRequests([new NumberedRequest(1, new CloseSession())]) { Link = connected.Link, Number = 1 }, context.Self);
     }
 
-    /// <summary>Returns what a message means; null if it is incomplete, of another link, or has broken this one.</summary>
+    /// <summary>Unwraps a message; null if it is incomplete, belongs to another link, or has broken this one.</summary>
     public object? Unwrap(object message, SessionMachine machine)
     {
         switch (message)

@@ -45,7 +45,8 @@ internal sealed class ClientActor : UntypedActor, ISessionEnvironment
         // With remoting's dispatcher, the pings survive a starved thread pool whenever remoting does.
         if (transport.IsRemote && system.Settings.Config.GetString("akka.remote.use-dispatcher", "") is { Length: > 0 } dispatcher)
             props = props.WithDispatcher(dispatcher);
-        // Only the servers that it asks learn the random name, so nobody else can send to it or act in its name.
+        // Only the contacted servers learn the random name, so third parties cannot send to the client or impersonate
+        // it.
         return new Host(((ExtendedActorSystem)system).SystemActorOf(
             props, $"zab-client-{Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(16))}"));
     }
@@ -102,7 +103,7 @@ internal sealed class ClientActor : UntypedActor, ISessionEnvironment
         }
         catch (Exception e)
         {
-            // A restart would open a second session behind the back of the client's user.
+            // A restart would open a second session without the caller knowing.
             _log.Error(e, "The client has failed.");
             _machine.Abandon($"The client has failed: {e.Message}");
         }

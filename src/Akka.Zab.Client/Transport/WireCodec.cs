@@ -57,7 +57,7 @@ internal sealed class WireCodec(bool hasExtensions, int? requestLimit)
         }
         if (Find(header.Xid) is not { } answered) return false;
         var request = answered.Request.Operation;
-        // A write whose reply cannot be read was done all the same, which only a lost connection expresses.
+        // A write whose reply is too large was still applied, and only a connection loss reports an unknown outcome.
         if (length > frame.Length && !request.IsRepeatable) return false;
         var reply = length > frame.Length ? ErrorDetails.ReplyTooLarge(length, maxFrame) : WireReplies.Read(ref reader, request, header.Error);
         if (reader.Malformed) return false;

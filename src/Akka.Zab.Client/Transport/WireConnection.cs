@@ -173,7 +173,7 @@ internal sealed class WireConnection(WireHost host, DnsEndPoint server, Connect 
             isValid = _codec is null ? OnHandshake(machine, frame, length) : _codec.Read(frame, length, options.MaxFrame, _outputs);
         if (_outputs.Count > 0 && !_isDetached) machine.OnOutputs(CollectionsMarshal.AsSpan(_outputs));
         _outputs.Clear();
-        if (!isValid) End(machine, DisconnectReason.ProtocolError, "the server breaks ZooKeeper's protocol");
+        if (!isValid) End(machine, DisconnectReason.ProtocolError, "the server violated ZooKeeper's protocol");
         else if (_codec is { IsSessionClosed: true }) End(machine, DisconnectReason.Closed, "the session was closed");
     }
 

@@ -8,7 +8,7 @@ namespace Akka.Zab.Extensions;
 /// <remarks>Changes arrive on the session's thread, which a logger must not block, so the log is written from the pool.</remarks>
 internal sealed partial class ConnectionMonitor(TimeProvider time, ILogger log)
 {
-    // A client that is connecting reports a failure more often than this. An older one says nothing about the present.
+    // A connecting client reports failures more often than this, so an older failure is stale.
     private static readonly TimeSpan FailureLifetime = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();

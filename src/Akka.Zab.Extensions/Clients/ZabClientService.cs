@@ -82,6 +82,6 @@ internal sealed partial class ZabClientService(
     [LoggerMessage(LogLevel.Warning, "{Sentence}")]
     private static partial void IsMisspelt(ILogger log, string sentence);
 
-    [LoggerMessage(LogLevel.Warning, "The ensemble did not answer within {Timeout}. The host starts all the same.")]
+    [LoggerMessage(LogLevel.Warning, "The ensemble did not answer within {Timeout}. The host starts anyway.")]
     private static partial void StartsWithout(ILogger log, TimeSpan timeout);
 }

@@ -35,7 +35,7 @@ internal sealed class ZabHealthCheck(ZabClientProvider clients, TimeSpan session
             ConnectionState.Disconnected when clients.Monitor.DisconnectedFor > sessionTimeout => Result(
                 context.Registration.FailureStatus, $"No server has been reached for the session timeout of {sessionTimeout:c}."),
             ConnectionState.Disconnected => Result(
-                HealthStatus.Degraded, "The connection is lost. The client looks for another server, and its session may still be alive."),
+                HealthStatus.Degraded, "The connection is lost. The client is reconnecting, and its session may still be alive."),
             ConnectionState.Expired => Result(
                 context.Registration.FailureStatus,
                 $"The session has expired, and with it its locks and ephemeral znodes. {clients.Monitor.Failure}".TrimEnd()),

@@ -2,12 +2,12 @@ using Akka.Zab.Client;
 
 namespace Akka.Zab.Extensions;
 
-/// <summary>What the values of a configuration are made from.</summary>
+/// <summary>How configuration values are stored in znodes.</summary>
 public enum ZabConfigurationFormat
 {
     /// <summary>
-    /// A znode for each value: the path below the root is the key, a slash its colon, and the data its value, in UTF-8.
-    /// Znodes without data that have others below them are sections.
+    /// One znode per value. The path below the root is the key, with slashes as colons, and the data is the value in
+    /// UTF-8. Znodes with children and no data are sections.
     /// </summary>
     Subtree,
 
@@ -15,47 +15,45 @@ public enum ZabConfigurationFormat
     Json,
 }
 
-/// <summary>What <c>AddZab</c> adds to an application's configuration.</summary>
+/// <summary>Options of the configuration source that <c>AddZab</c> adds.</summary>
 public sealed class ZabConfigurationOptions
 {
     private TimeSpan? _loadTimeout;
 
     /// <summary>
-    /// The servers as ZooKeeper's clients name them, such as <c>host1:2181,host2:2181/app</c>. Required, unless
-    /// <see cref="Connect"/> is set.
+    /// A ZooKeeper connect string, such as <c>host1:2181,host2:2181/app</c>. Required, unless <see cref="Connect"/> is
+    /// set.
     /// </summary>
     public string? ConnectionString { get; set; }
 
-    /// <summary>How to connect over ZooKeeper's protocol; null for the defaults.</summary>
+    /// <summary>The client options for ZooKeeper's protocol; null for the defaults.</summary>
     public ZabClientOptions? ClientOptions { get; set; }
 
     /// <summary>
-    /// Opens a client of the configuration's own, in place of <see cref="ConnectionString"/>; called again when its
-    /// session has ended.
+    /// Opens a dedicated client instead of using <see cref="ConnectionString"/>. Called again when its session ends.
     /// </summary>
     public Func<CancellationToken, Task<ZabClient>>? Connect { get; set; }
 
     /// <summary>The root of the subtree, or the znode with the document. Required.</summary>
     public string Path { get; set; } = "";
 
-    /// <summary>What is there. Default <see cref="ZabConfigurationFormat.Subtree"/>.</summary>
+    /// <summary>How the values are stored. Default <see cref="ZabConfigurationFormat.Subtree"/>.</summary>
     public ZabConfigurationFormat Format { get; set; }
 
     /// <summary>
-    /// Whether the application starts without it, when the znode does not exist, cannot be read, or no server answers
-    /// (see <see cref="LoadTimeout"/>). Default false: it does not start, with a sentence that says why.
+    /// Whether the application starts even if the znode is missing or unreadable, or no server responds (see
+    /// <see cref="LoadTimeout"/>). Default false: startup fails with an error that names the cause.
     /// </summary>
     public bool Optional { get; set; }
 
     /// <summary>
-    /// Whether the configuration follows the znodes: then it also comes later if it was not to be had at first.
-    /// Default true.
+    /// Whether to reload when the znodes change, including when they become available after startup. Default true.
     /// </summary>
     public bool ReloadOnChange { get; set; } = true;
 
     /// <summary>
-    /// How long the first values are waited for. Default 15 s. Unless it is set, an <see cref="Optional"/> configuration
-    /// does not wait out an outage: the application starts as soon as every server has failed, or after 3 s without a
+    /// The timeout for the initial load. Default 15 s. Unless it is set, an <see cref="Optional"/> configuration does
+    /// not wait out an outage: the application starts as soon as every server has failed, or after 3 s without a
     /// connection.
     /// </summary>
     public TimeSpan LoadTimeout
@@ -65,8 +63,8 @@ public sealed class ZabConfigurationOptions
     }
 
     /// <summary>
-    /// Told what keeps later values from coming: a lost session, a document that is none. The last values stay. It may
-    /// be called by any thread.
+    /// Called, on any thread, when a reload fails, such as after a lost session or an invalid document. The last values
+    /// stay in effect.
     /// </summary>
     public Action<Exception>? OnError { get; set; }
 

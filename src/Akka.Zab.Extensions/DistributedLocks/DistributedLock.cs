@@ -2,9 +2,9 @@ using Medallion.Threading;
 
 namespace Akka.Zab.Extensions.DistributedLocks;
 
-/// <summary>A lock of the ensemble as DistributedLock's interfaces have it: a mutex, or a semaphore.</summary>
+/// <summary>Adapts a mutex or semaphore to the interfaces of the DistributedLock package.</summary>
 /// <param name="inner">The lock.</param>
-/// <param name="maxCount">How many have it at a time.</param>
+/// <param name="maxCount">The maximum number of holders.</param>
 internal sealed class DistributedLock(IZabLock inner, int maxCount = 1) : IDistributedLock, IDistributedSemaphore
 {
     public string Name => inner.Name;
@@ -21,7 +21,7 @@ internal sealed class DistributedLock(IZabLock inner, int maxCount = 1) : IDistr
             ? new Handle(handle)
             : null;
 
-    // On a thread of the pool, so that no synchronisation context waits for itself.
+    // Runs on the thread pool, so that blocking cannot deadlock a synchronization context.
     public IDistributedSynchronizationHandle Acquire(
         TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         Task.Run(() => AcquireAsync(timeout, cancellationToken).AsTask(), CancellationToken.None).GetAwaiter().GetResult();

@@ -3,8 +3,8 @@ using Medallion.Threading;
 namespace Akka.Zab.Extensions.DistributedLocks;
 
 /// <summary>
-/// The ensemble's locks behind the interfaces of the package DistributedLock. They are the same locks as those of
-/// <see cref="IZabLockProvider"/>: one name is one lock, whichever way it is asked for.
+/// Adapts <see cref="IZabLockProvider"/> to the interfaces of the DistributedLock package. A name refers to the same
+/// lock through either API.
 /// </summary>
 /// <param name="locks">The locks.</param>
 internal sealed class DistributedLockProvider(IZabLockProvider locks)

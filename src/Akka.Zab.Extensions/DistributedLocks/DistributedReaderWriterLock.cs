@@ -2,7 +2,7 @@ using Medallion.Threading;
 
 namespace Akka.Zab.Extensions.DistributedLocks;
 
-/// <summary>A lock with two sides as DistributedLock's interfaces have it.</summary>
+/// <summary>Adapts a reader-writer lock to the interface of the DistributedLock package.</summary>
 /// <param name="inner">The lock.</param>
 internal sealed class DistributedReaderWriterLock(IZabReaderWriterLock inner) : IDistributedReaderWriterLock
 {

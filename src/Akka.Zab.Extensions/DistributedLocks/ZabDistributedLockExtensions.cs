@@ -8,12 +8,12 @@ namespace Microsoft.Extensions.DependencyInjection;
 public static class ZabDistributedLockExtensions
 {
     /// <summary>
-    /// Gives <see cref="IDistributedLockProvider"/>, <see cref="IDistributedReaderWriterLockProvider"/> and
-    /// <see cref="IDistributedSemaphoreProvider"/> the ensemble's locks, in the place of whatever else they were
-    /// registered for.
+    /// Registers the ensemble's locks as <see cref="IDistributedLockProvider"/>,
+    /// <see cref="IDistributedReaderWriterLockProvider"/> and <see cref="IDistributedSemaphoreProvider"/>, overriding
+    /// earlier registrations.
     /// </summary>
-    /// <param name="services">The services; a client has to be among them.</param>
-    /// <param name="client">The name of the client; empty for the one without a key.</param>
+    /// <param name="services">The services, which must include a client.</param>
+    /// <param name="client">The name of the client; empty for the default client.</param>
     /// <returns>The services.</returns>
     public static IServiceCollection AddZabDistributedLocks(this IServiceCollection services, string client = "")
     {

@@ -1,22 +1,22 @@
 namespace Akka.Zab.Extensions;
 
 /// <summary>
-/// The lead during which a service of <c>AddLeaderService</c> runs: have it injected into the service, or into what the
-/// service has injected, as all of it is made anew for each lead.
+/// The leadership term of a service added with <c>AddLeaderService</c>. Inject it into that service or its
+/// dependencies, which are created again for each term.
 /// </summary>
 public interface ILeadership
 {
     /// <summary>
-    /// A number that is larger for every later leader. Hand it to what only a leader may change, and let that refuse a
-    /// lower one than it has seen.
+    /// A number that increases with every new leader. Pass it to the resource that only the leader may change, which
+    /// must reject a token lower than the highest it has seen.
     /// </summary>
-    /// <exception cref="InvalidOperationException">This is not within a service that runs while it leads.</exception>
+    /// <exception cref="InvalidOperationException">Used outside the scope of a leader service.</exception>
     long FencingToken { get; }
 
     /// <summary>
-    /// Cancelled when the lead is lost; the service's own stopping token is cancelled with it, and its <c>StopAsync</c> is
-    /// called. None of that needs a thread of the pool.
+    /// Cancelled when leadership is lost. The service's stopping token is cancelled too, and its <c>StopAsync</c> is
+    /// called. None of this depends on the thread pool.
     /// </summary>
-    /// <exception cref="InvalidOperationException">This is not within a service that runs while it leads.</exception>
+    /// <exception cref="InvalidOperationException">Used outside the scope of a leader service.</exception>
     CancellationToken Lost { get; }
 }

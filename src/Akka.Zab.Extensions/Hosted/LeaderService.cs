@@ -108,12 +108,12 @@ internal sealed partial class LeaderService<T>(
     [LoggerMessage(LogLevel.Information, "This process no longer leads at {Path}.")]
     private static partial void LeadsNoMore(ILogger log, string path);
 
-    [LoggerMessage(LogLevel.Warning, "This process has lost the lead at {Path}, and its service has stopped.")]
+    [LoggerMessage(LogLevel.Warning, "This process has lost leadership at {Path}, and its service has stopped.")]
     private static partial void HasLostLead(ILogger log, string path);
 
-    [LoggerMessage(LogLevel.Warning, "The service that led at {Path} failed after it had lost the lead.")]
+    [LoggerMessage(LogLevel.Warning, "The leader service at {Path} failed after it had lost leadership.")]
     private static partial void FailedAfterLoss(ILogger log, Exception e, string path);
 
-    [LoggerMessage(LogLevel.Warning, "This process stands for election at {Path} again, after a failure: {Reason}")]
+    [LoggerMessage(LogLevel.Warning, "This process rejoins the election at {Path} after a failure: {Reason}")]
     private static partial void StandsAgain(ILogger log, string path, string reason);
 }

@@ -2,10 +2,10 @@ using Akka.Zab.Client;
 
 namespace Akka.Zab.Extensions;
 
-/// <summary>Gives a lock the session to acquire it in, within the caller's timeout.</summary>
+/// <summary>Obtains the session for a lock acquisition, within the caller's timeout.</summary>
 /// <param name="clients">Where sessions come from.</param>
 /// <param name="monitor">Knows whether there is an outage.</param>
-/// <param name="connectTimeout">How long an outage is waited out at most.</param>
+/// <param name="connectTimeout">The longest wait during an outage.</param>
 /// <param name="time">The clock.</param>
 internal sealed class LockSessions(IZabClientProvider clients, ConnectionMonitor monitor, TimeSpan connectTimeout, TimeProvider time)
 {
@@ -17,7 +17,7 @@ internal sealed class LockSessions(IZabClientProvider clients, ConnectionMonitor
     /// </summary>
     /// <param name="name">The lock's name, for the error.</param>
     /// <param name="timeout">Zero or more.</param>
-    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="OperationTimeoutException">No server could be reached.</exception>
     public async ValueTask<ZabClient> GetAsync(string name, TimeSpan timeout, CancellationToken cancellationToken)
     {
@@ -48,7 +48,7 @@ internal sealed class LockSessions(IZabClientProvider clients, ConnectionMonitor
     private async Task<string> OutageAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         var limit = connectTimeout >= TimeSpan.Zero && connectTimeout < timeout ? connectTimeout : timeout;
-        // A timer takes no more than 49 days.
+        // A timer's delay is limited to 49 days.
         await Task.Delay(limit.TotalMilliseconds > int.MaxValue ? Timeout.InfiniteTimeSpan : limit, time, cancellationToken)
             .ConfigureAwait(false);
         return await monitor.WhenUnreachable().WaitAsync(cancellationToken).ConfigureAwait(false);

@@ -4,7 +4,7 @@ using System.Text.Json;
 
 namespace Akka.Zab.Hosting;
 
-/// <summary>Values as HOCON writes them, whatever characters they have.</summary>
+/// <summary>Formats and escapes values for HOCON.</summary>
 internal static class HoconText
 {
     public static string Of(string text) => $"\"{JsonEncodedText.Encode(text, JavaScriptEncoder.UnsafeRelaxedJsonEscaping)}\"";

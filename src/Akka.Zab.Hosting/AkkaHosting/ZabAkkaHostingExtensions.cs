@@ -8,12 +8,12 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Akka.Zab.Hosting;
 
-/// <summary>Akka.Zab in an actor system that Akka.Hosting builds.</summary>
+/// <summary>Akka.Hosting extensions for Akka.Zab.</summary>
 public static class ZabAkkaHostingExtensions
 {
     /// <summary>
-    /// What a member needs of remoting: others hear it again as soon as it is back, and a port that another process has
-    /// is refused. The application's own settings come before these.
+    /// A member's remoting defaults: reconnect quickly to a restarted peer, and refuse a port that another process
+    /// uses. The application's own settings take precedence.
     /// </summary>
     private const string Remoting = """
         akka.remote {
@@ -22,17 +22,17 @@ public static class ZabAkkaHostingExtensions
         }
         """;
 
-    /// <summary>How the messages between actor systems are written.</summary>
+    /// <summary>The client's reference configuration, which binds the message serializer.</summary>
     private static readonly Config Messages = ConfigurationFactory.FromResource(
         "Akka.Zab.Client.reference.conf", typeof(ZabMessageSerializer).Assembly);
 
     /// <summary>
-    /// Makes this actor system a member of the ensemble, with two health checks: <c>zab-member-live</c>, tagged
-    /// <c>live</c>, while it runs, and <c>zab-member-ready</c>, tagged <c>ready</c>, while it serves. With other members it
-    /// needs remoting or the cluster, which the application sets up as usual. <c>Zab.Get(system)</c> is the member.
+    /// Makes this actor system a member of the ensemble, and adds two health checks: <c>zab-member-live</c> (tag
+    /// <c>live</c>), healthy while it runs, and <c>zab-member-ready</c> (tag <c>ready</c>), healthy while it serves.
+    /// With other members, set up remoting or clustering as usual. <c>Zab.Get(system)</c> returns the member.
     /// </summary>
     /// <param name="builder">The actor system's builder.</param>
-    /// <param name="configure">Sets the member's part; null for a member that is alone.</param>
+    /// <param name="configure">Sets the options; null for a standalone member.</param>
     /// <returns>The builder.</returns>
     public static AkkaConfigurationBuilder WithZabMember(
         this AkkaConfigurationBuilder builder, Action<ZabEnsembleOptions>? configure = null)
@@ -52,17 +52,17 @@ public static class ZabAkkaHostingExtensions
     }
 
     /// <summary>
-    /// Names the servers for all that speaks to the ensemble from this actor system: <c>ZabClient.ConnectAsync(system)</c>,
-    /// leases and discovery. Without it they speak to the member in the same actor system.
+    /// Sets the servers used by <c>ZabClient.ConnectAsync(system)</c>, leases and discovery in this actor system. By
+    /// default they use the member in the same actor system.
     /// </summary>
     /// <param name="builder">The actor system's builder.</param>
     /// <param name="servers">
-    /// Separated by commas: such as <c>10.0.0.1:2181,10.0.0.2:2181/app</c> over ZooKeeper's protocol, or
-    /// <c>akka.tcp://zab@10.0.0.1:4051</c> over Akka's messages, for which the application has remoting.
+    /// A comma-separated list, such as <c>10.0.0.1:2181,10.0.0.2:2181/app</c> for ZooKeeper's protocol, or
+    /// <c>akka.tcp://zab@10.0.0.1:4051</c> for Akka.Remote, which the application must enable.
     /// </param>
-    /// <param name="sessionTimeout">How long the session outlives a lost connection; null for 10 seconds.</param>
+    /// <param name="sessionTimeout">The session timeout; null for 10 seconds.</param>
     /// <returns>The builder.</returns>
-    /// <exception cref="ArgumentException">It names no server, or servers of both kinds.</exception>
+    /// <exception cref="ArgumentException">The list is empty, or mixes both kinds of address.</exception>
     public static AkkaConfigurationBuilder WithZabClient(
         this AkkaConfigurationBuilder builder, string servers, TimeSpan? sessionTimeout = null)
     {
@@ -86,7 +86,10 @@ public static class ZabAkkaHostingExtensions
             .AddHocon(ZabLeaseOption.Defaults, HoconAddMode.Append);
     }
 
-    /// <summary>Has Akka.Discovery find services in the ensemble's registry, and lists this node there if it has a name.</summary>
+    /// <summary>
+    /// Makes Akka.Discovery look up services in the ensemble's registry, and registers this node if a service name is
+    /// set.
+    /// </summary>
     /// <param name="builder">The actor system's builder.</param>
     /// <param name="configure">Sets the options; null to look up only.</param>
     /// <returns>The builder.</returns>
@@ -106,7 +109,7 @@ public static class ZabAkkaHostingExtensions
         return Array.TrueForAll(all, static server => server.StartsWith("akka.", StringComparison.Ordinal))
             ? all
             : throw new ArgumentException(
-                "Either all servers are addresses of actor systems, or all are HOST:PORT.", nameof(servers));
+                "The servers must be either all actor system addresses or all HOST:PORT.", nameof(servers));
     }
 
     private static Func<ActorSystem, ActorRegistry, CancellationToken, Task<HealthCheckResult>> Check(

@@ -1,21 +1,20 @@
 namespace Akka.Zab.Hosting;
 
-/// <summary>How Akka.Discovery finds services in the ensemble's registry, and lists this node there.</summary>
+/// <summary>Options for Akka.Discovery with the ensemble's service registry.</summary>
 public sealed class ZabDiscoveryOptions
 {
     /// <summary>The registry's znode. Default <c>/services</c>.</summary>
     public string Path { get; set; } = "/services";
 
-    /// <summary>The name under which this node is listed. Null to look up only.</summary>
+    /// <summary>The service to register this node in; null to only look up.</summary>
     public string? Service { get; set; }
 
     /// <summary>
-    /// Ports of this node besides the one of its address, by their names, such as <c>management</c>, by which
-    /// Akka.Management's cluster bootstrap asks for them.
+    /// Additional named ports of this node, such as <c>management</c> for Akka.Management's cluster bootstrap.
     /// </summary>
     public IDictionary<string, int> Ports { get; } = new SortedDictionary<string, int>(StringComparer.Ordinal);
 
-    /// <summary>Whether this is the method that Akka.Discovery uses unless another is asked for. Default true.</summary>
+    /// <summary>Whether this becomes Akka.Discovery's default method. Default true.</summary>
     public bool IsDefault { get; set; } = true;
 
     internal string ToHocon() => $$"""

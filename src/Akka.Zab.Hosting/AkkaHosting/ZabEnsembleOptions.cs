@@ -3,27 +3,24 @@ using System.Text;
 
 namespace Akka.Zab.Hosting;
 
-/// <summary>
-/// The part that an application takes in the ensemble: the settings of <c>akka.zab</c> that differ from one application
-/// to another. All others can be given as HOCON beside these, and keep their defaults otherwise.
-/// </summary>
+/// <summary>The <c>akka.zab</c> settings that usually differ between applications. Set any others in HOCON.</summary>
 public sealed class ZabEnsembleOptions
 {
-    /// <summary>The number of this member, 1 to 255. No two members have the same. Default 1.</summary>
+    /// <summary>This member's unique id, 1 to 255. Default 1.</summary>
     public int ServerId { get; set; } = 1;
 
     /// <summary>
-    /// The actor systems of all members by their numbers, this one among them, such as
-    /// <c>akka.tcp://orders@app1.example.com:4051</c>; the same on all of them. Empty for a member that is alone.
+    /// The actor system addresses of all members by id, including this one, such as
+    /// <c>akka.tcp://orders@app1.example.com:4051</c>. Must be the same on all members. Empty for a standalone member.
     /// </summary>
     public IDictionary<int, string> Members { get; } = new SortedDictionary<int, string>();
 
-    /// <summary>The folder in which this member keeps what must survive. Null for <c>zab-data</c>.</summary>
+    /// <summary>The folder for this member's durable state; null for <c>zab-data</c>.</summary>
     public string? DataFolder { get; set; }
 
     /// <summary>
-    /// What the members prove to each other that they know, 16 characters or more, the same on all of them. Null for
-    /// none: then whoever reaches the port of an actor system can act as a member.
+    /// The shared secret with which members authenticate each other; at least 16 characters. With null, anyone who can
+    /// reach the remoting port can act as a member.
     /// </summary>
     public string? Secret { get; set; }
 

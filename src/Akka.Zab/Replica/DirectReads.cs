@@ -3,12 +3,14 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Replica;
 
-/// <summary>The replica shows its tree here to connections that read it themselves.</summary>
+/// <summary>Publishes the replica's tree to connections that read it directly.</summary>
 /// <param name="denyOpen">As in <see cref="TreeRules.DenyOpen"/>.</param>
-/// <param name="bytesRead">Counts what is read.</param>
+/// <param name="bytesRead">Counts the bytes read.</param>
 internal sealed class ShownTree(bool denyOpen, BytesByNamespace bytesRead)
 {
-    /// <summary>Null while a commit is applied, and for good when the replica has let its connections go.</summary>
+    /// <summary>
+    /// Null while a commit is being applied, and permanently after the replica has released its connections.
+    /// </summary>
     public volatile ZnodeTree? Tree;
 
     public bool DenyOpen => denyOpen;
@@ -17,8 +19,9 @@ internal sealed class ShownTree(bool denyOpen, BytesByNamespace bytesRead)
 }
 
 /// <summary>
-/// A connection with no request under way may read the committed tree itself, without a mailbox. This decides when. The
-/// replica has to show a tree, the connection must have every event up to that tree, and the session has to allow it.
+/// Decides when a connection without requests in flight may read the committed tree directly, bypassing the mailboxes:
+/// the replica must have published a tree, the connection must have received every event up to that tree, and the
+/// session must allow it.
 /// </summary>
 /// <param name="shown">The replica's tree.</param>
 internal sealed class DirectReads(ShownTree shown)
@@ -32,33 +35,38 @@ internal sealed class DirectReads(ShownTree shown)
     /// <summary>The zxid of the last tree that the connection was given. No later reply may name an earlier one.</summary>
     public long LastZxid { get; private set; }
 
-    /// <summary>The replica has a message for the session. It says so before it shows the tree that the message is about.</summary>
+    /// <summary>
+    /// Counts a message from the replica to the session. Called before the corresponding tree is published.
+    /// </summary>
     public void Announce() => Interlocked.Increment(ref _onTheirWay);
 
-    /// <summary>The session has passed on to the connection what one of those messages held.</summary>
+    /// <summary>Records that the session has forwarded an announced message to the connection.</summary>
     public void Delivered() => Interlocked.Decrement(ref _onTheirWay);
 
-    /// <summary>The session allows it for a while. After that a request passes the session, which so hears of its client.</summary>
-    /// <param name="who">What the connection is known by.</param>
+    /// <summary>
+    /// Allows direct reads until a deadline. After it, a request goes through the session, which keeps the session
+    /// alive.
+    /// </summary>
+    /// <param name="who">The connection's identities.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="untilMs">Milliseconds since that clock's timestamp 0.</param>
+    /// <param name="untilMs">The deadline, in milliseconds since the clock's timestamp 0.</param>
     public void Allow(Identities who, TimeProvider time, long untilMs)
     {
         if (_permit is not { } permit || permit.UntilMs != untilMs || !ReferenceEquals(permit.Who, who))
             _permit = new Permit(who, time, untilMs);
     }
 
-    /// <summary>The session takes no more requests.</summary>
+    /// <summary>Stops direct reads, because the session accepts no more requests.</summary>
     public void Forbid() => _permit = null;
 
     /// <summary>
-    /// The connection asks for the tree; false if its reads have to pass the session now. It takes nothing from the session
-    /// until it has answered them.
+    /// Starts a run of direct reads; false if they must go through the session. The connection must not take output
+    /// from the session until it has answered them.
     /// </summary>
     public bool TryBegin(out TreeView view)
     {
         view = default;
-        // The tree first: whatever was announced before it was shown is counted then.
+        // The tree is read first, so that every message announced before its publication is counted.
         if (shown.Tree is not { } tree || Volatile.Read(ref _onTheirWay) != 0) return false;
         if (_permit is not { } permit || permit.Time.GetElapsedTime(0).TotalMilliseconds >= permit.UntilMs) return false;
         LastZxid = tree.LastZxid;
@@ -66,7 +74,7 @@ internal sealed class DirectReads(ShownTree shown)
         return true;
     }
 
-    /// <summary>The connection has read so many bytes of data at a path, which is in UTF-8.</summary>
+    /// <summary>Records the data bytes read at a UTF-8 path.</summary>
     public void Count(ReadOnlySpan<byte> path, int bytes)
     {
         if (shown.BytesRead.IsWanted) shown.BytesRead.Add(path, bytes, ref _tally);

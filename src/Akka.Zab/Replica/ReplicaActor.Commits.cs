@@ -4,14 +4,14 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Replica;
 
 /// <summary>
-/// How a watch event overtakes its change. When a transaction is applied, the replica first notes its event for each
-/// connection that watches, and then the answer for the connection that asked for the change. Reads come through the same
-/// mailbox, so whatever shows the change is noted after the event. A connection is sent what was noted for it in this order,
-/// in one message for each batch. It reads no tree by itself while such a message is on its way.
+/// Delivers a watch event before any reply that shows its change. When the replica applies a transaction, it first
+/// queues the event for each watching connection, then the reply for the requester. Reads use the same mailbox, so
+/// their results are queued after the event. Each connection gets its queue in order, in one message per batch, and
+/// makes no direct reads while such a message is in flight.
 /// </summary>
 /// <remarks>
-/// The session puts replies into the order of the client's requests. There the event passes the replies that have to wait:
-/// see <c>RequestQueue.Event</c>.
+/// The session sorts replies into request order, and events overtake the replies that have to wait; see
+/// <c>RequestQueue.Event</c>.
 /// </remarks>
 internal sealed partial class ReplicaActor
 {
@@ -24,7 +24,7 @@ internal sealed partial class ReplicaActor
 
     private void OnCommit(TxnBatch[] batches, LoggedTxn[]?[]? made)
     {
-        // A read that comes meanwhile waits for the commit: another server may have told of it already.
+        // Direct reads must wait for this commit, because another server may have exposed it already.
         _shown.Tree = null;
         var began = _metrics.Applying.Begin();
         var time = 0L;
@@ -32,7 +32,7 @@ internal sealed partial class ReplicaActor
         for (var i = 0; i < batches.Length; i++)
         {
             var batch = batches[i];
-            // A commit may be told again, after a synchronisation; it may not be missing.
+            // A commit may be repeated after a synchronization, but none may be missing.
             if (batch.LastZxid <= edit.LastZxid) continue;
             if (batch.FirstZxid > edit.LastZxid && !Zxid.Follows(batch.FirstZxid, edit.LastZxid))
                 throw new CommitGapException(edit.LastZxid, batch.FirstZxid);
@@ -87,7 +87,7 @@ internal sealed partial class ReplicaActor
     }
 
     /// <summary>
-    /// An event goes to the connections that may read the znode it is about. The others lose their watch without a word.
+    /// Sends events to the connections that may read the znode. The others silently lose their watch.
     /// </summary>
     private void TellEvents(TreeEdit edit, long zxid)
     {
@@ -140,8 +140,8 @@ internal sealed partial class ReplicaActor
     }
 
     /// <summary>
-    /// Makes the reads that followed the write just answered. They cannot wait for the end of the batch: the session's next
-    /// write may be the next transaction, and a read must not see what its session asked for after it.
+    /// Executes the reads that were waiting for the write just answered. They cannot wait for the end of the batch,
+    /// because the next transaction may be the session's next write, which they must not see.
     /// </summary>
     private void ReadWaiting(Attachment attachment, TreeEdit? edit)
     {
@@ -169,7 +169,7 @@ internal sealed partial class ReplicaActor
             if (attachment.HasResults) attachment.Direct.Announce();
             if (attachment.Ended) attachment.Direct.Announce();
         }
-        // Before anybody is told of a change, so that the next read shows it.
+        // The tree is published before any change is reported, so that the next read sees it.
         _shown.Tree = _tree;
         foreach (var attachment in _noted)
         {

@@ -4,12 +4,14 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Replica;
 
-/// <summary>What the replica tells of commits and watches, in metrics and in the log.</summary>
+/// <summary>The replica's metrics and warnings about commits and watches.</summary>
 internal sealed partial class ReplicaActor
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();
 
-    /// <summary>How long ago the leader judged a transaction, by the clocks of two machines.</summary>
+    /// <summary>
+    /// Records the time since the leader validated a transaction, as measured by two machines' clocks.
+    /// </summary>
     private void MeasureFrom(long time)
     {
         var latency = DateTimeOffset.UtcNow - DateTimeOffset.FromUnixTimeMilliseconds(time);

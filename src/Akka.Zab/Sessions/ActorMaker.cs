@@ -3,8 +3,8 @@ using Akka.Actor;
 namespace Akka.Zab.Sessions;
 
 /// <summary>
-/// Makes an actor by a function. Akka.NET's own way goes by an expression and reflection, which is slow where thousands of
-/// clients come at once.
+/// Creates an actor from a delegate. Akka.NET's default uses an expression and reflection, which is slow when thousands
+/// of clients connect at once.
 /// </summary>
 internal sealed class ActorMaker(Type type, Func<ActorBase> make) : IIndirectActorProducer
 {
@@ -14,7 +14,7 @@ internal sealed class ActorMaker(Type type, Func<ActorBase> make) : IIndirectAct
 
     public void Release(ActorBase actor)
     {
-        // Nothing was taken for it.
+        // The producer holds no resources for the actor.
     }
 
     public static Props Props<T>(Func<T> make)

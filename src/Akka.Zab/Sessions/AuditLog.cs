@@ -6,15 +6,17 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Sessions;
 
-/// <summary>Tells who changed what, and from where: a line for each change, with the fields of ZooKeeper's audit log.</summary>
-/// <param name="log">Where.</param>
+/// <summary>
+/// Logs who changed what and from where: one line per change, with the fields of ZooKeeper's audit log.
+/// </summary>
+/// <param name="log">The log to write to.</param>
 internal sealed class AuditLog(ILoggingAdapter log)
 {
-    /// <summary>A change was asked for.</summary>
-    /// <param name="request">What was asked for.</param>
-    /// <param name="reply">Its answer; null if the client was gone before that.</param>
+    /// <summary>Logs a write request.</summary>
+    /// <param name="request">The request.</param>
+    /// <param name="reply">The reply; null if the client disconnected before it.</param>
     /// <param name="session">The client's session.</param>
-    /// <param name="who">What it is known by.</param>
+    /// <param name="who">The client's identities.</param>
     /// <param name="remote">Its address and port, or the path of its actor.</param>
     public void Tell(WriteRequest request, Reply? reply, long session, Identities who, string remote)
     {
@@ -44,7 +46,10 @@ internal sealed class AuditLog(ILoggingAdapter log)
         log.Info("{0}", line);
     }
 
-    /// <summary>A session has ended, and its ephemeral znodes with it. That is the ensemble's doing, so each server tells it.</summary>
+    /// <summary>
+    /// Logs the ephemeral znodes deleted at the end of a session. No single server caused that, so every server logs
+    /// it.
+    /// </summary>
     /// <param name="session">The session.</param>
     /// <param name="ephemerals">Their paths.</param>
     public void TellEnd(long session, string[] ephemerals)
@@ -74,7 +79,7 @@ internal sealed class AuditLog(ILoggingAdapter log)
             _ => null,
         };
 
-    // A value has neither tabs nor line ends, which would make two fields or two entries of it.
+    // Control characters are removed, because a tab or line break would forge a field or an entry.
     private static void Add(StringBuilder line, string name, string value)
     {
         if (value.Length == 0)
@@ -95,7 +100,7 @@ internal sealed class AuditLog(ILoggingAdapter log)
         _ => "persistent_sequential_with_ttl",
     };
 
-    // The id of the scheme digest has the hash of a password.
+    // A digest id contains a password hash, which must not be logged.
     private static string TextOf(Acl entry)
     {
         var id = entry.Scheme == Identities.Digest ? entry.Id.Split(':')[0] : entry.Id;

@@ -53,7 +53,7 @@ internal sealed class KerberosServer : ISaslServer
                 return Judge(token);
             default:
                 _stage = Stage.Over;
-                return SaslStep.Fail("the login is over, and the client has sent more");
+                return SaslStep.Fail("the client sent more data after the login had ended");
         }
     }
 

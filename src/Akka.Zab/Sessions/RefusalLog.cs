@@ -3,10 +3,10 @@ using Akka.Event;
 namespace Akka.Zab.Sessions;
 
 /// <summary>
-/// Says in the log that clients are refused, and why: the first of a kind at once, the others of the same second
-/// together, since clients come again and again. For any thread.
+/// Logs refused clients with rate limiting, because clients retry: the first refusal of a kind is logged immediately,
+/// and further ones within a second are only counted. Thread-safe.
 /// </summary>
-/// <param name="log">Where.</param>
+/// <param name="log">The log to write to.</param>
 /// <param name="time">The clock.</param>
 internal sealed class RefusalLog(ILoggingAdapter log, TimeProvider time)
 {
@@ -15,10 +15,10 @@ internal sealed class RefusalLog(ILoggingAdapter log, TimeProvider time)
     private readonly Lock _lock = new();
     private readonly Dictionary<string, (long At, int More)> _last = [];
 
-    /// <summary>A client is refused.</summary>
-    /// <param name="kind">The same for all that are refused for the same reason.</param>
-    /// <param name="text">Who, and why; one sentence without its full stop.</param>
-    /// <param name="isWarning">Whether whoever runs the server has something to do about it.</param>
+    /// <summary>Records a refusal.</summary>
+    /// <param name="kind">The key by which refusals are grouped.</param>
+    /// <param name="text">The client and the reason, as one sentence without a full stop.</param>
+    /// <param name="isWarning">True if the operator needs to act.</param>
     public void Note(string kind, FormattableString text, bool isWarning = false)
     {
         int more;

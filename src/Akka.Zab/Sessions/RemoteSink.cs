@@ -6,19 +6,22 @@ using Akka.Zab.Client.Codecs;
 namespace Akka.Zab.Sessions;
 
 /// <summary>
-/// Delivers to an actor in another process, and hears nobody but it: both name the connection's random number. What was lost
-/// on the way ends the connection. What the client has not taken yet waits here, mostly as a part of the tree.
+/// Delivers output to a client actor in another process, and accepts only messages that carry the link's random id. A
+/// lost message ends the connection. Output beyond the window is queued here, where it mostly shares memory with the
+/// tree.
 /// </summary>
 /// <param name="client">The client's actor.</param>
-/// <param name="gateway">Told when the session is attached, so that it can watch over the client's end.</param>
+/// <param name="gateway">Notified when the session is attached, so that it can monitor the client.</param>
 /// <param name="link">The connection.</param>
-/// <param name="frame">The largest frame that this server takes, in bytes.</param>
+/// <param name="frame">The largest frame that this server accepts, in bytes.</param>
 internal sealed class RemoteSink(IActorRef client, IActorRef gateway, ClientLink link, int frame) : IClientSink
 {
-    /// <summary>How many replies and events may wait: nobody is so far behind who takes any.</summary>
+    /// <summary>
+    /// The maximum number of queued replies and events; only a client that has stopped reading reaches it.
+    /// </summary>
     private const int MaxWaiting = 1_000_000;
 
-    // A part of a message has come: the client was heard from, and asks for nothing yet.
+    // An incomplete message counts as activity of the client, but contains no request yet.
     private static readonly ClientRequests Nothing = new([]);
 
     private readonly Queue<ClientOutput> _waiting = new();
@@ -54,7 +57,7 @@ internal sealed class RemoteSink(IActorRef client, IActorRef gateway, ClientLink
 
     public void Disconnected(DisconnectReason reason)
     {
-        // The answer to a close is the last one, and a client waits for it.
+        // The client is waiting for the reply to its close, so the queue is flushed regardless of the window.
         if (reason == DisconnectReason.Closed) SendOn(long.MaxValue);
         client.Tell(new Disconnected(reason) { Link = link.Id }, _session);
     }
@@ -110,7 +113,7 @@ internal sealed class RemoteSink(IActorRef client, IActorRef gateway, ClientLink
             {
                 Link = link.Id,
                 Number = link.Next(),
-                // Often enough for the next ones to leave before all of these have come.
+                // Acknowledgements are requested often enough to keep the window from draining.
                 IsToBeConfirmed = _bytesToConfirm >= link.MaxInFlight / 4,
             };
             if (message.IsToBeConfirmed) _bytesToConfirm = 0;

@@ -7,8 +7,8 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Sessions;
 
 /// <summary>
-/// A connection's requests: reads go to the replica and writes to the peer as they come, a run of them in one message. The
-/// client gets the replies in the order of its requests, and the watch events between them.
+/// Handles a connection's requests. Reads go to the replica and writes to the peer as they arrive, in batches. The
+/// client gets the replies in request order, interleaved with watch events.
 /// </summary>
 internal sealed partial class SessionActor
 {
@@ -20,7 +20,7 @@ internal sealed partial class SessionActor
     private readonly Dictionary<long, WriteRequest>? _audited;
     private long _lastWrite;
 
-    /// <summary>Takes requests. Returns why one of them is the connection's last; null if others may follow.</summary>
+    /// <summary>Accepts requests. Returns a reason if one of them ends the connection, otherwise null.</summary>
     private DisconnectReason? Submit(NumberedRequest[]? requests)
     {
         if (requests is null) return null;
@@ -36,7 +36,9 @@ internal sealed partial class SessionActor
         return last;
     }
 
-    /// <summary>Before any reply leaves: the next read may follow it at once, and a login has to count for that.</summary>
+    /// <summary>
+    /// Must run before any reply is sent, because the next read may follow immediately and must see a new login.
+    /// </summary>
     private void DecideOnDirectReads(bool goesOn)
     {
         if (_direct is null) return;
@@ -47,7 +49,7 @@ internal sealed partial class SessionActor
 
     private DisconnectReason? Take(in NumberedRequest request)
     {
-        // A client that does not even wait for its refusals is let go.
+        // A client that keeps sending without waiting for its throttling errors is disconnected.
         var isPatient = _queue.Count < (long)_maxUnderWay * 2;
         var requestId = _queue.Add(request.Xid);
         var verdict = Judge(request.Operation);
@@ -69,7 +71,7 @@ internal sealed partial class SessionActor
             : verdict;
     }
 
-    /// <summary>Passes a request on. Returns the reply if this server has it already.</summary>
+    /// <summary>Forwards a request, or returns its reply if the session can answer it itself.</summary>
     private Reply? Pass(long requestId, Request operation)
     {
         switch (operation)
@@ -110,7 +112,7 @@ internal sealed partial class SessionActor
         }
     }
 
-    /// <summary>Passes results to the client. Returns why the connection ends with them; null if it goes on.</summary>
+    /// <summary>Passes results to the client. Returns a reason if they end the connection, otherwise null.</summary>
     private DisconnectReason? Answer(SessionResult[] results)
     {
         DisconnectReason? end = null;
@@ -121,7 +123,7 @@ internal sealed partial class SessionActor
                 _queue.Event(result.Zxid, (WatchEvent)result.Content);
                 continue;
             }
-            // Numbers wrap around: some time this one would be taken for that of a write to come.
+            // Request ids wrap around, so a stale one could be mistaken for a future write's.
             if (result.RequestId == _lastWrite) _lastWrite = 0;
             _writesInFlight?.Release(result.RequestId);
             var reply = (Reply)result.Content;
@@ -148,7 +150,7 @@ internal sealed partial class SessionActor
         if (outputs.Length > 0) _sink.Deliver(outputs);
     }
 
-    /// <summary>The connection ends with writes on their way. They may happen all the same.</summary>
+    /// <summary>Audits the writes in flight when the connection ends, because they may still be applied.</summary>
     private void AuditUnanswered()
     {
         foreach (var write in _audited?.Values ?? Enumerable.Empty<WriteRequest>())

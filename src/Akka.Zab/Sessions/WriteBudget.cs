@@ -16,7 +16,7 @@ internal sealed class WriteBudget(long limit)
     private readonly long _limit = limit;
     private long _used;
 
-    /// <summary>The writes in flight of one connection. For one owner on one thread.</summary>
+    /// <summary>The writes in flight of one connection. Not thread-safe.</summary>
     internal sealed class Account(WriteBudget budget)
     {
         private readonly Dictionary<long, int> _inFlight = [];

@@ -81,10 +81,10 @@ public sealed class OutageTests(OneServer server) : IClassFixture<OneServer>, IA
         await using var again = await Orders.AcquireAsync(OneServer.Patience);
         Assert.Equal(HealthStatus.Healthy, (await HealthAsync()).Status);
         await AssertLoggedOnceAsync(
-            ". The client reconnects.", "The lock \"orders\" is lost: the servers have not confirmed", "has lost the lead at /leader",
+            ". The client reconnects.", "The lock \"orders\" is lost: the servers have not confirmed", "has lost leadership at /leader",
             "no server could be reached within its timeout", "The connection is restored: session");
         Assert.InRange(Logged("cannot be registered yet"), 0, 1);
-        Assert.Equal(0, Logged("stands for election") + Logged("No session with the ensemble yet"));
+        Assert.Equal(0, Logged("rejoins the election") + Logged("No session with the ensemble yet"));
     }
 
     [Fact]

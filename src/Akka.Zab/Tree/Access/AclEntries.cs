@@ -3,12 +3,12 @@ using Akka.Zab.Client;
 namespace Akka.Zab.Tree;
 
 /// <summary>
-/// The entries of an ACL in the making, each once. A client may ask for tens of thousands, and the leader has other things
-/// to do than to compare each with each.
+/// Builds an ACL without duplicates. A client may send tens of thousands of entries, and comparing them pairwise would
+/// stall the leader.
 /// </summary>
 internal sealed class AclEntries
 {
-    /// <summary>More do not fit into a transaction, and would only take memory until that is found out.</summary>
+    /// <summary>More entries would not fit in a transaction, so they are rejected before they use memory.</summary>
     internal const int Max = 1_000_000;
 
     private const int Few = 16;
@@ -18,7 +18,7 @@ internal sealed class AclEntries
 
     public List<Acl> All => all;
 
-    /// <summary>Adds an entry, unless it is there. False if there are too many.</summary>
+    /// <summary>Adds an entry unless it is a duplicate. False if there are too many.</summary>
     public bool TryAdd(Acl entry)
     {
         if (known is null ? all.Contains(entry) : !known.Add(entry))

@@ -4,12 +4,12 @@ using Akka.Zab.Client;
 namespace Akka.Zab.Tree;
 
 /// <summary>
-/// What ACLs of many entries permit. A multi may ask the same of one tens of thousands of times, which would take the leader
-/// longer than the others wait for it; so the list is gone through once, and each thread remembers the latest.
+/// Caches the permissions that long ACLs grant. A multi may check the same ACL tens of thousands of times, which would
+/// stall the leader until its followers time out. Each thread therefore keeps the latest results.
 /// </summary>
 internal static class LongAcls
 {
-    /// <summary>Of no more entries than that it is not worth it.</summary>
+    /// <summary>ACLs with at most this many entries are not worth caching.</summary>
     public const int Few = 32;
 
     private const int Remembered = 16;
@@ -19,7 +19,7 @@ internal static class LongAcls
 
     private sealed record Granted(IReadOnlyList<Acl> Acl, Identities Who, Permissions Permissions);
 
-    /// <summary>Everything that the ACL permits to a connection.</summary>
+    /// <summary>Returns all permissions that an ACL grants to a connection.</summary>
     public static Permissions PermittedTo(Identities who, IReadOnlyList<Acl> acl)
     {
         latest ??= new Granted?[Remembered];

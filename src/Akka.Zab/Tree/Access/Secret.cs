@@ -3,17 +3,17 @@ using System.Security.Cryptography;
 namespace Akka.Zab.Tree;
 
 /// <summary>
-/// Compares what somebody shows with what is set or kept. What is not set matches nobody, whoever shows nothing
-/// included; and the time that a comparison takes says nothing of a secret.
+/// Compares presented credentials with configured or stored ones. An unset secret matches nothing, not even empty
+/// credentials, and secrets are compared in constant time.
 /// </summary>
 internal static class Secret
 {
-    /// <summary>Whether these are the bytes of the secret.</summary>
+    /// <summary>True if the presented bytes equal the secret.</summary>
     public static bool IsShown(ReadOnlySpan<byte> secret, ReadOnlySpan<byte> shown) =>
         !secret.IsEmpty && CryptographicOperations.FixedTimeEquals(secret, shown);
 
-    /// <summary>Whether this is the name that the settings give.</summary>
-    /// <param name="set">From the settings; empty for none.</param>
-    /// <param name="proved">What somebody has proved to be.</param>
+    /// <summary>True if an authenticated name equals the configured one.</summary>
+    /// <param name="set">The configured name; empty for none.</param>
+    /// <param name="proved">The authenticated name.</param>
     public static bool IsNamed(string set, string proved) => set.Length > 0 && set == proved;
 }

@@ -38,7 +38,7 @@ internal static class AclCodec
         if (countPlusOne == 0)
             return Acl.Open;
         if (countPlusOne - 1 > (ulong)reader.Remaining)
-            throw reader.Fault("a count is larger than what is left");
+            throw reader.Fault("a count exceeds the remaining bytes");
         var acl = new Acl[(int)(countPlusOne - 1)];
         for (var i = 0; i < acl.Length; i++)
             acl[i] = new Acl((Permissions)(int)reader.UCount(), reader.StringNotNull(), reader.StringNotNull());

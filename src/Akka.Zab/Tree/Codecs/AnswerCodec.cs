@@ -24,7 +24,7 @@ internal static class AnswerCodec
     {
         var reader = new ByteReader(bytes, "list of answers");
         if (reader.Byte() is var version && version != Version)
-            throw reader.Fault($"its format is version {version}, this program knows {Version}");
+            throw reader.Fault($"its format is version {version}, but this program supports {Version}");
         var answers = new List<T>();
         while (reader.Remaining > 0)
             answers.Add(make(reader.Int64(), reader.Int64(), reader.Int64(), Read(ref reader, inMulti: false)));
@@ -114,7 +114,7 @@ internal sealed class AnswerEncoder
     public byte[] Finish()
     {
         if (Count == 0)
-            throw new InvalidOperationException("There is no list without an answer.");
+            throw new InvalidOperationException("A list of answers must not be empty.");
         var bytes = writer.ToArray();
         writer.Clear();
         Count = 0;

@@ -56,7 +56,7 @@ internal sealed class BatchEncoder
     public TxnBatch Finish(out LoggedTxn[] made)
     {
         if (Count == 0)
-            throw new InvalidOperationException("There is no batch without a transaction.");
+            throw new InvalidOperationException("A batch must contain a transaction.");
         head.Clear();
         head.Byte(TxnCodec.Version);
         head.UInt32(0);

@@ -30,7 +30,7 @@ internal ref struct ByteReader(ReadOnlySpan<byte> bytes, string what)
     public ReadOnlySpan<byte> Take(int count)
     {
         if ((uint)count > (uint)Remaining)
-            throw Fault("it is cut short");
+            throw Fault("it is truncated");
         var span = bytes.Slice(Position, count);
         Position += count;
         return span;
@@ -64,7 +64,7 @@ internal ref struct ByteReader(ReadOnlySpan<byte> bytes, string what)
     public int Count()
     {
         var value = UCount();
-        return value <= (ulong)Remaining ? (int)value : throw Fault("a count is larger than what is left");
+        return value <= (ulong)Remaining ? (int)value : throw Fault("a count exceeds the remaining bytes");
     }
 
     public long Signed()
@@ -98,7 +98,7 @@ internal ref struct ByteReader(ReadOnlySpan<byte> bytes, string what)
         if (lengthPlusOne == 0)
             return false;
         if (lengthPlusOne - 1 > (ulong)Remaining)
-            throw Fault("it is cut short");
+            throw Fault("it is truncated");
         span = Take((int)(lengthPlusOne - 1));
         return true;
     }

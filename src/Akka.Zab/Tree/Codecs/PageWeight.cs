@@ -4,31 +4,33 @@ using Akka.Zab.Client;
 namespace Akka.Zab.Tree;
 
 /// <summary>
-/// What the znodes of a page take in a snapshot, with all that is below them. A page of a committed tree is weighed once, and
-/// keeps the result. So a later snapshot looks only into the pages that are new, and into the heavy ones.
+/// The snapshot size of a page's znodes and their descendants. It is computed once per committed page and cached, so
+/// later snapshots only descend into new or heavy pages.
 /// </summary>
 internal sealed class PageWeight
 {
-    /// <summary>What a record takes beside its name and data, more or less.</summary>
+    /// <summary>The approximate size of a record without its name and data.</summary>
     public const int OfRecord = 32;
 
-    /// <summary>What it takes more for a znode that has had children, or has an ACL.</summary>
+    /// <summary>The extra size for a znode that has had children, or has an ACL.</summary>
     private const int OfParent = 16;
 
-    /// <summary>What a light page may take, so that a part of whole pages does not become too long.</summary>
+    /// <summary>The maximum size of a light page, so that a part made of whole pages stays bounded.</summary>
     private const int MostBytes = 64 * 1024;
 
-    /// <summary>A part has each ACL once. That is of account for longer ones, and a page does not know its part.</summary>
+    /// <summary>
+    /// A page with a larger ACL is heavy: a part stores each ACL once, and a page does not know its part.
+    /// </summary>
     private const int MostBytesOfAcl = 256;
 
-    /// <summary>How many levels are weighed at once. A tree may be deeper than a thread's stack.</summary>
+    /// <summary>The recursion limit, because a tree may be deeper than a thread's stack allows.</summary>
     private const int MostLevels = 32;
 
     private static readonly PageWeight Heavy = new(MostBytes + 1, 0);
 
     private PageWeight(int bytes, uint lot) => (Bytes, Lot) = (bytes, lot);
 
-    /// <summary>Whether the page may be one piece. Only then are the other figures known.</summary>
+    /// <summary>True if the page can be a single piece. The other properties are valid only then.</summary>
     public bool IsLight => Bytes <= MostBytes;
 
     /// <inheritdoc cref="Piece.Bytes"/>
@@ -39,20 +41,22 @@ internal sealed class PageWeight
 
     public static PageWeight Of(MapLeaf<Znode, ZnodeHead> page) => Of(page, MostLevels);
 
-    /// <summary>What the record of a znode takes.</summary>
+    /// <summary>The size of a znode's record.</summary>
     public static int BytesOf(in Znode znode) =>
         OfRecord + (znode.Body is Parent ? OfParent : 0) + znode.Head.Name.Length + znode.DataInPlace.Length;
 
-    /// <summary>What the record of an ACL takes.</summary>
+    /// <summary>The size of an ACL's record.</summary>
     public static long BytesOf(IReadOnlyList<Acl>? acl) => acl is null ? 0 : (3L * acl.Count) + AclCodec.LeastBytes(acl);
 
-    /// <summary>Names alone would not do: many folders have the same ones.</summary>
+    /// <summary>
+    /// Hashes the creation zxid with the name, because many parents have children with the same names.
+    /// </summary>
     public static uint LotOf(in Znode znode) =>
         BitOperations.Crc32C(Checksum.Crc32C(znode.Head.Name), (ulong)znode.Head.Unpack().CreatedZxid);
 
     private static PageWeight Of(MapLeaf<Znode, ZnodeHead> page, int levels)
     {
-        // Two threads may weigh a page at once. The first result stays, because it stands for the page.
+        // Two threads may weigh a page concurrently. The first result is kept, because its identity is the page's key.
         if (page.Weight is null && levels > 0)
             Interlocked.CompareExchange(ref page.Weight, Weigh(page, levels), null);
         return page.Weight ?? Heavy;

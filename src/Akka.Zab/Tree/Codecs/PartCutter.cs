@@ -3,16 +3,16 @@ using Akka.Zab.Client;
 namespace Akka.Zab.Tree;
 
 /// <summary>
-/// Cuts a tree into the parts of <see cref="SnapshotParts"/>, so that most of them are those of the tree before it. Where a
-/// part ends depends on the pieces there, so a change moves the ends near it and no others.
+/// Splits a tree into <see cref="SnapshotParts"/> by content-defined chunking, so that most parts equal those of the
+/// previous snapshot: a change moves only the boundaries near it.
 /// </summary>
 internal static class PartCutter
 {
-    /// <summary>A part ends after it has the least, and before it has the most unless one znode takes more.</summary>
+    /// <summary>The minimum and maximum size of a part. Only a single large znode can exceed the maximum.</summary>
     private const int LeastBytes = 256 * 1024;
     private const int MostBytes = 1024 * 1024;
 
-    /// <summary>The pieces of each part, and what they take, more or less. They are found one part at a time.</summary>
+    /// <summary>Lazily yields the pieces of each part, and their approximate size.</summary>
     public static IEnumerable<(Piece[] Pieces, long Bytes)> Cut(ZnodeTree tree)
     {
         var pieces = new List<Piece>();
@@ -39,11 +39,14 @@ internal static class PartCutter
             piece.Bytes + (piece is ZnodePiece { Znode.Acl: { } acl } && acls.Add(acl) ? PageWeight.BytesOf(acl) : 0);
     }
 
-    // The more a piece takes, the likelier a part ends before it; so parts are as long on average whatever is in them.
+    // The probability of a boundary is proportional to the piece's size, so the average part size is independent of the
+    // content.
     private static bool EndsBefore(long length, long bytes, uint lot) =>
         length >= LeastBytes && (length + bytes > MostBytes || lot / (double)uint.MaxValue < bytes / (double)LeastBytes);
 
-    /// <summary>The sessions, and then the znodes depth first: light pages as they are, heavy ones a znode at a time.</summary>
+    /// <summary>
+    /// Yields the sessions, then the znodes depth first: light pages whole, heavy ones znode by znode.
+    /// </summary>
     private static IEnumerable<Piece> PiecesOf(ZnodeTree tree)
     {
         foreach (var session in tree.State.Sessions)

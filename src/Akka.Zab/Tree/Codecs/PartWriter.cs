@@ -2,7 +2,7 @@ using Akka.Zab.Client;
 
 namespace Akka.Zab.Tree;
 
-/// <summary>Writes the parts of <see cref="SnapshotParts"/>, one after the other. For one owner on one thread.</summary>
+/// <summary>Encodes <see cref="SnapshotParts"/>, one at a time. Not thread-safe.</summary>
 internal sealed class PartWriter
 {
     private readonly ByteWriter part = new();

@@ -3,23 +3,23 @@ using System.Numerics;
 namespace Akka.Zab.Tree;
 
 /// <summary>
-/// Says which piece it is. A committed tree is never changed, so a piece of a later tree with an equal key has the same
-/// records. A key keeps no page and no long value in memory.
+/// Identifies a piece. Committed trees are immutable, so a piece of a later tree with an equal key has the same
+/// records. A key does not keep pages or large values alive.
 /// </summary>
-/// <param name="Mark">An object that only this piece has.</param>
-/// <param name="Number">What may differ although the mark is the same.</param>
-/// <param name="Count">The same.</param>
+/// <param name="Mark">An object unique to this piece.</param>
+/// <param name="Number">A value that can change while the mark stays the same.</param>
+/// <param name="Count">A second such value.</param>
 internal readonly record struct PieceKey(object Mark, long Number = 0, int Count = 0);
 
-/// <summary>Something of a tree that goes into one part of a snapshot as a whole.</summary>
+/// <summary>A unit of a tree that is never split across snapshot parts.</summary>
 internal abstract record Piece
 {
     public abstract PieceKey Key { get; }
 
-    /// <summary>What its records take, more or less, without the ACL of a <see cref="ZnodePiece"/>.</summary>
+    /// <summary>The approximate size of its records, without the ACL of a <see cref="ZnodePiece"/>.</summary>
     public abstract int Bytes { get; }
 
-    /// <summary>A number that looks random, and stays while data is set. It decides whether a part begins here.</summary>
+    /// <summary>A hash that decides whether a part starts here. It does not change when data is set.</summary>
     public abstract uint Lot { get; }
 }
 
@@ -33,7 +33,7 @@ internal sealed record SessionPiece(Session Session) : Piece
     public override uint Lot => BitOperations.Crc32C(0, (ulong)Session.Id);
 }
 
-/// <summary>A znode without its children. It gets another head whenever it gets other data or another ACL.</summary>
+/// <summary>A znode without its children. Its head is replaced whenever its data or ACL changes.</summary>
 internal sealed record ZnodePiece(int Depth, Znode Znode) : Piece
 {
     public override PieceKey Key => Znode.Body is Parent parent
@@ -45,7 +45,7 @@ internal sealed record ZnodePiece(int Depth, Znode Znode) : Piece
     public override uint Lot => PageWeight.LotOf(Znode);
 }
 
-/// <summary>The znodes of a page with all that is below them. The page is another one whenever any of that has changed.</summary>
+/// <summary>The znodes of a page and their descendants. The page is replaced whenever any of them changes.</summary>
 internal sealed record PagePiece(int Depth, MapLeaf<Znode, ZnodeHead> Page) : Piece
 {
     public PageWeight Weight => PageWeight.Of(Page);

@@ -36,7 +36,7 @@ internal static class RequestCodec
     {
         var reader = new ByteReader(bytes, "list of requests");
         if (reader.Byte() is var version && version != Version)
-            throw reader.Fault($"its format is version {version}, this program knows {Version}");
+            throw reader.Fault($"its format is version {version}, but this program supports {Version}");
         var requests = new List<T>();
         var who = Identities.None;
         while (reader.Remaining > 0)
@@ -244,7 +244,7 @@ internal sealed class RequestEncoder
     public byte[] Finish()
     {
         if (Count == 0)
-            throw new InvalidOperationException("There is no list without a request.");
+            throw new InvalidOperationException("A list of requests must not be empty.");
         var bytes = writer.ToArray();
         writer.Clear();
         Count = 0;

@@ -3,18 +3,18 @@ using System.Buffers.Binary;
 namespace Akka.Zab.Tree;
 
 /// <summary>
-/// A tree as one file, for people to keep. It begins with eight bytes that say what it is and in which version; then come
-/// the chunks that <see cref="SnapshotCodec"/> makes, each after its length, 4 bytes with the lowest first.
+/// The backup file format of a tree: eight bytes of magic number and version, then the chunks of
+/// <see cref="SnapshotCodec"/>, each prefixed with its length as 4 little-endian bytes.
 /// </summary>
 internal static class SnapshotFile
 {
     private const string What = "The snapshot cannot be read";
     private static readonly byte[] Head = [.. "ZabTree"u8, 1];
 
-    // What ZooKeeper's own files begin with.
+    // The magic number of ZooKeeper's snapshot files.
     private static readonly byte[] ZooKeepers = [.. "ZKSN"u8];
 
-    /// <summary>How long the file is, in bytes. It takes as long as to write it.</summary>
+    /// <summary>Computes the file's length in bytes, which costs as much as writing it.</summary>
     public static long LengthOf(ZnodeTree tree) =>
         Head.Length + SnapshotCodec.Write(tree).Sum(static chunk => (long)sizeof(int) + chunk.Length);
 
@@ -31,8 +31,8 @@ internal static class SnapshotFile
         }
     }
 
-    /// <summary>Reads a tree, all of it or none.</summary>
-    /// <exception cref="InvalidDataException">It is no such file, or a damaged one; the message is one sentence.</exception>
+    /// <summary>Reads a complete tree.</summary>
+    /// <exception cref="InvalidDataException">The file has another format, or is damaged.</exception>
     public static ZnodeTree Read(Stream file)
     {
         Span<byte> head = stackalloc byte[Head.Length];

@@ -3,11 +3,10 @@ using System.Buffers.Binary;
 namespace Akka.Zab.Tree;
 
 /// <summary>
-/// A tree as parts that later trees can share, because a part says nothing of the others. Its records are those of
-/// <see cref="SnapshotCodec"/>, none of them cut in two, with ACLs numbered anew in each part. <see cref="PartCutter"/>
-/// decides where a part ends. Each begins with a version byte, the CRC-32C of what follows, and what it is. After the parts
-/// come the contents: zxid of the tree, how many sessions and znodes it has, and for each part the row in which it is and
-/// its CRC-32C.
+/// A snapshot format whose parts are self-contained, so that later snapshots can share them. A part holds whole
+/// <see cref="SnapshotCodec"/> records and numbers its ACLs from the start; <see cref="PartCutter"/> chooses the
+/// boundaries. Each part begins with a version byte, the CRC-32C of the rest, and its kind. The table of contents
+/// follows the parts: the tree's zxid, its session and znode counts, and each part's row and CRC-32C.
 /// </summary>
 internal static class SnapshotParts
 {
@@ -16,7 +15,7 @@ internal static class SnapshotParts
     private const byte ContentsKind = 1;
     public const int HeaderBytes = SnapshotCodec.ChecksumEnd + 1;
 
-    /// <summary>The contents of a tree.</summary>
+    /// <summary>Encodes the table of contents.</summary>
     /// <param name="tree">The tree.</param>
     /// <param name="parts">Its parts.</param>
     public static byte[] WriteContents(ZnodeTree tree, IReadOnlyList<TreePart> parts)
@@ -36,22 +35,24 @@ internal static class SnapshotParts
         return Finish(contents, ContentsKind);
     }
 
-    /// <summary>In which rows a tree is, in the order in which <see cref="SnapshotReader"/> takes them.</summary>
-    /// <param name="last">What the last row holds.</param>
+    /// <summary>
+    /// Returns the rows of a snapshot, in the order in which <see cref="SnapshotReader"/> needs them.
+    /// </summary>
+    /// <param name="last">The content of the last row.</param>
     /// <param name="number">The number of the last row; the first is 1.</param>
-    /// <exception cref="InvalidDataException">It is damaged.</exception>
+    /// <exception cref="InvalidDataException">The data is damaged.</exception>
     public static int[] RowsOf(ReadOnlySpan<byte> last, int number)
     {
         if (last.IsEmpty || last[0] != Version)
             return [.. Enumerable.Range(1, number)];
         var reader = Open(last, out _, out var isContents);
         if (!isContents)
-            throw reader.Fault("its contents are missing");
+            throw reader.Fault("its table of contents is missing");
         return [.. ReadContents(ref reader).Parts.Select(static part => part.Row), number];
     }
 
-    /// <summary>Checks a part, or the contents, and gives what follows its header.</summary>
-    /// <exception cref="InvalidDataException">It is damaged.</exception>
+    /// <summary>Verifies a part or a table of contents, and returns a reader positioned after its header.</summary>
+    /// <exception cref="InvalidDataException">The data is damaged.</exception>
     public static ByteReader Open(ReadOnlySpan<byte> bytes, out uint checksum, out bool isContents)
     {
         var reader = new ByteReader(bytes, SnapshotReader.What);
@@ -64,8 +65,8 @@ internal static class SnapshotParts
         return isContents || kind == PartKind ? reader : throw reader.Fault($"a part is of the unknown kind {kind}");
     }
 
-    /// <summary>Reads what follows the header of the contents.</summary>
-    /// <exception cref="InvalidDataException">It is damaged.</exception>
+    /// <summary>Reads a table of contents after its header.</summary>
+    /// <exception cref="InvalidDataException">The data is damaged.</exception>
     public static SnapshotContents ReadContents(ref ByteReader reader)
     {
         var (zxid, sessions, znodes) = (reader.Int64(), reader.UCount(), reader.UCount());
@@ -76,7 +77,7 @@ internal static class SnapshotParts
         return new SnapshotContents(zxid, sessions, znodes, parts);
     }
 
-    /// <summary>The bytes of a part: what was written after room for the header.</summary>
+    /// <summary>Fills in the header for which the writer has left space, and returns the part's bytes.</summary>
     public static byte[] Finish(ByteWriter part) => Finish(part, PartKind);
 
     private static byte[] Finish(ByteWriter part, byte kind)
@@ -90,9 +91,9 @@ internal static class SnapshotParts
     }
 }
 
-/// <summary>What a snapshot consists of.</summary>
+/// <summary>A snapshot's table of contents.</summary>
 /// <param name="Zxid">The last transaction in it.</param>
 /// <param name="Sessions">How many sessions there are.</param>
 /// <param name="Znodes">How many znodes there are.</param>
-/// <param name="Parts">Its parts in their order: the row in which each is, and its checksum.</param>
+/// <param name="Parts">The row and checksum of each part, in order.</param>
 internal sealed record SnapshotContents(long Zxid, ulong Sessions, ulong Znodes, (int Row, uint Checksum)[] Parts);

@@ -33,7 +33,7 @@ internal sealed class SnapshotReader
         if (format is < SnapshotCodec.OldestVersion or > SnapshotParts.Version)
         {
             throw reader.Fault(
-                $"its format is version {format}, this program knows {SnapshotCodec.OldestVersion} to "
+                $"its format is version {format}, but this program supports {SnapshotCodec.OldestVersion} to "
                 + $"{SnapshotParts.Version}");
         }
 
@@ -89,13 +89,13 @@ internal sealed class SnapshotReader
             acls.Clear();
             ReadRecords(part[reader.Position..]);
             if (pending.Length > 0)
-                throw reader.Fault("a record is cut short");
+                throw reader.Fault("a record is truncated");
             return;
         }
 
         var contents = SnapshotParts.ReadContents(ref reader);
         if (!contents.Parts.Select(static named => named.Checksum).SequenceEqual(parts))
-            throw reader.Fault("its parts are not those that the contents name");
+            throw reader.Fault("its parts do not match its table of contents");
         End(ref reader, contents.Sessions, contents.Znodes);
         Zxid = contents.Zxid;
         IsComplete = true;
@@ -171,7 +171,7 @@ internal sealed class SnapshotReader
         {
             case SnapshotCodec.SessionKind:
                 if (!builder.AddSession(reader.Int64(), new SessionRecord(reader.BytesNotNull(), reader.Int32())))
-                    throw reader.Fault("a session is there twice");
+                    throw reader.Fault("a session appears twice");
                 break;
             case SnapshotCodec.LeafKind:
             case SnapshotCodec.ParentKind:
@@ -192,7 +192,7 @@ internal sealed class SnapshotReader
     {
         var number = version > SnapshotCodec.OldestVersion ? reader.UCount() : 0;
         if (number > (ulong)acls.Count)
-            throw reader.Fault("a znode has an ACL that is not there");
+            throw reader.Fault("a znode refers to an unknown ACL");
         return number == 0 ? null : acls[(int)number - 1];
     }
 
@@ -202,7 +202,7 @@ internal sealed class SnapshotReader
         var packed = reader.Take(reader.Count());
         var hasData = reader.Bytes(out var data);
         if (!ZnodeHead.TryParse(packed, hasData && !isParent, data, out var head))
-            throw reader.Fault("a znode's head makes no sense");
+            throw reader.Fault("a znode's header is invalid");
         var ownData = !hasData || head.HasData ? null : data.ToArray();
         var added = isParent
             ? builder.AddParent(depth, head, ownData, reader.Int32(), reader.Int64(), ReadAcl(ref reader))

@@ -2,10 +2,10 @@ using System.Buffers.Binary;
 
 namespace Akka.Zab.Tree;
 
-/// <summary>A part of a tree that a store has. It keeps neither its pieces nor its bytes in memory.</summary>
-/// <param name="row">In which row the store has it.</param>
-/// <param name="pieces">What it was made from.</param>
-/// <param name="bytes">What <see cref="PartWriter"/> made of those.</param>
+/// <summary>Describes a stored snapshot part, without keeping its pieces or bytes in memory.</summary>
+/// <param name="row">The row that stores the part.</param>
+/// <param name="pieces">The pieces in the part.</param>
+/// <param name="bytes">The output of <see cref="PartWriter"/> for those pieces.</param>
 internal sealed class TreePart(int row, Piece[] pieces, byte[] bytes)
 {
     private readonly PieceKey[] keys = Array.ConvertAll(pieces, static piece => piece.Key);

@@ -45,13 +45,13 @@ internal static class TxnCodec
     {
         var reader = new ByteReader(batch, "batch of transactions");
         if (reader.Byte() is var version and (< OldestVersion or > Version))
-            throw reader.Fault($"its format is version {version}, this program knows 1 to {Version}");
+            throw reader.Fault($"its format is version {version}, but this program supports 1 to {Version}");
         if (reader.UInt32() != Checksum.Crc32C(batch[ChecksumEnd..]))
             throw reader.Fault("its checksum is wrong");
         var txns = new LoggedTxn[reader.Count()];
         var zxid = reader.Int64();
         if (txns.Length != lastZxid - firstZxid + 1 || zxid != firstZxid)
-            throw reader.Fault("it holds other transactions than it says");
+            throw reader.Fault("its transactions do not match its zxid range");
         var time = 0L;
         for (var i = 0; i < txns.Length; i++)
         {

@@ -4,7 +4,7 @@ using System.Runtime.CompilerServices;
 
 namespace Akka.Zab.Tree;
 
-/// <summary>Numbers of seven bits to a byte, small on either side of 0 in one byte.</summary>
+/// <summary>Zigzag variable-length integers: seven bits per byte, so values near zero take one byte.</summary>
 internal static class VarInt
 {
     /// <summary>The most bytes that a number takes.</summary>
@@ -22,7 +22,8 @@ internal static class VarInt
         return length;
     }
 
-    // Every look at a stat reads a zxid and a time, of five bytes and more. Where there are eight, they are read at once.
+    // Every stat access decodes a zxid and a time of five or more bytes, so eight bytes are read at once when
+    // available.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static long Read(ReadOnlySpan<byte> from, ref int at)
     {
@@ -31,7 +32,7 @@ internal static class VarInt
         {
             length = (BitOperations.TrailingZeroCount(ends) >> 3) + 1;
             value &= ends ^ (ends - 1);
-            // The gaps between the groups of bits are closed: in pairs, in fours, in all eight.
+            // Packs the seven-bit groups together: in pairs, then fours, then all eight.
             value = (value & 0x007F007F007F007F) | ((value & 0x7F007F007F007F00) >> 1);
             value = (value & 0x00003FFF00003FFF) | ((value & 0x3FFF00003FFF0000) >> 2);
             value = (value & 0x000000000FFFFFFF) | ((value & 0x0FFFFFFF00000000) >> 4);

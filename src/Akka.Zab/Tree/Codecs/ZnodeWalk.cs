@@ -2,18 +2,16 @@ using System.Runtime.InteropServices;
 
 namespace Akka.Zab.Tree;
 
-/// <summary>
-/// Walks a znode of one version of a tree and all below it depth first, siblings in the order of their names.
-/// </summary>
+/// <summary>Walks an immutable subtree depth first, with siblings in name order.</summary>
 internal struct ZnodeWalk(Znode top)
 {
-    // The siblings on the way to the current znode. The top one has none.
+    // One sibling enumerator for each level below the top znode.
     private readonly List<OrderedMapEnumerator<Znode, ZnodeHead>> way = [];
     private bool began;
 
     public Znode Current { get; private set; } = top;
 
-    /// <summary>How far the current znode is below the top one.</summary>
+    /// <summary>The depth of the current znode, relative to the top one.</summary>
     public readonly int Depth => way.Count;
 
     public bool MoveNext()

@@ -1,11 +1,11 @@
 namespace Akka.Zab.Tree;
 
-/// <summary>A batch as its keeper knows it: as it came, or by its place in a <see cref="BatchRing"/>.</summary>
+/// <summary>A retained batch: either the batch itself, or its position in a <see cref="BatchRing"/>.</summary>
 /// <param name="FirstZxid">Zxid of its first transaction.</param>
 /// <param name="LastZxid">Zxid of its last transaction.</param>
-/// <param name="Length">How many bytes it has.</param>
+/// <param name="Length">Its size in bytes.</param>
 /// <param name="Whole">The batch; null if its bytes are in the ring.</param>
-/// <param name="At">How many bytes the ring took before these.</param>
+/// <param name="At">Its offset among all bytes ever added to the ring.</param>
 /// <param name="Checksum">Its <see cref="BatchChecksum"/>.</param>
 internal readonly record struct KeptBatch(long FirstZxid, long LastZxid, int Length, TxnBatch? Whole, long At, long Checksum)
 {
@@ -17,24 +17,23 @@ internal readonly record struct KeptBatch(long FirstZxid, long LastZxid, int Len
 }
 
 /// <summary>
-/// The ring keeps the bytes of the latest batches in blocks that it uses again. As arrays of their own they would live just
-/// long enough to become old, and the collector would go through the whole tree again and again to find them dead. For one
-/// owner on one thread.
+/// Stores the bytes of recent batches in reusable blocks. Separate arrays would live just long enough to be promoted to
+/// the oldest generation, and the GC would repeatedly scan the whole tree to free them. Not thread-safe.
 /// </summary>
 internal sealed class BatchRing
 {
     private const int BlockBytes = 64 << 10;
 
-    /// <summary>A longer batch is rare, and is not copied. No more than this is kept free, either.</summary>
+    /// <summary>Larger batches are rare, and are not copied. Also the limit for pooled free blocks.</summary>
     private const int Longest = 2 << 20;
 
-    // By their numbers: block 0 has the first bytes that were ever taken.
+    // Keyed by block number; block 0 holds the first bytes ever added.
     private readonly Dictionary<long, byte[]> blocks = [];
     private readonly Stack<byte[]> free = new();
     private long firstBlock;
     private long end;
 
-    /// <summary>Takes the next batch.</summary>
+    /// <summary>Appends a batch.</summary>
     public KeptBatch Add(TxnBatch batch)
     {
         if (batch.Bytes.Length > Longest)
@@ -53,7 +52,7 @@ internal sealed class BatchRing
         return KeptBatch.Of(batch) with { Whole = null, At = at };
     }
 
-    /// <summary>A batch that is not forgotten yet. It stays as it is, whatever the ring takes later.</summary>
+    /// <summary>Returns a retained batch. Later additions to the ring do not affect the result.</summary>
     public TxnBatch Read(in KeptBatch kept)
     {
         if (kept.Whole is { } whole)

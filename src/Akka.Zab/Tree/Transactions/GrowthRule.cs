@@ -12,7 +12,7 @@ internal static class GrowthRule
     private const int SmallEphemeralBytes = 4096;
 
     /// <summary>True if the transaction would grow the tree to more than the limit.</summary>
-    /// <param name="head">The tree. It is the same afterwards.</param>
+    /// <param name="head">The speculative tree, which is left unchanged.</param>
     /// <param name="header">The transaction's header.</param>
     /// <param name="txn">A transaction that is valid for the tree.</param>
     /// <param name="maxBytes">The limit.</param>

@@ -1,6 +1,8 @@
 namespace Akka.Zab.Tree;
 
-/// <summary>The number of a request within its session: the upper half is that of its connection, the lower half counts.</summary>
+/// <summary>
+/// A request's id within its session: the connection number in the upper half, and a counter in the lower.
+/// </summary>
 internal static class RequestIds
 {
     public static long Of(int connection, uint number) => ((long)connection << 32) | number;

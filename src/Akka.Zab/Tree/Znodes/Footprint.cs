@@ -3,8 +3,8 @@ using Akka.Zab.Client;
 namespace Akka.Zab.Tree;
 
 /// <summary>
-/// Estimates the heap memory that the parts of a tree take, in bytes. The estimate depends only on the tree's content, so
-/// all servers arrive at the same figure. It errs on the high side: an ACL counts for each znode, although equal ones are
+/// Estimates the heap memory of the parts of a tree, in bytes. The estimate depends only on the tree's content, so all
+/// servers compute the same value. It errs on the high side: an ACL is counted for each znode, although equal ones are
 /// mostly shared.
 /// </summary>
 internal static class Footprint

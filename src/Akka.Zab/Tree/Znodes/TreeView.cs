@@ -4,11 +4,11 @@ using Akka.Zab.Client;
 namespace Akka.Zab.Tree;
 
 /// <summary>
-/// One connection reads one tree by paths in UTF-8. Reads that come together are mostly of siblings, so the last parent is
-/// remembered.
+/// Reads one tree by UTF-8 paths on behalf of one connection. Consecutive reads are mostly of siblings, so the last
+/// parent is cached.
 /// </summary>
 /// <param name="tree">The tree.</param>
-/// <param name="who">What the connection is known by.</param>
+/// <param name="who">The connection's identities.</param>
 /// <param name="denyOpen">As in <see cref="TreeRules.DenyOpen"/>.</param>
 internal ref struct TreeView(ZnodeTree tree, Identities who, bool denyOpen)
 {
@@ -18,10 +18,10 @@ internal ref struct TreeView(ZnodeTree tree, Identities who, bool denyOpen)
     public readonly ZnodeTree Tree => tree;
 
     /// <summary>
-    /// Finds a znode below the root that may be read, and that shows what is stored. For all else false: there
-    /// <see cref="ZnodeTree.Read(ReadRequest, Identities, bool)"/> has the answer.
+    /// Finds a readable znode below the root whose data is stored rather than computed. Otherwise returns false, and
+    /// <see cref="ZnodeTree.Read(ReadRequest, Identities, bool)"/> must answer.
     /// </summary>
-    // Within its callers it would use up what the compiler inlines, and the search would be left with calls.
+    // Inlining this would exhaust the callers' inlining budget, and leave calls inside the search.
     [MethodImpl(MethodImplOptions.NoInlining)]
     public bool TryRead(ReadOnlySpan<byte> path, out Znode znode)
     {
@@ -45,7 +45,7 @@ internal ref struct TreeView(ZnodeTree tree, Identities who, bool denyOpen)
 
     private readonly Parent? FindParent(ReadOnlySpan<byte> path)
     {
-        // What a quota counts is not stored.
+        // Quota statistics are computed, not stored.
         if (path.StartsWith("/zookeeper/quota"u8))
             return null;
         ref readonly var found = ref TreeState.Find(in tree.State.Root, path);
