@@ -16,7 +16,9 @@ internal static class RequestValidation
 
     /// <summary>Describes what is wrong with a request's path; null if it is valid.</summary>
     public static string? FaultOf(Request request) =>
-        PathOf(request) is { } path ? FaultOf(path, request is Create create && create.Mode.IsSequential()) : null;
+        PathOf(request) is { } path
+            ? PathSyntax.Describe(path, request is Create create && create.Mode.IsSequential())
+            : null;
 
     /// <summary>Returns the path of a request; null if it has none.</summary>
     public static string? PathOf(Request request) => request switch
@@ -30,25 +32,6 @@ internal static class RequestValidation
         Sync sync => sync.Path,
         _ => null,
     };
-
-    private static string? FaultOf(string path, bool isSequential)
-    {
-        if (!path.StartsWith('/')) return path.Length == 0 ? "The path is empty." : $"A path must begin with a slash, as in /{path}.";
-        if (path.Contains("//", StringComparison.Ordinal)) return "A path must not contain two slashes in a row.";
-        // The counter completes the last name of a sequential znode.
-        if (path.Length > 1 && path[^1] == '/' && !isSequential) return "A path must not end with a slash.";
-        if (path.Contains("/.", StringComparison.Ordinal) && HasRelativeName(isSequential ? path : path + "/"))
-            return "A path must not contain the names . or ..";
-        foreach (var character in path)
-        {
-            if (character is <= '\u001f' or (>= '\u007f' and <= '\u009f') or (>= '\ud800' and <= '\uf8ff') or >= '\ufff0')
-                return $"A path must not contain the character U+{(int)character:X4}.";
-        }
-        return null;
-    }
-
-    private static bool HasRelativeName(string path) =>
-        path.Contains("/./", StringComparison.Ordinal) || path.Contains("/../", StringComparison.Ordinal);
 
     private static void ThrowIfIncomplete(Request request)
     {

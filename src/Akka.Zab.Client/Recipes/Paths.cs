@@ -19,7 +19,7 @@ internal static class Paths
     public static string Check(string path)
     {
         ArgumentNullException.ThrowIfNull(path);
-        var fault = RequestValidation.FaultOf(new Exists(path));
+        var fault = PathSyntax.Describe(path);
         if (fault is null && path.Length > 1) return path;
         throw new ArgumentException($"\"{path}\" is not the absolute path of a znode below the root. {fault}".TrimEnd(), nameof(path));
     }
@@ -30,7 +30,7 @@ internal static class Paths
     {
         ArgumentNullException.ThrowIfNull(name, parameter);
         var isComponent = name.Length > 0 && !name.Contains('/', StringComparison.Ordinal);
-        var fault = isComponent ? RequestValidation.FaultOf(new Exists("/" + name)) : null;
+        var fault = isComponent ? PathSyntax.Describe("/" + name) : null;
         if (isComponent && fault is null) return name;
         throw new ArgumentException($"\"{name}\" is not one component of a path. {fault}".TrimEnd(), parameter);
     }

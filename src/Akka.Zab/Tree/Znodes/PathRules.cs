@@ -1,5 +1,5 @@
-using System.Buffers;
 using System.Globalization;
+using Akka.Zab.Client;
 
 namespace Akka.Zab.Tree;
 
@@ -11,34 +11,8 @@ internal static class PathRules
     public const string Quota = "/zookeeper/quota";
     public const string Config = "/zookeeper/config";
 
-    // Beside NUL: control characters, surrogates, the private use area and the specials at the end of the plane.
-    private static readonly SearchValues<char> Illegal = SearchValues.Create(
-    [
-        .. Range('\u0000', '\u001F'), .. Range('\u007F', '\u009F'), .. Range('\uD800', '\uF8FF'),
-        .. Range('\uFFF0', '\uFFFF'),
-    ]);
-
     /// <summary>Whether a znode may have this path.</summary>
-    public static bool IsValid(ReadOnlySpan<char> path)
-    {
-        if (path.Length == 0 || path[0] != '/')
-            return false;
-        if (path.Length == 1)
-            return true;
-        if (path.ContainsAny(Illegal))
-            return false;
-        var rest = path[1..];
-        while (true)
-        {
-            var slash = rest.IndexOf('/');
-            var component = slash < 0 ? rest : rest[..slash];
-            if (component is "" or "." or "..")
-                return false;
-            if (slash < 0)
-                return true;
-            rest = rest[(slash + 1)..];
-        }
-    }
+    public static bool IsValid(ReadOnlySpan<char> path) => PathSyntax.Check(path) == PathFault.None;
 
     /// <summary>The znodes that always exist and that nobody may delete.</summary>
     public static bool IsReserved(string path) => path is Root or ZooKeeper or Quota or Config;
@@ -53,7 +27,4 @@ internal static class PathRules
         counter >= 0
             ? string.Create(CultureInfo.InvariantCulture, $"{path}{counter:D10}")
             : string.Create(CultureInfo.InvariantCulture, $"{path}-{-(long)counter:D9}");
-
-    private static IEnumerable<char> Range(char first, char last) =>
-        Enumerable.Range(first, last - first + 1).Select(c => (char)c);
 }
