@@ -23,5 +23,5 @@ internal static class ZabProgram
     }
 
     /// <summary>True if a command returned by <see cref="Find"/> exists, or is the host that runs a .dll.</summary>
-    public static bool IsThere(string command) => command == "dotnet" || File.Exists(command);
+    public static bool Exists(string command) => command == "dotnet" || File.Exists(command);
 }

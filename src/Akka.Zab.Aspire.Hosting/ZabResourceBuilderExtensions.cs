@@ -37,7 +37,7 @@ public static class ZabResourceBuilderExtensions
             .WithEndpoint(scheme: "tcp", name: ZabResource.AkkaEndpoint)
             .WithHttpEndpoint(name: ZabResource.HttpEndpoint)
             .WithHttpHealthCheck("/health/ready", endpointName: ZabResource.HttpEndpoint)
-            .OnBeforeResourceStarted((zab, _, _) => ZabProgram.IsThere(zab.Command)
+            .OnBeforeResourceStarted((zab, _, _) => ZabProgram.Exists(zab.Command)
                 ? Task.CompletedTask
                 : throw new DistributedApplicationException(
                     $"The program \"{zab.Command}\" was not found. Install the tool zab with: " +

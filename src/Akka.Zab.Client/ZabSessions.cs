@@ -73,13 +73,13 @@ public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect
     /// <summary>Runs work repeatedly, with a new client after each session, until cancelled.</summary>
     /// <param name="clients">Returns a client with a live session.</param>
     /// <param name="work">The work, which is restarted when it completes.</param>
-    /// <param name="isPassing">Receives each failure, and returns true to retry or false to rethrow it.</param>
+    /// <param name="shouldRetry">Receives each failure, and returns true to retry or false to rethrow it.</param>
     /// <param name="pause">The delay after a failure other than the end of the session.</param>
     /// <param name="time">The clock.</param>
     /// <param name="cancellation">Ends the loop.</param>
     internal static async Task RepeatAsync(
         Func<CancellationToken, ValueTask<ZabClient>> clients, Func<ZabClient, CancellationToken, Task> work,
-        Func<Exception, bool> isPassing, TimeSpan pause, TimeProvider time, CancellationToken cancellation)
+        Func<Exception, bool> shouldRetry, TimeSpan pause, TimeProvider time, CancellationToken cancellation)
     {
         while (!cancellation.IsCancellationRequested)
         {
@@ -96,7 +96,7 @@ public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect
             }
             catch (Exception e)
             {
-                if (!isPassing(e)) throw;
+                if (!shouldRetry(e)) throw;
                 if (wasAlive && e is SessionExpiredException) continue;
                 await Task.Delay(pause, time, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }

@@ -57,7 +57,7 @@ internal static class ClientThreads
 /// <summary>The one thread that fires the timers of all clients. It ends when no timer is left.</summary>
 internal static class TimerThread
 {
-    private static readonly object Gate = new();
+    private static readonly object SyncRoot = new();
     private static readonly SortedSet<Entry> Entries = new(
         Comparer<Entry>.Create(static (a, b) => a.Due != b.Due ? a.Due.CompareTo(b.Due) : a.Id.CompareTo(b.Id)));
 
@@ -66,7 +66,7 @@ internal static class TimerThread
 
     private static void Set(Entry entry, TimeSpan delay)
     {
-        lock (Gate)
+        lock (SyncRoot)
         {
             var wasFirst = Entries.Min == entry;
             Entries.Remove(entry);
@@ -77,7 +77,7 @@ internal static class TimerThread
             }
             if (_isRunning)
             {
-                if (wasFirst || Entries.Min == entry) Monitor.Pulse(Gate);
+                if (wasFirst || Entries.Min == entry) Monitor.Pulse(SyncRoot);
             }
             else if (Entries.Count > 0)
             {
@@ -94,7 +94,7 @@ internal static class TimerThread
 
     private static Entry? TakeDue()
     {
-        lock (Gate)
+        lock (SyncRoot)
         {
             while (Entries.Min is { } first)
             {
@@ -104,7 +104,7 @@ internal static class TimerThread
                     Entries.Remove(first);
                     return first;
                 }
-                Monitor.Wait(Gate, (int)Math.Min(delay.TotalMilliseconds, int.MaxValue));
+                Monitor.Wait(SyncRoot, (int)Math.Min(delay.TotalMilliseconds, int.MaxValue));
             }
             _isRunning = false;
             return null;

@@ -31,7 +31,7 @@ internal sealed class Heartbeat(TimeProvider time, int timeoutMs)
     /// <summary>
     /// Returns the action and the delay of the next tick. After a late tick the server still gets a full interval.
     /// </summary>
-    public (HeartbeatAction Action, TimeSpan Next) Beat()
+    public (HeartbeatAction Action, TimeSpan Next) Tick()
     {
         if (!_isHeard) return (HeartbeatAction.GiveUp, TimeSpan.Zero);
         // A ping is answered after the writes before it, so an early one would cut short the time that a slow write has.

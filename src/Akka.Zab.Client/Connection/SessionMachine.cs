@@ -294,7 +294,7 @@ internal sealed class SessionMachine
 
     private void OnHeartbeat(Attachment attached)
     {
-        var (action, next) = attached.Heartbeat.Beat();
+        var (action, next) = attached.Heartbeat.Tick();
         if (action == HeartbeatAction.GiveUp)
         {
             Lose("the server is silent", silentFor: attached.Heartbeat.Interval);

@@ -5,7 +5,7 @@ namespace Akka.Zab.Client.Recipes;
 /// <summary>One listing of a wait queue.</summary>
 /// <param name="Line">The lock nodes, in order.</param>
 /// <param name="Stat">The stat of their parent.</param>
-internal sealed record LineState(List<Ticket> Line, Stat Stat)
+internal sealed record QueueListing(List<Ticket> Line, Stat Stat)
 {
     public bool Has(Ticket ticket) => Line.BinarySearch(ticket, Ticket.BySequence) is >= 0 and var at && Line[at] == ticket;
 }
@@ -33,8 +33,8 @@ internal sealed class QueueCache : IDisposable
     private readonly string _path;
     private readonly Func<string, Ticket?> _parse;
     private List<Ticket> _known = [];
-    private LineState? _listed;
-    private TaskCompletionSource<(Reply Reply, LineState? State)>? _nextListing;
+    private QueueListing? _listed;
+    private TaskCompletionSource<(Reply Reply, QueueListing? State)>? _nextListing;
     private bool _isListing;
     private bool _hasSortKeyReaders;
     private int _users;
@@ -110,9 +110,9 @@ internal sealed class QueueCache : IDisposable
     }
 
     /// <summary>Lists the queue with a request that is sent after this call. Concurrent callers share one request.</summary>
-    public async Task<LineState> ListAsync(CancellationToken cancellationToken)
+    public async Task<QueueListing> ListAsync(CancellationToken cancellationToken)
     {
-        Task<(Reply Reply, LineState? State)> listing;
+        Task<(Reply Reply, QueueListing? State)> listing;
         bool isFirst;
         lock (_lock)
         {
@@ -139,7 +139,7 @@ internal sealed class QueueCache : IDisposable
     {
         while (true)
         {
-            TaskCompletionSource<(Reply, LineState?)>? callers;
+            TaskCompletionSource<(Reply, QueueListing?)>? callers;
             lock (_lock)
             {
                 (callers, _nextListing) = (_nextListing, null);
@@ -151,9 +151,9 @@ internal sealed class QueueCache : IDisposable
         }
     }
 
-    private LineState Replace(ChildrenReply children)
+    private QueueListing Replace(ChildrenReply children)
     {
-        var state = new LineState(WaitingLine.Order(children.Names, _parse), children.Stat);
+        var state = new QueueListing(WaitingLine.Order(children.Names, _parse), children.Stat);
         lock (_lock)
         {
             _listed = state;

@@ -52,7 +52,7 @@ internal sealed class Reentry(ZabClient zab)
     /// </summary>
     private sealed class Level(Reentry owner, Level? previous)
     {
-        private readonly SemaphoreSlim _gate = new(1);
+        private readonly SemaphoreSlim _nestedTurn = new(1);
         private readonly Lock _sync = new();
         private volatile Hold? _lock;
         private volatile bool _isOver;
@@ -97,8 +97,8 @@ internal sealed class Reentry(ZabClient zab)
             var isAdmitted = false;
             try
             {
-                return isAdmitted = _gate.Wait(0, CancellationToken.None)
-                    || await deadline.WithinAsync(_gate.WaitAsync(deadline.WaitToken)).ConfigureAwait(false);
+                return isAdmitted = _nestedTurn.Wait(0, CancellationToken.None)
+                    || await deadline.WithinAsync(_nestedTurn.WaitAsync(deadline.WaitToken)).ConfigureAwait(false);
             }
             finally
             {
@@ -108,7 +108,7 @@ internal sealed class Reentry(ZabClient zab)
 
         public Task DismissAsync()
         {
-            _gate.Release();
+            _nestedTurn.Release();
             return ReleaseAsync();
         }
 

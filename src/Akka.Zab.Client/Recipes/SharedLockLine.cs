@@ -101,7 +101,7 @@ internal sealed class SharedLockLine(ZabClient zab, string path)
         }
     }
 
-    private async Task<Ticket?> LetThroughAsync(LineState state, CancellationToken cancellation)
+    private async Task<Ticket?> LetThroughAsync(QueueListing state, CancellationToken cancellation)
     {
         var name = NameIn(await zab.GetDataAsync(path, false, cancellation).ConfigureAwait(false));
         return state.Line.FirstOrDefault(ticket => ticket.Name == name);

@@ -4,7 +4,7 @@ namespace Akka.Zab.Client.Recipes;
 /// <param name="Ticket">The waiter's lock node.</param>
 /// <param name="Zxid">The transaction that created it.</param>
 /// <param name="Listing">The listing that showed its turn; null if the <see cref="QueueCache"/> did.</param>
-internal sealed record Turn(Ticket Ticket, long Zxid, LineState? Listing = null);
+internal sealed record Turn(Ticket Ticket, long Zxid, QueueListing? Listing = null);
 
 /// <summary>
 /// A wait queue of lock nodes. Each waiter watches only one node that it waits for, so a release wakes one waiter and not the
@@ -135,13 +135,13 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, Ticke
         return await ExistsAsync(ticket, deadline.Token).ConfigureAwait(false) ? NodeChange.None : NodeChange.AlreadyGone;
     }
 
-    private async Task<(Outcome, LineState?)> WaitAsync(QueueCache cache, Ticket mine, bool hasMarker, int? sortKey, Deadline deadline)
+    private async Task<(Outcome, QueueListing?)> WaitAsync(QueueCache cache, Ticket mine, bool hasMarker, int? sortKey, Deadline deadline)
     {
         cache.Add(mine);
         for (var mustList = false; ;)
         {
             var wasExpired = deadline.IsExpired;
-            LineState? listing = null;
+            QueueListing? listing = null;
             if (mustList || !cache.TryFindBlocker(mine, out var blocker))
             {
                 listing = await cache.ListAsync(deadline.Token).ConfigureAwait(false);

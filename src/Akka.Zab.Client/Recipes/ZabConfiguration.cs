@@ -16,7 +16,7 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
     private readonly string _path;
     private readonly JsonTypeInfo<T> _json;
     private readonly CancellationTokenSource _stop = new();
-    private readonly Followed<T?> _settings = new(null);
+    private readonly WatchedState<T?> _settings = new(null);
     private readonly Task _following;
     private volatile JsonException? _invalid;
 
@@ -55,7 +55,7 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
         var configuration = new ZabConfiguration<T>(zab, path, json);
         try
         {
-            await configuration._settings.Begun.WaitAsync(cancellation).ConfigureAwait(false);
+            await configuration._settings.Loaded.WaitAsync(cancellation).ConfigureAwait(false);
             return configuration;
         }
         catch
@@ -119,7 +119,7 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
         await foreach (var state in _zab.WatchDataAsync(_path, _stop.Token).ConfigureAwait(false))
         {
             Take(state.Data);
-            _settings.Begin();
+            _settings.MarkLoaded();
         }
     }
 
@@ -136,7 +136,7 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
             return;
         }
         _invalid = null;
-        _settings.Tell(settings);
+        _settings.Publish(settings);
     }
 
     private T? Read(byte[]? data) =>

@@ -20,14 +20,14 @@ public sealed record PresenceState(bool IsThere, Exception? Failure);
 /// </remarks>
 public sealed class ZabPresence : IAsyncDisposable
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     private readonly CancellationTokenSource _stop = new();
-    private readonly SemaphoreSlim _one = new(1);
+    private readonly SemaphoreSlim _updateLock = new(1);
     private readonly TimeProvider _time;
-    private readonly Task _keeping;
+    private readonly Task _loop;
     private volatile byte[] _data;
-    private volatile Moment _now = new(new PresenceState(false, null), null);
+    private volatile StateEntry _current = new(new PresenceState(false, null), null);
     private int _disposed;
 
     /// <summary>Creates the znode as soon as there is a session, and whenever it is missing.</summary>
@@ -49,14 +49,14 @@ public sealed class ZabPresence : IAsyncDisposable
         Path = Paths.Check(path);
         _data = [.. data ?? []];
         _time = time ?? TimeProvider.System;
-        _keeping = Task.Run(() => ZabSessions.RepeatAsync(clients, StayAsync, IsPassing, Pause, _time, _stop.Token));
+        _loop = Task.Run(() => ZabSessions.RepeatAsync(clients, CreateAndWatchAsync, ShouldRetry, RetryDelay, _time, _stop.Token));
     }
 
     /// <summary>The znode's path.</summary>
     public string Path { get; }
 
     /// <summary>True if the znode exists, as far as this client knows.</summary>
-    public bool IsThere => _now.State.IsThere;
+    public bool IsThere => _current.State.IsThere;
 
     /// <summary>Yields the current state, then every change, until this object is disposed.</summary>
     /// <param name="cancellation">Ends the stream.</param>
@@ -64,10 +64,10 @@ public sealed class ZabPresence : IAsyncDisposable
     public async IAsyncEnumerable<PresenceState> ReadStatesAsync(
         [EnumeratorCancellation] CancellationToken cancellation = default)
     {
-        for (var moment = _now; moment is not null;)
+        for (var entry = _current; entry is not null;)
         {
-            yield return moment.State;
-            moment = await moment.Next.WaitAsync(cancellation).ConfigureAwait(false);
+            yield return entry.State;
+            entry = await entry.Next.WaitAsync(cancellation).ConfigureAwait(false);
         }
     }
 
@@ -78,7 +78,7 @@ public sealed class ZabPresence : IAsyncDisposable
     /// background.
     /// </exception>
     /// <exception cref="ObjectDisposedException">This object has been disposed.</exception>
-    public Task WhenThereAsync(CancellationToken cancellation = default) => ThereAsync(IsRefusal, cancellation);
+    public Task WhenThereAsync(CancellationToken cancellation = default) => WaitForZnodeAsync(IsRefusal, cancellation);
 
     /// <summary>Changes the data of the current znode, and of those that are created later.</summary>
     /// <param name="data">The data; null for none.</param>
@@ -106,17 +106,17 @@ public sealed class ZabPresence : IAsyncDisposable
     {
         if (Interlocked.Exchange(ref _disposed, 1) != 0) return;
         await _stop.CancelAsync().ConfigureAwait(false);
-        await _keeping.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        var last = _now;
-        if (last.State.IsThere) Tell(new PresenceState(false, null));
-        _now.End();
+        await _loop.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var last = _current;
+        if (last.State.IsThere) Publish(new PresenceState(false, null));
+        _current.End();
         _stop.Dispose();
         if (last.Znode is { } znode)
             await NameHold.DeleteOwnAsync(znode.Client, Path, znode.CreatedZxid).ConfigureAwait(false);
     }
 
     /// <summary>Creates the znode, and waits until it is gone.</summary>
-    private async Task StayAsync(ZabClient zab, CancellationToken cancellation)
+    private async Task CreateAndWatchAsync(ZabClient zab, CancellationToken cancellation)
     {
         var data = _data;
         long created;
@@ -128,43 +128,43 @@ public sealed class ZabPresence : IAsyncDisposable
         catch (NodeExistsException e)
         {
             // The znode may belong to a previous run of this process, until that session expires.
-            Tell(new PresenceState(false, e));
+            Publish(new PresenceState(false, e));
             await foreach (var other in zab.WatchDataAsync(Path, cancellation).ConfigureAwait(false))
                 if (!other.Exists) break;
             return;
         }
-        Tell(new PresenceState(true, null), new Znode(zab, created, data));
+        Publish(new PresenceState(true, null), new Znode(zab, created, data));
         await foreach (var there in zab.WatchDataAsync(Path, cancellation).ConfigureAwait(false))
             if (there.Stat?.CreatedZxid != created) break;
-        Tell(new PresenceState(false, null));
+        Publish(new PresenceState(false, null));
     }
 
-    private bool IsPassing(Exception failure)
+    private bool ShouldRetry(Exception failure)
     {
         // An ended session is not reported as a failure, because a new one is opened.
-        Tell(new PresenceState(false, failure is SessionExpiredException ? null : failure));
+        Publish(new PresenceState(false, failure is SessionExpiredException ? null : failure));
         return failure is not ObjectDisposedException;
     }
 
-    private void Tell(PresenceState state, Znode? znode = null)
+    private void Publish(PresenceState state, Znode? znode = null)
     {
-        var before = _now;
+        var before = _current;
         if (before.State == state && znode is null) return;
-        _now = new Moment(state, znode);
-        before.Follow(_now);
+        _current = new StateEntry(state, znode);
+        before.Follow(_current);
     }
 
     private static bool IsRefusal(ZabError error) =>
         error is ZabError.MarshallingError or ZabError.NoNode or ZabError.NoAuth or ZabError.NoChildrenForEphemerals;
 
     /// <summary>Waits for the znode, or for the next failure that the caller does not want to wait out.</summary>
-    private async Task<Moment> ThereAsync(Func<ZabError, bool> endsWaiting, CancellationToken cancellation)
+    private async Task<StateEntry> WaitForZnodeAsync(Func<ZabError, bool> endsWaiting, CancellationToken cancellation)
     {
-        for (var moment = _now; moment is not null;)
+        for (var entry = _current; entry is not null;)
         {
-            if (moment.Znode is not null) return moment;
-            moment = await moment.Next.WaitAsync(cancellation).ConfigureAwait(false);
-            if (moment?.State.Failure is ZabException failure && endsWaiting(failure.Error)) ExceptionDispatchInfo.Throw(failure);
+            if (entry.Znode is not null) return entry;
+            entry = await entry.Next.WaitAsync(cancellation).ConfigureAwait(false);
+            if (entry?.State.Failure is ZabException failure && endsWaiting(failure.Error)) ExceptionDispatchInfo.Throw(failure);
         }
         throw new ObjectDisposedException(nameof(ZabPresence));
     }
@@ -172,12 +172,12 @@ public sealed class ZabPresence : IAsyncDisposable
     private async Task SetInTurnAsync(byte[] data)
     {
         ObjectDisposedException.ThrowIf(_disposed != 0, this);
-        await _one.WaitAsync().ConfigureAwait(false);
+        await _updateLock.WaitAsync().ConfigureAwait(false);
         var before = _data;
         try
         {
             _data = data; // Znodes created from now on get the new data.
-            while (!await IsSetAsync(data).ConfigureAwait(false))
+            while (!await TrySetAsync(data).ConfigureAwait(false))
             {
                 // The znode was deleted, and its replacement may have been created with the old data.
             }
@@ -189,14 +189,14 @@ public sealed class ZabPresence : IAsyncDisposable
         }
         finally
         {
-            _one.Release();
+            _updateLock.Release();
         }
     }
 
     /// <summary>Sets the data of the current znode; false if it has been deleted.</summary>
-    private async Task<bool> IsSetAsync(byte[] data)
+    private async Task<bool> TrySetAsync(byte[] data)
     {
-        var there = await ThereAsync(static error => error == ZabError.OperationTimeout || IsRefusal(error), CancellationToken.None)
+        var there = await WaitForZnodeAsync(static error => error == ZabError.OperationTimeout || IsRefusal(error), CancellationToken.None)
             .ConfigureAwait(false);
         var znode = there.Znode!;
         if (ReferenceEquals(znode.Data, data)) return true;
@@ -217,18 +217,18 @@ public sealed class ZabPresence : IAsyncDisposable
     private sealed record Znode(ZabClient Client, long CreatedZxid, byte[] Data);
 
     /// <summary>An entry in the linked list of states.</summary>
-    private sealed class Moment(PresenceState state, Znode? znode)
+    private sealed class StateEntry(PresenceState state, Znode? znode)
     {
-        private readonly TaskCompletionSource<Moment?> _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private readonly TaskCompletionSource<StateEntry?> _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public PresenceState State => state;
 
         public Znode? Znode => znode;
 
         /// <summary>The next state; null after disposal.</summary>
-        public Task<Moment?> Next => _next.Task;
+        public Task<StateEntry?> Next => _next.Task;
 
-        public void Follow(Moment next) => _next.SetResult(next);
+        public void Follow(StateEntry next) => _next.SetResult(next);
 
         public void End() => _next.SetResult(null);
     }

@@ -34,7 +34,7 @@ public sealed class ZnodeCache : IAsyncDisposable
     private readonly string _path;
     private readonly WatchListener _listener;
     private readonly CancellationTokenSource _stop = new();
-    private readonly Followed<ImmutableSortedDictionary<string, CachedZnode>> _states = new(Empty);
+    private readonly WatchedState<ImmutableSortedDictionary<string, CachedZnode>> _states = new(Empty);
     private readonly Task _following;
 
     private static readonly ImmutableSortedDictionary<string, CachedZnode> Empty =
@@ -73,7 +73,7 @@ public sealed class ZnodeCache : IAsyncDisposable
         var cache = new ZnodeCache(zab, path);
         try
         {
-            await cache._states.Begun.WaitAsync(cancellation).ConfigureAwait(false);
+            await cache._states.Loaded.WaitAsync(cancellation).ConfigureAwait(false);
             return cache;
         }
         catch
@@ -136,7 +136,7 @@ public sealed class ZnodeCache : IAsyncDisposable
         while (true)
         {
             if (!await LoadAsync().ConfigureAwait(false)) continue;
-            _states.Begin();
+            _states.MarkLoaded();
             await FollowUntilLostAsync().ConfigureAwait(false);
         }
     }
@@ -191,7 +191,7 @@ public sealed class ZnodeCache : IAsyncDisposable
             if (!Drain(since)) return false;
             if (since.Count == 0 || (together && since.IsSubsetOf(dirty)))
             {
-                _states.Tell(tree.ToImmutable());
+                _states.Publish(tree.ToImmutable());
                 if (since.Count == 0)
                 {
                     dirty.Clear();

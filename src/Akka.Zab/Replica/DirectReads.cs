@@ -27,7 +27,7 @@ internal sealed class ShownTree(bool denyOpen, BytesByNamespace bytesRead)
 internal sealed class DirectReads(ShownTree shown)
 {
     private volatile Permit? _permit;
-    private int _onTheirWay;
+    private int _messagesInFlight;
     private BytesByNamespace.Tally? _tally;
 
     private sealed record Permit(Identities Who, TimeProvider Time, long UntilMs);
@@ -38,10 +38,10 @@ internal sealed class DirectReads(ShownTree shown)
     /// <summary>
     /// Counts a message from the replica to the session. Called before the corresponding tree is published.
     /// </summary>
-    public void Announce() => Interlocked.Increment(ref _onTheirWay);
+    public void Announce() => Interlocked.Increment(ref _messagesInFlight);
 
     /// <summary>Records that the session has forwarded an announced message to the connection.</summary>
-    public void Delivered() => Interlocked.Decrement(ref _onTheirWay);
+    public void Delivered() => Interlocked.Decrement(ref _messagesInFlight);
 
     /// <summary>
     /// Allows direct reads until a deadline. After it, a request goes through the session, which keeps the session
@@ -67,7 +67,7 @@ internal sealed class DirectReads(ShownTree shown)
     {
         view = default;
         // The tree is read first, so that every message announced before its publication is counted.
-        if (shown.Tree is not { } tree || Volatile.Read(ref _onTheirWay) != 0) return false;
+        if (shown.Tree is not { } tree || Volatile.Read(ref _messagesInFlight) != 0) return false;
         if (_permit is not { } permit || permit.Time.GetElapsedTime(0).TotalMilliseconds >= permit.UntilMs) return false;
         LastZxid = tree.LastZxid;
         view = new TreeView(tree, permit.Who, shown.DenyOpen);

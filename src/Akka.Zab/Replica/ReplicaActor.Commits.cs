@@ -61,7 +61,7 @@ internal sealed partial class ReplicaActor
         if (_metrics.BytesWritten.IsWanted) MeasureWrite(txn.Body);
         var zxid = txn.Header.Zxid;
         _watches.Fire(txn, _fired);
-        if (_fired.Count > 0) TellEvents(edit, zxid);
+        if (_fired.Count > 0) QueueEvents(edit, zxid);
         if (_removedAcls.Count > 0)
         {
             _changes.AddRemoved(zxid, _removedAcls);
@@ -76,7 +76,7 @@ internal sealed partial class ReplicaActor
         }
         if (txn.Body is CloseSessionTxn closed)
         {
-            TellEnd(txn.Header.SessionId);
+            QueueSessionEnd(txn.Header.SessionId);
             if (_isRecovered) _whenSessionEnds?.Invoke(txn.Header.SessionId, closed.Ephemerals);
         }
         while (_heldAnswers.TryPeek(out var answer) && answer.After <= zxid)
@@ -89,7 +89,7 @@ internal sealed partial class ReplicaActor
     /// <summary>
     /// Sends events to the connections that may read the znode. The others silently lose their watch.
     /// </summary>
-    private void TellEvents(TreeEdit edit, long zxid)
+    private void QueueEvents(TreeEdit edit, long zxid)
     {
         if (_metrics.ChangedWatches.Enabled) CountEvents();
         WatchEvent? before = null;
@@ -113,7 +113,7 @@ internal sealed partial class ReplicaActor
         return _removedAcls.GetValueOrDefault(fired.Path);
     }
 
-    private void TellEnd(long sessionId)
+    private void QueueSessionEnd(long sessionId)
     {
         for (var attachment = _attachments.OfSession(sessionId); attachment is not null; attachment = attachment.Next)
         {

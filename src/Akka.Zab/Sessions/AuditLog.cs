@@ -18,12 +18,12 @@ internal sealed class AuditLog(ILoggingAdapter log)
     /// <param name="session">The client's session.</param>
     /// <param name="who">The client's identities.</param>
     /// <param name="remote">Its address and port, or the path of its actor.</param>
-    public void Tell(WriteRequest request, Reply? reply, long session, Identities who, string remote)
+    public void LogWrite(WriteRequest request, Reply? reply, long session, Identities who, string remote)
     {
         if (request is Multi multi && reply is MultiReply { Error: ZabError.Ok } replies)
         {
             for (var i = 0; i < multi.Operations.Count; i++)
-                Tell(multi.Operations[i], replies.Results[i], session, who, remote);
+                LogWrite(multi.Operations[i], replies.Results[i], session, who, remote);
             return;
         }
 

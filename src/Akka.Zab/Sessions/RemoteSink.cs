@@ -25,9 +25,9 @@ internal sealed class RemoteSink(IActorRef client, IActorRef gateway, ClientLink
     private static readonly ClientRequests Nothing = new([]);
 
     private readonly Queue<ClientOutput> _waiting = new();
-    private readonly Queue<(long Number, long Bytes)> _underWay = new();
+    private readonly Queue<(long Number, long Bytes)> _inFlight = new();
     private IActorRef _session = ActorRefs.Nobody;
-    private long _bytesUnderWay;
+    private long _bytesInFlight;
     private long _bytesToConfirm;
 
     public void Connected(Connected connected)
@@ -49,7 +49,7 @@ internal sealed class RemoteSink(IActorRef client, IActorRef gateway, ClientLink
     public void Deliver(ClientOutput[] outputs)
     {
         foreach (var output in outputs) _waiting.Enqueue(output);
-        SendOn(link.MaxInFlight);
+        SendWaiting(link.MaxInFlight);
         if (_waiting.Count <= MaxWaiting) return;
         _waiting.Clear();
         _session.Tell(new ReleaseClient(DisconnectReason.MessageLost));
@@ -58,7 +58,7 @@ internal sealed class RemoteSink(IActorRef client, IActorRef gateway, ClientLink
     public void Disconnected(DisconnectReason reason)
     {
         // The client is waiting for the reply to its close, so the queue is flushed regardless of the window.
-        if (reason == DisconnectReason.Closed) SendOn(long.MaxValue);
+        if (reason == DisconnectReason.Closed) SendWaiting(long.MaxValue);
         client.Tell(new Disconnected(reason) { Link = link.Id }, _session);
     }
 
@@ -72,7 +72,7 @@ internal sealed class RemoteSink(IActorRef client, IActorRef gateway, ClientLink
                 return Join(part);
             case ClientRequests requests when requests.Link == link.Id:
                 if (!link.Accepts(requests.Number)) return new ReleaseClient(DisconnectReason.MessageLost);
-                Taken(requests.Taken);
+                Acknowledge(requests.Taken);
                 return requests;
             case Detach detach when detach.Link == link.Id:
                 return detach;
@@ -93,21 +93,21 @@ internal sealed class RemoteSink(IActorRef client, IActorRef gateway, ClientLink
         }
     }
 
-    private void Taken(long number)
+    private void Acknowledge(long number)
     {
-        while (_underWay.TryPeek(out var oldest) && oldest.Number <= number) _bytesUnderWay -= _underWay.Dequeue().Bytes;
-        SendOn(link.MaxInFlight);
+        while (_inFlight.TryPeek(out var oldest) && oldest.Number <= number) _bytesInFlight -= _inFlight.Dequeue().Bytes;
+        SendWaiting(link.MaxInFlight);
     }
 
-    private void SendOn(long window)
+    private void SendWaiting(long window)
     {
         var outputs = new List<ClientOutput>();
-        while (_waiting.Count > 0 && _bytesUnderWay < window)
+        while (_waiting.Count > 0 && _bytesInFlight < window)
         {
             outputs.Clear();
             var bytes = 0L;
             while (bytes < Math.Min(ClientLink.Batch, window) && _waiting.TryDequeue(out var next)) outputs.Add(Portable(next, ref bytes));
-            _bytesUnderWay += bytes;
+            _bytesInFlight += bytes;
             _bytesToConfirm += bytes;
             var message = new ClientOutputs([.. outputs])
             {
@@ -117,7 +117,7 @@ internal sealed class RemoteSink(IActorRef client, IActorRef gateway, ClientLink
                 IsToBeConfirmed = _bytesToConfirm >= link.MaxInFlight / 4,
             };
             if (message.IsToBeConfirmed) _bytesToConfirm = 0;
-            _underWay.Enqueue((message.Number, bytes));
+            _inFlight.Enqueue((message.Number, bytes));
             link.Send(client, message, _session);
         }
     }

@@ -34,7 +34,7 @@ internal sealed partial class SessionActor
     /// </summary>
     private void Upgrade()
     {
-        SendOn();
+        ForwardRequests();
         _local = false;
         _writes.Add(new NumberedWrite(0, new OpenSession(_sessionId, _opening.Secret, _timeoutMs)));
         Context.Parent.Tell(new SessionUpgraded(_sessionId));

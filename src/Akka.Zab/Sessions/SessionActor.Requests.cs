@@ -15,7 +15,7 @@ internal sealed partial class SessionActor
     private readonly RequestQueue _queue;
     private readonly List<NumberedRead> _reads = [];
     private readonly List<NumberedWrite> _writes = [];
-    private readonly int _maxUnderWay;
+    private readonly int _maxInFlight;
     private readonly WriteBudget.Account? _writesInFlight;
     private readonly Dictionary<long, WriteRequest>? _audited;
     private long _lastWrite;
@@ -30,8 +30,8 @@ internal sealed partial class SessionActor
             last = Take(request);
             if (last is not null) break;
         }
-        DecideOnDirectReads(goesOn: last is null);
-        SendOn();
+        DecideOnDirectReads(staysOpen: last is null);
+        ForwardRequests();
         Deliver();
         return last;
     }
@@ -39,40 +39,40 @@ internal sealed partial class SessionActor
     /// <summary>
     /// Must run before any reply is sent, because the next read may follow immediately and must see a new login.
     /// </summary>
-    private void DecideOnDirectReads(bool goesOn)
+    private void DecideOnDirectReads(bool staysOpen)
     {
         if (_direct is null) return;
         _queue.HasSeen(_direct.LastZxid);
-        if (goesOn && IsKnownAsRequired()) _direct.Allow(_who, _settings.Time, _touchedMs + _settings.TouchEveryMs);
+        if (staysOpen && IsKnownAsRequired()) _direct.Allow(_who, _settings.Time, _touchedMs + _settings.TouchEveryMs);
         else _direct.Forbid();
     }
 
     private DisconnectReason? Take(in NumberedRequest request)
     {
         // A client that keeps sending without waiting for its throttling errors is disconnected.
-        var isPatient = _queue.Count < (long)_maxUnderWay * 2;
+        var isWithinLimit = _queue.Count < (long)_maxInFlight * 2;
         var requestId = _queue.Add(request.Xid);
-        var verdict = Judge(request.Operation);
-        var reply = verdict == ZabError.Ok ? Pass(requestId, request.Operation) : new ErrorReply(verdict);
+        var verdict = Validate(request.Operation);
+        var reply = verdict == ZabError.Ok ? Dispatch(requestId, request.Operation) : new ErrorReply(verdict);
         if (reply is not null) _queue.Complete(requestId, 0, reply);
         if (reply is ErrorReply { Error: ZabError.AuthFailed or ZabError.SessionClosedRequireAuth })
             return DisconnectReason.ProtocolError;
         if (request.Operation is CloseSession) return DisconnectReason.Closed;
-        return isPatient ? null : DisconnectReason.ProtocolError;
+        return isWithinLimit ? null : DisconnectReason.ProtocolError;
     }
 
-    private ZabError Judge(Request operation)
+    private ZabError Validate(Request operation)
     {
         if (!IsKnownAsRequired() && operation is not (AddAuth or SaslLogin))
             return ZabError.SessionClosedRequireAuth;
         var verdict = RequestCheck.Verdict(operation);
-        return verdict == ZabError.Ok && _queue.Count > _maxUnderWay && operation is not CloseSession
+        return verdict == ZabError.Ok && _queue.Count > _maxInFlight && operation is not CloseSession
             ? ZabError.ThrottledOp
             : verdict;
     }
 
     /// <summary>Forwards a request, or returns its reply if the session can answer it itself.</summary>
-    private Reply? Pass(long requestId, Request operation)
+    private Reply? Dispatch(long requestId, Request operation)
     {
         switch (operation)
         {
@@ -97,7 +97,7 @@ internal sealed partial class SessionActor
         }
     }
 
-    private void SendOn()
+    private void ForwardRequests()
     {
         // Reads first: the replica must know of a read before the write that it follows is answered.
         if (_reads.Count > 0)
@@ -133,7 +133,7 @@ internal sealed partial class SessionActor
                 break;
             }
             if (_audited?.Remove(result.RequestId, out var write) == true)
-                _settings.Audit!.Tell(write, reply, _sessionId, _who, _opening.Remote);
+                _settings.Audit!.LogWrite(write, reply, _sessionId, _who, _opening.Remote);
             if (_queue.Complete(result.RequestId, result.Zxid, reply)
                 && reply is ErrorReply { Error: ZabError.SessionExpired })
             {
@@ -154,6 +154,6 @@ internal sealed partial class SessionActor
     private void AuditUnanswered()
     {
         foreach (var write in _audited?.Values ?? Enumerable.Empty<WriteRequest>())
-            _settings.Audit!.Tell(write, null, _sessionId, _who, _opening.Remote);
+            _settings.Audit!.LogWrite(write, null, _sessionId, _who, _opening.Remote);
     }
 }

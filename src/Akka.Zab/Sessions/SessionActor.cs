@@ -54,7 +54,7 @@ internal sealed partial class SessionActor : UntypedActor
         _sessionId = opening.SessionId;
         _local = opening.How is Admission.OpenLocal or Admission.ReattachLocal;
         _who = settings.SkipAcl ? Recognition.AsSuper(who) : who;
-        _maxUnderWay = sink.HoldsBack ? int.MaxValue : settings.MaxOutstandingRequests;
+        _maxInFlight = sink.HoldsBack ? int.MaxValue : settings.MaxOutstandingRequests;
         _writesInFlight = sink.HoldsBack || settings.AkkaWrites is null ? null : new WriteBudget.Account(settings.AkkaWrites);
         _audited = settings.Audit is null ? null : [];
         _timeoutMs = Math.Clamp(request.TimeoutMs, settings.MinTimeoutMs, settings.MaxTimeoutMs);

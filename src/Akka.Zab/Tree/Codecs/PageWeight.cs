@@ -16,30 +16,30 @@ internal sealed class PageWeight
     private const int OfParent = 16;
 
     /// <summary>The maximum size of a light page, so that a part made of whole pages stays bounded.</summary>
-    private const int MostBytes = 64 * 1024;
+    private const int MaxBytes = 64 * 1024;
 
     /// <summary>
     /// A page with a larger ACL is heavy: a part stores each ACL once, and a page does not know its part.
     /// </summary>
-    private const int MostBytesOfAcl = 256;
+    private const int MaxBytesOfAcl = 256;
 
     /// <summary>The recursion limit, because a tree may be deeper than a thread's stack allows.</summary>
-    private const int MostLevels = 32;
+    private const int MaxLevels = 32;
 
-    private static readonly PageWeight Heavy = new(MostBytes + 1, 0);
+    private static readonly PageWeight Heavy = new(MaxBytes + 1, 0);
 
-    private PageWeight(int bytes, uint lot) => (Bytes, Lot) = (bytes, lot);
+    private PageWeight(int bytes, uint boundaryHash) => (Bytes, BoundaryHash) = (bytes, boundaryHash);
 
     /// <summary>True if the page can be a single piece. The other properties are valid only then.</summary>
-    public bool IsLight => Bytes <= MostBytes;
+    public bool IsLight => Bytes <= MaxBytes;
 
     /// <inheritdoc cref="Piece.Bytes"/>
     public int Bytes { get; }
 
-    /// <inheritdoc cref="Piece.Lot"/>
-    public uint Lot { get; }
+    /// <inheritdoc cref="Piece.BoundaryHash"/>
+    public uint BoundaryHash { get; }
 
-    public static PageWeight Of(MapLeaf<Znode, ZnodeHead> page) => Of(page, MostLevels);
+    public static PageWeight Of(MapLeaf<Znode, ZnodeHead> page) => Of(page, MaxLevels);
 
     /// <summary>The size of a znode's record.</summary>
     public static int BytesOf(in Znode znode) =>
@@ -51,7 +51,7 @@ internal sealed class PageWeight
     /// <summary>
     /// Hashes the creation zxid with the name, because many parents have children with the same names.
     /// </summary>
-    public static uint LotOf(in Znode znode) =>
+    public static uint HashOf(in Znode znode) =>
         BitOperations.Crc32C(Checksum.Crc32C(znode.Head.Name), (ulong)znode.Head.Unpack().CreatedZxid);
 
     private static PageWeight Of(MapLeaf<Znode, ZnodeHead> page, int levels)
@@ -65,19 +65,19 @@ internal sealed class PageWeight
     private static PageWeight Weigh(MapLeaf<Znode, ZnodeHead> page, int levels)
     {
         var bytes = 0;
-        for (var i = 0; i < page.Count && bytes <= MostBytes; i++)
+        for (var i = 0; i < page.Count && bytes <= MaxBytes; i++)
         {
             bytes += BytesOf(page.Items[i]);
             if (page.Items[i].Body is not Parent parent)
                 continue;
             var acl = BytesOf(parent.Acl);
-            if (acl > MostBytesOfAcl || parent.Children.Count > MostBytes / OfRecord)
+            if (acl > MaxBytesOfAcl || parent.Children.Count > MaxBytes / OfRecord)
                 return Heavy;
             bytes += (int)acl;
             foreach (var below in parent.Children.Leaves())
-                bytes += bytes <= MostBytes ? Of(below, levels - 1).Bytes : 0;
+                bytes += bytes <= MaxBytes ? Of(below, levels - 1).Bytes : 0;
         }
 
-        return bytes <= MostBytes ? new PageWeight(bytes, page.Count == 0 ? 0 : LotOf(page.Items[0])) : Heavy;
+        return bytes <= MaxBytes ? new PageWeight(bytes, page.Count == 0 ? 0 : HashOf(page.Items[0])) : Heavy;
     }
 }

@@ -9,8 +9,8 @@ namespace Akka.Zab.Tree;
 internal static class PartCutter
 {
     /// <summary>The minimum and maximum size of a part. Only a single large znode can exceed the maximum.</summary>
-    private const int LeastBytes = 256 * 1024;
-    private const int MostBytes = 1024 * 1024;
+    private const int MinBytes = 256 * 1024;
+    private const int MaxBytes = 1024 * 1024;
 
     /// <summary>Lazily yields the pieces of each part, and their approximate size.</summary>
     public static IEnumerable<(Piece[] Pieces, long Bytes)> Cut(ZnodeTree tree)
@@ -21,7 +21,7 @@ internal static class PartCutter
         foreach (var piece in PiecesOf(tree))
         {
             var bytes = Take(piece);
-            if (EndsBefore(length, bytes, piece.Lot))
+            if (EndsBefore(length, bytes, piece.BoundaryHash))
             {
                 yield return ([.. pieces], length);
                 pieces.Clear();
@@ -41,8 +41,8 @@ internal static class PartCutter
 
     // The probability of a boundary is proportional to the piece's size, so the average part size is independent of the
     // content.
-    private static bool EndsBefore(long length, long bytes, uint lot) =>
-        length >= LeastBytes && (length + bytes > MostBytes || lot / (double)uint.MaxValue < bytes / (double)LeastBytes);
+    private static bool EndsBefore(long length, long bytes, uint boundaryHash) =>
+        length >= MinBytes && (length + bytes > MaxBytes || boundaryHash / (double)uint.MaxValue < bytes / (double)MinBytes);
 
     /// <summary>
     /// Yields the sessions, then the znodes depth first: light pages whole, heavy ones znode by znode.

@@ -20,7 +20,7 @@ internal abstract record Piece
     public abstract int Bytes { get; }
 
     /// <summary>A hash that decides whether a part starts here. It does not change when data is set.</summary>
-    public abstract uint Lot { get; }
+    public abstract uint BoundaryHash { get; }
 }
 
 /// <summary>An open session.</summary>
@@ -30,7 +30,7 @@ internal sealed record SessionPiece(Session Session) : Piece
 
     public override int Bytes => PageWeight.OfRecord + Session.State.Record.Secret.Length;
 
-    public override uint Lot => BitOperations.Crc32C(0, (ulong)Session.Id);
+    public override uint BoundaryHash => BitOperations.Crc32C(0, (ulong)Session.Id);
 }
 
 /// <summary>A znode without its children. Its head is replaced whenever its data or ACL changes.</summary>
@@ -42,7 +42,7 @@ internal sealed record ZnodePiece(int Depth, Znode Znode) : Piece
 
     public override int Bytes => PageWeight.BytesOf(Znode);
 
-    public override uint Lot => PageWeight.LotOf(Znode);
+    public override uint BoundaryHash => PageWeight.HashOf(Znode);
 }
 
 /// <summary>The znodes of a page and their descendants. The page is replaced whenever any of them changes.</summary>
@@ -54,5 +54,5 @@ internal sealed record PagePiece(int Depth, MapLeaf<Znode, ZnodeHead> Page) : Pi
 
     public override int Bytes => Weight.Bytes;
 
-    public override uint Lot => Weight.Lot;
+    public override uint BoundaryHash => Weight.BoundaryHash;
 }

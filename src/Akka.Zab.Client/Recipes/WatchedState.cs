@@ -8,9 +8,9 @@ namespace Akka.Zab.Client.Recipes;
 /// </summary>
 /// <typeparam name="T">An immutable state.</typeparam>
 /// <param name="first">The initial state.</param>
-internal sealed class Followed<T>(T first) where T : class?
+internal sealed class WatchedState<T>(T first) where T : class?
 {
-    private readonly TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _loaded = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _lock = new();
     private readonly List<Channel<T>> _readers = [];
     private volatile T _current = first;
@@ -21,10 +21,10 @@ internal sealed class Followed<T>(T first) where T : class?
     public T Current => _current;
 
     /// <summary>Completes when the initial load has finished; fails if it never will.</summary>
-    public Task Begun => _begun.Task;
+    public Task Loaded => _loaded.Task;
 
     /// <summary>Publishes a new state.</summary>
-    public void Tell(T state)
+    public void Publish(T state)
     {
         lock (_lock)
         {
@@ -34,7 +34,7 @@ internal sealed class Followed<T>(T first) where T : class?
     }
 
     /// <summary>Marks the initial load as finished.</summary>
-    public void Begin() => _begun.TrySetResult();
+    public void MarkLoaded() => _loaded.TrySetResult();
 
     /// <summary>Runs the watch loop until it is cancelled or fails, which ends all readers.</summary>
     /// <remarks>A <see cref="ZabException"/> is passed to the readers instead of being thrown.</remarks>
@@ -57,21 +57,21 @@ internal sealed class Followed<T>(T first) where T : class?
     /// <summary>Yields the current state, then later ones until the watch loop ends.</summary>
     public async IAsyncEnumerable<T> ReadAsync([EnumeratorCancellation] CancellationToken cancellation)
     {
-        var told = Channel.CreateBounded<T>(
+        var channel = Channel.CreateBounded<T>(
             new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropOldest });
         lock (_lock)
         {
-            told.Writer.TryWrite(_current);
-            _readers.Add(told);
-            if (_ended) told.Writer.TryComplete(_failure);
+            channel.Writer.TryWrite(_current);
+            _readers.Add(channel);
+            if (_ended) channel.Writer.TryComplete(_failure);
         }
         try
         {
-            await foreach (var state in told.Reader.ReadAllAsync(cancellation).ConfigureAwait(false)) yield return state;
+            await foreach (var state in channel.Reader.ReadAllAsync(cancellation).ConfigureAwait(false)) yield return state;
         }
         finally
         {
-            lock (_lock) _readers.Remove(told);
+            lock (_lock) _readers.Remove(channel);
         }
     }
 
@@ -83,7 +83,7 @@ internal sealed class Followed<T>(T first) where T : class?
             _failure = failure;
             foreach (var reader in _readers) reader.Writer.TryComplete(failure);
         }
-        if (failure is null) _begun.TrySetCanceled();
-        else if (_begun.TrySetException(failure)) Begun.Forget();
+        if (failure is null) _loaded.TrySetCanceled();
+        else if (_loaded.TrySetException(failure)) Loaded.Forget();
     }
 }
