@@ -36,7 +36,7 @@ public sealed class ServerSystemTests : IDisposable
         {
             var failure = await Assert.ThrowsAsync<ConfigurationException>(
                 () => ServerSystem.StartAsync(plan, ClusterPlan.Of(plan), new KnownNodes()));
-            Assert.True(DatabaseLoss.Passes(failure));
+            Assert.True(DatabaseLoss.IsTransient(failure));
         }
     }
 

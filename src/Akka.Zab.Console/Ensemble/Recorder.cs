@@ -157,7 +157,7 @@ internal sealed class Recorder : IAsyncDisposable
     {
         try
         {
-            var there = _context.System.ActorSelection($"{StandingActor.AddressOf(member, _context.System)}/user/{Name}");
+            var there = _context.System.ActorSelection($"{HealthProbeActor.AddressOf(member, _context.System)}/user/{Name}");
             return await there.Ask<T>(question, _timeout, _stop.Token).ConfigureAwait(false);
         }
         catch (Exception e) when (e is AskTimeoutException or OperationCanceledException)

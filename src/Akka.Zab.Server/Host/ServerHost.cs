@@ -109,7 +109,7 @@ internal static class ServerHost
                 _ = NotifyWhenServingAsync(server, stop);
                 return server;
             }
-            catch (ConfigurationException e) when (DatabaseLoss.Passes(e))
+            catch (ConfigurationException e) when (DatabaseLoss.IsTransient(e))
             {
                 // The database became unreachable again; retry.
             }

@@ -59,7 +59,7 @@ internal sealed class ServerSystem
             if (system is null) throw;
             // A retry needs the ports, so it waits for the termination. A fatal error waits only for the timeout.
             var ended = system.Terminate();
-            await (DatabaseLoss.Passes(e) ? ended : Task.WhenAny(ended, Task.Delay(_stopTimeout))).ConfigureAwait(false);
+            await (DatabaseLoss.IsTransient(e) ? ended : Task.WhenAny(ended, Task.Delay(_stopTimeout))).ConfigureAwait(false);
             throw;
         }
     }

@@ -7,7 +7,7 @@ namespace Akka.Zab.Hosting;
 /// <summary>The actors below <c>/system/zab</c>.</summary>
 internal sealed record MemberActors(
     IActorRef Peer, IActorRef History, IActorRef Replica, IActorRef Sessions, IActorRef Clients,
-    IActorRef Standing)
+    IActorRef HealthProbe)
 {
     /// <summary>What the member tells of itself.</summary>
     public MemberMetrics Metrics { get; init; } = MemberMetrics.None;

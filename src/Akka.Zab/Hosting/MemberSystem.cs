@@ -84,7 +84,7 @@ internal static class MemberSystem
                 folder.OpenMark(settings.ServerId).Dispose();
                 return Configuration(settings, folder);
             }
-            catch (ConfigurationException e) when (DatabaseLoss.Passes(e))
+            catch (ConfigurationException e) when (DatabaseLoss.IsTransient(e))
             {
                 if (!told)
                     say($"{e.Message} This server waits, and tries again every second. If the disk is full, free some space.");

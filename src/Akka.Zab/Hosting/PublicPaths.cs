@@ -16,13 +16,13 @@ internal sealed class PublicPaths : UntypedActor
     public const string Peer = "peer";
 
     /// <summary>Where health probes from other servers arrive.</summary>
-    public const string Standing = "standing";
+    public const string HealthProbe = "standing";
 
     public static Props Props { get; } = Actor.Props.Create(() => new PublicPaths());
 
     protected override void PreStart()
     {
-        foreach (var name in (string[])[Clients, Peer, Standing]) Context.ActorOf(Actor.Props.Create(() => new Forwarder(name)), name);
+        foreach (var name in (string[])[Clients, Peer, HealthProbe]) Context.ActorOf(Actor.Props.Create(() => new Forwarder(name)), name);
     }
 
     protected override void OnReceive(object message) => Unhandled(message);

@@ -90,7 +90,7 @@ internal sealed class StorageCheck(ZabSettings settings, Config config, Database
         {
             return $"{Path.GetFileName(path)} cannot be read ({e.Message.TrimEnd('.')})";
         }
-        catch (SqliteException e) when (DatabaseLoss.Passes(e))
+        catch (SqliteException e) when (DatabaseLoss.IsTransient(e))
         {
             throw SqliteFile.Unusable(path, e);
         }

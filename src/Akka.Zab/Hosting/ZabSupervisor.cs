@@ -33,7 +33,7 @@ internal sealed class ZabSupervisor : UntypedActor
     private readonly PeerDirectory _directory;
     private readonly MemberMetrics _metrics;
     private IActorRef _reconnector = ActorRefs.Nobody;
-    private IActorRef _standing = ActorRefs.Nobody;
+    private IActorRef _healthProbe = ActorRefs.Nobody;
     private string? _failure;
 
     public ZabSupervisor(
@@ -83,10 +83,10 @@ internal sealed class ZabSupervisor : UntypedActor
         var peer = Start(Peer.Props(world), PublicPaths.Peer);
         var clients = Start(ClientGateway.Props(sessions, Wiring.LongestRequest(_settings)), PublicPaths.Clients);
         Start(Reachability.Props(peer, _directory.ServerAt), "reachability");
-        _standing = Start(StandingActor.Props, PublicPaths.Standing);
+        _healthProbe = Start(HealthProbeActor.Props, PublicPaths.HealthProbe);
         _reconnector = Start(
             Reconnector.Props(peer, () => _directory.Others, new ConnectionReset(Context.System).Reset), "reconnector");
-        var actors = new MemberActors(peer, history, replica, sessions, clients, _standing) { Metrics = _metrics };
+        var actors = new MemberActors(peer, history, replica, sessions, clients, _healthProbe) { Metrics = _metrics };
         _ = new MemberGauges(_metrics, actors);
         _started.SetResult(actors);
     }
@@ -104,7 +104,7 @@ internal sealed class ZabSupervisor : UntypedActor
         {
             case ServingChanged changed:
                 _state.Changed(changed);
-                _standing.Tell(changed);
+                _healthProbe.Tell(changed);
                 _reconnector.Tell(changed);
                 break;
             case TerminationHook:

@@ -15,14 +15,14 @@ internal static class DatabaseLoss
     public static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     /// <summary>True if the same operation may succeed later.</summary>
-    public static bool Passes(Exception? e) => e switch
+    public static bool IsTransient(Exception? e) => e switch
     {
         null => false,
-        AggregateException several => several.InnerExceptions.Any(Passes),
-        PostgresException answer => answer.IsTransient || IsTransient(answer.SqlState),
-        SqliteException file => IsTransient(file),
+        AggregateException several => several.InnerExceptions.Any(IsTransient),
+        PostgresException answer => answer.IsTransient || IsTransientState(answer.SqlState),
+        SqliteException file => IsTransientCode(file),
         DbException { IsTransient: true } or IOException or SocketException or TimeoutException => true,
-        _ => Passes(e.InnerException),
+        _ => IsTransient(e.InnerException),
     };
 
     /// <summary>True if the error is a unique key violation.</summary>
@@ -45,7 +45,7 @@ internal static class DatabaseLoss
                 if (isLogged) log.Info("The database is available again.");
                 return result;
             }
-            catch (Exception e) when (Passes(e) && !cancellation.IsCancellationRequested)
+            catch (Exception e) when (IsTransient(e) && !cancellation.IsCancellationRequested)
             {
                 await WaitAsync(e, log, isLogged, cancellation).ConfigureAwait(false);
             }
@@ -83,12 +83,12 @@ internal static class DatabaseLoss
     }
 
     // The disk is full, or another connection is writing. SQLite has rolled the transaction back.
-    private static bool IsTransient(SqliteException e) =>
+    private static bool IsTransientCode(SqliteException e) =>
         e.SqliteErrorCode is SQLitePCL.raw.SQLITE_FULL or SQLitePCL.raw.SQLITE_BUSY
         || e.SqliteExtendedErrorCode == SQLitePCL.raw.SQLITE_IOERR_SHMSIZE;
 
     // SQLSTATE classes: connection errors, insufficient resources, shutdown or startup, and a standby that is not promoted yet.
-    private static bool IsTransient(string state) =>
+    private static bool IsTransientState(string state) =>
         state.StartsWith("08", StringComparison.Ordinal) || state.StartsWith("53", StringComparison.Ordinal)
         || state.StartsWith("57P", StringComparison.Ordinal) || state == PostgresErrorCodes.ReadOnlySqlTransaction;
 }

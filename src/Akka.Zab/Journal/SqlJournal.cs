@@ -49,7 +49,7 @@ internal sealed class SqlJournal(Config config) : SqlWriteJournal(config)
                 return await InActorAsync(() => base.WriteMessagesAsync(writes, cancellation)).ConfigureAwait(false);
             }
             catch (Exception e) when (
-                !stopped.IsCancellationRequested && (DatabaseLoss.Passes(e) || (uncertain && DatabaseLoss.IsDuplicate(e))))
+                !stopped.IsCancellationRequested && (DatabaseLoss.IsTransient(e) || (uncertain && DatabaseLoss.IsDuplicate(e))))
             {
                 await DatabaseLoss.WaitAsync(e, log, uncertain, stopped.Token).ConfigureAwait(false);
                 uncertain = true;

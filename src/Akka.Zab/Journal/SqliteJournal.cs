@@ -98,7 +98,7 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
             if (rows.Count > 0)
                 File.Write(rows);
         }
-        catch (SqliteException e) when (DatabaseLoss.Passes(e))
+        catch (SqliteException e) when (DatabaseLoss.IsTransient(e))
         {
             if (held.Count == 0)
                 log.Warning(
@@ -242,7 +242,7 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
                 log.Info("The journal can be read again.");
             return true;
         }
-        catch (SqliteException e) when (DatabaseLoss.Passes(e))
+        catch (SqliteException e) when (DatabaseLoss.IsTransient(e))
         {
             if (!isLogged)
                 log.Warning(

@@ -116,12 +116,12 @@ public sealed class PostgresTests : IDisposable
             "The PostgreSQL database of akka.zab.journal.connection-string cannot be used: " +
             "database \"absent\" does not exist",
             refusal.Message);
-        Assert.False(DatabaseLoss.Passes(refusal));
+        Assert.False(DatabaseLoss.IsTransient(refusal));
         refusal = Assert.Throws<ConfigurationException>(() => Start("Port=1;Password=secret"));
         Assert.StartsWith("The PostgreSQL database of akka.zab.journal.connection-string cannot be used", refusal.Message);
         Assert.DoesNotContain("secret", refusal.Message);
         // So the program tries again, if the database goes away while it starts.
-        Assert.True(DatabaseLoss.Passes(refusal));
+        Assert.True(DatabaseLoss.IsTransient(refusal));
     }
 
     [PostgresFact]

@@ -13,12 +13,12 @@ public class DatabaseLossTests
     [InlineData(5, 5, true)] // another connection writes
     [InlineData(10, 778, false)] // the disk is broken
     [InlineData(11, 11, false)] // the file is damaged
-    public void A_full_disk_is_transient_and_a_broken_one_is_not(int code, int extended, bool passes)
+    public void A_full_disk_is_transient_and_a_broken_one_is_not(int code, int extended, bool isTransient)
     {
         var fault = new SqliteException("", code, extended);
 
-        Assert.Equal(passes, DatabaseLoss.Passes(fault));
-        Assert.Equal(passes, DatabaseLoss.Passes(new AggregateException(new InvalidOperationException("", fault))));
+        Assert.Equal(isTransient, DatabaseLoss.IsTransient(fault));
+        Assert.Equal(isTransient, DatabaseLoss.IsTransient(new AggregateException(new InvalidOperationException("", fault))));
     }
 
     /// <summary>The database may have closed a pooled connection. That must not delay the write.</summary>

@@ -41,7 +41,7 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
         Receive<RestartChecked>(restart =>
         {
             if (restart.IsSafe) Restart();
-            else _server.Standing.Tell(new StandingActor.Stay());
+            else _server.HealthProbe.Tell(new HealthProbeActor.Stay());
         });
     }
 
@@ -91,7 +91,7 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
             case MembershipAction.RollingRestart when Now >= _nextRestartCheck:
                 // Two servers that check at the same time each find the other unavailable, so retries are staggered by server id.
                 _nextRestartCheck = Now + (3 * _fastInterval) + (status.ServerId * TimeSpan.FromMilliseconds(370));
-                _server.Standing.Tell(new StandingActor.Withdraw());
+                _server.HealthProbe.Tell(new HealthProbeActor.Withdraw());
                 CheckRestartAsync(Context.System, status).PipeTo(Self);
                 break;
         }
@@ -114,7 +114,7 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
     {
         var self = _cluster.SelfAddress;
         var others = _plan.Seeds
-            .Concat(Others(status).Select(member => StandingActor.AddressOf(member, Context.System)))
+            .Concat(Others(status).Select(member => HealthProbeActor.AddressOf(member, Context.System)))
             .Concat(_knownNodes.Known).Where(address => !address.Equals(self)).Distinct();
         ImmutableArray<Address> seeds = bootstraps ? [self, .. others] : [.. others];
         if (_plan.Seeds.IsEmpty || seeds.IsEmpty || seeds.SequenceEqual(_seeds)) return;
@@ -130,7 +130,7 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
     /// </summary>
     static async Task<VisibilityChecked> CheckVisibilityAsync(ActorSystem system, PeerStatus status, int node)
     {
-        var others = await StandingActor.AskAsync(system, Others(status), node, _fastInterval);
+        var others = await HealthProbeActor.AskAsync(system, Others(status), node, _fastInterval);
         var without = Matching(others, other => other.InCluster && !other.SeesNode);
         return new VisibilityChecked(IsMissing: without.Contains(status.Leader) || status.Ensemble.Quorum.IsReachedBy(without));
     }
@@ -141,7 +141,7 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
         var (quorum, others) = (status.Ensemble.Quorum, Others(status));
         // If the quorum needs every server, waiting does not help.
         if (!quorum.IsReachedBy(new ServerSet([.. others.Select(other => other.Id)]))) return new RestartChecked(IsSafe: true);
-        var serving = Matching(await StandingActor.AskAsync(system, others, node: 0, _fastInterval), other => other.Serves);
+        var serving = Matching(await HealthProbeActor.AskAsync(system, others, node: 0, _fastInterval), other => other.Serves);
         return new RestartChecked(quorum.IsReachedBy(serving));
     }
 

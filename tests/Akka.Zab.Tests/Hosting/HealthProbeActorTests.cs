@@ -6,32 +6,32 @@ using Akka.Zab.Protocol;
 namespace Akka.Zab.Tests.Hosting;
 
 /// <summary>How a server answers health probes.</summary>
-public sealed class StandingTests : TestKit.Xunit2.TestKit
+public sealed class HealthProbeActorTests : TestKit.Xunit2.TestKit
 {
-    private readonly IActorRef _standing;
+    private readonly IActorRef _healthProbe;
 
-    public StandingTests() => _standing = Sys.ActorOf(StandingActor.Props);
+    public HealthProbeActorTests() => _healthProbe = Sys.ActorOf(HealthProbeActor.Props);
 
     [Fact]
     public void A_server_is_available_while_it_serves_and_has_not_withdrawn()
     {
         Sys.EventStream.Subscribe(TestActor, typeof(UnhandledMessage));
         Assert.False(Serves());
-        _standing.Tell(new ServingChanged(ServerRole.Following, 1, 1, Serving: true));
+        _healthProbe.Tell(new ServingChanged(ServerRole.Following, 1, 1, Serving: true));
         Assert.True(Serves());
-        _standing.Tell(new StandingActor.Withdraw());
+        _healthProbe.Tell(new HealthProbeActor.Withdraw());
         Assert.False(Serves());
-        _standing.Tell(new ServingChanged(ServerRole.Leading, 2, 2, Serving: true));
+        _healthProbe.Tell(new ServingChanged(ServerRole.Leading, 2, 2, Serving: true));
         Assert.False(Serves());
-        _standing.Tell(new StandingActor.Stay());
+        _healthProbe.Tell(new HealthProbeActor.Stay());
         Assert.True(Serves());
-        _standing.Tell(new ServingChanged(ServerRole.Looking, 0, 2, Serving: false));
+        _healthProbe.Tell(new ServingChanged(ServerRole.Looking, 0, 2, Serving: false));
         Assert.False(Serves());
     }
 
     private bool Serves()
     {
-        _standing.Tell(new HowDoYouStand(0));
+        _healthProbe.Tell(new HowDoYouStand(0));
         var standing = ExpectMsg<Standing>();
         Assert.False(standing.InCluster || standing.SeesNode);
         return standing.Serves;

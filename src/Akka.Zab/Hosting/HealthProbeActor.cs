@@ -9,7 +9,7 @@ namespace Akka.Zab.Hosting;
 /// A server that plans a restart withdraws first, and probes the others afterwards. If two do so at once, at least one sees that
 /// the other has withdrawn, so they never restart together.
 /// </remarks>
-internal sealed class StandingActor : ReceiveActor
+internal sealed class HealthProbeActor : ReceiveActor
 {
     private readonly Cluster.Cluster? _cluster =
         ((ExtendedActorSystem)Context.System).Provider is IClusterActorRefProvider ? Cluster.Cluster.Get(Context.System) : null;
@@ -17,7 +17,7 @@ internal sealed class StandingActor : ReceiveActor
     private bool _serving;
     private bool _withdrawn;
 
-    public StandingActor()
+    public HealthProbeActor()
     {
         // The braces keep a false result from meaning that the message was unhandled.
         Receive<ServingChanged>(changed => { _serving = changed.Serving; });
@@ -26,7 +26,7 @@ internal sealed class StandingActor : ReceiveActor
         Receive<HowDoYouStand>(asked => Sender.Tell(Describe(asked.Node)));
     }
 
-    public static Props Props { get; } = Actor.Props.Create(() => new StandingActor());
+    public static Props Props { get; } = Actor.Props.Create(() => new HealthProbeActor());
 
     /// <summary>Probes members. Those that do not reply in time are left out of the result.</summary>
     /// <param name="system">The actor system of the member that asks.</param>
@@ -40,7 +40,7 @@ internal sealed class StandingActor : ReceiveActor
         {
             try
             {
-                var target = system.ActorSelection($"{AddressOf(member, system)}/user/zab/{PublicPaths.Standing}");
+                var target = system.ActorSelection($"{AddressOf(member, system)}/user/zab/{PublicPaths.HealthProbe}");
                 return (member.Id, Answer: (Standing?)await target.Ask<Standing>(new HowDoYouStand(node), timeout).ConfigureAwait(false));
             }
             catch (AskTimeoutException)
