@@ -90,15 +90,8 @@ internal static class SnapshotBenchmark
             + $"{GC.CollectionCount(2) - collections} full collections");
     }
 
-    private static async Task RestartAsync(string folder)
-    {
-        using var again = Process.Start(Environment.ProcessPath!, Arguments(["recover", folder]))!;
-        await again.WaitForExitAsync();
-
-        static string[] Arguments(string[] own) =>
-            Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "dotnet"
-                ? [typeof(SnapshotBenchmark).Assembly.Location, .. own] : own;
-    }
+    private static async Task RestartAsync(string folder) =>
+        Console.Write(await Command.For(typeof(SnapshotBenchmark).Assembly, "recover", folder).OutputAsync());
 
     private static ActorSystem Start(string folder, long snapshotAfter) => ActorSystem.Create(
         "zab",

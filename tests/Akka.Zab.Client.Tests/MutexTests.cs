@@ -1,4 +1,5 @@
 using Akka.Zab.Client.Recipes;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Client.Tests;
 
@@ -10,7 +11,7 @@ public class MutexTests : ClientTestKit
     [Fact]
     public async Task Who_has_waited_until_his_session_is_hardly_certain_asks_the_leader_before_he_holds_it()
     {
-        var time = new ManualTime();
+        var time = new FakeTimeProvider();
         var client = await Connect(new ZabClientOptions { Time = time });
         var acquiring = new ZabMutex(client, "/m").AcquireAsync();
         var joining = Receive(1);

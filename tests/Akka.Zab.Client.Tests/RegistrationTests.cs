@@ -1,5 +1,6 @@
 using System.Text;
 using Akka.Zab.Client.Recipes;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Client.Tests;
 
@@ -11,7 +12,7 @@ public class RegistrationTests : ClientTestKit
 
     private static readonly ServiceInstance Instance = new("o1", new Uri("http://10.0.0.1:80"));
 
-    private readonly ManualTime _time = new();
+    private readonly FakeTimeProvider _time = new();
     private readonly List<string> _told = [];
     private bool _healthy = true;
     private int _asked;

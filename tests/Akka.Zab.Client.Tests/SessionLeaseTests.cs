@@ -1,9 +1,11 @@
+using Microsoft.Extensions.Time.Testing;
+
 namespace Akka.Zab.Client.Tests;
 
 /// <summary>For how long a client may go by what it holds, with a session timeout of 12 s.</summary>
 public class SessionLeaseTests
 {
-    private readonly ManualTime _time = new();
+    private readonly FakeTimeProvider _time = new();
     private readonly SessionLease _lease;
     private readonly Queue<Action> _syncs = new();
     private int _lapses;
@@ -86,8 +88,8 @@ public class SessionLeaseTests
     {
         _lease.Confirmed(_lease.Now, bySync: true);
         using var held = _lease.Hold(Lapsed, Sync);
-        _time.Stop(Seconds(7));
-        // Before any timer has fired.
+        // AdjustTime moves the clock without firing timers, as in a suspended process.
+        _time.AdjustTime(_time.GetUtcNow() + Seconds(7));
         Assert.False(_lease.IsCertain);
         _lease.Confirmed(_lease.Now, bySync: true);
         Assert.Equal(1, _lapses);

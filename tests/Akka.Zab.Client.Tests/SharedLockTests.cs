@@ -11,7 +11,7 @@ public class SharedLockTests : ClientTestKit
     [Fact]
     public async Task Who_was_let_through_to_write_and_did_not_hear_of_it_does_not_wait_for_readers_that_wait_for_him()
     {
-        var client = await Connect(new ZabClientOptions { Time = new ManualTime() });
+        var client = await ConnectWithLease();
         var acquiring = new ZabSharedLock(client, "/s").AcquireUpgradeableAsync();
         var mine = Join(0);
         Look(mine);
@@ -41,7 +41,7 @@ public class SharedLockTests : ClientTestKit
     [Fact]
     public async Task Who_was_not_let_through_to_write_before_the_connection_broke_looks_again()
     {
-        var client = await Connect(new ZabClientOptions { Time = new ManualTime() });
+        var client = await ConnectWithLease();
         var acquiring = new ZabSharedLock(client, "/s").AcquireUpgradeableAsync();
         var mine = Join(0);
         Look(mine);
@@ -62,6 +62,16 @@ public class SharedLockTests : ClientTestKit
         var done = new StatReply(new Stat { ModifiedZxid = 8 });
         Answer(letting, new MultiReply([DoneReply.Instance, DoneReply.Instance, done]));
         Assert.Equal(8, (await upgrading).FencingToken);
+    }
+
+    /// <summary>A sync extends the session lease, so that the client sends no renewal between the requests of a test.</summary>
+    private async Task<ZabClient> ConnectWithLease()
+    {
+        var client = await Connect();
+        var syncing = client.SyncAsync();
+        Answer(Receive(1), new SyncReply("/"));
+        await syncing;
+        return client;
     }
 
     private string Join(int place)

@@ -2,6 +2,7 @@ using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Extensions.Tests;
 
@@ -104,12 +105,12 @@ public sealed class LockTests(OneServer server) : IAsyncLifetime
     [Fact]
     public async Task A_retry_in_the_next_session_keeps_the_original_deadline()
     {
-        var time = new SteppedTime();
+        var time = new FakeTimeProvider();
         var timeouts = new List<double>();
         var orders = new ZabLock("orders", Sessions(), time, (_, timeout, _) =>
         {
             timeouts.Add(timeout.TotalSeconds);
-            time.Seconds += 40;
+            time.Advance(TimeSpan.FromSeconds(40));
             return timeouts.Count < 3 ? throw new SessionExpiredException() : Task.FromResult<Hold?>(null);
         });
         Assert.Null(await orders.TryAcquireAsync(TimeSpan.FromSeconds(60)));
@@ -158,14 +159,5 @@ public sealed class LockTests(OneServer server) : IAsyncLifetime
     {
         var clients = _host.Services.GetRequiredKeyedService<ZabClientProvider>("");
         return new LockSessions(clients, clients.Monitor, OneServer.Patience, TimeProvider.System);
-    }
-
-    private sealed class SteppedTime : TimeProvider
-    {
-        public long Seconds { get; set; }
-
-        public override long TimestampFrequency => 1;
-
-        public override long GetTimestamp() => Seconds;
     }
 }

@@ -27,7 +27,7 @@ internal sealed class Faults(
             : LaneAsync(
                 new Random(seed + 2), stop,
                 ("the database is away", StopDatabaseAsync), ("the database ends its connections", DisconnectAsync)),
-        surroundings.Authority is null ? Task.CompletedTask
+        surroundings.Certificates is null ? Task.CompletedTask
             : LaneAsync(new Random(seed + 3), stop, ("a certificate has expired", ExpireAsync)),
         LaneAsync(
             new Random(~seed), stop,
@@ -133,9 +133,9 @@ internal sealed class Faults(
     async Task ExpireAsync(Random chance, CancellationToken stop)
     {
         var server = Any(chance).Id;
-        surroundings.Authority!.Issue(server, isValid: false);
+        surroundings.Certificates!.Issue(server, isValid: false);
         await WaitAsync(chance.Next(100, 5000), stop);
-        surroundings.Authority.Issue(server, isValid: true);
+        surroundings.Certificates.Issue(server, isValid: true);
     }
 
     Task IsolateAsync(Random chance, CancellationToken stop)

@@ -14,7 +14,7 @@ public sealed class NemesisTests(ITestOutputHelper output)
     public void A_start_waits_for_room_wherever_the_disk_runs_out_of_it()
     {
         var folder = Directory.CreateTempSubdirectory("zab-nemesis-").FullName;
-        Command.Run([.. NemesisFactAttribute.Namespaces, Command.DotNet, typeof(NemesisTests).Assembly.Location, FullDiskStart.Mode, folder]);
+        Command.For(typeof(NemesisTests).Assembly, FullDiskStart.Mode, folder).Under(NemesisFactAttribute.Namespaces).Run();
         Directory.Delete(folder, recursive: true);
     }
 
@@ -28,11 +28,8 @@ public sealed class NemesisTests(ITestOutputHelper output)
         var keep = false;
         try
         {
-            using var run = Command.Start(
-            [
-                .. NemesisFactAttribute.Namespaces, Command.DotNet, typeof(NemesisTests).Assembly.Location, seed,
-                $"{minutes * 60}", folder,
-            ]);
+            using var run = Command.For(typeof(NemesisTests).Assembly, seed, $"{minutes * 60}", folder)
+                .Under(NemesisFactAttribute.Namespaces).Start();
             var errors = run.StandardError.ReadToEndAsync();
             while (await run.StandardOutput.ReadLineAsync() is { } line) output.WriteLine(line);
             await run.WaitForExitAsync();
@@ -61,7 +58,7 @@ public sealed class NemesisFactAttribute : FactAttribute
     {
         try
         {
-            Command.Run([.. Namespaces, "ip", "link", "set", "lo", "up"]);
+            new Command([.. Namespaces, "ip", "link", "set", "lo", "up"]).Run();
         }
         catch (Exception e) when (e is InvalidOperationException or Win32Exception)
         {

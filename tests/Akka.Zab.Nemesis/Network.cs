@@ -15,21 +15,21 @@ internal sealed class Network
     /// <summary>Makes the network of this process the middle.</summary>
     public Network(IEnumerable<int> servers)
     {
-        Command.Run("ip", "link", "set", "lo", "up");
+        new Command("ip", "link", "set", "lo", "up").Run();
         File.WriteAllText("/proc/sys/net/ipv4/ip_forward", "1");
         foreach (var server in servers)
         {
             // A network lives as long as a process is in it.
-            var holder = _networks[server] = Command.Start("unshare", "--net", "sh", "-c", "echo made; exec cat");
+            var holder = _networks[server] = new Command("unshare", "--net", "sh", "-c", "echo made; exec cat").Start();
             holder.StandardOutput.ReadLine();
-            Command.Run(
-                "ip", "link", "add", $"to{server}", "type", "veth", "peer", "name", "zab0", "netns", $"{holder.Id}");
-            Command.Run("ip", "addr", "add", $"10.77.{server}.1/30", "dev", $"to{server}");
-            Command.Run("ip", "link", "set", $"to{server}", "up");
-            Command.Run([.. In(server), "ip", "addr", "add", $"{AddressOf(server)}/30", "dev", "zab0"]);
-            Command.Run([.. In(server), "ip", "link", "set", "lo", "up"]);
-            Command.Run([.. In(server), "ip", "link", "set", "zab0", "up"]);
-            Command.Run([.. In(server), "ip", "route", "add", "default", "via", $"10.77.{server}.1"]);
+            new Command(
+                "ip", "link", "add", $"to{server}", "type", "veth", "peer", "name", "zab0", "netns", $"{holder.Id}").Run();
+            new Command("ip", "addr", "add", $"10.77.{server}.1/30", "dev", $"to{server}").Run();
+            new Command("ip", "link", "set", $"to{server}", "up").Run();
+            new Command([.. In(server), "ip", "addr", "add", $"{AddressOf(server)}/30", "dev", "zab0"]).Run();
+            new Command([.. In(server), "ip", "link", "set", "lo", "up"]).Run();
+            new Command([.. In(server), "ip", "link", "set", "zab0", "up"]).Run();
+            new Command([.. In(server), "ip", "route", "add", "default", "via", $"10.77.{server}.1"]).Run();
         }
     }
 
@@ -47,7 +47,7 @@ internal sealed class Network
     {
         lock (_cuts)
             if (_cuts.Add((from, to)))
-                Command.Run(["ip", "rule", "add", .. Rule(from, to)]);
+                new Command(["ip", "rule", "add", .. Rule(from, to)]).Run();
     }
 
     /// <summary>It does again.</summary>
@@ -55,7 +55,7 @@ internal sealed class Network
     {
         lock (_cuts)
             if (_cuts.Remove((from, to)))
-                Command.Run(["ip", "rule", "del", .. Rule(from, to)]);
+                new Command(["ip", "rule", "del", .. Rule(from, to)]).Run();
     }
 
     static string Of(Process holder) => $"/proc/{holder.Id}/ns/net";

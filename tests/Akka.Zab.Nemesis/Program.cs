@@ -32,8 +32,8 @@ do
     var folder = Path.Combine(args[2], $"{seed}");
     Directory.CreateDirectory(folder);
     // The database runs as another user.
-    Command.Run("chmod", "755", args[2]);
-    Command.Run("chmod", "777", folder);
+    new Command("chmod", "755", args[2]).Run();
+    new Command("chmod", "777", folder).Run();
     Environment.SetEnvironmentVariable("TMPDIR", folder);
     violations = await new Round(seed, faulty, folder).RunAsync(network, tally);
     Console.WriteLine($"seed {seed}: {(violations.Count == 0 ? "ok" : "WRONG")}");

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
 using Akka.Zab.Client;
@@ -99,26 +98,19 @@ internal sealed class RecordedClient(
         }
         socket.NoDelay = true;
         using var stream = new NetworkStream(socket);
+        using var frames = new FrameStream(stream);
         var hello = new ArrayBufferWriter<byte>();
         WireRequests.Handshake(hello, new Connect(_session, _secret, wantedMs, _lastZxid));
         await stream.WriteAsync(hello.WrittenMemory, stop);
-        if (!OnHandshake(socket, await ReadAsync(stream, _connectPatience, stop))) return;
+        if (!OnHandshake(socket, await ReadAsync(frames, _connectPatience, stop))) return;
         using var pings = new Timer(_ => SendPing(), null, _timeoutMs / 3, _timeoutMs / 3);
-        while (OnFrame(await ReadAsync(stream, TimeSpan.FromMilliseconds(_timeoutMs * 2 / 3), stop)))
+        while (OnFrame(await ReadAsync(frames, TimeSpan.FromMilliseconds(_timeoutMs * 2 / 3), stop)))
         {
         }
     }
 
-    static async Task<byte[]> ReadAsync(NetworkStream stream, TimeSpan patience, CancellationToken stop)
-    {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        limit.CancelAfter(patience);
-        var length = new byte[sizeof(int)];
-        await stream.ReadExactlyAsync(length, limit.Token);
-        var frame = new byte[BinaryPrimitives.ReadInt32BigEndian(length)];
-        await stream.ReadExactlyAsync(frame, limit.Token);
-        return frame;
-    }
+    static async Task<byte[]> ReadAsync(FrameStream frames, TimeSpan timeout, CancellationToken stop) =>
+        await frames.ReceiveAsync(timeout, stop) ?? throw new EndOfStreamException();
 
     bool OnHandshake(Socket socket, byte[] frame)
     {

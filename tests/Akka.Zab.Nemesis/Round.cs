@@ -27,7 +27,7 @@ internal sealed class Round(int seed, TimeSpan faulty, string folder)
     /// <param name="tally">Is told how often each fault happened, and how much was done.</param>
     public async Task<IReadOnlyList<Violation>> RunAsync(Network network, Tally tally)
     {
-        var surroundings = Surroundings.For(seed, _ids, folder);
+        var surroundings = Surroundings.For(seed, _ids);
         using var database = surroundings.Database;
         Console.WriteLine($"seed {seed}: {surroundings}");
         var servers = _ids.Select(id =>

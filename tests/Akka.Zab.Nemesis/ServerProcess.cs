@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Net;
-using System.Net.Sockets;
 
 namespace Akka.Zab.Nemesis;
 
@@ -35,18 +34,10 @@ internal sealed class ServerProcess(
         ? $"server {id} has ended by itself, with {_process.ExitCode}. {_lastWords}\n{Tail()}"
         : null;
 
-    // Where ZAB_PROGRAM names no other build, the one beside these tests.
-    static string Program =>
-        Environment.GetEnvironmentVariable("ZAB_PROGRAM") ?? Path.Combine(AppContext.BaseDirectory, "zab.dll");
-
     public void Start()
     {
         _process?.Dispose();
-        _process = Command.Start(
-        [
-            .. network.In(id), Command.DotNet, Program, "server",
-            "--config", Configuration(), "--data", Data, "--log", Log, "--until-input-ends",
-        ]);
+        _process = ZabProcess.CommandFor(["server", "--config", Configuration(), "--data", Data, "--log", Log]).Under(network.In(id)).Start();
         _process.ErrorDataReceived += (_, said) => _lastWords = said.Data ?? _lastWords;
         _process.OutputDataReceived += (_, _) => { };
         _process.BeginErrorReadLine();
@@ -126,22 +117,8 @@ internal sealed class ServerProcess(
     }
 
     /// <summary>True if the server answers <c>srvr</c>, and the answer contains the text.</summary>
-    async Task<bool> AnswersAsync(string text)
-    {
-        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(2));
-        try
-        {
-            await socket.ConnectAsync(Endpoint, patience.Token);
-            await socket.SendAsync("srvr"u8.ToArray(), patience.Token);
-            using var reader = new StreamReader(new NetworkStream(socket));
-            return (await reader.ReadToEndAsync(patience.Token)).Contains(text, StringComparison.Ordinal);
-        }
-        catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
-        {
-            return false;
-        }
-    }
+    async Task<bool> AnswersAsync(string text) =>
+        (await FourLetterClient.TryAskAsync(Endpoint, "srvr", TimeSpan.FromSeconds(2)))?.Contains(text, StringComparison.Ordinal) ?? false;
 
     /// <summary>The end of its log.</summary>
     public string Tail() => string.Join('\n', File.ReadLines(Log).TakeLast(15));
@@ -154,5 +131,8 @@ internal sealed class ServerProcess(
         return file;
     }
 
-    void Signal(string signal) => Command.Run("kill", $"-{signal}", $"{_process!.Id}");
+    void Signal(string signal)
+    {
+        if (!Command.Signal(_process!.Id, signal)) throw new InvalidOperationException($"Cannot send SIG{signal}: {Complaint}");
+    }
 }

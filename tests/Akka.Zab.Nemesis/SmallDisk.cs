@@ -13,7 +13,7 @@ internal sealed class SmallDisk
     {
         _folder = folder;
         Directory.CreateDirectory(folder);
-        Command.Run("mount", "-t", "tmpfs", "-o", $"size={sizeMiB}m", "tmpfs", folder);
+        new Command("mount", "-t", "tmpfs", "-o", $"size={sizeMiB}m", "tmpfs", folder).Run();
     }
 
     string Ballast => Path.Combine(_folder, "ballast");
@@ -50,8 +50,8 @@ internal sealed class SmallDisk
     /// <param name="copy">Where to, or null.</param>
     public void Remove(string? copy)
     {
-        if (copy is not null) Command.Run("cp", "-r", _folder, copy);
+        if (copy is not null) new Command("cp", "-r", _folder, copy).Run();
         // A process that is being killed may have files open still.
-        Command.Run("umount", "--lazy", _folder);
+        new Command("umount", "--lazy", _folder).Run();
     }
 }

@@ -1,6 +1,5 @@
 using System.Data.Common;
 using System.Net;
-using Akka.Zab.Tests.Hosting;
 using Microsoft.Data.Sqlite;
 using Npgsql;
 
@@ -8,13 +7,13 @@ namespace Akka.Zab.Nemesis;
 
 /// <summary>What the servers of a round rest on, beside their disks and their network.</summary>
 /// <param name="Servers">The ids of all.</param>
-/// <param name="Authority">Who gives them certificates; null if they speak without TLS.</param>
+/// <param name="Certificates">Who gives them certificates; null if they speak without TLS.</param>
 /// <param name="Database">Where their journals and snapshots are; null if they are on their disks.</param>
 /// <param name="Limits">How much may be said at once.</param>
 /// <param name="HasSecret">Whether the servers prove to each other that they are servers.</param>
 /// <param name="HasOwnTransport">Whether Akka.Remote speaks over the product's own transport, or over Akka.NET's.</param>
 internal sealed record Surroundings(
-    IReadOnlyList<int> Servers, Authority? Authority, PostgresServer? Database, Limits Limits, bool HasSecret,
+    IReadOnlyList<int> Servers, ServerCertificates? Certificates, PostgresServer? Database, Limits Limits, bool HasSecret,
     bool HasOwnTransport)
 {
     public const int ClientPort = 2181;
@@ -22,27 +21,27 @@ internal sealed record Surroundings(
     const string AkkasTransport = """transport-class = "Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote" """;
 
     /// <summary>As the seed says, and the machine can.</summary>
-    public static Surroundings For(int seed, IReadOnlyList<int> servers, string folder)
+    public static Surroundings For(int seed, IReadOnlyList<int> servers)
     {
-        var authority = seed % 2 == 0 ? new Authority(Path.Combine(folder, "certificates")) : null;
-        foreach (var server in servers) authority?.Issue(server, isValid: true);
+        var certificates = seed % 2 == 0 ? new ServerCertificates() : null;
+        foreach (var server in servers) certificates?.Issue(server, isValid: true);
         var hasDatabase = seed % 3 == 0 && PostgresServer.Programs is not null;
         return new Surroundings(
-            servers, authority, hasDatabase ? PostgresServer.Start("10.77.0.0/16") : null,
+            servers, certificates, hasDatabase ? PostgresServer.Start("10.77.0.0/16") : null,
             seed % 4 < 2 ? Limits.Usual : Limits.Least, HasSecret: seed % 5 > 1,
             // Akka.NET's ends the process when a handshake of TLS fails.
-            HasOwnTransport: authority is not null || seed % 7 > 2);
+            HasOwnTransport: certificates is not null || seed % 7 > 2);
     }
 
     public override string ToString() =>
-        $"{(Authority is null ? "no TLS" : "TLS")}, {(Database is null ? "SQLite" : "PostgreSQL")}, "
+        $"{(Certificates is null ? "no TLS" : "TLS")}, {(Database is null ? "SQLite" : "PostgreSQL")}, "
         + $"{(Limits == Limits.Usual ? "usual" : "least")} limits, {(HasSecret ? "a" : "no")} secret, "
         + $"{(HasOwnTransport ? "own" : "Akka.NET's")} transport";
 
     /// <summary>The settings of a server.</summary>
     public string Hocon(int server)
     {
-        var scheme = Authority is null ? "akka.tcp" : "akka.ssl.tcp";
+        var scheme = Certificates is null ? "akka.tcp" : "akka.ssl.tcp";
         var members = string.Join(", ", Servers.Select(id =>
             $$"""{ id = {{id}}, address = "{{scheme}}://zab@{{Network.AddressOf(id)}}:4051" }"""));
         return $$"""
@@ -96,8 +95,8 @@ internal sealed record Surroundings(
     string Connection(IPAddress address) =>
         $"Host={address};Port={Database!.Port};Database=postgres;Username=tester";
 
-    string Tls(int server) => Authority is null ? "" : $$"""
+    string Tls(int server) => Certificates is null ? "" : $$"""
         enable-ssl = true
-          ssl { certificate.path = "{{Authority.FileOf(server)}}", authorities = "{{Authority.Root}}" }
+          ssl { certificate.path = "{{Certificates.FileOf(server)}}", authorities = "{{Certificates.Root}}" }
         """;
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Client;
@@ -39,10 +38,10 @@ public sealed class Ensembles : IAsyncLifetime
     private SharedServers? _servers;
 
     /// <summary>The ways there are on this machine.</summary>
-    public static TheoryData<Via> All => SharedServers.HasZooKeeper ? [Via.Akka, Via.Wire, Via.ZooKeeper] : [Via.Akka, Via.Wire];
+    public static TheoryData<Via> All => ZooKeeperProcess.IsInstalled ? [Via.Akka, Via.Wire, Via.ZooKeeper] : [Via.Akka, Via.Wire];
 
     /// <summary>Those over ZooKeeper's protocol.</summary>
-    public static TheoryData<Via> OverTheWire => SharedServers.HasZooKeeper ? [Via.Wire, Via.ZooKeeper] : [Via.Wire];
+    public static TheoryData<Via> OverTheWire => ZooKeeperProcess.IsInstalled ? [Via.Wire, Via.ZooKeeper] : [Via.Wire];
 
     private SharedServers Servers => _servers!;
 
@@ -105,13 +104,10 @@ public sealed class Ensembles : IAsyncLifetime
 /// <summary>A member in this process, and an Apache ZooKeeper where there is one.</summary>
 internal sealed class SharedServers : IAsyncDisposable
 {
-    private const string Jar = "/usr/share/java/zookeeper.jar";
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     private readonly string _folder = Directory.CreateTempSubdirectory("zab-").FullName;
-    private Process? _zooKeeper;
-
-    public static bool HasZooKeeper => File.Exists(Jar) && File.Exists("/usr/bin/java");
+    private ZooKeeperProcess? _zooKeeper;
 
     public ActorSystem System { get; private set; } = null!;
 
@@ -126,7 +122,7 @@ internal sealed class SharedServers : IAsyncDisposable
         try
         {
             await servers.StartMemberAsync();
-            if (HasZooKeeper) await servers.StartZooKeeperAsync();
+            if (ZooKeeperProcess.IsInstalled) await servers.StartZooKeeperAsync();
             return servers;
         }
         catch
@@ -158,12 +154,7 @@ internal sealed class SharedServers : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         if (System is not null) await System.Terminate().WaitAsync(Patience);
-        if (_zooKeeper is not null)
-        {
-            _zooKeeper.Kill();
-            await _zooKeeper.WaitForExitAsync();
-            _zooKeeper.Dispose();
-        }
+        _zooKeeper?.Dispose();
         Directory.Delete(_folder, recursive: true);
     }
 
@@ -171,31 +162,11 @@ internal sealed class SharedServers : IAsyncDisposable
     {
         var port = FreePorts.One();
         var folder = Path.Combine(_folder, "zookeeper");
-        Directory.CreateDirectory(folder);
-        await File.WriteAllTextAsync(Path.Combine(folder, "zoo.cfg"), $"""
-            tickTime=200
-            dataDir={folder}
-            clientPortAddress=127.0.0.1
-            clientPort={port}
-            maxClientCnxns=0
-            admin.enableServer=false
-            """);
-        await File.WriteAllTextAsync(Path.Combine(folder, "jaas"), $$"""
+        ZooKeeperProcess.Configure(folder, 1, $"tickTime=200\nclientPortAddress=127.0.0.1\nclientPort={port}");
+        var sasl = ZooKeeperProcess.ConfigureSasl(folder, $$"""
             Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_{{Ensembles.Login.User}}="{{Ensembles.Login.Password}}"; };
             """);
-        _zooKeeper = Process.Start(new ProcessStartInfo("/usr/bin/java", [
-            "-Xmx256m", "-Dzookeeper.extendedTypesEnabled=true",
-            $"-Djava.security.auth.login.config={Path.Combine(folder, "jaas")}",
-            "-Dzookeeper.authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider", "-cp", Jar,
-            "org.apache.zookeeper.server.ZooKeeperServerMain", Path.Combine(folder, "zoo.cfg")])
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        })!;
-        _zooKeeper.OutputDataReceived += static (_, _) => { };
-        _zooKeeper.ErrorDataReceived += static (_, _) => { };
-        _zooKeeper.BeginOutputReadLine();
-        _zooKeeper.BeginErrorReadLine();
+        _zooKeeper = ZooKeeperProcess.Start(folder, ["-Xmx256m", .. sasl]);
         ZooKeeper = $"127.0.0.1:{port}";
         await using var first = await ZabClient.ConnectAsync(
             ZooKeeper, new ZabClientOptions { ConnectTimeout = Patience });

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Akka.Zab.Server.Tests;
 
 /// <summary>Clients that know nothing of Akka: kazoo and zkCli.sh.</summary>
@@ -141,22 +139,6 @@ public class ClientToursTests(SharedEnsemble shared) : IClassFixture<SharedEnsem
             Assert.True(output.Contains(expected), $"\"{expected}\" is missing in:\n{output}");
     }
 
-    internal static async Task<(int ExitCode, string Output)> RunAsync(
-        string program, string? input, params string[] arguments)
-    {
-        var start = new ProcessStartInfo(program, arguments)
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        using var process = Process.Start(start)!;
-        if (input is not null) await process.StandardInput.WriteAsync(input);
-        process.StandardInput.Close();
-        var output = process.StandardOutput.ReadToEndAsync();
-        var errors = process.StandardError.ReadToEndAsync();
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(90));
-        await process.WaitForExitAsync(patience.Token);
-        return (process.ExitCode, await output + await errors);
-    }
+    internal static Task<(int ExitCode, string Output)> RunAsync(string program, string? input, params string[] arguments) =>
+        new Command([program, .. arguments]).RunAsync(TimeSpan.FromSeconds(90), input);
 }

@@ -17,10 +17,7 @@ public class DurabilityTests(SharedEnsemble shared) : IClassFixture<SharedEnsemb
 
         SyncCounter(int process)
         {
-            var start = new ProcessStartInfo(Strace) { RedirectStandardError = true };
-            foreach (var argument in (string[])["-f", "-y", "-e", "trace=fsync,fdatasync", "-o", _file, "-p", $"{process}"])
-                start.ArgumentList.Add(argument);
-            _strace = Process.Start(start)!;
+            _strace = new Command(Strace, "-f", "-y", "-e", "trace=fsync,fdatasync", "-o", _file, "-p", $"{process}").Start();
         }
 
         public static async Task<SyncCounter> AttachAsync(int process)
@@ -38,7 +35,7 @@ public class DurabilityTests(SharedEnsemble shared) : IClassFixture<SharedEnsemb
         /// <summary>How many there were.</summary>
         public async Task<int> StopAsync()
         {
-            ZabProcess.Signal(_strace.Id, "INT");
+            Command.Signal(_strace.Id, "INT");
             await _strace.StandardError.ReadToEndAsync();
             await _strace.WaitForExitAsync();
             return File.ReadLines(_file).Count(line =>

@@ -27,13 +27,8 @@ internal sealed class LeaseOwner : IAsyncDisposable
             }
             {{more}}
             """;
-        var start = new ProcessStartInfo(Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") ?? "dotnet")
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            ArgumentList = { typeof(LeaseOwner).Assembly.Location, name, config },
-        };
-        var owner = new LeaseOwner(Process.Start(start)!);
+        var command = Command.For(typeof(LeaseOwner).Assembly, name, config) with { InheritsErrors = true };
+        var owner = new LeaseOwner(command.Start());
         try
         {
             await owner.ReadAsync("made");
@@ -116,7 +111,7 @@ internal sealed class LeaseOwner : IAsyncDisposable
     public Task EndAsync() => ReadAsync("ended");
 
     /// <summary>Kill -9, or another signal.</summary>
-    public void Signal(string signal) => ZabProcess.Signal(_process.Id, signal);
+    public void Signal(string signal) => Command.Signal(_process.Id, signal);
 
     public async ValueTask DisposeAsync()
     {

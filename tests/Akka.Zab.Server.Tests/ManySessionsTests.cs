@@ -1,8 +1,6 @@
-using System.Buffers.Binary;
 using System.Diagnostics;
 using System.Globalization;
 using System.Net;
-using System.Net.Sockets;
 using Akka.Zab.Server.Tests.BackToBack;
 using Xunit.Abstractions;
 
@@ -19,8 +17,8 @@ public sealed class ManySessionsTests(ITestOutputHelper output)
     const int TimeoutMs = 10_000;
     const int AtOnce = 100;
 
-    static readonly TimeSpan _patience = TimeSpan.FromSeconds(60);
-    static readonly byte[] _ping = [0, 0, 0, 8, 0xff, 0xff, 0xff, 0xfe, 0, 0, 0, 11];
+    static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
+    static readonly byte[] _ping = Frame.Request(-2, 11).WithLength();
 
     static int Setting(string name, int otherwise) => int.TryParse(
         Environment.GetEnvironmentVariable(name), CultureInfo.InvariantCulture, out var value) ? value : otherwise;
@@ -31,7 +29,7 @@ public sealed class ManySessionsTests(ITestOutputHelper output)
         var (count, seconds) = (Setting("ZAB_SESSIONS", 200), Setting("ZAB_PING_SECONDS", 0));
         await using var server = new OurServer(new PairSettings { ShortestTimeoutMs = TimeoutMs });
         var endpoint = new IPEndPoint(IPAddress.Loopback, await server.StartedAsync());
-        var sessions = new List<Socket>();
+        var sessions = new List<RawSession>();
         try
         {
             while (sessions.Count < count)
@@ -54,7 +52,7 @@ public sealed class ManySessionsTests(ITestOutputHelper output)
             var (wall, cpu) = (Stopwatch.GetElapsedTime(began), process.TotalProcessorTime - before);
             output.WriteLine(FormattableString.Invariant(
                 $"{count} sessions, {rounds * count} pings in {wall.TotalSeconds:0.0} s: {cpu.TotalMilliseconds:0} ms of the server's CPU, {cpu.TotalMicroseconds / (rounds * count):0.0} us a ping, {cpu / wall:P1} of a core"));
-            Assert.Contains($")/({count}):\n", await WordAsync(endpoint, "dump"));
+            Assert.Contains($")/({count}):\n", await FourLetterClient.AskAsync(endpoint, "dump", Timeout));
         }
         finally
         {
@@ -62,50 +60,21 @@ public sealed class ManySessionsTests(ITestOutputHelper output)
         }
     }
 
-    static async Task<Socket> OpenAsync(IPEndPoint endpoint)
+    static async Task<RawSession> OpenAsync(IPEndPoint endpoint)
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        await socket.ConnectAsync(endpoint);
-        var request = new byte[4 + 45];
-        BinaryPrimitives.WriteInt32BigEndian(request, 45);
-        BinaryPrimitives.WriteInt32BigEndian(request.AsSpan(16), TimeoutMs);
-        BinaryPrimitives.WriteInt32BigEndian(request.AsSpan(28), 16);
-        await socket.SendAsync(request);
-        var answer = await ReceiveAsync(socket, 4 + 37);
-        Assert.Equal(TimeoutMs, BinaryPrimitives.ReadInt32BigEndian(answer.AsSpan(8)));
-        return socket;
+        var session = new RawSession(await RawSession.DialAsync(endpoint), Timeout);
+        await session.ConnectAsync(TimeoutMs);
+        Assert.Equal(TimeoutMs, session.TimeoutMs);
+        return session;
     }
 
-    static async Task PingAsync(List<Socket> sessions)
+    static async Task PingAsync(List<RawSession> sessions)
     {
-        foreach (var session in sessions) await session.SendAsync(_ping);
+        foreach (var session in sessions) await session.WriteAsync(_ping);
         foreach (var session in sessions)
         {
-            var reply = await ReceiveAsync(session, 20);
-            Assert.Equal(-2, BinaryPrimitives.ReadInt32BigEndian(reply.AsSpan(4)));
-            Assert.Equal(0, BinaryPrimitives.ReadInt32BigEndian(reply.AsSpan(16)));
+            var reply = await session.ReplyAsync();
+            Assert.Equal((-2, 0), (reply.Xid, reply.Error));
         }
-    }
-
-    static async Task<byte[]> ReceiveAsync(Socket socket, int length)
-    {
-        using var patience = new CancellationTokenSource(_patience);
-        var bytes = new byte[length];
-        for (var filled = 0; filled < length;)
-        {
-            var received = await socket.ReceiveAsync(bytes.AsMemory(filled), patience.Token);
-            if (received == 0) throw new EndOfStreamException("The server closed the connection of a session.");
-            filled += received;
-        }
-        return bytes;
-    }
-
-    static async Task<string> WordAsync(IPEndPoint endpoint, string word)
-    {
-        using var client = new TcpClient();
-        await client.ConnectAsync(endpoint);
-        await client.GetStream().WriteAsync(System.Text.Encoding.ASCII.GetBytes(word));
-        using var reader = new StreamReader(client.GetStream());
-        return await reader.ReadToEndAsync().WaitAsync(_patience);
     }
 }

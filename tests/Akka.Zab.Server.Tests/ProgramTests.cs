@@ -147,7 +147,7 @@ public class ProgramTests : IDisposable
     public async Task A_server_that_gets_no_further_with_its_start_ends_when_it_is_asked_to(string how)
     {
         var config = Path.Combine(_folder, "pipe.conf");
-        using (var mkfifo = Process.Start("/usr/bin/mkfifo", [config])) await mkfifo.WaitForExitAsync();
+        await new Command("/usr/bin/mkfifo", config).OutputAsync();
         await using var zab = ZabProcess.Start("server", "--config", config, "--data", _folder);
         // The pipe opens when the server opens its other end, and waits for a text that does not come.
         await using var pipe = await Task.Run(() => new FileStream(config, FileMode.Open, FileAccess.Write)).WaitAsync(_patience);
@@ -198,18 +198,14 @@ public class ProgramTests : IDisposable
     async Task<FileStream> OpenPipeAsync()
     {
         var output = Path.Combine(_folder, "output");
-        using (var mkfifo = Process.Start("/usr/bin/mkfifo", [output])) await mkfifo.WaitForExitAsync();
+        await new Command("/usr/bin/mkfifo", output).OutputAsync();
         return new FileStream(output, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite, bufferSize: 0);
     }
 
     static async Task FillAsync(FileStream pipe)
     {
         // It ends with an error when the pipe is full.
-        using var fill = Process.Start(new ProcessStartInfo("/bin/dd", ["if=/dev/zero", $"of={pipe.Name}", "bs=1", "oflag=nonblock"])
-        {
-            RedirectStandardError = true,
-        })!;
-        await fill.WaitForExitAsync();
+        await new Command("/bin/dd", "if=/dev/zero", $"of={pipe.Name}", "bs=1", "oflag=nonblock").RunAsync();
     }
 
     async Task<ZabProcess> StartWithOutputAsync(FileStream pipe, int port)

@@ -72,12 +72,9 @@ public sealed class ServiceTests : IDisposable
         await File.WriteAllTextAsync(file, new ServiceUnit(
             "server 1 of 3, 100%", "root", ["/bin/true", "--set", "akka.zab.secret=a b%h$HOME;\"c"], "/etc/zab/100%.env", 0).ToString());
 
-        using var verify = Process.Start(
-            new ProcessStartInfo("/usr/bin/systemd-analyze", ["verify", "--man=no", file]) { RedirectStandardError = true })!;
-        var complaints = await verify.StandardError.ReadToEndAsync();
-        await verify.WaitForExitAsync();
+        var (exitCode, complaints) = await new Command("/usr/bin/systemd-analyze", "verify", "--man=no", file).RunAsync();
 
         Assert.DoesNotContain("zab.service", complaints);
-        Assert.Equal(0, verify.ExitCode);
+        Assert.Equal(0, exitCode);
     }
 }

@@ -72,12 +72,11 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
     /// <summary>Starts a server on what its folder has.</summary>
     public void Launch(int id)
     {
-        var start = Program(id);
-        start.RedirectStandardOutput = start.RedirectStandardError = start.RedirectStandardInput = true;
+        var command = Program(id);
         Process process;
         lock (Starting)
         {
-            process = isInterrupted ? throw new InvalidOperationException("The run is interrupted.") : Process.Start(start)!;
+            process = isInterrupted ? throw new InvalidOperationException("The run is interrupted.") : command.Start();
             Alive[process] = true;
         }
 
@@ -169,13 +168,13 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
     /// <summary>Writes the settings of a server into its folder.</summary>
     protected abstract void Configure(int id);
 
-    protected abstract ProcessStartInfo Program(int id);
+    protected abstract Command Program(int id);
 
     /// <summary>leader, follower, observer or standalone; null of a server that does not serve.</summary>
     protected virtual async Task<string?> ModeAsync(int id)
     {
         const string mode = "Mode: ";
-        var answer = await Words.AskAsync(Port(id), "srvr");
+        var answer = await FourLetterClient.TryAskAsync(Port(id), "srvr");
         var line = answer?.Split('\n').FirstOrDefault(line => line.StartsWith(mode, StringComparison.Ordinal));
         return line?[mode.Length..].Trim();
     }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net.Http.Json;
 using System.Text.Json;
 
@@ -19,13 +18,12 @@ internal sealed class EtcdEnsemble(string folder) : Ensemble("etcd", folder, fir
         // Everything is in its arguments.
     }
 
-    protected override ProcessStartInfo Program(int id)
+    protected override Command Program(int id)
     {
         var (client, peer) = ($"http://127.0.0.1:{Port(id)}", PeerOf(id));
-        return new ProcessStartInfo(
-            Installed,
+        return new Command(
             [
-                "--name", $"{id}", "--data-dir", Path.Combine(Folder(id), "data"),
+                Installed, "--name", $"{id}", "--data-dir", Path.Combine(Folder(id), "data"),
                 "--listen-client-urls", client, "--advertise-client-urls", client,
                 "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer,
                 "--initial-cluster", string.Join(',', Shape.Ids.Select(member => $"{member}={PeerOf(member)}")),

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Akka.Zab.Benchmarks.Ensembles;
 
 /// <summary>Servers that do only what no ensemble can leave out: <c>Load/zkfloor.c</c> says what that is.</summary>
@@ -17,6 +15,6 @@ internal sealed class FloorEnsemble(string folder, string program) : Ensemble(Fl
         // Everything is in its arguments.
     }
 
-    protected override ProcessStartInfo Program(int id) =>
-        new(program, [$"{id}", $"{FirstPort + Offset - 1}", Folder(id)]);
+    protected override Command Program(int id) =>
+        new(program, $"{id}", $"{FirstPort + Offset - 1}", Folder(id));
 }

@@ -16,7 +16,7 @@ internal sealed partial class LoadTools(string built)
         foreach (var (name, libraries) in ((string, string[])[])
             [("zkflood", ["-lm", "-lpthread"]), ("zkload", ["-lzookeeper_st", "-lm"]), ("zkgap", ["-lpthread"]), ("zkfloor", [])])
         {
-            await Tool.RunAsync("gcc", ["-O2", "-o", Path.Combine(into, name), Path.Combine(sources, name + ".c"), .. libraries]);
+            await new Command(["gcc", "-O2", "-o", Path.Combine(into, name), Path.Combine(sources, name + ".c"), .. libraries]).OutputAsync();
         }
 
         return new LoadTools(into);
@@ -26,13 +26,12 @@ internal sealed partial class LoadTools(string built)
     public string Floor => Path.Combine(built, "zkfloor");
 
     /// <summary>Compiles the one for etcd, <c>etcdflood</c>, which is written in Go on etcd's own client library.</summary>
-    public Task CompileEtcdsAsync() => Tool.RunAsync(
-        "env",
-        [
-            "GO111MODULE=off", "GOPATH=/usr/share/gocode", $"GOCACHE={Path.Combine(built, "go")}", "go", "build",
-            "-o", Path.Combine(built, "etcdflood"),
-            Path.Combine(Repository.Root, "tests", "Akka.Zab.Benchmarks", "Load", "etcdflood.go"),
-        ]);
+    public Task CompileEtcdsAsync() =>
+        new Command(
+                "go", "build", "-o", Path.Combine(built, "etcdflood"),
+                Path.Combine(Repository.Root, "tests", "Akka.Zab.Benchmarks", "Load", "etcdflood.go"))
+            .With("GO111MODULE", "off").With("GOPATH", "/usr/share/gocode").With("GOCACHE", Path.Combine(built, "go"))
+            .OutputAsync();
 
     /// <summary>Runs one of them; what it prints are figures with names.</summary>
     public Task<IReadOnlyDictionary<string, double>> RunAsync(string tool, Ensemble ensemble, string arguments) =>
@@ -41,7 +40,7 @@ internal sealed partial class LoadTools(string built)
     /// <inheritdoc cref="RunAsync(string, Ensemble, string)"/>
     public async Task<IReadOnlyDictionary<string, double>> RunAsync(string tool, string hosts, string arguments)
     {
-        var line = await Tool.RunAsync(Path.Combine(built, tool), ["-s", hosts, .. arguments.Split(' ')]);
+        var line = await new Command([Path.Combine(built, tool), "-s", hosts, .. arguments.Split(' ')]).OutputAsync();
         return Figure().Matches(line).ToDictionary(
             match => match.Groups[1].Value,
             match => double.Parse(match.Groups[2].Value, CultureInfo.InvariantCulture));

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Akka.Configuration;
 using Microsoft.Diagnostics.NETCore.Client;
 
@@ -38,18 +37,18 @@ internal sealed class ZabEnsemble(string folder, string? otherBuild = null, int 
         const long heapCollect = 0x800000;
         const long gc = 0x1;
         var client = new DiagnosticsClient(ProcessOf(id));
-        var before = await Words.FigureAsync(Port(id), "zk_gc_collections_gen2");
+        var before = await Mntr.ReadAsync(Port(id), "zk_gc_collections_gen2");
         using var session = await client.StartEventPipeSessionAsync(
             new EventPipeProvider("Microsoft-Windows-DotNETRuntime", System.Diagnostics.Tracing.EventLevel.Informational, heapCollect | gc),
             requestRundown: false,
             circularBufferMB: 16,
             CancellationToken.None);
         var drain = session.EventStream.CopyToAsync(Stream.Null);
-        while (await Words.FigureAsync(Port(id), "zk_gc_collections_gen2") == before)
+        while (await Mntr.ReadAsync(Port(id), "zk_gc_collections_gen2") == before)
             await Task.Delay(50);
         await session.StopAsync(CancellationToken.None);
         await drain;
-        return await Words.FigureAsync(Port(id), "zk_gc_heap_bytes");
+        return await Mntr.ReadAsync(Port(id), "zk_gc_heap_bytes");
     }
 
     protected override void Configure(int id)
@@ -74,18 +73,11 @@ internal sealed class ZabEnsemble(string folder, string? otherBuild = null, int 
             """);
     }
 
-    protected override ProcessStartInfo Program(int id)
-    {
-        var start = new ProcessStartInfo(
-            "dotnet",
-            [
-                otherBuild ?? Repository.Server, "server", "--config", Config(id), "--data", Folder(id),
-                "--log", Path.Combine(Folder(id), "server.log"), "--until-input-ends",
-            ]);
-        foreach (var (key, value) in Variables)
-            start.Environment[key] = value;
-        return start;
-    }
+    protected override Command Program(int id) => ZabProcess
+        .CommandFor(
+            ["server", "--config", Config(id), "--data", Folder(id), "--log", Path.Combine(Folder(id), "server.log")],
+            otherBuild ?? Repository.Server)
+        .With(Variables);
 
     private int RemotePort(int id) => FirstRemotePort + Offset + shift + id - 1;
 

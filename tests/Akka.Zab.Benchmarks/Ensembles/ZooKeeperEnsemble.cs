@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 
 namespace Akka.Zab.Benchmarks.Ensembles;
@@ -9,8 +8,6 @@ namespace Akka.Zab.Benchmarks.Ensembles;
 /// </summary>
 internal sealed class ZooKeeperEnsemble(string folder) : Ensemble("ZooKeeper", folder, firstPort: 12181)
 {
-    public const string Jar = "/usr/share/java/zookeeper.jar";
-
     private static readonly string Options =
         Environment.GetEnvironmentVariable("ZK_JVM_OPTS") is { Length: > 0 } options ? options : "-Xmx1g";
 
@@ -20,52 +17,28 @@ internal sealed class ZooKeeperEnsemble(string folder) : Ensemble("ZooKeeper", f
     /// <summary>The histogram of live objects collects everything first; its last line has the sum.</summary>
     public override async Task<long> LiveHeapAsync(int id)
     {
-        var histogram = await Tool.RunAsync("jcmd", [$"{ProcessOf(id)}", "GC.class_histogram"]);
+        var histogram = await new Command("jcmd", $"{ProcessOf(id)}", "GC.class_histogram").OutputAsync();
         var total = histogram.Split('\n').Last(line => line.StartsWith("Total", StringComparison.Ordinal));
         return long.Parse(total.Split(' ', StringSplitOptions.RemoveEmptyEntries)[2], CultureInfo.InvariantCulture);
     }
 
     protected override void Configure(int id)
     {
-        File.WriteAllText(Path.Combine(Folder(id), "myid"), $"{id}\n");
         var members = Shape.Servers == 1 ? "" : string.Concat(Shape.Ids.Select(member =>
             $"server.{member}=127.0.0.1:{12880 + Offset + member}:{13880 + Offset + member}{(Shape.Observes(member) ? ":observer" : "")}\n"));
-        File.WriteAllText(Config(id),
+        ZooKeeperProcess.Configure(Folder(id), id,
             $"""
             tickTime=2000
             initLimit=10
             syncLimit=5
-            dataDir={Folder(id)}
             clientPortAddress=127.0.0.1
             clientPort={Port(id)}
-            maxClientCnxns=0
-            4lw.commands.whitelist=*
-            admin.enableServer=false
-            extendedTypesEnabled=true
             {(Shape.Observes(id) ? "peerType=observer" : "")}
             {members}
             {MoreSettings}
             """);
-        File.WriteAllText(Path.Combine(Folder(id), "log4j.properties"),
-            $"""
-            log4j.rootLogger=WARN, FILE
-            log4j.appender.FILE=org.apache.log4j.FileAppender
-            log4j.appender.FILE.File={Path.Combine(Folder(id), "server.log")}
-            log4j.appender.FILE.layout=org.apache.log4j.PatternLayout
-            log4j.appender.FILE.layout.ConversionPattern=%d %-5p %c - %m%n
-            """);
     }
 
-    protected override ProcessStartInfo Program(int id) => new(
-        "java",
-        [
-            .. Options.Split(' ', StringSplitOptions.RemoveEmptyEntries),
-            "-Dzookeeper.extendedTypesEnabled=true",
-            $"-Dlog4j.configuration=file:{Path.Combine(Folder(id), "log4j.properties")}",
-            "-cp", $"{Folder(id)}:{Jar}",
-            "org.apache.zookeeper.server.quorum.QuorumPeerMain",
-            Config(id),
-        ]);
-
-    private string Config(int id) => Path.Combine(Folder(id), "zoo.cfg");
+    protected override Command Program(int id) =>
+        ZooKeeperProcess.CommandFor(Folder(id), Options.Split(' ', StringSplitOptions.RemoveEmptyEntries));
 }

@@ -1,4 +1,3 @@
-using Akka.Zab.Benchmarks.Wire;
 using Akka.Zab.ZooKeeper.Jute;
 using BenchmarkDotNet.Attributes;
 

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Akka.Zab.Benchmarks.Ensembles;
-using Akka.Zab.Benchmarks.Wire;
 
 namespace Akka.Zab.Benchmarks.Scaling;
 

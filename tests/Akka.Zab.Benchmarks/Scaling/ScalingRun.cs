@@ -22,7 +22,7 @@ internal static class ScalingRun
         string[] known = [.. dimensions.Select(dimension => dimension.Name), Children];
         if (names.FirstOrDefault(name => !known.Contains(name)) is { } unknown)
             throw new ArgumentException($"There is no dimension {unknown}; there are {string.Join(", ", known)}.");
-        var wanted = File.Exists(ZooKeeperEnsemble.Jar) ? Systems.Among("zab", "zookeeper") : Systems.Among("zab");
+        var wanted = File.Exists(ZooKeeperProcess.Jar) ? Systems.Among("zab", "zookeeper") : Systems.Among("zab");
         var tools = await LoadTools.CompileAsync(Path.Combine(work, "tools"));
         await using var ours = new ZabEnsemble(Path.Combine(work, "zab"))
         {

@@ -26,8 +26,8 @@ internal static class SideBySideRun
         var systems = otherBuild is null
             ? Systems.Among("zab", "zookeeper", FloorEnsemble.Floor, "etcd")
             : Systems.Among("zab", "zookeeper");
-        if (!File.Exists(ZooKeeperEnsemble.Jar) && otherBuild is null && systems.Contains("zookeeper"))
-            throw new ArgumentException($"There is no {ZooKeeperEnsemble.Jar}: Debian's package zookeeper has it.");
+        if (!File.Exists(ZooKeeperProcess.Jar) && otherBuild is null && systems.Contains("zookeeper"))
+            throw new ArgumentException($"There is no {ZooKeeperProcess.Jar}: Debian's package zookeeper has it.");
         var tools = await LoadTools.CompileAsync(Path.Combine(work, "tools"));
         await using var ours = new ZabEnsemble(Path.Combine(work, "zab"));
         await using Ensemble theirs = otherBuild is null

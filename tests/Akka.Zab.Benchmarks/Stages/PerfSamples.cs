@@ -1,5 +1,3 @@
-using Akka.Zab.Benchmarks.Ensembles;
-
 namespace Akka.Zab.Benchmarks.Stages;
 
 /// <summary>What Linux's <c>perf</c> saw the processors do for some processes, as stacks.</summary>
@@ -10,15 +8,15 @@ internal static class PerfSamples
     /// <summary>Samples the processes for so long, into a file.</summary>
     public static Task RecordAsync(IEnumerable<int> processes, TimeSpan time, string file) =>
         // The clock of the kernel: virtual machines have no counters of the processor's.
-        Tool.RunAsync("perf",
+        new Command(
         [
-            "record", "-q", "-e", "cpu-clock", "-F", $"{PerSecond}", "-g", "-o", file, "-p", string.Join(',', processes),
+            "perf", "record", "-q", "-e", "cpu-clock", "-F", $"{PerSecond}", "-g", "-o", file, "-p", string.Join(',', processes),
             "--", "sleep", FormattableString.Invariant($"{time.TotalSeconds}"),
-        ]);
+        ]).OutputAsync();
 
     /// <summary>Every stack that was sampled, the innermost frame first. The processes must still be there.</summary>
     public static async Task<List<List<Frame>>> ReadAsync(string file) =>
-        Parse(await Tool.RunAsync("perf", ["script", "-i", file, "-F", "ip,sym,dso", "--no-inline"]));
+        Parse(await new Command("perf", "script", "-i", file, "-F", "ip,sym,dso", "--no-inline").OutputAsync());
 
     /// <summary>Lines of an address, a symbol and a module in brackets; an empty one ends a stack.</summary>
     public static List<List<Frame>> Parse(string script)

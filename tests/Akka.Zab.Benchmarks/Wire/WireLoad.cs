@@ -107,7 +107,7 @@ internal sealed class WireLoad : IDisposable
     private void Receive(Session session, bool refill)
     {
         var server = servers[session.Server];
-        while (!stopping || session.Connection.UnderWay > 0)
+        while (!stopping || session.Connection.InFlight > 0)
         {
             var replies = session.Connection.Receive(session.Latencies);
             if (replies == 0)
@@ -116,7 +116,7 @@ internal sealed class WireLoad : IDisposable
             server.Break();
             any.Break();
             if (refill && !stopping)
-                session.Send(session.Connection.Window - session.Connection.UnderWay);
+                session.Send(session.Connection.Window - session.Connection.InFlight);
         }
     }
 
@@ -134,7 +134,7 @@ internal sealed class WireLoad : IDisposable
                 var session = sessions[next++ % sessions.Length];
                 var share = (int)Math.Min(
                     (due + sessions.Length - tried - 1) / (sessions.Length - tried),
-                    session.Connection.Window - session.Connection.UnderWay);
+                    session.Connection.Window - session.Connection.InFlight);
                 session.Send(share);
                 sent += share;
                 due -= share;

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
-using Akka.Zab.Recipes.Tests;
 
 namespace Akka.Zab.Extensions.Tests.Clusters;
 
@@ -42,9 +41,9 @@ public sealed class OneHolderTests(OneServer server) : IAsyncLifetime, IClassFix
 
         // Two halves: the lease decides which of them goes on.
         var stopped = HolderOfTheSingleton();
-        OwnProcess.Pause(_nodes[stopped]);
+        Command.Signal(_nodes[stopped].Id, "STOP");
         await TakenAsync([.. left.Except([stopped])]);
-        OwnProcess.Resume(_nodes[stopped]);
+        Command.Signal(_nodes[stopped].Id, "CONT");
         using var patience = new CancellationTokenSource(OneServer.Patience);
         await _nodes[stopped].WaitForExitAsync(patience.Token);
 
@@ -53,7 +52,7 @@ public sealed class OneHolderTests(OneServer server) : IAsyncLifetime, IClassFix
 
     private void Start(string servers, int port, string seed)
     {
-        var process = OwnProcess.Start(["node", servers, port.ToString(CultureInfo.InvariantCulture), seed]);
+        var process = Command.For(typeof(Node).Assembly, "node", servers, $"{port}", seed).Start();
         var node = _nodes.Count;
         _nodes.Add(process);
         _ = ListenAsync(node, process);

@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
-using Akka.Zab.Recipes.Tests;
 using Akka.Zab.Recipes.Tests.Processes;
 using Akka.Zab.ZooKeeper;
 
@@ -76,8 +75,9 @@ public sealed class StarvedPoolTests : IAsyncLifetime
         var server = $"{(isOverAkka ? "akka.tcp://zab@" : "")}127.0.0.1:{_proxy.Port}";
         // By default, Akka.Remote's actors and the completions of its socket reads run on the pool.
         _holder = isOverAkka && !isRemotingOnPool
-            ? OwnProcess.Start(["starve", server, "fork-join-executor"], ("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1"))
-            : OwnProcess.Start(["starve", server, "default-executor"]);
+            ? Command.For(typeof(StarvedHolder).Assembly, "starve", server, "fork-join-executor")
+                .With("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1").Start()
+            : Command.For(typeof(StarvedHolder).Assembly, "starve", server, "default-executor").Start();
         await LostAsync();
         return await ZabClient.ConnectAsync(_server, []);
     }

@@ -139,16 +139,15 @@ public sealed class OtherClients : IDisposable
 
     private Process Start(string client, string server)
     {
-        var start = new ProcessStartInfo("/usr/bin/python3", ["-c", KazooSource, server]);
+        var command = new Command("/usr/bin/python3", "-c", KazooSource, server);
         if (client == "curator")
         {
             var source = Path.Combine(_folder, "Peer.java");
             File.WriteAllText(source, CuratorSource);
             var jars = "curator-client curator-framework curator-recipes zookeeper zookeeper-jute guava slf4j-api slf4j-nop"
                 .Split(' ').Select(static jar => $"/usr/share/java/{jar}.jar");
-            start = new ProcessStartInfo("/usr/bin/java", ["-XX:TieredStopAtLevel=1", "-cp", string.Join(':', jars), source, server]);
+            command = new Command(ZooKeeperProcess.Java, "-XX:TieredStopAtLevel=1", "-cp", string.Join(':', jars), source, server);
         }
-        start.RedirectStandardInput = start.RedirectStandardOutput = true;
-        return Process.Start(start)!;
+        return (command with { InheritsErrors = true }).Start();
     }
 }

@@ -1,6 +1,7 @@
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
 using Akka.Zab.Recipes.Tests.Processes;
+using Microsoft.Extensions.Time.Testing;
 using static Akka.Zab.Recipes.Tests.Locking.LockRecipes;
 
 namespace Akka.Zab.Recipes.Tests.Locking;
@@ -45,13 +46,13 @@ public class TimeoutTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, Tim
         await using var proxy = FaultyProxy.Start(Ensembles.Address(Via.Wire));
         await using var zab = await ZabClient.ConnectAsync($"127.0.0.1:{proxy.Port}{Root}");
         await using var other = await AcquireAsync(direct, BlockerOf(recipe), "/l", Patient);
-        var clock = new HeldTimer();
+        var clock = new FakeTimeProvider();
         var waiting = TryAsync(zab, recipe, "/l", TimeSpan.FromSeconds(1), Patient, clock);
         await Children(direct, NodesOf(recipe, "/l"), 2);
 
         proxy.Become(Fault.Reset);
         await zab.ReadStatesAsync(Patient).FirstAsync(static state => state == ConnectionState.Disconnected);
-        clock.Fire();
+        clock.Advance(TimeSpan.FromSeconds(1));
 
         var failure = await Assert.ThrowsAsync<OperationTimeoutException>(() => waiting);
         Assert.Contains("No server was reachable", failure.Message, StringComparison.Ordinal);
@@ -94,17 +95,5 @@ public class TimeoutTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, Tim
 
         Assert.Equal(Decision.Commit, await commits.VoteAsync("one", "a", yes: true, TimeSpan.Zero, Patient));
         Assert.Equal(Decision.Commit, await commits.WaitAsync("one", TimeSpan.MaxValue, Patient));
-    }
-
-    /// <summary>A clock whose one timer fires when the test says so.</summary>
-    private sealed class HeldTimer : TimeProvider
-    {
-        public Action Fire { get; private set; } = null!;
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        {
-            Fire = () => callback(state);
-            return base.CreateTimer(static _ => { }, null, dueTime, period);
-        }
     }
 }

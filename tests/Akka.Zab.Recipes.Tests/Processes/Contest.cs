@@ -54,8 +54,8 @@ internal sealed class Contest : IAsyncDisposable
             _proxies.Add(proxy);
             server = $"127.0.0.1:{proxy.Port}";
         }
-        var process = OwnProcess.Start(
-            ["contend", _recipe, server + _root, $"{_sessionTimeout.TotalMilliseconds:F0}"]);
+        var process = Command.For(
+            typeof(Contest).Assembly, "contend", _recipe, server + _root, $"{_sessionTimeout.TotalMilliseconds:F0}").Start();
         _processes.Add(process);
         var who = _processes.Count - 1;
         _ = ListenAsync(who, process);
@@ -95,9 +95,9 @@ internal sealed class Contest : IAsyncDisposable
     /// <summary>With SIGKILL.</summary>
     public void Kill(int who) => _processes[who].Kill();
 
-    public void Pause(int who) => OwnProcess.Pause(_processes[who]);
+    public void Pause(int who) => Command.Signal(_processes[who].Id, "STOP");
 
-    public void Resume(int who) => OwnProcess.Resume(_processes[who]);
+    public void Resume(int who) => Command.Signal(_processes[who].Id, "CONT");
 
     public async ValueTask DisposeAsync()
     {

@@ -35,11 +35,10 @@ public class SimulationTests
     }
 
     private static Task<(int ExitCode, string Output)> RunAsync(string scenario, int first, int count, int seconds) =>
-        OwnProcess.RunAsync(
-            Patience + (TimeSpan.FromSeconds(2) * count),
-            ["simulate", scenario, .. new[] { first, count, seconds }.Select(static n => $"{n}")],
-            // With one thread there is one order.
-            ("DOTNET_ThreadPool_ForceMinWorkerThreads", "1"), ("DOTNET_ThreadPool_ForceMaxWorkerThreads", "1"));
+        Command.For(typeof(SimulationTests).Assembly, "simulate", scenario, $"{first}", $"{count}", $"{seconds}")
+            // A single pool thread makes the order of continuations deterministic.
+            .With("DOTNET_ThreadPool_ForceMinWorkerThreads", "1").With("DOTNET_ThreadPool_ForceMaxWorkerThreads", "1")
+            .RunAsync(Patience + (TimeSpan.FromSeconds(2) * count));
 
     private static int Setting(string name, int otherwise) =>
         int.TryParse(

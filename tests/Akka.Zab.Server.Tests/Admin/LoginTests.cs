@@ -3,7 +3,6 @@ using System.Net.Http.Json;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Akka.Zab.Sessions;
-using Akka.Zab.Tests.Remoting;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
 

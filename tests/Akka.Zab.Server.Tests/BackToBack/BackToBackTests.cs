@@ -34,7 +34,7 @@ public class BackToBackTests(ITestOutputHelper output)
     public Task Everything_that_a_client_sees_is_what_it_sees_of_ZooKeeper()
         => CompareAsync(new PairSettings(), share: 1, _expected);
 
-    [ToolFact(ReferenceServer.Java, ReferenceServer.Jar, ReferenceServer.Codec, ReferenceServer.Resolver)]
+    [ToolFact(ReferenceServer.Java, ReferenceServer.Jar, ZooKeeperProcess.Codec, ZooKeeperProcess.Resolver)]
     public Task So_it_is_over_TLS_and_when_servers_end_sessions_and_delete_znodes_by_themselves()
         => CompareAsync(
             new PairSettings { Acts = true }, share: 20, [" invalid", " closed", "NodeDeleted"]);

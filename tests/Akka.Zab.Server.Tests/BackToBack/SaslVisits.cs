@@ -25,7 +25,7 @@ internal sealed class SaslVisits(int port)
 
     readonly List<string> _visits = [];
     readonly List<string> _said = [];
-    Link _link = null!;
+    FrameStream _link = null!;
     int _xid;
 
     public IReadOnlyList<string> All()
@@ -74,12 +74,9 @@ internal sealed class SaslVisits(int port)
     void Visit(string what, Func<bool> visit)
     {
         _said.Clear();
-        using (_link = new Link(port))
+        using (_link = FrameStream.Dial(port))
         {
-            var request = new byte[45];
-            BinaryPrimitives.WriteInt32BigEndian(request.AsSpan(12), 60_000);
-            BinaryPrimitives.WriteInt32BigEndian(request.AsSpan(24), 16);
-            _link.Send(request);
+            _link.SendFramed(Frame.Connect(timeout: 60_000));
             Assert.NotNull(_link.Receive());
             visit();
         }

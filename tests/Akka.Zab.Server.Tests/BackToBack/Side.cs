@@ -265,18 +265,14 @@ internal sealed class Side(string name, IPairServers servers) : IDisposable
     static bool IsSequential(string? path) => path is { Length: > 10 } && path[^10..].All(char.IsAsciiDigit);
 
     static string Handshake(
-        Link link, long zxid, int timeoutMs, long id, byte[] password, bool knowsReadOnly,
+        FrameStream link, long zxid, int timeoutMs, long id, byte[] password, bool knowsReadOnly,
         out long session, out byte[] secret)
     {
         session = 0;
         secret = [];
-        var request = new byte[44 + (knowsReadOnly ? 1 : 0)];
-        BinaryPrimitives.WriteInt64BigEndian(request.AsSpan(4), zxid);
-        BinaryPrimitives.WriteInt32BigEndian(request.AsSpan(12), timeoutMs);
-        BinaryPrimitives.WriteInt64BigEndian(request.AsSpan(16), id);
-        BinaryPrimitives.WriteInt32BigEndian(request.AsSpan(24), 16);
-        password.CopyTo(request, 28);
-        link.Send(request);
+        var padded = new byte[16];
+        password.CopyTo(padded, 0);
+        link.SendFramed(Frame.Connect(id, padded, timeoutMs, zxid, readOnly: knowsReadOnly ? false : null));
         if (link.Receive() is not { } answer) return "closed";
         if (answer.Length < 36) return $"an answer of {answer.Length} bytes";
         var timeout = BinaryPrimitives.ReadInt32BigEndian(answer.AsSpan(4));
@@ -288,19 +284,12 @@ internal sealed class Side(string name, IPairServers servers) : IDisposable
             $"{same} session, timeout={timeout} {answer.Length} bytes{(answer.Length > 36 && answer[36] != 0 ? " ro" : "")}");
     }
 
-    static byte[] Framed(int xid, Op code, byte[] body)
-    {
-        var frame = new byte[12 + body.Length];
-        BinaryPrimitives.WriteInt32BigEndian(frame, 8 + body.Length);
-        BinaryPrimitives.WriteInt32BigEndian(frame.AsSpan(4), code == Op.Ping ? -2 : xid);
-        BinaryPrimitives.WriteInt32BigEndian(frame.AsSpan(8), (int)code);
-        body.CopyTo(frame, 12);
-        return frame;
-    }
+    static byte[] Framed(int xid, Op code, byte[] body) =>
+        new Frame().Buffer([.. Frame.Request(code == Op.Ping ? -2 : xid, (int)code).Bytes, .. body]).Bytes;
 
     sealed class Slot
     {
-        public Link? Link { get; set; }
+        public FrameStream? Link { get; set; }
         public long SessionId { get; set; }
         public byte[] Password { get; set; } = new byte[16];
         public int Generation { get; set; } = -1;

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Net.Sockets;
-using Akka.Zab.Benchmarks.Wire;
 
 namespace Akka.Zab.Server.Tests.Costs;
 

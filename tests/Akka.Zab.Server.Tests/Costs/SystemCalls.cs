@@ -13,14 +13,8 @@ internal sealed class SystemCalls : IDisposable
 
     SystemCalls(IEnumerable<int> processes)
     {
-        var start = new ProcessStartInfo(Strace) { RedirectStandardError = true };
-        foreach (var argument in (string[])["-f", "-c", "-U", "calls,name", "-o", _file]) start.ArgumentList.Add(argument);
-        foreach (var process in processes)
-        {
-            start.ArgumentList.Add("-p");
-            start.ArgumentList.Add($"{process}");
-        }
-        _strace = Process.Start(start)!;
+        var targets = processes.SelectMany(process => new[] { "-p", $"{process}" });
+        _strace = new Command([Strace, "-f", "-c", "-U", "calls,name", "-o", _file, .. targets]).Start();
     }
 
     /// <summary>Completes when every one of the processes is watched.</summary>
@@ -45,7 +39,7 @@ internal sealed class SystemCalls : IDisposable
     /// <summary>How often each call was made.</summary>
     public async Task<IReadOnlyDictionary<string, int>> StopAsync()
     {
-        ZabProcess.Signal(_strace.Id, "INT");
+        Command.Signal(_strace.Id, "INT");
         await _strace.StandardError.ReadToEndAsync();
         await _strace.WaitForExitAsync();
         return File.ReadLines(_file)

@@ -5,8 +5,6 @@ using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Client;
-using Akka.Zab.Tests.Hosting;
-using Akka.Zab.Tests.Remoting;
 
 namespace Akka.Zab.Server.Tests.Examples;
 

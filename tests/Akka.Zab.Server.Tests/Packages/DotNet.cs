@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Akka.Zab.Server.Tests.Packages;
 
 /// <summary>The SDK's own commands.</summary>
@@ -7,23 +5,14 @@ internal static class DotNet
 {
     /// <summary>Runs one to its end, and returns what it printed.</summary>
     /// <exception cref="InvalidOperationException">It failed; the message has what it printed.</exception>
-    public static async Task<string> RunAsync(
-        string folder, IReadOnlyDictionary<string, string> environment, params string[] arguments)
-    {
-        using var process = Start(folder, environment, arguments);
-        var error = process.StandardError.ReadToEndAsync();
-        var output = await process.StandardOutput.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        return process.ExitCode == 0
-            ? output
-            : throw new InvalidOperationException($"dotnet {string.Join(' ', arguments)}:\n{output}{await error}");
-    }
+    public static Task<string> RunAsync(string folder, IReadOnlyDictionary<string, string> environment, params string[] arguments) =>
+        In(folder, arguments).With(environment).OutputAsync();
 
     /// <summary>Runs one that does not end by itself until a line of its output has a text, and ends it.</summary>
     /// <returns>That line; null if it has ended without one.</returns>
     public static async Task<string?> RunUntilAsync(string folder, string text, params string[] arguments)
     {
-        using var process = Start(folder, new Dictionary<string, string>(), arguments);
+        using var process = In(folder, arguments).Start();
         var error = process.StandardError.ReadToEndAsync();
         try
         {
@@ -39,15 +28,5 @@ internal static class DotNet
         }
     }
 
-    static Process Start(string folder, IReadOnlyDictionary<string, string> environment, string[] arguments)
-    {
-        var start = new ProcessStartInfo("dotnet", arguments)
-        {
-            WorkingDirectory = folder,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        foreach (var (name, value) in environment) start.Environment[name] = value;
-        return Process.Start(start)!;
-    }
+    static Command In(string folder, string[] arguments) => new(["dotnet", .. arguments]) { Folder = folder };
 }

@@ -119,11 +119,7 @@ internal sealed class NextVersion : IDisposable
                 .. references.Select(file => $"-reference:\"{file}\""),
                 .. Directory.GetFiles(sources, "*.cs", SearchOption.AllDirectories).Select(file => $"\"{file}\""),
             ]);
-        var start = new ProcessStartInfo(ZabProcess.Host, [Compiler(), "-noconfig", $"@{arguments}"]) { RedirectStandardOutput = true };
-        using var compiler = Process.Start(start)!;
-        var output = await compiler.StandardOutput.ReadToEndAsync();
-        await compiler.WaitForExitAsync();
-        Assert.True(compiler.ExitCode == 0, output);
+        await new Command(Command.DotNetHost, Compiler(), "-noconfig", $"@{arguments}").OutputAsync();
     }
 
     /// <summary>That of the newest SDK beside the runtime.</summary>

@@ -46,13 +46,13 @@ internal sealed class KerberosRealm : IDisposable
                 acl_file = {{_folder}}/acl
               }
             """);
-        await ToolAsync(Database, "create", "-s", "-r", Name, "-P", "master");
+        await InRealm(Database, "create", "-s", "-r", Name, "-P", "master").OutputAsync();
         foreach (var principal in principals)
         {
-            await ToolAsync(Admin, "-r", Name, "-q", $"addprinc -randkey {principal}");
-            await ToolAsync(Admin, "-r", Name, "-q", $"ktadd -k {Keytab(principal)} {principal}");
+            await InRealm(Admin, "-r", Name, "-q", $"addprinc -randkey {principal}").OutputAsync();
+            await InRealm(Admin, "-r", Name, "-q", $"ktadd -k {Keytab(principal)} {principal}").OutputAsync();
         }
-        _kdc = Start(Kdc, "-n", "-r", Name);
+        _kdc = InRealm(Kdc, "-n", "-r", Name).Start();
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
         while (!await AnswersAsync(patience.Token))
         {
@@ -72,22 +72,8 @@ internal sealed class KerberosRealm : IDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
-    async Task ToolAsync(string program, params string[] arguments)
-    {
-        using var process = Start(program, arguments);
-        var errors = process.StandardError.ReadToEndAsync();
-        var output = await process.StandardOutput.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        Assert.True(process.ExitCode == 0, output + await errors);
-    }
-
-    Process Start(string program, params string[] arguments)
-    {
-        var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
-        start.Environment["KRB5_CONFIG"] = Configuration;
-        start.Environment["KRB5_KDC_PROFILE"] = Path.Combine(_folder, "kdc.conf");
-        return Process.Start(start)!;
-    }
+    Command InRealm(params string[] line) =>
+        new Command(line).With("KRB5_CONFIG", Configuration).With("KRB5_KDC_PROFILE", Path.Combine(_folder, "kdc.conf"));
 
     async Task<bool> AnswersAsync(CancellationToken stop)
     {

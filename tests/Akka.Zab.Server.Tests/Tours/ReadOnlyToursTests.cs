@@ -64,11 +64,7 @@ public sealed class ReadOnlyToursTests : IAsyncLifetime
         while (await WordAsync("isro") != "ro") patience.Token.ThrowIfCancellationRequested();
 
         var output = new StringBuilder();
-        using var process = Process.Start(new ProcessStartInfo(program, arguments)
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        })!;
+        using var process = new Command([program, .. arguments]).Start();
         process.ErrorDataReceived += (_, line) => { lock (output) output.AppendLine(line.Data); };
         process.BeginErrorReadLine();
         try

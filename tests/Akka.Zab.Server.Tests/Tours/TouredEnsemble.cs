@@ -33,7 +33,7 @@ public sealed class TouredEnsemble : IAsyncDisposable, IAsyncLifetime
             if (arguments[i] == Hosts) arguments[i] = _ensemble.Hosts;
         var output = new StringBuilder();
         var killed = 0;
-        using var process = Start(program, arguments);
+        using var process = new Command([program, .. arguments]).Start();
         process.ErrorDataReceived += (_, line) => { lock (output) output.AppendLine(line.Data); };
         process.BeginErrorReadLine();
         using var patience = new CancellationTokenSource(_patience);
@@ -69,19 +69,12 @@ public sealed class TouredEnsemble : IAsyncDisposable, IAsyncLifetime
     /// <summary>Runs a program that has nothing to do with the ensemble to its end.</summary>
     public static async Task<(int ExitCode, string Output)> ToolAsync(string program, params string[] arguments)
     {
-        using var process = Start(program, arguments);
-        process.StandardInput.Close();
-        using var patience = new CancellationTokenSource(_patience);
-        var output = process.StandardOutput.ReadToEndAsync(patience.Token);
-        var errors = process.StandardError.ReadToEndAsync(patience.Token);
         try
         {
-            await process.WaitForExitAsync(patience.Token);
-            return (process.ExitCode, await output + await errors);
+            return await new Command([program, .. arguments]).RunAsync(_patience);
         }
-        catch (OperationCanceledException)
+        catch (TimeoutException)
         {
-            process.Kill(entireProcessTree: true);
             return (-1, $"{program} did not end.");
         }
     }
@@ -91,11 +84,4 @@ public sealed class TouredEnsemble : IAsyncDisposable, IAsyncLifetime
         if (_ensemble is not null) await _ensemble.DisposeAsync();
         _ensemble = null;
     }
-
-    static Process Start(string program, string[] arguments) => Process.Start(new ProcessStartInfo(program, arguments)
-    {
-        RedirectStandardInput = true,
-        RedirectStandardOutput = true,
-        RedirectStandardError = true,
-    })!;
 }

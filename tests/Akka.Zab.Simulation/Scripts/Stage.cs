@@ -6,6 +6,7 @@ using Akka.Zab.History;
 using Akka.Zab.Protocol;
 using Akka.Zab.Sessions;
 using Akka.Zab.Tree;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Simulation.Scripts;
 
@@ -41,7 +42,7 @@ internal sealed partial class Stage : IDisposable
     private readonly Ensemble ensemble;
     private readonly StageOptions options;
     private readonly IActorRef asker;
-    private readonly StageTime time;
+    private readonly FakeTimeProvider time = new(DateTimeOffset.UnixEpoch);
     private object? answer;
 
     /// <param name="voters">How many servers vote: 1 to this.</param>
@@ -56,7 +57,6 @@ internal sealed partial class Stage : IDisposable
     {
         this.options = options;
         System = ActorSystem.Create("stage", ConfigurationFactory.ParseString(OnOneThread));
-        time = new StageTime(Time);
         disks = StageDisks.Of(System);
         ensemble = options.Ensemble;
         Servers = [.. Enumerable.Range(1, ensemble.Members.Count + options.Spares)
@@ -356,7 +356,7 @@ internal sealed partial class Stage : IDisposable
         {
             Assert.True(steps < 10_000, "it did not come to that");
             if (!Round(reached))
-                Step("", null, _ => Time.Advance(Instant));
+                Step("", null, _ => Tick(Instant));
         }
     }
 
@@ -390,6 +390,13 @@ internal sealed partial class Stage : IDisposable
         return some;
     }
 
+    /// <summary>Advances the servers' clock, then fires the actors' timers that are due.</summary>
+    private void Tick(TimeSpan by)
+    {
+        time.Advance(by);
+        Time.Advance(by);
+    }
+
     private void Advance(TimeSpan time, bool settling)
     {
         for (var passed = TimeSpan.Zero; passed < time; passed += Instant)
@@ -397,7 +404,7 @@ internal sealed partial class Stage : IDisposable
             if (settling)
                 Settle();
             var step = time - passed < Instant ? time - passed : Instant;
-            Step("", null, _ => Time.Advance(step));
+            Step("", null, _ => Tick(step));
         }
 
         if (settling)
@@ -442,18 +449,5 @@ internal sealed partial class Stage : IDisposable
     private sealed class AskerActor(Stage stage) : UntypedActor
     {
         protected override void OnReceive(object message) => stage.answer = message;
-    }
-
-    /// <summary>The clocks of the stage. The wall clock begins at the same moment every time.</summary>
-    private sealed class StageTime(TestScheduler scheduler) : TimeProvider
-    {
-        // The scheduler's monotonic clock would be the machine's on Akka.NET.
-        private readonly DateTimeOffset start = scheduler.Now;
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override DateTimeOffset GetUtcNow() => DateTimeOffset.UnixEpoch + (scheduler.Now - start);
-
-        public override long GetTimestamp() => (scheduler.Now - start).Ticks;
     }
 }

@@ -25,12 +25,12 @@ public class SnapshotWriterTests : Akka.TestKit.Xunit2.TestKit
         history = CreateTestProbe("history");
     }
 
-    private TestScheduler Time => (TestScheduler)Sys.Scheduler;
+    private VirtualTime Time => field ??= new VirtualTime(Sys);
 
     [Fact]
     public void In_the_background_it_rests_after_each_chunk_for_as_long_as_that_took()
     {
-        Start(new VirtualTime(Time));
+        Start(Time.Clock);
         Save(1, takes: Work);
         Assert.False(store.HasMessages);
 
@@ -88,7 +88,7 @@ public class SnapshotWriterTests : Akka.TestKit.Xunit2.TestKit
     public void Rows_that_the_store_has_are_neither_written_nor_deleted()
     {
         SnapshotRow[] rows = [new(3, null), new(5, [1]), new(4, null), new(6, [2])];
-        history.ChildActorOf(SnapshotWriter.Props(store, "zab-1", new SnapshotRef(7, 9, 4), rows, new VirtualTime(Time)));
+        history.ChildActorOf(SnapshotWriter.Props(store, "zab-1", new SnapshotRef(7, 9, 4), rows, Time.Clock));
         Save(5, takes: Work);
         Time.Advance(Work);
         Save(6, takes: Work);

@@ -32,7 +32,7 @@ public abstract class PeerTest : TestKit.Xunit2.TestKit
         Journal = CreateTestProbe("journal");
         Replica = CreateTestProbe("replica");
         Sessions = CreateTestProbe("sessions");
-        Clock = new VirtualTime(Time);
+        Time = new VirtualTime(Sys);
     }
 
     internal PeerSettings Settings { get; set; } = PeerSettings.Default;
@@ -57,13 +57,10 @@ public abstract class PeerTest : TestKit.Xunit2.TestKit
 
     protected TestProbe Sessions { get; }
 
-    protected TestScheduler Time => (TestScheduler)Sys.Scheduler;
-
-    /// <summary>The peer's clock.</summary>
-    private protected VirtualTime Clock { get; }
+    private protected VirtualTime Time { get; }
 
     /// <summary>The epoch that a restore would continue at now.</summary>
-    protected int ClockEpoch => EpochClock.At(Time.Now.ToUnixTimeMilliseconds());
+    protected int ClockEpoch => EpochClock.At(Time.Clock.GetUtcNow().ToUnixTimeMilliseconds());
 
     /// <summary>The number of the last command that the journal was given.</summary>
     protected long LastCommand { get; private set; }
@@ -96,7 +93,7 @@ public abstract class PeerTest : TestKit.Xunit2.TestKit
             Settings = Settings,
             Secret = EnsembleSecret,
             Random = new Random(1),
-            Time = Clock,
+            Time = Time.Clock,
         }));
         Journal.ExpectMsg<OpenHistory>();
         Tell(new Recovered(

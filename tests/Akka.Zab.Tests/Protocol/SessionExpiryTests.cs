@@ -98,7 +98,7 @@ public class SessionExpiryTests : LeaderTest
     {
         Open(11, 3000);
         Beats(1);
-        Clock.Pause = TimeSpan.FromHours(1);
+        Time.Clock.Advance(TimeSpan.FromHours(1));
         Beat(11);
         Beats(5);
         Assert.Equal([11], Watched());

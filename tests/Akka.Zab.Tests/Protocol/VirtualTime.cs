@@ -1,16 +1,18 @@
+using Akka.Actor;
 using Akka.TestKit;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Tests.Protocol;
 
-/// <summary>The time of a <see cref="TestScheduler"/>, whose own monotonic clock is the machine's on Akka.NET.</summary>
-internal sealed class VirtualTime(TestScheduler scheduler) : TimeProvider
+/// <summary>Advances a fake clock together with the <see cref="TestScheduler"/> that fires the timers of actors.</summary>
+internal sealed class VirtualTime(ActorSystem system)
 {
-    /// <summary>Added to the monotonic clock without any timer firing: the process was stopped meanwhile.</summary>
-    public TimeSpan Pause { get; set; }
+    /// <summary>The clock for the code under test. Advancing only this one fires no actor timer, as in a suspended process.</summary>
+    public FakeTimeProvider Clock { get; } = new(system.Scheduler.Now);
 
-    public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-    public override DateTimeOffset GetUtcNow() => scheduler.Now;
-
-    public override long GetTimestamp() => scheduler.Now.UtcTicks + Pause.Ticks;
+    public void Advance(TimeSpan by)
+    {
+        Clock.Advance(by);
+        ((TestScheduler)system.Scheduler).Advance(by);
+    }
 }

@@ -25,7 +25,7 @@ public class DirectReadsTests : TestKit.Xunit2.TestKit
         Commit(new CreateTxn("/a", [], Acl.Open, 0, 1));
     }
 
-    private TestScheduler Clock => (TestScheduler)Sys.Scheduler;
+    private VirtualTime Time => field ??= new VirtualTime(Sys);
 
     [Fact]
     public void No_tree_is_shown_until_the_connection_has_its_events()
@@ -47,9 +47,9 @@ public class DirectReadsTests : TestKit.Xunit2.TestKit
         Connect();
         Send(new Ping());
 
-        Clock.Advance(TimeSpan.FromMilliseconds(498));
+        Time.Advance(TimeSpan.FromMilliseconds(498));
         Assert.NotNull(_connection.Shown);
-        Clock.Advance(TimeSpan.FromMilliseconds(3));
+        Time.Advance(TimeSpan.FromMilliseconds(3));
         Assert.Null(_connection.Shown);
         Send(new GetData("/a"));
         Assert.NotNull(_connection.Shown);
@@ -106,7 +106,7 @@ public class DirectReadsTests : TestKit.Xunit2.TestKit
     private IActorRef Here(Props props) => ActorOfAsTestActorRef<ActorBase>(props, TestActor);
 
     private void Connect(params string[] required) => _session = Here(SessionActor.Props(
-        new SessionSettings(1, 2000, 4000, 40_000) { Time = new VirtualTime(Clock), RequiredSchemes = required },
+        new SessionSettings(1, 2000, 4000, 40_000) { Time = Time.Clock, RequiredSchemes = required },
         new SessionNeighbours(TestActor, _replica), new Connect(0, [], 4000, 0), _connection, 7,
         new SessionOpening(Admission.OpenLocal, SessionId, []), Identities.None));
 

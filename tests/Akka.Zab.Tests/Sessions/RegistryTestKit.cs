@@ -19,7 +19,7 @@ public abstract class RegistryTestKit : TestKit.Xunit2.TestKit
     {
         Peer = CreateTestProbe();
         Replica = CreateTestProbe();
-        Time = new VirtualTime(Scheduler);
+        Time = new VirtualTime(Sys);
     }
 
     protected TestProbe Peer { get; }
@@ -27,8 +27,6 @@ public abstract class RegistryTestKit : TestKit.Xunit2.TestKit
     protected TestProbe Replica { get; }
 
     protected IActorRef Registry { get; private set; } = ActorRefs.Nobody;
-
-    protected TestScheduler Scheduler => (TestScheduler)Sys.Scheduler;
 
     /// <summary>The registry's clocks.</summary>
     private protected VirtualTime Time { get; }
@@ -40,7 +38,7 @@ public abstract class RegistryTestKit : TestKit.Xunit2.TestKit
         Registry = ChildActorOf(SessionRegistry.Props(
             change(new SessionSettings(3, TickMs, 2000, 20_000)
             {
-                Time = Time,
+                Time = Time.Clock,
                 FillRandom = bytes => BinaryPrimitives.WriteInt32LittleEndian(bytes, ++_random),
             }),
             Replica));
@@ -59,7 +57,7 @@ public abstract class RegistryTestKit : TestKit.Xunit2.TestKit
 
     protected void Advance(int milliseconds)
     {
-        Scheduler.Advance(TimeSpan.FromMilliseconds(milliseconds));
+        Time.Advance(TimeSpan.FromMilliseconds(milliseconds));
         Status();
     }
 

@@ -150,14 +150,14 @@ public class SessionRegistryTests : RegistryTestKit
         Serve();
         var (open, session) = Open();
         Status();
-        Scheduler.Advance(TimeSpan.FromMilliseconds(500));
+        Time.Advance(TimeSpan.FromMilliseconds(500));
         Assert.Equal([open.SessionId], Peer.ExpectMsg<TouchSessions>().SessionIds);
         for (var i = 0; i < 3; i++) session.Tell(new ClientRequests([new NumberedRequest(i, new Ping())]));
         for (var i = 0; i < 3; i++) _client.ExpectMsg<ClientOutputs>();
         Status();
-        Scheduler.Advance(TimeSpan.FromMilliseconds(500));
+        Time.Advance(TimeSpan.FromMilliseconds(500));
         Assert.Equal([open.SessionId], Peer.ExpectMsg<TouchSessions>().SessionIds);
-        Scheduler.Advance(TimeSpan.FromMilliseconds(500));
+        Time.Advance(TimeSpan.FromMilliseconds(500));
         Status();
         Assert.False(Peer.HasMessages);
     }

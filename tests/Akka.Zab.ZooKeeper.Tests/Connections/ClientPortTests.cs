@@ -253,7 +253,7 @@ public class ClientPortTests : Akka.TestKit.Xunit2.TestKit
     [InlineData(true)]
     public async Task A_client_that_takes_nothing_leaves_its_place_when_its_session_has_ended(bool isSecure)
     {
-        using var certificates = new Whole.Certificates();
+        using var certificates = new Authority();
         using var certificate = certificates.Sign("CN=server");
         await using var port = await OpenSecureAsync(certificate, maxPerAddress: 1);
         await using var client = isSecure
@@ -275,7 +275,7 @@ public class ClientPortTests : Akka.TestKit.Xunit2.TestKit
     [Fact]
     public async Task Who_does_not_finish_the_handshake_of_TLS_counts_and_is_closed_after_a_while()
     {
-        using var certificates = new Whole.Certificates();
+        using var certificates = new Authority();
         using var certificate = certificates.Sign("CN=server");
         await using var port = await OpenSecureAsync(certificate, maxPerAddress: 3);
         using var halfOpen = new HalfOpenHandshakes();

@@ -3,12 +3,13 @@ using Akka.Zab.Metrics;
 using Akka.Zab.Sessions;
 using Akka.Zab.ZooKeeper.Connections;
 using Akka.Zab.ZooKeeper.Jute;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.ZooKeeper.Tests.Connections;
 
 public class SlowRequestsTests : TestKit.Xunit2.TestKit
 {
-    readonly Clock _clock = new();
+    readonly FakeTimeProvider _clock = new(DateTimeOffset.MinValue);
     readonly WriteStages _stages = new();
     readonly SlowRequests _slow;
 
@@ -49,7 +50,8 @@ public class SlowRequestsTests : TestKit.Xunit2.TestKit
 
     WriteStages At(int milliseconds)
     {
-        _clock.Now = Ticks(milliseconds);
+        // The fake's timestamp is its time in ticks, and SlowRequests reads timestamps at the Stopwatch's frequency.
+        _clock.SetUtcNow(DateTimeOffset.MinValue.AddTicks(Ticks(milliseconds)));
         return _stages;
     }
 
@@ -58,11 +60,4 @@ public class SlowRequestsTests : TestKit.Xunit2.TestKit
         new LastAnswer((int)operation, 1, zxid, Ticks(answeredAt ?? milliseconds), Ticks(milliseconds)), 42, "127.0.0.1:5");
 
     static long Ticks(int milliseconds) => milliseconds * Stopwatch.Frequency / 1000;
-
-    sealed class Clock : TimeProvider
-    {
-        public long Now { get; set; }
-
-        public override long GetTimestamp() => Now;
-    }
 }

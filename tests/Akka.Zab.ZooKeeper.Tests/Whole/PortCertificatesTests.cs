@@ -1,7 +1,6 @@
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
-using Akka.Zab.Tests.Remoting;
 
 namespace Akka.Zab.ZooKeeper.Tests.Whole;
 

@@ -63,18 +63,18 @@ public sealed class ReadOnlyModeTests : IAsyncLifetime
         Assert.Equal(NotReadOnly, (await reader.CallAsync(16, f => f.String(null).String(null).String(null).Long(-1))).Error);
         Assert.Equal(0, (await reader.CallAsync(11)).Error);
 
-        var srvr = await RawSession.WordAsync(Port(1), "srvr");
+        var srvr = await FourLetterClient.AskAsync(Port(1), "srvr");
         Assert.Contains("\nREAD-ONLY mode; serving only read-only clients\n", srvr);
         Assert.Contains("\nMode: read-only\n", srvr);
-        Assert.Contains("READ-ONLY mode", await RawSession.WordAsync(Port(1), "stat"));
-        var mntr = await RawSession.WordAsync(Port(1), "mntr");
+        Assert.Contains("READ-ONLY mode", await FourLetterClient.AskAsync(Port(1), "stat"));
+        var mntr = await FourLetterClient.AskAsync(Port(1), "mntr");
         Assert.Contains("\nzk_server_state\tread-only\n", mntr);
         Assert.Contains("\nzk_local_sessions\t1\n", mntr);
 
         Start(2);
         Assert.Null(await reader.NextAsync());
         await ServeAsync(1, 2);
-        Assert.Equal("rw", await RawSession.WordAsync(Port(1), "isro"));
+        Assert.Equal("rw", await FourLetterClient.AskAsync(Port(1), "isro"));
         using var again = new RawSession(await RawSession.DialAsync(Port(1)));
         await again.ConnectAsync(session: reader.SessionId, password: reader.Password, readOnly: true);
         Assert.Equal((reader.SessionId, false), (again.SessionId, again.ReadOnly));
@@ -154,7 +154,7 @@ public sealed class ReadOnlyModeTests : IAsyncLifetime
     async Task ReadOnlyAsync(int id)
     {
         using var patience = new CancellationTokenSource(_patience);
-        while (await RawSession.WordAsync(Port(id), "isro") != "ro") patience.Token.ThrowIfCancellationRequested();
+        while (await FourLetterClient.AskAsync(Port(id), "isro") != "ro") patience.Token.ThrowIfCancellationRequested();
         var status = await Zab.Get(_servers[id]).StatusAsync();
         Assert.Equal((true, false), (status.ReadOnly, status.Serving));
     }

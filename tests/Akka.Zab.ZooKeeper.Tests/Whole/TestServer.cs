@@ -42,7 +42,7 @@ internal sealed class TestServer : IAsyncDisposable
 
     public Task<RawSession> ConnectAsync(int timeoutMs = 30_000) => RawSession.OpenAsync(Endpoint, timeoutMs);
 
-    public Task<string> WordAsync(string word) => RawSession.WordAsync(Endpoint, word);
+    public Task<string> WordAsync(string word) => FourLetterClient.AskAsync(Endpoint, word);
 
     public async ValueTask DisposeAsync()
     {

@@ -1,24 +1,23 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
-using System.Security.Cryptography.X509Certificates;
 
 namespace Akka.Zab.ZooKeeper.Tests.Whole;
 
 /// <summary>What a server needs for its port with TLS, in files, and what a client says first.</summary>
 internal sealed class TlsFiles : IDisposable
 {
-    readonly string _folder = Directory.CreateTempSubdirectory("zab-tls-").FullName;
+    readonly string _server;
+    readonly string _authorities;
 
     public TlsFiles()
     {
         using var server = Certificates.Sign("CN=server");
-        File.WriteAllBytes(Path.Combine(_folder, "server.p12"), server.Export(X509ContentType.Pfx, "secret"));
-        File.WriteAllText(Path.Combine(_folder, "authorities.pem"), Certificates.Pem);
+        (_server, _authorities) = (Certificates.File(server), Certificates.PemFile());
     }
 
-    /// <summary>Those that the server trusts.</summary>
-    public Certificates Certificates { get; } = new();
+    /// <summary>The CA that the server trusts.</summary>
+    public Authority Certificates { get; } = new();
 
     /// <summary>The first bytes of a client that means well: a whole ClientHello.</summary>
     public static byte[] Hello { get; } = Record();
@@ -27,9 +26,9 @@ internal sealed class TlsFiles : IDisposable
     /// <param name="more">More settings of the port.</param>
     public string Settings(string more = "") =>
         $$"""
-          akka.remote.dot-netty.tcp.ssl.certificate { path = "{{_folder}}/server.p12", password = "secret" }
+          akka.remote.dot-netty.tcp.ssl.certificate { path = "{{_server}}", password = "{{Authority.Password}}" }
           akka.zab.client-port.tls {
-            enabled = on, host = "127.0.0.1", port = 0, authorities = "{{_folder}}/authorities.pem"
+            enabled = on, host = "127.0.0.1", port = 0, authorities = "{{_authorities}}"
             {{more}}
           }
           """;
@@ -42,11 +41,7 @@ internal sealed class TlsFiles : IDisposable
         return stream;
     }
 
-    public void Dispose()
-    {
-        Certificates.Dispose();
-        Directory.Delete(_folder, recursive: true);
-    }
+    public void Dispose() => Certificates.Dispose();
 
     static SslClientAuthenticationOptions Options() => new()
     {

@@ -10,27 +10,14 @@ namespace Akka.Zab.ZooKeeper.Tests.Whole;
 /// <summary>The port with TLS, client certificates, and the scheme x509; ZOOKEEPER-PROTOCOL.md, section 9.</summary>
 public sealed class TlsTests : IDisposable
 {
-    readonly Certificates _certificates = new();
-    readonly string _folder = Directory.CreateTempSubdirectory("zab-tls-").FullName;
+    readonly Authority _certificates = new();
 
-    public void Dispose()
-    {
-        _certificates.Dispose();
-        Directory.Delete(_folder, recursive: true);
-    }
-
-    string File(string name, byte[] content)
-    {
-        var path = Path.Combine(_folder, name);
-        System.IO.File.WriteAllBytes(path, content);
-        return path;
-    }
+    public void Dispose() => _certificates.Dispose();
 
     Task<TestServer> StartAsync(string tls = "", string more = "")
     {
         using var server = _certificates.Sign("CN=server");
-        var path = File("server.p12", server.Export(X509ContentType.Pfx, "secret"));
-        var authorities = File("authorities.pem", System.Text.Encoding.ASCII.GetBytes(_certificates.Pem));
+        var (path, authorities) = (_certificates.File(server), _certificates.PemFile());
         return TestServer.StartAsync(
             $$"""
               akka.remote.dot-netty.tcp.ssl.certificate { path = "{{path}}", password = "secret" }
@@ -87,7 +74,7 @@ public sealed class TlsTests : IDisposable
     public async Task A_client_without_a_good_certificate_does_not_come_in_and_others_notice_nothing()
     {
         await using var server = await StartAsync();
-        using var stranger = new Certificates("CN=Somebody else");
+        using var stranger = new Authority("CN=Somebody else");
         using var bad = stranger.Sign("CN=bob");
         using var good = _certificates.Sign("CN=bob");
         using var live = await OpenAsync(await _certificates.DialAsync(server.Port.SecureEndpoint!, good));
@@ -97,7 +84,7 @@ public sealed class TlsTests : IDisposable
         // No TLS at all.
         await using (var noise = await RawSession.DialAsync(server.Port.SecureEndpoint!))
         {
-            await noise.WriteAsync(Tests.Jute.Frame.Connect());
+            await noise.WriteAsync(Frame.Connect());
             var left = new byte[100];
             Assert.Equal(0, await ReadOrZeroAsync(noise, left));
         }

@@ -1,20 +1,20 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace Akka.Zab;
+namespace Akka.Zab.Testing;
 
 /// <summary>
-/// Ports on loopback for servers that are told theirs before they listen. None is given twice, nor to two processes: each
-/// has those that follow a port on which it listens itself. All lie below the ports that the system gives to outgoing
-/// connections: who dials one of those before its server listens may be connected to himself.
+/// Allocates loopback ports for servers that must know theirs before they listen. Each process claims a block of ports by
+/// listening on its first one, so no port is handed out twice, even across processes. All are below the ephemeral range,
+/// where a client that dials before its server listens could connect to itself.
 /// </summary>
-internal static class FreePorts
+public static class FreePorts
 {
     private const int First = 10_000, Last = 32_000, Block = 100;
 
-    private static readonly Lock Gate = new();
+    private static readonly Lock Sync = new();
 
-    /// <summary>They listen for as long as this process lives.</summary>
+    /// <summary>The listeners that hold the claimed blocks until this process exits.</summary>
     private static readonly List<TcpListener> Claims = [];
 
     private static int _next, _end;
@@ -22,13 +22,13 @@ internal static class FreePorts
     /// <summary>One port.</summary>
     public static int One() => InARow(1);
 
-    /// <summary>So many ports, each by itself.</summary>
+    /// <summary>Several ports, not necessarily consecutive.</summary>
     public static int[] Of(int count) => [.. Enumerable.Range(0, count).Select(static _ => One())];
 
-    /// <summary>The first of so many ports that follow each other.</summary>
+    /// <summary>Allocates consecutive ports and returns the first.</summary>
     public static int InARow(int count)
     {
-        lock (Gate)
+        lock (Sync)
         {
             while (true)
             {
@@ -40,7 +40,7 @@ internal static class FreePorts
         }
     }
 
-    /// <summary>Takes the ports up to the next claim.</summary>
+    /// <summary>Claims a new block.</summary>
     private static void Claim()
     {
         while (true)
@@ -59,7 +59,7 @@ internal static class FreePorts
         return listener is not null;
     }
 
-    /// <summary>Null where somebody else does.</summary>
+    /// <summary>Returns null if the port is in use.</summary>
     private static TcpListener? Listen(int port)
     {
         var listener = new TcpListener(IPAddress.Loopback, port);

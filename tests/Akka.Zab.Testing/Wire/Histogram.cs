@@ -1,10 +1,10 @@
 using System.Diagnostics;
 using System.Numerics;
 
-namespace Akka.Zab.Benchmarks.Wire;
+namespace Akka.Zab.Testing;
 
-/// <summary>Times, counted in 64 steps for each power of two of the clock's ticks. One thread adds.</summary>
-internal sealed class Histogram
+/// <summary>Latencies in Stopwatch ticks, in 64 buckets for each power of two. Not thread-safe.</summary>
+public sealed class Histogram
 {
     private const int Steps = 64;
 
@@ -17,7 +17,7 @@ internal sealed class Histogram
         counts[(power * Steps) + (int)((value >> (power - 6)) - Steps)]++;
     }
 
-    /// <summary>The time in milliseconds that this share of all times is not above.</summary>
+    /// <summary>A quantile (0 to 1) over several histograms, in milliseconds.</summary>
     public static double Quantile(IEnumerable<Histogram> all, double share)
     {
         var sum = new long[64 * Steps];

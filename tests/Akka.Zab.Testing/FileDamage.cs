@@ -1,9 +1,9 @@
 using System.Buffers.Binary;
 
-namespace Akka.Zab;
+namespace Akka.Zab.Testing;
 
 /// <summary>How a file is damaged.</summary>
-internal enum DamageKind
+public enum DamageKind
 {
     BitFlip,
     Truncation,
@@ -11,7 +11,7 @@ internal enum DamageKind
 }
 
 /// <summary>Damages one file in the data folder of a stopped server, as a failing disk or a careless operator does.</summary>
-internal static class FileDamage
+public static class FileDamage
 {
     private const int PageSize = 4096, DatabaseHeader = 100, LogHeader = 32, FrameHeader = 24;
 

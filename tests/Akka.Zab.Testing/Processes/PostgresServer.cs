@@ -1,21 +1,21 @@
 using System.Diagnostics;
 using System.Text;
 
-namespace Akka.Zab.Tests.Hosting;
+namespace Akka.Zab.Testing;
 
 /// <summary>
-/// A PostgreSQL server of the tests' own, from Debian's packages, on a free port of this machine, with its data in a
-/// temporary directory. It ends when it is disposed, or with the process that started it.
+/// A PostgreSQL server from Debian's packages, on a free port, with its data in a temporary directory. It stops when it is
+/// disposed or when this process exits.
 /// </summary>
 public sealed class PostgresServer : IDisposable
 {
     const string Packages = "/usr/lib/postgresql";
 
-    readonly Process _keeper;
+    readonly Process _shell;
 
-    PostgresServer(Process keeper, int port, string directory)
+    PostgresServer(Process shell, int port, string directory)
     {
-        _keeper = keeper;
+        _shell = shell;
         Port = port;
         Directory = directory;
     }
@@ -35,18 +35,18 @@ public sealed class PostgresServer : IDisposable
 
     public static PostgresServer Start() => Start("127.0.0.1/32");
 
-    /// <param name="clients">Who may connect: addresses of a network.</param>
+    /// <param name="clients">The network, in CIDR notation, from which clients may connect.</param>
     public static PostgresServer Start(string clients)
     {
         // A port that was free a moment ago may be taken by the time the server wants it.
         for (var attempt = 1; ; attempt++)
         {
             var port = FreePorts.One();
-            var keeper = Process.Start(Command(port, clients)) ?? throw new InvalidOperationException("No shell.");
-            if (keeper.StandardOutput.ReadLine() is { } directory && keeper.StandardOutput.ReadLine() == "ready")
-                return new PostgresServer(keeper, port, directory);
-            var error = keeper.StandardError.ReadToEnd();
-            keeper.Dispose();
+            var shell = Shell(port, clients).Start();
+            if (shell.StandardOutput.ReadLine() is { } directory && shell.StandardOutput.ReadLine() == "ready")
+                return new PostgresServer(shell, port, directory);
+            var error = shell.StandardError.ReadToEnd();
+            shell.Dispose();
             if (attempt == 3)
                 throw new InvalidOperationException($"PostgreSQL did not start: {error}");
         }
@@ -56,40 +56,40 @@ public sealed class PostgresServer : IDisposable
     public string ConnectionString(string database) =>
         $"Host=127.0.0.1;Port={Port};Database={database};Username=tester;Pooling=false";
 
-    /// <summary>Ends the server as a crash does and starts it again; its connections are lost.</summary>
+    /// <summary>Crashes the server and restarts it; its connections are lost.</summary>
     public void Restart()
     {
         Tell("restart");
-        while (_keeper.StandardOutput.ReadLine() is { } line)
+        while (_shell.StandardOutput.ReadLine() is { } line)
             if (line == "ready")
                 return;
-        throw new InvalidOperationException($"PostgreSQL did not restart: {_keeper.StandardError.ReadToEnd()}");
+        throw new InvalidOperationException($"PostgreSQL did not restart: {_shell.StandardError.ReadToEnd()}");
     }
 
-    /// <summary>Ends the server and leaves its data, until <see cref="Restart"/>.</summary>
+    /// <summary>Stops the server and keeps its data, until <see cref="Restart"/>.</summary>
     public void Stop()
     {
         Tell("stop");
-        while (_keeper.StandardOutput.ReadLine() is { } line && line != "stopped")
+        while (_shell.StandardOutput.ReadLine() is { } line && line != "stopped")
         {
         }
     }
 
     public void Dispose()
     {
-        _keeper.StandardInput.Close();
-        _keeper.WaitForExit();
-        _keeper.Dispose();
+        _shell.StandardInput.Close();
+        _shell.WaitForExit();
+        _shell.Dispose();
     }
 
     void Tell(string order)
     {
-        _keeper.StandardInput.Write(order + "\n");
-        _keeper.StandardInput.Flush();
+        _shell.StandardInput.Write(order + "\n");
+        _shell.StandardInput.Flush();
     }
 
     // The shell lives for as long as its input is open, which is at most as long as this process.
-    static ProcessStartInfo Command(int port, string clients)
+    static Command Shell(int port, string clients)
     {
         var script = new StringBuilder(
             $$"""
@@ -106,19 +106,8 @@ public sealed class PostgresServer : IDisposable
             ctl stop -m immediate; rm -rf "$dir"
 
             """).Replace("\r", "");
-        var start = new ProcessStartInfo
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
+        var shell = new Command("sh", "-c", script.ToString());
         // The server refuses to run as root; Debian's package has made a user for it.
-        string[] command = Environment.UserName == "root"
-            ? ["setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups", "sh", "-c", script.ToString()]
-            : ["sh", "-c", script.ToString()];
-        start.FileName = command[0];
-        foreach (var argument in command[1..])
-            start.ArgumentList.Add(argument);
-        return start;
+        return Environment.UserName == "root" ? shell.Under("setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups") : shell;
     }
 }

@@ -2,15 +2,16 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
 
-namespace Akka.Zab.ZooKeeper.Tests.Jute;
+namespace Akka.Zab.Testing;
 
-/// <summary>Builds frames field by field, independently of the product's own writer.</summary>
-internal sealed class Frame
+/// <summary>Builds ZooKeeper frames field by field, independently of the product's codec.</summary>
+public sealed class Frame
 {
-    readonly ArrayBufferWriter<byte> _bytes = new();
+    private readonly ArrayBufferWriter<byte> _bytes = new();
 
     public static Frame Request(int xid, int type) => new Frame().Int(xid).Int(type);
 
+    /// <summary>The handshake, with its length. Old clients send no <paramref name="readOnly"/> flag, for which null stands.</summary>
     public static byte[] Connect(
         long session = 0, byte[]? password = null, int timeout = 30000, long lastZxid = 0, bool? readOnly = false)
     {
@@ -58,8 +59,10 @@ internal sealed class Frame
 
     public Frame OpenAcl() => Int(1).Int(31).String("world").String("anyone");
 
+    /// <summary>The header of one operation in a multi.</summary>
     public Frame Op(int type) => Int(type).Bool(false).Int(-1);
 
+    /// <summary>The end of a multi.</summary>
     public Frame Done() => Int(-1).Bool(true).Int(-1);
 
     public byte[] Bytes => _bytes.WrittenSpan.ToArray();

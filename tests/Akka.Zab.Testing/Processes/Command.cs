@@ -1,0 +1,109 @@
+using System.Collections.Immutable;
+using System.Diagnostics;
+using System.Reflection;
+
+namespace Akka.Zab.Testing;
+
+/// <summary>A command line and its environment. Tests and benchmarks start their processes through this class.</summary>
+/// <param name="Line">The program, followed by its arguments.</param>
+public sealed record Command(params IReadOnlyList<string> Line)
+{
+    /// <summary>The <c>dotnet</c> executable that runs the tests.</summary>
+    public static string DotNetHost => Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") ?? "dotnet";
+
+    /// <summary>The working directory; that of this process by default.</summary>
+    public string Folder { get; init; } = "";
+
+    /// <summary>True if standard error is not redirected. Set it if nobody reads that stream: a full pipe blocks the process.</summary>
+    public bool InheritsErrors { get; init; }
+
+    private ImmutableDictionary<string, string> Variables { get; init; } = [];
+
+    /// <summary>Runs the entry point of an assembly, such as the <c>Program</c> of a test project.</summary>
+    public static Command For(Assembly assembly, params IEnumerable<string> arguments) => new([DotNetHost, assembly.Location, .. arguments]);
+
+    /// <summary>Sends a signal such as <c>STOP</c> or <c>TERM</c> to a process.</summary>
+    /// <returns>False if the process does not exist.</returns>
+    public static bool Signal(int process, string signal)
+    {
+        using var kill = new Command("/bin/kill", $"-{signal}", $"{process}").Start();
+        kill.WaitForExit();
+        return kill.ExitCode == 0;
+    }
+
+    /// <summary>Adds an environment variable.</summary>
+    public Command With(string name, string value) => this with { Variables = Variables.SetItem(name, value) };
+
+    /// <summary>Adds environment variables.</summary>
+    public Command With(IEnumerable<KeyValuePair<string, string>> variables) => this with { Variables = Variables.SetItems(variables) };
+
+    /// <summary>Puts a wrapper such as <c>unshare</c> or <c>bash -c</c> before the program.</summary>
+    public Command Under(params IEnumerable<string> wrapper) => this with { Line = [.. wrapper, .. Line] };
+
+    /// <summary>Starts the process with its standard streams redirected. Its input ends when this process does.</summary>
+    public Process Start()
+    {
+        var start = new ProcessStartInfo(Line[0], Line.Skip(1))
+        {
+            WorkingDirectory = Folder,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = !InheritsErrors,
+        };
+        foreach (var (name, value) in Variables) start.Environment[name] = value;
+        return Process.Start(start)!;
+    }
+
+    /// <summary>Runs the command to its end and returns its standard output, followed by its standard error.</summary>
+    /// <param name="timeout">No limit by default.</param>
+    /// <param name="input">Its standard input; empty by default.</param>
+    /// <exception cref="TimeoutException">It did not exit in time, and was killed with its child processes.</exception>
+    public async Task<(int ExitCode, string Output)> RunAsync(TimeSpan? timeout = null, string? input = null)
+    {
+        var (exitCode, output, errors) = await CaptureAsync(timeout, input);
+        return (exitCode, output + errors);
+    }
+
+    /// <summary>Runs the command to its end and returns its standard output.</summary>
+    /// <exception cref="InvalidOperationException">The exit code is not 0; the message has the output.</exception>
+    public async Task<string> OutputAsync()
+    {
+        var (exitCode, output, errors) = await CaptureAsync(null, null);
+        return exitCode == 0 ? output : throw Failure(exitCode, output + errors);
+    }
+
+    /// <summary>Runs the command to its end, blocking this thread, and discards its standard output.</summary>
+    /// <exception cref="InvalidOperationException">The exit code is not 0; the message has its standard error.</exception>
+    public void Run()
+    {
+        using var process = Start();
+        process.StandardInput.Close();
+        _ = process.StandardOutput.BaseStream.CopyToAsync(Stream.Null);
+        var errors = process.StandardError.ReadToEnd();
+        process.WaitForExit();
+        if (process.ExitCode != 0) throw Failure(process.ExitCode, errors);
+    }
+
+    public override string ToString() => string.Join(' ', Line);
+
+    private InvalidOperationException Failure(int exitCode, string output) => new($"'{this}' exited with {exitCode}:\n{output}".Trim());
+
+    private async Task<(int ExitCode, string Output, string Errors)> CaptureAsync(TimeSpan? timeout, string? input)
+    {
+        using var process = Start();
+        var output = process.StandardOutput.ReadToEndAsync();
+        var errors = process.StandardError.ReadToEndAsync();
+        if (input is not null) await process.StandardInput.WriteAsync(input);
+        process.StandardInput.Close();
+        try
+        {
+            await Task.WhenAll(output, errors, process.WaitForExitAsync()).WaitAsync(timeout ?? Timeout.InfiniteTimeSpan);
+        }
+        catch (TimeoutException e)
+        {
+            process.Kill(entireProcessTree: true);
+            throw new TimeoutException($"'{this}' did not exit within {timeout}.", e);
+        }
+        return (process.ExitCode, await output, await errors);
+    }
+}
