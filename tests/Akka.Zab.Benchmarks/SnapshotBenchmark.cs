@@ -85,7 +85,7 @@ internal static class SnapshotBenchmark
         var watch = Stopwatch.StartNew();
         await until;
         Console.WriteLine(
-            $"during {during} ({watch.Elapsed.TotalSeconds:f1} s): {probes}; collector paused "
+            $"during {during} ({watch.Elapsed.TotalSeconds:f1} s): {probes}; GC paused "
             + $"{(GC.GetTotalPauseDuration() - pauses).TotalMilliseconds:f0} ms in all, "
             + $"{GC.CollectionCount(2) - collections} full collections");
     }

@@ -5,7 +5,7 @@ using Akka.Zab.Client.Recipes;
 
 namespace Akka.Zab.Benchmarks;
 
-/// <summary>What a client allocates, and how long it takes, until all its waiters on one lock have held and released it.</summary>
+/// <summary>Measures a client's allocations and time until all its waiters on one lock have held and released it.</summary>
 internal static class WaitersBenchmark
 {
     private static readonly (string Name, int Clients, Func<ZabClient, string, Task<Hold>> Acquire)[] Recipes =

@@ -3,7 +3,7 @@ using Akka.Zab.Simulation.Checking;
 
 namespace Akka.Zab.Nemesis;
 
-/// <summary>What all clients did and were told, in one order.</summary>
+/// <summary>The requests, replies and events of all clients, in one order.</summary>
 internal sealed class ClientLog
 {
     readonly Lock _lock = new();
@@ -13,7 +13,7 @@ internal sealed class ClientLog
     long _operations;
     long _values;
 
-    /// <summary>Adds what happens now; its time is in microseconds since the start.</summary>
+    /// <summary>Records an event with the current time, in microseconds since the start.</summary>
     public T Add<T>(Func<long, T> happened) where T : ClientEvent
     {
         lock (_lock)
@@ -31,12 +31,12 @@ internal sealed class ClientLog
 
     public long Now => (long)Stopwatch.GetElapsedTime(_began).TotalMicroseconds;
 
-    /// <summary>When a moment on the clock of this machine was, which is given in milliseconds since 1970.</summary>
+    /// <summary>Converts Unix time in milliseconds to this log's time.</summary>
     public long At(long milliseconds) =>
         (long)(DateTime.UnixEpoch.AddMilliseconds(milliseconds) - _start).TotalMicroseconds;
 
     public long NextOperation() => Interlocked.Increment(ref _operations);
 
-    /// <summary>A value that nobody has written yet.</summary>
+    /// <summary>A unique value to write.</summary>
     public long NextValue() => Interlocked.Increment(ref _values);
 }

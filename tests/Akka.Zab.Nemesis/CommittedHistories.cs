@@ -3,27 +3,27 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Nemesis;
 
-/// <summary>The one history that was committed, put together from the journals of all servers.</summary>
+/// <summary>Reconstructs the committed history from the journals of all servers.</summary>
 internal static class CommittedHistories
 {
-    /// <summary>Everything that was committed, in order. Its times are those at which the leaders made it.</summary>
-    /// <param name="journals">The servers' journals, when all had everything.</param>
-    /// <param name="record">Whose clock counts.</param>
-    /// <param name="violations">Where the servers differ is added here.</param>
+    /// <summary>All committed transactions in order, with the times that the leaders gave them.</summary>
+    /// <param name="journals">The servers' journals, after all have caught up.</param>
+    /// <param name="log">Provides the time scale.</param>
+    /// <param name="violations">Receives a violation for each batch on which the servers differ.</param>
     public static List<Committed> Of(IReadOnlyList<JournalCopy> journals, ClientLog log, List<Violation> violations)
     {
-        var last = journals.Select(journal => journal.Present).MaxBy(piece => piece.End)!;
-        var batches = Whole(last, journals.SelectMany(journal => journal.Pieces));
+        var last = journals.Select(journal => journal.Current).MaxBy(segment => segment.End)!;
+        var batches = Whole(last, journals.SelectMany(journal => journal.Segments));
         var known = batches.ToDictionary(batch => batch.LastZxid);
         for (var i = 0; i < journals.Count; i++)
         {
-            foreach (var batch in journals[i].Present.Batches)
+            foreach (var batch in journals[i].Current.Batches)
             {
                 if (!known.TryGetValue(batch.LastZxid, out var same)
                     || !same.Bytes.AsSpan().SequenceEqual(batch.Bytes))
                     violations.Add(new Violation(
                         "all servers have one history", log.Now,
-                        $"journal {i + 1} has {Violation.Zxid(batch.LastZxid)}, and another has not"));
+                        $"journal {i + 1} has {Violation.Zxid(batch.LastZxid)}, which another journal lacks"));
             }
         }
 
@@ -35,7 +35,7 @@ internal static class CommittedHistories
     }
 
     /// <summary>
-    /// The same, each with a time by which it was surely committed: a client had seen it, or the run was over.
+    /// Gives each transaction a time by which it was certainly committed: when a client first saw it, or the end of the run.
     /// </summary>
     public static List<Committed> SeenBy(
         IReadOnlyList<Committed> committed, IReadOnlyList<ClientEvent> events, long end)
@@ -56,17 +56,16 @@ internal static class CommittedHistories
     }
 
     /// <summary>
-    /// A server that was sent a snapshot lacks what came before it. That is in the journal of another, which had the end
-    /// of the snapshot in it.
+    /// Fills in what precedes a received snapshot from the journal of another server that has the snapshot's last batch.
     /// </summary>
-    internal static List<TxnBatch> Whole(Piece last, IEnumerable<Piece> pieces)
+    internal static List<TxnBatch> Whole(Segment last, IEnumerable<Segment> segments)
     {
         var whole = new List<TxnBatch>(last.Batches);
         for (var start = last.After; start != 0;)
         {
-            var before = pieces
-                .Where(piece => piece.After < start && piece.Batches.Any(batch => batch.LastZxid == start))
-                .MinBy(piece => piece.After)
+            var before = segments
+                .Where(segment => segment.After < start && segment.Batches.Any(batch => batch.LastZxid == start))
+                .MinBy(segment => segment.After)
                 ?? throw new InvalidOperationException($"No journal shows what came before {Violation.Zxid(start)}.");
             whole.InsertRange(0, before.Batches.Where(batch => batch.LastZxid <= start));
             start = before.After;

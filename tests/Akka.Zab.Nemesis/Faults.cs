@@ -1,19 +1,19 @@
 namespace Akka.Zab.Nemesis;
 
 /// <summary>
-/// What happens to the servers and to their network, as chance has it: something to the processes, to a disk
-/// and to the network, at the same time. Each fault ends by itself, and at the latest when it is asked to.
+/// Injects random faults into processes, disks and the network at the same time. Each fault ends by itself, or when the run
+/// stops.
 /// </summary>
 internal sealed class Faults(
-    IReadOnlyList<ServerProcess> servers, Network network, Surroundings surroundings, int seed)
+    IReadOnlyList<ServerProcess> servers, Network network, RoundSetup setup, int seed)
 {
     readonly Lock _lock = new();
     readonly SortedDictionary<string, int> _counts = new(StringComparer.Ordinal);
 
-    /// <summary>How often each happened.</summary>
+    /// <summary>How often each fault was injected.</summary>
     public IReadOnlyDictionary<string, int> Counts => _counts;
 
-    /// <summary>Lets things happen until it is stopped, and puts them right again.</summary>
+    /// <summary>Injects faults until it is stopped, then undoes those that are active.</summary>
     public Task RunAsync(CancellationToken stop) => Task.WhenAll(
         LaneAsync(
             new Random(seed), stop,
@@ -23,144 +23,144 @@ internal sealed class Faults(
                 ("a server loses its data folder", LoseFolderAsync), .. FileFaults,
             ]),
         LaneAsync(new Random(seed + 1), stop, ("a disk is full", FillAsync)),
-        surroundings.Database is null ? Task.CompletedTask
+        setup.Database is null ? Task.CompletedTask
             : LaneAsync(
                 new Random(seed + 2), stop,
-                ("the database is away", StopDatabaseAsync), ("the database ends its connections", DisconnectAsync)),
-        surroundings.Certificates is null ? Task.CompletedTask
+                ("the database is down", StopDatabaseAsync), ("the database closes its connections", DisconnectAsync)),
+        setup.Certificates is null ? Task.CompletedTask
             : LaneAsync(new Random(seed + 3), stop, ("a certificate has expired", ExpireAsync)),
         LaneAsync(
             new Random(~seed), stop,
-            ("a server is cut off", IsolateAsync), ("two servers are cut off from each other", CutPairAsync),
-            ("a server is heard by another no more, and hears it", CutOneWayAsync), ("messages are lost", LoseAsync)));
+            ("a server is isolated", IsolateAsync), ("two servers are partitioned", CutPairAsync),
+            ("a link fails in one direction", CutOneWayAsync), ("packets are lost", LoseAsync)));
 
     /// <summary>Damage to files. With PostgreSQL, the data folder has none that hold data.</summary>
-    (string Name, Func<Random, CancellationToken, Task> Do)[] FileFaults => surroundings.Database is not null ? [] :
+    (string Name, Func<Random, CancellationToken, Task> Do)[] FileFaults => setup.Database is not null ? [] :
     [
-        ("a bit of a file is flipped", (chance, _) => DamageAsync(DamageKind.BitFlip, chance)),
-        ("a file is truncated", (chance, _) => DamageAsync(DamageKind.Truncation, chance)),
-        ("a file is deleted", (chance, _) => DamageAsync(DamageKind.Deletion, chance)),
+        ("a bit of a file is flipped", (random, _) => DamageAsync(DamageKind.BitFlip, random)),
+        ("a file is truncated", (random, _) => DamageAsync(DamageKind.Truncation, random)),
+        ("a file is deleted", (random, _) => DamageAsync(DamageKind.Deletion, random)),
     ];
 
     async Task LaneAsync(
-        Random chance, CancellationToken stop, params (string Name, Func<Random, CancellationToken, Task> Do)[] faults)
+        Random random, CancellationToken stop, params (string Name, Func<Random, CancellationToken, Task> Do)[] faults)
     {
         lock (_lock)
             foreach (var (name, _) in faults) _counts.TryAdd(name, 0);
         while (true)
         {
-            // One after the other, in an order that chance has: so none is rare.
-            chance.Shuffle(faults);
+            // Shuffling, rather than drawing, keeps every fault equally frequent.
+            random.Shuffle(faults);
             foreach (var (name, happen) in faults)
             {
-                await WaitAsync(chance.Next(500, 4000), stop);
+                await WaitAsync(random.Next(500, 4000), stop);
                 if (stop.IsCancellationRequested) return;
                 lock (_lock) _counts[name]++;
-                await happen(chance, stop);
+                await happen(random, stop);
             }
         }
     }
 
-    async Task KillAsync(Random chance, CancellationToken stop)
+    async Task KillAsync(Random random, CancellationToken stop)
     {
-        var server = Any(chance);
+        var server = Any(random);
         server.Kill();
-        await WaitAsync(chance.Next(3000), stop);
+        await WaitAsync(random.Next(3000), stop);
         server.Start();
     }
 
-    async Task StopAsync(Random chance, CancellationToken stop)
+    async Task StopAsync(Random random, CancellationToken stop)
     {
-        var server = Any(chance);
+        var server = Any(random);
         await server.StopAsync();
-        await WaitAsync(chance.Next(1000), stop);
+        await WaitAsync(random.Next(1000), stop);
         server.Start();
     }
 
-    async Task LoseFolderAsync(Random chance, CancellationToken stop)
+    async Task LoseFolderAsync(Random random, CancellationToken stop)
     {
-        var server = AnyThatMayLoseData(chance);
+        var server = AnyThatMayLoseData(random);
         server.LoseFolder();
-        await WaitAsync(chance.Next(3000), stop);
+        await WaitAsync(random.Next(3000), stop);
         server.Start();
     }
 
-    async Task DamageAsync(DamageKind kind, Random chance)
+    async Task DamageAsync(DamageKind kind, Random random)
     {
-        var server = AnyThatMayLoseData(chance);
-        if (chance.Next(2) == 0) server.Kill();
+        var server = AnyThatMayLoseData(random);
+        if (random.Next(2) == 0) server.Kill();
         else await server.StopAsync();
         // The damage draws a varying count of numbers, which must not change the faults that follow.
-        await server.DamageAndStartAsync(kind, new Random(chance.Next()));
+        await server.DamageAndStartAsync(kind, new Random(random.Next()));
     }
 
-    async Task KillAllAsync(Random chance, CancellationToken stop)
+    async Task KillAllAsync(Random random, CancellationToken stop)
     {
         foreach (var server in servers) server.Kill();
-        await WaitAsync(chance.Next(500), stop);
+        await WaitAsync(random.Next(500), stop);
         foreach (var server in servers) server.Start();
     }
 
-    async Task PauseAsync(Random chance, CancellationToken stop)
+    async Task PauseAsync(Random random, CancellationToken stop)
     {
-        var server = Any(chance);
+        var server = Any(random);
         server.Pause();
-        await WaitAsync(chance.Next(100, 5000), stop);
+        await WaitAsync(random.Next(100, 5000), stop);
         server.Resume();
     }
 
-    async Task FillAsync(Random chance, CancellationToken stop)
+    async Task FillAsync(Random random, CancellationToken stop)
     {
-        var disk = Any(chance).Disk;
+        var disk = Any(random).Disk;
         disk.Fill();
-        await WaitAsync(chance.Next(100, 5000), stop);
+        await WaitAsync(random.Next(100, 5000), stop);
         disk.Free();
     }
 
-    async Task StopDatabaseAsync(Random chance, CancellationToken stop)
+    async Task StopDatabaseAsync(Random random, CancellationToken stop)
     {
-        surroundings.Database!.Stop();
-        await WaitAsync(chance.Next(100, 5000), stop);
-        surroundings.Database.Restart();
+        setup.Database!.Stop();
+        await WaitAsync(random.Next(100, 5000), stop);
+        setup.Database.Restart();
     }
 
-    Task DisconnectAsync(Random chance, CancellationToken stop)
+    Task DisconnectAsync(Random random, CancellationToken stop)
     {
-        surroundings.Disconnect();
+        setup.Disconnect();
         return Task.CompletedTask;
     }
 
-    async Task ExpireAsync(Random chance, CancellationToken stop)
+    async Task ExpireAsync(Random random, CancellationToken stop)
     {
-        var server = Any(chance).Id;
-        surroundings.Certificates!.Issue(server, isValid: false);
-        await WaitAsync(chance.Next(100, 5000), stop);
-        surroundings.Certificates.Issue(server, isValid: true);
+        var server = Any(random).Id;
+        setup.Certificates!.Issue(server, isValid: false);
+        await WaitAsync(random.Next(100, 5000), stop);
+        setup.Certificates.Issue(server, isValid: true);
     }
 
-    Task IsolateAsync(Random chance, CancellationToken stop)
+    Task IsolateAsync(Random random, CancellationToken stop)
     {
-        var one = Any(chance).Id;
+        var one = Any(random).Id;
         return CutAsync(
-            [.. Others(one).SelectMany(other => new[] { (one, other), (other, one) })], chance.Next(100, 5000), stop);
+            [.. Others(one).SelectMany(other => new[] { (one, other), (other, one) })], random.Next(100, 5000), stop);
     }
 
-    Task CutPairAsync(Random chance, CancellationToken stop)
+    Task CutPairAsync(Random random, CancellationToken stop)
     {
-        var (one, other) = Pair(chance);
-        return CutAsync([(one, other), (other, one)], chance.Next(100, 5000), stop);
+        var (one, other) = Pair(random);
+        return CutAsync([(one, other), (other, one)], random.Next(100, 5000), stop);
     }
 
-    Task CutOneWayAsync(Random chance, CancellationToken stop) =>
-        CutAsync([Pair(chance)], chance.Next(100, 5000), stop);
+    Task CutOneWayAsync(Random random, CancellationToken stop) =>
+        CutAsync([Pair(random)], random.Next(100, 5000), stop);
 
-    /// <summary>Some packets, a few at a time.</summary>
-    async Task LoseAsync(Random chance, CancellationToken stop)
+    /// <summary>Drops packets in short bursts.</summary>
+    async Task LoseAsync(Random random, CancellationToken stop)
     {
-        for (var bursts = chance.Next(10, 50); bursts > 0 && !stop.IsCancellationRequested; bursts--)
+        for (var bursts = random.Next(10, 50); bursts > 0 && !stop.IsCancellationRequested; bursts--)
         {
-            await CutAsync([Pair(chance)], chance.Next(1, 20), stop);
-            await WaitAsync(chance.Next(1, 40), stop);
+            await CutAsync([Pair(random)], random.Next(1, 20), stop);
+            await WaitAsync(random.Next(1, 40), stop);
         }
     }
 
@@ -168,27 +168,27 @@ internal sealed class Faults(
     {
         foreach (var (from, to) in ways) network.Cut(from, to);
         await WaitAsync(milliseconds, stop);
-        foreach (var (from, to) in ways) network.Join(from, to);
+        foreach (var (from, to) in ways) network.Heal(from, to);
     }
 
-    ServerProcess Any(Random chance) => servers[chance.Next(servers.Count)];
+    ServerProcess Any(Random random) => servers[random.Next(servers.Count)];
 
     /// <summary>
     /// The servers that keep their data must be a quorum, or acknowledged writes are lost for good. So while one server has no
     /// vote, only that one loses data.
     /// </summary>
-    ServerProcess AnyThatMayLoseData(Random chance) => servers.FirstOrDefault(one => !one.Journal.HasVote) ?? Any(chance);
+    ServerProcess AnyThatMayLoseData(Random random) => servers.FirstOrDefault(one => !one.Journal.HasVote) ?? Any(random);
 
     IEnumerable<int> Others(int id) => servers.Select(server => server.Id).Where(other => other != id);
 
-    (int One, int Other) Pair(Random chance)
+    (int One, int Other) Pair(Random random)
     {
-        var one = Any(chance).Id;
+        var one = Any(random).Id;
         var others = Others(one).ToArray();
-        return (one, others[chance.Next(others.Length)]);
+        return (one, others[random.Next(others.Length)]);
     }
 
-    /// <summary>Waits for so long, or until it is stopped.</summary>
+    /// <summary>Waits without throwing when the run stops.</summary>
     static async Task WaitAsync(int milliseconds, CancellationToken stop) =>
         await Task.Delay(milliseconds, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 }

@@ -3,7 +3,9 @@ using Akka.Zab.Hosting;
 
 namespace Akka.Zab.Nemesis;
 
-/// <summary>Prepares a new data folder with every amount of free space, so that each step of the start runs out of it once.</summary>
+/// <summary>
+/// Prepares a new data folder with each amount of free space, so that every step of the start finds the disk full once.
+/// </summary>
 internal static class FullDiskStart
 {
     public const string Mode = "full-disk-start";

@@ -5,26 +5,25 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Nemesis;
 
-/// <summary>A piece of history without a gap.</summary>
-/// <param name="After">What it goes on from: 0, or the snapshot that took the place of everything before it.</param>
-/// <param name="Batches">What it holds.</param>
-internal sealed record Piece(long After, IReadOnlyList<TxnBatch> Batches)
+/// <summary>A contiguous segment of history.</summary>
+/// <param name="After">The zxid that precedes it: 0, or that of the snapshot that replaced all earlier history.</param>
+/// <param name="Batches">Its batches, in order.</param>
+internal sealed record Segment(long After, IReadOnlyList<TxnBatch> Batches)
 {
     public long End => Batches.Count == 0 ? After : Batches[^1].LastZxid;
 }
 
 /// <summary>
-/// What the journal of one server says of history, read row by row while the server runs, because a snapshot from a
-/// leader takes the place of rows.
+/// A copy of one server's journal. It is read while the server runs, because a snapshot from the leader replaces rows.
 /// </summary>
-/// <param name="server">The server.</param>
-/// <param name="connect">Connects to its journal, which is only read: the server finds all as it left it.</param>
+/// <param name="server">The server's id.</param>
+/// <param name="connect">Opens a read-only connection, which leaves the files as the server left them.</param>
 internal sealed class JournalCopy(int server, Func<DbConnection> connect)
 {
     static readonly HistorySerializer _rows = new(null!);
 
     readonly Lock _lock = new();
-    readonly List<Piece> _earlier = [];
+    readonly List<Segment> _earlier = [];
     readonly List<(long Number, HistoryEvent Row)> _read = [];
     List<TxnBatch> _batches = [];
     long _after;
@@ -32,15 +31,15 @@ internal sealed class JournalCopy(int server, Func<DbConnection> connect)
     bool _beganWithVote = true;
     bool _isSuspended;
 
-    /// <summary>Its history as it is now, and what it was before each snapshot that it was sent.</summary>
-    public IEnumerable<Piece> Pieces => _earlier.Append(Present);
+    /// <summary>The current history, and the history before each snapshot that the server received.</summary>
+    public IEnumerable<Segment> Segments => _earlier.Append(Current);
 
-    public Piece Present => new(_after, _batches);
+    public Segment Current => new(_after, _batches);
 
-    /// <summary>Whether the server remembers whatever it has promised; otherwise it has no vote.</summary>
+    /// <summary>False while the server has lost data and is not yet re-admitted as a voter.</summary>
     public bool HasVote { get; private set; } = true;
 
-    /// <summary>Reads the rows that are new, if it can.</summary>
+    /// <summary>Reads the new rows, ignoring database errors.</summary>
     public void TryRead()
     {
         try
@@ -49,13 +48,13 @@ internal sealed class JournalCopy(int server, Func<DbConnection> connect)
         }
         catch (Exception e) when (e is DbException or IOException or TimeoutException)
         {
-            // The server is making its tables, or the database is away.
+            // The server is creating its tables, or the database is down.
         }
     }
 
-    /// <summary>The server, which does not run, loses its journal, and begins another.</summary>
-    /// <param name="lose">Takes the journal away.</param>
-    public void BeginAnew(Action lose)
+    /// <summary>Reads the stopped server's last rows, has its journal deleted, and starts a new copy.</summary>
+    /// <param name="lose">Deletes the journal.</param>
+    public void Replace(Action lose)
     {
         lock (_lock)
         {
@@ -90,7 +89,7 @@ internal sealed class JournalCopy(int server, Func<DbConnection> connect)
         }
     }
 
-    /// <summary>Reads the rows that are new.</summary>
+    /// <summary>Reads the new rows.</summary>
     public void Read()
     {
         lock (_lock) ReadRows();
@@ -98,7 +97,7 @@ internal sealed class JournalCopy(int server, Func<DbConnection> connect)
 
     void StartOver()
     {
-        _earlier.Add(Present);
+        _earlier.Add(Current);
         _read.Clear();
         (_after, _batches, _lastRow, HasVote, _beganWithVote) = (0, [], 0, false, false);
     }
@@ -147,7 +146,7 @@ internal sealed class JournalCopy(int server, Func<DbConnection> connect)
                 _batches.RemoveAll(batch => batch.LastZxid > truncated.KeepUpTo);
                 break;
             case HistoryReplaced replaced:
-                _earlier.Add(Present);
+                _earlier.Add(Current);
                 (_after, _batches) = (replaced.Snapshot.Zxid, []);
                 break;
         }

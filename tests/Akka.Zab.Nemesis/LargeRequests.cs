@@ -6,48 +6,48 @@ using Akka.Zab.Simulation.Checking;
 
 namespace Akka.Zab.Nemesis;
 
-/// <summary>Requests that are a little shorter or longer than one of the limits, and what becomes of them.</summary>
+/// <summary>Generates requests just below and above each size limit, and checks their results.</summary>
 internal sealed class LargeRequests
 {
     const string Path = "/large";
-    const int Ends = 16; // So many times as long as a request may be, it ends the connection.
+    const int DisconnectFactor = 16; // A request this many times the limit closes the connection.
 
     readonly Limits _limits;
-    readonly Random _chance;
+    readonly Random _random;
     readonly (string Limit, Func<(OperationKind, Request)[]> Run)[] _kinds;
     int _next;
 
-    public LargeRequests(Limits limits, Random chance)
+    public LargeRequests(Limits limits, Random random)
     {
-        (_limits, _chance) = (limits, chance);
+        (_limits, _random) = (limits, random);
         _kinds =
         [
             ("batch.max-bytes", () => Write(Around(limits.Batch))),
             ("client-port.max-request", () => Write(Around(limits.Request))),
             ("client-port.max-request, by watches", () => [(OperationKind.Read, Watches(Around(limits.Request)))]),
         ];
-        // The others would be too much for the disks.
-        if (limits == Limits.Usual) return;
+        // With the default limits, the other kinds would fill the disks.
+        if (limits == Limits.Default) return;
         _kinds =
         [
             .. _kinds,
-            ("maximum-frame-size", () => Write(limits.Frame + chance.Next(-4000, 100))),
+            ("maximum-frame-size", () => Write(limits.Frame + random.Next(-4000, 100))),
             ("client-port.max-reply", () => Write(Around(limits.Reply))),
-            ("client-port.max-request, sixteen times", () => [(OperationKind.Write, Set(Around(limits.Request * Ends)))]),
+            ("client-port.max-request, sixteen times", () => [(OperationKind.Write, Set(Around(limits.Request * DisconnectFactor)))]),
             ("batch.max-waiting", () => [.. Enumerable.Range(0, 10).Select(_ => (OperationKind.Write, Set(limits.Waiting / 10)))]),
         ];
     }
 
-    /// <summary>What is asked next, and the limit that it is meant for.</summary>
+    /// <summary>The next requests, and the limit that they test.</summary>
     public (string Limit, (OperationKind, Request)[] Run) Next()
     {
-        if (_next == 0) _chance.Shuffle(_kinds);
+        if (_next == 0) _random.Shuffle(_kinds);
         var (limit, run) = _kinds[_next];
         _next = (_next + 1) % _kinds.Length;
         return (limit, run());
     }
 
-    /// <summary>What is too long is refused, and nothing else is.</summary>
+    /// <summary>Checks that exactly the oversized requests were refused.</summary>
     public IEnumerable<Violation> Check(IReadOnlyList<ClientEvent> events)
     {
         var asked = events.OfType<Invoked>().ToDictionary(invoked => invoked.Operation);
@@ -58,12 +58,12 @@ internal sealed class LargeRequests
             var length = LengthOf(request);
             if (isRefused != (request is SetData or Create && length > _limits.Request))
                 yield return new Violation(
-                    "what is too long is refused, and nothing else", returned.At,
+                    "exactly the oversized requests are refused", returned.At,
                     $"{request.GetType().Name} of {length} bytes -> {returned.Reply}");
         }
     }
 
-    int Around(int limit) => limit + _chance.Next(-300, 100);
+    int Around(int limit) => limit + _random.Next(-300, 100);
 
     (OperationKind, Request)[] Write(int length)
     {
@@ -78,11 +78,11 @@ internal sealed class LargeRequests
     SetData Set(int length)
     {
         var value = new byte[length];
-        _chance.NextBytes(value);
+        _random.NextBytes(value);
         return new SetData(Path, value);
     }
 
-    /// <summary>What a client with many watches sends when it comes back. Nobody makes these znodes.</summary>
+    /// <summary>The request that a client with many watches sends on reconnecting. These znodes never exist.</summary>
     static SetWatches Watches(int length)
     {
         const int Name = 500;

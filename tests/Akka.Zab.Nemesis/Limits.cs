@@ -1,6 +1,6 @@
 namespace Akka.Zab.Nemesis;
 
-/// <summary>How much may be said at once, in bytes: the settings that bound it.</summary>
+/// <summary>The size limits of the servers, in bytes.</summary>
 /// <param name="Batch"><c>batch.max-bytes</c></param>
 /// <param name="Frame">Akka.Remote's <c>maximum-frame-size</c></param>
 /// <param name="Request"><c>client-port.max-request</c></param>
@@ -10,13 +10,12 @@ namespace Akka.Zab.Nemesis;
 /// </param>
 internal sealed record Limits(int Batch, int Frame, int Request, int Reply, int Waiting)
 {
-    /// <summary>What servers have unless their settings say otherwise.</summary>
-    public static Limits Usual { get; } = new(256 << 10, 4 << 20, (1 << 20) - 1, 1 << 30, 64 << 20);
+    /// <summary>The default settings.</summary>
+    public static Limits Default { get; } = new(256 << 10, 4 << 20, (1 << 20) - 1, 1 << 30, 64 << 20);
 
-    /// <summary>So little that nearly everything is above one of them.</summary>
-    public static Limits Least { get; } = new(64 << 10, 32_000, 128 << 10, 96 << 10, 1 << 20);
+    /// <summary>Limits so low that most large requests are split, queued or refused.</summary>
+    public static Limits Low { get; } = new(64 << 10, 32_000, 128 << 10, 96 << 10, 1 << 20);
 
-    /// <summary>The settings.</summary>
     public string Hocon => $$"""
         akka.remote.dot-netty.tcp.maximum-frame-size = {{Frame}}b
         akka.zab {

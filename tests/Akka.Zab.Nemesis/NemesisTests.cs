@@ -4,14 +4,11 @@ using Xunit.Abstractions;
 
 namespace Akka.Zab.Nemesis;
 
-/// <summary>
-/// Real servers in networks of their own, to which everything happens that a seed thinks of, while clients write and
-/// read.
-/// </summary>
+/// <summary>Runs real servers in their own network namespaces under seeded faults, while clients read and write.</summary>
 public sealed class NemesisTests(ITestOutputHelper output)
 {
     [NemesisFact]
-    public void A_start_waits_for_room_wherever_the_disk_runs_out_of_it()
+    public void Every_step_of_the_start_waits_for_disk_space()
     {
         var folder = Directory.CreateTempSubdirectory("zab-nemesis-").FullName;
         Command.For(typeof(NemesisTests).Assembly, FullDiskStart.Mode, folder).Under(NemesisFactAttribute.Namespaces).Run();
@@ -19,7 +16,7 @@ public sealed class NemesisTests(ITestOutputHelper output)
     }
 
     [NemesisFact]
-    public async Task Clients_get_what_they_were_promised_whatever_happens_to_the_servers()
+    public async Task The_guarantees_hold_under_random_faults()
     {
         var minutes = int.Parse(
             Environment.GetEnvironmentVariable("NEMESIS_MINUTES") ?? "1", CultureInfo.InvariantCulture);
@@ -43,13 +40,13 @@ public sealed class NemesisTests(ITestOutputHelper output)
     }
 }
 
-/// <summary>A fact that needs Linux's namespaces, and who may make them.</summary>
+/// <summary>A fact that is skipped unless the user may create Linux namespaces.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class NemesisFactAttribute : FactAttribute
 {
     /// <summary>
-    /// What stands before a command that is to have its own network, mounts and processes. All of them end with it,
-    /// however it ends, and with them everything that it made.
+    /// The wrapper that gives a command its own network, mount and process namespaces. Everything that the command creates
+    /// disappears when it exits, even after a crash.
     /// </summary>
     internal static readonly string[] Namespaces =
         ["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"];

@@ -4,22 +4,22 @@ using System.Net;
 namespace Akka.Zab.Nemesis;
 
 /// <summary>
-/// A network of its own for each server, and one in the middle, that of this process, through which all of them speak.
-/// What the middle does not pass on is lost without a word, as behind a broken switch.
+/// Gives each server a network namespace and routes between them in the namespace of this process. A cut link drops packets
+/// silently, as a broken switch does.
 /// </summary>
 internal sealed class Network
 {
     readonly Dictionary<int, Process> _networks = [];
     readonly HashSet<(int From, int To)> _cuts = [];
 
-    /// <summary>Makes the network of this process the middle.</summary>
+    /// <summary>Creates the namespaces and makes this process the router.</summary>
     public Network(IEnumerable<int> servers)
     {
         new Command("ip", "link", "set", "lo", "up").Run();
         File.WriteAllText("/proc/sys/net/ipv4/ip_forward", "1");
         foreach (var server in servers)
         {
-            // A network lives as long as a process is in it.
+            // A namespace exists as long as a process is in it.
             var holder = _networks[server] = new Command("unshare", "--net", "sh", "-c", "echo made; exec cat").Start();
             holder.StandardOutput.ReadLine();
             new Command(
@@ -33,16 +33,16 @@ internal sealed class Network
         }
     }
 
-    /// <summary>Where a server is.</summary>
+    /// <summary>A server's address.</summary>
     public static IPAddress AddressOf(int server) => new([10, 77, (byte)server, 2]);
 
-    /// <summary>Where a server finds what is in the middle.</summary>
-    public static IPAddress MiddleOf(int server) => new([10, 77, (byte)server, 1]);
+    /// <summary>The router's address, as a server sees it.</summary>
+    public static IPAddress RouterOf(int server) => new([10, 77, (byte)server, 1]);
 
-    /// <summary>What stands before a command that is to run in a server's network.</summary>
+    /// <summary>The wrapper that runs a command in a server's namespace.</summary>
     public string[] In(int server) => ["nsenter", $"--net={Of(_networks[server])}"];
 
-    /// <summary>From now on nothing that one server says reaches the other.</summary>
+    /// <summary>Drops all packets from one server to another.</summary>
     public void Cut(int from, int to)
     {
         lock (_cuts)
@@ -50,8 +50,8 @@ internal sealed class Network
                 new Command(["ip", "rule", "add", .. Rule(from, to)]).Run();
     }
 
-    /// <summary>It does again.</summary>
-    public void Join(int from, int to)
+    /// <summary>Undoes <see cref="Cut"/>.</summary>
+    public void Heal(int from, int to)
     {
         lock (_cuts)
             if (_cuts.Remove((from, to)))

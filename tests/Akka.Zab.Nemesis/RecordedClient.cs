@@ -8,17 +8,14 @@ using Akka.Zab.Simulation.Checking;
 
 namespace Akka.Zab.Nemesis;
 
-/// <summary>
-/// A client that speaks ZooKeeper's protocol: it keeps a session at one server after the other, and writes down what it
-/// does and what it is told.
-/// </summary>
+/// <summary>A ZooKeeper client that moves its session between servers and records every request, reply and event.</summary>
 internal sealed class RecordedClient(
-    ClientLog log, int id, IReadOnlyList<IPEndPoint> servers, Random chance, int wantedMs)
+    ClientLog log, int id, IReadOnlyList<IPEndPoint> servers, Random random, int wantedMs)
 {
-    static readonly TimeSpan _connectPatience = TimeSpan.FromSeconds(1);
+    static readonly TimeSpan _connectTimeout = TimeSpan.FromSeconds(1);
 
     readonly Lock _lock = new();
-    readonly Queue<(int WireXid, Invoked? Operation, Request Request)> _underWay = new();
+    readonly Queue<(int WireXid, Invoked? Operation, Request Request)> _inFlight = new();
     Socket? _socket; // null while there is no session on it
     long _session;
     byte[] _secret = [];
@@ -27,13 +24,13 @@ internal sealed class RecordedClient(
     int _xid;
     bool _isClosing;
 
-    /// <summary>Sends a run of operations, in order, if it can.</summary>
-    /// <returns>Whether it did.</returns>
+    /// <summary>Sends operations in order.</summary>
+    /// <returns>False if the client is disconnected, closing its session, or has too many requests in flight.</returns>
     public bool TrySend(params ReadOnlySpan<(OperationKind Kind, Request Request)> run)
     {
         lock (_lock)
         {
-            if (_socket is null || _isClosing || _underWay.Count >= 12) return false;
+            if (_socket is null || _isClosing || _inFlight.Count >= 12) return false;
             var frames = new ArrayBufferWriter<byte>();
             foreach (var (kind, request) in run)
             {
@@ -48,13 +45,13 @@ internal sealed class RecordedClient(
         }
     }
 
-    /// <summary>Whether everything that was asked is answered or given up.</summary>
+    /// <summary>True if the client is connected and has no request in flight.</summary>
     public bool IsIdle
     {
-        get { lock (_lock) return _socket is not null && _underWay.Count == 0; }
+        get { lock (_lock) return _socket is not null && _inFlight.Count == 0; }
     }
 
-    /// <summary>Leaves its server, as if the connection had broken.</summary>
+    /// <summary>Disconnects as if the connection had broken.</summary>
     public void Leave()
     {
         lock (_lock)
@@ -65,12 +62,12 @@ internal sealed class RecordedClient(
             }
             catch (SocketException)
             {
-                // It is broken already.
+                // The connection is broken already.
             }
         }
     }
 
-    /// <summary>Connects, and connects again, until it is stopped. Its session is left to expire.</summary>
+    /// <summary>Keeps reconnecting until it is stopped, then leaves its session to expire.</summary>
     public async Task RunAsync(CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)
@@ -82,19 +79,19 @@ internal sealed class RecordedClient(
             }
             catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
             {
-                // The next one.
+                // Try another server.
             }
             Lost();
-            await Task.Delay(chance.Next(5, 60), CancellationToken.None);
+            await Task.Delay(random.Next(5, 60), CancellationToken.None);
         }
     }
 
     async Task ServeAsync(Socket socket, CancellationToken stop)
     {
-        using (var patience = CancellationTokenSource.CreateLinkedTokenSource(stop))
+        using (var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop))
         {
-            patience.CancelAfter(_connectPatience);
-            await socket.ConnectAsync(servers[chance.Next(servers.Count)], patience.Token);
+            timeout.CancelAfter(_connectTimeout);
+            await socket.ConnectAsync(servers[random.Next(servers.Count)], timeout.Token);
         }
         socket.NoDelay = true;
         using var stream = new NetworkStream(socket);
@@ -102,7 +99,7 @@ internal sealed class RecordedClient(
         var hello = new ArrayBufferWriter<byte>();
         WireRequests.Handshake(hello, new Connect(_session, _secret, wantedMs, _lastZxid));
         await stream.WriteAsync(hello.WrittenMemory, stop);
-        if (!OnHandshake(socket, await ReadAsync(frames, _connectPatience, stop))) return;
+        if (!OnHandshake(socket, await ReadAsync(frames, _connectTimeout, stop))) return;
         using var pings = new Timer(_ => SendPing(), null, _timeoutMs / 3, _timeoutMs / 3);
         while (OnFrame(await ReadAsync(frames, TimeSpan.FromMilliseconds(_timeoutMs * 2 / 3), stop)))
         {
@@ -133,7 +130,7 @@ internal sealed class RecordedClient(
         }
     }
 
-    /// <summary>Returns whether the connection goes on.</summary>
+    /// <summary>Records a reply or an event. Returns false once the session is closed.</summary>
     bool OnFrame(byte[] frame)
     {
         var reader = new JuteReader(frame);
@@ -146,16 +143,16 @@ internal sealed class RecordedClient(
         }
         lock (_lock)
         {
-            var (xid, operation, request) = _underWay.Dequeue();
+            var (xid, operation, request) = _inFlight.Dequeue();
             if (xid != header.Xid)
                 throw new InvalidOperationException(
-                    $"Client {id} was answered {header.Xid} when it was the turn of {xid}.");
+                    $"Client {id} got a reply to xid {header.Xid}, but expected {xid}.");
             _lastZxid = Math.Max(_lastZxid, header.Zxid);
             if (operation is null) return true;
             var reply = WireReplies.Read(ref reader, request, header.Error);
             if (request is GetData && reply is ErrorReply { Error: ZabError.MarshallingError })
             {
-                // The reply would have been too long: it shows nothing.
+                // The reply exceeded max-reply, so the read shows nothing.
                 log.Add(at => new GaveUp(at, id, _session, operation.Operation));
                 return true;
             }
@@ -182,7 +179,7 @@ internal sealed class RecordedClient(
     void Write(ArrayBufferWriter<byte> frames, Request request, Invoked? operation)
     {
         var numbered = new NumberedRequest(++_xid, request);
-        _underWay.Enqueue((WireRequests.WireXid(numbered), operation, request));
+        _inFlight.Enqueue((WireRequests.WireXid(numbered), operation, request));
         var writer = new JuteWriter(frames);
         WireRequests.Write(ref writer, numbered);
         writer.Flush();
@@ -196,7 +193,7 @@ internal sealed class RecordedClient(
         }
         catch (SocketException)
         {
-            // Who reads finds out.
+            // The read loop detects the broken connection.
         }
     }
 
@@ -213,7 +210,7 @@ internal sealed class RecordedClient(
 
     void GiveUp()
     {
-        while (_underWay.TryDequeue(out var waiting))
+        while (_inFlight.TryDequeue(out var waiting))
             if (waiting.Operation is { } operation)
                 log.Add(at => new GaveUp(at, id, _session, operation.Operation));
     }

@@ -5,39 +5,38 @@ using Akka.Zab.Simulation.Clients;
 namespace Akka.Zab.Nemesis;
 
 /// <summary>
-/// A new ensemble of three lives through faults, then through calm, and what its clients were told is held against what
-/// they were promised.
+/// Runs a new ensemble of three through faults and a recovery period, then checks what its clients saw against the guarantees.
 /// </summary>
-internal sealed class Round(int seed, TimeSpan faulty, string folder)
+internal sealed class Round(int seed, TimeSpan faultTime, string folder)
 {
-    const string EndsByItself = "no server ends by itself, or with an error";
+    const string NoUnexpectedExit = "no server exits unexpectedly or with an error";
     const int Clients = 5;
     const int ThinkMs = 40;
 
     static readonly int[] _ids = [1, 2, 3];
 
-    // No promise: the run would never end.
-    static readonly TimeSpan _patience = TimeSpan.FromMinutes(2);
+    // Not a guarantee of the product; it only keeps a stuck run from hanging.
+    static readonly TimeSpan _timeout = TimeSpan.FromMinutes(2);
 
     readonly ClientLog _log = new();
     readonly List<Violation> _violations = [];
 
-    /// <summary>Runs it, and says what did not hold.</summary>
+    /// <summary>Runs the round and returns the violations.</summary>
     /// <param name="network">The servers' network.</param>
-    /// <param name="tally">Is told how often each fault happened, and how much was done.</param>
+    /// <param name="tally">Counts the faults and the operations.</param>
     public async Task<IReadOnlyList<Violation>> RunAsync(Network network, Tally tally)
     {
-        var surroundings = Surroundings.For(seed, _ids);
-        using var database = surroundings.Database;
-        Console.WriteLine($"seed {seed}: {surroundings}");
+        var setup = RoundSetup.For(seed, _ids);
+        using var database = setup.Database;
+        Console.WriteLine($"seed {seed}: {setup}");
         var servers = _ids.Select(id =>
         {
             var place = Path.Combine(folder, $"{id}");
-            return new ServerProcess(id, place, new SmallDisk(place), network, surroundings);
+            return new ServerProcess(id, place, new SmallDisk(place), network, setup);
         }).ToArray();
         var journals = servers.Select(server => server.Journal).ToArray();
         foreach (var server in servers) server.Start();
-        await AllServeAsync(servers, "at first");
+        await AllServeAsync(servers, "at the start");
 
         using var copied = new CancellationTokenSource();
         var copying = CopyAsync(journals, copied.Token);
@@ -47,13 +46,13 @@ internal sealed class Round(int seed, TimeSpan faulty, string folder)
             _log, id, [.. servers.Select(server => server.Endpoint)], new Random(seed + (id * 1000)), 1000 * id))
             .ToArray();
         var connected = Task.WhenAll(clients.Select(client => client.RunAsync(left.Token)));
-        var large = new LargeRequests(surroundings.Limits, new Random(seed));
+        var large = new LargeRequests(setup.Limits, new Random(seed));
         var asking = Task.WhenAll(clients.Select((client, i) => i == 0
-            ? AskMuchAsync(client, large, tally, silent.Token)
+            ? SendLargeRequestsAsync(client, large, tally, silent.Token)
             : AskAsync(client, new Random(seed + i), silent.Token)));
 
-        var faults = new Faults(servers, network, surroundings, seed);
-        using (var over = new CancellationTokenSource(faulty))
+        var faults = new Faults(servers, network, setup, seed);
+        using (var over = new CancellationTokenSource(faultTime))
             await faults.RunAsync(over.Token);
         foreach (var (name, times) in faults.Counts) tally.AddFault(name, times);
 
@@ -66,12 +65,12 @@ internal sealed class Round(int seed, TimeSpan faulty, string folder)
         foreach (var server in servers)
         {
             await server.StopAsync();
-            if (server.Complaint is { } complaint && _violations.Count == 0) Wrong(EndsByItself, complaint);
+            if (server.Failure is { } failure && _violations.Count == 0) Report(NoUnexpectedExit, failure);
         }
         await copied.CancelAsync();
         await copying;
         foreach (var server in servers.Where(server => _violations.Count == 0 && !server.Journal.HasVote))
-            Wrong("every server has its vote again", $"server {server.Id} has none after the calm:\n{server.Tail()}");
+            Report("every server has its vote again", $"server {server.Id} has no vote after the recovery period:\n{server.Tail()}");
         if (_violations.Count == 0) Check(journals, large);
         Count(tally);
         foreach (var server in servers)
@@ -85,18 +84,18 @@ internal sealed class Round(int seed, TimeSpan faulty, string folder)
         foreach (var server in servers)
         {
             var serves = await server.ServesAgainAsync();
-            if (server.Complaint is { } complaint) Wrong(EndsByItself, complaint);
+            if (server.Failure is { } failure) Report(NoUnexpectedExit, failure);
             else if (!serves)
-                Wrong("every server serves again", $"server {server.Id} does not {when}:\n{server.Tail()}");
+                Report("every server serves again", $"server {server.Id} does not serve {when}:\n{server.Tail()}");
         }
     }
 
-    async Task AskAsync(RecordedClient client, Random chance, CancellationToken stop)
+    async Task AskAsync(RecordedClient client, Random random, CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)
         {
-            await Task.Delay(chance.Next(1, ThinkMs * 2), CancellationToken.None);
-            switch (Wishes.Next(chance, _log.NextValue))
+            await Task.Delay(random.Next(1, ThinkMs * 2), CancellationToken.None);
+            switch (Wishes.Next(random, _log.NextValue))
             {
                 case null:
                     break;
@@ -110,34 +109,34 @@ internal sealed class Round(int seed, TimeSpan faulty, string folder)
         }
     }
 
-    static async Task AskMuchAsync(RecordedClient client, LargeRequests requests, Tally tally, CancellationToken stop)
+    static async Task SendLargeRequestsAsync(RecordedClient client, LargeRequests requests, Tally tally, CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)
         {
             await Task.Delay(Random.Shared.Next(100, 2000), CancellationToken.None);
             var (limit, run) = requests.Next();
-            tally.AddFault($"a message is as long as {limit}", client.TrySend(run) ? 1 : 0);
+            tally.AddFault($"a request is near {limit}", client.TrySend(run) ? 1 : 0);
         }
     }
 
-    /// <summary>The last answer to each client shows everything, after every event that it waits for.</summary>
+    /// <summary>DisconnectFactor with a synced read, so that the client has received every watch event that is due.</summary>
     async Task ReadAllAsync(RecordedClient client)
     {
         var since = _log.Now;
         while (!client.IsIdle || !client.TrySend((OperationKind.SyncedRead, new GetData("/k0"))))
-            await Patiently();
+            await PollAsync();
         while (!client.IsIdle)
-            await Patiently();
+            await PollAsync();
 
-        Task Patiently() => _log.Now - since < _patience.TotalMicroseconds ? Task.Delay(20)
-            : throw new TimeoutException("A client has not been answered in the calm.");
+        Task PollAsync() => _log.Now - since < _timeout.TotalMicroseconds ? Task.Delay(20)
+            : throw new TimeoutException("A client got no reply in the recovery period.");
     }
 
     static async Task CopyAsync(JournalCopy[] journals, CancellationToken stop)
     {
         while (true)
         {
-            // Once more when it is stopped: all is written then.
+            // Reads once more after the stop, when all writes are in the journals.
             var last = stop.IsCancellationRequested;
             foreach (var journal in journals)
             {
@@ -157,7 +156,7 @@ internal sealed class Round(int seed, TimeSpan faulty, string folder)
         _violations.AddRange(large.Check(events));
         _violations.AddRange(SequentialConsistency.Check(events, history));
         _violations.AddRange(WatchStreams.Check(events, history, settled: false));
-        // Only what depends on no clock of ours: when a session was last heard from is known to nobody here.
+        // Timing bounds are not checked: the test cannot know when the leader last heard from a session.
         _violations.AddRange(SessionLifetimes.Check(
             events, history, [], new SessionBounds(0, 0, CalmSince: long.MaxValue / 2, End: 0)));
         _violations.AddRange(ClientChecks.Linearizable(
@@ -167,11 +166,11 @@ internal sealed class Round(int seed, TimeSpan faulty, string folder)
     void Count(Tally tally)
     {
         var events = _log.Events;
-        tally.AddWork("operations that were answered", events.OfType<Returned>().Count());
-        tally.AddWork("operations that were not", events.OfType<GaveUp>().Count());
-        tally.AddWork("events of watches", events.OfType<WatchFired>().Count());
-        tally.AddWork("sessions that expired", events.OfType<SessionExpired>().Count());
+        tally.AddWork("operations answered", events.OfType<Returned>().Count());
+        tally.AddWork("operations with an unknown outcome", events.OfType<GaveUp>().Count());
+        tally.AddWork("watch events", events.OfType<WatchFired>().Count());
+        tally.AddWork("sessions expired", events.OfType<SessionExpired>().Count());
     }
 
-    void Wrong(string rule, string what) => _violations.Add(new Violation(rule, _log.Now, what));
+    void Report(string rule, string what) => _violations.Add(new Violation(rule, _log.Now, what));
 }

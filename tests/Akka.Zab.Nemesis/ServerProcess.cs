@@ -3,42 +3,42 @@ using System.Net;
 
 namespace Akka.Zab.Nemesis;
 
-/// <summary>One <c>zab server</c> in its network.</summary>
+/// <summary>One <c>zab server</c> in its network namespace.</summary>
 internal sealed class ServerProcess(
-    int id, string folder, SmallDisk disk, Network network, Surroundings surroundings)
+    int id, string folder, SmallDisk disk, Network network, RoundSetup setup)
 {
-    // No promise: the ensemble is given up then, because the run would never end.
-    static readonly TimeSpan _patience = TimeSpan.FromMinutes(2);
+    // Not a guarantee of the product; it only keeps a stuck run from hanging.
+    static readonly TimeSpan _timeout = TimeSpan.FromMinutes(2);
 
     Process? _process;
     bool _isMeantToRun;
-    string? _complaint;
-    string _lastWords = "";
+    string? _failure;
+    string _lastError = "";
 
     public int Id => id;
 
     public SmallDisk Disk => disk;
 
-    /// <summary>What its journal says.</summary>
+    /// <summary>The copy of its journal.</summary>
     public JournalCopy Journal { get; } =
-        new(id, () => surroundings.ConnectTo(Path.Combine(folder, "data", "journal.db")));
+        new(id, () => setup.ConnectTo(Path.Combine(folder, "data", "journal.db")));
 
     string Data => Path.Combine(folder, "data");
 
     string Log => Path.Combine(folder, "server.log");
 
-    public IPEndPoint Endpoint { get; } = new(Network.AddressOf(id), Surroundings.ClientPort);
+    public IPEndPoint Endpoint { get; } = new(Network.AddressOf(id), RoundSetup.ClientPort);
 
-    /// <summary>How the server has ended by itself; null if it never has.</summary>
-    public string? Complaint => _complaint ??= _isMeantToRun && _process!.HasExited
-        ? $"server {id} has ended by itself, with {_process.ExitCode}. {_lastWords}\n{Tail()}"
+    /// <summary>Describes an unexpected or unclean exit; null if there was none.</summary>
+    public string? Failure => _failure ??= _isMeantToRun && _process!.HasExited
+        ? $"server {id} exited unexpectedly with {_process.ExitCode}. {_lastError}\n{Tail()}"
         : null;
 
     public void Start()
     {
         _process?.Dispose();
         _process = ZabProcess.CommandFor(["server", "--config", Configuration(), "--data", Data, "--log", Log]).Under(network.In(id)).Start();
-        _process.ErrorDataReceived += (_, said) => _lastWords = said.Data ?? _lastWords;
+        _process.ErrorDataReceived += (_, line) => _lastError = line.Data ?? _lastError;
         _process.OutputDataReceived += (_, _) => { };
         _process.BeginErrorReadLine();
         _process.BeginOutputReadLine();
@@ -47,18 +47,18 @@ internal sealed class ServerProcess(
 
     public void Kill()
     {
-        // If it has ended already, nobody may overlook it.
-        _ = Complaint;
+        // Records an unexpected exit before the kill hides it.
+        _ = Failure;
         _isMeantToRun = false;
         _process!.Kill();
         _process.WaitForExit();
     }
 
-    /// <summary>Kills it, and takes its data folder away, with its journal if that is there.</summary>
+    /// <summary>Kills the server and deletes its data folder, which holds the journal unless that is in PostgreSQL.</summary>
     public void LoseFolder()
     {
         Kill();
-        if (surroundings.Database is null) Journal.BeginAnew(Lose);
+        if (setup.Database is null) Journal.Replace(Lose);
         else Lose();
 
         void Lose() => Directory.Delete(Data, recursive: true);
@@ -91,27 +91,27 @@ internal sealed class ServerProcess(
 
     public void Resume() => Signal("CONT");
 
-    /// <summary>Ends it in order.</summary>
+    /// <summary>Stops the server gracefully.</summary>
     public async Task StopAsync()
     {
-        if (Complaint is not null) return;
+        if (Failure is not null) return;
         _isMeantToRun = false;
         _process!.StandardInput.Close();
         await _process.WaitForExitAsync();
         if (_process.ExitCode != 0)
-            _complaint = $"server {id} was stopped, and ended with {_process.ExitCode}:\n{Tail()}";
+            _failure = $"server {id} was stopped, and exited with {_process.ExitCode}:\n{Tail()}";
     }
 
-    /// <summary>Waits until it leads or follows, for two minutes at most.</summary>
-    /// <returns>Whether it does.</returns>
+    /// <summary>Waits up to two minutes for the server to lead or follow.</summary>
+    /// <returns>False if it did not.</returns>
     public Task<bool> ServesAgainAsync() => WaitForAnswerAsync("Mode: ");
 
     async Task<bool> WaitForAnswerAsync(string text)
     {
-        for (var began = Stopwatch.GetTimestamp(); Complaint is null; await Task.Delay(50))
+        for (var began = Stopwatch.GetTimestamp(); Failure is null; await Task.Delay(50))
         {
             if (await AnswersAsync(text)) return true;
-            if (Stopwatch.GetElapsedTime(began) > _patience) break;
+            if (Stopwatch.GetElapsedTime(began) > _timeout) break;
         }
         return false;
     }
@@ -127,12 +127,12 @@ internal sealed class ServerProcess(
     {
         var file = Path.Combine(folder, "zab.conf");
         if (File.Exists(file)) return file;
-        File.WriteAllText(file, surroundings.Hocon(id));
+        File.WriteAllText(file, setup.Hocon(id));
         return file;
     }
 
     void Signal(string signal)
     {
-        if (!Command.Signal(_process!.Id, signal)) throw new InvalidOperationException($"Cannot send SIG{signal}: {Complaint}");
+        if (!Command.Signal(_process!.Id, signal)) throw new InvalidOperationException($"Cannot send SIG{signal}: {Failure}");
     }
 }

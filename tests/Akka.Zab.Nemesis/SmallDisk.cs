@@ -1,13 +1,13 @@
 namespace Akka.Zab.Nemesis;
 
-/// <summary>The disk of one server: a small one in memory, so that it can be full.</summary>
+/// <summary>A small tmpfs for one server, which the test can fill.</summary>
 internal sealed class SmallDisk
 {
     const int MiB = 1 << 20;
 
     readonly string _folder;
 
-    /// <param name="folder">Where it is mounted, for the processes of this run only.</param>
+    /// <param name="folder">The mount point, in the run's own mount namespace.</param>
     /// <param name="sizeMiB">Its size.</param>
     public SmallDisk(string folder, int sizeMiB = 192)
     {
@@ -18,11 +18,11 @@ internal sealed class SmallDisk
 
     string Ballast => Path.Combine(_folder, "ballast");
 
-    /// <summary>Leaves no room.</summary>
+    /// <summary>Uses up all free space.</summary>
     public void Fill()
     {
         using var ballast = new FileStream(Ballast, FileMode.Create, FileAccess.Write, FileShare.None, bufferSize: 0);
-        // What does not fit as a whole is tried in smaller pieces.
+        // Halves the write size until not even one byte fits.
         for (var piece = new byte[MiB]; piece.Length > 0;)
         {
             try
@@ -36,18 +36,18 @@ internal sealed class SmallDisk
         }
     }
 
-    /// <summary>There is room again.</summary>
+    /// <summary>Undoes <see cref="Fill"/>.</summary>
     public void Free() => File.Delete(Ballast);
 
-    /// <summary>Makes room for so many bytes on a disk that was filled.</summary>
+    /// <summary>Frees some bytes on a full disk.</summary>
     public void Free(int bytes)
     {
         using var ballast = File.OpenWrite(Ballast);
         ballast.SetLength(ballast.Length - bytes);
     }
 
-    /// <summary>Ends it; what is on it is lost, or copied.</summary>
-    /// <param name="copy">Where to, or null.</param>
+    /// <summary>Unmounts the disk.</summary>
+    /// <param name="copy">A folder that receives the disk's files first; null to discard them.</param>
     public void Remove(string? copy)
     {
         if (copy is not null) new Command("cp", "-r", _folder, copy).Run();

@@ -1,21 +1,21 @@
 namespace Akka.Zab.Nemesis;
 
-/// <summary>How often each thing happened in a run.</summary>
+/// <summary>Counts the faults and operations of a run.</summary>
 internal sealed class Tally
 {
-    // In an hour of a run.
-    const int Often = 20;
+    // How often each fault must occur in a run of an hour.
+    const int MinimumPerHour = 20;
 
     readonly SortedDictionary<string, int> _faults = new(StringComparer.Ordinal);
     readonly SortedDictionary<string, int> _work = new(StringComparer.Ordinal);
 
-    /// <summary>The faults that happened too rarely in an hour to show anything.</summary>
-    public IEnumerable<string> Rare => _faults.Where(fault => fault.Value < Often).Select(fault => fault.Key);
+    /// <summary>The faults that were injected too rarely for an hour's run to be meaningful.</summary>
+    public IEnumerable<string> Rare => _faults.Where(fault => fault.Value < MinimumPerHour).Select(fault => fault.Key);
 
-    /// <summary>A fault happened so often, perhaps never.</summary>
+    /// <summary>Counts a fault. A count of 0 registers it for <see cref="Rare"/>.</summary>
     public void AddFault(string name, int times) => Add(_faults, name, times);
 
-    /// <summary>So much was done, or could not be.</summary>
+    /// <summary>Counts operations or events.</summary>
     public void AddWork(string name, int times) => Add(_work, name, times);
 
     public override string ToString() =>

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Akka.Zab.Client;
 
-/// <summary>A class of its own, so that loading the client counts towards the first answer.</summary>
+/// <summary>A separate class, so that loading the client assembly counts towards the time to the first reply.</summary>
 internal static class ClientLoad
 {
     private static readonly TimeSpan Duration = TimeSpan.FromSeconds(2);
@@ -12,7 +12,7 @@ internal static class ClientLoad
         await zab.ExistsAsync("/");
         if (isFirstOnly)
         {
-            Print("first answer after Main, ms", Stopwatch.GetElapsedTime(began).TotalMilliseconds);
+            Print("first reply after Main, ms", Stopwatch.GetElapsedTime(began).TotalMilliseconds);
             return;
         }
 

@@ -3,16 +3,16 @@ using System.Globalization;
 
 namespace Akka.Zab.Benchmarks.Ensembles;
 
-/// <summary>The processor time that the compilers of Java and of .NET take in some processes, from now on.</summary>
+/// <summary>Measures the CPU time of the Java and .NET JIT compilers in some processes.</summary>
 internal sealed class CompilerTime(IReadOnlyList<int> processes)
 {
-    /// <summary>Of their threads, as far as Linux keeps a name.</summary>
+    /// <summary>The names of the compiler threads, as Linux truncates them.</summary>
     private static readonly string[] Names = ["C1 Compiler", "C2 Compiler", ".NET Tiered"];
 
     private readonly Dictionary<string, long> before = Nanoseconds(processes);
     private readonly Stopwatch watch = Stopwatch.StartNew();
 
-    /// <summary>How many cores they have kept busy on average. A thread that has ended is not counted.</summary>
+    /// <summary>The average number of cores that the compilers have used. Threads that have exited are not counted.</summary>
     public double Cores() =>
         Nanoseconds(processes).Sum(thread => thread.Value - before.GetValueOrDefault(thread.Key)) / watch.Elapsed.TotalNanoseconds;
 

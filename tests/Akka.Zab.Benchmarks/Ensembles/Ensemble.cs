@@ -5,21 +5,21 @@ using System.Globalization;
 namespace Akka.Zab.Benchmarks.Ensembles;
 
 /// <summary>
-/// Servers of one system on loopback, each a process of its own with a data folder of its own, which this program
-/// starts, kills and starts again; nothing else does, so that both systems are treated alike.
+/// The servers of one system, as processes on loopback. This class starts, kills and restarts those of every system, so that all
+/// are treated alike.
 /// </summary>
 internal abstract class Ensemble(string name, string folder, int firstPort) : IAsyncDisposable
 {
-    /// <summary>Added to every port, where another ensemble has them; PORT_OFFSET, 0 by default.</summary>
+    /// <summary>PORT_OFFSET, which is added to every port; 0 by default.</summary>
     protected static readonly int Offset =
         int.TryParse(Environment.GetEnvironmentVariable("PORT_OFFSET"), CultureInfo.InvariantCulture, out var offset) ? offset : 0;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
-    private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
     private static readonly ConcurrentDictionary<Process, bool> Alive = [];
 
-    // The run goes on until the program has ended, and must start no server behind the back of KillAll.
+    // An interrupted run continues until the program exits, and must not start a server after KillAll.
     private static readonly Lock Starting = new();
     private static bool isInterrupted;
 
@@ -38,7 +38,7 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
 
     public IReadOnlyList<int> Processes => [.. Shape.Ids.Select(ProcessOf)];
 
-    /// <summary>For a run that is interrupted: nothing is left behind.</summary>
+    /// <summary>Kills all servers of an interrupted run.</summary>
     public static void KillAll()
     {
         lock (Starting)
@@ -69,7 +69,7 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
             await ServesAsync(id);
     }
 
-    /// <summary>Starts a server on what its folder has.</summary>
+    /// <summary>Starts a server on its existing data.</summary>
     public void Launch(int id)
     {
         var command = Program(id);
@@ -88,15 +88,15 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
         processes[id] = process;
     }
 
-    /// <summary>Waits until a server serves, and says for how long.</summary>
+    /// <summary>Waits until a server serves, and returns how long that took.</summary>
     public async Task<TimeSpan> ServesAsync(int id)
     {
         var watch = Stopwatch.StartNew();
         while (await ModeAsync(id) is null)
         {
-            if (watch.Elapsed > Patience || processes[id].HasExited)
-                throw new InvalidOperationException($"Server {id} of {Name} did not come up. {LastWords(id)}");
-            await Task.Delay(Soon);
+            if (watch.Elapsed > Timeout || processes[id].HasExited)
+                throw new InvalidOperationException($"Server {id} of {Name} did not start. {LogTail(id)}");
+            await Task.Delay(PollInterval);
         }
 
         return watch.Elapsed;
@@ -106,7 +106,7 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
     public async Task<int> LeaderAsync()
     {
         var watch = Stopwatch.StartNew();
-        while (watch.Elapsed < Patience)
+        while (watch.Elapsed < Timeout)
         {
             foreach (var id in Shape.Ids)
             {
@@ -114,25 +114,25 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
                     return id;
             }
 
-            await Task.Delay(Soon);
+            await Task.Delay(PollInterval);
         }
 
-        throw new InvalidOperationException($"No server of {Name} leads.");
+        throw new InvalidOperationException($"{Name} has no leader.");
     }
 
     public int ProcessOf(int id) => processes[id].Id;
 
-    /// <summary>What the kernel says of a server's memory, such as VmRSS, in bytes.</summary>
+    /// <summary>A memory statistic of a server from /proc, such as VmRSS, in bytes.</summary>
     public long Memory(int id, string what) =>
         1024 * long.Parse(
             File.ReadLines($"/proc/{ProcessOf(id)}/status").First(line => line.StartsWith(what + ":", StringComparison.Ordinal))
                 .AsSpan(what.Length + 1).Trim().TrimEnd("kB").Trim(),
             CultureInfo.InvariantCulture);
 
-    /// <summary>The time that a server has had of the processors, its own and the kernel's for it.</summary>
+    /// <summary>A server's user and system CPU time.</summary>
     public TimeSpan Cpu(int id) => ProcessorClock.Read(ProcessOf(id));
 
-    /// <summary>The same of all servers together.</summary>
+    /// <summary>The CPU time of all servers.</summary>
     public TimeSpan Cpu() => Shape.Ids.Aggregate(TimeSpan.Zero, (sum, id) => sum + Cpu(id));
 
     /// <summary>A full garbage collection, then the bytes on the heap of a server.</summary>
@@ -148,7 +148,7 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
         Alive.TryRemove(process, out _);
     }
 
-    /// <summary>What the servers have is not asked for again, so they are not given time to stop.</summary>
+    /// <summary>Kills the servers: their data is not needed again.</summary>
     public Task StopAsync()
     {
         foreach (var id in processes.Keys)
@@ -170,7 +170,7 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
 
     protected abstract Command Program(int id);
 
-    /// <summary>leader, follower, observer or standalone; null of a server that does not serve.</summary>
+    /// <summary>Returns leader, follower, observer or standalone; null if the server does not serve.</summary>
     protected virtual async Task<string?> ModeAsync(int id)
     {
         const string mode = "Mode: ";
@@ -179,7 +179,7 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
         return line?[mode.Length..].Trim();
     }
 
-    private string LastWords(int id) => string.Join('\n', Directory.EnumerateFiles(Folder(id))
+    private string LogTail(int id) => string.Join('\n', Directory.EnumerateFiles(Folder(id))
         .Where(file => Path.GetFileName(file) is "out" or "server.log")
         .SelectMany(file => File.ReadLines(file).TakeLast(8)));
 }

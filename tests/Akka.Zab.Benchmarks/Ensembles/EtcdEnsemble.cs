@@ -10,12 +10,12 @@ internal sealed class EtcdEnsemble(string folder) : Ensemble("etcd", folder, fir
 
     private static readonly HttpClient Http = new() { Timeout = TimeSpan.FromSeconds(5) };
 
-    /// <exception cref="NotSupportedException">Always: etcd does not say it.</exception>
-    public override Task<long> LiveHeapAsync(int id) => throw new NotSupportedException("etcd does not say what is live.");
+    /// <exception cref="NotSupportedException">Always: etcd does not report it.</exception>
+    public override Task<long> LiveHeapAsync(int id) => throw new NotSupportedException("etcd does not report its live heap.");
 
     protected override void Configure(int id)
     {
-        // Everything is in its arguments.
+        // All settings are command-line arguments.
     }
 
     protected override Command Program(int id)

@@ -1,18 +1,18 @@
 namespace Akka.Zab.Benchmarks.Ensembles;
 
-/// <summary>Servers that do only what no ensemble can leave out: <c>Load/zkfloor.c</c> says what that is.</summary>
+/// <summary>A baseline that does only the I/O that every ensemble needs; see <c>Load/zkfloor.c</c>.</summary>
 internal sealed class FloorEnsemble(string folder, string program) : Ensemble(Floor, folder, FirstPort)
 {
     public const string Floor = "floor";
 
     private const int FirstPort = 27181;
 
-    /// <exception cref="NotSupportedException">Always: it has no heap to speak of.</exception>
-    public override Task<long> LiveHeapAsync(int id) => throw new NotSupportedException("The floor keeps nothing.");
+    /// <exception cref="NotSupportedException">Always: the baseline stores no tree.</exception>
+    public override Task<long> LiveHeapAsync(int id) => throw new NotSupportedException("The floor stores no tree.");
 
     protected override void Configure(int id)
     {
-        // Everything is in its arguments.
+        // All settings are command-line arguments.
     }
 
     protected override Command Program(int id) =>

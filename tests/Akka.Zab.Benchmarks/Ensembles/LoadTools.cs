@@ -22,10 +22,10 @@ internal sealed partial class LoadTools(string built)
         return new LoadTools(into);
     }
 
-    /// <summary>The program of the servers that do only what must be done.</summary>
+    /// <summary>The executable of <see cref="FloorEnsemble"/>.</summary>
     public string Floor => Path.Combine(built, "zkfloor");
 
-    /// <summary>Compiles the one for etcd, <c>etcdflood</c>, which is written in Go on etcd's own client library.</summary>
+    /// <summary>Compiles <c>etcdflood</c>, the load generator on etcd's Go client.</summary>
     public Task CompileEtcdsAsync() =>
         new Command(
                 "go", "build", "-o", Path.Combine(built, "etcdflood"),
@@ -33,7 +33,7 @@ internal sealed partial class LoadTools(string built)
             .With("GO111MODULE", "off").With("GOPATH", "/usr/share/gocode").With("GOCACHE", Path.Combine(built, "go"))
             .OutputAsync();
 
-    /// <summary>Runs one of them; what it prints are figures with names.</summary>
+    /// <summary>Runs a load generator and returns the name=value pairs that it prints.</summary>
     public Task<IReadOnlyDictionary<string, double>> RunAsync(string tool, Ensemble ensemble, string arguments) =>
         RunAsync(tool, ensemble.Hosts, arguments);
 
@@ -41,11 +41,11 @@ internal sealed partial class LoadTools(string built)
     public async Task<IReadOnlyDictionary<string, double>> RunAsync(string tool, string hosts, string arguments)
     {
         var line = await new Command([Path.Combine(built, tool), "-s", hosts, .. arguments.Split(' ')]).OutputAsync();
-        return Figure().Matches(line).ToDictionary(
+        return Result().Matches(line).ToDictionary(
             match => match.Groups[1].Value,
             match => double.Parse(match.Groups[2].Value, CultureInfo.InvariantCulture));
     }
 
     [GeneratedRegex(@"\b(\w+)=(-?[0-9.]+)(?=\s|$)")]
-    private static partial Regex Figure();
+    private static partial Regex Result();
 }

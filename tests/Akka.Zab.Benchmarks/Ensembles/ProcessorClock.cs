@@ -3,8 +3,7 @@ using System.Runtime.InteropServices;
 namespace Akka.Zab.Benchmarks.Ensembles;
 
 /// <summary>
-/// Linux counts the processor time of a process in nanoseconds. .NET tells it in steps of 10 ms, and an idle server takes only
-/// two or three of those while it is measured.
+/// Reads a process's CPU time in nanoseconds from Linux. .NET reports it in steps of 10 ms, too coarse for an idle server.
 /// </summary>
 internal static class ProcessorClock
 {

@@ -22,7 +22,7 @@ internal static class Repository
     {
         var folder = new DirectoryInfo(AppContext.BaseDirectory);
         while (!File.Exists(Path.Combine(folder.FullName, "Akka.Zab.sln")))
-            folder = folder.Parent ?? throw new InvalidOperationException("This program must lie in its repository.");
+            folder = folder.Parent ?? throw new InvalidOperationException("Run this program from a build inside the repository.");
         return folder.FullName;
     }
 }

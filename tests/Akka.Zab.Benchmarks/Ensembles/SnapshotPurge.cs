@@ -1,19 +1,19 @@
 namespace Akka.Zab.Benchmarks.Ensembles;
 
 /// <summary>
-/// Deletes the old snapshots of ZooKeeper's servers, as ours do with theirs. ZooKeeper does so once an hour at most, and a
-/// growing tree leaves some 60 GB of them before it has five million znodes.
+/// Deletes ZooKeeper's old snapshots, as Akka.Zab does with its own. ZooKeeper purges once an hour at most, and a growing tree
+/// leaves about 60 GB of snapshots before it has five million znodes.
 /// </summary>
 internal sealed class SnapshotPurge : IDisposable
 {
-    /// <summary>The default of both systems.</summary>
+    /// <summary>The number of snapshots that both systems retain by default.</summary>
     private const int Kept = 3;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
 
     private readonly Timer timer;
 
-    /// <param name="ensemble">The folder that has one for each server.</param>
+    /// <param name="ensemble">The parent of the servers' folders.</param>
     public SnapshotPurge(string ensemble) => timer = new Timer(_ => Purge(ensemble), null, Interval, Interval);
 
     public void Dispose() => timer.Dispose();
@@ -31,7 +31,7 @@ internal sealed class SnapshotPurge : IDisposable
         }
         catch (DirectoryNotFoundException)
         {
-            // Each start makes the folders anew.
+            // Each start recreates the folders.
         }
     }
 }

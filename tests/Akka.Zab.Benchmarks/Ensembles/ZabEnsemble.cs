@@ -7,12 +7,12 @@ namespace Akka.Zab.Benchmarks.Ensembles;
 /// This product, as <c>zab server</c> runs it, with its defaults, or with the settings in the variable ZAB_SETTINGS.
 /// </summary>
 /// <param name="folder">Where the servers keep their data.</param>
-/// <param name="otherBuild">The <c>zab.dll</c> of another build than the one that is measured otherwise.</param>
+/// <param name="otherBuild">The <c>zab.dll</c> of a build to compare with; null for the current one.</param>
 /// <param name="shift">Added to every port, so that two ensembles can run at once.</param>
 internal sealed class ZabEnsemble(string folder, string? otherBuild = null, int shift = 0)
     : Ensemble(otherBuild is null ? "Akka.Zab" : OtherBuild, folder, firstPort: 2181 + shift)
 {
-    /// <summary>What another build is called.</summary>
+    /// <summary>The name of that build in the results.</summary>
     public const string OtherBuild = "other build";
 
     private const int FirstRemotePort = 4051;
@@ -25,12 +25,11 @@ internal sealed class ZabEnsemble(string folder, string? otherBuild = null, int 
     /// <summary>Environment variables of the servers, beside this program's own.</summary>
     public Dictionary<string, string> Variables { get; } = [];
 
-    /// <summary>HOCON that comes last.</summary>
+    /// <summary>HOCON that overrides all other settings.</summary>
     public string MoreSettings { get; init; } = "";
 
     /// <summary>
-    /// The runtime collects everything at the beginning of a session that asks for the heap, which is how dotnet-gcdump
-    /// works, too. What it then says of the heap is what is left.
+    /// Forces a full GC by starting a heap-collection trace session, as dotnet-gcdump does, then reads the heap size.
     /// </summary>
     public override async Task<long> LiveHeapAsync(int id)
     {

@@ -11,10 +11,10 @@ internal sealed class ZooKeeperEnsemble(string folder) : Ensemble("ZooKeeper", f
     private static readonly string Options =
         Environment.GetEnvironmentVariable("ZK_JVM_OPTS") is { Length: > 0 } options ? options : "-Xmx1g";
 
-    /// <summary>Lines of its settings that come last.</summary>
+    /// <summary>More lines of <c>zoo.cfg</c>.</summary>
     public string MoreSettings { get; init; } = "";
 
-    /// <summary>The histogram of live objects collects everything first; its last line has the sum.</summary>
+    /// <summary>A class histogram forces a full GC; its last line has the total.</summary>
     public override async Task<long> LiveHeapAsync(int id)
     {
         var histogram = await new Command("jcmd", $"{ProcessOf(id)}", "GC.class_histogram").OutputAsync();

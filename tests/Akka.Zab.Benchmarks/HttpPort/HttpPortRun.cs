@@ -5,14 +5,14 @@ using Akka.Zab.Benchmarks.SideBySide;
 namespace Akka.Zab.Benchmarks.HttpPort;
 
 /// <summary>
-/// What the HTTP port costs: a server without one beside a build that had none, and an operation with the port, which
-/// listens to all metrics, beside one without.
+/// Measures the cost of the HTTP port: a server with the port off against a build without it, and operations with the port and
+/// its metrics on against off.
 /// </summary>
 internal static class HttpPortRun
 {
     private const int Pairs = 20;
 
-    // A server has started, but the runtime still compiles.
+    // The JIT compiler is still busy for a while after the start.
     private static readonly TimeSpan Settles = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan Idle = TimeSpan.FromSeconds(10);
 
@@ -25,11 +25,11 @@ internal static class HttpPortRun
         var samples = new Samples(null);
         if (before is not null)
         {
-            Console.WriteLine("| a server that nobody uses | build before | port off | ratio | wanted |\n|---|---:|---:|---:|---:|");
+            Console.WriteLine("| idle server | build before | port off | ratio | target |\n|---|---:|---:|---:|---:|");
             for (var round = 0; round < rounds; round++)
                 foreach (var (system, build) in Turn(round, ("before", before), ("off", null)))
                     await MeasureServerAsync(samples, system, build, Path.Combine(work, system));
-            foreach (var (key, name) in ((string, string)[])[("start", "start, ms"), ("work", "processor time of the start, ms"), ("memory", "resident memory, MiB"), ("idle", "% of a core")])
+            foreach (var (key, name) in ((string, string)[])[("start", "start, ms"), ("work", "CPU time of the start, ms"), ("memory", "resident memory, MiB"), ("idle", "% of a core")])
                 Print(name, Median("before", key), Median("off", key), "≤ 1.1");
             Console.WriteLine();
         }
@@ -44,8 +44,8 @@ internal static class HttpPortRun
                 await tools.RunAsync("zkflood", ensemble, $"-m {load} -d 8");
         }
 
-        // What the machine does beside it changes from minute to minute, so each load is compared with the one next to it.
-        Console.WriteLine("| processor time of an operation, µs | port off | port on | ratio, and half of all between | wanted |\n|---|---:|---:|---:|---:|");
+        // The machine's background load drifts, so only adjacent runs are compared.
+        Console.WriteLine("| CPU time per operation, µs | port off | port on | ratio (interquartile range) | target |\n|---|---:|---:|---:|---:|");
         foreach (var load in (string[])["get", "set"])
         {
             var ratios = new List<double>();
@@ -80,15 +80,15 @@ internal static class HttpPortRun
         samples.Add(system, "idle", 100 * (ensemble.Cpu(1) - used) / Idle);
     }
 
-    /// <summary>Microseconds of processor time for each operation, of all servers.</summary>
+    /// <summary>CPU microseconds per operation, over all servers.</summary>
     private static async Task<double> CostAsync(LoadTools tools, ZabEnsemble ensemble, string load, int seconds)
     {
         var before = ensemble.Cpu();
-        var figures = await tools.RunAsync("zkflood", ensemble, FormattableString.Invariant($"-m {load} -d {seconds}"));
-        return (ensemble.Cpu() - before).TotalMicroseconds / figures["ops"];
+        var results = await tools.RunAsync("zkflood", ensemble, FormattableString.Invariant($"-m {load} -d {seconds}"));
+        return (ensemble.Cpu() - before).TotalMicroseconds / results["ops"];
     }
 
-    /// <summary>Each is the first of two as often as the other.</summary>
+    /// <summary>Alternates which of the two runs first.</summary>
     private static T[] Turn<T>(int round, T one, T other) => round % 2 == 0 ? [one, other] : [other, one];
 
     private static void Print(string name, double one, double other, string wanted) => Console.WriteLine(

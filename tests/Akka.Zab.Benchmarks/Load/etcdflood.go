@@ -6,13 +6,13 @@
 // Modes (connection i goes to host i mod n; reads are serializable, as ZooKeeper's are, unless -l is given):
 //
 //	set get mixed   throughput and latency
-//	lease           the same for new keys on a lease which exists, one a connection (ZooKeeper's ephemeral)
-//	watch           -w watchers on each connection, all on one key; -n changes: time until all have heard of one
+//	lease           the same for new keys on an existing lease, one per connection (ZooKeeper's ephemeral)
+//	watch           -w watchers on each connection, all on one key; -n changes: time until all are notified
 //	fill            puts -n new keys of -v bytes, for a look at the servers' memory afterwards
 //	gap             a put to every server each 5 ms, none waiting for another, for -d seconds: the longest time
 //	                without an acknowledged one. Kill the leader meanwhile.
 //
-// Prints one line of key=value pairs; client_cpu_s is this program's own processor time while it measured.
+// Prints one line of key=value pairs; client_cpu_s is this program's own CPU time during the measurement.
 // Exit status 0 if nothing failed. side-by-side builds it, with Debian's golang-go and golang-etcd-server-dev.
 package main
 
@@ -91,7 +91,7 @@ func quantile(sorted []float64, q float64) float64 {
 
 func flood() {
 	if *mode == "fill" {
-		*seconds = 3600 // its end is -n
+		*seconds = 3600 // -n ends the run
 	}
 	value, cs := strings.Repeat("x", *size), connect(*conns)
 	leases := make([]clientv3.LeaseID, *conns)
@@ -194,7 +194,7 @@ func watch() {
 		took = append(took, time.Since(start).Seconds()*1e3)
 		time.Sleep(50 * time.Millisecond)
 		if len(heard) > 0 {
-			die(fmt.Errorf("a watcher heard a change twice"))
+			die(fmt.Errorf("a watcher got an event twice"))
 		}
 	}
 	sort.Float64s(took)
@@ -237,7 +237,7 @@ func gap() {
 
 func main() {
 	flag.Parse()
-	debug.SetGCPercent(400) // the client shares the processors with the servers
+	debug.SetGCPercent(400) // the client shares the CPUs with the servers
 	run, known := map[string]func(){"set": flood, "get": flood, "mixed": flood, "lease": flood, "fill": flood, "watch": watch, "gap": gap}[*mode]
 	if !known {
 		die(fmt.Errorf("no such mode"))

@@ -1,12 +1,10 @@
-/* zkfloor: one of three servers that do only what no ensemble can leave out, and so the least that a figure can be on this
- * machine.
+/* zkfloor: one of three servers that do only the I/O that every ensemble needs, as a lower bound for this machine.
  *
  *   zkfloor ID PORT FOLDER     ID is 1, 2 or 3; clients connect to PORT + ID, on loopback; PORT + 100 is for the servers
  *
- * A read is answered at once, with data that nobody wrote. A write and a new session go to the first server, which sends them
- * to the others. Each server appends them to a file and waits for the disk. When two have them they are committed, and the
- * server that was asked answers. A set tells everybody who has asked for a watch. There is no tree, no session, no ACL, no
- * election and no recovery. */
+ * A read is answered at once, with dummy data. Writes and new sessions go to the first server, which sends them to the others.
+ * Each server appends them to a file and syncs it. When two have done so they are committed, and the client's server replies.
+ * A set fires every watch. There is no tree, session, ACL, election or recovery. */
 #define _GNU_SOURCE
 #include <arpa/inet.h>
 #include <errno.h>
@@ -24,7 +22,7 @@
 
 enum { CREATE = 1, GET = 4, SET = 5, EXISTS = 3, CHILDREN = 8, PING = 11, MULTI = 14, CLOSE = -11 };
 enum { SERVERS = 3, MOST = 1 << 17, DATA = 128, STAT = 68, LOG_SIZE = 64 << 20 };
-/* What servers say to each other: these entries, this batch, I hold the batch, it is committed. */
+/* Messages between servers: forwarded entries, proposal, acknowledgement, commit. */
 enum { FORWARD, PROPOSE, HOLDS, COMMIT };
 
 typedef struct { char *at; size_t length, room; } bytes_t;
@@ -38,7 +36,7 @@ static connection_t *clients[MOST], *peers[SERVERS], *waiting[MOST];
 static int last_client, waiting_count, watchers;
 static uint64_t proposed, committed, held;
 static batch_t batches[4096];
-static bytes_t gathered;
+static bytes_t pending;
 
 static void fail(const char *what) { perror(what); exit(1); }
 static uint32_t get32(const char *from) { uint32_t value; memcpy(&value, from, 4); return ntohl(value); }
@@ -59,7 +57,7 @@ static bytes_t *output(connection_t *to) {
 static void await(connection_t *it, uint32_t events) {
     epoll_ctl(queue, EPOLL_CTL_MOD, it->fd, &(struct epoll_event){.events = events, .data.ptr = it});
 }
-/* Nobody waits for a receiver: two servers that send each other much would wait for ever. */
+/* Sends never block: two servers that flood each other would deadlock. */
 static void flush(void) {
     for (int i = 0; i < waiting_count; i++) {
         connection_t *to = waiting[i]; size_t sent = 0; ssize_t count = 0;
@@ -106,8 +104,7 @@ static void tell_watchers(void) {
     }
 }
 
-/* A read that was sent after a write shows it, and answers come in order: reads are kept behind the writes before them, of
- * which an empty frame keeps the place. */
+/* Replies keep the order of requests: a read queues behind earlier writes, for which an empty frame is the placeholder. */
 static void keep(connection_t *of, const char *frame, uint32_t length) { put32(&of->later, length); put(&of->later, frame, length); }
 static void written(connection_t *by, const char *frame, uint32_t length) {
     size_t at = 4; uint32_t next;
@@ -141,7 +138,7 @@ static void holds(int server, uint64_t number) {
     commit(up_to);
 }
 static void write_of(int server, int id, const char *frame, uint32_t length) {
-    put32(&gathered, server); put32(&gathered, id); put32(&gathered, length); put(&gathered, frame, length);
+    put32(&pending, server); put32(&pending, id); put32(&pending, length); put(&pending, frame, length);
 }
 
 static void from_client(connection_t *from, const char *frame, uint32_t length) {
@@ -154,22 +151,22 @@ static void from_peer(int server, const char *frame, uint32_t length) {
     uint64_t number = (uint64_t)get32(frame + 4) << 32 | get32(frame + 8);
     batch_t *batch = &batches[number % 4096];
     switch (get32(frame)) {
-        case FORWARD: put(&gathered, frame + 12, length - 12); break;
+        case FORWARD: put(&pending, frame + 12, length - 12); break;
         case PROPOSE: batch->entries.length = 0; put(&batch->entries, frame + 12, length - 12); store(batch); proposed = number; break;
         case HOLDS: holds(server, number); break;
         case COMMIT: commit(number); break;
     }
 }
-/* What came in one round is one batch, and one wait for the disk. */
+/* Everything that arrived in one poll forms one batch, with one sync. */
 static void end_of_round(void) {
-    if (gathered.length && self) tell(0, FORWARD, 0, &gathered);
-    if (gathered.length && !self) {
+    if (pending.length && self) tell(0, FORWARD, 0, &pending);
+    if (pending.length && !self) {
         batch_t *batch = &batches[++proposed % 4096];
-        batch->entries.length = batch->holders = 0; put(&batch->entries, gathered.at, gathered.length);
-        for (int i = 1; i < SERVERS; i++) tell(i, PROPOSE, proposed, &gathered);
+        batch->entries.length = batch->holders = 0; put(&batch->entries, pending.at, pending.length);
+        for (int i = 1; i < SERVERS; i++) tell(i, PROPOSE, proposed, &pending);
         store(batch);
     }
-    gathered.length = 0;
+    pending.length = 0;
     flush();
     if (held == proposed) return;
     if (fdatasync(disk)) fail("fdatasync");
@@ -199,7 +196,7 @@ static void receive(connection_t *from) {
         at += 4 + length;
     }
     memmove(from->in.at, from->in.at + at, from->in.length -= at);
-    /* Thousands of silent clients need no room. */
+    /* Idle clients need no buffer. */
     if (!from->is_peer && !from->in.length) free(from->in.at), from->in = (bytes_t){0};
 }
 static connection_t *join(int fd, int is_peer) {
@@ -214,7 +211,7 @@ static int listen_at(int number) {
     if (bind(fd, (void *)&address, sizeof address) || listen(fd, 4096)) fail("listen");
     return fd;
 }
-/* The first server waits for the others; each says who it is. */
+/* The first server accepts the others, each of which sends its id. */
 static void meet(void) {
     char id = (char)self;
     if (!self) {
@@ -232,7 +229,7 @@ static void meet(void) {
     if (write(fd, &id, 1) != 1) fail("connect");
     peers[0] = join(fd, 1);
 }
-/* Written before, so that a write changes no more than the file's data: its size and its blocks are on the disk. */
+/* The file is preallocated, so that a write changes only data and no metadata. */
 static void open_log(const char *folder) {
     static char path[4096], empty[1 << 20];
     snprintf(path, sizeof path, "%s/log", folder); disk = open(path, O_RDWR | O_CREAT | O_TRUNC, 0600);

@@ -8,7 +8,7 @@ using BenchmarkDotNet.Attributes;
 
 namespace Akka.Zab.Benchmarks.Parts;
 
-/// <summary>A message becomes bytes, and a message again, as Akka.Remote has it done. What it has as bytes is printed.</summary>
+/// <summary>Serializes and deserializes a message as Akka.Remote does, and prints its size.</summary>
 [MemoryDiagnoser]
 public class MessageBenchmarks
 {

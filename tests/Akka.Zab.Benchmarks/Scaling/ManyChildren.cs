@@ -14,7 +14,7 @@ internal static class ManyChildren
         ["create /s", "get of a child /s", "set of a child /s", "list of all names, ms"];
 
     /// <summary>A line for every fifth of the children.</summary>
-    public static IEnumerable<(string Name, IReadOnlyList<double> Figures)> Take(Ensemble ensemble, int children)
+    public static IEnumerable<(string Name, IReadOnlyList<double> Results)> Take(Ensemble ensemble, int children)
     {
         using var connection = WireConnection.Open(ensemble.Ports[0], window: 500);
         connection.Pipeline(WireConnection.Create(Parent, []));

@@ -2,7 +2,7 @@ using Akka.Zab.Benchmarks.Ensembles;
 
 namespace Akka.Zab.Benchmarks.Scaling;
 
-/// <summary>The few figures that every point of every dimension has.</summary>
+/// <summary>The few results that every point of every dimension has.</summary>
 /// <param name="Connections">Sessions of the load.</param>
 /// <param name="Window">Requests under way of each.</param>
 /// <param name="ValueBytes">Data of a znode.</param>
@@ -13,13 +13,13 @@ internal sealed record Measures(int Connections = 12, int Window = 64, int Value
 
     public async Task<IReadOnlyList<double>> TakeAsync(Ensemble ensemble, LoadTools tools, double seconds)
     {
-        var figures = new List<double>();
+        var results = new List<double>();
         foreach (var mode in (string[])["get", "mixed", "set", "create"])
-            figures.Add((await FloodAsync(mode, Connections, Window, seconds))["ops_per_s"]);
+            results.Add((await FloodAsync(mode, Connections, Window, seconds))["ops_per_s"]);
         foreach (var mode in (string[])["get", "set"])
-            figures.Add((await FloodAsync(mode, 1, 1, seconds))["p50_ms"]);
-        figures.Add(ensemble.Shape.Ids.Average(id => ensemble.Memory(id, "VmRSS")) / (1 << 20));
-        return figures;
+            results.Add((await FloodAsync(mode, 1, 1, seconds))["p50_ms"]);
+        results.Add(ensemble.Shape.Ids.Average(id => ensemble.Memory(id, "VmRSS")) / (1 << 20));
+        return results;
 
         Task<IReadOnlyDictionary<string, double>> FloodAsync(string mode, int connections, int window, double time) =>
             tools.RunAsync(

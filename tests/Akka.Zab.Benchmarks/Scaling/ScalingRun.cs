@@ -3,7 +3,7 @@ using Akka.Zab.Benchmarks.Ensembles;
 
 namespace Akka.Zab.Benchmarks.Scaling;
 
-/// <summary>How the figures change with one thing at a time, as a Markdown table for each; both systems in turn.</summary>
+/// <summary>How the results change with one thing at a time, as a Markdown table for each; both systems in turn.</summary>
 internal static class ScalingRun
 {
     /// <summary>The sessions that stay without their clients outlive every measurement.</summary>
@@ -13,7 +13,7 @@ internal static class ScalingRun
 
     /// <param name="dimensions">What is varied.</param>
     /// <param name="children">How many children one znode gets.</param>
-    /// <param name="seconds">For each figure.</param>
+    /// <param name="seconds">For each result.</param>
     /// <param name="names">Of the dimensions that are wanted; none for all.</param>
     /// <param name="work">A folder for the servers.</param>
     public static async Task RunAsync(
@@ -21,7 +21,7 @@ internal static class ScalingRun
     {
         string[] known = [.. dimensions.Select(dimension => dimension.Name), Children];
         if (names.FirstOrDefault(name => !known.Contains(name)) is { } unknown)
-            throw new ArgumentException($"There is no dimension {unknown}; there are {string.Join(", ", known)}.");
+            throw new ArgumentException($"Unknown dimension {unknown}; choose from {string.Join(", ", known)}.");
         var wanted = File.Exists(ZooKeeperProcess.Jar) ? Systems.Among("zab", "zookeeper") : Systems.Among("zab");
         var tools = await LoadTools.CompileAsync(Path.Combine(work, "tools"));
         await using var ours = new ZabEnsemble(Path.Combine(work, "zab"))
@@ -74,8 +74,8 @@ internal static class ScalingRun
         await system.StartAsync(new Shape());
         foreach (var mode in (string[])["get", "set", "create"])
             await tools.RunAsync("zkflood", system, FormattableString.Invariant($"-m {mode} -d {seconds}"));
-        foreach (var (name, figures) in ManyChildren.Take(system, children))
-            Line(name, system, figures);
+        foreach (var (name, results) in ManyChildren.Take(system, children))
+            Line(name, system, results);
     }
 
     private static async Task TryAsync(Ensemble system, string what, Func<Task> measure)
@@ -101,8 +101,8 @@ internal static class ScalingRun
         Console.WriteLine($"|---|---|{string.Concat(columns.Select(_ => "---:|"))}");
     }
 
-    private static void Line(string name, Ensemble system, IEnumerable<double> figures) =>
-        Console.WriteLine($"| {name} | {system.Name} | {string.Join(" | ", figures.Select(Number))} |");
+    private static void Line(string name, Ensemble system, IEnumerable<double> results) =>
+        Console.WriteLine($"| {name} | {system.Name} | {string.Join(" | ", results.Select(Number))} |");
 
     private static string Number(double value) =>
         value.ToString(value >= 1000 ? "n0" : value >= 10 ? "n1" : "n3", CultureInfo.InvariantCulture);

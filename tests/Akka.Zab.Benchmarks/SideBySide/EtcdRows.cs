@@ -3,8 +3,7 @@ using Akka.Zab.Benchmarks.Ensembles;
 namespace Akka.Zab.Benchmarks.SideBySide;
 
 /// <summary>
-/// The rows that etcd has, too, under a load generator on its own client library, which takes more of the processors than
-/// ours do.
+/// The rows that apply to etcd. Their load generator uses etcd's client library, which needs more CPU than the other generators.
 /// </summary>
 internal static class EtcdRows
 {
@@ -22,10 +21,10 @@ internal static class EtcdRows
             await bench.TryAsync($"{one}-one", async () =>
             {
                 var before = bench.Ensemble.Cpu();
-                var figures = await LoadAsync(bench, $"-m {one} -c 1 -w 1 -k 1 -d {seconds}");
-                bench.Add($"{one}-one", figures["p50_ms"]);
+                var results = await LoadAsync(bench, $"-m {one} -c 1 -w 1 -k 1 -d {seconds}");
+                bench.Add($"{one}-one", results["p50_ms"]);
                 if (one == "set")
-                    bench.Add("set-cpu", (bench.Ensemble.Cpu() - before).TotalMilliseconds / figures["ops"]);
+                    bench.Add("set-cpu", (bench.Ensemble.Cpu() - before).TotalMilliseconds / results["ops"]);
             });
             await bench.TryAsync($"{one}-waiting", async () => bench.Add(
                 $"{one}-waiting", (await LoadAsync(bench, $"-m {one} -c 256 -w 1 -k 1 -d {seconds}"))["ops_per_s"]));

@@ -40,12 +40,12 @@ internal static class MillionZnodes
     {
         await bench.FloodAsync($"-m mixed -d {bench.Settings.WarmUpSeconds / 2}");
         using var load = new WireLoad(bench.Ensemble.Ports);
-        var figures = load.Run("mixed", perSecond: null, TimeSpan.FromSeconds(bench.Settings.StallSeconds));
+        var results = load.Run("mixed", perSecond: null, TimeSpan.FromSeconds(bench.Settings.StallSeconds));
         await Console.Error.WriteLineAsync(FormattableString.Invariant(
-            $"{bench.Ensemble.Name}: {figures.PerSecond:f0} a second during the mixed load for {bench.Settings.StallSeconds} s"));
-        bench.Add("stall", figures.StallMs);
-        bench.Add("stall-server", figures.ServerStallMs);
-        bench.Add("stall-machine", figures.MachineMs);
+            $"{bench.Ensemble.Name}: {results.PerSecond:f0} a second during the mixed load for {bench.Settings.StallSeconds} s"));
+        bench.Add("stall", results.StallMs);
+        bench.Add("stall-server", results.ServerStallMs);
+        bench.Add("stall-machine", results.MachineMs);
     }
 
     private static async Task RestartAsync(Bench bench)

@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Akka.Zab.Benchmarks.SideBySide;
 
 /// <summary>
-/// Every figure that was measured, written to a file as it comes, so that what was interrupted is not lost and the
+/// Every result that was measured, written to a file as it comes, so that what was interrupted is not lost and the
 /// files of several runs make one table.
 /// </summary>
 internal sealed class Samples(string? file)

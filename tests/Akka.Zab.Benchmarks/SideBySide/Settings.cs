@@ -47,7 +47,7 @@ internal sealed record Bench(Settings Settings, Ensemble Ensemble, LoadTools Too
     /// <summary>Measures a row, if it is wanted.</summary>
     public Task TryAsync(string key, Func<Task> measure) => Settings.Wants(key) ? TryAnywayAsync(key, measure) : Task.CompletedTask;
 
-    /// <summary>A load that fails is told of. It is a figure that the table lacks, and no reason to lose the others.</summary>
+    /// <summary>A load that fails is told of. It is a result that the table lacks, and no reason to lose the others.</summary>
     public async Task TryAnywayAsync(string what, Func<Task> load)
     {
         try

@@ -60,8 +60,8 @@ internal static class ShortRows
 
     private static FormattableString Sessions(Settings settings) => $"-m sessions -c {settings.Clients} -w 4 -d 0";
 
-    private static Task FloodAsync(Turns turns, string key, FormattableString load, string figure = "ops_per_s") =>
-        turns.TakeAsync(key, async bench => [(key, (await bench.FloodAsync(load))[figure])]);
+    private static Task FloodAsync(Turns turns, string key, FormattableString load, string result = "ops_per_s") =>
+        turns.TakeAsync(key, async bench => [(key, (await bench.FloodAsync(load))[result])]);
 
     /// <summary>
     /// How long one request takes, and what it costs: the servers do nothing else meanwhile. The time is the median over the
@@ -106,12 +106,12 @@ internal static class ShortRows
     {
         double[] reached = [.. bench.Samples.Of("ZooKeeper", mode), .. bench.Samples.Of(ZabEnsemble.OtherBuild, mode)];
         if (reached.Length == 0)
-            throw new InvalidOperationException($"the row {mode} must be measured, too: it has the rate");
+            throw new InvalidOperationException($"Select the row {mode} too: it determines the offered rate.");
         var rate = Samples.Median(reached);
         using var load = new WireLoad(bench.Ensemble.Ports);
-        var figures = load.Run(mode, rate, TimeSpan.FromSeconds(bench.Settings.Seconds));
+        var results = load.Run(mode, rate, TimeSpan.FromSeconds(bench.Settings.Seconds));
         await Console.Error.WriteLineAsync(FormattableString.Invariant(
-            $"{bench.Ensemble.Name} {mode}: {figures.PerSecond:f0} of {rate:f0} offered a second, p50 {figures.P50Ms:f2} ms"));
-        return [($"p99-{mode}", figures.P99Ms)];
+            $"{bench.Ensemble.Name} {mode}: {results.PerSecond:f0} of {rate:f0} offered a second, p50 {results.P50Ms:f2} ms"));
+        return [($"p99-{mode}", results.P99Ms)];
     }
 }

@@ -14,7 +14,7 @@ internal static class SideBySideRun
     {
         var unknown = names.FirstOrDefault(name => name is not ("all" or "rounds" or "million") && Row.All.All(row => row.Key != name));
         if (unknown is not null)
-            throw new ArgumentException($"There is no row {unknown}; there are {string.Join(", ", Row.All.Select(row => row.Key))}.");
+            throw new ArgumentException($"Unknown row {unknown}; choose from {string.Join(", ", Row.All.Select(row => row.Key))}.");
         return [.. Row.All.Where(row => names.Count == 0 || names.Contains("all") || names.Contains(row.Key)
             || (names.Contains("rounds") && row.Part == Part.Rounds) || (names.Contains("million") && row.Part == Part.Million))];
     }
@@ -27,7 +27,7 @@ internal static class SideBySideRun
             ? Systems.Among("zab", "zookeeper", FloorEnsemble.Floor, "etcd")
             : Systems.Among("zab", "zookeeper");
         if (!File.Exists(ZooKeeperProcess.Jar) && otherBuild is null && systems.Contains("zookeeper"))
-            throw new ArgumentException($"There is no {ZooKeeperProcess.Jar}: Debian's package zookeeper has it.");
+            throw new ArgumentException($"{ZooKeeperProcess.Jar} is missing. Install Debian's zookeeper package.");
         var tools = await LoadTools.CompileAsync(Path.Combine(work, "tools"));
         await using var ours = new ZabEnsemble(Path.Combine(work, "zab"));
         await using Ensemble theirs = otherBuild is null

@@ -4,17 +4,17 @@ using Akka.Zab.Benchmarks.Ensembles;
 namespace Akka.Zab.Benchmarks.SideBySide;
 
 /// <summary>
-/// The systems run at the same time and take turns at each load. A machine's speed changes from one minute to the next, so
-/// only figures that are seconds apart have a ratio that means something.
+/// Runs all systems at once and gives each load to one after the other. A machine's speed drifts within minutes, so only results
+/// that are seconds apart can be compared.
 /// </summary>
 internal sealed class Turns(IReadOnlyList<Bench> benches, Settings settings)
 {
     private const int MostAttempts = 10;
 
-    /// <summary>Of a core: what the compilers of all servers may take during a measurement.</summary>
+    /// <summary>The cores that the JIT compilers of all servers may use during a measurement.</summary>
     private const double LittleCompiling = 0.05;
 
-    /// <summary>Of a core: what all systems together may still take when a turn begins.</summary>
+    /// <summary>The cores that all systems together may still use when a turn begins.</summary>
     private const double LittleWork = 0.1;
 
     private static readonly TimeSpan Glance = TimeSpan.FromMilliseconds(200);
@@ -22,14 +22,14 @@ internal sealed class Turns(IReadOnlyList<Bench> benches, Settings settings)
 
     private int taken;
 
-    /// <summary>Has each system measured as often as the settings say, and adds the figures to the samples.</summary>
+    /// <summary>Measures each system as often as the settings say, and adds the results to the samples.</summary>
     /// <param name="key">The row.</param>
-    /// <param name="measure">One measurement: a figure for this row, and perhaps some for others.</param>
+    /// <param name="measure">One measurement, which returns a result for this row and possibly for others.</param>
     public async Task TakeAsync(string key, Func<Bench, Task<(string Key, double Value)[]>> measure)
     {
         for (var turn = 0; benches.Count > 0 && turn < settings.Turns; turn++)
         {
-            // Each time another system begins, for what comes first may have an advantage.
+            // The systems take turns at going first, which may be an advantage.
             var first = taken++ % benches.Count;
             foreach (var bench in benches.Skip(first).Concat(benches.Take(first)))
                 await bench.TryAsync(key, () => TakeAsync(bench, key, measure));
@@ -37,8 +37,8 @@ internal sealed class Turns(IReadOnlyList<Bench> benches, Settings settings)
     }
 
     /// <summary>
-    /// Measures again until the servers' compilers have little to do, for each new kind of load gives them work. What was
-    /// measured has no part in that decision.
+    /// Repeats the measurement until the JIT compilers are nearly idle, since each new load gives them work. The results do not
+    /// affect that decision.
     /// </summary>
     private async Task TakeAsync(Bench bench, string key, Func<Bench, Task<(string Key, double Value)[]>> measure)
     {
@@ -46,19 +46,19 @@ internal sealed class Turns(IReadOnlyList<Bench> benches, Settings settings)
         for (var attempt = 1; ; attempt++)
         {
             var compilers = new CompilerTime(bench.Ensemble.Processes);
-            var figures = await measure(bench);
+            var results = await measure(bench);
             var cores = compilers.Cores();
             if (cores > LittleCompiling && attempt < MostAttempts)
                 continue;
             if (attempt > 1)
                 await Console.Error.WriteLineAsync($"{bench.Ensemble.Name} {key}: attempt {attempt}, compilers at {cores:f2} cores");
-            foreach (var (row, value) in figures.Where(figure => settings.Wants(figure.Key)))
+            foreach (var (row, value) in results.Where(result => settings.Wants(result.Key)))
                 bench.Add(row, value);
             return;
         }
     }
 
-    /// <summary>The system before may still write a snapshot, collect or compile.</summary>
+    /// <summary>Waits for the previous system to finish its snapshot, GC or compilation.</summary>
     private async Task WhenQuietAsync()
     {
         for (var waited = Stopwatch.StartNew(); waited.Elapsed < LongestWait;)

@@ -7,7 +7,7 @@ namespace Akka.Zab.Benchmarks.Stages;
 /// </summary>
 internal static class Stage
 {
-    public const string Collector = "garbage collection";
+    public const string GarbageCollection = "garbage collection";
     private const string Unknown = "elsewhere";
 
     private static readonly (string Stage, string[] Symbols)[] Managed =
@@ -25,7 +25,7 @@ internal static class Stage
     private static readonly (string Stage, string[] Symbols)[] Below =
     [
         ("sockets and thread pool", ["[System.Net.Sockets]", "[System.IO.Pipelines]", "System.Threading."]),
-        ("tree, of no part", ["Akka.Zab.Tree."]),
+        ("tree, other", ["Akka.Zab.Tree."]),
     ];
 
     private static readonly (string Stage, string[] Symbols)[] Kernel =
@@ -39,7 +39,7 @@ internal static class Stage
     /// <summary>In the order of the table.</summary>
     public static IReadOnlyList<string> All { get; } =
     [
-        .. Managed.Select(stage => stage.Stage), .. Below.Select(stage => stage.Stage), Collector, "runtime", "compiler",
+        .. Managed.Select(stage => stage.Stage), .. Below.Select(stage => stage.Stage), GarbageCollection, "runtime", "compiler",
         .. Kernel.Select(stage => stage.Stage), "system calls, others", Unknown,
     ];
 
@@ -51,7 +51,7 @@ internal static class Stage
         if (stack[0].InKernel)
             return Find(Kernel, stack.TakeWhile(frame => frame.InKernel)) ?? "system calls, others";
         if (stack[0].Module.StartsWith("libclrgc", StringComparison.Ordinal))
-            return Collector;
+            return GarbageCollection;
         if (stack[0].Module.StartsWith("libclrjit", StringComparison.Ordinal))
             return "compiler";
         // Neither has the frame pointers by which its callers could be found.

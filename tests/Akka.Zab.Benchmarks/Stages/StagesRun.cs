@@ -60,12 +60,12 @@ internal static class StagesRun
 
     private static void Print(List<Column> columns)
     {
-        Console.WriteLine($"| µs of processor an operation | {Cells(columns, column => column.Mode)} |");
+        Console.WriteLine($"| CPU µs per operation | {Cells(columns, column => column.Mode)} |");
         Console.WriteLine($"|---|{Cells(columns, _ => "---:").Replace(" ", "", StringComparison.Ordinal)}|");
         foreach (var stage in Stage.All.Where(stage => columns.Exists(column => column.Micros.ContainsKey(stage))))
             Console.WriteLine($"| {stage} | {Cells(columns, column => Number(column.Micros.GetValueOrDefault(stage)))} |");
         Console.WriteLine($"| all, three servers together | {Cells(columns, column => Number(column.Micros.Values.Sum()))} |");
-        Console.WriteLine($"| operations a second meanwhile | {Cells(columns, column => $"{column.PerSecond:n0}")} |");
+        Console.WriteLine($"| operations per second | {Cells(columns, column => $"{column.PerSecond:n0}")} |");
         Console.WriteLine($"| samples | {Cells(columns, column => $"{column.Samples:n0}")} |");
     }
 

@@ -9,7 +9,7 @@ namespace Akka.Zab.Benchmarks.Wire;
 /// <param name="StallMs">The longest time without any reply.</param>
 /// <param name="ServerStallMs">The longest time without any reply of one of the servers.</param>
 /// <param name="MachineMs">The longest time that a thread overslept which only sleeps a millisecond at a time.</param>
-internal sealed record LoadFigures(
+internal sealed record LoadResults(
     double PerSecond, double P50Ms, double P99Ms, double StallMs, double ServerStallMs, double MachineMs);
 
 /// <summary>
@@ -45,7 +45,7 @@ internal sealed class WireLoad : IDisposable
     /// <param name="mode">get, set or mixed.</param>
     /// <param name="perSecond">How many requests to send a second; null for as many as are answered.</param>
     /// <param name="time">For how long.</param>
-    public LoadFigures Run(string mode, double? perSecond, TimeSpan time)
+    public LoadResults Run(string mode, double? perSecond, TimeSpan time)
     {
         stopping = false;
         any = new Silence();
@@ -70,7 +70,7 @@ internal sealed class WireLoad : IDisposable
             Thread.Sleep(time);
 
         var took = watch.Elapsed;
-        var figures = new LoadFigures(
+        var results = new LoadResults(
             sessions.Sum(session => session.Replies) / took.TotalSeconds,
             Histogram.Quantile(sessions.Select(session => session.Latencies), 0.5),
             Histogram.Quantile(sessions.Select(session => session.Latencies), 0.99),
@@ -88,7 +88,7 @@ internal sealed class WireLoad : IDisposable
         foreach (var thread in replying)
             thread.Join();
         sleeper.Join();
-        return figures with { MachineMs = pause.TotalMilliseconds };
+        return results with { MachineMs = pause.TotalMilliseconds };
     }
 
     public void Dispose()
@@ -111,7 +111,7 @@ internal sealed class WireLoad : IDisposable
         {
             var replies = session.Connection.Receive(session.Latencies);
             if (replies == 0)
-                throw new InvalidDataException("The server ended a connection.");
+                throw new InvalidDataException("The server closed a connection.");
             session.Replies += replies;
             server.Break();
             any.Break();
