@@ -11,19 +11,19 @@ using Akka.Zab.Benchmarks.Stages;
 
 const string usage = """
     usage: zab-benchmarks MODE ...
-      parts [FILTER]                             parts of a server by themselves, with what they allocate
-      side-by-side [ROUNDS] [SECS] [ROW...]      this ensemble and ZooKeeper's; see the script side-by-side
-      table FILE...                              the table of what earlier runs of side-by-side have measured
+      parts [FILTER]                             microbenchmarks of server components, with allocations
+      side-by-side [ROUNDS] [SECS] [ROW...]      compare with Apache ZooKeeper; see the script side-by-side
+      table FILE...                              print the table from the samples of earlier side-by-side runs
       scaling [SECS=3] [DIMENSION...]            servers, observers, values, connections, znodes, watches, sessions,
                                                  children; SYSTEMS=zab or SYSTEMS=zookeeper for one of the two
       size [SECS=3] [DIMENSION...]               the same at ten times the usual size: values, watches, sessions, znodes, folders, children
-      stages [SECS=8] [LOAD...]                  processor time of an operation by stage: get, mixed, set, create
-      http-port ROUNDS SECS [BEFORE]             what the HTTP port costs, beside a zab.dll without it; see the script http-port
+      stages [SECS=8] [LOAD...]                  CPU time per operation by stage: get, mixed, set, create
+      http-port ROUNDS SECS [BEFORE]             the cost of the HTTP port, against a zab.dll without it; see the script http-port
       runtime [ROUNDS=4] [PART...]               the defaults, and each runtime part switched back to Akka.NET's own: transport,
                                                  dispatch, journal-thread, scheduler, journal, snapshots
-      snapshots [ZNODES=1000000] [BYTES=128]     single requests while a snapshot is taken, and the start on its data
-      waiters [COUNT...]                         what a client allocates for that many waiters on one lock
-    Needs gcc and libzookeeper-st-dev for the load generators in Load. Data go to a folder in WORK_DIR, by default /tmp.
+      snapshots [ZNODES=1000000] [BYTES=128]     request latency during a snapshot, and the restart time afterwards
+      waiters [COUNT...]                         client allocations for that many waiters on one lock
+    Needs gcc and libzookeeper-st-dev for the load generators in Load. Data goes to a folder in WORK_DIR, by default /tmp.
     """;
 
 CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
@@ -135,6 +135,6 @@ static void Delete(string folder)
     }
     catch (IOException e)
     {
-        Console.Error.WriteLine($"The folder {folder} is left: {e.Message}");
+        Console.Error.WriteLine($"Could not delete {folder}: {e.Message}");
     }
 }

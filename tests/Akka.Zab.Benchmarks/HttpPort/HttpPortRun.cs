@@ -25,12 +25,12 @@ internal static class HttpPortRun
         var samples = new Samples(null);
         if (before is not null)
         {
-            Console.WriteLine("| idle server | build before | port off | ratio | target |\n|---|---:|---:|---:|---:|");
+            Console.WriteLine("| idle server | build before | port off | ratio |\n|---|---:|---:|---:|");
             for (var round = 0; round < rounds; round++)
                 foreach (var (system, build) in Turn(round, ("before", before), ("off", null)))
                     await MeasureServerAsync(samples, system, build, Path.Combine(work, system));
             foreach (var (key, name) in ((string, string)[])[("start", "start, ms"), ("work", "CPU time of the start, ms"), ("memory", "resident memory, MiB"), ("idle", "% of a core")])
-                Print(name, Median("before", key), Median("off", key), "≤ 1.1");
+                Print(name, Median("before", key), Median("off", key));
             Console.WriteLine();
         }
 
@@ -45,7 +45,7 @@ internal static class HttpPortRun
         }
 
         // The machine's background load drifts, so only adjacent runs are compared.
-        Console.WriteLine("| CPU time per operation, µs | port off | port on | ratio (interquartile range) | target |\n|---|---:|---:|---:|---:|");
+        Console.WriteLine("| CPU time per operation, µs | port off | port on | ratio (interquartile range) |\n|---|---:|---:|---:|");
         foreach (var load in (string[])["get", "set"])
         {
             var ratios = new List<double>();
@@ -60,7 +60,7 @@ internal static class HttpPortRun
             ratios.Sort();
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
-                $"| {load} | {Median("off", load):0.##} | {Median("on", load):0.##} | {Samples.Median([.. ratios]):0.000} ({ratios[Pairs / 4]:0.00} to {ratios[^(Pairs / 4)]:0.00}) | ≤ 1.01 |"));
+                $"| {load} | {Median("off", load):0.##} | {Median("on", load):0.##} | {Samples.Median([.. ratios]):0.000} ({ratios[Pairs / 4]:0.00} to {ratios[^(Pairs / 4)]:0.00}) |"));
         }
 
         double Median(string system, string key) => Samples.Median(samples.Of(system, key));
@@ -91,6 +91,6 @@ internal static class HttpPortRun
     /// <summary>Alternates which of the two runs first.</summary>
     private static T[] Turn<T>(int round, T one, T other) => round % 2 == 0 ? [one, other] : [other, one];
 
-    private static void Print(string name, double one, double other, string wanted) => Console.WriteLine(
-        string.Create(CultureInfo.InvariantCulture, $"| {name} | {one:0.##} | {other:0.##} | {other / one:0.000} | {wanted} |"));
+    private static void Print(string name, double one, double other) => Console.WriteLine(
+        string.Create(CultureInfo.InvariantCulture, $"| {name} | {one:0.##} | {other:0.##} | {other / one:0.000} |"));
 }

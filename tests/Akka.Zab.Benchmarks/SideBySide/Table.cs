@@ -3,7 +3,7 @@ using Akka.Zab.Benchmarks.Ensembles;
 
 namespace Akka.Zab.Benchmarks.SideBySide;
 
-/// <summary>The samples as Markdown: medians, with the least and the most of them, their ratio and its target.</summary>
+/// <summary>Prints the samples as a Markdown table of medians, ranges and ratios.</summary>
 internal static class Table
 {
     private const string Ours = "Akka.Zab";
@@ -18,18 +18,17 @@ internal static class Table
         var isBuild = Row.All.Any(row => samples.Of(ZabEnsemble.OtherBuild, row.Key).Length > 0);
         var beside = isBuild ? ZabEnsemble.OtherBuild : ZooKeeper;
         string[] more = [.. More.Where(system => Row.All.Any(row => samples.Of(system, row.Key).Length > 0))];
-        Console.WriteLine($"| | Akka.Zab | {beside} | ratio | target | |{string.Concat(more.Select(static system => $" {system} |"))}");
-        Console.WriteLine($"|---|---:|---:|---:|---:|---|{string.Concat(more.Select(static _ => "---:|"))}");
+        Console.WriteLine($"| | Akka.Zab | {beside} | ratio |{(isBuild ? " |" : "")}{string.Concat(more.Select(static system => $" {system} |"))}");
+        Console.WriteLine($"|---|---:|---:|---:|{(isBuild ? "---|" : "")}{string.Concat(more.Select(static _ => "---:|"))}");
         foreach (var row in Row.All)
         {
             var (ours, theirs) = (samples.Of(Ours, row.Key), samples.Of(beside, row.Key));
             if (ours.Length + theirs.Length + more.Sum(system => samples.Of(system, row.Key).Length) == 0)
                 continue;
             var ratio = ours.Length > 0 && theirs.Length > 0 ? Samples.Median(ours) / Samples.Median(theirs) : double.NaN;
-            var verdict = isBuild ? row.IsWorse(ratio) ? "**worse**" : ""
-                : ours.Length > 0 && row.Met(Samples.Median(ours), ratio) == false ? "**missed**" : "";
+            var verdict = !isBuild ? "" : row.IsWorse(ratio) ? " **worse** |" : " |";
             Console.WriteLine(
-                $"| {row.What} | {Cell(ours)} | {Cell(theirs)} | {Number(ratio)} | {(isBuild ? "" : row.TargetText)} | {verdict} |"
+                $"| {row.What} | {Cell(ours)} | {Cell(theirs)} | {Number(ratio)} |{verdict}"
                 + string.Concat(more.Select(system => $" {Cell(samples.Of(system, row.Key))} |")));
         }
     }
