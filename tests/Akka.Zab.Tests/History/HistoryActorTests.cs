@@ -8,6 +8,7 @@ using Akka.Zab.Replica;
 using Akka.Zab.Tests.Protocol;
 using Akka.Zab.Tests.Tree;
 using Akka.Zab.Tree;
+using Microsoft.Extensions.Time.Testing;
 using static Akka.Zab.Tests.Protocol.Batches;
 
 namespace Akka.Zab.Tests.History;
@@ -105,24 +106,14 @@ public class HistoryActorTests : Akka.TestKit.Xunit2.TestKit
         Assert.Equal([Zxid.Of(3, 5), Zxid.Of(3, 6)], recovered.Batches.Select(b => b.LastZxid));
     }
 
-    /// <summary>A clock that goes on by two seconds whenever it is read.</summary>
     [Fact]
     public void A_slow_write_to_the_journal_is_told_in_the_log()
     {
-        settings = settings with { Time = new Steps(), SlowAppend = TimeSpan.FromSeconds(1) };
+        settings = settings with { Time = new FakeTimeProvider { AutoAdvanceAmount = TimeSpan.FromSeconds(2) }, SlowAppend = TimeSpan.FromSeconds(1) };
         Start();
         Do(n => new EstablishEpoch(n, 3, null, 0, []));
 
         EventFilter.Warning(contains: "The journal took 2000 ms").ExpectOne(() => Do(n => new AppendBatch(n, Batch(3, 1, 5), 0)));
-    }
-
-    private sealed class Steps : TimeProvider
-    {
-        private long seconds;
-
-        public override long TimestampFrequency => 1;
-
-        public override long GetTimestamp() => seconds += 2;
     }
 
     [Fact]
