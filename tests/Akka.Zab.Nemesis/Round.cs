@@ -95,7 +95,7 @@ internal sealed class Round(int seed, TimeSpan faultTime, string folder)
         while (!stop.IsCancellationRequested)
         {
             await Task.Delay(random.Next(1, ThinkMs * 2), CancellationToken.None);
-            switch (Wishes.Next(random, _log.NextValue))
+            switch (RequestMix.Next(random, _log.NextValue))
             {
                 case null:
                     break;

@@ -76,18 +76,18 @@ internal sealed class Ensemble
     /// <summary>A write has come to the one who orders them.</summary>
     public void Judge(Server origin, long session, long request, WriteRequest operation)
     {
-        var judged = _proposer.Judge(
+        var judged = _proposer.Validate(
             new OriginWrite(origin.Id, session, request, operation), World.Now / 1000, out var answer);
         World.Note($"{origin.Id} {operation.GetType().Name} of {session:x}: {judged}{(answer as ErrorReply)?.Error}");
         switch (judged)
         {
-            case JudgedAs.SessionOpened when operation is OpenSession open:
+            case WriteOutcome.SessionOpened when operation is OpenSession open:
                 Keep(session, open.TimeoutMs * 1000L);
                 break;
-            case JudgedAs.SessionAttached when operation is ReattachSession attach:
+            case WriteOutcome.SessionAttached when operation is ReattachSession attach:
                 Keep(session, attach.TimeoutMs * 1000L);
                 break;
-            case JudgedAs.SessionClosed:
+            case WriteOutcome.SessionClosed:
                 _sessions.Remove(session);
                 break;
         }
