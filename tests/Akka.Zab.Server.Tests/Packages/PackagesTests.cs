@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json;
 using Akka.Zab.Server.Tests.Examples;
 using Akka.Zab.Server.Tests.Manual;
@@ -62,7 +61,7 @@ public sealed class PackagesTests : IDisposable
         await DotNet.RunAsync(
             _folder, _environment,
             "publish", "lock.cs", "--self-contained", "-p:PublishAot=false", "-p:PublishTrimmed=true", "-o", "trimmed");
-        using var locking = Process.Start(new ProcessStartInfo(Path.Combine(_folder, "trimmed", "lock")) { RedirectStandardOutput = true })!;
+        using var locking = new Command(Path.Combine(_folder, "trimmed", "lock")).Start();
 
         Save("lead.cs", SampleTests.FailoverPage, ensemble.Hosts);
         Assert.Matches("Process [0-9]+ sends bill 1, fencing token [0-9]+", await DotNet.RunUntilAsync(_folder, "sends bill", "run", "lead.cs"));

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Akka.Zab.Server.Cli.Locks;
 
 namespace Akka.Zab.Server.Tests.Znodes;
@@ -20,7 +19,7 @@ public sealed class ProcessTableTests
     [ToolFact("/proc/self/stat")]
     public async Task A_reused_pid_is_not_signalled()
     {
-        using var child = Process.Start("sleep", "60");
+        using var child = new Command("sleep", "60").Start();
         var id = ProcessTable.Read().Single(entry => entry.Id.Pid == child.Id).Id;
         ProcessTable.Signal(id with { StartTime = id.StartTime - 1 }, Libc.SIGKILL);
         ProcessTable.Signal(id, Libc.SIGTERM);
