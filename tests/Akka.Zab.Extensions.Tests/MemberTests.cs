@@ -44,7 +44,7 @@ public sealed class MemberTests : IDisposable
         Assert.Equal(HealthStatus.Unhealthy, (await HealthAsync(host)).Entries["zab-member-live"].Status);
     }
 
-    /// <summary>The example of Akka.Zab's README.</summary>
+    /// <summary>The metrics sample of src/docs/develop/embedding.md.</summary>
     [Fact]
     public async Task A_members_metrics_go_to_the_collector_of_its_application()
     {
