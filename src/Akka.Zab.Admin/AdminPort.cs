@@ -48,9 +48,9 @@ internal sealed class AdminPort : IAsyncDisposable
             var sessions = new CallerSessions(system, await member.Actors.ConfigureAwait(false));
             var context = new PortContext(system, member, ZooKeeperPort.Get(system), metrics, sessions, log);
             port = new AdminPort(web, context, createPages?.Invoke(context));
-            RequestPipeline.Use(web, settings, log);
-            Routes.Map(web, context);
-            port._pages?.Map(web);
+            var routes = RequestPipeline.Use(web, settings, log);
+            Routes.Map(routes, context);
+            port._pages?.Map(routes);
             await web.StartAsync().ConfigureAwait(false);
             port.Address = web.Urls.First();
             return port;

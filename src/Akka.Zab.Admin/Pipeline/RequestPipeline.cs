@@ -17,6 +17,8 @@ internal sealed class IgnoresBody;
 /// <summary>The middleware that every request passes before its endpoint runs.</summary>
 internal static class RequestPipeline
 {
+    const string PerAddress = "per-address";
+
     public static void AddServices(IServiceCollection services, ZabSettings settings, Exposure exposure)
     {
         services.AddRoutingCore().AddSingleton<MatcherPolicy>(new CaseSensitiveRoutes());
@@ -28,21 +30,11 @@ internal static class RequestPipeline
         });
         services.AddSingleton<IAuthorizationMiddlewareResultHandler>(new DenialWriter())
             .AddAuthorization(options => Policies.Configure(options, exposure));
-
-        // The container owns the limiter, so that the limiter's timer stops with the port.
-        var perSecond = settings.Admin!.MaxRequestsPerSecond;
-        services.AddSingleton(_ => CreateLimiter(perSecond)).AddRateLimiter(options => options.OnRejected = (rejected, _) =>
-        {
-            rejected.HttpContext.Response.Headers.RetryAfter = "1";
-            return new ValueTask(rejected.HttpContext.WriteTextAsync(
-                StatusCodes.Status429TooManyRequests,
-                $"Too many requests: one address may make {perSecond} a second (akka.zab.admin.max-requests-per-second)."));
-        });
-        services.AddOptions<RateLimiterOptions>()
-            .Configure<PartitionedRateLimiter<HttpContext>>(static (options, limiter) => options.GlobalLimiter = limiter);
+        services.AddRateLimiter(options => ConfigureRateLimit(options, settings.Admin!.MaxRequestsPerSecond));
     }
 
-    public static void Use(IApplicationBuilder app, AdminSettings settings, ILoggingAdapter log)
+    /// <summary>Adds the middleware, and returns the builder on which all routes must be mapped.</summary>
+    public static IEndpointRouteBuilder Use(WebApplication app, AdminSettings settings, ILoggingAdapter log)
     {
         var sites = new SiteGuard([.. settings.Names, settings.Host, Dns.GetHostName()]);
         app.Use((http, next) => HandleErrorsAsync(http, next, log));
@@ -54,13 +46,21 @@ internal static class RequestPipeline
         app.Use(sites.InvokeAsync);
         app.UseAuthentication();
         app.UseAuthorization();
+        // A global limiter would do the same, but adds a second timer that wakes an idle server ten times a second.
+        return app.MapGroup("").RequireRateLimiting(PerAddress);
     }
 
-    static PartitionedRateLimiter<HttpContext> CreateLimiter(int perSecond)
+    static void ConfigureRateLimit(RateLimiterOptions options, int perSecond)
     {
         var window = new FixedWindowRateLimiterOptions { PermitLimit = perSecond, Window = TimeSpan.FromSeconds(1), AutoReplenishment = false };
-        return PartitionedRateLimiter.Create<HttpContext, IPAddress>(
-            http => RateLimitPartition.GetFixedWindowLimiter(http.Connection.RemoteIpAddress ?? IPAddress.None, _ => window));
+        options.AddPolicy(PerAddress, http => RateLimitPartition.GetFixedWindowLimiter(http.Connection.RemoteIpAddress ?? IPAddress.None, _ => window));
+        options.OnRejected = (rejected, _) =>
+        {
+            rejected.HttpContext.Response.Headers.RetryAfter = "1";
+            return new ValueTask(rejected.HttpContext.WriteTextAsync(
+                StatusCodes.Status429TooManyRequests,
+                $"Too many requests: one address may make {perSecond} a second (akka.zab.admin.max-requests-per-second)."));
+        };
     }
 
     static async Task HandleErrorsAsync(HttpContext http, RequestDelegate next, ILoggingAdapter log)

@@ -86,13 +86,19 @@ public class GuardTests
     {
         await using var server = await AdminServer.StartAsync("akka.zab.admin.max-requests-per-second = 1");
 
-        // Some two consecutive requests fall into the same one-second window.
-        var statuses = new List<HttpStatusCode>();
-        while (!statuses.Contains(HttpStatusCode.TooManyRequests) && statuses.Count < 1000)
-            statuses.Add((await server.AskAsync("/health/live")).Status);
+        Assert.Equal(HttpStatusCode.OK, (await server.AskAsync("/health/live")).Status);
 
-        Assert.Contains(HttpStatusCode.TooManyRequests, statuses);
-        Assert.Equal(HttpStatusCode.OK, statuses[0]);
+        // Sooner or later, two consecutive requests fall into the same one-second window.
+        for (var i = 0; i < 1000; i++)
+        {
+            using var response = await server.Http.GetAsync("/health/live");
+            if (response.IsSuccessStatusCode) continue;
+            Assert.Equal(HttpStatusCode.TooManyRequests, response.StatusCode);
+            Assert.Equal(TimeSpan.FromSeconds(1), response.Headers.RetryAfter?.Delta);
+            Assert.Contains("akka.zab.admin.max-requests-per-second", await response.Content.ReadAsStringAsync());
+            return;
+        }
+        Assert.Fail("No request was refused.");
     }
 
     [Fact]

@@ -6,7 +6,9 @@ using Akka.Zab.Sessions;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.RateLimiting;
 using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Akka.Zab.Server.Tests.Admin;
 
@@ -21,7 +23,7 @@ public sealed class RouteTests
         IPages _console = null!;
         IEndpointRouteBuilder _routes = null!;
 
-        public IEnumerable<RouteEndpoint> Endpoints => _routes.DataSources.SelectMany(static source => source.Endpoints).Cast<RouteEndpoint>();
+        public IEnumerable<RouteEndpoint> Endpoints => _routes.ServiceProvider.GetRequiredService<EndpointDataSource>().Endpoints.Cast<RouteEndpoint>();
 
         public IPages Open(PortContext context)
         {
@@ -61,6 +63,7 @@ public sealed class RouteTests
                 "* /", "* /tree", "* /sessions", "* /locks", "* /_blazor/{**path}", "* /console/{**name:required}", "* /login",
             ],
             byPolicy[Policies.Read]);
+        Assert.All(probe.Endpoints, static endpoint => Assert.NotNull(endpoint.Metadata.GetMetadata<EnableRateLimitingAttribute>()));
 
         // The port is open to other machines without TLS, so only anonymous routes may answer.
         foreach (var endpoint in probe.Endpoints)
