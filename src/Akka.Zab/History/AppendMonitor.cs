@@ -14,7 +14,7 @@ internal sealed class AppendMonitor(HistorySettings settings, ILoggingAdapter lo
         var metrics = settings.Metrics;
         metrics.TxnsJournalled.Add(batch.Count);
         metrics.BatchSize.Record(batch.Count);
-        metrics.AppendsUnderWay.Record(inFlight++);
+        metrics.AppendsInFlight.Record(inFlight++);
         return settings.Time.GetTimestamp();
     }
 

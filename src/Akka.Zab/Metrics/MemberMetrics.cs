@@ -40,14 +40,14 @@ internal sealed class MemberMetrics : IDisposable
         SnapshotLoad = Time("startup_snap_load_time");
         FollowerSync = Time("follower_sync_time");
         ObserverSync = Time("observer_sync_time");
-        Judging = Time("prep_process_time");
+        Validation = Time("prep_process_time");
         Applying = Time("commit_process_time");
         Propagation = Time("propagation_latency");
         AckLatency = Summary("ack_latency");
 
         TxnsLoaded = Summary("startup_txns_loaded");
         BatchSize = Summary("sync_processor_batch_size");
-        AppendsUnderWay = Summary("sync_processor_queue_size");
+        AppendsInFlight = Summary("sync_processor_queue_size");
         WritesWaiting = Summary("prep_processor_queue_size");
         LearnerQueue = Summary("learner_handler_qp_size");
         CreatedWatches = Summary("node_created_watch_count");
@@ -111,7 +111,7 @@ internal sealed class MemberMetrics : IDisposable
     public Timing SnapshotLoad { get; }
     public Timing FollowerSync { get; }
     public Timing ObserverSync { get; }
-    public Timing Judging { get; }
+    public Timing Validation { get; }
     public Timing Applying { get; }
     public Timing Propagation { get; }
 
@@ -120,7 +120,7 @@ internal sealed class MemberMetrics : IDisposable
 
     public Histogram<double> TxnsLoaded { get; }
     public Histogram<double> BatchSize { get; }
-    public Histogram<double> AppendsUnderWay { get; }
+    public Histogram<double> AppendsInFlight { get; }
     public Histogram<double> WritesWaiting { get; }
 
     /// <summary>Transactions that a learner was sent and has not acknowledged, by learner.</summary>

@@ -58,9 +58,9 @@ internal sealed class WriteProcessor(
                 break;
             }
 
-            var began = Peer.Metrics.Judging.Begin();
+            var began = Peer.Metrics.Validation.Begin();
             ValidateBatch(proposer);
-            Peer.Metrics.Judging.End(began);
+            Peer.Metrics.Validation.End(began);
             if (proposer.HasBatch)
                 broadcast.Propose(proposer);
         }
