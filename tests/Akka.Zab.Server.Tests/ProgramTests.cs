@@ -100,7 +100,7 @@ public class ProgramTests : IDisposable
     /// <summary>One for documentation, which no machine has.</summary>
     [Fact]
     public Task An_address_of_another_machine_is_named() => RefusedAsync(
-        "akka.remote.dot-netty.tcp.hostname is 192.0.2.1, which is no address of this machine.",
+        "akka.remote.dot-netty.tcp.hostname is 192.0.2.1, which is not an address of this machine.",
         "server", "--config", Write("akka.zab.client-port { host = \"127.0.0.1\", port = 0 }"),
         "--data", _folder, "--set", "akka.remote.dot-netty.tcp.port=0", "--set", "akka.remote.dot-netty.tcp.hostname=192.0.2.1");
 

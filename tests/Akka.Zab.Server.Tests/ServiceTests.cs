@@ -10,7 +10,7 @@ namespace Akka.Zab.Server.Tests;
 [Collection("more processes")]
 public sealed class ServiceTests : IDisposable
 {
-    static readonly TimeSpan _patience = TimeSpan.FromSeconds(60);
+    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
 
     readonly string _folder = Directory.CreateTempSubdirectory("zab-test-").FullName;
 
@@ -24,9 +24,9 @@ public sealed class ServiceTests : IDisposable
     public void An_argument_reaches_the_server_as_it_was_given(string argument, string expected)
         => Assert.Equal(expected, ServiceUnit.Quote(argument));
 
-    /// <summary>systemd's side of it is a socket that this test opens.</summary>
+    /// <summary>The test opens the notification socket in place of systemd.</summary>
     [Fact]
-    public async Task The_unit_starts_a_server_that_tells_systemd_its_log_and_a_collector_how_it_is()
+    public async Task A_server_under_systemd_sends_notifications_a_JSON_log_and_metrics()
     {
         var config = Path.Combine(_folder, "100% zab.conf");
         File.WriteAllText(config, "akka.zab.client-port { host = \"127.0.0.1\", port = 0, max-connections = 60000 }");
@@ -44,11 +44,11 @@ public sealed class ServiceTests : IDisposable
             new Dictionary<string, string>(collector.Variables) { ["NOTIFY_SOCKET"] = path }, "server", "--config", config, "--data", _folder,
             "--set", "akka.zab.log.format=json", "--set", $"akka.zab.log.file={_folder}/logs/server.log");
 
-        Assert.Equal("STATUS=Waiting for a leader", await HearAsync());
-        Assert.Equal("READY=1\nSTATUS=Serves", await HearAsync());
-        await collector.ReceiveAsync(_patience, "zab.serving", "dotnet.gc.collections", "service.instance.id");
+        Assert.Equal("STATUS=Waiting for a leader", await NotificationAsync());
+        Assert.Equal("READY=1\nSTATUS=Serving", await NotificationAsync());
+        await collector.ReceiveAsync(_timeout, "zab.serving", "dotnet.gc.collections", "service.instance.id");
         zab.Terminate();
-        Assert.Equal("STOPPING=1\nSTATUS=Stops", await HearAsync());
+        Assert.Equal("STOPPING=1\nSTATUS=Stopping", await NotificationAsync());
         Assert.Equal(0, await zab.ExitAsync());
 
         Assert.Equal("", zab.Output);
@@ -57,16 +57,16 @@ public sealed class ServiceTests : IDisposable
         Assert.Contains(log, entry => $"{entry["source"]}".EndsWith("/system/zab/peer", StringComparison.Ordinal)
             && Regex.IsMatch($"{entry["message"]}", "^Server 1: serves after [0-9]+ ms without a leader: it has started$"));
 
-        async Task<string> HearAsync()
+        async Task<string> NotificationAsync()
         {
             var buffer = new byte[1024];
-            using var patience = new CancellationTokenSource(_patience);
-            return Encoding.UTF8.GetString(buffer, 0, await systemd.ReceiveAsync(buffer, patience.Token));
+            using var timeout = new CancellationTokenSource(_timeout);
+            return Encoding.UTF8.GetString(buffer, 0, await systemd.ReceiveAsync(buffer, timeout.Token));
         }
     }
 
     [ToolFact("/usr/bin/systemd-analyze")]
-    public async Task Systemd_takes_the_unit()
+    public async Task Systemd_accepts_the_unit()
     {
         var file = Path.Combine(_folder, "zab.service");
         await File.WriteAllTextAsync(file, new ServiceUnit(

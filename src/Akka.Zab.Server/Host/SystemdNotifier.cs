@@ -16,10 +16,10 @@ internal sealed class SystemdNotifier(string? socket)
     public void Waiting() => Notify("STATUS=Waiting for a leader");
 
     /// <summary>Reports that the server serves clients.</summary>
-    public void Ready() => Notify("READY=1\nSTATUS=Serves");
+    public void Ready() => Notify("READY=1\nSTATUS=Serving");
 
     /// <summary>Reports that the server is shutting down.</summary>
-    public void Stopping() => Notify("STOPPING=1\nSTATUS=Stops");
+    public void Stopping() => Notify("STOPPING=1\nSTATUS=Stopping");
 
     void Notify(string state)
     {

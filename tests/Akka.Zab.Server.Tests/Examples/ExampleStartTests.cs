@@ -28,7 +28,7 @@ public class ExampleStartTests
     public async Task Three_servers_serve_and_an_observer_follows_them()
     {
         await using var servers = new ExampleServers();
-        // The list of members has the observer on all servers, as its file asks for.
+        // observer.conf requires the observer in the member list of every server.
         for (var id = 1; id <= 3; id++) servers.Start("three-servers.conf", id, "--set", $"akka.zab.members={Members()}");
         servers.Start("observer.conf", 4);
         await using var client = await servers.ConnectAsync();
@@ -45,7 +45,7 @@ public class ExampleStartTests
         }
     }
 
-    /// <summary>As pods that start in parallel: the probes tell which ones clients are sent to.</summary>
+    /// <summary>The pods start in parallel, and the readiness probe shows which ones may get clients.</summary>
     [Fact]
     public async Task Three_pods_find_each_other_before_they_are_ready()
     {
@@ -79,7 +79,7 @@ public class ExampleStartTests
     }
 
     [Fact]
-    public async Task Servers_and_clients_show_certificates()
+    public async Task Servers_and_clients_use_mutual_TLS()
     {
         using var authority = new Authority();
         await using var servers = new ExampleServers();
@@ -133,8 +133,8 @@ public class ExampleStartTests
             .ToArray();
         try
         {
-            using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-            await Zab.Get(systems[2]).WhenServingAsync(patience.Token);
+            using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+            await Zab.Get(systems[2]).WhenServingAsync(timeout.Token);
             await using var client = await ZabClient.ConnectAsync(systems[2], []);
             await ServesAsync(client);
         }

@@ -5,8 +5,8 @@ using Akka.Zab.Server.Tests.Examples;
 namespace Akka.Zab.Server.Tests.Replacement;
 
 /// <summary>
-/// The program as a next version of it may be: servers have one more field and one more message for each other. It is
-/// compiled from today's sources, in which these lines are changed.
+/// A possible next version of the program, whose server protocol has one more field and one more message. It is compiled from the
+/// current sources with these changes.
 /// </summary>
 internal sealed class NextVersion : IDisposable
 {
@@ -58,8 +58,8 @@ internal sealed class NextVersion : IDisposable
     readonly string _folder = Directory.CreateTempSubdirectory("zab-next-").FullName;
 
     /// <param name="File">The name of the file, anywhere in <c>Protocol/</c>.</param>
-    /// <param name="Old">What stands there once.</param>
-    /// <param name="New">What stands there in the next version.</param>
+    /// <param name="Old">The text to replace. It must occur exactly once.</param>
+    /// <param name="New">The replacement.</param>
     sealed record Change(string File, string Old, string New);
 
     /// <summary>The program.</summary>
@@ -105,7 +105,7 @@ internal sealed class NextVersion : IDisposable
              [assembly: System.Runtime.CompilerServices.InternalsVisibleTo("Akka.Zab.ZooKeeper")]
              [assembly: System.Runtime.CompilerServices.InternalsVisibleTo("zab")]
              """);
-        // What the project does not refer to either: it has extension methods in no namespace.
+        // LanguageExt.Core is excluded, as in the project, because it has extension methods in the global namespace.
         string[] left = [Library, "LanguageExt.Core"];
         var references = ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
             .Where(file => !left.Contains(Path.GetFileNameWithoutExtension(file)));
@@ -122,7 +122,7 @@ internal sealed class NextVersion : IDisposable
         await new Command(Command.DotNetHost, Compiler(), "-noconfig", $"@{arguments}").OutputAsync();
     }
 
-    /// <summary>That of the newest SDK beside the runtime.</summary>
+    /// <summary>Finds the C# compiler of the newest SDK next to the runtime.</summary>
     static string Compiler()
     {
         var dotnet = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", ".."));
