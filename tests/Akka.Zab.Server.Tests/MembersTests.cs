@@ -195,7 +195,7 @@ public class MembersTests
             () => LeadCommand.SurelyAsync(() => Task.FromException(new OperationTimeoutException())));
     }
 
-    const string KazooTour = """
+    const string KazooScenario = """
         import sys
         from kazoo.client import KazooClient
         from kazoo.exceptions import BadArgumentsError, NewConfigNoQuorumError, BadVersionError, NoAuthError
@@ -222,7 +222,7 @@ public class MembersTests
         assert three.encode() in config, config
         config, stat = zk.reconfig(joining=None, leaving=None, new_members=config.decode().split("version=")[0])
         assert zk.get("/zookeeper/config")[0] == config
-        zk.stop(); zk.close(); print("tour done")
+        zk.stop(); zk.close(); print("scenario done")
         """;
 
     [ToolFact(Python, Kazoo)]
@@ -233,9 +233,9 @@ public class MembersTests
         var leader = await ensemble.LeaderAsync();
         var server = leader == 1 ? 2 : 1;
         var leaving = 6 - leader - server;
-        var (exitCode, output) = await ClientToursTests.RunAsync(
-            Python, null, "-c", KazooTour, $"127.0.0.1:{ensemble.Ports[server - 1]}", $"{leaving}");
-        Assert.True(exitCode == 0 && output.Contains("tour done"), output);
+        var (exitCode, output) = await Compatibility.KazooAndZkCliTests.RunAsync(
+            Python, null, "-c", KazooScenario, $"127.0.0.1:{ensemble.Ports[server - 1]}", $"{leaving}");
+        Assert.True(exitCode == 0 && output.Contains("scenario done"), output);
     }
 
     [ToolFact(ZkCli)]
@@ -248,7 +248,7 @@ public class MembersTests
         await using var admin = await AdminAsync($"127.0.0.1:{ensemble.Ports[server - 1]}");
         var members = Encoding.UTF8.GetString((await admin.GetDataAsync("/zookeeper/config")).Data!).Split('\n');
         var line = members.Single(member => member.StartsWith($"server.{leaving}=", StringComparison.Ordinal));
-        var (exitCode, output) = await ClientToursTests.RunAsync(
+        var (exitCode, output) = await Compatibility.KazooAndZkCliTests.RunAsync(
             ZkCli,
             $"""
             reconfig -remove {leaving}

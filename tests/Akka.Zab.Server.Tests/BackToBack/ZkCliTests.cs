@@ -151,7 +151,7 @@ public partial class ZkCliTests
     static async Task<List<string>> LinesAsync(int port)
     {
         var commands = Commands.Replace("connect\n", $"connect 127.0.0.1:{port}\n", StringComparison.Ordinal);
-        var (_, output) = await ClientToursTests.RunAsync(ZkCli, commands, "-server", $"127.0.0.1:{port}");
+        var (_, output) = await Compatibility.KazooAndZkCliTests.RunAsync(ZkCli, commands, "-server", $"127.0.0.1:{port}");
         return [.. output.Split('\n').Select(line => Varying().Replace(line, "#").TrimEnd()).Order(StringComparer.Ordinal)];
     }
 

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
 
-/** What the Java tours have in common: checks, and the test that started them, which kills servers for them. */
+/** What the Java scenarios have in common: checks, and the test that started them, which kills servers for them. */
 final class Talk {
     static final long PATIENCE_S = 30;
     private static final BufferedReader ANSWERS = new BufferedReader(new InputStreamReader(System.in));

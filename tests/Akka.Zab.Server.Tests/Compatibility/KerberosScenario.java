@@ -14,7 +14,7 @@ import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.data.Stat;
 
 /** ZooKeeper's own client for Java with a JAAS file of Krb5LoginModule; the arguments are the ids to be known by. */
-public final class KerberosTour {
+public final class KerberosScenario {
     private static String hosts;
 
     public static void main(String[] arguments) throws Exception {
@@ -35,7 +35,7 @@ public final class KerberosTour {
         ZooKeeper root = connect("Root", new LinkedBlockingQueue<>());
         Talk.equal(1, root.setData("/bob", null, 0).getVersion());
         for (ZooKeeper each : Arrays.asList(bob, app, root)) each.close();
-        System.out.println("tour done");
+        System.out.println("scenario done");
         System.exit(0);
     }
 

@@ -1,14 +1,14 @@
 using System.Diagnostics;
 using System.Text;
 
-namespace Akka.Zab.Server.Tests.Tours;
+namespace Akka.Zab.Server.Tests.Compatibility;
 
 /// <summary>
-/// Clients that accept to read only, against three processes of which two are killed. Such a tour says "revive" when one
-/// of them is to come back, and "tour done" at its end.
+/// Clients that accept to read only, against three processes of which two are killed. Such a scenario says "revive" when one
+/// of them is to come back, and "scenario done" at its end.
 /// </summary>
-[Collection("tours")]
-public sealed class ReadOnlyToursTests : IAsyncLifetime
+[Collection("compatibility")]
+public sealed class ReadOnlyClientTests : IAsyncLifetime
 {
     const string Java = "/usr/bin/java";
     const string Javac = "/usr/bin/javac";
@@ -35,28 +35,28 @@ public sealed class ReadOnlyToursTests : IAsyncLifetime
 
     [ToolFact(Python, Kazoo)]
     public Task Kazoo_reads_from_the_last_server_and_goes_on_when_another_is_back()
-        => TourAsync(Python, TouredEnsemble.File("readonly.py"), Hosts);
+        => RunScenarioAsync(Python, ScenarioRunner.File("readonly.py"), Hosts);
 
     [ToolFact(Java, Javac, ZooKeeperJar)]
     public async Task ZooKeepers_client_for_Java_reads_from_the_last_server_and_goes_on_when_another_is_back()
     {
         var path = string.Join(':', _folder, NoLogJar, ZooKeeperJar);
-        var (exitCode, output) = await TouredEnsemble.ToolAsync(
-            Javac, "-d", _folder, "-cp", path, TouredEnsemble.File("Talk.java"), TouredEnsemble.File("ReadOnlyTour.java"));
+        var (exitCode, output) = await ScenarioRunner.ToolAsync(
+            Javac, "-d", _folder, "-cp", path, ScenarioRunner.File("Talk.java"), ScenarioRunner.File("ReadOnlyScenario.java"));
         Assert.True(exitCode == 0, output);
-        await TourAsync(Java, "-Xmx256m", "-cp", path, "ReadOnlyTour", Hosts);
+        await RunScenarioAsync(Java, "-Xmx256m", "-cp", path, "ReadOnlyScenario", Hosts);
     }
 
     string Hosts => string.Join(',', _ports[..3].Select(port => $"127.0.0.1:{port}"));
 
-    async Task TourAsync(string program, params string[] arguments)
+    async Task RunScenarioAsync(string program, params string[] arguments)
     {
         for (var id = 1; id <= 3; id++) Start(id);
         using (var writer = new RawClient(_ports[..3]))
         {
             RawReply? created = null;
-            while (created is not { Error: 0 or -110 }) created = await writer.CreateAsync("/tour", "here"u8.ToArray());
-            await EveryoneHasAsync("/tour");
+            while (created is not { Error: 0 or -110 }) created = await writer.CreateAsync("/scenario", "here"u8.ToArray());
+            await EveryoneHasAsync("/scenario");
             await writer.CloseAsync();
         }
         foreach (var id in (int[])[2, 3]) ZabProcess.Signal(_servers[id - 1]!.Id, "KILL");
@@ -81,10 +81,10 @@ public sealed class ReadOnlyToursTests : IAsyncLifetime
         catch (OperationCanceledException)
         {
             process.Kill(entireProcessTree: true);
-            lock (output) Assert.Fail($"The tour did not end.\n{output}");
+            lock (output) Assert.Fail($"The scenario did not end.\n{output}");
         }
         lock (output)
-            Assert.True(process.ExitCode == 0 && output.ToString().Contains("tour done"), output.ToString());
+            Assert.True(process.ExitCode == 0 && output.ToString().Contains("scenario done"), output.ToString());
         Assert.Equal("rw", await WordAsync("isro"));
     }
 

@@ -12,7 +12,7 @@ import org.apache.zookeeper.recipes.lock.WriteLock;
 import org.apache.zookeeper.recipes.queue.DistributedQueue;
 
 /** ZooKeeper's own recipes: lock, election, queue. */
-public final class RecipesTour {
+public final class RecipesScenario {
     public static void main(String[] arguments) throws Exception {
         List<ZooKeeper> clients = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
@@ -28,7 +28,7 @@ public final class RecipesTour {
         Talk.catchUp(zk);
         ZKUtil.deleteRecursive(zk, "/recipes");
         for (ZooKeeper client : clients) client.close();
-        System.out.println("tour done");
+        System.out.println("scenario done");
         System.exit(0);
     }
 

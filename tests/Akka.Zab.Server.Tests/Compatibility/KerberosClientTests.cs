@@ -1,10 +1,10 @@
 using Akka.Zab.Server.Tests.BackToBack;
 
-namespace Akka.Zab.Server.Tests.Tours;
+namespace Akka.Zab.Server.Tests.Compatibility;
 
 /// <summary>Clients made for ZooKeeper that log in with Kerberos, in a realm of the test's own.</summary>
-[Collection("tours")]
-public sealed class KerberosToursTests : IDisposable
+[Collection("compatibility")]
+public sealed class KerberosClientTests : IDisposable
 {
     const string Java = "/usr/bin/java";
     const string Javac = "/usr/bin/javac";
@@ -22,11 +22,11 @@ public sealed class KerberosToursTests : IDisposable
 
     [ToolFact(Java, Javac, ReferenceServer.Jar, KerberosRealm.Kdc, KerberosRealm.Admin, KerberosRealm.Database)]
     public Task ZooKeepers_client_for_Java_logs_in_with_its_ticket()
-        => TourAsync("", "bob@EXAMPLE.COM", "app/host1@EXAMPLE.COM");
+        => RunScenarioAsync("", "bob@EXAMPLE.COM", "app/host1@EXAMPLE.COM");
 
     [ToolFact(Java, Javac, ReferenceServer.Jar, KerberosRealm.Kdc, KerberosRealm.Admin, KerberosRealm.Database)]
     public Task Host_and_realm_may_be_left_out_of_the_id()
-        => TourAsync("remove-host = on, remove-realm = on", "bob", "app");
+        => RunScenarioAsync("remove-host = on, remove-realm = on", "bob", "app");
 
     [ToolFact(KerberosRealm.Kdc, KerberosRealm.Admin, KerberosRealm.Database)]
     public async Task A_token_that_is_no_ticket_is_refused()
@@ -46,7 +46,7 @@ public sealed class KerberosToursTests : IDisposable
         }
     }
 
-    async Task TourAsync(string settings, params string[] ids)
+    async Task RunScenarioAsync(string settings, params string[] ids)
     {
         await _realm.StartAsync(Service, "bob", "app/host1");
         var jaas = Path.Combine(_folder, "jaas.conf");
@@ -60,14 +60,14 @@ public sealed class KerberosToursTests : IDisposable
             Hocon = Settings(settings),
         });
         var path = string.Join(':', _folder, "/usr/share/java/slf4j-nop.jar", ReferenceServer.Jar);
-        var (exitCode, output) = await TouredEnsemble.ToolAsync(
-            Javac, "-d", _folder, "-cp", path, TouredEnsemble.File("Talk.java"), TouredEnsemble.File("KerberosTour.java"));
+        var (exitCode, output) = await ScenarioRunner.ToolAsync(
+            Javac, "-d", _folder, "-cp", path, ScenarioRunner.File("Talk.java"), ScenarioRunner.File("KerberosScenario.java"));
         Assert.True(exitCode == 0, output);
-        (_, output) = await TouredEnsemble.ToolAsync(
+        (_, output) = await ScenarioRunner.ToolAsync(
             Java, "-Xmx256m", $"-Djava.security.auth.login.config={jaas}", $"-Djava.security.krb5.conf={_realm.Configuration}",
-            $"-Dzookeeper.server.principal={Service}@{KerberosRealm.Name}", "-cp", path, "KerberosTour",
+            $"-Dzookeeper.server.principal={Service}@{KerberosRealm.Name}", "-cp", path, "KerberosScenario",
             $"127.0.0.1:{await server.StartedAsync()}", ids[0], ids[1]);
-        Assert.True(output.Contains("tour done\n"), output);
+        Assert.True(output.Contains("scenario done\n"), output);
     }
 
     string Settings(string more) => $$"""

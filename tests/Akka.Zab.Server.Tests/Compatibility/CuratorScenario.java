@@ -39,7 +39,7 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.data.Stat;
 
 /** Curator: its framework and its recipes. */
-public final class CuratorTour {
+public final class CuratorScenario {
     private static final int CLIENTS = 3;
     private static final ExecutorService THREADS = Executors.newCachedThreadPool(task -> {
         Thread thread = new Thread(task);
@@ -68,7 +68,7 @@ public final class CuratorTour {
         clients.get(0).sync().forPath("/");
         clients.get(0).delete().guaranteed().deletingChildrenIfNeeded().forPath("/");
         for (CuratorFramework client : clients) client.close();
-        System.out.println("tour done");
+        System.out.println("scenario done");
         System.exit(0);
     }
 

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using Akka.Zab.Server.Tests.BackToBack;
 
-namespace Akka.Zab.Server.Tests.Tours;
+namespace Akka.Zab.Server.Tests.Compatibility;
 
 /// <summary>A realm of MIT's Kerberos on this machine, EXAMPLE.COM, with its own database and keytabs in a folder.</summary>
 internal sealed class KerberosRealm : IDisposable

@@ -284,6 +284,6 @@ int main(int count, char **arguments)
     CHECK(zookeeper_close(brief) == ZOK);
     changed(&heard, ZOO_DELETED_EVENT, "/c/brief");
     CHECK(zookeeper_close(zk) == ZOK && zookeeper_close(other) == ZOK);
-    puts("tour done");
+    puts("scenario done");
     return 0;
 }

@@ -1,13 +1,13 @@
 using Akka.Zab.Server.Tests.BackToBack;
 
-namespace Akka.Zab.Server.Tests.Tours;
+namespace Akka.Zab.Server.Tests.Compatibility;
 
 /// <summary>
 /// Clients made for ZooKeeper that log in with SASL, at a server that demands it. The client for C is not among them:
 /// Debian's is built without.
 /// </summary>
-[Collection("tours")]
-public sealed class SaslToursTests : IAsyncLifetime
+[Collection("compatibility")]
+public sealed class SaslClientTests : IAsyncLifetime
 {
     const string Java = "/usr/bin/java";
     const string Javac = "/usr/bin/javac";
@@ -53,20 +53,20 @@ public sealed class SaslToursTests : IAsyncLifetime
     public async Task ZooKeepers_client_for_Java_logs_in()
     {
         var path = string.Join(':', _folder, "/usr/share/java/slf4j-nop.jar", ReferenceServer.Jar);
-        var (exitCode, output) = await TouredEnsemble.ToolAsync(
-            Javac, "-d", _folder, "-cp", path, TouredEnsemble.File("Talk.java"), TouredEnsemble.File("SaslTour.java"));
+        var (exitCode, output) = await ScenarioRunner.ToolAsync(
+            Javac, "-d", _folder, "-cp", path, ScenarioRunner.File("Talk.java"), ScenarioRunner.File("SaslScenario.java"));
         Assert.True(exitCode == 0, output);
-        await TourAsync(hosts => TouredEnsemble.ToolAsync(
-            Java, "-Xmx256m", $"-Djava.security.auth.login.config={JaasFile}", "-cp", path, "SaslTour", hosts));
+        await RunScenarioAsync(hosts => ScenarioRunner.ToolAsync(
+            Java, "-Xmx256m", $"-Djava.security.auth.login.config={JaasFile}", "-cp", path, "SaslScenario", hosts));
     }
 
     [ToolFact(Python, Kazoo, PureSasl)]
-    public Task Kazoo_logs_in() => TourAsync(
-        hosts => TouredEnsemble.ToolAsync(Python, TouredEnsemble.File("kazoo_sasl.py"), hosts));
+    public Task Kazoo_logs_in() => RunScenarioAsync(
+        hosts => ScenarioRunner.ToolAsync(Python, ScenarioRunner.File("kazoo_sasl.py"), hosts));
 
     [ToolFact(ZkCli)]
-    public Task ZooKeepers_shell_logs_in() => TourAsync(
-        hosts => ClientToursTests.RunAsync(
+    public Task ZooKeepers_shell_logs_in() => RunScenarioAsync(
+        hosts => KazooAndZkCliTests.RunAsync(
             "/usr/bin/env",
             "create /cli\nsetAcl /cli auth::cdrwa\ngetAcl /cli\nwhoami\ncreate /mine data sasl:bob:r\nset /mine x\nquit\n",
             $"CLIENT_JVMFLAGS=-Djava.security.auth.login.config={JaasFile}", ZkCli, "-server", hosts),
@@ -87,11 +87,11 @@ public sealed class SaslToursTests : IAsyncLifetime
         Assert.Contains("--sasl must be USER:PASSWORD.", refusal);
     }
 
-    async Task TourAsync(Func<string, Task<(int ExitCode, string Output)>> tour, params string[] expected)
+    async Task RunScenarioAsync(Func<string, Task<(int ExitCode, string Output)>> scenario, params string[] expected)
     {
         _server = new OurServer(new PairSettings { Hocon = Users });
-        var (_, output) = await tour($"127.0.0.1:{await _server.StartedAsync()}");
-        foreach (var line in expected.Length > 0 ? expected : ["tour done\n"])
+        var (_, output) = await scenario($"127.0.0.1:{await _server.StartedAsync()}");
+        foreach (var line in expected.Length > 0 ? expected : ["scenario done\n"])
             Assert.True(output.Contains(line), $"\"{line}\" is missing in:\n{output}");
     }
 }

@@ -65,4 +65,4 @@ for options in ({"mechanism": "DIGEST-MD5", "username": "bob", "password": "wron
 
 for client in (bob, alice, root):
     client.stop()
-print("tour done")
+print("scenario done")

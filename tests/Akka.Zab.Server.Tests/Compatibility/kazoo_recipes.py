@@ -271,4 +271,4 @@ for part in (locks, elections, barriers, counters, queues, parties, watchers, re
 for client in clients:
     client.stop()
     client.close()
-print("tour done")
+print("scenario done")

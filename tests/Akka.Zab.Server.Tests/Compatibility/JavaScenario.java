@@ -28,7 +28,7 @@ import org.apache.zookeeper.data.Stat;
 import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 
 /** ZooKeeper's own client for Java, through all that it has. */
-public final class JavaTour {
+public final class JavaScenario {
     private static String hosts;
 
     public static void main(String[] arguments) throws Exception {
@@ -45,7 +45,7 @@ public final class JavaTour {
             ZKUtil.deleteRecursive(zk, "/java");
             Talk.equal(null, zk.exists("/java", false));
         }
-        System.out.println("tour done");
+        System.out.println("scenario done");
         System.exit(0);
     }
 

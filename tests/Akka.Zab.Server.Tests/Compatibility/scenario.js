@@ -153,7 +153,7 @@ async function reconnect(zk, hosts) {
   witness.client.close();
 }
 
-async function tour(hosts) {
+async function scenario(hosts) {
   const zk = await connect(hosts);
   const other = await connect(hosts);
   await data(zk);
@@ -167,12 +167,12 @@ async function tour(hosts) {
   await gone.expect('NODE_DELETED');
   for (const path of ['/x/y', '/x', '/a', '/t', '/mine', '/missed', '']) await other.remove(`/node${path}`);
   other.client.close();
-  console.log('tour done');
+  console.log('scenario done');
   process.exit(0);
 }
 
-setTimeout(() => { throw new Error('The tour takes too long.'); }, 60000).unref();
-tour(process.argv[2]).catch((error) => {
+setTimeout(() => { throw new Error('The scenario takes too long.'); }, 60000).unref();
+scenario(process.argv[2]).catch((error) => {
   console.error(error);
   process.exit(1);
 });

@@ -1,11 +1,11 @@
-namespace Akka.Zab.Server.Tests.Tours;
+namespace Akka.Zab.Server.Tests.Compatibility;
 
 /// <summary>
 /// Clients and recipes made for ZooKeeper, each through sessions, watches, ephemerals, locks and elections, and over to
 /// another server when theirs is killed.
 /// </summary>
-[Collection("tours")]
-public class ToursTests(TouredEnsemble toured) : IClassFixture<TouredEnsemble>, IDisposable
+[Collection("compatibility")]
+public class ClientLibraryTests(ScenarioRunner runner) : IClassFixture<ScenarioRunner>, IDisposable
 {
     const string Java = "/usr/bin/java";
     const string Javac = "/usr/bin/javac";
@@ -32,48 +32,48 @@ public class ToursTests(TouredEnsemble toured) : IClassFixture<TouredEnsemble>, 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [ToolFact(Java, Javac, ZooKeeperJar)]
-    public Task ZooKeepers_client_for_Java_tours_the_ensemble() => JavaAsync("JavaTour", ZooKeeperJar);
+    public Task ZooKeepers_client_for_Java_completes_its_scenario() => JavaAsync("JavaScenario", ZooKeeperJar);
 
     [ToolFact(Java, Javac, ZooKeeperJar, LockJar, ElectionJar, QueueJar)]
     public Task ZooKeepers_recipes_for_lock_election_and_queue_work()
-        => JavaAsync("RecipesTour", ZooKeeperJar, LockJar, ElectionJar, QueueJar);
+        => JavaAsync("RecipesScenario", ZooKeeperJar, LockJar, ElectionJar, QueueJar);
 
     [ToolFact(Java, Javac, ZooKeeperJar, CuratorJar)]
-    public Task Curators_framework_and_recipes_work() => JavaAsync("CuratorTour", ZooKeeperJar, CuratorJar);
+    public Task Curators_framework_and_recipes_work() => JavaAsync("CuratorScenario", ZooKeeperJar, CuratorJar);
 
     [ToolFact(Gcc, CHeader)]
-    public async Task ZooKeepers_client_for_C_tours_the_ensemble()
+    public async Task ZooKeepers_client_for_C_completes_its_scenario()
     {
-        var program = Path.Combine(_folder, "tour");
-        var (exitCode, output) = await TouredEnsemble.ToolAsync(
-            Gcc, "-Wall", "-DTHREADED", "-o", program, TouredEnsemble.File("tour.c"), "-l:libzookeeper_mt.so.2", "-lpthread");
+        var program = Path.Combine(_folder, "scenario");
+        var (exitCode, output) = await ScenarioRunner.ToolAsync(
+            Gcc, "-Wall", "-DTHREADED", "-o", program, ScenarioRunner.File("scenario.c"), "-l:libzookeeper_mt.so.2", "-lpthread");
         if (output.Contains("cannot find -l:libzookeeper_mt")) throw new MissingException("libzookeeper-mt2 is not installed.");
         Assert.True(exitCode == 0, output);
-        await toured.RunAsync(program, TouredEnsemble.Hosts);
+        await runner.RunAsync(program, ScenarioRunner.Hosts);
     }
 
     [ToolFact(Python, KazooRecipes)]
     public Task Kazoos_recipes_work()
-        => toured.RunAsync(Python, TouredEnsemble.File("kazoo_recipes.py"), TouredEnsemble.Hosts);
+        => runner.RunAsync(Python, ScenarioRunner.File("kazoo_recipes.py"), ScenarioRunner.Hosts);
 
     [ToolFact(Node, Npm)]
-    public async Task The_client_for_Node_tours_the_ensemble()
+    public async Task The_client_for_Node_completes_its_scenario()
     {
-        var (exitCode, _) = await TouredEnsemble.ToolAsync(
+        var (exitCode, _) = await ScenarioRunner.ToolAsync(
             Npm, "install", "--prefix", _folder, "--no-audit", "--no-fund", "--silent", "--ignore-scripts",
             "--fetch-retries=0", NodeClient);
         if (exitCode != 0) throw new MissingException($"npm could not install {NodeClient}.");
-        await toured.RunAsync(
-            Node, TouredEnsemble.File("tour.js"), TouredEnsemble.Hosts,
+        await runner.RunAsync(
+            Node, ScenarioRunner.File("scenario.js"), ScenarioRunner.Hosts,
             Path.Combine(_folder, "node_modules", "node-zookeeper-client"));
     }
 
-    async Task JavaAsync(string tour, params string[] jars)
+    async Task JavaAsync(string scenario, params string[] jars)
     {
         var path = string.Join(':', [_folder, NoLogJar, .. jars]);
-        var (exitCode, output) = await TouredEnsemble.ToolAsync(
-            Javac, "-d", _folder, "-cp", path, TouredEnsemble.File("Talk.java"), TouredEnsemble.File($"{tour}.java"));
+        var (exitCode, output) = await ScenarioRunner.ToolAsync(
+            Javac, "-d", _folder, "-cp", path, ScenarioRunner.File("Talk.java"), ScenarioRunner.File($"{scenario}.java"));
         Assert.True(exitCode == 0, output);
-        await toured.RunAsync(Java, "-Xmx256m", "-cp", path, tour, TouredEnsemble.Hosts);
+        await runner.RunAsync(Java, "-Xmx256m", "-cp", path, scenario, ScenarioRunner.Hosts);
     }
 }

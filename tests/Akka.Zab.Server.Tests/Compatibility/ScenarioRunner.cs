@@ -2,16 +2,16 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 
-namespace Akka.Zab.Server.Tests.Tours;
+namespace Akka.Zab.Server.Tests.Compatibility;
 
 /// <summary>
-/// An ensemble for programs that tour it one after the other. A tour may ask for a server to be killed with the line
-/// "kill PORT", and reads "killed" when it is; "tour done" is its last word. Until then the server stays away, so that
-/// nobody comes back to it.
+/// Runs client programs, one after the other, against one ensemble. A scenario can print "kill PORT" to have a server killed,
+/// and then reads "killed". It prints "scenario done" at its end. The killed server stays down until then, so that no client
+/// reconnects to it.
 /// </summary>
-public sealed class TouredEnsemble : IAsyncDisposable, IAsyncLifetime
+public sealed class ScenarioRunner : IAsyncDisposable, IAsyncLifetime
 {
-    /// <summary>Stands for the servers among the arguments of a program.</summary>
+    /// <summary>A placeholder for the connect string in a program's arguments.</summary>
     public const string Hosts = "HOSTS";
 
     static readonly TimeSpan _patience = TimeSpan.FromSeconds(120);
@@ -22,10 +22,10 @@ public sealed class TouredEnsemble : IAsyncDisposable, IAsyncLifetime
 
     Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
 
-    /// <summary>A file beside the tests.</summary>
-    public static string File(string name) => Path.Combine(AppContext.BaseDirectory, "Tours", name);
+    /// <summary>The path of a scenario's source file.</summary>
+    public static string File(string name) => Path.Combine(AppContext.BaseDirectory, "Compatibility", name);
 
-    /// <summary>Runs the tour to its end and fails with what it printed if it did not get there.</summary>
+    /// <summary>Runs a scenario, and fails with its output if it does not complete.</summary>
     public async Task RunAsync(string program, params string[] arguments)
     {
         _ensemble ??= await DevFixture.StartAsync();
@@ -44,7 +44,7 @@ public sealed class TouredEnsemble : IAsyncDisposable, IAsyncLifetime
                 lock (output) output.AppendLine(line);
                 if (!line.StartsWith("kill ", StringComparison.Ordinal)) continue;
                 killed = _ensemble.ServerAt(int.Parse(line.AsSpan(5), CultureInfo.InvariantCulture));
-                // Who would start it again at once.
+                // zab dev would restart the server at once.
                 ZabProcess.Signal(_ensemble.Dev.Id, "STOP");
                 _ensemble.Kill(killed);
                 await process.StandardInput.WriteAsync("killed\n");
@@ -55,7 +55,7 @@ public sealed class TouredEnsemble : IAsyncDisposable, IAsyncLifetime
         catch (OperationCanceledException)
         {
             process.Kill(entireProcessTree: true);
-            lock (output) Assert.Fail($"The tour did not end.\n{output}");
+            lock (output) Assert.Fail($"The scenario did not end.\n{output}");
         }
         finally
         {
@@ -63,10 +63,10 @@ public sealed class TouredEnsemble : IAsyncDisposable, IAsyncLifetime
         }
         if (killed != 0) await _ensemble.ServeAgainAsync(killed);
         lock (output)
-            Assert.True(process.ExitCode == 0 && output.ToString().Contains("tour done"), output.ToString());
+            Assert.True(process.ExitCode == 0 && output.ToString().Contains("scenario done"), output.ToString());
     }
 
-    /// <summary>Runs a program that has nothing to do with the ensemble to its end.</summary>
+    /// <summary>Runs a program that needs no ensemble, such as a compiler.</summary>
     public static async Task<(int ExitCode, string Output)> ToolAsync(string program, params string[] arguments)
     {
         try

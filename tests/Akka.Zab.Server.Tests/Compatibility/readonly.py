@@ -27,27 +27,27 @@ def on_state(state):
 zk.add_listener(on_state)
 zk.start(timeout=60)
 assert zk.client_state == KeeperState.CONNECTED_RO, zk.client_state
-assert zk.get("/tour")[0] == b"here"
-assert zk.get_children("/") == ["tour", "zookeeper"]
+assert zk.get("/scenario")[0] == b"here"
+assert zk.get_children("/") == ["scenario", "zookeeper"]
 assert zk.exists("/nothing") is None
-zk.get("/tour", watch=lambda event: fired.set())
+zk.get("/scenario", watch=lambda event: fired.set())
 raises(NotReadOnlyCallError, zk.create, "/mine")
 raises(NotReadOnlyCallError, zk.create, "/mine", ephemeral=True)
-raises(NotReadOnlyCallError, zk.set, "/tour", b"changed")
-raises(NotReadOnlyCallError, zk.delete, "/tour")
+raises(NotReadOnlyCallError, zk.set, "/scenario", b"changed")
+raises(NotReadOnlyCallError, zk.delete, "/scenario")
 raises(NotReadOnlyCallError, zk.sync, "/")
 transaction = zk.transaction()
 transaction.create("/mine")
 raises(NotReadOnlyCallError, transaction.commit)
-assert zk.get("/tour")[0] == b"here"
+assert zk.get("/scenario")[0] == b"here"
 
 print("revive", flush=True)
 assert full.wait(60), states
 zk.retry(zk.create, "/mine", ephemeral=True)
 assert zk.retry(zk.exists, "/mine").ephemeralOwner == zk.client_id[0]
-zk.retry(zk.set, "/tour", b"changed")
-assert zk.retry(zk.get, "/tour")[0] == b"changed"
+zk.retry(zk.set, "/scenario", b"changed")
+assert zk.retry(zk.get, "/scenario")[0] == b"changed"
 zk.retry(zk.delete, "/mine")
-zk.retry(zk.set, "/tour", b"here")
+zk.retry(zk.set, "/scenario", b"here")
 zk.stop()
-print("tour done", flush=True)
+print("scenario done", flush=True)

@@ -18,7 +18,7 @@ import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.data.Stat;
 
 /** ZooKeeper's own client for Java with a JAAS file of DigestLoginModule, at a server that demands it. */
-public final class SaslTour {
+public final class SaslScenario {
     private static String hosts;
 
     public static void main(String[] arguments) throws Exception {
@@ -59,7 +59,7 @@ public final class SaslTour {
         Talk.fails(Code.SESSIONCLOSEDREQUIRESASLAUTH, () -> nobody.exists("/", false));
 
         for (ZooKeeper each : Arrays.asList(bob, alice, root)) each.close();
-        System.out.println("tour done");
+        System.out.println("scenario done");
         System.exit(0);
     }
 
