@@ -46,8 +46,8 @@ public sealed class ZooKeeperPort : IExtension
     /// <summary>The TLS endpoint; null if TLS is disabled.</summary>
     public IPEndPoint? SecureEndpoint => _port!.SecureEndpoint;
 
-    /// <summary>What the four-letter words are answered from.</summary>
-    internal ClientPort Figures => _port!;
+    /// <summary>The open port with its connections and statistics.</summary>
+    internal ClientPort Clients => _port!;
 
     /// <summary>Returns the client port of <paramref name="system"/>, and opens it on the first call.</summary>
     /// <exception cref="IOException">The port cannot be opened, for example because it is in use.</exception>

@@ -19,7 +19,7 @@ internal sealed class CommandEndpoints(PortContext context)
 
     public async Task RunAsync(HttpContext http, AdminCommand command)
     {
-        var answer = await AdminCommands.RunAsync(command, name => http.Request.Query[name], context.Port.Figures, context.Metrics).ConfigureAwait(false);
+        var answer = await AdminCommands.RunAsync(command, name => http.Request.Query[name], context.Port.Clients, context.Metrics).ConfigureAwait(false);
         await answer.WriteAsync(http).ConfigureAwait(false);
     }
 
@@ -27,6 +27,6 @@ internal sealed class CommandEndpoints(PortContext context)
     {
         using var reader = new StreamReader(http.Request.Body);
         var body = await reader.ReadToEndAsync(http.RequestAborted).ConfigureAwait(false);
-        await AdminCommands.Shed(body, context.Port.Figures).WriteAsync(http).ConfigureAwait(false);
+        await AdminCommands.Shed(body, context.Port.Clients).WriteAsync(http).ConfigureAwait(false);
     }
 }

@@ -42,7 +42,7 @@ internal sealed class LocalStatistics(PortContext context)
     /// <summary>Returns the current statistics; null if the member does not respond.</summary>
     public async Task<(ServerFigures Report, ServerSnapshot Server)?> ReportAsync()
     {
-        if (await context.Port.Figures.DescribeAsync(FourLetterWord.Srvr).ConfigureAwait(false) is not { } server) return null;
+        if (await context.Port.Clients.DescribeAsync(FourLetterWord.Srvr).ConfigureAwait(false) is not { } server) return null;
         var peer = server.Peer;
         return (new ServerFigures(
             peer.ServerId, peer.Role, peer.Leader, peer.Epoch, peer.Serving, server.Replica.LastApplied, server.Sessions.Connected,
@@ -62,7 +62,7 @@ internal sealed class LocalStatistics(PortContext context)
     /// <summary>Returns the clients that are connected to this server; null if the member does not respond.</summary>
     public async Task<ServerClients?> ReportClientsAsync()
     {
-        if (await context.Port.Figures.DescribeAsync(FourLetterWord.Wchs).ConfigureAwait(false) is not { } server) return null;
+        if (await context.Port.Clients.DescribeAsync(FourLetterWord.Wchs).ConfigureAwait(false) is not { } server) return null;
         var now = DateTimeOffset.UtcNow;
         var watches = server.Watches.CountBy(static watch => watch.SessionId).ToDictionary();
         var actors = await context.Member.Actors.ConfigureAwait(false);

@@ -10,7 +10,7 @@ using Akka.Zab.Remoting;
 
 namespace Akka.Zab.Server.Tests.Port;
 
-/// <summary>An address is believed only when its connection has proved it.</summary>
+/// <summary>A peer's address is trusted only after its connection has authenticated it.</summary>
 [Collection("processes")]
 public sealed class AuthenticationTests : IAsyncLifetime
 {
@@ -72,7 +72,7 @@ public sealed class AuthenticationTests : IAsyncLifetime
         // A server that is starting or stopping listens, and does not answer.
         using var busy = new TcpListener(IPAddress.Loopback, ports[1]);
         busy.Start();
-        // It is no member: the timeout of a connection that was dialled to it could end the claim before the warning.
+        // The busy address is not a member, or the timeout of an outbound connection could end the claim before the warning.
         var server = await StartAsync(1, [ports[0]], "akka.remote.handshake-timeout = 3s");
 
         using var peer = await RawPeer.ConnectAsync(server.Address, server.Address.WithPort(ports[1]));
@@ -120,7 +120,7 @@ public sealed class AuthenticationTests : IAsyncLifetime
     public async Task A_connected_clients_address_is_not_taken_over_and_is_free_when_the_client_has_gone()
     {
         var server = await StartAsync(1, [FreePorts.One()]);
-        // Nobody listens there, as with a client behind NAT.
+        // Nothing listens at this address, as with a client behind NAT.
         var address = server.Address.WithPort(FreePorts.One());
         using var client = await RawPeer.ConnectAsync(server.Address, address, uid: 1);
         Assert.True(await client.BarrierAsync());

@@ -27,7 +27,7 @@ public sealed class FilterTests
         envelope => Assert.Equal(new Verdict(Trust.None), AllowList.Check(envelope, _ends)));
 
     [Fact]
-    public void Only_a_server_is_told_about_clients_or_heard_on_a_link() => Assert.All(
+    public void Statistics_probes_and_link_messages_need_an_authenticated_server() => Assert.All(
         [
             To("/user/zab-figures", Of(new TellClients(2))), To("/", Select("/user/zab-figures", Of(new TellFigures(2)))),
             To("/user/zab/standing", Of(new HowDoYouStand(0))), To("/temp/a", Of(new Standing(true, true, true))),
@@ -37,7 +37,7 @@ public sealed class FilterTests
             (new Verdict(Trust.Server), new Verdict(Trust.Server)), (AllowList.Check(envelope, _ends), MemberFilter.Check(envelope, _ends))));
 
     [Fact]
-    public void Whatever_is_not_listed_is_refused() => AssertRefused(
+    public void Messages_that_are_not_on_the_allow_list_are_refused() => AssertRefused(
         To("/system/zab/history", _connect), To("/system/zab/sessions", _identify), To("/system/zab", Of(new Ack(1, 1, 1))),
         To("/", Select("/system/zab/sessions/*", _identify)), To("/", Select("/user/zab/../zab/clients", _connect)),
         To("/user", Select("/zab/clients", _connect)), To("/system/zab/sessions/..", Of(new Detach())),
@@ -48,7 +48,7 @@ public sealed class FilterTests
         To("/user/zab/clients", _connect) with { Recipient = $"{Member}/user/zab/clients" });
 
     [Fact]
-    public void Nobody_speaks_for_a_server() => AssertRefused(
+    public void A_peer_cannot_impersonate_a_server() => AssertRefused(
         To("/user/zab/clients", _connect, $"{Member}/user/a"), To("/user/zab/clients", _connect, "akka.tcp://zab@SERVER2:04051/user/a"),
         To("/user/zab/clients", _connect, "akka://zab/system/zab/peer"), To("/user", _identify, $"{Self}/system/zab/reconnector"),
         To("/user/zab-figures", Of(new TellClients(2)), $"{Member}/temp/a"), To("/user", _identify, $"{Peer}0/user/a"),

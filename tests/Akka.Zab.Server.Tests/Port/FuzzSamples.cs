@@ -9,7 +9,7 @@ using static Akka.Zab.Server.Tests.Port.Messages;
 
 namespace Akka.Zab.Server.Tests.Port;
 
-/// <summary>What the fuzz test starts from, and how it mutates it.</summary>
+/// <summary>The fuzz test's seed corpus and mutations.</summary>
 internal static class FuzzSamples
 {
     static readonly long[] _extremes = [0, 1, -1, 2, 255, int.MaxValue, int.MinValue, long.MaxValue, long.MinValue];
@@ -79,7 +79,7 @@ internal static class FuzzSamples
         var bytes = body.Bytes.ToArray().ToList();
         for (var changes = random.Next(1, 3); changes > 0 && bytes.Count > 0; changes--)
         {
-            // Names come first, and a message with a wrong one gets nowhere.
+            // Names come first, and a message with a wrong name is rejected early.
             var at = Math.Max(random.Next(bytes.Count), random.Next(bytes.Count));
             var length = Math.Min(random.Next(1, 9), bytes.Count - at);
             switch (random.Next(6))

@@ -40,7 +40,7 @@ internal static class Messages
     public static Payload Join(Address node, string version = "1.0.0") =>
         new(SerializerId.Cluster, ClusterMessages.Join, Proto.Of(Proto.Field(1, Node(node)), Proto.Field(3, version)));
 
-    /// <summary>Wraps a message that nobody can read, again and again.</summary>
+    /// <summary>Wraps an undeserializable message to the given depth.</summary>
     public static Payload Nest(int depth, Func<Payload, Payload> wrap) =>
         Enumerable.Range(0, depth).Aggregate(new Payload(999, "", default), (inner, _) => wrap(inner));
 }

@@ -13,7 +13,7 @@ namespace Akka.Zab.Server.Tests.Port;
 
 /// <summary>
 /// A process without the secret sends valid envelopes with valid and mutated messages to every actor of a server. <c>FUZZ_SEED</c>
-/// and <c>FUZZ_MESSAGES</c> make other and longer runs.
+/// and <c>FUZZ_MESSAGES</c> select other seeds and longer runs.
 /// </summary>
 [Collection("processes")]
 public sealed class PortFuzzTests : IAsyncLifetime
@@ -48,7 +48,7 @@ public sealed class PortFuzzTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task No_message_to_any_actor_stops_the_server_or_makes_it_tell_about_its_clients()
+    public async Task No_message_to_any_actor_stops_the_server_or_reveals_its_clients()
     {
         var paths = FuzzSamples.Paths(_server.System);
         Assert.Contains(paths, path => path.StartsWith("/system/zab/sessions/", StringComparison.Ordinal) && path[^1] != '*');

@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Akka.Zab.ZooKeeper.Tests.Whole;
 
-/// <summary>The port with TLS takes certificates as people have them, as remoting does.</summary>
+/// <summary>The TLS port accepts the same certificate formats as remoting.</summary>
 public sealed class PortCertificatesTests : IDisposable
 {
     readonly Authority _root = new();
@@ -30,7 +30,7 @@ public sealed class PortCertificatesTests : IDisposable
           akka.zab.client-port.tls { enabled = on, host = "127.0.0.1", port = 0, {{tls}} }
           """);
 
-    /// <summary>Whose certificate the port shows to a client that trusts the root alone, and whether it serves him.</summary>
+    /// <summary>The certificate that the port presents to a client that trusts only the root CA, and whether that client is served.</summary>
     async Task<string> ShownAsync(TestServer server, X509Certificate2? own = null)
     {
         var policy = new X509ChainPolicy
@@ -55,18 +55,18 @@ public sealed class PortCertificatesTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task The_port_shows_its_certificate_with_the_way_to_the_root(bool fromFolder)
+    public async Task The_port_presents_its_certificate_with_the_chain(bool fromFolder)
     {
         var file = Renew("CN=first");
         await using var server = await StartAsync(fromFolder ? Path.GetDirectoryName(file)! : file, "client-certificates = none");
         Assert.Equal("CN=first", await ShownAsync(server));
-        if (fromFolder) return; // Akka.NET looks through it every 10 s.
+        if (fromFolder) return; // Akka.NET rescans the folder only every 10 s.
         Renew("CN=second");
         Assert.Equal("CN=second", await ShownAsync(server));
     }
 
     [Fact]
-    public async Task A_client_whose_certificate_is_revoked_does_not_come_in_from_the_next_connection_on()
+    public async Task A_revoked_certificate_is_refused_from_the_next_connection_on()
     {
         using var bob = _issuing.Sign("CN=bob");
         using var eve = _issuing.Sign("CN=eve");
