@@ -6,7 +6,7 @@ namespace Akka.Zab.Benchmarks;
 
 /// <summary>
 /// One client that reads, one that writes, each one request after the other with a millisecond between them, and a
-/// thread that only wakes up every millisecond: what that one misses is the machine's doing or the collector's.
+/// thread that only wakes up every millisecond: what that one misses is the machine's doing or the GC's.
 /// </summary>
 internal sealed class Probes : IAsyncDisposable
 {

@@ -37,7 +37,8 @@ internal sealed class ServerProcess(
     public void Start()
     {
         _process?.Dispose();
-        _process = ZabProcess.CommandFor(["server", "--config", Configuration(), "--data", Data, "--log", Log]).Under(network.In(id)).Start();
+        _process = ZabProcess.CommandFor(["server", "--config", Configuration(), "--data", Data, "--log", Log])
+            .Under(network.In(id)).Start();
         _process.ErrorDataReceived += (_, line) => _lastError = line.Data ?? _lastError;
         _process.OutputDataReceived += (_, _) => { };
         _process.BeginErrorReadLine();

@@ -4,7 +4,7 @@ namespace Akka.Zab.Benchmarks.Scaling;
 
 /// <summary>The few results that every point of every dimension has.</summary>
 /// <param name="Connections">Sessions of the load.</param>
-/// <param name="Window">Requests under way of each.</param>
+/// <param name="Window">Requests in flight per connection.</param>
 /// <param name="ValueBytes">Data of a znode.</param>
 internal sealed record Measures(int Connections = 12, int Window = 64, int ValueBytes = 128)
 {

@@ -25,7 +25,7 @@ internal static class MillionZnodes
         await Task.Delay(Quiet);
         await bench.TryAsync("resident", () =>
         {
-            // The servers differ by what they have done and how their collectors took it; all of them count alike.
+            // Roles and GC timing make the servers differ, so each one is a sample.
             bench.Add("resident", ensemble.Shape.Ids.Average(id => ensemble.Memory(id, "VmRSS")) / (1 << 20));
             return Task.CompletedTask;
         });

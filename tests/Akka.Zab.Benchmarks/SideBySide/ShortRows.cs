@@ -17,7 +17,7 @@ internal static class ShortRows
     /// <summary>The loads that leave the tree about as they found it.</summary>
     private static readonly string[] Modes = ["get", "exists", "children", "mixed", "set", "multi"];
 
-    /// <summary>Starts the ensemble, and gives it each of the loads with many requests under way for its share of the time.</summary>
+    /// <summary>Starts the ensemble, and gives it each of the loads with many requests in flight for its share of the time.</summary>
     public static async Task StartAsync(Bench bench)
     {
         await bench.Ensemble.StartAsync(new Shape());

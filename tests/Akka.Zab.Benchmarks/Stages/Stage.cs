@@ -2,7 +2,7 @@ namespace Akka.Zab.Benchmarks.Stages;
 
 /// <summary>
 /// Which part of a server a sample of its processor time belongs to. What is called on behalf of a part (a copy, the
-/// tree, a lock) is that part's, so the innermost frame that names a part decides; the kernel and the collector are
+/// tree, a lock) is that part's, so the innermost frame that names a part decides; the kernel and the GC are
 /// stages of their own.
 /// </summary>
 internal static class Stage

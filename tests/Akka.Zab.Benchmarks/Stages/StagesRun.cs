@@ -6,7 +6,7 @@ namespace Akka.Zab.Benchmarks.Stages;
 
 /// <summary>
 /// Where the processor time of an operation goes: microseconds by stage, over all servers of an ensemble of three, while
-/// zkflood keeps them busy. The collector runs as the library beside the runtime, the same one, so that it can be told
+/// zkflood keeps them busy. The GC runs as the library beside the runtime, the same one, so that it can be told
 /// from the rest of the runtime. Needs perf, and the right to look at all that the kernel does.
 /// </summary>
 internal static class StagesRun

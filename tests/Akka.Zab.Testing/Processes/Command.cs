@@ -20,7 +20,8 @@ public sealed record Command(params IReadOnlyList<string> Line)
     private ImmutableDictionary<string, string> Variables { get; init; } = [];
 
     /// <summary>Runs the entry point of an assembly, such as the <c>Program</c> of a test project.</summary>
-    public static Command For(Assembly assembly, params IEnumerable<string> arguments) => new([DotNetHost, assembly.Location, .. arguments]);
+    public static Command For(Assembly assembly, params IEnumerable<string> arguments) =>
+        new([DotNetHost, assembly.Location, .. arguments]);
 
     /// <summary>Sends a signal such as <c>STOP</c> or <c>TERM</c> to a process.</summary>
     /// <returns>False if the process does not exist.</returns>

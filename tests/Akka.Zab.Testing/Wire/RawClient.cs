@@ -109,7 +109,8 @@ public sealed class RawClient(IReadOnlyList<int> ports) : IDisposable
         Disconnect();
         try
         {
-            var connection = _connection = new RawSession(await RawSession.DialAsync(new IPEndPoint(IPAddress.Loopback, port)), ReplyTimeout);
+            var stream = await RawSession.DialAsync(new IPEndPoint(IPAddress.Loopback, port));
+            var connection = _connection = new RawSession(stream, ReplyTimeout);
             await connection.ConnectAsync(SessionTimeoutMs, SessionId, _password, lastZxid: _lastZxid);
             if (connection.TimeoutMs <= 0)
             {

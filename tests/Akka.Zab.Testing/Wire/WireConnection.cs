@@ -57,7 +57,8 @@ public sealed class WireConnection : IDisposable
     public static byte[] Get(string path) => Frame.Request(0, RequestType.GetData).String(path).Bool(false).WithLength();
 
     /// <summary>A request to set a znode's data, whatever its version.</summary>
-    public static byte[] Set(string path, byte[] data) => Frame.Request(0, RequestType.SetData).String(path).Buffer(data).Int(-1).WithLength();
+    public static byte[] Set(string path, byte[] data) =>
+        Frame.Request(0, RequestType.SetData).String(path).Buffer(data).Int(-1).WithLength();
 
     /// <summary>A request to create a znode with an open ACL.</summary>
     public static byte[] Create(string path, byte[] data) =>
