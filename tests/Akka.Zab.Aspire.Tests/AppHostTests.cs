@@ -9,7 +9,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Akka.Zab.AppHosts.Tests;
 
-/// <summary>An Aspire application that has a server, which runs as a process: no container engine is needed.</summary>
+/// <summary>An Aspire application whose server runs as a process, without a container engine.</summary>
 public sealed class AppHostTests : IDisposable
 {
     private static readonly string _program =
@@ -24,7 +24,7 @@ public sealed class AppHostTests : IDisposable
     {
         await using var builder = AppHost();
         var zab = builder.AddZab("zab", program: _program);
-        // What waits for the server and refers to it: the program again, as a client.
+        // The dependent service is the same program, run as a client.
         var service = builder.AddExecutable("service", "dotnet", ".", _program, "create", "/from-the-service", "text")
             .WithEnvironment("ZAB_SERVERS", zab).WithReference(zab).WaitFor(zab);
         await using var application = await builder.BuildAsync(_patience.Token);

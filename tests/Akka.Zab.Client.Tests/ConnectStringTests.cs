@@ -5,7 +5,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Client.Tests;
 
-/// <summary>Connect strings as people type them, and what is said when they lead nowhere.</summary>
+/// <summary>Parsing of hand-typed connect strings, and the errors when no server is reachable.</summary>
 public sealed class ConnectStringTests : TestKit.Xunit2.TestKit
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
@@ -20,7 +20,7 @@ public sealed class ConnectStringTests : TestKit.Xunit2.TestKit
     [InlineData("a:1,,b:2,", "a:1|b:2", "")]
     [InlineData("[::1]:2181,::1", "[::1]:2181|::1", "")]
     [InlineData("my_host.example.com.:2181/", "my_host.example.com.:2181", "")]
-    public void What_is_around_servers_and_chroot_means_nothing(string text, string servers, string chroot)
+    public void Whitespace_and_extra_separators_are_ignored(string text, string servers, string chroot)
     {
         var parsed = ConnectString.Parse(text);
         Assert.Equal((servers, chroot), (string.Join('|', parsed.Servers), parsed.Chroot));
@@ -48,7 +48,7 @@ public sealed class ConnectStringTests : TestKit.Xunit2.TestKit
     [InlineData("a:1/app//b", "not an absolute path")]
     [InlineData(":2181", "names no host")]
     [InlineData(" ,\n", "names no server")]
-    public void What_cannot_be_meant_is_refused_by_its_cause(string text, string cause)
+    public void A_malformed_connect_string_is_refused_with_its_cause(string text, string cause)
     {
         var refused = Assert.Throws<ArgumentException>(() => ConnectString.Parse(text));
         Assert.Contains(cause, refused.Message, StringComparison.Ordinal);
@@ -65,7 +65,7 @@ public sealed class ConnectStringTests : TestKit.Xunit2.TestKit
         Assert.Equal(new DnsEndPoint(host, port), ConnectString.ParseServer(server));
 
     [Fact]
-    public async Task A_search_in_vain_names_the_servers_and_why_each_did_not_answer()
+    public async Task A_connect_timeout_names_each_server_and_why_it_failed()
     {
         using var silent = new TcpListener(IPAddress.Loopback, 0);
         silent.Start();
@@ -73,7 +73,7 @@ public sealed class ConnectStringTests : TestKit.Xunit2.TestKit
         var time = new FakeTimeProvider();
         var options = new ZabClientOptions { Time = time, Shuffle = false, AttemptTimeout = TimeSpan.FromHours(1) };
         var connecting = ZabClient.ConnectAsync($"127.0.0.1:1,127.0.0.1:{port}", options with { RetryPause = TimeSpan.Zero });
-        // The second is only asked when the first has refused.
+        // The second server is only contacted after the first has refused.
         var accepting = silent.AcceptSocketAsync();
         await AwaitConditionAsync(
             () =>
@@ -90,11 +90,11 @@ public sealed class ConnectStringTests : TestKit.Xunit2.TestKit
     }
 
     [Fact]
-    public async Task So_does_one_among_actor_systems()
+    public async Task A_connect_timeout_over_Akka_names_each_server_and_why_it_failed()
     {
         var time = new FakeTimeProvider();
         var options = new ZabClientOptions { Time = time, AttemptTimeout = TimeSpan.FromHours(1) };
-        // Nobody serves in this actor system, so the question is a dead letter.
+        // This actor system has no member, so the request becomes a dead letter.
         var transport = new AkkaTransport(Sys, new ServerRotation([$"akka://{Sys.Name}"], null), options);
         var connecting = ZabClient.ConnectAsync(Sys, transport, options, default);
         await AwaitConditionAsync(() => Task.FromResult(transport.Servers.DescribeFailures().Contains("cannot be reached", StringComparison.Ordinal)), Patience);

@@ -1,10 +1,10 @@
 namespace Akka.Zab.Client.Tests;
 
-/// <summary>When a client pings, and when it gives up a server that does not answer. The session timeout is 10 s.</summary>
+/// <summary>When a client pings, and when it disconnects from a silent server. The session timeout is 10 s.</summary>
 public class HeartbeatTests : ClientTestKit
 {
     [Fact]
-    public async Task An_idle_client_pings_and_gives_a_silent_server_up_after_two_thirds_of_the_timeout()
+    public async Task An_idle_client_pings_and_leaves_a_silent_server_after_two_thirds_of_the_timeout()
     {
         await Connect();
         Advance(3334, () => Session.HasMessages);
@@ -20,7 +20,7 @@ public class HeartbeatTests : ClientTestKit
     }
 
     [Fact]
-    public async Task A_slow_write_has_two_thirds_of_the_timeout_although_it_is_sent_just_before_a_beat()
+    public async Task A_slow_write_has_two_thirds_of_the_timeout_even_if_sent_just_before_a_heartbeat()
     {
         var (slow, request) = await WriteSlowlyAsync();
 
@@ -30,7 +30,7 @@ public class HeartbeatTests : ClientTestKit
     }
 
     [Fact]
-    public async Task A_busy_client_gives_a_silent_server_up_two_thirds_of_the_timeout_after_it_was_last_heard()
+    public async Task A_busy_client_leaves_a_silent_server_two_thirds_of_the_timeout_after_its_last_reply()
     {
         var (slow, _) = await WriteSlowlyAsync();
 
@@ -38,7 +38,9 @@ public class HeartbeatTests : ClientTestKit
         await Assert.ThrowsAsync<ConnectionLossException>(() => slow);
     }
 
-    /// <summary>One write is answered just before the first beat. The next has been under way for a third of the timeout.</summary>
+    /// <summary>
+    /// One write is answered just before the first heartbeat. The next has been in flight for a third of the timeout.
+    /// </summary>
     private async Task<(Task, NumberedRequest)> WriteSlowlyAsync()
     {
         var client = await Connect();

@@ -3,13 +3,13 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Client.Tests;
 
-/// <summary>What a lock asks the servers, and in which order.</summary>
+/// <summary>The requests that a lock sends, and their order.</summary>
 public class MutexTests : ClientTestKit
 {
     private static readonly string[] Before = ["lock-0000000001"];
 
     [Fact]
-    public async Task Who_has_waited_until_his_session_is_hardly_certain_asks_the_leader_before_he_holds_it()
+    public async Task A_waiter_whose_session_lease_is_nearly_over_renews_it_before_it_holds_the_lock()
     {
         var time = new FakeTimeProvider();
         var client = await Connect(new ZabClientOptions { Time = time });

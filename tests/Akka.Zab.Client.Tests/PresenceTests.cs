@@ -2,11 +2,11 @@ using Akka.Zab.Client.Recipes;
 
 namespace Akka.Zab.Client.Tests;
 
-/// <summary>What an ephemeral znode that comes back asks the servers, and in which order.</summary>
+/// <summary>The requests that a <see cref="ZabPresence"/> sends, and their order.</summary>
 public class PresenceTests : ClientTestKit
 {
     [Fact]
-    public async Task Setting_data_ends_when_no_session_can_be_opened_and_waiting_ends_when_the_servers_refuse()
+    public async Task SetData_fails_without_a_session_and_WhenThere_fails_when_the_servers_reject_the_znode()
     {
         var failures = System.Threading.Channels.Channel.CreateUnbounded<Exception>();
         await using var presence = new ZabPresence(async cancellation => throw await failures.Reader.ReadAsync(cancellation), "/w", null, Time);
@@ -22,7 +22,7 @@ public class PresenceTests : ClientTestKit
     }
 
     [Fact]
-    public async Task What_is_being_created_when_it_ends_is_deleted_before_it_has_ended()
+    public async Task Disposal_deletes_a_znode_whose_create_is_in_flight()
     {
         var zab = await Connect();
         var told = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

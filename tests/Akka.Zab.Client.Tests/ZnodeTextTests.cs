@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Akka.Zab.Client.Tests;
 
-/// <summary>Text that came into a znode from a file, however that was saved.</summary>
+/// <summary>Text copied into a znode from a file, in any encoding.</summary>
 public class ZnodeTextTests
 {
     [Theory]
@@ -13,7 +13,7 @@ public class ZnodeTextTests
     [InlineData(" a ", " a ")]
     [InlineData("\n", "")]
     [InlineData("", "")]
-    public void The_last_line_end_is_no_part_of_it(string text, string value)
+    public void The_final_line_break_is_ignored(string text, string value)
     {
         Assert.Equal(value, ZnodeText.Read(Encoding.UTF8.GetBytes(text)));
         Assert.Equal(value, ZnodeText.Read([.. Encoding.UTF8.GetPreamble(), .. Encoding.UTF8.GetBytes(text)]));

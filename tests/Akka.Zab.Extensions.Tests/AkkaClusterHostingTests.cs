@@ -10,7 +10,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Akka.Zab.Extensions.Tests;
 
-/// <summary>Three applications that Akka.Hosting builds: an Akka cluster, and the ensemble within it.</summary>
+/// <summary>Three Akka.Hosting applications that form an Akka cluster with an embedded ensemble.</summary>
 public sealed class AkkaClusterHostingTests : IAsyncLifetime
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("zab-").FullName;
@@ -43,7 +43,7 @@ public sealed class AkkaClusterHostingTests : IAsyncLifetime
         await OneServer.UntilAsync(async () =>
         {
             names = [.. (await zab.GetChildrenAsync("/leases")).Names];
-            // Whoever makes a lease tries at once whether it can create a znode there, and deletes that again.
+            // A new lease creates and deletes a trial znode, to check its permissions.
             return !names.Any(static name => name.StartsWith("trial-", StringComparison.Ordinal));
         });
         Assert.StartsWith("orders-singleton-", Assert.Single(names));

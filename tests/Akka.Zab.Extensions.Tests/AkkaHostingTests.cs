@@ -10,7 +10,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Akka.Zab.Extensions.Tests;
 
-/// <summary>An actor system that Akka.Hosting builds, with the ensemble in it or beside it.</summary>
+/// <summary>An Akka.Hosting actor system with an embedded or an external ensemble.</summary>
 public sealed class AkkaHostingTests(OneServer server) : IClassFixture<OneServer>, IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("zab-\"quoted\"-").FullName;
@@ -47,13 +47,13 @@ public sealed class AkkaHostingTests(OneServer server) : IClassFixture<OneServer
         var lease = LeaseProvider.Get(system).GetLease("singleton", new ZabLeaseOption().ConfigPath, "node-1");
         Assert.True(await lease.Acquire());
         await using var zab = await ZabClient.ConnectAsync(system);
-        // The lease may just be trying whether it can be created there.
+        // The lease's trial znode may still exist.
         Assert.Contains("singleton", (await zab.GetChildrenAsync("/held")).Names);
         await host.StopAsync();
     }
 
     [Fact]
-    public async Task An_application_uses_servers_elsewhere_and_is_found_there()
+    public async Task An_application_uses_external_servers_and_registers_for_discovery()
     {
         using var host = await StartAsync(akka => akka
             .AddHocon("akka.discovery.zab.register.address = \"http://10.0.0.1:80\"", HoconAddMode.Prepend)
@@ -76,7 +76,7 @@ public sealed class AkkaHostingTests(OneServer server) : IClassFixture<OneServer
     [Theory]
     [InlineData("", "\"\" names no server")]
     [InlineData("akka.tcp://zab@a:1,b:2181", "The servers must be either all actor system addresses or all HOST:PORT.")]
-    public async Task Servers_that_make_no_sense_are_refused(string servers, string reason)
+    public async Task Invalid_server_lists_are_refused(string servers, string reason)
     {
         var refusal = await Assert.ThrowsAsync<ArgumentException>(() => StartAsync(akka => akka.WithZabClient(servers)));
         Assert.StartsWith(reason, refusal.Message);

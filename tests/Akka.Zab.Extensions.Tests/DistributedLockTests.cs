@@ -28,7 +28,7 @@ public sealed class DistributedLockTests(OneServer server) : IAsyncLifetime
     private T The<T>() where T : notnull => _host.Services.GetRequiredService<T>();
 
     [Fact]
-    public async Task A_lock_is_the_one_that_the_other_interface_has_under_this_name()
+    public async Task Both_interfaces_refer_to_the_same_lock_by_name()
     {
         var orders = The<IDistributedLockProvider>().CreateLock("orders");
         await using (var handle = await orders.AcquireAsync())
@@ -42,7 +42,7 @@ public sealed class DistributedLockTests(OneServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public void A_lock_is_taken_and_let_go_without_async()
+    public void A_lock_is_acquired_and_released_synchronously()
     {
         var orders = The<IDistributedLockProvider>().CreateLock("orders");
         using (orders.Acquire()) Assert.Null(orders.TryAcquire());
@@ -51,7 +51,7 @@ public sealed class DistributedLockTests(OneServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Readers_share_a_lock_that_a_writer_has_alone()
+    public async Task Readers_share_a_lock_and_a_writer_holds_it_exclusively()
     {
         var stock = The<IDistributedReaderWriterLockProvider>().CreateReaderWriterLock("stock");
         await using (await stock.AcquireReadLockAsync())
@@ -65,7 +65,7 @@ public sealed class DistributedLockTests(OneServer server) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_semaphore_is_had_by_so_many()
+    public async Task A_semaphore_admits_at_most_its_count()
     {
         var two = The<IDistributedSemaphoreProvider>().CreateSemaphore("two", 2);
         Assert.Equal(("two", 2), (two.Name, two.MaxCount));

@@ -8,12 +8,12 @@ using Microsoft.Extensions.Options;
 
 namespace Akka.Zab.Extensions.Tests;
 
-/// <summary>Files as people and editors save them: each is read as it was meant, or refused by its cause.</summary>
+/// <summary>Files as editors save them: each is read as intended, or refused with the cause.</summary>
 [Collection(OneServerCollection.Name)]
 public partial class InputTests(OneServer server)
 {
     [Fact]
-    public async Task A_file_that_became_a_znode_is_read_without_its_mark_and_its_last_line_end()
+    public async Task A_file_stored_in_a_znode_is_read_without_its_byte_order_mark_and_final_line_break()
     {
         var root = await server.RootAsync();
         await using var zab = await ZabClient.ConnectAsync(root);
@@ -28,7 +28,7 @@ public partial class InputTests(OneServer server)
     }
 
     [Fact]
-    public void Credentials_that_are_one_text_are_taken_and_a_time_without_a_unit_is_refused()
+    public void Credentials_in_one_string_are_accepted_and_a_duration_without_a_unit_is_refused()
     {
         var configuration = new ConfigurationBuilder().AddJsonFile(Input("appsettings.json")).Build();
         var refused = Assert.Throws<OptionsValidationException>(() => Options(configuration));
@@ -41,9 +41,9 @@ public partial class InputTests(OneServer server)
     }
 
     [Fact]
-    public void A_connect_string_is_what_was_meant_or_refused()
+    public void A_connect_string_is_parsed_as_intended_or_refused()
     {
-        // The first is described: \n, and a word on it.
+        // The first line spells its line break as \n, and is followed by a remark.
         var lines = File.ReadAllLines(Input("connect-strings.txt"));
         var first = ConnectString.Parse(lines[0].Split("  ")[0].Replace("\\n", "\n", StringComparison.Ordinal));
         Assert.Equal(("127.0.0.1:2181", "/app"), (Assert.Single(first.Servers), first.Chroot));

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Akka.Zab.Extensions.Tests;
 
-/// <summary>Everything that is logged, at whatever level.</summary>
+/// <summary>Collects all log entries, at every level.</summary>
 internal sealed class LogOfAll : ILoggerProvider, ILogger
 {
     public ConcurrentQueue<string> Lines { get; } = [];

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Akka.Zab.Extensions.Tests;
 
-/// <summary>Stands for an OpenTelemetry collector on loopback: it takes what is sent, and knows what is in it.</summary>
+/// <summary>A fake OpenTelemetry collector on loopback that records the exported metrics.</summary>
 internal sealed class MetricsCollector : IDisposable
 {
     readonly HttpListener _listener;
@@ -16,7 +16,7 @@ internal sealed class MetricsCollector : IDisposable
 
     public string Address { get; } = $"http://127.0.0.1:{FreePorts.One()}";
 
-    /// <summary>The variables by which OpenTelemetry sends here, and soon.</summary>
+    /// <summary>The environment variables that make OpenTelemetry export here at short intervals.</summary>
     public Dictionary<string, string> Variables => new()
     {
         ["OTEL_EXPORTER_OTLP_ENDPOINT"] = Address,
@@ -24,7 +24,7 @@ internal sealed class MetricsCollector : IDisposable
         ["OTEL_METRIC_EXPORT_INTERVAL"] = "200",
     };
 
-    /// <summary>Waits for metrics in which all of these texts stand.</summary>
+    /// <summary>Waits for exported metrics that contain all these strings.</summary>
     public async Task ReceiveAsync(TimeSpan patience, params string[] texts)
     {
         using var limit = new CancellationTokenSource(patience);

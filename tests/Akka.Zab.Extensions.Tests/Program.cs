@@ -2,7 +2,7 @@ using System.Globalization;
 using Akka.Zab.Extensions.Tests.Clusters;
 using Akka.Zab.Extensions.Tests.Outages;
 
-// The tests start this assembly as a program where they need a process of its own.
+// Tests start this assembly as a program when they need a separate process.
 switch (args)
 {
     case ["node", var servers, var port, var seed]:

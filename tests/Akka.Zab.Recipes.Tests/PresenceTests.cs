@@ -3,13 +3,13 @@ using Akka.Zab.Client.Recipes;
 
 namespace Akka.Zab.Recipes.Tests;
 
-/// <summary>An ephemeral znode that comes back.</summary>
+/// <summary>An ephemeral znode that is recreated when it disappears.</summary>
 public class PresenceTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(30))
 {
     private const string Path = "/workers/w1";
 
     [Theory, MemberData(nameof(All))]
-    public async Task It_comes_back_with_the_next_session_and_when_it_was_deleted(Via via)
+    public async Task The_znode_is_recreated_after_a_new_session_and_after_a_deletion(Via via)
     {
         var observer = await Client(via);
         await using var sessions = await SessionsAsync(via);
@@ -36,7 +36,7 @@ public class PresenceTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, Ti
     }
 
     [Theory, MemberData(nameof(All))]
-    public async Task It_waits_for_a_name_that_is_taken(Via via)
+    public async Task Creation_waits_until_a_taken_path_is_free(Via via)
     {
         var other = await Client(via);
         var taken = await new ZabGroup(other, "/workers").JoinAsync("w1", [], Patient);
@@ -55,9 +55,9 @@ public class PresenceTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, Ti
         Assert.Equal((await sessions.GetAsync()).SessionId, (await ReadAsync(other)).Stat!.Value.EphemeralOwner);
     }
 
-    // Akka's messages carry more than a request of ZooKeeper's protocol may have.
+    // Akka's messages allow larger requests than ZooKeeper's protocol.
     [Theory, MemberData(nameof(Ensembles.OverTheWire), MemberType = typeof(Ensembles))]
-    public async Task Data_that_is_refused_leaves_it_as_it_was(Via via)
+    public async Task Rejected_data_leaves_the_znode_unchanged(Via via)
     {
         var observer = await Client(via);
         await using var sessions = await SessionsAsync(via);
@@ -71,7 +71,7 @@ public class PresenceTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, Ti
     }
 
     [Fact]
-    public async Task What_cannot_be_connected_is_told_and_nobody_waits_for_it_in_the_end()
+    public async Task A_connection_failure_is_reported_and_disposal_ends_the_wait()
     {
         await using var sessions = new ZabSessions(_ => throw new ArgumentException("No server of that name."));
         await using var presence = new ZabPresence(sessions.GetAsync, Path);
@@ -98,7 +98,7 @@ public class PresenceTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, Ti
         throw new InvalidOperationException();
     }
 
-    /// <summary>The znode that comes after another one.</summary>
+    /// <summary>Waits for the znode that replaces an earlier one.</summary>
     private async Task<ZnodeState> NextAsync(ZabClient zab, Stat before)
     {
         await foreach (var state in zab.WatchDataAsync(Path, Patient))

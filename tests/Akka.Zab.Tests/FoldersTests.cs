@@ -34,7 +34,7 @@ public partial class FoldersTests
     }
 
     [Fact]
-    public void Every_folder_has_its_place() => Assert.Equal(
+    public void Every_folder_has_a_dependency_rule() => Assert.Equal(
         MayUse.Keys.Order(), Directory.GetDirectories(Source()).Select(Path.GetFileName).Except(["bin", "obj"]).Order());
 
     private static string Source()

@@ -3,15 +3,15 @@ using System.Text.RegularExpressions;
 namespace Akka.Zab.Tests;
 
 /// <summary>
-/// Each file names what it uses in the order that <c>dotnet format</c> gives it: System first, then by name; static ones
-/// and aliases after those. The compiler's own analyzers check the rest of the style, but not this.
+/// Using directives are in the order of <c>dotnet format</c>: System first, then by name, then static ones and aliases.
+/// The compiler's analyzers check the rest of the style, but not this.
 /// </summary>
 public partial class UsingsTests
 {
     [Theory]
     [InlineData("src")]
     [InlineData("tests")]
-    public void Every_file_names_what_it_uses_in_order(string folder)
+    public void Every_file_sorts_its_using_directives(string folder)
     {
         var files = Directory.EnumerateFiles(Path.Combine(Repository(), folder), "*.cs", SearchOption.AllDirectories)
             .Where(file => !Generated().IsMatch(file));
@@ -24,7 +24,7 @@ public partial class UsingsTests
     [InlineData(false, "using Akka.Zab;", "using System;")]
     [InlineData(false, "using Akka.Zab.Client;", "using Akka.Zab;")]
     [InlineData(false, "using static System.Math;", "using System;")]
-    public void The_order_is_known(bool isInOrder, params string[] lines) => Assert.Equal(isInOrder, IsInOrder(lines));
+    public void Using_directives_sort_as_dotnet_format_sorts_them(bool isInOrder, params string[] lines) => Assert.Equal(isInOrder, IsInOrder(lines));
 
     private static bool IsInOrder(IEnumerable<string> lines)
     {
@@ -34,7 +34,7 @@ public partial class UsingsTests
         return places.SequenceEqual(places.Order(StringComparer.Ordinal));
     }
 
-    /// <summary>A text that sorts as the line does.</summary>
+    /// <summary>The sort key of a using directive.</summary>
     private static string PlaceOf(Match line)
     {
         var name = line.Groups["name"].Value.ToLowerInvariant();
@@ -43,7 +43,7 @@ public partial class UsingsTests
             line.Groups["global"].Success ? "0" : "1",
             isAlias ? "2" : line.Groups["static"].Success ? "1" : "0",
             !isAlias && (name == "system" || name.StartsWith("system.", StringComparison.Ordinal)) ? "0" : "1",
-            // Whoever is within another comes right after it.
+            // A nested namespace sorts right after its parent.
             name.Replace('.', '\u0001'));
     }
 

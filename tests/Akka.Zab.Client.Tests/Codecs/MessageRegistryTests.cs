@@ -38,7 +38,7 @@ public class MessageRegistryTests
     }
 
     [Fact]
-    public void A_reader_takes_the_default_for_a_field_that_is_not_there()
+    public void A_reader_uses_the_default_for_a_missing_field()
     {
         var message = Assert.IsType<After>(Later.Read(Earlier.Write(new Before(7, new Inner(8)))));
         Assert.Equal((7, new Inner(8), null), (message.Count, message.Part, message.Text));
@@ -55,7 +55,7 @@ public class MessageRegistryTests
     }
 
     [Fact]
-    public void Messages_that_are_too_deep_in_each_other_are_refused()
+    public void Messages_that_are_nested_too_deeply_are_refused()
     {
         var message = new Nested(0, null);
         for (var i = 0; i < 6; i++) message = new Nested(i, message);
@@ -66,7 +66,7 @@ public class MessageRegistryTests
     }
 
     [Fact]
-    public void Whatever_is_changed_in_the_bytes_gives_a_message_or_a_refusal()
+    public void Corrupted_bytes_yield_a_message_or_a_serialization_error()
     {
         var random = new Random(1);
         foreach (var message in ZabMessageSerializerTests.Messages)
@@ -84,7 +84,7 @@ public class MessageRegistryTests
                 }
                 catch (SerializationException)
                 {
-                    // Refused, with nothing else thrown and no room made for what is not there.
+                    // The expected failure: no other exception type, and no oversized allocation.
                 }
             }
         }

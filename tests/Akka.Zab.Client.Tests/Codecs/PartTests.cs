@@ -20,7 +20,7 @@ public class PartTests
     [InlineData(Room, 2)]
     [InlineData((3 * Room) - 200, 3)]
     [InlineData(3 * Room, 4)]
-    public void A_message_is_cut_only_if_it_does_not_fit(int bytes, int parts)
+    public void A_message_is_split_only_if_it_exceeds_the_frame(int bytes, int parts)
     {
         var message = Some(bytes);
 
@@ -33,7 +33,7 @@ public class PartTests
     }
 
     [Fact]
-    public void A_message_of_which_a_part_is_lost_is_lost_and_the_next_one_is_not()
+    public void A_lost_part_drops_its_message_but_not_the_next_one()
     {
         for (var lost = 0; lost < 4; lost++)
         {
@@ -64,7 +64,7 @@ public class PartTests
         Assert.Throws<SerializationException>(() => _assembler.Add(new MessagePart(5, 1, 0, length, [1])));
 
     [Fact]
-    public void More_than_was_said_is_not_taken()
+    public void Parts_beyond_the_declared_length_are_discarded()
     {
         Assert.Null(_assembler.Add(new MessagePart(5, 1, 0, 3, [1])));
         Assert.Null(_assembler.Add(new MessagePart(5, 1, 1, 3, [2, 3, 4])));

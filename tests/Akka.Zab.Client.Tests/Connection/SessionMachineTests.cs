@@ -27,7 +27,7 @@ public class SessionMachineTests
     }
 
     [Fact]
-    public void The_time_for_which_a_server_was_silent_counts_towards_the_expiry()
+    public void The_time_that_a_server_was_silent_counts_towards_the_expiry()
     {
         var servers = new FakeServers();
         var connection = servers.Accept();
@@ -55,7 +55,7 @@ public class SessionMachineTests
     }
 
     [Fact]
-    public void With_local_expiry_off_calls_wait_for_as_long_as_it_takes()
+    public void With_local_expiry_off_calls_wait_indefinitely()
     {
         var servers = new FakeServers(new ZabClientOptions { ExpireSessionLocally = false });
         servers.Accept();
@@ -135,7 +135,7 @@ public class SessionMachineTests
     }
 
     [Fact]
-    public async Task A_refusal_for_size_names_both_sizes_and_one_for_a_time_to_live_the_setting()
+    public async Task Errors_name_both_sizes_for_a_large_request_and_the_setting_for_a_TTL_create()
     {
         var servers = new FakeServers();
         var connection = servers.Accept(requestLimit: 1000);
@@ -150,7 +150,7 @@ public class SessionMachineTests
     }
 
     [Fact]
-    public async Task Calls_after_disposal_say_so_and_earlier_ones_go_before_the_close()
+    public async Task Calls_after_disposal_fail_and_earlier_ones_are_sent_before_the_close()
     {
         var servers = new FakeServers();
         var connection = servers.Accept();

@@ -43,7 +43,7 @@ public class WireCodecTests
     }
 
     [Fact]
-    public void A_reply_to_nothing_or_without_its_body_violates_the_protocol()
+    public void An_unsolicited_or_truncated_reply_violates_the_protocol()
     {
         Write(1, new GetData("/a"));
 

@@ -15,9 +15,9 @@ using Newtonsoft.Json;
 namespace Akka.Zab.Extensions.Tests.Clusters;
 
 /// <summary>
-/// Akka.Management's cluster bootstrap: nodes that know nothing of each other but the ensemble form a cluster. The HTTP
-/// server of Akka.Management does not run with the only version of its library that there is, so the test answers in its
-/// place what the nodes ask each other there.
+/// Akka.Management's cluster bootstrap: nodes that only know the ensemble form a cluster. Akka.Management's HTTP server
+/// does not run with the only available version of its HTTP library, so the test serves the contact-point requests
+/// itself.
 /// </summary>
 public sealed class BootstrapTests(OneServer server) : IAsyncLifetime, IClassFixture<OneServer>
 {
@@ -80,7 +80,7 @@ public sealed class BootstrapTests(OneServer server) : IAsyncLifetime, IClassFix
         return system;
     }
 
-    /// <summary>Says who is in the cluster of a node.</summary>
+    /// <summary>Serves a node's list of cluster members.</summary>
     private void Answer(ActorSystem system, Uri self)
     {
         var listener = new HttpListener { Prefixes = { $"{self}bootstrap/" } };
@@ -104,7 +104,7 @@ public sealed class BootstrapTests(OneServer server) : IAsyncLifetime, IClassFix
                 }
                 catch (Exception e) when (e is HttpListenerException or IOException)
                 {
-                    // Who asked no longer waits, and asks again.
+                    // The caller has timed out, and will retry.
                 }
             }
         }

@@ -6,10 +6,7 @@ using Akka.Zab.Hosting;
 
 namespace Akka.Zab.Extensions.Tests.Clusters;
 
-/// <summary>
-/// Runs where its cluster has it run, and says on the output of its process when it did so with the lease that guards it:
-/// <c>WHAT INCARNATION TIME</c>.
-/// </summary>
+/// <summary>An actor placed by the cluster. It prints <c>WHAT INCARNATION TIME</c> while it holds its lease.</summary>
 internal sealed class Holder : UntypedActor, IWithTimers
 {
     private static int _incarnations;
@@ -21,7 +18,7 @@ internal sealed class Holder : UntypedActor, IWithTimers
     public Holder(string what, string lease)
     {
         _what = what;
-        // The same one that the cluster asks: leases are known by their names.
+        // Leases are cached by name, so this is the instance that the cluster uses.
         var owner = Cluster.Cluster.Get(Context.System).SelfAddress.HostPort();
         _lease = LeaseProvider.Get(Context.System).GetLease(lease, new ZabLeaseOption().ConfigPath, owner);
     }

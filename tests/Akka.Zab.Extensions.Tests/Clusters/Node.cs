@@ -16,13 +16,13 @@ namespace Akka.Zab.Extensions.Tests.Clusters;
 /// </summary>
 internal static class Node
 {
-    /// <summary>What it says when it is a member of the cluster.</summary>
+    /// <summary>Printed when the node has joined the cluster.</summary>
     public const string Up = "up";
 
     public const string Singleton = "only";
     private const string Shards = "orders";
 
-    /// <summary>Whatever must have one holder.</summary>
+    /// <summary>The singleton and the shards, each of which must have one holder.</summary>
     public static readonly IReadOnlyList<string> All = [Singleton, "0", "1", "2"];
 
     private static readonly ZabLeaseOption _lease = new();
@@ -70,7 +70,7 @@ internal static class Node
         await host.StopAsync();
     }
 
-    /// <summary>The name of a shard is a message to the one entity in it.</summary>
+    /// <summary>Routes a shard's name, sent as a message, to the only entity in that shard.</summary>
     private sealed class OneInEachShard : IMessageExtractor
     {
         public string? EntityId(object message) => message as string;

@@ -5,8 +5,8 @@ using System.Globalization;
 namespace Akka.Zab.Extensions.Tests.Clusters;
 
 /// <summary>
-/// An Akka cluster of real processes whose split-brain resolver, singleton and shards have leases of the ensemble: each is
-/// held by one at a time, whatever becomes of the processes.
+/// An Akka cluster of real processes whose split-brain resolver, singleton and shards use the ensemble's leases. Each
+/// has one holder at a time, even when processes are killed or paused.
 /// </summary>
 public sealed class OneHolderTests(OneServer server) : IAsyncLifetime, IClassFixture<OneServer>
 {
@@ -26,7 +26,7 @@ public sealed class OneHolderTests(OneServer server) : IAsyncLifetime, IClassFix
     }
 
     [Fact]
-    public async Task One_process_has_the_singleton_and_each_shard_when_the_holder_is_killed_and_the_next_one_is_stopped()
+    public async Task The_singleton_and_each_shard_have_one_holder_when_one_node_is_killed_and_the_next_is_paused()
     {
         var root = await server.RootAsync();
         var port = FreePorts.One();
@@ -39,7 +39,7 @@ public sealed class OneHolderTests(OneServer server) : IAsyncLifetime, IClassFix
         var left = new[] { 0, 1, 2 }.Except([killed]).ToArray();
         await TakenAsync(left);
 
-        // Two halves: the lease decides which of them goes on.
+        // The cluster splits in half, and the lease decides which half survives.
         var stopped = HolderOfTheSingleton();
         Command.Signal(_nodes[stopped].Id, "STOP");
         await TakenAsync([.. left.Except([stopped])]);
@@ -70,7 +70,7 @@ public sealed class OneHolderTests(OneServer server) : IAsyncLifetime, IClassFix
         }
     }
 
-    /// <summary>Waits until these nodes have everything, from now on.</summary>
+    /// <summary>Waits until these nodes hold the singleton and all shards.</summary>
     private Task TakenAsync(params int[] nodes)
     {
         var now = Stopwatch.GetTimestamp();
@@ -80,7 +80,7 @@ public sealed class OneHolderTests(OneServer server) : IAsyncLifetime, IClassFix
 
     private int HolderOfTheSingleton() => _held.Last(static held => held.What == Node.Singleton).Node;
 
-    /// <summary>Whoever had it has done with it before the next one begins.</summary>
+    /// <summary>Asserts that each holder has finished before the next one starts.</summary>
     private void AssertNeverTwo(string what)
     {
         var holders = _held.Where(held => held.What == what)

@@ -14,7 +14,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Akka.Zab.Extensions.Tests.Outages;
 
-/// <summary>A host and an actor system whose server cannot be reached, for longer than a session lasts.</summary>
+/// <summary>A host and an actor system whose server is unreachable for longer than the session timeout.</summary>
 public sealed class OutageTests(OneServer server) : IClassFixture<OneServer>, IAsyncLifetime
 {
     private static readonly TimeSpan SessionTimeout = TimeSpan.FromSeconds(2);
@@ -157,7 +157,7 @@ public sealed class OutageTests(OneServer server) : IClassFixture<OneServer>, IA
         try
         {
             await StopWaitingAsync();
-            // An attempt that starts now fails after all of those.
+            // An attempt that starts now fails after all the earlier ones.
             await Assert.ThrowsAsync<OperationTimeoutException>(
                 () => ZabClient.ConnectAsync(_servers, new ZabClientOptions { ConnectTimeout = TimeSpan.FromSeconds(1) }));
             GC.Collect();
@@ -176,7 +176,7 @@ public sealed class OutageTests(OneServer server) : IClassFixture<OneServer>, IA
         }
     }
 
-    /// <summary>Everything that connects gives up before its attempt fails.</summary>
+    /// <summary>Cancels every kind of connecting call before its attempt fails.</summary>
     private async Task StopWaitingAsync()
     {
         var connectTimeout = TimeSpan.FromMilliseconds(800);

@@ -13,9 +13,9 @@ using Microsoft.Extensions.Hosting;
 namespace Akka.Zab.Extensions.Tests.Outages;
 
 /// <summary>
-/// The program <c>starve SERVER EXECUTOR</c>: holds one of everything twice, in the groups <c>deleted</c> and <c>cut</c>,
-/// and then blocks its thread pool for good. It answers each line of its input with the signals of loss that it has got.
-/// EXECUTOR is that of Akka.Remote.
+/// The program <c>starve SERVER EXECUTOR</c>: acquires every kind of hold in each of the groups <c>deleted</c> and
+/// <c>cut</c>, then blocks its thread pool permanently. It answers each input line with the loss signals received so
+/// far. EXECUTOR is Akka.Remote's executor.
 /// </summary>
 internal static class StarvedHolder
 {

@@ -49,7 +49,7 @@ public sealed class StarvedPoolTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task With_remoting_on_the_pool_the_session_ends_but_every_loss_is_signalled_before()
+    public async Task With_remoting_on_the_pool_the_session_ends_but_every_loss_is_signalled_first()
     {
         var zab = await StartAsync("akka", isRemotingOnPool: true);
         await using var cut = await new ZabMutex(zab, "/cut/hold").AcquireAsync().WaitAsync(OneServer.Patience);
@@ -62,7 +62,7 @@ public sealed class StarvedPoolTests : IAsyncLifetime
     {
         var (port, isOverAkka) = (FreePorts.One(), transport == "akka");
         _proxy = FaultyProxy.Start($"127.0.0.1:{port}");
-        // Akka's messages go to the address that the server announces, so that has to be the proxy's.
+        // Akka messages go to the address that the server announces, so it must announce the proxy's.
         _server = ActorSystem.Create("zab", ConfigurationFactory.ParseString($$"""
             akka.loglevel = OFF
             akka.actor.provider = {{(isOverAkka ? "remote" : "local")}}

@@ -5,7 +5,7 @@ using static Akka.Zab.Recipes.Tests.Locking.LockRecipes;
 
 namespace Akka.Zab.Recipes.Tests.Locking;
 
-/// <summary>The rows of the table "What mixes with what" in the recipes' README, against the real Curator and kazoo.</summary>
+/// <summary>Which recipes exclude each other on one path, checked against the real Curator and kazoo.</summary>
 public class InteropTests(Ensembles ensembles, OtherClients others)
     : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(90)), IClassFixture<OtherClients>
 {

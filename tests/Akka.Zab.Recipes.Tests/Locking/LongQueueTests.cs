@@ -50,7 +50,7 @@ public class LongQueueTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, T
     }
 
     [Fact]
-    public async Task Waiters_that_give_up_admit_nobody_and_a_deleted_node_gets_no_lock()
+    public async Task Cancelled_waiters_admit_no_one_and_a_deleted_node_gets_no_lock()
     {
         var (zab, holder) = (await Client(Via.Wire), await Client(Via.Wire));
         var mutex = new ZabMutex(zab, "/l");

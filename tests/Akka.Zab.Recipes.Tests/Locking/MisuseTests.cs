@@ -12,7 +12,7 @@ public class MisuseTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, Time
     [Theory]
     [InlineData("mutex"), InlineData("read"), InlineData("write"), InlineData("upgradeable"), InlineData("election")]
     [InlineData("semaphore"), InlineData("multi")]
-    public async Task Other_children_keep_nobody_waiting(string recipe)
+    public async Task Unrelated_children_block_no_waiter(string recipe)
     {
         var zab = await WithOtherChildrenAsync("/l", "/l/given", "/l/waiting", "/l/leases");
 
@@ -20,7 +20,7 @@ public class MisuseTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, Time
     }
 
     [Fact]
-    public async Task Other_children_are_no_permits_items_parties_candidates_or_votes()
+    public async Task Unrelated_children_are_not_permits_items_parties_candidates_or_votes()
     {
         var zab = await WithOtherChildrenAsync("/s/given", "/q/items", "/d/inside", "/e");
         Assert.Equal(0, await new ZabSemaphore(zab, "/s", 1).CountAsync(Patient));

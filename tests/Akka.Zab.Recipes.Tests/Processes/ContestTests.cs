@@ -3,10 +3,10 @@ using System.Globalization;
 namespace Akka.Zab.Recipes.Tests.Processes;
 
 /// <summary>
-/// Whoever holds something is killed, or stopped or cut off for longer than its session lasts, in processes of their
-/// own: somebody else gets it, nobody comes with the same token or is believed with a lower one, and the one that was
-/// away is back. <c>RECIPE_ROUNDS</c> says how often; otherwise once, and only against this server. Each way to lose a
-/// holder is a class, so that they run beside each other: most of the time they wait for sessions to end.
+/// Holders in separate processes are killed, or paused or partitioned for longer than their session timeout. Another
+/// contender must take over, no fencing token may repeat or be accepted out of order, and the old holder must recover.
+/// <c>RECIPE_ROUNDS</c> sets the number of rounds; by default there is one, against Akka.Zab only. Each fault has its
+/// own class, so that they run in parallel while they wait for sessions to expire.
 /// </summary>
 public abstract class ContestTests(Ensembles ensembles) : IClassFixture<Ensembles>
 {
@@ -14,7 +14,9 @@ public abstract class ContestTests(Ensembles ensembles) : IClassFixture<Ensemble
 
     public static TheoryData<Via, string> Contests => Of(Rounds > 1 ? Ensembles.All : [Via.Akka, Via.Wire]);
 
-    /// <summary>Those with a proxy, which Akka's messages, sent to an address, do not go through.</summary>
+    /// <summary>
+    /// The transports that can go through a proxy; Akka messages are sent to the server's own address.
+    /// </summary>
     public static TheoryData<Via, string> OverTheWire => Of(Rounds > 1 ? Ensembles.OverTheWire : [Via.Wire]);
 
     protected static int Rounds => int.TryParse(
@@ -22,7 +24,7 @@ public abstract class ContestTests(Ensembles ensembles) : IClassFixture<Ensemble
         ? n
         : 1;
 
-    // The protocol of both servers is the same, so the other one only where there is time.
+    // Both servers use the same protocol, so Apache ZooKeeper is only included in long runs.
     private static TheoryData<Via, string> Of(TheoryData<Via> ways)
     {
         var contests = new TheoryData<Via, string>();
@@ -36,7 +38,7 @@ public abstract class ContestTests(Ensembles ensembles) : IClassFixture<Ensemble
         recipe, via == Via.Akka ? ensembles.RemoteAddress : ensembles.Address(via), await ensembles.RootAsync(via),
         SessionTimeout);
 
-    // Between the look at the clock and the use a process may be stopped; then its token is refused. More than that
-    // would be no accident.
+    // A process can be paused between checking its hold and using it, and its token is then rejected. More rejections
+    // than this would indicate a bug.
     protected static void AssertFew(int refused) => Assert.InRange(refused, 0, 3 * Rounds);
 }

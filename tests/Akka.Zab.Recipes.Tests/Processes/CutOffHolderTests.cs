@@ -4,7 +4,7 @@ namespace Akka.Zab.Recipes.Tests.Processes;
 public class CutOffHolderTests(Ensembles ensembles) : ContestTests(ensembles)
 {
     [Theory, MemberData(nameof(OverTheWire))]
-    public async Task A_holder_that_is_cut_off_for_longer_than_its_session_lasts_is_not_believed(Via via, string recipe)
+    public async Task A_holder_that_is_partitioned_beyond_its_session_timeout_is_fenced(Via via, string recipe)
     {
         await using var contest = await StartAsync(via, recipe);
         for (var round = 0; round < Rounds; round++)

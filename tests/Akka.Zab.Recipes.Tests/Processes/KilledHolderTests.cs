@@ -4,7 +4,7 @@ namespace Akka.Zab.Recipes.Tests.Processes;
 public class KilledHolderTests(Ensembles ensembles) : ContestTests(ensembles)
 {
     [Theory, MemberData(nameof(Contests))]
-    public async Task A_holder_that_is_killed_has_a_successor_and_one_who_comes_in_its_place_gets_on(
+    public async Task A_killed_holder_has_a_successor_and_its_replacement_makes_progress(
         Via via, string recipe)
     {
         await using var contest = await StartAsync(via, recipe);

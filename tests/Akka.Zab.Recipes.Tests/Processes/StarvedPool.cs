@@ -1,6 +1,6 @@
 namespace Akka.Zab.Recipes.Tests.Processes;
 
-/// <summary>Blocks every thread of this process's pool, and keeps it from growing, until it is disposed of.</summary>
+/// <summary>Blocks every thread of this process's pool, and keeps it from growing, until it is disposed.</summary>
 internal sealed class StarvedPool : IDisposable
 {
     private readonly ManualResetEventSlim _released = new();

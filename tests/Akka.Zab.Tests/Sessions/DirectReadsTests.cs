@@ -9,7 +9,9 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Tests.Sessions;
 
-/// <summary>When a real replica and a real session, both on the test's thread, let a connection read the tree itself.</summary>
+/// <summary>
+/// When a real replica and session, both on the test's thread, allow a connection to read the tree directly.
+/// </summary>
 public class DirectReadsTests : TestKit.Xunit2.TestKit
 {
     private const long SessionId = 5;
@@ -28,7 +30,7 @@ public class DirectReadsTests : TestKit.Xunit2.TestKit
     private VirtualTime Time => field ??= new VirtualTime(Sys);
 
     [Fact]
-    public void No_tree_is_shown_until_the_connection_has_its_events()
+    public void No_tree_is_published_until_the_connection_has_its_events()
     {
         Connect();
         Send(new GetData("/a", Watch: true));
@@ -42,7 +44,7 @@ public class DirectReadsTests : TestKit.Xunit2.TestKit
     }
 
     [Fact]
-    public void A_client_that_only_reads_passes_its_session_as_often_as_that_has_to_hear_of_it()
+    public void A_read_only_client_goes_through_its_session_often_enough_to_keep_it_alive()
     {
         Connect();
         Send(new Ping());
@@ -56,7 +58,7 @@ public class DirectReadsTests : TestKit.Xunit2.TestKit
     }
 
     [Fact]
-    public void The_session_s_own_replies_name_no_earlier_zxid_than_the_connection_has_read()
+    public void Session_replies_have_no_earlier_zxid_than_a_direct_read()
     {
         Connect();
         Send(new Ping());
@@ -69,7 +71,7 @@ public class DirectReadsTests : TestKit.Xunit2.TestKit
     }
 
     [Fact]
-    public void Where_a_login_is_required_nothing_is_shown_before_it_and_it_counts_from_its_reply_on()
+    public void A_required_login_enables_direct_reads_from_its_reply_on()
     {
         Commit(new SetAclTxn("/a", [new Acl(Permissions.Read, "digest", DigestId.Of("bob:x"u8.ToArray()))], 1));
         Connect("digest");
@@ -87,7 +89,7 @@ public class DirectReadsTests : TestKit.Xunit2.TestKit
     [InlineData("moved")]
     [InlineData("refused")]
     [InlineData("not serving")]
-    public void Nothing_is_shown_after_the_end(string end)
+    public void Direct_reads_stop_when_the_session_ends(string end)
     {
         Connect();
         Send(new Ping());
@@ -102,7 +104,7 @@ public class DirectReadsTests : TestKit.Xunit2.TestKit
         Assert.Null(_connection.Shown);
     }
 
-    // Akka.NET starts an actor of the top level later, on another thread; this kind of reference starts it at once.
+    // Akka.NET starts a top-level actor later, on another thread; a TestActorRef starts it immediately.
     private IActorRef Here(Props props) => ActorOfAsTestActorRef<ActorBase>(props, TestActor);
 
     private void Connect(params string[] required) => _session = Here(SessionActor.Props(

@@ -7,8 +7,8 @@ using Akka.Zab.Tests.Remoting;
 namespace Akka.Zab.Tests.Sessions;
 
 /// <summary>
-/// A client in an application of its own, with Akka.NET's default settings, over TCP: what it says to a server arrives
-/// whatever its size, or the connection is over; and nobody else speaks in its name.
+/// A remote client over TCP with Akka.NET's default settings. Messages of any size arrive or the connection ends, and
+/// third parties cannot impersonate the client.
 /// </summary>
 public sealed class RemoteClientTests : IAsyncLifetime
 {
@@ -50,12 +50,13 @@ public sealed class RemoteClientTests : IAsyncLifetime
 
     private Task<ZabClient> ConnectAsync(ActorSystem system) => ConnectAsync(system, TimeSpan.FromSeconds(3));
 
-    // Silence is what ends a connection that carries nothing any more. Who sends megabytes may be silent because the machine is busy.
+    // A dead connection is detected by silence, but a client that sends megabytes can also be silent on a busy machine,
+    // so each test chooses its timeout.
     private Task<ZabClient> ConnectAsync(ActorSystem system, TimeSpan timeout) =>
         ZabClient.ConnectAsync(system, [Server], new ZabClientOptions { SessionTimeout = timeout });
 
     [Fact]
-    public async Task Values_of_any_size_go_there_and_back()
+    public async Task Values_of_any_size_round_trip()
     {
         var frame = FrameSize.Of(_application);
         int[] bounds = [FrameSize.Least, frame - FrameSize.Envelope, frame, 2 * (frame - FrameSize.Envelope), ClientLink.Batch, 3 << 20];
@@ -63,7 +64,7 @@ public sealed class RemoteClientTests : IAsyncLifetime
         await zab.CreateAsync("/value", null);
         foreach (var bound in bounds)
         {
-            // What travels beside the value has some hundred bytes.
+            // The envelope around the value takes a few hundred bytes.
             for (var size = bound - 600; size <= bound + 100; size += 35)
             {
                 var value = new byte[size];
@@ -75,7 +76,7 @@ public sealed class RemoteClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_is_longer_than_a_server_takes_is_refused_and_the_connection_goes_on()
+    public async Task An_oversized_request_is_refused_and_the_connection_survives()
     {
         var session = _zab.SessionId;
         var refusal = await Assert.ThrowsAnyAsync<ZabException>(
@@ -86,7 +87,7 @@ public sealed class RemoteClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Many_calls_at_once_all_have_their_results()
+    public async Task Many_concurrent_calls_all_get_their_results()
     {
         await using var zab = await ConnectAsync(_application, Patience);
         await zab.CreateAsync("/value", new byte[1000]);
@@ -100,7 +101,7 @@ public sealed class RemoteClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_client_is_told_of_each_znode_that_one_transaction_deletes()
+    public async Task A_client_gets_an_event_for_each_znode_that_one_transaction_deletes()
     {
         string[] paths = [.. Enumerable.Range(0, 1500).Select(n => $"/services/{n:d4}-{new string('x', 85)}")];
         await _zab.CreateAsync("/services", null);
@@ -119,7 +120,7 @@ public sealed class RemoteClientTests : IAsyncLifetime
     [Theory]
     [InlineData(1)]
     [InlineData(500_000)]
-    public async Task A_write_that_is_lost_on_its_way_ends_the_connection_and_no_later_one_passes_it(int bytes)
+    public async Task A_lost_write_ends_the_connection_and_no_later_write_overtakes_it(int bytes)
     {
         LossyTransport.LoseNext(_application, "/first");
         var lost = _zab.CreateAsync("/first", new byte[bytes]);
@@ -132,7 +133,7 @@ public sealed class RemoteClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_call_ends_whose_answer_is_lost()
+    public async Task A_call_whose_reply_is_lost_still_completes()
     {
         await _zab.CreateAsync("/value", "to be lost"u8.ToArray());
         LossyTransport.LoseNext(_server, "to be lost");
@@ -142,7 +143,7 @@ public sealed class RemoteClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_event_that_is_lost_is_told_after_the_connection_was_made_anew()
+    public async Task A_lost_event_is_delivered_after_the_reconnect()
     {
         await using var other = await ConnectAsync(_application);
         await _zab.CreateAsync("/watched", [1]);
@@ -158,7 +159,7 @@ public sealed class RemoteClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_client_of_the_first_version_is_served_without_numbers()
+    public async Task A_client_of_protocol_version_1_is_served_without_sequence_numbers()
     {
         using var client = Inbox.Create(_application);
         client.Send(await _application.ActorSelection($"{Server}/user/zab/clients").ResolveOne(Patience), new Connect(0, [], 3000, 0));
@@ -171,19 +172,19 @@ public sealed class RemoteClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Nobody_else_speaks_in_a_clients_name()
+    public async Task Third_parties_cannot_impersonate_a_client()
     {
         using var patience = new CancellationTokenSource(Patience);
         var states = Task.Run(async () => await _zab.ReadStatesAsync(patience.Token).ToListAsync());
         await _zab.CreateAsync("/mine", null, CreateMode.Ephemeral);
-        // One of the member's own application, too.
+        // The same holds for a client in the member's own actor system.
         await using var inside = await ZabClient.ConnectAsync(_server, []);
         await inside.CreateAsync("/inside", null, CreateMode.Ephemeral);
         var stranger = System("stranger", "");
         var gateway = await stranger.ActorSelection($"{Server}/user/zab/clients").ResolveOne(Patience);
         var application = ((ExtendedActorSystem)_application).Provider.DefaultAddress;
 
-        // He knows neither the name of the session nor that of the client, but patterns find both.
+        // The third party knows neither actor's name, but wildcards match both.
         var sessions = stranger.ActorSelection($"{Server}/system/zab/sessions/*");
         sessions.Tell(new ClientRequests([new NumberedRequest(1, new CloseSession())]), gateway);
         sessions.Tell(new Detach(), gateway);
@@ -191,7 +192,7 @@ public sealed class RemoteClientTests : IAsyncLifetime
         clients.Tell(new ClientOutputs([new ClientOutput(-1, long.MaxValue, new WatchEvent(WatchEventType.NodeDeleted, "/mine", long.MaxValue))]), gateway);
         clients.Tell(new Disconnected(DisconnectReason.SessionExpired), gateway);
         clients.Tell(new ConnectRefused(DisconnectReason.SessionExpired), gateway);
-        // They have arrived when what was sent after them is answered.
+        // The forged messages have arrived once a later message is answered.
         await gateway.Ask<ActorIdentity>(new Identify(1), Patience);
         await clients.Ask<ActorIdentity>(new Identify(1), Patience);
 

@@ -8,7 +8,7 @@ public class BatchRingTests
 
     /// <summary>Lengths around that of a block, and one that is too long to be copied.</summary>
     [Fact]
-    public void Batches_come_back_as_they_were_whatever_was_forgotten_and_added_since()
+    public void Batches_read_back_unchanged_after_later_additions_and_removals()
     {
         int[] lengths = [0, 1, 200, 65_535, 65_536, 65_537, 300_000, 2_100_000];
         var random = new Random(1);
@@ -30,7 +30,7 @@ public class BatchRingTests
     }
 
     [Fact]
-    public void The_room_of_what_is_forgotten_is_used_again()
+    public void The_blocks_of_forgotten_batches_are_reused()
     {
         var batch = new TxnBatch(1, 1, new byte[50_000]);
         var before = GC.GetAllocatedBytesForCurrentThread();

@@ -4,7 +4,7 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Tests.Tree;
 
-/// <summary>The parts of a tree and their contents: how they are stored, and what is refused.</summary>
+/// <summary>The stored format of snapshot parts and their table of contents, and the damage that is detected.</summary>
 public class SnapshotPartsTests
 {
     [Fact]
@@ -57,7 +57,7 @@ public class SnapshotPartsTests
     [Theory]
     [InlineData(200, 20_000)]
     [InlineData(50_000, 100)]
-    public void Acls_that_all_differ_make_no_part_too_long(int letters, int znodes)
+    public void Distinct_acls_do_not_make_a_part_too_large(int letters, int znodes)
     {
         var edits = new Edits();
         for (var i = 0; i < znodes; i++)
@@ -95,7 +95,7 @@ public class SnapshotPartsTests
         Assert.Throws<InvalidDataException>(() => SnapshotParts.RowsOf(parts[0], 3));
     }
 
-    /// <summary>The parts, in rows 1, 2 and so on, and the contents.</summary>
+    /// <summary>The parts, in rows 1, 2 and so on, and the table of contents.</summary>
     internal static byte[][] Whole(ZnodeTree tree)
     {
         byte[][] rows = [.. new SavedParts(1).Write(tree).Select(static row => row.Bytes!)];

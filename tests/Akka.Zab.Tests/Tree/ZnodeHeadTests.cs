@@ -12,7 +12,7 @@ public class ZnodeHeadTests
     [InlineData(3, 0xFF)]
     [InlineData(8, 0x7F)]
     [InlineData(8, 0xFF)]
-    public void A_number_is_read_as_it_was_written_whatever_follows_it(int following, byte filling)
+    public void A_varint_round_trips_whatever_bytes_follow_it(int following, byte filling)
     {
         foreach (var number in Numbers)
         {
@@ -24,7 +24,9 @@ public class ZnodeHeadTests
         }
     }
 
-    /// <summary>A snapshot is refused if a head in it could have been packed otherwise.</summary>
+    /// <summary>
+    /// The encoding must be canonical, because a snapshot with any other encoding of a head is refused.
+    /// </summary>
     [Theory]
     [InlineData(1, 0, 0, 0)]
     [InlineData(0, 0, 0, 0)]
@@ -32,7 +34,7 @@ public class ZnodeHeadTests
     [InlineData(1, 2, 0, 0)]
     [InlineData(1, 0, 3, 0)]
     [InlineData(1, 0, 0, 4)]
-    public void A_head_after_a_set_has_the_bytes_of_one_that_is_packed_anew(int version, int aclVersion, long owner, long lifetime)
+    public void A_head_after_a_set_has_the_same_bytes_as_a_freshly_packed_one(int version, int aclVersion, long owner, long lifetime)
     {
         var stat = new HeadStat { CreatedZxid = 8, CreatedTime = 8, AclVersion = aclVersion, EphemeralOwner = owner, Lifetime = lifetime };
         var head = ZnodeHead.Pack("name"u8, stat, "data"u8);
