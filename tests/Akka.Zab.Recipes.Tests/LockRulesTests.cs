@@ -43,7 +43,7 @@ public class LockRulesTests
     [InlineData($"{Id}__rlock__-2147483648", "shared", int.MinValue)]
     [InlineData("x-72057594037927936-0000000003", "exclusive", 3)]
     public void A_ticket_is_read_from_its_name(string name, string kind, int place) =>
-        Assert.Equal(new Ticket(name, kind, place), Ticket.Parse(name));
+        Assert.Equal(new WaitNode(name, kind, place), WaitNode.Parse(name));
 
     [Theory]
     [InlineData("lock")]
@@ -54,7 +54,7 @@ public class LockRulesTests
     [InlineData("block-0000000001")]
     [InlineData("shared-config-0000000001")]
     [InlineData($"job-{Id}-0000000001")]
-    public void What_is_no_ticket_is_passed_over(string name) => Assert.Null(Ticket.Parse(name));
+    public void What_is_no_ticket_is_passed_over(string name) => Assert.Null(WaitNode.Parse(name));
 
     [Fact]
     public void A_line_whose_counter_has_run_over_stays_in_order() =>
@@ -81,14 +81,14 @@ public class LockRulesTests
     [InlineData(9, 6, false)]
     public void A_sort_key_lies_between_Curators_earlier_nodes_and_the_own_sequence_number(int curator, int? key, bool isRight)
     {
-        var mine = Ticket.Parse($"exclusive-{Id}-{NodeTags.Lock(NodeTags.Writer, key)}0000000005")!;
+        var mine = WaitNode.Parse($"exclusive-{Id}-{NodeTags.Lock(NodeTags.Writer, key)}0000000005")!;
 
         Assert.Equal(isRight, NodeTags.IsSortedRight(WaitingLine.Order([mine.Name, $"a__WRIT__{curator:D10}"]), mine, key));
     }
 
     private static string? Waits(string text, string mine)
     {
-        var line = text.Split(' ').Select(static word => new Ticket(word, Kind(word[0]), word[1] - '0')).ToList();
+        var line = text.Split(' ').Select(static word => new WaitNode(word, Kind(word[0]), word[1] - '0')).ToList();
         return LockRules.SharedOrExclusive(line, line.Single(ticket => ticket.Name == mine))?.Name;
     }
 

@@ -8,7 +8,7 @@ namespace Akka.Zab.Client.Recipes;
 /// <param name="permits">How many may be held.</param>
 internal sealed class CuratorLeases(ZabClient zab, string path, int permits)
 {
-    private readonly PermitSet _leases = new(zab, path + "/leases", permits, Ticket.ParseLease);
+    private readonly PermitSet _leases = new(zab, path + "/leases", permits, WaitNode.ParseLease);
     private readonly WaitingLine _mutex = new(zab, path + "/locks");
 
     /// <summary>Takes a lease for a permit that this client has.</summary>
@@ -20,7 +20,7 @@ internal sealed class CuratorLeases(ZabClient zab, string path, int permits)
             // Unless Curator takes part, a lease is free for every permit. Only clients that wait need Curator's mutex.
             var lease = await _leases.TakeAsync(id, deadline, wait: false).ConfigureAwait(false)
                 ?? await WaitAsync(deadline).ConfigureAwait(false);
-            return lease is null ? null : _leases.Nodes.PathOf(lease.Ticket);
+            return lease is null ? null : _leases.Nodes.PathOf(lease.WaitNode);
         }
         catch (NoAuthException)
         {
@@ -35,11 +35,11 @@ internal sealed class CuratorLeases(ZabClient zab, string path, int permits)
         if (await _mutex.AcquireAsync(LockRules.Exclusive, NodeTags.Writer, [], deadline).ConfigureAwait(false) is not { } turn) return null;
         try
         {
-            return await _leases.TakeAsync(turn.Ticket.Id, deadline).ConfigureAwait(false);
+            return await _leases.TakeAsync(turn.WaitNode.Id, deadline).ConfigureAwait(false);
         }
         finally
         {
-            _mutex.LeaveAsync(turn.Ticket).Forget();
+            _mutex.LeaveAsync(turn.WaitNode).Forget();
         }
     }
 }

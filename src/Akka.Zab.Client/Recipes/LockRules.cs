@@ -1,11 +1,11 @@
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>
-/// Whom a ticket waits for, kind by kind. Pure functions of the line; <c>line</c> is in order of the places.
+/// Whom a node waits for, kind by kind. Pure functions of the line; <c>line</c> is in order of the places.
 /// </summary>
 internal static class LockRules
 {
-    /// <summary>The kinds of tickets.</summary>
+    /// <summary>The kinds of nodes.</summary>
     public const string
         Exclusive = "exclusive", Shared = "shared", Upgradeable = "upgradeable", Upgrading = "upgrading";
 
@@ -13,14 +13,14 @@ internal static class LockRules
     /// With shared holders: these wait for the nearest earlier writer, or one who is becoming a writer; one who may
     /// become a writer waits for his like too; a writer waits for everybody.
     /// </summary>
-    public static Ticket? SharedOrExclusive(IReadOnlyList<Ticket> line, Ticket mine)
+    public static WaitNode? SharedOrExclusive(IReadOnlyList<WaitNode> line, WaitNode mine)
     {
         if (mine.Kind == Upgrading) return LastInTheWay(line, mine);
-        Ticket? before = null;
-        foreach (var ticket in line)
+        WaitNode? before = null;
+        foreach (var node in line)
         {
-            if (ticket.Name == mine.Name) break;
-            if (Blocks(ticket.Kind, mine.Kind)) before = ticket;
+            if (node.Name == mine.Name) break;
+            if (Blocks(node.Kind, mine.Kind)) before = node;
         }
         return before;
     }
@@ -35,17 +35,17 @@ internal static class LockRules
 
     // Readers behind a writer do not read yet, and the writer waits for the upgrader. Curator's and kazoo's readers take an
     // upgradeable reader for a writer. A second upgrade waits for the first.
-    private static Ticket? LastInTheWay(IReadOnlyList<Ticket> line, Ticket mine)
+    private static WaitNode? LastInTheWay(IReadOnlyList<WaitNode> line, WaitNode mine)
     {
-        Ticket? last = null;
+        WaitNode? last = null;
         var (readersRead, foreignReadersRead) = (true, true);
-        foreach (var ticket in line)
+        foreach (var node in line)
         {
-            if (ticket.Name == mine.Name) break;
-            readersRead &= ticket.Kind != Exclusive;
-            foreignReadersRead &= ticket.Kind != Upgradeable;
-            var reads = ticket.Kind == Shared && readersRead && (foreignReadersRead || !ticket.IsForeignReader);
-            if (reads || ticket.Kind == Upgrading) last = ticket;
+            if (node.Name == mine.Name) break;
+            readersRead &= node.Kind != Exclusive;
+            foreignReadersRead &= node.Kind != Upgradeable;
+            var reads = node.Kind == Shared && readersRead && (foreignReadersRead || !node.IsForeignReader);
+            if (reads || node.Kind == Upgrading) last = node;
         }
         return last;
     }

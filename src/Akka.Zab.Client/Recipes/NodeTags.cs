@@ -30,15 +30,15 @@ internal static class NodeTags
     /// <summary>
     /// True if Curator and this client agree on which of Curator's nodes precede a node with this sort key.
     /// </summary>
-    public static bool IsSortedRight(IReadOnlyList<Ticket> line, Ticket mine, int? sortKey) =>
-        !(unchecked(sortKey - mine.Place) > 0) && !line.Any(other =>
-            unchecked(other.Place - mine.Place) < 0 && other.ReadsSortKeys && !(unchecked(other.Place - sortKey) <= 0));
+    public static bool IsSortedRight(IReadOnlyList<WaitNode> line, WaitNode mine, int? sortKey) =>
+        !(unchecked(sortKey - mine.Sequence) > 0) && !line.Any(other =>
+            unchecked(other.Sequence - mine.Sequence) < 0 && other.ReadsSortKeys && !(unchecked(other.Sequence - sortKey) <= 0));
 
     /// <summary>The tag of a semaphore's permit, which states how many permits there are.</summary>
     public static string Permit(int permits) => string.Create(CultureInfo.InvariantCulture, $"of{permits}-");
 
     /// <summary>The number of permits that a node states; null if it states none.</summary>
-    public static int? PermitsOf(Ticket permit) =>
+    public static int? PermitsOf(WaitNode permit) =>
         permit.Tag is ['o', 'f', .. var digits, '-'] && int.TryParse(digits, CultureInfo.InvariantCulture, out var permits)
             ? permits
             : null;

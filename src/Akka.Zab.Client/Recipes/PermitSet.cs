@@ -8,13 +8,13 @@ namespace Akka.Zab.Client.Recipes;
 /// <param name="path">The parent of the permits.</param>
 /// <param name="permits">How many may be held.</param>
 /// <param name="parse">Recognises the permits among the children.</param>
-internal sealed class PermitSet(ZabClient zab, string path, int permits, Func<string, Ticket?> parse)
+internal sealed class PermitSet(ZabClient zab, string path, int permits, Func<string, WaitNode?> parse)
 {
     public WaitingLine Nodes { get; } = new(zab, path, parse);
 
     /// <summary>Reads the permits. The oldest one that states their number decides it, so that a newcomer cannot fail others.</summary>
     /// <exception cref="InvalidOperationException">The holders use another number of permits.</exception>
-    public async Task<List<Ticket>> ReadAsync(CancellationToken cancellationToken, bool watch = false)
+    public async Task<List<WaitNode>> ReadAsync(CancellationToken cancellationToken, bool watch = false)
     {
         var nodes = await Nodes.ReadAsync(cancellationToken, watch).ConfigureAwait(false);
         var stated = nodes.Select(NodeTags.PermitsOf).FirstOrDefault(static count => count is not null) ?? permits;
@@ -34,21 +34,21 @@ internal sealed class PermitSet(ZabClient zab, string path, int permits, Func<st
         var permit = await Nodes.JoinAsync(LockRules.Shared, NodeTags.Permit(permits), [], deadline.Token, id).ConfigureAwait(false);
         try
         {
-            if (await WaitAsync(permit.Ticket, deadline, wait).ConfigureAwait(false)) return permit;
+            if (await WaitAsync(permit.WaitNode, deadline, wait).ConfigureAwait(false)) return permit;
         }
         catch
         {
-            Nodes.LeaveAsync(permit.Ticket).Forget();
+            Nodes.LeaveAsync(permit.WaitNode).Forget();
             throw;
         }
-        await deadline.FinishAsync(Nodes.LeaveAsync(permit.Ticket)).ConfigureAwait(false);
+        await deadline.FinishAsync(Nodes.LeaveAsync(permit.WaitNode)).ConfigureAwait(false);
         return null;
     }
 
-    private async Task<bool> WaitAsync(Ticket permit, Deadline deadline, bool wait)
+    private async Task<bool> WaitAsync(WaitNode permit, Deadline deadline, bool wait)
     {
         // The parent is often deleted between two holders. Its first child has none before it, so no listing is needed.
-        if (!wait && permit.Place == 0) return true;
+        if (!wait && permit.Sequence == 0) return true;
         using var listener = zab.Hub.Listen(path);
         while (true)
         {

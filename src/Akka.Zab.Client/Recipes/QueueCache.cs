@@ -5,9 +5,9 @@ namespace Akka.Zab.Client.Recipes;
 /// <summary>One listing of a wait queue.</summary>
 /// <param name="Line">The lock nodes, in order.</param>
 /// <param name="Stat">The stat of their parent.</param>
-internal sealed record QueueListing(List<Ticket> Line, Stat Stat)
+internal sealed record QueueListing(List<WaitNode> Line, Stat Stat)
 {
-    public bool Has(Ticket ticket) => Line.BinarySearch(ticket, Ticket.BySequence) is >= 0 and var at && Line[at] == ticket;
+    public bool Has(WaitNode node) => Line.BinarySearch(node, WaitNode.BySequence) is >= 0 and var at && Line[at] == node;
 }
 
 /// <summary>
@@ -31,18 +31,18 @@ internal sealed class QueueCache : IDisposable
     private readonly Lock _lock = new();
     private readonly ZabClient _zab;
     private readonly string _path;
-    private readonly Func<string, Ticket?> _parse;
-    private List<Ticket> _known = [];
+    private readonly Func<string, WaitNode?> _parse;
+    private List<WaitNode> _known = [];
     private QueueListing? _listed;
     private TaskCompletionSource<(Reply Reply, QueueListing? State)>? _nextListing;
     private bool _isListing;
     private bool _hasSortKeyReaders;
     private int _users;
 
-    private QueueCache(ZabClient zab, string path, Func<string, Ticket?> parse) => (_zab, _path, _parse) = (zab, path, parse);
+    private QueueCache(ZabClient zab, string path, Func<string, WaitNode?> parse) => (_zab, _path, _parse) = (zab, path, parse);
 
     /// <summary>Returns the cache of a queue, which is kept until all its users have disposed of it.</summary>
-    public static QueueCache Open(ZabClient zab, string path, Func<string, Ticket?> parse)
+    public static QueueCache Open(ZabClient zab, string path, Func<string, WaitNode?> parse)
     {
         var caches = Caches.GetValue(zab, static _ => new Dictionary<string, QueueCache>(StringComparer.Ordinal));
         lock (caches)
@@ -54,29 +54,29 @@ internal sealed class QueueCache : IDisposable
     }
 
     /// <summary>Records a node that this client has created, for later waiters to wait for.</summary>
-    public void Add(Ticket ticket)
+    public void Add(WaitNode node)
     {
         lock (_lock)
-            if (_known.BinarySearch(ticket, Ticket.BySequence) is < 0 and var at) _known.Insert(~at, ticket);
+            if (_known.BinarySearch(node, WaitNode.BySequence) is < 0 and var at) _known.Insert(~at, node);
     }
 
     /// <summary>Records that a node is gone.</summary>
-    public void Remove(Ticket ticket)
+    public void Remove(WaitNode node)
     {
         lock (_lock)
-            if (IndexOf(ticket) is >= 0 and var at) _known.RemoveAt(at);
+            if (IndexOf(node) is >= 0 and var at) _known.RemoveAt(at);
     }
 
     /// <summary>Finds the node to wait for without a listing. Returns false if a listing is needed.</summary>
     /// <param name="mine">The waiter's node.</param>
     /// <param name="blocker">An earlier node, which may be gone by now; null if there is certainly none to wait for.</param>
-    public bool TryFindBlocker(Ticket mine, out Ticket? blocker)
+    public bool TryFindBlocker(WaitNode mine, out WaitNode? blocker)
     {
         blocker = null;
         lock (_lock)
         {
             if (_known.Count <= ShortQueue || _hasSortKeyReaders || mine.Kind == LockRules.Upgrading) return false;
-            var at = _known.BinarySearch(mine, Ticket.BySequence);
+            var at = _known.BinarySearch(mine, WaitNode.BySequence);
             var isUpgradePossible = false;
             for (var i = (at < 0 ? ~at : at) - 1; i >= 0; i--)
             {
@@ -93,9 +93,9 @@ internal sealed class QueueCache : IDisposable
     }
 
     /// <summary>Removes the earlier nodes that are gone. Returns false without doing so if a listing is cheaper.</summary>
-    public async Task<bool> TryPruneAsync(Ticket mine, CancellationToken cancellationToken)
+    public async Task<bool> TryPruneAsync(WaitNode mine, CancellationToken cancellationToken)
     {
-        List<Ticket> earlier;
+        List<WaitNode> earlier;
         lock (_lock)
         {
             var count = IndexOf(mine);
@@ -103,7 +103,7 @@ internal sealed class QueueCache : IDisposable
             earlier = _known[..count];
         }
         var replies = await Task.WhenAll(earlier.Select(
-            ticket => _zab.CallAsync(new Exists(Paths.Child(_path, ticket.Name)), cancellationToken))).ConfigureAwait(false);
+            node => _zab.CallAsync(new Exists(Paths.Child(_path, node.Name)), cancellationToken))).ConfigureAwait(false);
         for (var i = 0; i < replies.Length; i++)
             if (replies[i] is ErrorReply { Error: ZabError.NoNode }) Remove(earlier[i]);
         return true;
@@ -132,8 +132,8 @@ internal sealed class QueueCache : IDisposable
             if (--_users == 0) caches.Remove(_path);
     }
 
-    private int IndexOf(Ticket ticket) =>
-        _known.BinarySearch(ticket, Ticket.BySequence) is >= 0 and var at && _known[at] == ticket ? at : -1;
+    private int IndexOf(WaitNode node) =>
+        _known.BinarySearch(node, WaitNode.BySequence) is >= 0 and var at && _known[at] == node ? at : -1;
 
     private async Task ListWhileWantedAsync()
     {
@@ -158,7 +158,7 @@ internal sealed class QueueCache : IDisposable
         {
             _listed = state;
             _known = [.. state.Line];
-            _hasSortKeyReaders = state.Line.Exists(static ticket => ticket.ReadsSortKeys);
+            _hasSortKeyReaders = state.Line.Exists(static node => node.ReadsSortKeys);
         }
         return state;
     }

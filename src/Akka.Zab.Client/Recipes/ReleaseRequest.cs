@@ -13,14 +13,14 @@ internal static class ReleaseRequest
     /// <summary>Writes the marker to lock nodes, skipping those that no longer exist.</summary>
     /// <returns>True if at least one node existed.</returns>
     public static async Task<bool> WriteAsync(
-        ZabClient zab, WaitingLine line, IEnumerable<Ticket> tickets, CancellationToken cancellation)
+        ZabClient zab, WaitingLine line, IEnumerable<WaitNode> nodes, CancellationToken cancellation)
     {
         var found = false;
-        foreach (var ticket in tickets)
+        foreach (var node in nodes)
         {
             try
             {
-                await zab.SetDataAsync(line.PathOf(ticket), Text.ToArray(), cancellation: cancellation).ConfigureAwait(false);
+                await zab.SetDataAsync(line.PathOf(node), Text.ToArray(), cancellation: cancellation).ConfigureAwait(false);
                 found = true;
             }
             catch (ZabException e) when (e.Error == ZabError.NoNode)

@@ -1,10 +1,10 @@
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>The result of a wait that ended with the waiter's turn.</summary>
-/// <param name="Ticket">The waiter's lock node.</param>
+/// <param name="WaitNode">The waiter's lock node.</param>
 /// <param name="Zxid">The transaction that created it.</param>
 /// <param name="Listing">The listing that showed its turn; null if the <see cref="QueueCache"/> did.</param>
-internal sealed record Turn(Ticket Ticket, long Zxid, QueueListing? Listing = null);
+internal sealed record Turn(WaitNode WaitNode, long Zxid, QueueListing? Listing = null);
 
 /// <summary>
 /// A wait queue of lock nodes. Each waiter watches only one node that it waits for, so a release wakes one waiter and not the
@@ -12,11 +12,11 @@ internal sealed record Turn(Ticket Ticket, long Zxid, QueueListing? Listing = nu
 /// </summary>
 /// <param name="zab">The client.</param>
 /// <param name="path">The parent of the nodes; a container, created when needed.</param>
-/// <param name="parse">Recognises the nodes among its children; null for <see cref="Ticket.Parse"/>.</param>
-internal sealed class WaitingLine(ZabClient zab, string path, Func<string, Ticket?>? parse = null)
+/// <param name="parse">Recognises the nodes among its children; null for <see cref="WaitNode.Parse"/>.</param>
+internal sealed class WaitingLine(ZabClient zab, string path, Func<string, WaitNode?>? parse = null)
 {
     private readonly ZabClient _zab = zab ?? throw new ArgumentNullException(nameof(zab));
-    private readonly Func<string, Ticket?> _parse = parse ?? Ticket.Parse;
+    private readonly Func<string, WaitNode?> _parse = parse ?? WaitNode.Parse;
 
     private enum Outcome
     {
@@ -28,19 +28,19 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, Ticke
     public string Path => path;
 
     /// <summary>The lock nodes among these names, in order.</summary>
-    public static List<Ticket> Order(IEnumerable<string> names, Func<string, Ticket?>? parse = null)
+    public static List<WaitNode> Order(IEnumerable<string> names, Func<string, WaitNode?>? parse = null)
     {
-        var line = names.Select(parse ?? Ticket.Parse).OfType<Ticket>().ToList();
-        line.Sort(Ticket.BySequence);
+        var line = names.Select(parse ?? WaitNode.Parse).OfType<WaitNode>().ToList();
+        line.Sort(WaitNode.BySequence);
         return line;
     }
 
-    public string PathOf(Ticket ticket) => Paths.Child(path, ticket.Name);
+    public string PathOf(WaitNode node) => Paths.Child(path, node.Name);
 
     /// <summary>Acquires an exclusive lock; null if another client holds it after the timeout.</summary>
     public async Task<Hold?> HoldAsync(string marker, byte[] data, Deadline deadline) =>
         await AcquireAsync(LockRules.Exclusive, marker, data, deadline).ConfigureAwait(false) is { } turn
-            ? new Hold(_zab, PathOf(turn.Ticket), turn.Zxid)
+            ? new Hold(_zab, PathOf(turn.WaitNode), turn.Zxid)
             : null;
 
     /// <summary>Joins the queue and waits for the turn. No node is left behind unless it returns one.</summary>
@@ -59,13 +59,13 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, Ticke
         {
             while (true)
             {
-                var (outcome, listing) = await WaitAsync(cache, mine.Ticket, marker is not null, sortKey, deadline).ConfigureAwait(false);
+                var (outcome, listing) = await WaitAsync(cache, mine.WaitNode, marker is not null, sortKey, deadline).ConfigureAwait(false);
                 if (outcome == Outcome.Turn) return mine with { Listing = listing };
-                var replaced = mine.Ticket;
+                var replaced = mine.WaitNode;
                 if (outcome == Outcome.SortedWrong)
                 {
                     // The old node goes afterwards: an empty parent could be deleted, and its counter would start again.
-                    sortKey = unchecked(listing!.Line[^1].Place + 1);
+                    sortKey = unchecked(listing!.Line[^1].Sequence + 1);
                     mine = await JoinAsync(kind, NodeTags.Lock(marker, sortKey), data, deadline.Token).ConfigureAwait(false);
                 }
                 await deadline.FinishAsync(LeaveAsync(replaced)).ConfigureAwait(false);
@@ -74,7 +74,7 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, Ticke
         }
         catch
         {
-            LeaveAsync(mine.Ticket).Forget();
+            LeaveAsync(mine.WaitNode).Forget();
             throw;
         }
     }
@@ -83,7 +83,7 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, Ticke
     public async Task<Turn?> WaitAsync(Turn mine, Deadline deadline)
     {
         using var cache = QueueCache.Open(_zab, path, _parse);
-        var (outcome, listing) = await WaitAsync(cache, mine.Ticket, hasMarker: false, null, deadline).ConfigureAwait(false);
+        var (outcome, listing) = await WaitAsync(cache, mine.WaitNode, hasMarker: false, null, deadline).ConfigureAwait(false);
         return outcome == Outcome.Turn ? mine with { Listing = listing } : null;
     }
 
@@ -107,19 +107,19 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, Ticke
     }
 
     /// <summary>Deletes a node.</summary>
-    public Task LeaveAsync(Ticket ticket) => Hold.DeleteAsync(_zab, PathOf(ticket));
+    public Task LeaveAsync(WaitNode node) => Hold.DeleteAsync(_zab, PathOf(node));
 
     /// <summary>The nodes, in order; none if their parent is missing.</summary>
-    public async Task<List<Ticket>> ReadAsync(CancellationToken cancellation, bool watch = false) =>
+    public async Task<List<WaitNode>> ReadAsync(CancellationToken cancellation, bool watch = false) =>
         await _zab.TryReadAsync<ChildrenReply>(new GetChildren(path, watch), cancellation).ConfigureAwait(false) is { } children
             ? Order(children.Names, _parse)
             : [];
 
     /// <summary>Waits until a node is deleted or changed.</summary>
     /// <returns>The event; <see cref="NodeChange.None"/> if the node is certainly still there after the timeout.</returns>
-    public async Task<NodeChange> WatchAsync(Ticket ticket, Deadline deadline)
+    public async Task<NodeChange> WatchAsync(WaitNode node, Deadline deadline)
     {
-        var at = PathOf(ticket);
+        var at = PathOf(node);
         if (!deadline.IsExpired)
         {
             using var listener = _zab.Hub.Listen(at);
@@ -132,10 +132,10 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, Ticke
         }
         // The absence of an event proves nothing: the server may be unreachable, or cut off from its leader.
         await _zab.SyncAsync(deadline.Token).ConfigureAwait(false);
-        return await ExistsAsync(ticket, deadline.Token).ConfigureAwait(false) ? NodeChange.None : NodeChange.AlreadyGone;
+        return await ExistsAsync(node, deadline.Token).ConfigureAwait(false) ? NodeChange.None : NodeChange.AlreadyGone;
     }
 
-    private async Task<(Outcome, QueueListing?)> WaitAsync(QueueCache cache, Ticket mine, bool hasMarker, int? sortKey, Deadline deadline)
+    private async Task<(Outcome, QueueListing?)> WaitAsync(QueueCache cache, WaitNode mine, bool hasMarker, int? sortKey, Deadline deadline)
     {
         cache.Add(mine);
         for (var mustList = false; ;)
@@ -169,12 +169,12 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, Ticke
     }
 
     /// <summary>The failure of a waiter whose node is gone.</summary>
-    public ZabException Deleted(Ticket mine) =>
+    public ZabException Deleted(WaitNode mine) =>
         new NoNodeException(PathOf(mine)).Because("The lock node was deleted while it waited. Nothing was acquired; try again.");
 
     /// <summary>True if the node exists.</summary>
-    public async Task<bool> ExistsAsync(Ticket ticket, CancellationToken cancellation) =>
-        await _zab.TryReadAsync<StatReply>(new Exists(PathOf(ticket)), cancellation).ConfigureAwait(false) is not null;
+    public async Task<bool> ExistsAsync(WaitNode node, CancellationToken cancellation) =>
+        await _zab.TryReadAsync<StatReply>(new Exists(PathOf(node)), cancellation).ConfigureAwait(false) is not null;
 
     private async Task<Turn> CreateAsync(string stem, byte[] data)
     {
@@ -207,7 +207,7 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, Ticke
         try
         {
             var listing = await cache.ListAsync(CancellationToken.None).ConfigureAwait(false);
-            return listing.Line.Find(ticket => ticket.Name.StartsWith(stem, StringComparison.Ordinal)) is { } mine
+            return listing.Line.Find(node => node.Name.StartsWith(stem, StringComparison.Ordinal)) is { } mine
                 && await _zab.ExistsAsync(PathOf(mine)).ConfigureAwait(false) is { } stat
                 ? new Turn(mine, stat.CreatedZxid)
                 : null;
@@ -219,7 +219,7 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, Ticke
     }
 
     private async Task LeaveLaterAsync(Task<Turn> joining) =>
-        await LeaveAsync((await joining.ConfigureAwait(false)).Ticket).ConfigureAwait(false);
+        await LeaveAsync((await joining.ConfigureAwait(false)).WaitNode).ConfigureAwait(false);
 }
 
 /// <summary>What happened to a watched lock node.</summary>

@@ -15,7 +15,7 @@ public sealed class ZabDoubleBarrier
     private readonly string _ready;
     private readonly int _parties;
     private readonly string _kind;
-    private Ticket? _mine;
+    private WaitNode? _mine;
 
     /// <param name="zab">The client.</param>
     /// <param name="path">A znode used only by this computation; use a new one for each run.</param>
@@ -35,10 +35,10 @@ public sealed class ZabDoubleBarrier
         ArgumentOutOfRangeException.ThrowIfLessThan(parties, 1);
         if (name is not null) Paths.CheckName(name);
         _zab = zab;
-        _inside = new WaitingLine(zab, Paths.Check(path) + "/inside", Ticket.ParseOwn);
+        _inside = new WaitingLine(zab, Paths.Check(path) + "/inside", WaitNode.ParseOwn);
         _ready = path + "/ready";
         _parties = parties;
-        // What a ticket is for ends with the first dash.
+        // What a node is for ends with the first dash.
         _kind = name?.Replace("%", "%25", StringComparison.Ordinal).Replace("-", "%2D", StringComparison.Ordinal)
             ?? Guid.NewGuid().ToString("N");
     }
@@ -60,7 +60,7 @@ public sealed class ZabDoubleBarrier
         if (_mine is not null) throw new InvalidOperationException("This party has entered the barrier already.");
         cancellation.ThrowIfCancellationRequested();
         using var listener = _zab.Hub.Listen(_ready);
-        // Not cancelled: a ticket that nobody waits for would be counted all the same.
+        // Not cancelled: a node that nobody waits for would be counted all the same.
         var (mine, _, _) = await _inside.JoinAsync(_kind, "", [], default).ConfigureAwait(false);
         _mine = mine;
         try
@@ -111,7 +111,7 @@ public sealed class ZabDoubleBarrier
             var line = await _inside.ReadAsync(cancellation).ConfigureAwait(false);
             if (line.Count == 0) return;
             // Any one that is left will do: when it has gone, look again. Not all the same one, so that few are woken.
-            var other = line[(int)((uint)(mine.Place * 0x9E3779B1L) % (uint)line.Count)];
+            var other = line[(int)((uint)(mine.Sequence * 0x9E3779B1L) % (uint)line.Count)];
             await _inside.WatchAsync(other, new Deadline(cancellation)).ConfigureAwait(false);
         }
     }
@@ -127,13 +127,13 @@ public sealed class ZabDoubleBarrier
     private async Task<bool> TryOpenAsync(CancellationToken cancellation)
     {
         var line = await _inside.ReadAsync(cancellation).ConfigureAwait(false);
-        if (line.DistinctBy(static ticket => ticket.Kind).Count() < _parties) return false;
+        if (line.DistinctBy(static node => node.Kind).Count() < _parties) return false;
         try
         {
-            // All in one: so all of them are there at that moment, and their tickets' versions say that they are counted.
+            // All in one: so all of them are there at that moment, and their nodes' versions say that they are counted.
             await _zab.MultiAsync(
                 [
-                    .. line.Select(ticket => new SetData(_inside.PathOf(ticket), [])),
+                    .. line.Select(node => new SetData(_inside.PathOf(node), [])),
                     new Create(_ready, [], Acl.Open, CreateMode.Persistent),
                 ], cancellation).ConfigureAwait(false);
         }
@@ -144,8 +144,8 @@ public sealed class ZabDoubleBarrier
         return true;
     }
 
-    /// <summary>Takes a ticket back, unless it has been counted.</summary>
-    private async Task<bool> WithdrawAsync(Ticket mine)
+    /// <summary>Takes a node back, unless it has been counted.</summary>
+    private async Task<bool> WithdrawAsync(WaitNode mine)
     {
         while (true)
         {

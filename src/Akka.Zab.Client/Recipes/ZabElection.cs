@@ -99,8 +99,8 @@ public sealed class ZabElection(ZabClient zab, string path, string id)
     /// <exception cref="NoAuthException">The ACLs do not allow this client to read the candidates.</exception>
     public async Task<Candidate?> GetLeaderAsync(CancellationToken cancellation = default)
     {
-        foreach (var ticket in await _line.ReadAsync(cancellation).ConfigureAwait(false))
-            if (await ReadAsync(ticket, watch: false, cancellation).ConfigureAwait(false) is { } leader) return leader;
+        foreach (var node in await _line.ReadAsync(cancellation).ConfigureAwait(false))
+            if (await ReadAsync(node, watch: false, cancellation).ConfigureAwait(false) is { } leader) return leader;
         return null;
     }
 
@@ -111,8 +111,8 @@ public sealed class ZabElection(ZabClient zab, string path, string id)
     public async Task<IReadOnlyList<Candidate>> GetCandidatesAsync(CancellationToken cancellation = default)
     {
         var candidates = new List<Candidate>();
-        foreach (var ticket in await _line.ReadAsync(cancellation).ConfigureAwait(false))
-            if (await ReadAsync(ticket, watch: false, cancellation).ConfigureAwait(false) is { } candidate)
+        foreach (var node in await _line.ReadAsync(cancellation).ConfigureAwait(false))
+            if (await ReadAsync(node, watch: false, cancellation).ConfigureAwait(false) is { } candidate)
                 candidates.Add(candidate);
         return candidates;
     }
@@ -162,9 +162,9 @@ public sealed class ZabElection(ZabClient zab, string path, string id)
     }
 
     /// <summary>A candidate; null if it is gone.</summary>
-    private async Task<Candidate?> ReadAsync(Ticket ticket, bool watch, CancellationToken cancellation)
+    private async Task<Candidate?> ReadAsync(WaitNode node, bool watch, CancellationToken cancellation)
     {
-        var data = await zab.TryReadAsync<DataReply>(new GetData(_line.PathOf(ticket), watch), cancellation)
+        var data = await zab.TryReadAsync<DataReply>(new GetData(_line.PathOf(node), watch), cancellation)
             .ConfigureAwait(false);
         return data is null ? null : new Candidate(Encoding.UTF8.GetString(data.Data ?? []), data.Stat.CreatedZxid);
     }

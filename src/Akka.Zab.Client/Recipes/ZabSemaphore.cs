@@ -18,8 +18,8 @@ namespace Akka.Zab.Client.Recipes;
 /// </exception>
 public sealed class ZabSemaphore(ZabClient zab, string path, int permits, TimeProvider? time = null)
 {
-    private readonly WaitingLine _waiting = new(zab, Paths.Check(path) + "/waiting", Ticket.ParseOwn);
-    private readonly PermitSet _given = new(zab, path + "/given", permits, Ticket.ParseOwn);
+    private readonly WaitingLine _waiting = new(zab, Paths.Check(path) + "/waiting", WaitNode.ParseOwn);
+    private readonly PermitSet _given = new(zab, path + "/given", permits, WaitNode.ParseOwn);
     private readonly CuratorLeases _leases = new(zab, path, permits);
     private readonly int _permits = permits > 0
         ? permits
@@ -73,19 +73,19 @@ public sealed class ZabSemaphore(ZabClient zab, string path, int permits, TimePr
         string? lease = null;
         try
         {
-            lease = await _leases.TakeAsync(permit.Ticket.Id, deadline).ConfigureAwait(false);
+            lease = await _leases.TakeAsync(permit.WaitNode.Id, deadline).ConfigureAwait(false);
             if (lease is not null)
             {
                 await Hold.EnsureAliveAsync(zab, deadline.Token).ConfigureAwait(false);
-                return new Permit(zab, _given.Nodes.PathOf(permit.Ticket), lease, permit.Zxid);
+                return new Permit(zab, _given.Nodes.PathOf(permit.WaitNode), lease, permit.Zxid);
             }
         }
         catch
         {
-            Permit.DeleteAsync(zab, _given.Nodes.PathOf(permit.Ticket), lease).Forget();
+            Permit.DeleteAsync(zab, _given.Nodes.PathOf(permit.WaitNode), lease).Forget();
             throw;
         }
-        await deadline.FinishAsync(_given.Nodes.LeaveAsync(permit.Ticket)).ConfigureAwait(false);
+        await deadline.FinishAsync(_given.Nodes.LeaveAsync(permit.WaitNode)).ConfigureAwait(false);
         return null;
     }
 
@@ -98,14 +98,14 @@ public sealed class ZabSemaphore(ZabClient zab, string path, int permits, TimePr
         try
         {
             if (await WaitForTurnAsync(turn, deadline).ConfigureAwait(false))
-                permit = await _given.TakeAsync(turn.Ticket.Id, deadline).ConfigureAwait(false);
+                permit = await _given.TakeAsync(turn.WaitNode.Id, deadline).ConfigureAwait(false);
         }
         catch
         {
-            _waiting.LeaveAsync(turn.Ticket).Forget();
+            _waiting.LeaveAsync(turn.WaitNode).Forget();
             throw;
         }
-        var leaving = _waiting.LeaveAsync(turn.Ticket);
+        var leaving = _waiting.LeaveAsync(turn.WaitNode);
         if (permit is null) await deadline.FinishAsync(leaving).ConfigureAwait(false);
         else leaving.Forget();
         return permit;
@@ -119,7 +119,7 @@ public sealed class ZabSemaphore(ZabClient zab, string path, int permits, TimePr
         // Earlier waiters may be just passing through. Each has the same id in both queues, and so is counted once.
         var waiters = await _waiting.ReadAsync(deadline.Token).ConfigureAwait(false);
         var permits = await _given.ReadAsync(deadline.Token).ConfigureAwait(false);
-        var taken = waiters.TakeWhile(waiter => waiter != turn.Ticket).Concat(permits).DistinctBy(static ticket => ticket.Id).Count();
+        var taken = waiters.TakeWhile(waiter => waiter != turn.WaitNode).Concat(permits).DistinctBy(static node => node.Id).Count();
         return taken < _permits && await _waiting.WaitAsync(turn, new Deadline(deadline.Token)).ConfigureAwait(false) is not null;
     }
 

@@ -114,12 +114,12 @@ public sealed class ZabSharedLock(ZabClient zab, string path, TimeProvider? time
             cancellation);
 
     private async Task<Hold?> HoldAsync(string kind, Deadline deadline) =>
-        await _line.TakeAsync(kind, null, deadline).ConfigureAwait(false) is var (ticket, token) ? new Hold(zab, ticket, token) : null;
+        await _line.TakeAsync(kind, null, deadline).ConfigureAwait(false) is var (node, token) ? new Hold(zab, node, token) : null;
 
     private async Task<UpgradeableHold> HoldUpgradeableAsync(CancellationToken cancellation)
     {
-        var (ticket, token) = (await _line.TakeAsync(LockRules.Upgradeable, null, new Deadline(cancellation)).ConfigureAwait(false))!.Value;
-        return new UpgradeableHold(zab, _line, ticket, token);
+        var (node, token) = (await _line.TakeAsync(LockRules.Upgradeable, null, new Deadline(cancellation)).ConfigureAwait(false))!.Value;
+        return new UpgradeableHold(zab, _line, node, token);
     }
 }
 
@@ -130,8 +130,8 @@ public sealed class UpgradeableHold : Hold
     private readonly SharedLockLine _line;
     private volatile Hold? _writing;
 
-    internal UpgradeableHold(ZabClient zab, SharedLockLine line, string ticket, long token)
-        : base(zab, ticket, token)
+    internal UpgradeableHold(ZabClient zab, SharedLockLine line, string node, long token)
+        : base(zab, node, token)
     {
         _zab = zab;
         _line = line;
@@ -157,8 +157,8 @@ public sealed class UpgradeableHold : Hold
     private async Task<Hold> TakeAsync(CancellationToken cancellation)
     {
         if (!IsHeld) throw new InvalidOperationException("The lock cannot be upgraded, because it is not held.");
-        var (ticket, token) = (await _line.TakeAsync(LockRules.Upgrading, Path, new Deadline(cancellation)).ConfigureAwait(false))!.Value;
-        var writing = new Hold(_zab, ticket, token);
+        var (node, token) = (await _line.TakeAsync(LockRules.Upgrading, Path, new Deadline(cancellation)).ConfigureAwait(false))!.Value;
+        var writing = new Hold(_zab, node, token);
         _writing = writing;
         if (IsHeld) return writing;
         await writing.DisposeAsync().ConfigureAwait(false);

@@ -97,11 +97,11 @@ internal sealed class Visitor(PortContext context, AuthenticationStateProvider l
     Identities Recognize(Caller caller)
     {
         var settings = context.Member.Settings.Sessions;
-        var who = Recognition.Of(caller.Remote, caller.Certificate, settings.SuperCertificate);
-        if (caller.Credentials is { } credentials) who = Recognition.With(who, credentials, settings.SuperDigest);
+        var who = ClientIdentities.Of(caller.Remote, caller.Certificate, settings.SuperCertificate);
+        if (caller.Credentials is { } credentials) who = ClientIdentities.With(who, credentials, settings.SuperDigest);
         // A user who lacks a required authentication scheme gets no identities.
         if (settings.RequiredSchemes.Count > 0 && !settings.RequiredSchemes.Any(who.Has)) return Identities.None;
-        return settings.SkipAcl ? Recognition.AsSuper(who) : who;
+        return settings.SkipAcl ? ClientIdentities.AsSuper(who) : who;
     }
 }
 

@@ -67,7 +67,7 @@ internal sealed partial record LockBoard(ImmutableArray<WaitQueue> Queues, Immut
                     // Clients that wait for a semaphore permit are in a separate queue, which is not shown.
                     if (QueueOf(parent, node, text) is not var (queue, kind)) continue;
                     if (!queues.TryGetValue(queue, out var known)) queues.Add(queue, known = (kind, []));
-                    known.All.Add(new Contender(node.Ticket, session, NameOf(text, session), since));
+                    known.All.Add(new Contender(node.WaitNode, session, NameOf(text, session), since));
                 }
                 else
                 {
@@ -90,12 +90,12 @@ internal sealed partial record LockBoard(ImmutableArray<WaitQueue> Queues, Immut
         var (above, last) = (parent[..Math.Max(0, parent.LastIndexOf('/'))], parent[(parent.LastIndexOf('/') + 1)..]);
         if (last == "waiting") return null;
         // Our semaphore mirrors each permit as a Curator lease, which must not count twice.
-        if (last == "leases" && NodeTags.PermitsOf(node.Ticket) is not null) return null;
-        if ((last == "given" && node.Ticket.Kind == LockRules.Shared) || last == "leases") return (above, RecipeKind.Semaphore);
+        if (last == "leases" && NodeTags.PermitsOf(node.WaitNode) is not null) return null;
+        if ((last == "given" && node.WaitNode.Kind == LockRules.Shared) || last == "leases") return (above, RecipeKind.Semaphore);
         if (node.Kind != RecipeKind.Lock) return (parent, node.Kind);
         // Our election candidates store a name, and our lock contenders a process id. Other clients' nodes look alike for both, so the
         // path decides.
-        var isCandidate = node.Ticket.Name.StartsWith($"{LockRules.Exclusive}-", StringComparison.Ordinal) && text.Length > 0 && !IsProcess().IsMatch(text);
+        var isCandidate = node.WaitNode.Name.StartsWith($"{LockRules.Exclusive}-", StringComparison.Ordinal) && text.Length > 0 && !IsProcess().IsMatch(text);
         return (parent, isCandidate || IsElection().IsMatch(parent) ? RecipeKind.Election : RecipeKind.Lock);
     }
 

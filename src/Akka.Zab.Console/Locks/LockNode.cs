@@ -16,15 +16,15 @@ internal enum RecipeKind
 }
 
 /// <summary>A lock node of our recipes, Curator's or kazoo's, parsed from its name.</summary>
-/// <param name="Ticket">Its mode and sequence number, in the terms of our own recipes.</param>
+/// <param name="WaitNode">Its mode and sequence number, in the terms of our own recipes.</param>
 /// <param name="Kind">The recipe, as far as the name reveals it.</param>
-internal sealed record LockNode(Ticket Ticket, RecipeKind Kind)
+internal sealed record LockNode(WaitNode WaitNode, RecipeKind Kind)
 {
     /// <summary>Parses a znode name; returns null if it is not a lock node.</summary>
     public static LockNode? Parse(string name)
     {
-        if (Ticket.Parse(name) is { } ticket)
-            return new LockNode(ticket, name.Contains(NodeTags.Latch, StringComparison.Ordinal) ? RecipeKind.Election : RecipeKind.Lock);
-        return Ticket.ParseLease(name) is { Kind: LockRules.Shared } lease ? new LockNode(lease, RecipeKind.Semaphore) : null;
+        if (WaitNode.Parse(name) is { } waitNode)
+            return new LockNode(waitNode, name.Contains(NodeTags.Latch, StringComparison.Ordinal) ? RecipeKind.Election : RecipeKind.Lock);
+        return WaitNode.ParseLease(name) is { Kind: LockRules.Shared } lease ? new LockNode(lease, RecipeKind.Semaphore) : null;
     }
 }

@@ -4,11 +4,11 @@ using Akka.Zab.Client.Recipes;
 namespace Akka.Zab.Pages.Locks;
 
 /// <summary>A client that holds a lock or waits for it.</summary>
-/// <param name="Ticket">Its lock node's name, mode and sequence number.</param>
+/// <param name="WaitNode">Its lock node's name, mode and sequence number.</param>
 /// <param name="Session">Its session id.</param>
 /// <param name="Client">Its display name.</param>
 /// <param name="Since">The creation time of its lock node.</param>
-internal sealed record Contender(Ticket Ticket, long Session, string Client, DateTimeOffset Since);
+internal sealed record Contender(WaitNode WaitNode, long Session, string Client, DateTimeOffset Since);
 
 /// <summary>The holders and waiters of a lock, an election or a semaphore at one moment.</summary>
 /// <param name="Path">The recipe's znode.</param>
@@ -35,11 +35,11 @@ internal sealed record WaitQueue(string Path, RecipeKind Kind, ImmutableArray<Co
     {
         var queue = InOrder(all);
         if (kind == RecipeKind.Semaphore) return new WaitQueue(path, kind, [.. queue], []);
-        var tickets = queue.ConvertAll(static one => one.Ticket);
+        var waitNodes = queue.ConvertAll(static one => one.WaitNode);
         // If all contenders are exclusive, only the first can hold the lock. Checking each would be slow in a long queue.
-        var isPlain = tickets.TrueForAll(static ticket => ticket.Kind == LockRules.Exclusive);
+        var isPlain = waitNodes.TrueForAll(static waitNode => waitNode.Kind == LockRules.Exclusive);
         var held = isPlain ? 1 : queue.Count;
-        var holders = queue.Take(held).Where(one => LockRules.SharedOrExclusive(tickets, one.Ticket) is null).ToImmutableArray();
+        var holders = queue.Take(held).Where(one => LockRules.SharedOrExclusive(waitNodes, one.WaitNode) is null).ToImmutableArray();
         return new WaitQueue(path, kind, holders, [.. queue.Where(one => !holders.Contains(one))]);
     }
 
@@ -47,9 +47,9 @@ internal sealed record WaitQueue(string Path, RecipeKind Kind, ImmutableArray<Co
     public IEnumerable<Contender> BlockersOf(Contender waiting)
     {
         var queue = InOrder(Holders.Concat(Waiting));
-        while (LockRules.SharedOrExclusive(queue.ConvertAll(static one => one.Ticket), waiting.Ticket) is { } before)
+        while (LockRules.SharedOrExclusive(queue.ConvertAll(static one => one.WaitNode), waiting.WaitNode) is { } before)
         {
-            var one = queue.Find(other => other.Ticket == before)!;
+            var one = queue.Find(other => other.WaitNode == before)!;
             queue.Remove(one);
             yield return one;
         }
@@ -59,7 +59,7 @@ internal sealed record WaitQueue(string Path, RecipeKind Kind, ImmutableArray<Co
     {
         var queue = all.ToList();
         // Sequence numbers can wrap around, so their difference decides the order.
-        queue.Sort(static (a, b) => unchecked(a.Ticket.Place - b.Ticket.Place));
+        queue.Sort(static (a, b) => unchecked(a.WaitNode.Sequence - b.WaitNode.Sequence));
         return queue;
     }
 }

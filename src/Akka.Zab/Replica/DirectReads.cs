@@ -6,7 +6,7 @@ namespace Akka.Zab.Replica;
 /// <summary>Publishes the replica's tree to connections that read it directly.</summary>
 /// <param name="denyOpen">As in <see cref="TreeRules.DenyOpen"/>.</param>
 /// <param name="bytesRead">Counts the bytes read.</param>
-internal sealed class ShownTree(bool denyOpen, BytesByNamespace bytesRead)
+internal sealed class PublishedTree(bool denyOpen, BytesByNamespace bytesRead)
 {
     /// <summary>
     /// Null while a commit is being applied, and permanently after the replica has released its connections.
@@ -23,8 +23,8 @@ internal sealed class ShownTree(bool denyOpen, BytesByNamespace bytesRead)
 /// the replica must have published a tree, the connection must have received every event up to that tree, and the
 /// session must allow it.
 /// </summary>
-/// <param name="shown">The replica's tree.</param>
-internal sealed class DirectReads(ShownTree shown)
+/// <param name="published">The replica's tree.</param>
+internal sealed class DirectReads(PublishedTree published)
 {
     private volatile Permit? _permit;
     private int _messagesInFlight;
@@ -67,16 +67,16 @@ internal sealed class DirectReads(ShownTree shown)
     {
         view = default;
         // The tree is read first, so that every message announced before its publication is counted.
-        if (shown.Tree is not { } tree || Volatile.Read(ref _messagesInFlight) != 0) return false;
+        if (published.Tree is not { } tree || Volatile.Read(ref _messagesInFlight) != 0) return false;
         if (_permit is not { } permit || permit.Time.GetElapsedTime(0).TotalMilliseconds >= permit.UntilMs) return false;
         LastZxid = tree.LastZxid;
-        view = new TreeView(tree, permit.Who, shown.DenyOpen);
+        view = new TreeView(tree, permit.Who, published.DenyOpen);
         return true;
     }
 
     /// <summary>Records the data bytes read at a UTF-8 path.</summary>
     public void Count(ReadOnlySpan<byte> path, int bytes)
     {
-        if (shown.BytesRead.IsWanted) shown.BytesRead.Add(path, bytes, ref _tally);
+        if (published.BytesRead.IsWanted) published.BytesRead.Add(path, bytes, ref _tally);
     }
 }

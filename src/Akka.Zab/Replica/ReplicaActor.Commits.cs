@@ -25,7 +25,7 @@ internal sealed partial class ReplicaActor
     private void OnCommit(TxnBatch[] batches, LoggedTxn[]?[]? made)
     {
         // Direct reads must wait for this commit, because another server may have exposed it already.
-        _shown.Tree = null;
+        _published.Tree = null;
         var began = _metrics.Applying.Begin();
         var time = 0L;
         var edit = _tree.Edit(_removedAcls, _overQuota);
@@ -170,7 +170,7 @@ internal sealed partial class ReplicaActor
             if (attachment.Ended) attachment.Direct.Announce();
         }
         // The tree is published before any change is reported, so that the next read sees it.
-        _shown.Tree = _tree;
+        _published.Tree = _tree;
         foreach (var attachment in _noted)
         {
             attachment.Noted = false;

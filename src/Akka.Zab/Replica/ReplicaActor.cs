@@ -17,7 +17,7 @@ internal sealed partial class ReplicaActor : UntypedActor
     private readonly List<(WatchKind Kind, string Path)> _toRegister = [];
     private WatchTable _watches = new();
     private ZnodeTree _tree = ZnodeTree.Empty;
-    private ShownTree _shown;
+    private PublishedTree _published;
 
     private readonly ChangeLog _changes;
     private readonly TreeSizeWarning _sizeWarning;
@@ -35,7 +35,7 @@ internal sealed partial class ReplicaActor : UntypedActor
     public ReplicaActor(TreeRules rules, MemberMetrics metrics, Action<long, string[]>? whenSessionEnds)
     {
         (_denyOpen, _metrics, _whenSessionEnds) = (rules.DenyOpen, metrics, whenSessionEnds);
-        _shown = new ShownTree(_denyOpen, metrics.BytesRead);
+        _published = new PublishedTree(_denyOpen, metrics.BytesRead);
         _changes = new ChangeLog(maxBytes: rules.ChangeLogBytes);
         _sizeWarning = new TreeSizeWarning(rules.MaxBytes);
     }
@@ -55,7 +55,7 @@ internal sealed partial class ReplicaActor : UntypedActor
         return Actor.Props.Create(() => new ReplicaActor(rules, metrics, whenSessionEnds));
     }
 
-    protected override void PostStop() => _shown.Tree = null;
+    protected override void PostStop() => _published.Tree = null;
 
     protected override void OnReceive(object message)
     {
@@ -72,7 +72,7 @@ internal sealed partial class ReplicaActor : UntypedActor
                 ReleaseAnswers();
                 break;
             case AttachSession attach:
-                var direct = new DirectReads(_shown);
+                var direct = new DirectReads(_published);
                 _attachments.Add(new Attachment(attach.Connection, attach.SessionId, attach.Session, attach.Who, direct));
                 var isGlobal = _tree.TryGetSession(attach.SessionId, out _);
                 attach.Session.Tell(new SessionAttached(_tree.LastZxid) { IsGlobal = isGlobal, Direct = direct }, Self);
@@ -238,8 +238,8 @@ internal sealed partial class ReplicaActor : UntypedActor
 
     private void Forget()
     {
-        _shown.Tree = null;
-        _shown = new ShownTree(_denyOpen, _metrics.BytesRead);
+        _published.Tree = null;
+        _published = new PublishedTree(_denyOpen, _metrics.BytesRead);
         _attachments.Clear();
         _heldAnswers.Clear();
         _watches = new WatchTable();

@@ -28,7 +28,7 @@ internal sealed partial class SessionActor
     {
         if (auth.Scheme == Identities.Digest && _settings.Digest)
         {
-            Recognise(Recognition.With(_who, auth.Credentials, _settings.SuperDigest));
+            Recognise(ClientIdentities.With(_who, auth.Credentials, _settings.SuperDigest));
             return DoneReply.Instance;
         }
         // A connection is known by its address from the start; to say so changes nothing, as with ZooKeeper.
@@ -51,7 +51,7 @@ internal sealed partial class SessionActor
         if (step.State == SaslState.Done)
         {
             var who = _who.With(new Identity(Identities.Sasl, step.Text));
-            Recognise(sasl.IsSuper(step.Text) ? Recognition.AsSuper(who) : who);
+            Recognise(sasl.IsSuper(step.Text) ? ClientIdentities.AsSuper(who) : who);
         }
         return new SaslReply(step.Token);
     }

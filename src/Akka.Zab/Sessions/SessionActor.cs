@@ -53,7 +53,7 @@ internal sealed partial class SessionActor : UntypedActor
         _opening = opening;
         _sessionId = opening.SessionId;
         _local = opening.How is Admission.OpenLocal or Admission.ReattachLocal;
-        _who = settings.SkipAcl ? Recognition.AsSuper(who) : who;
+        _who = settings.SkipAcl ? ClientIdentities.AsSuper(who) : who;
         _maxInFlight = sink.HoldsBack ? int.MaxValue : settings.MaxOutstandingRequests;
         _writesInFlight = sink.HoldsBack || settings.AkkaWrites is null ? null : new WriteBudget.Account(settings.AkkaWrites);
         _audited = settings.Audit is null ? null : [];

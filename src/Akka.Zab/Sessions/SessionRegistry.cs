@@ -164,7 +164,7 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
         { Remote = attach.Remote };
         var connection = NewConnection();
         var session = Context.ActorOf(SessionActor.Props(
-            _settings, _neighbours!, request, attach.Sink, connection, opening, Recognition.Of(attach.Remote, attach.Certificate, _settings.SuperCertificate))
+            _settings, _neighbours!, request, attach.Sink, connection, opening, ClientIdentities.Of(attach.Remote, attach.Certificate, _settings.SuperCertificate))
             .WithDispatcher(Context.Props.Dispatcher), NameOf(opening, connection));
         Context.Watch(session);
         _clients.Add(session, new Client(connection));

@@ -25,7 +25,7 @@ public sealed class WaitQueueTests
     {
         var found = LockNode.Parse(name);
 
-        Assert.Equal(new Ticket(name, kind, sequence), found?.Ticket);
+        Assert.Equal(new WaitNode(name, kind, sequence), found?.WaitNode);
         Assert.Equal(queue, $"{found?.Kind}");
     }
 

@@ -13,7 +13,7 @@ namespace Akka.Zab.ZooKeeper.Tests.Connections;
 /// <summary>Which reads a connection answers itself. The test actor replaces the registry and the session.</summary>
 public class DirectReadsTests : Akka.TestKit.Xunit2.TestKit
 {
-    readonly DirectReads _reads = new(new ShownTree(false, MemberMetrics.None.BytesRead) { Tree = DirectReplyTests.Tree });
+    readonly DirectReads _reads = new(new PublishedTree(false, MemberMetrics.None.BytesRead) { Tree = DirectReplyTests.Tree });
 
     [Fact]
     public async Task Reads_are_answered_directly_only_up_to_the_first_other_request()

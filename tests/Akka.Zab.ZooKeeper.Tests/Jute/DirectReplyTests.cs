@@ -82,7 +82,7 @@ public class DirectReplyTests
     {
         var output = new ArrayBufferWriter<byte>();
         var writer = new JuteWriter(output);
-        var reads = new DirectReads(new ShownTree(false, MemberMetrics.None.BytesRead));
+        var reads = new DirectReads(new PublishedTree(false, MemberMetrics.None.BytesRead));
         var isAnswered = DirectReply.TryWrite(ref writer, frame, reads, ref view, maxReply);
         writer.Flush();
         Assert.Equal(isAnswered, output.WrittenCount > 0);

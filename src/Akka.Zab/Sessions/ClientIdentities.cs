@@ -4,7 +4,7 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Sessions;
 
 /// <summary>Derives a client's identities from its address and credentials.</summary>
-internal static class Recognition
+internal static class ClientIdentities
 {
     private static readonly Identity Everything = new(Identities.Super, "");
 

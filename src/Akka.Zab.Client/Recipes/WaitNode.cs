@@ -9,16 +9,16 @@ namespace Akka.Zab.Client.Recipes;
 /// </summary>
 /// <param name="Name">The name of the znode.</param>
 /// <param name="Kind">What it waits for; one of <see cref="LockRules"/>' kinds, or a party of a barrier.</param>
-/// <param name="Place">The sequence number.</param>
-internal sealed record Ticket(string Name, string Kind, int Place)
+/// <param name="Sequence">The sequence number.</param>
+internal sealed record WaitNode(string Name, string Kind, int Sequence)
 {
     private const int IdLength = 32, SequenceLength = 10;
 
     private static readonly SearchValues<char> Hex = SearchValues.Create("0123456789abcdef");
 
     /// <summary>Orders by sequence number. The counter may have overflowed between two nodes, so their difference decides.</summary>
-    public static IComparer<Ticket> BySequence { get; } =
-        Comparer<Ticket>.Create(static (a, b) => unchecked(a.Place - b.Place));
+    public static IComparer<WaitNode> BySequence { get; } =
+        Comparer<WaitNode>.Create(static (a, b) => unchecked(a.Sequence - b.Sequence));
 
     /// <summary>The unique id in the name of one of our nodes.</summary>
     public string Id => Name.Substring(Kind.Length + 1, IdLength);
@@ -32,12 +32,12 @@ internal sealed record Ticket(string Name, string Kind, int Place)
     /// <summary>True for a node of a Curator recipe that orders our nodes by their sort key.</summary>
     public bool ReadsSortKeys => Stem.EndsWith(NodeTags.Writer) || Stem.EndsWith(NodeTags.Reader) || Stem.EndsWith(NodeTags.Latch);
 
-    private ReadOnlySpan<char> Stem => Name.AsSpan(0, Math.Max(0, Name.Length - SequenceLength - (Place <= -1_000_000_000 ? 1 : 0)));
+    private ReadOnlySpan<char> Stem => Name.AsSpan(0, Math.Max(0, Name.Length - SequenceLength - (Sequence <= -1_000_000_000 ? 1 : 0)));
 
     /// <summary>Parses the name of a lock node of ours, Curator's, kazoo's or ZooKeeper's own recipe; null for any other child.</summary>
-    public static Ticket? Parse(string name)
+    public static WaitNode? Parse(string name)
     {
-        if (Split(name, out var place) is not { IsEmpty: false } stem) return null;
+        if (Split(name, out var sequence) is not { IsEmpty: false } stem) return null;
         var kind = stem[..KindLength(stem)] switch
         {
             LockRules.Exclusive => LockRules.Exclusive,
@@ -46,18 +46,18 @@ internal sealed record Ticket(string Name, string Kind, int Place)
             LockRules.Upgrading => LockRules.Upgrading,
             _ => ForeignKind(stem),
         };
-        return kind is null ? null : new Ticket(name, kind, place);
+        return kind is null ? null : new WaitNode(name, kind, sequence);
     }
 
     /// <summary>Parses the name of a node of ours, of any kind, in a queue that other clients do not share; null for any other child.</summary>
-    public static Ticket? ParseOwn(string name) =>
-        KindLength(Split(name, out var place)) is > 0 and var length ? new Ticket(name, name[..length], place) : null;
+    public static WaitNode? ParseOwn(string name) =>
+        KindLength(Split(name, out var sequence)) is > 0 and var length ? new WaitNode(name, name[..length], sequence) : null;
 
     /// <summary>Parses the name of a lease of Curator's semaphore, or of our mirror of a permit; null for any other child.</summary>
-    public static Ticket? ParseLease(string name)
+    public static WaitNode? ParseLease(string name)
     {
-        var stem = Split(name, out var place);
-        return stem is "lease-" || stem.EndsWith("-lease-") ? new Ticket(name, LockRules.Shared, place) : ParseOwn(name);
+        var stem = Split(name, out var sequence);
+        return stem is "lease-" || stem.EndsWith("-lease-") ? new WaitNode(name, LockRules.Shared, sequence) : ParseOwn(name);
     }
 
     private static string? ForeignKind(ReadOnlySpan<char> stem)
@@ -78,14 +78,14 @@ internal sealed record Ticket(string Name, string Kind, int Place)
     }
 
     /// <summary>Returns the name without its sequence number; empty if it has none.</summary>
-    private static ReadOnlySpan<char> Split(ReadOnlySpan<char> name, out int place)
+    private static ReadOnlySpan<char> Split(ReadOnlySpan<char> name, out int sequence)
     {
-        place = 0;
+        sequence = 0;
         var start = name.Length - SequenceLength;
         if (start < 1) return [];
         // After an overflow the number has a sign, in addition to its ten digits or as one of them.
         if (name[..start].EndsWith("--") || name[..start].EndsWith("_-")) start--;
-        return name[start] != '+' && int.TryParse(name[start..], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out place)
+        return name[start] != '+' && int.TryParse(name[start..], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out sequence)
             ? name[..start]
             : [];
     }
