@@ -15,9 +15,9 @@ public sealed class AppHostTests : IDisposable
     private static readonly string _program =
         Environment.GetEnvironmentVariable("ZAB_PROGRAM") ?? Path.Combine(AppContext.BaseDirectory, "zab.dll");
 
-    private readonly CancellationTokenSource _patience = new(TimeSpan.FromSeconds(90));
+    private readonly CancellationTokenSource _timeout = new(TimeSpan.FromSeconds(90));
 
-    public void Dispose() => _patience.Dispose();
+    public void Dispose() => _timeout.Dispose();
 
     [Fact]
     public async Task A_service_takes_a_lock_on_the_server_of_its_application()
@@ -27,24 +27,24 @@ public sealed class AppHostTests : IDisposable
         // The dependent service is the same program, run as a client.
         var service = builder.AddExecutable("service", "dotnet", ".", _program, "create", "/from-the-service", "text")
             .WithEnvironment("ZAB_SERVERS", zab).WithReference(zab).WaitFor(zab);
-        await using var application = await builder.BuildAsync(_patience.Token);
-        await application.StartAsync(_patience.Token);
+        await using var application = await builder.BuildAsync(_timeout.Token);
+        await application.StartAsync(_timeout.Token);
         await application.ResourceNotifications.WaitForResourceAsync(
-            service.Resource.Name, KnownResourceStates.Finished, _patience.Token);
+            service.Resource.Name, KnownResourceStates.Finished, _timeout.Token);
 
         var host = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
         host.Configuration.AddInMemoryCollection(
-            [new("ConnectionStrings:zab", await application.GetConnectionStringAsync("zab", _patience.Token))]);
+            [new("ConnectionStrings:zab", await application.GetConnectionStringAsync("zab", _timeout.Token))]);
         host.AddZabClient("zab");
         using var client = host.Build();
-        await client.StartAsync(_patience.Token);
+        await client.StartAsync(_timeout.Token);
         var locks = client.Services.GetRequiredService<IZabLockProvider>();
-        await using (var held = await locks.CreateLock("orders").AcquireAsync(null, _patience.Token))
+        await using (var held = await locks.CreateLock("orders").AcquireAsync(null, _timeout.Token))
             Assert.False(held.HandleLost.IsCancellationRequested);
         var clients = client.Services.GetRequiredService<IZabClientProvider>();
-        var written = await (await clients.GetAsync(_patience.Token)).GetDataAsync("/from-the-service", false, _patience.Token);
+        var written = await (await clients.GetAsync(_timeout.Token)).GetDataAsync("/from-the-service", false, _timeout.Token);
         Assert.Equal("text"u8.ToArray(), written.Data);
-        await client.StopAsync(_patience.Token);
+        await client.StopAsync(_timeout.Token);
     }
 
     [Fact]
@@ -54,7 +54,7 @@ public sealed class AppHostTests : IDisposable
         var zab = builder.AddZab("zab", program: "no-such-zab").Resource;
         await using var application = builder.Build();
         var refusal = await Assert.ThrowsAsync<DistributedApplicationException>(() => builder.Eventing.PublishAsync(
-            new BeforeResourceStartedEvent(zab, application.Services), _patience.Token));
+            new BeforeResourceStartedEvent(zab, application.Services), _timeout.Token));
         Assert.EndsWith("dotnet tool install --global Akka.Zab.Server", refusal.Message);
     }
 

@@ -8,7 +8,7 @@ namespace Akka.Zab.Client.Tests;
 /// <summary>Parsing of hand-typed connect strings, and the errors when no server is reachable.</summary>
 public sealed class ConnectStringTests : TestKit.Xunit2.TestKit
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);
 
     [Theory]
     [InlineData("a:2181", "a:2181", "")]
@@ -81,10 +81,10 @@ public sealed class ConnectStringTests : TestKit.Xunit2.TestKit
                 time.Advance(TimeSpan.Zero);
                 return Task.FromResult(accepting.IsCompleted);
             },
-            Patience);
+            TestTimeout);
         using var connection = await accepting;
         time.Advance(options.ConnectTimeout);
-        var failed = await Assert.ThrowsAsync<OperationTimeoutException>(() => connecting.WaitAsync(Patience));
+        var failed = await Assert.ThrowsAsync<OperationTimeoutException>(() => connecting.WaitAsync(TestTimeout));
         Assert.Equal(
             $"No server answered in time: 127.0.0.1:1 (Connection refused), 127.0.0.1:{port} (no answer yet).", failed.Message);
     }
@@ -97,9 +97,9 @@ public sealed class ConnectStringTests : TestKit.Xunit2.TestKit
         // This actor system has no member, so the request becomes a dead letter.
         var transport = new AkkaTransport(Sys, new ServerRotation([$"akka://{Sys.Name}"], null), options);
         var connecting = ZabClient.ConnectAsync(Sys, transport, options, default);
-        await AwaitConditionAsync(() => Task.FromResult(transport.Servers.DescribeFailures().Contains("cannot be reached", StringComparison.Ordinal)), Patience);
+        await AwaitConditionAsync(() => Task.FromResult(transport.Servers.DescribeFailures().Contains("cannot be reached", StringComparison.Ordinal)), TestTimeout);
         time.Advance(options.ConnectTimeout);
-        var failed = await Assert.ThrowsAsync<OperationTimeoutException>(() => connecting.WaitAsync(Patience));
+        var failed = await Assert.ThrowsAsync<OperationTimeoutException>(() => connecting.WaitAsync(TestTimeout));
         Assert.Equal($"No server answered in time: akka://{Sys.Name} (its process cannot be reached).", failed.Message);
     }
 }

@@ -20,7 +20,7 @@ public class MutexTests : ClientTestKit
         Answer(Receive(1), new ChildrenReply([.. Before, mine["/m/".Length..]], default));
         var waiting = Receive(1);
         Assert.IsType<GetData>(waiting[0].Operation);
-        time.Advance(TimeSpan.FromSeconds(3.3)); // of the 3⅓ that its ticket was good for
+        time.Advance(TimeSpan.FromSeconds(3.3)); // of the 3⅓ s that its session lease lasts
         Answer(waiting, new ErrorReply(ZabError.NoNode));
         Answer(Receive(1), new ChildrenReply([mine["/m/".Length..]], default));
         var asking = Receive(1);

@@ -65,10 +65,10 @@ public sealed class AkkaHostingTests(OneServer server) : IClassFixture<OneServer
             }));
         var system = host.Services.GetRequiredService<ActorSystem>();
         var discovery = Discovery.Discovery.Get(system).Default;
-        using var patience = new CancellationTokenSource(OneServer.Patience);
+        using var timeout = new CancellationTokenSource(OneServer.Patience);
         ServiceDiscovery.Resolved found;
         do found = await discovery.Lookup(new Lookup("orders", "management"), OneServer.Patience);
-        while (found.Addresses.Count == 0 && !patience.IsCancellationRequested);
+        while (found.Addresses.Count == 0 && !timeout.IsCancellationRequested);
         Assert.Equal(("10.0.0.1", 8558), (found.Addresses.Single().Host, found.Addresses.Single().Port));
         await host.StopAsync();
     }

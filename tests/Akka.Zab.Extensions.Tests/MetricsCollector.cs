@@ -25,9 +25,9 @@ internal sealed class MetricsCollector : IDisposable
     };
 
     /// <summary>Waits for exported metrics that contain all these strings.</summary>
-    public async Task ReceiveAsync(TimeSpan patience, params string[] texts)
+    public async Task ReceiveAsync(TimeSpan timeout, params string[] texts)
     {
-        using var limit = new CancellationTokenSource(patience);
+        using var limit = new CancellationTokenSource(timeout);
         while (true)
         {
             var request = await _listener.GetContextAsync().WaitAsync(limit.Token);

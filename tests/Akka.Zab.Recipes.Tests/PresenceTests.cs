@@ -71,7 +71,7 @@ public class PresenceTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, Ti
     }
 
     [Fact]
-    public async Task A_connection_failure_is_reported_and_disposal_ends_the_wait()
+    public async Task A_connection_failure_is_reported_in_the_state()
     {
         await using var sessions = new ZabSessions(_ => throw new ArgumentException("No server of that name."));
         await using var presence = new ZabPresence(sessions.GetAsync, Path);

@@ -44,8 +44,8 @@ public sealed class OneHolderTests(OneServer server) : IAsyncLifetime, IClassFix
         Command.Signal(_nodes[stopped].Id, "STOP");
         await TakenAsync([.. left.Except([stopped])]);
         Command.Signal(_nodes[stopped].Id, "CONT");
-        using var patience = new CancellationTokenSource(OneServer.Patience);
-        await _nodes[stopped].WaitForExitAsync(patience.Token);
+        using var timeout = new CancellationTokenSource(OneServer.Patience);
+        await _nodes[stopped].WaitForExitAsync(timeout.Token);
 
         foreach (var what in Node.All) AssertNeverTwo(what);
     }

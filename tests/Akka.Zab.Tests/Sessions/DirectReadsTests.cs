@@ -34,13 +34,13 @@ public class DirectReadsTests : TestKit.Xunit2.TestKit
     {
         Connect();
         Send(new GetData("/a", Watch: true));
-        Assert.Equal(_zxid, _connection.Shown);
+        Assert.Equal(_zxid, _connection.PublishedZxid);
 
         Commit(new SetDataTxn("/a", [1], 1));
 
         Assert.IsType<WatchEvent>(_connection.Last.Content);
         Assert.Null(_connection.ShownAtLast);
-        Assert.Equal(_zxid, _connection.Shown);
+        Assert.Equal(_zxid, _connection.PublishedZxid);
     }
 
     [Fact]
@@ -50,11 +50,11 @@ public class DirectReadsTests : TestKit.Xunit2.TestKit
         Send(new Ping());
 
         Time.Advance(TimeSpan.FromMilliseconds(498));
-        Assert.NotNull(_connection.Shown);
+        Assert.NotNull(_connection.PublishedZxid);
         Time.Advance(TimeSpan.FromMilliseconds(3));
-        Assert.Null(_connection.Shown);
+        Assert.Null(_connection.PublishedZxid);
         Send(new GetData("/a"));
-        Assert.NotNull(_connection.Shown);
+        Assert.NotNull(_connection.PublishedZxid);
     }
 
     [Fact]
@@ -63,7 +63,7 @@ public class DirectReadsTests : TestKit.Xunit2.TestKit
         Connect();
         Send(new Ping());
         Commit(new SetDataTxn("/a", [1], 1));
-        Assert.Equal(_zxid, _connection.Shown);
+        Assert.Equal(_zxid, _connection.PublishedZxid);
 
         Send(new Ping());
 
@@ -76,7 +76,7 @@ public class DirectReadsTests : TestKit.Xunit2.TestKit
         Commit(new SetAclTxn("/a", [new Acl(Permissions.Read, "digest", DigestId.Of("bob:x"u8.ToArray()))], 1));
         Connect("digest");
         Send(new AddAuth("ip", []));
-        Assert.Null(_connection.Shown);
+        Assert.Null(_connection.PublishedZxid);
 
         Send(new AddAuth("digest", "bob:x"u8.ToArray()));
 
@@ -93,7 +93,7 @@ public class DirectReadsTests : TestKit.Xunit2.TestKit
     {
         Connect();
         Send(new Ping());
-        Assert.NotNull(_connection.Shown);
+        Assert.NotNull(_connection.PublishedZxid);
 
         if (end == "expired") Commit(new CloseSessionTxn([]));
         else if (end == "moved") _session.Tell(new ReleaseClient(DisconnectReason.SessionMoved));
@@ -101,7 +101,7 @@ public class DirectReadsTests : TestKit.Xunit2.TestKit
         else _replica.Tell(new ClientsServed(Serving: false));
         _replica.Tell(new ClientsServed(Serving: true));
 
-        Assert.Null(_connection.Shown);
+        Assert.Null(_connection.PublishedZxid);
     }
 
     // Akka.NET starts a top-level actor later, on another thread; a TestActorRef starts it immediately.
@@ -126,7 +126,7 @@ public class DirectReadsTests : TestKit.Xunit2.TestKit
         public DirectReads Reads { get; private set; } = null!;
 
         /// <summary>The zxid of the tree that may be read now.</summary>
-        public long? Shown => Reads.TryBegin(out var view) ? view.Tree.LastZxid : null;
+        public long? PublishedZxid => Reads.TryBegin(out var view) ? view.Tree.LastZxid : null;
 
         public ClientOutput Last { get; private set; }
 
@@ -134,7 +134,7 @@ public class DirectReadsTests : TestKit.Xunit2.TestKit
 
         public void Offer(DirectReads reads) => Reads = reads;
 
-        public void Deliver(ClientOutput[] outputs) => (Last, ShownAtLast) = (outputs[^1], Shown);
+        public void Deliver(ClientOutput[] outputs) => (Last, ShownAtLast) = (outputs[^1], PublishedZxid);
 
         public void Refused(DisconnectReason reason) => Assert.Fail($"{reason}");
 

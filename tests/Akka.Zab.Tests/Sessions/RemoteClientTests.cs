@@ -12,7 +12,7 @@ namespace Akka.Zab.Tests.Sessions;
 /// </summary>
 public sealed class RemoteClientTests : IAsyncLifetime
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);
 
     private readonly string _folder = Directory.CreateTempSubdirectory("zab-").FullName;
     private readonly ActorSystem _server;
@@ -29,14 +29,14 @@ public sealed class RemoteClientTests : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        await Zab.Get(_server).WhenServingAsync().WaitAsync(Patience);
+        await Zab.Get(_server).WhenServingAsync().WaitAsync(TestTimeout);
         _zab = await ConnectAsync(_application);
     }
 
     public async Task DisposeAsync()
     {
-        await _zab.DisposeAsync().AsTask().WaitAsync(Patience);
-        await Task.WhenAll(_application.Terminate(), _server.Terminate()).WaitAsync(Patience);
+        await _zab.DisposeAsync().AsTask().WaitAsync(TestTimeout);
+        await Task.WhenAll(_application.Terminate(), _server.Terminate()).WaitAsync(TestTimeout);
         Directory.Delete(_folder, recursive: true);
     }
 
@@ -60,7 +60,7 @@ public sealed class RemoteClientTests : IAsyncLifetime
     {
         var frame = FrameSize.Of(_application);
         int[] bounds = [FrameSize.Least, frame - FrameSize.Envelope, frame, 2 * (frame - FrameSize.Envelope), ClientLink.Batch, 3 << 20];
-        await using var zab = await ConnectAsync(_application, Patience);
+        await using var zab = await ConnectAsync(_application, TestTimeout);
         await zab.CreateAsync("/value", null);
         foreach (var bound in bounds)
         {
@@ -69,8 +69,8 @@ public sealed class RemoteClientTests : IAsyncLifetime
             {
                 var value = new byte[size];
                 Random.Shared.NextBytes(value);
-                await zab.SetDataAsync("/value", value).WaitAsync(Patience);
-                Assert.Equal(value, (await zab.GetDataAsync("/value").WaitAsync(Patience)).Data);
+                await zab.SetDataAsync("/value", value).WaitAsync(TestTimeout);
+                Assert.Equal(value, (await zab.GetDataAsync("/value").WaitAsync(TestTimeout)).Data);
             }
         }
     }
@@ -80,24 +80,24 @@ public sealed class RemoteClientTests : IAsyncLifetime
     {
         var session = _zab.SessionId;
         var refusal = await Assert.ThrowsAnyAsync<ZabException>(
-            () => _zab.CreateAsync("/long", new byte[9 << 20]).WaitAsync(Patience));
+            () => _zab.CreateAsync("/long", new byte[9 << 20]).WaitAsync(TestTimeout));
         Assert.Equal(ZabError.MarshallingError, refusal.Error);
-        await _zab.CreateAsync("/short", [1]).WaitAsync(Patience);
+        await _zab.CreateAsync("/short", [1]).WaitAsync(TestTimeout);
         Assert.Equal(session, _zab.SessionId);
     }
 
     [Fact]
     public async Task Many_concurrent_calls_all_get_their_results()
     {
-        await using var zab = await ConnectAsync(_application, Patience);
+        await using var zab = await ConnectAsync(_application, TestTimeout);
         await zab.CreateAsync("/value", new byte[1000]);
         await zab.CreateAsync("/large", new byte[1_000_000]);
         var write = zab.SetDataAsync("/value", new byte[1000]);
         var small = Enumerable.Range(0, 2000).Select(_ => zab.GetDataAsync("/value")).ToArray();
         var large = Enumerable.Range(0, 60).Select(_ => zab.GetDataAsync("/large")).ToArray();
-        await write.WaitAsync(Patience);
-        Assert.All(await Task.WhenAll(small).WaitAsync(Patience), read => Assert.Equal(1000, read.Data!.Length));
-        Assert.All(await Task.WhenAll(large).WaitAsync(Patience), read => Assert.Equal(1_000_000, read.Data!.Length));
+        await write.WaitAsync(TestTimeout);
+        Assert.All(await Task.WhenAll(small).WaitAsync(TestTimeout), read => Assert.Equal(1000, read.Data!.Length));
+        Assert.All(await Task.WhenAll(large).WaitAsync(TestTimeout), read => Assert.Equal(1_000_000, read.Data!.Length));
     }
 
     [Fact]
@@ -110,9 +110,9 @@ public sealed class RemoteClientTests : IAsyncLifetime
         await using var other = await ConnectAsync(_application);
         await other.MultiAsync([.. paths.Select(path => new Delete(path))]);
 
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(TestTimeout);
         var told = new HashSet<string>();
-        await foreach (var happened in _zab.ReadWatchEventsAsync(patience.Token))
+        await foreach (var happened in _zab.ReadWatchEventsAsync(timeout.Token))
             if (happened.Type == WatchEventType.NodeDeleted && told.Add(happened.Path) && told.Count == paths.Length) break;
         Assert.Equal(paths.Order(), told.Order());
     }
@@ -124,12 +124,12 @@ public sealed class RemoteClientTests : IAsyncLifetime
     {
         LossyTransport.LoseNext(_application, "/first");
         var lost = _zab.CreateAsync("/first", new byte[bytes]);
-        await _zab.ExistsAsync("/").WaitAsync(Patience);
+        await _zab.ExistsAsync("/").WaitAsync(TestTimeout);
         var later = _zab.CreateAsync("/second", [2]);
         Assert.True(LossyTransport.HasLost(_application));
-        await Assert.ThrowsAsync<ConnectionLossException>(() => lost.WaitAsync(Patience));
-        await later.WaitAsync(Patience);
-        Assert.Null(await _zab.ExistsAsync("/first").WaitAsync(Patience));
+        await Assert.ThrowsAsync<ConnectionLossException>(() => lost.WaitAsync(TestTimeout));
+        await later.WaitAsync(TestTimeout);
+        Assert.Null(await _zab.ExistsAsync("/first").WaitAsync(TestTimeout));
     }
 
     [Fact]
@@ -137,7 +137,7 @@ public sealed class RemoteClientTests : IAsyncLifetime
     {
         await _zab.CreateAsync("/value", "to be lost"u8.ToArray());
         LossyTransport.LoseNext(_server, "to be lost");
-        var read = await _zab.GetDataAsync("/value").WaitAsync(Patience);
+        var read = await _zab.GetDataAsync("/value").WaitAsync(TestTimeout);
         Assert.True(LossyTransport.HasLost(_server));
         Assert.Equal("to be lost"u8.ToArray(), read.Data);
     }
@@ -148,8 +148,8 @@ public sealed class RemoteClientTests : IAsyncLifetime
         await using var other = await ConnectAsync(_application);
         await _zab.CreateAsync("/watched", [1]);
         await _zab.GetDataAsync("/watched", watch: true);
-        using var patience = new CancellationTokenSource(Patience);
-        var events = _zab.ReadWatchEventsAsync(patience.Token).GetAsyncEnumerator();
+        using var timeout = new CancellationTokenSource(TestTimeout);
+        var events = _zab.ReadWatchEventsAsync(timeout.Token).GetAsyncEnumerator();
         var next = events.MoveNextAsync();
         LossyTransport.LoseNext(_server, "/watched");
         await other.SetDataAsync("/watched", [2]);
@@ -162,44 +162,44 @@ public sealed class RemoteClientTests : IAsyncLifetime
     public async Task A_client_of_protocol_version_1_is_served_without_sequence_numbers()
     {
         using var client = Inbox.Create(_application);
-        client.Send(await _application.ActorSelection($"{Server}/user/zab/clients").ResolveOne(Patience), new Connect(0, [], 3000, 0));
-        var connected = Assert.IsType<Connected>(await client.ReceiveAsync(Patience));
+        client.Send(await _application.ActorSelection($"{Server}/user/zab/clients").ResolveOne(TestTimeout), new Connect(0, [], 3000, 0));
+        var connected = Assert.IsType<Connected>(await client.ReceiveAsync(TestTimeout));
         Assert.Equal((1, 0L), (connected.Version, connected.Link));
         client.Send(connected.Session, new ClientRequests([new NumberedRequest(1, new Exists("/none")), new NumberedRequest(2, new Exists("/"))]));
-        var outputs = Assert.IsType<ClientOutputs>(await client.ReceiveAsync(Patience)).Outputs.ToList();
-        while (outputs.Count < 2) outputs.AddRange(Assert.IsType<ClientOutputs>(await client.ReceiveAsync(Patience)).Outputs);
+        var outputs = Assert.IsType<ClientOutputs>(await client.ReceiveAsync(TestTimeout)).Outputs.ToList();
+        while (outputs.Count < 2) outputs.AddRange(Assert.IsType<ClientOutputs>(await client.ReceiveAsync(TestTimeout)).Outputs);
         Assert.Equal([1, 2], outputs.Select(output => output.Xid));
     }
 
     [Fact]
     public async Task Third_parties_cannot_impersonate_a_client()
     {
-        using var patience = new CancellationTokenSource(Patience);
-        var states = Task.Run(async () => await _zab.ReadStatesAsync(patience.Token).ToListAsync());
+        using var timeout = new CancellationTokenSource(TestTimeout);
+        var states = Task.Run(async () => await _zab.ReadStatesAsync(timeout.Token).ToListAsync());
         await _zab.CreateAsync("/mine", null, CreateMode.Ephemeral);
         // The same holds for a client in the member's own actor system.
         await using var inside = await ZabClient.ConnectAsync(_server, []);
         await inside.CreateAsync("/inside", null, CreateMode.Ephemeral);
-        var stranger = System("stranger", "");
-        var gateway = await stranger.ActorSelection($"{Server}/user/zab/clients").ResolveOne(Patience);
+        var thirdParty = System("thirdParty", "");
+        var gateway = await thirdParty.ActorSelection($"{Server}/user/zab/clients").ResolveOne(TestTimeout);
         var application = ((ExtendedActorSystem)_application).Provider.DefaultAddress;
 
         // The third party knows neither actor's name, but wildcards match both.
-        var sessions = stranger.ActorSelection($"{Server}/system/zab/sessions/*");
+        var sessions = thirdParty.ActorSelection($"{Server}/system/zab/sessions/*");
         sessions.Tell(new ClientRequests([new NumberedRequest(1, new CloseSession())]), gateway);
         sessions.Tell(new Detach(), gateway);
-        var clients = stranger.ActorSelection($"{application}/system/zab-client-*");
+        var clients = thirdParty.ActorSelection($"{application}/system/zab-client-*");
         clients.Tell(new ClientOutputs([new ClientOutput(-1, long.MaxValue, new WatchEvent(WatchEventType.NodeDeleted, "/mine", long.MaxValue))]), gateway);
         clients.Tell(new Disconnected(DisconnectReason.SessionExpired), gateway);
         clients.Tell(new ConnectRefused(DisconnectReason.SessionExpired), gateway);
         // The forged messages have arrived once a later message is answered.
-        await gateway.Ask<ActorIdentity>(new Identify(1), Patience);
-        await clients.Ask<ActorIdentity>(new Identify(1), Patience);
+        await gateway.Ask<ActorIdentity>(new Identify(1), TestTimeout);
+        await clients.Ask<ActorIdentity>(new Identify(1), TestTimeout);
 
-        Assert.NotNull(await _zab.ExistsAsync("/mine").WaitAsync(Patience));
-        Assert.NotNull(await inside.ExistsAsync("/inside").WaitAsync(Patience));
-        Assert.DoesNotContain(await _zab.WhoAmIAsync().WaitAsync(Patience), identity => identity.Scheme == "ip");
-        await stranger.Terminate().WaitAsync(Patience);
+        Assert.NotNull(await _zab.ExistsAsync("/mine").WaitAsync(TestTimeout));
+        Assert.NotNull(await inside.ExistsAsync("/inside").WaitAsync(TestTimeout));
+        Assert.DoesNotContain(await _zab.WhoAmIAsync().WaitAsync(TestTimeout), identity => identity.Scheme == "ip");
+        await thirdParty.Terminate().WaitAsync(TestTimeout);
         await _zab.DisposeAsync();
         Assert.DoesNotContain(ConnectionState.Disconnected, await states);
     }
