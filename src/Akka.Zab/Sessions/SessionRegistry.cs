@@ -96,7 +96,7 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
             case ClientIsAhead ahead:
                 _refusals.Note(
                     nameof(DisconnectReason.Behind),
-                    $"The client {ahead.Remote} is refused: it has seen transaction 0x{ahead.Seen:x}, and this server has only come to 0x{ahead.Applied:x}. The client has to try another server");
+                    $"The client {ahead.Remote} is refused: it has seen transaction 0x{ahead.Seen:x}, but this server has only applied 0x{ahead.Applied:x}. The client has to try another server");
                 break;
             case LocalSessionClosed closed:
                 CloseLocal(closed.SessionId, Sender);

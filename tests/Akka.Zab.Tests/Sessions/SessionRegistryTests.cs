@@ -116,7 +116,7 @@ public class SessionRegistryTests : RegistryTestKit
     public void That_a_client_is_ahead_of_this_server_is_in_the_log()
     {
         Serve();
-        EventFilter.Info(contains: "it has seen transaction 0x11, and this server has only come to 0x7").ExpectOne(() =>
+        EventFilter.Info(contains: "it has seen transaction 0x11, but this server has only applied 0x7").ExpectOne(() =>
         {
             Registry.Tell(new AttachClient(
                 new Connect(0, [], 5000, LastZxidSeen: 17), new ActorSink(_client, TestActor), "1.2.3.4:5"));
