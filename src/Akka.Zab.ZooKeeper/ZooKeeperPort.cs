@@ -96,7 +96,7 @@ public sealed class ZooKeeperPort : IExtension
                 connections, traffic, DateTime.UtcNow - _openedAt, Configuration(status))
             {
                 Refused = refused,
-                Collector = CollectorFigures.Now(),
+                Collector = GcStatistics.Now(),
             };
             return await WithDetailsAsync(member, word, server).ConfigureAwait(false);
         }

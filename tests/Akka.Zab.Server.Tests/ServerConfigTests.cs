@@ -34,9 +34,9 @@ public sealed class ServerConfigTests
         var system = ActorSystem.Create("early", ServerConfig.Complete(config, ZabSettings.Read(config)));
         try
         {
-            var serializer = system.Serialization.FindSerializerForType(typeof(HowDoYouStand));
+            var serializer = system.Serialization.FindSerializerForType(typeof(HealthProbe));
             Assert.IsType<ServerMessageSerializer>(serializer);
-            var message = new HowDoYouStand(3);
+            var message = new HealthProbe(3);
             Assert.Equal(message, system.Serialization.Deserialize(
                 serializer.ToBinary(message), serializer.Identifier, Serialization.Serialization.ManifestFor(serializer, message)));
         }

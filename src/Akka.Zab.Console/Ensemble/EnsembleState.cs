@@ -10,7 +10,7 @@ namespace Akka.Zab.Pages.Ensemble;
 /// <param name="IsUp">True if it is connected to the leader, or answered the last poll.</param>
 /// <param name="Last">Its last report; null if there was none.</param>
 /// <param name="LastSeen">The time of that report.</param>
-internal sealed record ServerView(int Id, string Host, bool Votes, bool IsUp, ServerFigures? Last, DateTimeOffset? LastSeen);
+internal sealed record ServerView(int Id, string Host, bool Votes, bool IsUp, ServerStatistics? Last, DateTimeOffset? LastSeen);
 
 /// <summary>The ensemble at one moment, as one server sees it.</summary>
 /// <param name="At">The time of the poll.</param>
@@ -43,12 +43,12 @@ internal sealed record EnsembleState(
     /// <param name="heard">The last report of each other server, and its time.</param>
     /// <param name="silent">The servers that did not answer the last poll.</param>
     public static EnsembleState Of(
-        DateTimeOffset at, ServerFigures self, Protocol.Ensemble ensemble,
-        IReadOnlyDictionary<int, (ServerFigures Report, DateTimeOffset At)> heard, IReadOnlySet<int> silent)
+        DateTimeOffset at, ServerStatistics self, Protocol.Ensemble ensemble,
+        IReadOnlyDictionary<int, (ServerStatistics Report, DateTimeOffset At)> heard, IReadOnlySet<int> silent)
     {
         // A server that has only just found a leader does not know the leader's epoch yet.
         var leader = self.Serving ? self.Leader : 0;
-        ServerFigures? told(int server) => server == self.Server ? self
+        ServerStatistics? told(int server) => server == self.Server ? self
             : heard.TryGetValue(server, out var said) ? said.Report : null;
         var leaders = leader != 0 && !silent.Contains(leader) && told(leader) is { Role: ServerRole.Leading } found ? found : null;
         // The leader also reports learners that have no HTTP port. A server counts as up until a poll fails.

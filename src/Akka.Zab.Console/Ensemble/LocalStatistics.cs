@@ -40,11 +40,11 @@ internal sealed class LocalStatistics(PortContext context)
         Quantiles.Read(context.Metrics.TakeLatest("election_time"), 1) is { } length ? TimeSpan.FromMilliseconds(length) : null;
 
     /// <summary>Returns the current statistics; null if the member does not respond.</summary>
-    public async Task<(ServerFigures Report, ServerSnapshot Server)?> ReportAsync()
+    public async Task<(ServerStatistics Report, ServerSnapshot Server)?> ReportAsync()
     {
         if (await context.Port.Clients.DescribeAsync(FourLetterWord.Srvr).ConfigureAwait(false) is not { } server) return null;
         var peer = server.Peer;
-        return (new ServerFigures(
+        return (new ServerStatistics(
             peer.ServerId, peer.Role, peer.Leader, peer.Epoch, peer.Serving, server.Replica.LastApplied, server.Sessions.Connected,
             server.Traffic.Received)
         {

@@ -29,8 +29,8 @@ internal sealed class Recorder : IAsyncDisposable
     readonly Task _running;
 
     // Only the polling loop writes these fields.
-    readonly Dictionary<int, Task<ServerFigures?>> _asked = [];
-    readonly Dictionary<int, (ServerFigures Report, DateTimeOffset At)> _heard = [];
+    readonly Dictionary<int, Task<ServerStatistics?>> _asked = [];
+    readonly Dictionary<int, (ServerStatistics Report, DateTimeOffset At)> _heard = [];
     readonly Dictionary<int, long> _requests = [];
     ImmutableHashSet<int> _silent = [];
     EnsembleState? _recorded;
@@ -125,7 +125,7 @@ internal sealed class Recorder : IAsyncDisposable
         foreach (var member in ensemble.Members)
         {
             if (member.Id == self || member.Host.Length == 0 || _asked.ContainsKey(member.Id)) continue;
-            _asked.Add(member.Id, AskAsync<ServerFigures>(member, new TellFigures(self)));
+            _asked.Add(member.Id, AskAsync<ServerStatistics>(member, new GetStatistics(self)));
         }
         await Task.WhenAny(Task.WhenAll(_asked.Values), Task.Delay(_shortWait, _stop.Token)).ConfigureAwait(false);
         foreach (var (server, answer) in _asked.Where(static asked => asked.Value.IsCompleted).ToArray())
@@ -148,7 +148,7 @@ internal sealed class Recorder : IAsyncDisposable
     {
         if (Server is not { Peer: var peer }) return [];
         var answers = await Task.WhenAll(peer.Ensemble.Members.Where(member => !_silent.Contains(member.Id)).Select(
-            member => member.Id == peer.ServerId ? _own.ReportClientsAsync() : AskAsync<ServerClients>(member, new TellClients(peer.ServerId))))
+            member => member.Id == peer.ServerId ? _own.ReportClientsAsync() : AskAsync<ServerClients>(member, new GetClients(peer.ServerId))))
             .ConfigureAwait(false);
         return [.. answers.OfType<ServerClients>()];
     }
@@ -218,8 +218,8 @@ internal sealed class Recorder : IAsyncDisposable
     {
         protected override void OnReceive(object message)
         {
-            if (message is TellFigures) _ = AnswerAsync(Sender);
-            if (message is TellClients) _ = AnswerClientsAsync(Sender);
+            if (message is GetStatistics) _ = AnswerAsync(Sender);
+            if (message is GetClients) _ = AnswerClientsAsync(Sender);
         }
 
         async Task AnswerClientsAsync(IActorRef asker)

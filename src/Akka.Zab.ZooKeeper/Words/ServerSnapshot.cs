@@ -65,7 +65,7 @@ internal sealed record ServerSnapshot(
     public PortRefusals Refused { get; init; }
 
     /// <summary>Of the process that this server is in, whatever else is in it.</summary>
-    public CollectorFigures Collector { get; init; }
+    public GcStatistics Collector { get; init; }
 }
 
 /// <summary>How often the port refused something.</summary>

@@ -132,7 +132,7 @@ internal static class WordAnswers
         text.Add($"zk_leader_uptime\t{peer.LeadsFor.TotalMilliseconds:0}");
         text.Add($"zk_learners\t{peer.Learners}");
         text.Add($"zk_synced_followers\t{peer.SyncedFollowers}");
-        text.Add($"zk_synced_non_voting_followers\t{peer.SyncedStrangers}");
+        text.Add($"zk_synced_non_voting_followers\t{peer.SyncedNonMembers}");
         text.Add($"zk_synced_observers\t{peer.SyncedObservers}");
         text.Add($"zk_pending_syncs\t{peer.PendingSyncs}");
         text.Add($"zk_last_proposal_size\t{peer.LastProposalBytes}");

@@ -23,7 +23,7 @@ internal sealed class HealthProbeActor : ReceiveActor
         Receive<ServingChanged>(changed => { _serving = changed.Serving; });
         Receive<Withdraw>(_ => { _withdrawn = true; });
         Receive<Stay>(_ => { _withdrawn = false; });
-        Receive<HowDoYouStand>(asked => Sender.Tell(Describe(asked.Node)));
+        Receive<HealthProbe>(asked => Sender.Tell(Describe(asked.Node)));
     }
 
     public static Props Props { get; } = Actor.Props.Create(() => new HealthProbeActor());
@@ -33,7 +33,7 @@ internal sealed class HealthProbeActor : ReceiveActor
     /// <param name="members">The members to probe.</param>
     /// <param name="node">The uid of this node in the Akka cluster; 0 if target is none.</param>
     /// <param name="timeout">The timeout of each probe.</param>
-    public static async Task<Dictionary<int, Standing>> AskAsync(
+    public static async Task<Dictionary<int, HealthReport>> AskAsync(
         ActorSystem system, IEnumerable<Protocol.Member> members, int node, TimeSpan timeout)
     {
         var answers = await Task.WhenAll(members.Select(async member =>
@@ -41,7 +41,7 @@ internal sealed class HealthProbeActor : ReceiveActor
             try
             {
                 var target = system.ActorSelection($"{AddressOf(member, system)}/user/zab/{PublicPaths.HealthProbe}");
-                return (member.Id, Answer: (Standing?)await target.Ask<Standing>(new HowDoYouStand(node), timeout).ConfigureAwait(false));
+                return (member.Id, Answer: (HealthReport?)await target.Ask<HealthReport>(new HealthProbe(node), timeout).ConfigureAwait(false));
             }
             catch (AskTimeoutException)
             {
@@ -58,12 +58,12 @@ internal sealed class HealthProbeActor : ReceiveActor
         return new Address(own.Protocol, own.System, member.Host, member.Port);
     }
 
-    private Standing Describe(int node)
+    private HealthReport Describe(int node)
     {
         var nodes = _cluster is null or { IsTerminated: true } ? []
             : _cluster.State.Members.Where(member => member.Status is not (MemberStatus.Down or MemberStatus.Removed))
                 .Select(member => member.UniqueAddress.Uid).ToArray();
-        return new Standing(
+        return new HealthReport(
             _serving && !_withdrawn, nodes.Contains(_cluster?.SelfUniqueAddress.Uid ?? 0), nodes.Contains(node));
     }
 

@@ -47,7 +47,7 @@ internal sealed class MemberGauges
         LeadersGauge("learners", static peer => peer.Learners);
         LeadersGauge("synced_followers", static peer => peer.SyncedFollowers);
         LeadersGauge("synced_observers", static peer => peer.SyncedObservers);
-        LeadersGauge("synced_non_voting_followers", static peer => peer.SyncedStrangers);
+        LeadersGauge("synced_non_voting_followers", static peer => peer.SyncedNonMembers);
         LeadersGauge("last_proposal_size", static peer => peer.LastProposalBytes);
         LeadersGauge("min_proposal_size", static peer => peer.MinProposalBytes);
         LeadersGauge("max_proposal_size", static peer => peer.MaxProposalBytes);

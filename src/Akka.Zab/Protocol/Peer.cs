@@ -281,7 +281,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
         new(World.Self, role!.Name, Election.Round, Election.Vote, Membership.Latest.Version,
             Settled: Membership.Active.Version)
         {
-            Standing = History.Vote,
+            Eligibility = History.Vote,
             EnsembleId = History.EnsembleId,
         };
 

@@ -41,7 +41,7 @@ internal sealed class PeerHistory(
     /// <summary>True from <c>zab restore</c> or <c>zab begin</c> until this server holds the history of a new epoch.</summary>
     public bool AwaitsRecovery => vote == VoteState.Begins && ensembleId == 0 && !grows;
 
-    /// <summary>The links of each <see cref="VouchTxn"/> that the last commit has covered.</summary>
+    /// <summary>The links of each <see cref="ReadmitTxn"/> that the last commit has covered.</summary>
     public List<long> Readmitted { get; } = [];
 
     /// <summary>The recent batches.</summary>
@@ -223,17 +223,17 @@ internal sealed class PeerHistory(
         Readmitted.Clear();
         foreach (var batch in batches)
         {
-            if (TxnCodec.IsVouch(batch))
-                Learn((VouchTxn)TxnCodec.Decode(batch)[0].Body);
+            if (TxnCodec.IsReadmit(batch))
+                Learn((ReadmitTxn)TxnCodec.Decode(batch)[0].Body);
         }
     }
 
-    private void Learn(VouchTxn vouch)
+    private void Learn(ReadmitTxn readmit)
     {
-        Readmitted.Add(vouch.Link);
+        Readmitted.Add(readmit.Link);
         if (EnsembleId != 0 || vote == VoteState.Begins)
             return;
-        ensembleId = vouch.EnsembleId;
+        ensembleId = readmit.EnsembleId;
         ChangeVote(Vote);
     }
 

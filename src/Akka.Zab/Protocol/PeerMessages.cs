@@ -108,7 +108,7 @@ internal sealed record PeerStatus(
     public bool Unanswered { get; init; }
 
     /// <summary>On the leader: learners that hold its history and are no members.</summary>
-    public int SyncedStrangers { get; init; }
+    public int SyncedNonMembers { get; init; }
 
     /// <summary>On the leader: how many syncs wait until a quorum has confirmed that it still leads.</summary>
     public int PendingSyncs { get; init; }

@@ -10,19 +10,19 @@ namespace Akka.Zab.Remoting;
 /// them knows where to respond.
 /// </summary>
 /// <remarks>
-/// They are ordinary messages: every actor system answers <c>Identify</c>, and every released member answers a <see cref="Vouched"/>
+/// They are ordinary messages: every actor system answers <c>Identify</c>, and every released member answers a <see cref="Authenticated"/>
 /// that is not for its process with an <see cref="Introduction"/>. So there is one protocol for all versions, and no weaker one
 /// that a peer could choose.
 /// </remarks>
 /// <param name="self">The address of this actor system.</param>
 /// <param name="peer">The address that the connection is to prove.</param>
-/// <param name="vouching">The ensemble's secret; null if there is none.</param>
-internal sealed class Challenge(Address self, Address peer, Vouching? vouching)
+/// <param name="authenticator">The ensemble's secret; null if there is none.</param>
+internal sealed class Challenge(Address self, Address peer, MessageAuthenticator? authenticator)
 {
     private const string Prefix = "/temp/zab-challenge-";
     private const int TokenLength = 32;
 
-    private readonly Vouched? _question = vouching?.Challenge(peer);
+    private readonly Authenticated? _question = authenticator?.Challenge(peer);
 
     /// <summary>The path to which answers go.</summary>
     public string ReplyTo { get; } = $"{self}{Prefix}{RandomNumberGenerator.GetHexString(TokenLength, lowercase: true)}";
@@ -38,7 +38,7 @@ internal sealed class Challenge(Address self, Address peer, Vouching? vouching)
         path?.Length > Prefix.Length + TokenLength && path.AsSpan(..^TokenLength).EndsWith(Prefix);
 
     /// <summary>The answer to another process's question; null if that has a wrong proof, or is no question.</summary>
-    public static Envelope? Answer(Envelope question, Address asker, Vouching? vouching)
+    public static Envelope? Answer(Envelope question, Address asker, MessageAuthenticator? authenticator)
     {
         if (question.Sender is not { } path || Addresses.Below(asker.ToString(), path) is not { Length: var length } below
             || length != Prefix.Length + TokenLength || !below[Prefix.Length..].All(char.IsAsciiHexDigit))
@@ -46,24 +46,24 @@ internal sealed class Challenge(Address self, Address peer, Vouching? vouching)
             return null;
         }
         if (question.Message.Serializer == SerializerId.Misc) return new Envelope(path, null, Payload.Empty);
-        return Read(question.Message) is Vouched vouched && vouching?.Answer(vouched, asker) is { } answer
+        return Read(question.Message) is Authenticated authenticated && authenticator?.Answer(authenticated, asker) is { } answer
             ? new Envelope(path, null, Write(answer))
             : null;
     }
 
     /// <summary>Whether an answer proves that its author has the secret.</summary>
     public bool IsProof(Payload answer) =>
-        _question is not null && Read(answer) is Introduction introduction && vouching!.IsAnswer(introduction, _question, peer);
+        _question is not null && Read(answer) is Introduction introduction && authenticator!.IsAnswer(introduction, _question, peer);
 
     private static Payload Write(IServerMessage message) => new(
-        SerializerId.Server, ServerCatalogue.Messages.Of(message).Name, new Proto(ServerCatalogue.Messages.WriteBody(message)));
+        SerializerId.Server, ServerMessageRegistry.Messages.Of(message).Name, new Proto(ServerMessageRegistry.Messages.WriteBody(message)));
 
     private static object? Read(Payload message)
     {
         if (message is not { Serializer: SerializerId.Server, Manifest: "vouched/1" or "introduction/1" }) return null;
         try
         {
-            return ServerCatalogue.Messages.ReadBody(message.Manifest, message.Body.Bytes.ToArray());
+            return ServerMessageRegistry.Messages.ReadBody(message.Manifest, message.Body.Bytes.ToArray());
         }
         catch (SerializationException)
         {

@@ -45,7 +45,7 @@ internal sealed class DialBack : IHandleEventListener, IDisposable
     public static void Answer(PortGuard guard, Envelope question)
     {
         if (!Challenge.IsReplyPath(question.Sender) || Addresses.Of(question.Sender!) is not { } asker
-            || Challenge.Answer(question, asker, guard.Vouching) is not { } answer)
+            || Challenge.Answer(question, asker, guard.MessageAuthenticator) is not { } answer)
         {
             return;
         }

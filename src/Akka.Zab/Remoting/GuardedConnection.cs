@@ -254,7 +254,7 @@ internal sealed class GuardedConnection : AssociationHandle, IHandleEventListene
             foreach (var asked in _guard.With(_ends!.Peer))
                 if (asked.IsDialled || ReferenceEquals(asked, this)) asked._authentication!.Hear(envelope);
         }
-        else if (Challenge.Answer(envelope, _ends!.Peer, _guard.Vouching) is { } answer) Send(answer);
+        else if (Challenge.Answer(envelope, _ends!.Peer, _guard.MessageAuthenticator) is { } answer) Send(answer);
     }
 
     private void Identify(Address peer)

@@ -30,7 +30,7 @@ internal sealed class PortGuard
         Log = Logging.GetLogger(system, typeof(PortGuard));
         Warnings = new LimitedLog(Log, TimeProvider.System);
         Timeout = system.Settings.Config.GetTimeSpan("akka.remote.handshake-timeout", TimeSpan.FromSeconds(15));
-        if (secret.Length > 0) Vouching = new Vouching(secret, Self);
+        if (secret.Length > 0) MessageAuthenticator = new MessageAuthenticator(secret, Self);
         _servers[Addresses.Endpoint(local)] = true;
     }
 
@@ -50,7 +50,7 @@ internal sealed class PortGuard
     public MessageFilter Filter { get; }
 
     /// <summary>Null without a secret.</summary>
-    public Vouching? Vouching { get; }
+    public MessageAuthenticator? MessageAuthenticator { get; }
 
     /// <summary>How long a handshake, and then authentication, may take.</summary>
     public TimeSpan Timeout { get; }

@@ -17,13 +17,13 @@ internal static class States
 
     /// <summary>The state of server 1 before it has found the ensemble to join.</summary>
     public static EnsembleState Unknown { get; } = EnsembleState.Of(
-        Noon, new ServerFigures(1, ServerRole.Looking, 0, 0, false, 0, 0, 0), Protocol.Ensemble.Unknown,
-        new Dictionary<int, (ServerFigures, DateTimeOffset)>(), new HashSet<int>());
+        Noon, new ServerStatistics(1, ServerRole.Looking, 0, 0, false, 0, 0, 0), Protocol.Ensemble.Unknown,
+        new Dictionary<int, (ServerStatistics, DateTimeOffset)>(), new HashSet<int>());
 
     public static EnsembleState Of(Member[] members, int leader, params int[] down)
     {
         var epoch = 7 + leader;
-        ServerFigures told(int id) => new(
+        ServerStatistics told(int id) => new(
             id, id == leader ? ServerRole.Leading : leader == 0 ? ServerRole.Looking : ServerRole.Following, leader, epoch, leader != 0,
             (7L << 32) + 100 + id, 0, 0)
         {

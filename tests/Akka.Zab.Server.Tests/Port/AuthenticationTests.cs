@@ -41,7 +41,7 @@ public sealed class AuthenticationTests : IAsyncLifetime
             from pair in new[] { (To: first, As: second), (To: second, As: first), (To: first, As: first) }
             from uid in new[] { 4711, AddressUidExtension.Uid(pair.As.System) }
             select RawPeer.ConnectAsync(pair.To.Address, pair.As.Address, uid));
-        foreach (var impostor in impostors) impostor.Tell("/user/zab/standing", Messages.Of(new HowDoYouStand(0)));
+        foreach (var impostor in impostors) impostor.Tell("/user/zab/standing", Messages.Of(new HealthProbe(0)));
         for (var i = 0; i < 20; i++) await client.SetDataAsync("/a", [1]).WaitAsync(RawPeer.Timeout);
 
         Assert.All(impostors, impostor => Assert.Empty(impostor.Received));
@@ -76,7 +76,7 @@ public sealed class AuthenticationTests : IAsyncLifetime
         var server = await StartAsync(1, [ports[0]], "akka.remote.handshake-timeout = 3s");
 
         using var peer = await RawPeer.ConnectAsync(server.Address, server.Address.WithPort(ports[1]));
-        peer.Tell("/user/zab/standing", Messages.Of(new HowDoYouStand(0)));
+        peer.Tell("/user/zab/standing", Messages.Of(new HealthProbe(0)));
 
         await server.WarnsAsync("has not confirmed it");
         Assert.DoesNotContain(server.Events, logged => logged.ToString()!.Contains("clone", StringComparison.Ordinal));
@@ -91,7 +91,7 @@ public sealed class AuthenticationTests : IAsyncLifetime
         var inbox = Channel.CreateUnbounded<object>();
         var actor = squatter.ActorOf(Props.Create(() => new Inbox(inbox.Writer)), "inbox");
 
-        squatter.ActorSelection($"{server.Address}/user/zab/standing").Tell(new HowDoYouStand(0), actor);
+        squatter.ActorSelection($"{server.Address}/user/zab/standing").Tell(new HealthProbe(0), actor);
         await server.WarnsAsync("has not proved that it has akka.zab.secret");
         var there = server.System.Provider.ResolveActorRef($"{server.Address.WithPort(ports[1])}/user/inbox");
         there.Tell(new Propose(1, 1, 1, 1, [1], 0));

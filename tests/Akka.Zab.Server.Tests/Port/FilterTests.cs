@@ -29,8 +29,8 @@ public sealed class FilterTests
     [Fact]
     public void Statistics_probes_and_link_messages_need_an_authenticated_server() => Assert.All(
         [
-            To("/user/zab-figures", Of(new TellClients(2))), To("/", Select("/user/zab-figures", Of(new TellFigures(2)))),
-            To("/user/zab/standing", Of(new HowDoYouStand(0))), To("/temp/a", Of(new Standing(true, true, true))),
+            To("/user/zab-figures", Of(new GetClients(2))), To("/", Select("/user/zab-figures", Of(new GetStatistics(2)))),
+            To("/user/zab/standing", Of(new HealthProbe(0))), To("/temp/a", Of(new HealthReport(true, true, true))),
             To("/system/zab/peer#1", Of(new Ack(1, 1, 1))), To("/system/zab/peer#1", Of(new MessagePart(1, 1, 0, 1, [1]))),
         ],
         envelope => Assert.Equal(
@@ -51,7 +51,7 @@ public sealed class FilterTests
     public void A_peer_cannot_impersonate_a_server() => AssertRefused(
         To("/user/zab/clients", _connect, $"{Member}/user/a"), To("/user/zab/clients", _connect, "akka.tcp://zab@SERVER2:04051/user/a"),
         To("/user/zab/clients", _connect, "akka://zab/system/zab/peer"), To("/user", _identify, $"{Self}/system/zab/reconnector"),
-        To("/user/zab-figures", Of(new TellClients(2)), $"{Member}/temp/a"), To("/user", _identify, $"{Peer}0/user/a"),
+        To("/user/zab-figures", Of(new GetClients(2)), $"{Member}/temp/a"), To("/user", _identify, $"{Peer}0/user/a"),
         To(Daemon, Join(Address.Parse(Member))), To("/system/zab/clients", Watch($"{Self}/user/zab", $"{Self}/system/zab/clients")));
 
     [Theory]

@@ -27,7 +27,7 @@ internal sealed class NextVersion : IDisposable
             internal sealed record Greeting(long Link, long Number, string Words) : LinkMessage(Link, Number);
             """),
         new(
-            "ServerCatalogue.cs",
+            "ServerMessageRegistry.cs",
             "f.Int32(m.Epoch), f.Int64(m.LastZxid))),",
             """
             f.Int32(m.Epoch), f.Int64(m.LastZxid)) { Motto = f.TextOrNull(m.Motto) }),
@@ -113,7 +113,7 @@ internal sealed class NextVersion : IDisposable
         File.WriteAllLines(
             arguments,
             [
-                "-nologo", "-target:library", "-unsafe", "-langversion:14", "-nullable:enable", "-warn:0", "-nostdlib",
+                "-nologo", "-target:library", "-langversion:14", "-nullable:enable", "-warn:0", "-nostdlib",
                 $"-out:\"{Path.Combine(Path.GetDirectoryName(Program)!, Library)}.dll\"",
                 $"-resource:\"{project}/reference.conf\",{Library}.reference.conf",
                 .. references.Select(file => $"-reference:\"{file}\""),

@@ -31,8 +31,8 @@ public sealed class HealthProbeActorTests : TestKit.Xunit2.TestKit
 
     private bool Serves()
     {
-        _healthProbe.Tell(new HowDoYouStand(0));
-        var standing = ExpectMsg<Standing>();
+        _healthProbe.Tell(new HealthProbe(0));
+        var standing = ExpectMsg<HealthReport>();
         Assert.False(standing.InCluster || standing.SeesNode);
         return standing.Serves;
     }

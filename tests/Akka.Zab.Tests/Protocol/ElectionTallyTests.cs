@@ -30,10 +30,10 @@ public class ElectionTallyTests
         var tally = Begin(3);
 
         tally.Receive(Looking(1, 1, new Vote(3, 0, 0)));
-        Assert.Equal(ElectionStanding.QuorumAgrees, tally.Standing(default));
+        Assert.Equal(ElectionProgress.QuorumAgrees, tally.Progress(default));
 
         tally.Receive(Looking(2, 1, new Vote(3, 0, 0)));
-        Assert.Equal(ElectionStanding.Decided, tally.Standing(default));
+        Assert.Equal(ElectionProgress.Decided, tally.Progress(default));
     }
 
     [Fact]
@@ -43,8 +43,8 @@ public class ElectionTallyTests
 
         tally.Receive(Looking(1, 1, new Vote(2, 0, 0)));
 
-        Assert.Equal(ElectionStanding.QuorumAgrees, tally.Standing(default));
-        Assert.Equal(ElectionStanding.Decided, tally.Standing(new ServerSet(3)));
+        Assert.Equal(ElectionProgress.QuorumAgrees, tally.Progress(default));
+        Assert.Equal(ElectionProgress.Decided, tally.Progress(new ServerSet(3)));
     }
 
     [Fact]
@@ -52,7 +52,7 @@ public class ElectionTallyTests
     {
         var tally = Begin(2);
 
-        Assert.Equal(ElectionStanding.Open, tally.Standing(new ServerSet(1, 3)));
+        Assert.Equal(ElectionProgress.Open, tally.Progress(new ServerSet(1, 3)));
     }
 
     [Fact]
@@ -82,7 +82,7 @@ public class ElectionTallyTests
         tally.Begin(new Vote(1, 0, 0));
 
         Assert.Equal(ElectionStep.Reply, tally.Receive(Looking(2, 1, new Vote(1, 0, 0))));
-        Assert.Equal(ElectionStanding.Open, tally.Standing(default));
+        Assert.Equal(ElectionProgress.Open, tally.Progress(default));
     }
 
     [Fact]
@@ -137,10 +137,10 @@ public class ElectionTallyTests
         for (var server = 2; server <= 3; server++)
         {
             if (servers[server - 1] != '-')
-                tally.Receive(Looking(server, 1, best) with { Standing = StateOf(servers[server - 1]) });
+                tally.Receive(Looking(server, 1, best) with { Eligibility = StateOf(servers[server - 1]) });
         }
 
-        Assert.Equal(elects, tally.Standing(default) != ElectionStanding.Open);
+        Assert.Equal(elects, tally.Progress(default) != ElectionProgress.Open);
         Assert.Equal(founds, tally.Bootstraps);
     }
 
@@ -297,7 +297,7 @@ public class ElectionTallyTests
 
             foreach (var tally in tallies)
             {
-                Assert.Equal(ElectionStanding.Decided, tally.Standing(default));
+                Assert.Equal(ElectionProgress.Decided, tally.Progress(default));
                 leaders.Add(tally.Vote.Leader);
             }
 

@@ -23,9 +23,9 @@ public class PeerFilterTests : LeaderTest
         Vote(2, vote);
         AssertLooking();
         From(1, new FollowerInfo(71, 1, ProtocolVersion.Current, 1, MemberRole.Participant, 0));
-        From(1, new Vouched([1], 1, ServerCatalogue.Messages.Write(new Notification(1, ServerRole.Looking, 1, vote)), new byte[32]));
+        From(1, new Authenticated([1], 1, ServerMessageRegistry.Messages.Write(new Notification(1, ServerRole.Looking, 1, vote)), new byte[32]));
         AssertLooking();
-        Assert.All(Told(1), message => Assert.True(message is Vouched or Introduction));
+        Assert.All(Told(1), message => Assert.True(message is Authenticated or Introduction));
     }
 
     [Fact]
@@ -33,12 +33,12 @@ public class PeerFilterTests : LeaderTest
     {
         EnsembleSecret = "a secret of the ensemble";
         Start(Self);
-        var other = new Vouching(EnsembleSecret, Peer.Path.Address);
-        var vote = other.Say(new Notification(1, ServerRole.Looking, 1, new Vote(Self, 0, 0)), Peer.Path.Address);
+        var other = new MessageAuthenticator(EnsembleSecret, Peer.Path.Address);
+        var vote = other.Sign(new Notification(1, ServerRole.Looking, 1, new Vote(Self, 0, 0)), Peer.Path.Address);
         Told(1);
         From(1, vote);
-        Assert.Equal(Credit.Good, other.Meet(Next<Introduction>(1), Peer.Path.Address, out var again));
-        From(1, other.Say(again!, Peer.Path.Address));
+        Assert.Equal(AuthResult.Valid, other.Meet(Next<Introduction>(1), Peer.Path.Address, out var again));
+        From(1, other.Sign(again!, Peer.Path.Address));
         Time.Advance(Settings.FinalizeWait);
         Assert.Equal(ServerRole.Leading, Status().Role);
     }

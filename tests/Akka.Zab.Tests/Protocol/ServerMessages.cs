@@ -13,7 +13,7 @@ internal static class ServerMessages
         },
         new FollowerInfo(1, 2, 3, 4, MemberRole.Observer, 5) { OldestVersion = 6, Frame = 7 },
         new LeaderInfo(1, 2, 3, 4) { OldestVersion = 5, Frame = 6 },
-        new Vouched([1], 2, [3], [4]),
+        new Authenticated([1], 2, [3], [4]),
         new Introduction([1], [2], 3, [4]),
         new LinkBroken(1, "because", 2),
         new AckEpoch(1, 2, 3, 4, true, 5, 6) { Checksums = new(true, 7, 8, 9) },
@@ -37,15 +37,15 @@ internal static class ServerMessages
         new MemoryLimits(1, 2, 3, 4),
         new CheckDigest(1, 2, 3),
         new TreeDigest(1, 2, 3, 4),
-        new HowDoYouStand(1),
-        new Standing(true, true, true),
-        new TellFigures(1),
-        new ServerFigures(1, ServerRole.Leading, 2, 3, true, 4, 5, 6)
+        new HealthProbe(1),
+        new HealthReport(true, true, true),
+        new GetStatistics(1),
+        new ServerStatistics(1, ServerRole.Leading, 2, 3, true, 4, 5, 6)
         {
             LatencyP99 = 7, LatencyP50 = 8, Memory = 9, MemoryLimit = 10, Disk = 11, DiskSize = 12, LeadsForMs = 13,
             Lags = [new LearnerLag(14, 15)],
         },
-        new TellClients(1),
+        new GetClients(1),
         new ServerClients(1, [new ConnectedClient(2, "10.0.0.1:3", 4, 5)], [new SessionDue(6, 7)]),
     ];
 }

@@ -65,7 +65,7 @@ public class UnanimousRecoveryTests : LeaderTest
         ExpectNothing(Replica);
         Hold(!leaderIsLast);
         BeginToServe();
-        Assert.True(TxnCodec.IsVouch(Given<AppendBatch>().Batch));
+        Assert.True(TxnCodec.IsReadmit(Given<AppendBatch>().Batch));
 
         void Hold(bool learner)
         {
@@ -83,7 +83,7 @@ public class UnanimousRecoveryTests : LeaderTest
         var before = new Vote(2, Zxid.Of(1, 5), 1);
         Told(2);
 
-        From(2, new Notification(2, ServerRole.Looking, 1, before) { Standing = VoteState.New });
+        From(2, new Notification(2, ServerRole.Looking, 1, before) { Eligibility = VoteState.New });
 
         var said = Assert.IsType<Notification>(Assert.Single(Told(2)));
         Assert.Equal((2, new Vote(1, 0, 1)), (said.Round, said.Vote));
@@ -115,7 +115,7 @@ public class UnanimousRecoveryTests : LeaderTest
 
         var vote = new Vote(2, Zxid.Of(1, 1), 1);
         Vote(1, vote);
-        From(3, new Notification(3, ServerRole.Looking, 1, vote) { Standing = VoteState.New });
+        From(3, new Notification(3, ServerRole.Looking, 1, vote) { Eligibility = VoteState.New });
         for (var i = 0; i < 10; i++)
             Time.Advance(Settings.MaxNotificationInterval);
 
@@ -134,7 +134,7 @@ public class UnanimousRecoveryTests : LeaderTest
     {
         Start(Self, currentEpoch: 1, batches: [Batch(1, 1, 5)], voters: [1, 2, 3, 4]);
         foreach (var (server, state) in new[] { (1, first), (2, second), (4, fourth) })
-            From(server, new Notification(server, ServerRole.Looking, 1, Best) { Standing = state });
+            From(server, new Notification(server, ServerRole.Looking, 1, Best) { Eligibility = state });
         Assert.Equal(ServerRole.Leading, Status().Role);
         foreach (var server in new[] { 1, 2, 4 })
             Told(server);

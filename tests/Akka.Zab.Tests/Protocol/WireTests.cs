@@ -60,8 +60,8 @@ public sealed class WireTests : TestKit.Xunit2.TestKit
     [InlineData(20 << 20)]
     public void A_message_of_any_size_arrives_whole(int bytes)
     {
-        var sender = new PartSender(ServerCatalogue.Messages, Link) { Frame = Frame };
-        var assembler = new PartAssembler(ServerCatalogue.Messages, ServerCatalogue.MaxBytes);
+        var sender = new PartSender(ServerMessageRegistry.Messages, Link) { Frame = Frame };
+        var assembler = new PartAssembler(ServerMessageRegistry.Messages, ServerMessageRegistry.MaxBytes);
         var data = new byte[bytes];
         new Random(bytes).NextBytes(data);
 
@@ -80,7 +80,7 @@ public sealed class WireTests : TestKit.Xunit2.TestKit
     {
         var clients = new MessageRegistry(null, ClientMessageRegistry.Formats);
         Assert.All(ServerMessages.All, message => Assert.Throws<ArgumentException>(() => clients.Write(message)));
-        Assert.Throws<ArgumentException>(() => ServerCatalogue.Messages.Write(new Ping()));
+        Assert.Throws<ArgumentException>(() => ServerMessageRegistry.Messages.Write(new Ping()));
     }
 
     protected override void AfterAll()

@@ -88,7 +88,7 @@ public class WordAnswersTests
         var server = Snapshot();
         server = server with
         {
-            Peer = server.Peer with { SyncedStrangers = 1, PendingSyncs = 3, LeadsFor = TimeSpan.FromSeconds(4) },
+            Peer = server.Peer with { SyncedNonMembers = 1, PendingSyncs = 3, LeadsFor = TimeSpan.FromSeconds(4) },
         };
         var text = WordAnswers.Answer(FourLetterWord.Mntr, server);
         Assert.Contains(

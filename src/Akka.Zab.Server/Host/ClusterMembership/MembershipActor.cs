@@ -145,7 +145,7 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
         return new RestartChecked(quorum.IsReachedBy(serving));
     }
 
-    static ServerSet Matching(Dictionary<int, Standing> servers, Func<Standing, bool> predicate) =>
+    static ServerSet Matching(Dictionary<int, HealthReport> servers, Func<HealthReport, bool> predicate) =>
         new([.. servers.Where(server => predicate(server.Value)).Select(server => server.Key)]);
 
     void Restart()

@@ -22,7 +22,7 @@ internal sealed record Notification(
     long Settled = 0, bool IsAnswer = false) : IServerMessage
 {
     /// <summary>What the sender's word counts for.</summary>
-    public VoteState Standing { get; init; }
+    public VoteState Eligibility { get; init; }
 
     /// <summary>The ensemble that the sender's history is of; 0 if it has none, or does not know.</summary>
     public long EnsembleId { get; init; }

@@ -16,7 +16,7 @@ internal enum ElectionStep
 }
 
 /// <summary>How an election stands.</summary>
-internal enum ElectionStanding
+internal enum ElectionProgress
 {
     /// <summary>No quorum agrees with the own vote.</summary>
     Open,
@@ -111,8 +111,8 @@ internal sealed class ElectionTally(int self, IQuorum quorum)
     public ElectionStep Receive(Notification notification, in ServerSet later = default)
     {
         // Who has no vote is in no round, but there.
-        if (!notification.Standing.HasVote() && quorum.Voters.Contains(notification.Sender))
-            states[notification.Sender] = notification.Standing;
+        if (!notification.Eligibility.HasVote() && quorum.Voters.Contains(notification.Sender))
+            states[notification.Sender] = notification.Eligibility;
         if (notification.State != ServerRole.Looking)
         {
             settled[notification.Sender] = notification;
@@ -163,7 +163,7 @@ internal sealed class ElectionTally(int self, IQuorum quorum)
     private void Count(Notification notification)
     {
         votes[notification.Sender] = notification.Vote;
-        states[notification.Sender] = notification.Standing;
+        states[notification.Sender] = notification.Eligibility;
     }
 
     private void KeepOwnState()
@@ -208,17 +208,17 @@ internal sealed class ElectionTally(int self, IQuorum quorum)
     }
 
     /// <summary>How the election stands, without the servers that cannot be reached.</summary>
-    public ElectionStanding Standing(in ServerSet unreachable)
+    public ElectionProgress Progress(in ServerSet unreachable)
     {
         // Its vote is for nobody: a server without a vote joins when others have decided.
         if (Vote.Leader == 0)
-            return ElectionStanding.Open;
+            return ElectionProgress.Open;
 
         if (!Recovers && (!quorum.IsReachedBy(Agreeing) || (Vote.Epoch == Vote.OfNewServer && !Bootstraps)))
-            return ElectionStanding.Open;
+            return ElectionProgress.Open;
         return quorum.Voters.Except(unreachable).Except(ThoseThatSay(Vote)).Count == 0
-            ? ElectionStanding.Decided
-            : ElectionStanding.QuorumAgrees;
+            ? ElectionProgress.Decided
+            : ElectionProgress.QuorumAgrees;
     }
 
     /// <summary>

@@ -59,7 +59,7 @@ internal sealed class Looking(Peer peer, Vote preferred = default) : PeerRole(pe
                 Peer.AnnounceReadOnly();
                 break;
             case PeerTimer.Finalize:
-                if (Election.Standing(Peer.Unreachable) != ElectionStanding.Open)
+                if (Election.Progress(Peer.Unreachable) != ElectionProgress.Open)
                     Decide();
                 break;
             default:
@@ -113,7 +113,7 @@ internal sealed class Looking(Peer peer, Vote preferred = default) : PeerRole(pe
         }
 
         var step = Election.Receive(notification, Peer.ConfigHint?.Quorum.Voters ?? default);
-        if (notification.Standing is (VoteState.New or VoteState.Lost) && Election.Vote.Leader == notification.Sender
+        if (notification.Eligibility is (VoteState.New or VoteState.Lost) && Election.Vote.Leader == notification.Sender
             && Election.Vote.Epoch != Vote.OfNewServer)
         {
             // That is a vote for what it was before it lost its history.
@@ -180,12 +180,12 @@ internal sealed class Looking(Peer peer, Vote preferred = default) : PeerRole(pe
             return;
         }
 
-        switch (Election.Standing(Peer.Unreachable))
+        switch (Election.Progress(Peer.Unreachable))
         {
-            case ElectionStanding.Decided:
+            case ElectionProgress.Decided:
                 Decide();
                 break;
-            case ElectionStanding.QuorumAgrees:
+            case ElectionProgress.QuorumAgrees:
                 if (!Peer.Timers.IsTimerActive(PeerTimer.Finalize))
                     Peer.Timers.StartSingleTimer(PeerTimer.Finalize, PeerTimer.Finalize, Settings.FinalizeWait);
                 break;

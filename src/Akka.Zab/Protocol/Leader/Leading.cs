@@ -176,7 +176,7 @@ internal sealed class Leading : PeerRole
             Learners = learners.All.Count,
             SyncedFollowers = synced.Count(static learner => learner.Votes),
             SyncedObservers = synced.Count(learner => !learner.Votes && Membership.Active.Has(learner.Server)),
-            SyncedStrangers = synced.Count(learner => !learner.Votes && !Membership.Active.Has(learner.Server)),
+            SyncedNonMembers = synced.Count(learner => !learner.Votes && !Membership.Active.Has(learner.Server)),
             WaitingWrites = batcher.Pending.Count,
             MaxTreeBytes = treeLimit.Lowest.Bytes,
             Lags = LeaderMetrics.Lags(Peer, learners.All),

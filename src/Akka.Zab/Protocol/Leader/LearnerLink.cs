@@ -33,7 +33,7 @@ internal sealed class LearnerLink(int server, MemberRole role, long link, IActor
 {
     private readonly LinkOut output = new(link);
     private readonly LinkIn input = new(link);
-    private readonly PartSender sender = new(ServerCatalogue.Messages, link);
+    private readonly PartSender sender = new(ServerMessageRegistry.Messages, link);
 
     public int Server => server;
 
@@ -66,7 +66,7 @@ internal sealed class LearnerLink(int server, MemberRole role, long link, IActor
     public int Frame { get => sender.Frame; init => sender.Frame = value; }
 
     /// <summary>Messages of the learner that are larger than a frame.</summary>
-    public PartAssembler Parts { get; } = new(ServerCatalogue.Messages, ServerCatalogue.MaxBytes);
+    public PartAssembler Parts { get; } = new(ServerMessageRegistry.Messages, ServerMessageRegistry.MaxBytes);
 
     public TimeSpan ConnectedAt { get; } = now;
 

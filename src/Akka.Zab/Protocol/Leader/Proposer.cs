@@ -187,9 +187,9 @@ internal sealed class Proposer(
     public void Reconfigure(in OriginWrite write, long time, byte[] config) => Add(
         new TxnHeader(NextZxid, time, write.SessionId, write.RequestId), new ReconfigTxn(config), int.MaxValue);
 
-    /// <summary>Makes a <see cref="VouchTxn"/> the next transaction. It belongs in a batch by itself.</summary>
+    /// <summary>Makes a <see cref="ReadmitTxn"/> the next transaction. It belongs in a batch by itself.</summary>
     public void Readmit(long time, long link, long ensembleId) =>
-        Add(new TxnHeader(NextZxid, time, 0, 0), new VouchTxn(link, ensembleId), int.MaxValue);
+        Add(new TxnHeader(NextZxid, time, 0, 0), new ReadmitTxn(link, ensembleId), int.MaxValue);
 
     private WriteOutcome Open(in OriginWrite write, OpenSession open, long time, out Reply? answer)
     {

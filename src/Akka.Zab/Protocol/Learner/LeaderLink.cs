@@ -27,8 +27,8 @@ internal sealed class LeaderLink(Peer peer, int leader) : PeerComponent(peer)
         var id = Context.Random.NextInt64(1, long.MaxValue);
         output = new LinkOut(id);
         input = new LinkIn(id);
-        sender = new PartSender(ServerCatalogue.Messages, id);
-        Parts = new PartAssembler(ServerCatalogue.Messages, ServerCatalogue.MaxBytes);
+        sender = new PartSender(ServerMessageRegistry.Messages, id);
+        Parts = new PartAssembler(ServerMessageRegistry.Messages, ServerMessageRegistry.MaxBytes);
     }
 
     /// <summary>Completes the link with the sender of LEADERINFO, and the largest frame that it accepts, in bytes.</summary>

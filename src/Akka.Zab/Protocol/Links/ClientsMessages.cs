@@ -2,7 +2,7 @@ namespace Akka.Zab.Protocol;
 
 /// <summary>Asks another server's <c>/user/zab-figures</c> for its clients. The reply is <see cref="ServerClients"/>.</summary>
 /// <param name="Asker">The sender's server id.</param>
-internal sealed record TellClients(int Asker) : IServerMessage;
+internal sealed record GetClients(int Asker) : IServerMessage;
 
 /// <summary>The clients of a server, for the console.</summary>
 /// <param name="Server">Its id.</param>

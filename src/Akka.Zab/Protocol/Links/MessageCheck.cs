@@ -35,7 +35,7 @@ internal static class MessageCheck
         Notification m => OnServer(m.Sender, self) ?? OnVote(m.Vote, epoch) ?? OnZxid(m.Version) ?? OnZxid(m.Settled)
             ?? OnEpoch(Zxid.Epoch(m.Version), epoch)
             ?? (Enum.IsDefined(m.State) ? null : $"there is no state {m.State}")
-            ?? OnEligibility(m.Standing, m.EnsembleId)
+            ?? OnEligibility(m.Eligibility, m.EnsembleId)
             ?? (m.Round >= 0 && m.Round <= round + MaxAhead ? null : $"round {m.Round}, where this server is in round {round}"),
         FollowerInfo m => OnServer(m.Server, self) ?? OnEpoch(m.AcceptedEpoch, epoch)
             ?? (Enum.IsDefined(m.Role) ? null : $"there is no role {m.Role}") ?? OnEligibility(m.Vote, m.EnsembleId),

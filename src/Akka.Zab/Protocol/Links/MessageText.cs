@@ -18,7 +18,7 @@ internal static class MessageText
     public static string Of(IServerMessage message) => message switch
     {
         Notification vote => $"VOTE {Of(vote.Vote)}, {Of(vote.State)} in round {vote.Round}"
-            + (vote.Standing.HasVote() ? "" : ", and has no vote"),
+            + (vote.Eligibility.HasVote() ? "" : ", and has no vote"),
         FollowerInfo { Role: MemberRole.Observer } info => $"OBSERVERINFO accepted epoch {info.AcceptedEpoch}",
         FollowerInfo info => $"FOLLOWERINFO accepted epoch {info.AcceptedEpoch}",
         LeaderInfo info => $"LEADERINFO epoch {info.Epoch}",
@@ -72,7 +72,7 @@ internal static class MessageText
         MultiTxn multi => $"multi ({string.Join("; ", multi.Parts.Select(Of))})",
         OpenSessionTxn => "open session",
         ReconfigTxn reconfig => $"reconfig to {Members(reconfig.Config)}",
-        VouchTxn => "re-admit voter",
+        ReadmitTxn => "re-admit voter",
         CloseSessionTxn { Ephemerals: [] } => "close session",
         CloseSessionTxn close => $"close session, delete {string.Join(' ', close.Ephemerals)}",
         _ => body.GetType().Name,

@@ -16,7 +16,7 @@ internal sealed class PeerFilter
     public const int Envelope = FrameSize.Envelope + 1_024;
 
     private readonly Peer peer;
-    private readonly Vouching? vouching;
+    private readonly MessageAuthenticator? authenticator;
     private readonly LimitedLog log;
 
     public PeerFilter(Peer peer, string secret, ActorSystem system, ILoggingAdapter log)
@@ -24,22 +24,22 @@ internal sealed class PeerFilter
         this.peer = peer;
         this.log = new LimitedLog(log, TimeProvider.System);
         if (secret.Length > 0)
-            vouching = new Vouching(secret, ((ExtendedActorSystem)system).Provider.DefaultAddress);
+            authenticator = new MessageAuthenticator(secret, ((ExtendedActorSystem)system).Provider.DefaultAddress);
     }
 
     /// <summary>Sends a message outside a link, authenticated if a secret is set.</summary>
     public void Tell(ICanTell to, IServerMessage message) => to.Tell(
-        vouching is not null && message is Notification or FollowerInfo or LeaderInfo && to is IActorRef server
-            ? vouching!.Say(message, server.Path.Address)
+        authenticator is not null && message is Notification or FollowerInfo or LeaderInfo && to is IActorRef server
+            ? authenticator!.Sign(message, server.Path.Address)
             : message,
         peer.Me);
 
     /// <summary>The message for the role; null if it is refused, or belongs to the authentication.</summary>
     public object? Admit(object message, IActorRef sender) => message switch
     {
-        Vouched vouched => Open(vouched, sender),
+        Authenticated authenticated => Open(authenticated, sender),
         Introduction introduction => Meet(introduction, sender),
-        Notification or FollowerInfo or LeaderInfo when vouching is not null => Refuse(sender),
+        Notification or FollowerInfo or LeaderInfo when authenticator is not null => Refuse(sender),
         IServerMessage plain => Validate(plain, sender),
         _ => message,
     };
@@ -56,23 +56,23 @@ internal sealed class PeerFilter
         return null;
     }
 
-    private object? Open(Vouched vouched, IActorRef sender)
+    private object? Open(Authenticated authenticated, IActorRef sender)
     {
         var from = sender.Path.Address;
-        if (vouching is null)
+        if (authenticator is null)
             return LackSecret(from);
-        var credit = vouching.Judge(vouched, from);
-        if (credit == Credit.None)
+        var result = authenticator.Verify(authenticated, from);
+        if (result == AuthResult.Invalid)
             OtherSecret(from);
         // An unknown sender gets no reply, because it may have forged its address.
-        if (credit == Credit.Stale || (credit == Credit.None && vouching.Knows(from)))
-            sender.Tell(vouching.Introduce(vouched.Proof, from), peer.Me);
-        if (credit != Credit.Good)
+        if (result == AuthResult.Stale || (result == AuthResult.Invalid && authenticator.Knows(from)))
+            sender.Tell(authenticator.Introduce(authenticated.Proof, from), peer.Me);
+        if (result != AuthResult.Valid)
             return null;
         peer.Metrics.ServersProved.Add(1);
         try
         {
-            return ServerCatalogue.Messages.Read(vouched.Statement) is IServerMessage message and not Vouched
+            return ServerMessageRegistry.Messages.Read(authenticated.Statement) is IServerMessage message and not Authenticated
                 ? Validate(message, sender) : null;
         }
         catch (SerializationException damaged)
@@ -85,10 +85,10 @@ internal sealed class PeerFilter
     private object? Meet(Introduction introduction, IActorRef sender)
     {
         var from = sender.Path.Address;
-        if (vouching is null)
+        if (authenticator is null)
             return LackSecret(from);
-        var credit = vouching.Meet(introduction, from, out var again);
-        if (credit == Credit.None)
+        var result = authenticator.Meet(introduction, from, out var again);
+        if (result == AuthResult.Invalid)
             OtherSecret(from);
         if (again is not null)
             Tell(sender, again);
@@ -101,8 +101,8 @@ internal sealed class PeerFilter
         peer.Metrics.ServersRefused.Add(1);
         log.Warn("no secret", $"The server at {from} is refused: it has no akka.zab.secret, and this one has one. Set the same secret on both.");
         // The reply makes the other server log the mismatch too.
-        if (vouching!.Knows(from))
-            sender.Tell(vouching.Introduce([], from), peer.Me);
+        if (authenticator!.Knows(from))
+            sender.Tell(authenticator.Introduce([], from), peer.Me);
         return null;
     }
 

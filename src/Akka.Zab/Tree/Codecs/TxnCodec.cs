@@ -31,8 +31,8 @@ internal static class TxnCodec
     /// <summary>Whether the batch is a change of the ensemble. Cheap: nothing is decoded.</summary>
     public static bool IsReconfig(TxnBatch batch) => IsOnly(batch, ReconfigKind);
 
-    /// <summary>Whether the batch is a <see cref="VouchTxn"/>. Cheap: nothing is decoded.</summary>
-    public static bool IsVouch(TxnBatch batch) => IsOnly(batch, VouchKind);
+    /// <summary>Whether the batch is a <see cref="ReadmitTxn"/>. Cheap: nothing is decoded.</summary>
+    public static bool IsReadmit(TxnBatch batch) => IsOnly(batch, VouchKind);
 
     /// <summary>The transactions of a batch.</summary>
     /// <exception cref="InvalidDataException">
@@ -119,7 +119,7 @@ internal static class TxnCodec
         SetDataTxn => SetDataKind,
         SetAclTxn => SetAclKind,
         ReconfigTxn => ReconfigKind,
-        VouchTxn => VouchKind,
+        ReadmitTxn => VouchKind,
         CheckTxn => CheckKind,
         MultiTxn => MultiKind,
         OpenSessionTxn => OpenSessionKind,
@@ -156,7 +156,7 @@ internal static class TxnCodec
             case ReconfigTxn reconfig:
                 writer.Bytes(reconfig.Config);
                 break;
-            case VouchTxn vouch:
+            case ReadmitTxn vouch:
                 writer.Int64(vouch.Link);
                 writer.Int64(vouch.EnsembleId);
                 break;
@@ -191,7 +191,7 @@ internal static class TxnCodec
         SetDataKind => new SetDataTxn(ReadPath(ref reader), reader.Bytes(), reader.Int32()),
         SetAclKind => new SetAclTxn(ReadPath(ref reader), AclCodec.Read(ref reader), reader.Int32()),
         ReconfigKind => new ReconfigTxn(reader.BytesNotNull()),
-        VouchKind => new VouchTxn(reader.Int64(), reader.Int64()),
+        VouchKind => new ReadmitTxn(reader.Int64(), reader.Int64()),
         CheckKind => CheckTxn.Instance,
         OpenSessionKind => new OpenSessionTxn(reader.BytesNotNull(), reader.Int32()),
         CloseSessionKind => new CloseSessionTxn(ReadPaths(ref reader)),

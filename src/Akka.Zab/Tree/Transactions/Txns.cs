@@ -50,7 +50,7 @@ internal sealed record ReconfigTxn(byte[] Config) : Txn;
 /// </summary>
 /// <param name="Link">The link on which that server follows; 0 for nobody in particular.</param>
 /// <param name="EnsembleId">The ensemble that the history is of.</param>
-internal sealed record VouchTxn(long Link, long EnsembleId) : Txn;
+internal sealed record ReadmitTxn(long Link, long EnsembleId) : Txn;
 
 /// <summary>A znode's ACL is set.</summary>
 /// <param name="Path">The znode.</param>

@@ -12,7 +12,7 @@ internal interface IServerMessage;
 /// The registry of messages between servers. A new field goes last. A new message, or one whose meaning changes, gets a new name
 /// and is sent only on links whose protocol version has it.
 /// </summary>
-internal static class ServerCatalogue
+internal static class ServerMessageRegistry
 {
     /// <summary>The largest message between servers, in bytes. A journal row cannot hold more.</summary>
     public const int MaxBytes = 1_000_000_000;
@@ -22,7 +22,7 @@ internal static class ServerCatalogue
         Of<Notification>("vote/1", (f, m) => new(
             f.Int32(m.Sender), f.Choice(m.State), f.Int64(m.Round), f.Group(m.Vote, Vote), f.Int64(m.Version), f.TextOrNull(m.Config),
             f.Int64(m.Settled), f.Flag(m.IsAnswer)) { OldestProtocol = f.Int32(m.OldestProtocol), NewestProtocol = f.Int32(m.NewestProtocol),
-                Standing = f.Choice(m.Standing), EnsembleId = f.Int64(m.EnsembleId) }),
+                Eligibility = f.Choice(m.Eligibility), EnsembleId = f.Int64(m.EnsembleId) }),
         Of<FollowerInfo>("follower-info/1", (f, m) => new(
             f.Int64(m.Link), f.Int64(m.Number), f.Int32(m.Version), f.Int32(m.Server), f.Choice(m.Role), f.Int32(m.AcceptedEpoch))
             {
@@ -31,8 +31,8 @@ internal static class ServerCatalogue
             }),
         Of<LeaderInfo>("leader-info/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Int32(m.Version), f.Int32(m.Epoch))
             { OldestVersion = f.Int32(m.OldestVersion), Frame = f.Int32(m.Frame), BootstrapId = f.Int64(m.BootstrapId) }),
-        Of<Vouched>("vouched/1", (f, m) => new(f.Bytes(m.Life), f.Int64(m.Number), f.Bytes(m.Statement), f.Bytes(m.Proof))),
-        Of<Introduction>("introduction/1", (f, m) => new(f.Bytes(m.About), f.Bytes(m.Life), f.Int64(m.Number), f.Bytes(m.Proof))),
+        Of<Authenticated>("vouched/1", (f, m) => new(f.Bytes(m.ProcessId), f.Int64(m.Number), f.Bytes(m.Statement), f.Bytes(m.Proof))),
+        Of<Introduction>("introduction/1", (f, m) => new(f.Bytes(m.About), f.Bytes(m.ProcessId), f.Int64(m.Number), f.Bytes(m.Proof))),
         Of<LinkBroken>("link-broken/1", (f, m) => new(f.Int64(m.Link), f.Text(m.Reason), f.Int32(m.Successor))),
 
         Of<AckEpoch>("ack-epoch/1", (f, m) => new(
@@ -71,10 +71,10 @@ internal static class ServerCatalogue
         Of<CheckDigest>("check-digest/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.Zxid))),
         Of<TreeDigest>("digest/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.Zxid), f.Int64(m.Digest))),
 
-        Of<HowDoYouStand>("how-do-you-stand/1", (f, m) => new(f.Int32(m.Node))),
-        Of<Standing>("standing/1", (f, m) => new(f.Flag(m.Serves), f.Flag(m.InCluster), f.Flag(m.SeesNode))),
-        Of<TellFigures>("tell-figures/1", (f, m) => new(f.Int32(m.Asker))),
-        Of<ServerFigures>("figures/1", (f, m) => new(
+        Of<HealthProbe>("how-do-you-stand/1", (f, m) => new(f.Int32(m.Node))),
+        Of<HealthReport>("standing/1", (f, m) => new(f.Flag(m.Serves), f.Flag(m.InCluster), f.Flag(m.SeesNode))),
+        Of<GetStatistics>("tell-figures/1", (f, m) => new(f.Int32(m.Asker))),
+        Of<ServerStatistics>("figures/1", (f, m) => new(
             f.Int32(m.Server), f.Choice(m.Role), f.Int32(m.Leader), f.Int32(m.Epoch), f.Flag(m.Serving), f.Int64(m.LastApplied),
             f.Int32(m.Clients), f.Int64(m.Requests))
             {
@@ -83,7 +83,7 @@ internal static class ServerCatalogue
                 LeadsForMs = f.Int64(m.LeadsForMs),
                 Lags = f.List(m.Lags, static (f, lag) => f.Group(lag, static (f, lag) => new LearnerLag(f.Int32(lag.Server), f.Int64(lag.Txns)))),
             }),
-        Of<TellClients>("tell-clients/1", (f, m) => new(f.Int32(m.Asker))),
+        Of<GetClients>("tell-clients/1", (f, m) => new(f.Int32(m.Asker))),
         Of<ServerClients>("clients/1", (f, m) => new(
             f.Int32(m.Server),
             f.List(m.Clients, static (f, one) => f.Group(one, static (f, one) => new ConnectedClient(
@@ -94,15 +94,15 @@ internal static class ServerCatalogue
     private static Vote Vote(FieldCodec f, Vote m) => new(f.Int32(m.Leader), f.Int64(m.Zxid), f.Int32(m.Epoch));
 }
 
-/// <summary>The Akka.Remote serializer for <see cref="ServerCatalogue"/>.</summary>
+/// <summary>The Akka.Remote serializer for <see cref="ServerMessageRegistry"/>.</summary>
 internal sealed class ServerMessageSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     /// <summary>The serializer's id on the wire, which must never change.</summary>
     public override int Identifier => 2182;
 
-    public override string Manifest(object o) => ServerCatalogue.Messages.Of(o).Name;
+    public override string Manifest(object o) => ServerMessageRegistry.Messages.Of(o).Name;
 
-    public override byte[] ToBinary(object obj) => ServerCatalogue.Messages.WriteBody(obj);
+    public override byte[] ToBinary(object obj) => ServerMessageRegistry.Messages.WriteBody(obj);
 
-    public override object FromBinary(byte[] bytes, string manifest) => ServerCatalogue.Messages.ReadBody(manifest, bytes);
+    public override object FromBinary(byte[] bytes, string manifest) => ServerMessageRegistry.Messages.ReadBody(manifest, bytes);
 }

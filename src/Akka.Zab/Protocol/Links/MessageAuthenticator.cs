@@ -9,32 +9,32 @@ namespace Akka.Zab.Protocol;
 /// A message outside a link, authenticated with the ensemble's secret: a vote, or one of the two messages that open a link. On a
 /// link, its secret random id authenticates the messages.
 /// </summary>
-/// <param name="Life">The random id of the receiver's process; empty if the sender does not know it yet.</param>
+/// <param name="ProcessId">The random id of the receiver's process; empty if the sender does not know it yet.</param>
 /// <param name="Number">A sequence number, which prevents replays.</param>
 /// <param name="Statement">The serialized message with its manifest.</param>
 /// <param name="Proof">HMAC-SHA256 with the secret, over the other fields and both addresses.</param>
-internal sealed record Vouched(byte[] Life, long Number, byte[] Statement, byte[] Proof) : IServerMessage;
+internal sealed record Authenticated(byte[] ProcessId, long Number, byte[] Statement, byte[] Proof) : IServerMessage;
 
 /// <summary>
-/// The answer to a <see cref="Vouched"/> that is for another process, or is a replay. It has what the sender needs to retry.
+/// The answer to a <see cref="Authenticated"/> that is for another process, or is a replay. It has what the sender needs to retry.
 /// </summary>
 /// <param name="About">The HMAC of the message that it answers.</param>
-/// <param name="Life">The random id of this process.</param>
+/// <param name="ProcessId">The random id of this process.</param>
 /// <param name="Number">The highest sequence number received from that sender.</param>
 /// <param name="Proof">HMAC-SHA256 with the secret, over the other fields and both addresses.</param>
-internal sealed record Introduction(byte[] About, byte[] Life, long Number, byte[] Proof) : IServerMessage;
+internal sealed record Introduction(byte[] About, byte[] ProcessId, long Number, byte[] Proof) : IServerMessage;
 
 /// <summary>The result of authenticating a message.</summary>
-internal enum Credit
+internal enum AuthResult
 {
     /// <summary>The message is authentic and new.</summary>
-    Good,
+    Valid,
 
     /// <summary>The message is authentic, but is for an earlier process or is a replay.</summary>
     Stale,
 
     /// <summary>The sender has a different secret.</summary>
-    None,
+    Invalid,
 }
 
 /// <summary>
@@ -43,100 +43,100 @@ internal enum Credit
 /// </summary>
 /// <param name="secret">The ensemble's secret.</param>
 /// <param name="self">This server's address.</param>
-internal sealed class Vouching(string secret, Address self)
+internal sealed class MessageAuthenticator(string secret, Address self)
 {
     private const int MaxRemembered = 4;
 
     private readonly byte[] key = SHA256.HashData(Encoding.UTF8.GetBytes(secret));
-    private readonly byte[] life = RandomNumberGenerator.GetBytes(16);
+    private readonly byte[] processId = RandomNumberGenerator.GetBytes(16);
     private readonly Dictionary<string, RemoteServer> servers = [];
     private long number;
 
     private enum Kind : byte
     {
-        Vouched = 1,
+        Authenticated = 1,
         Introduction = 2,
     }
 
     private sealed class RemoteServer
     {
         public readonly Queue<(byte[] Proof, IServerMessage Message)> Sent = new();
-        public byte[] Life = [];
+        public byte[] ProcessId = [];
         public long Heard;
     }
 
     /// <summary>True if an authenticated message was exchanged with this address.</summary>
     public bool Knows(Address address) => servers.ContainsKey(Name(address));
 
-    public Vouched Say(IServerMessage message, Address to)
+    public Authenticated Sign(IServerMessage message, Address to)
     {
         var other = Know(to);
-        var statement = ServerCatalogue.Messages.Write(message);
-        var proof = Prove(Kind.Vouched, self, to, other.Life, ++number, statement);
+        var statement = ServerMessageRegistry.Messages.Write(message);
+        var proof = Prove(Kind.Authenticated, self, to, other.ProcessId, ++number, statement);
         if (other.Sent.Count == MaxRemembered)
             other.Sent.Dequeue();
         other.Sent.Enqueue((proof, message));
-        return new Vouched(other.Life, number, statement, proof);
+        return new Authenticated(other.ProcessId, number, statement, proof);
     }
 
-    public Credit Judge(Vouched vouched, Address from)
+    public AuthResult Verify(Authenticated authenticated, Address from)
     {
-        if (!IsProven(vouched.Proof, Prove(Kind.Vouched, from, self, vouched.Life, vouched.Number, vouched.Statement)))
-            return Credit.None;
+        if (!IsProven(authenticated.Proof, Prove(Kind.Authenticated, from, self, authenticated.ProcessId, authenticated.Number, authenticated.Statement)))
+            return AuthResult.Invalid;
         var other = Know(from);
-        if (!vouched.Life.AsSpan().SequenceEqual(life) || vouched.Number <= other.Heard)
-            return Credit.Stale;
-        other.Heard = vouched.Number;
-        return Credit.Good;
+        if (!authenticated.ProcessId.AsSpan().SequenceEqual(processId) || authenticated.Number <= other.Heard)
+            return AuthResult.Stale;
+        other.Heard = authenticated.Number;
+        return AuthResult.Valid;
     }
 
     /// <summary>The reply to a message that was stale, or had a different secret.</summary>
     public Introduction Introduce(byte[] about, Address to)
     {
         var heard = servers.TryGetValue(Name(to), out var other) ? other.Heard : 0;
-        return new Introduction(about, life, heard, Prove(Kind.Introduction, self, to, life, heard, about));
+        return new Introduction(about, processId, heard, Prove(Kind.Introduction, self, to, processId, heard, about));
     }
 
     /// <summary>Records another process's id, and returns the message to resend, if any.</summary>
-    public Credit Meet(Introduction introduction, Address from, out IServerMessage? again)
+    public AuthResult Meet(Introduction introduction, Address from, out IServerMessage? again)
     {
         again = null;
         if (!IsProven(
             introduction.Proof,
-            Prove(Kind.Introduction, from, self, introduction.Life, introduction.Number, introduction.About)))
+            Prove(Kind.Introduction, from, self, introduction.ProcessId, introduction.Number, introduction.About)))
         {
-            return Credit.None;
+            return AuthResult.Invalid;
         }
 
         var other = Know(from);
         again = other.Sent.FirstOrDefault(sent => sent.Proof.AsSpan().SequenceEqual(introduction.About)).Message;
         if (again is null)
-            return Credit.Stale;
-        other.Life = introduction.Life;
+            return AuthResult.Stale;
+        other.ProcessId = introduction.ProcessId;
         number = Math.Max(number, introduction.Number);
         while (other.Sent.Dequeue().Message != again)
         {
         }
 
-        return Credit.Good;
+        return AuthResult.Valid;
     }
 
     /// <summary>A challenge that only a holder of the secret can answer. Like the next two methods, it changes no state.</summary>
-    public Vouched Challenge(Address to)
+    public Authenticated Challenge(Address to)
     {
         var nonce = RandomNumberGenerator.GetBytes(16);
-        return new Vouched(nonce, 0, [], Prove(Kind.Vouched, self, to, nonce, 0, []));
+        return new Authenticated(nonce, 0, [], Prove(Kind.Authenticated, self, to, nonce, 0, []));
     }
 
     /// <summary>The answer to a <see cref="Challenge"/>; null if that was made with another secret.</summary>
-    public Introduction? Answer(Vouched challenge, Address from) =>
-        IsProven(challenge.Proof, Prove(Kind.Vouched, from, self, challenge.Life, 0, []))
-            ? new Introduction(challenge.Proof, life, 0, Prove(Kind.Introduction, self, from, life, 0, challenge.Proof))
+    public Introduction? Answer(Authenticated challenge, Address from) =>
+        IsProven(challenge.Proof, Prove(Kind.Authenticated, from, self, challenge.ProcessId, 0, []))
+            ? new Introduction(challenge.Proof, processId, 0, Prove(Kind.Introduction, self, from, processId, 0, challenge.Proof))
             : null;
 
     /// <summary>Whether a holder of the secret has answered this challenge.</summary>
-    public bool IsAnswer(Introduction answer, Vouched challenge, Address from) =>
-        IsProven(answer.Proof, Prove(Kind.Introduction, from, self, answer.Life, answer.Number, challenge.Proof));
+    public bool IsAnswer(Introduction answer, Authenticated challenge, Address from) =>
+        IsProven(answer.Proof, Prove(Kind.Introduction, from, self, answer.ProcessId, answer.Number, challenge.Proof));
 
     private static bool IsProven(byte[]? proof, byte[] expected) => CryptographicOperations.FixedTimeEquals(proof, expected);
 
@@ -151,13 +151,13 @@ internal sealed class Vouching(string secret, Address self)
     }
 
     // Each part is prefixed with its length, so that different inputs never hash the same bytes.
-    private byte[] Prove(Kind kind, Address from, Address to, byte[]? life, long number, byte[]? statement)
+    private byte[] Prove(Kind kind, Address from, Address to, byte[]? processId, long number, byte[]? statement)
     {
         using var hash = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, key);
         Add([(byte)kind]);
         Add(Encoding.UTF8.GetBytes(Name(from)));
         Add(Encoding.UTF8.GetBytes(Name(to)));
-        Add(life);
+        Add(processId);
         Span<byte> bytes = stackalloc byte[sizeof(long)];
         BinaryPrimitives.WriteInt64LittleEndian(bytes, number);
         Add(bytes);

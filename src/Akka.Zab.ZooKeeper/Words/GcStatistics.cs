@@ -7,10 +7,10 @@ namespace Akka.Zab.ZooKeeper.Words;
 /// <param name="Gen1">Of the first two generations or more.</param>
 /// <param name="Gen2">Of everything.</param>
 /// <param name="Paused">For how long all threads were stopped for them, in all.</param>
-internal readonly record struct CollectorFigures(
+internal readonly record struct GcStatistics(
     long AllocatedBytes, long HeapBytes, int Gen0, int Gen1, int Gen2, TimeSpan Paused)
 {
-    public static CollectorFigures Now() => new(
+    public static GcStatistics Now() => new(
         GC.GetTotalAllocatedBytes(), GC.GetTotalMemory(forceFullCollection: false),
         GC.CollectionCount(0), GC.CollectionCount(1), GC.CollectionCount(2), GC.GetTotalPauseDuration());
 }

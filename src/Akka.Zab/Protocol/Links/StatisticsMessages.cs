@@ -2,10 +2,10 @@ namespace Akka.Zab.Protocol;
 
 /// <summary>
 /// Asks another server's <c>/user/zab-figures</c> for its statistics. Only servers with an HTTP port have that actor. The reply is
-/// <see cref="ServerFigures"/>.
+/// <see cref="ServerStatistics"/>.
 /// </summary>
 /// <param name="Asker">The sender's server id.</param>
-internal sealed record TellFigures(int Asker) : IServerMessage;
+internal sealed record GetStatistics(int Asker) : IServerMessage;
 
 /// <summary>A server's statistics, for the console.</summary>
 /// <param name="Server">Its id.</param>
@@ -16,7 +16,7 @@ internal sealed record TellFigures(int Asker) : IServerMessage;
 /// <param name="LastApplied">The zxid of the last transaction in its tree.</param>
 /// <param name="Clients">The number of its clients.</param>
 /// <param name="Requests">The number of requests on its ZooKeeper port.</param>
-internal sealed record ServerFigures(
+internal sealed record ServerStatistics(
     int Server, ServerRole Role, int Leader, int Epoch, bool Serving, long LastApplied, int Clients, long Requests) : IServerMessage
 {
     /// <summary>The 99th percentile of the latency of recent requests, in microseconds; -1 if there were none.</summary>
