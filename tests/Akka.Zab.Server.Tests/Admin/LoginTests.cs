@@ -8,7 +8,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Akka.Zab.Server.Tests.Admin;
 
-/// <summary>A server that other machines reach: TLS, and who may ask for more than its health.</summary>
+/// <summary>TLS and logins on a port that other machines reach.</summary>
 public sealed class LoginTests : IDisposable
 {
     readonly Authority _authority = new();
@@ -16,7 +16,7 @@ public sealed class LoginTests : IDisposable
     public void Dispose() => _authority.Dispose();
 
     [Fact]
-    public async Task Who_is_not_known_gets_nothing_but_health()
+    public async Task Without_a_login_only_health_is_served()
     {
         await using var server = await StartAsync("");
 
@@ -25,7 +25,7 @@ public sealed class LoginTests : IDisposable
         foreach (var path in (string[])["/", "/metrics", "/commands", "/commands/dump"])
         {
             Assert.Equal(HttpStatusCode.Unauthorized, await AskAsync(server, path));
-            // Nothing is set, so nobody is meant by what is made up, or left out.
+            // No user is configured, so neither invented nor empty credentials match.
             foreach (var credentials in (string[])["", ":", "root:", "root:guess", "super:"])
                 Assert.Equal(HttpStatusCode.Unauthorized, await AskAsync(server, path, credentials));
         }
@@ -46,7 +46,7 @@ public sealed class LoginTests : IDisposable
     }
 
     [Fact]
-    public async Task Where_the_scheme_digest_is_off_no_password_will_do()
+    public async Task No_password_is_accepted_when_the_digest_scheme_is_off()
     {
         await using var server = await StartAsync($$"""
             akka.zab.acl { digest = off, super-digest = "{{Id("root:secret")}}" }
@@ -56,7 +56,7 @@ public sealed class LoginTests : IDisposable
     }
 
     [Fact]
-    public async Task A_certificate_is_a_login_if_the_authority_has_signed_it()
+    public async Task A_certificate_is_a_login_if_the_CA_signed_it()
     {
         await using var server = await StartAsync("");
         using var client = _authority.Sign("CN=prometheus");
@@ -81,12 +81,12 @@ public sealed class LoginTests : IDisposable
         }
         using var page = await SendAsync(server, "/", "root:secret");
         Assert.Equal(HttpStatusCode.OK, page.StatusCode);
-        // A cookie of a page that came with TLS is never sent without it.
+        // Cookies set over TLS must never be sent without it.
         Assert.All(page.Headers.GetValues("Set-Cookie"), static cookie => Assert.Contains("; secure", cookie));
         Assert.Equal(HttpStatusCode.OK, await AskAsync(server, "/_blazor/initializers", "root:secret"));
     }
 
-    /// <summary>Not only what the server draws, but the connection that keeps a page alive, too.</summary>
+    /// <summary>Covers the page's live connection as well as its prerendering.</summary>
     [ToolFact]
     public async Task A_browser_logs_in_with_a_password_or_a_certificate()
     {
@@ -96,7 +96,7 @@ public sealed class LoginTests : IDisposable
         using var playwright = await Playwright.CreateAsync();
         await using var browser = await playwright.Chromium.LaunchAsync(new() { ExecutablePath = chromium, Args = ["--no-sandbox"] });
 
-        // It knows the authority of neither, as most browsers of those who try it.
+        // The browser does not trust the test CA, as is usual with a private CA.
         await ExpectAsync("You are ann.", new() { HttpCredentials = new() { Username = "ann", Password = "secret" } });
         await ExpectAsync("You are CN=bob.", new()
         {
@@ -140,7 +140,7 @@ public sealed class LoginTests : IDisposable
     }
 
     [Fact]
-    public async Task Who_forgets_the_s_of_https_is_told()
+    public async Task Plain_HTTP_on_a_TLS_port_gets_a_hint()
     {
         await using var server = await StartAsync("");
         using var http = new HttpClient();
