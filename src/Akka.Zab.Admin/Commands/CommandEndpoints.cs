@@ -14,7 +14,7 @@ internal sealed class CommandEndpoints(PortContext context)
     /// <summary>Always refuses: a restore would undo writes that other servers and clients have already seen.</summary>
     public static Task RestoreAsync(HttpContext http) => CommandAnswer.Of(
         StatusCodes.Status503ServiceUnavailable, "restore",
-        "A running server cannot be restored. Stop all servers, empty their data folders, restore the snapshot "
+        "A running server cannot be restored. Stop all servers, move their data folders away, restore the snapshot "
         + "into one of them (zab restore SNAPSHOT --config FILE), and start them all.").WriteAsync(http);
 
     public async Task RunAsync(HttpContext http, AdminCommand command)

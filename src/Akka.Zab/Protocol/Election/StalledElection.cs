@@ -15,7 +15,8 @@ internal static class StalledElection
         var missing = quorum.Voters.Except(heard);
         string waits;
         if (missing.Count == 0)
-            waits = $"{List(without)} lost the history, and the others are too few to know of every write";
+            waits = $"{List(without)} lost the history, and the others are too few to know of every write. "
+                + "Bring back one of them with its data";
         else if (withVote.Count == 0)
             waits = $"a new ensemble begins when all of its servers are up, and {List(missing)} not been heard from";
         else
