@@ -67,7 +67,7 @@ public sealed partial class ZabClient : IAsyncDisposable
     /// Closes the session, which deletes its ephemeral znodes. If no server responds in time, the session expires after
     /// its timeout.
     /// </summary>
-    /// <remarks>Never throws.</remarks>
+    /// <remarks>Throws nothing.</remarks>
     public async ValueTask DisposeAsync()
     {
         _host.Run(static machine => machine.Close());

@@ -63,7 +63,7 @@ public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect
     }
 
     /// <summary>Closes the current session, which deletes its ephemeral znodes, and opens no further one.</summary>
-    /// <remarks>Never throws.</remarks>
+    /// <remarks>Throws nothing.</remarks>
     public ValueTask DisposeAsync()
     {
         lock (_lock) _closed ??= CloseAsync(_connecting);

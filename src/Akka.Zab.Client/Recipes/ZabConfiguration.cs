@@ -105,7 +105,7 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
     }
 
     /// <summary>Stops watching the settings.</summary>
-    /// <remarks>Never throws.</remarks>
+    /// <remarks>Throws nothing.</remarks>
     public async ValueTask DisposeAsync()
     {
         if (_stop.IsCancellationRequested) return;

@@ -108,7 +108,7 @@ public sealed class ZnodeCache : IAsyncDisposable
     }
 
     /// <summary>Stops updating the cache, and removes its watch.</summary>
-    /// <remarks>Never throws.</remarks>
+    /// <remarks>Throws nothing.</remarks>
     public async ValueTask DisposeAsync()
     {
         if (_stop.IsCancellationRequested) return;
