@@ -50,6 +50,9 @@ internal sealed record ZabSettings
     public required int ServerId { get; init; }
     public required IReadOnlyList<MemberSettings> Members { get; init; }
 
+    /// <summary>The peers of members that share this process and have no addresses; otherwise null.</summary>
+    public IPeerDirectory? InProcessPeers { get; init; }
+
     /// <summary>Members to learn the ensemble from; not empty for a server that is yet to become one.</summary>
     public required IReadOnlyList<Address> Join { get; init; }
 

@@ -37,7 +37,7 @@ internal static class Wiring
             Self = settings.ServerId,
             Ensemble = Ensemble(settings),
             Reconfigurable = settings.Reconfigurable,
-            Directory = directory,
+            Directory = settings.InProcessPeers ?? directory,
             History = history,
             Replica = replica,
             Sessions = sessions,
