@@ -60,11 +60,11 @@ public sealed class LoginTests : IDisposable
     {
         await using var server = await StartAsync("");
         using var client = _authority.Sign("CN=prometheus");
-        using var strangers = new Authority("CN=Strangers");
-        using var stranger = strangers.Sign("CN=prometheus");
+        using var otherCa = new Authority("CN=Other");
+        using var untrusted = otherCa.Sign("CN=prometheus");
 
         Assert.Equal(HttpStatusCode.OK, await AskAsync(server, "/metrics", certificate: client));
-        await Assert.ThrowsAsync<HttpRequestException>(() => AskAsync(server, "/metrics", certificate: stranger));
+        await Assert.ThrowsAsync<HttpRequestException>(() => AskAsync(server, "/metrics", certificate: untrusted));
     }
 
     static string Id(string credentials) => DigestId.Of(Encoding.UTF8.GetBytes(credentials));

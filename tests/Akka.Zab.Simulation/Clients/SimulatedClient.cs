@@ -70,7 +70,7 @@ internal sealed class SimulatedClient(World world, int id)
     public bool IsOn { get; private set; }
 
     /// <summary>How many operations are under way.</summary>
-    public int UnderWay => underWay.Count;
+    public int InFlight => underWay.Count;
 
     /// <summary>Changes the order of what is delivered, for a mutation.</summary>
     public Func<ClientOutput[], ClientOutput[]>? Alter { get; set; }

@@ -27,7 +27,7 @@ internal sealed class Workload(World world, int clients, int thinkMs)
     {
         if (!isOn)
             return;
-        if (client is { IsConnected: true, IsClosing: false, UnderWay: < 12 })
+        if (client is { IsConnected: true, IsClosing: false, InFlight: < 12 })
             Ask(client);
         Think(client);
     });

@@ -110,7 +110,7 @@ public class EnsembleTests
         Assert.True(wasLetGo);
         Assert.False(slow.Serves);
         slow.Disk.LetGo();
-        ensemble.Until(ensemble.MembersAreLevel);
+        ensemble.Until(ensemble.MembersHaveCaughtUp);
         Assert.Equal(leader, ensemble.Leader);
         ensemble.AllIsWell();
     }

@@ -17,7 +17,7 @@ public class ReconfigTests
     {
         using var ensemble = Serving(seed: 1);
         ensemble.AwaitDone(ensemble.WriteAtLast(ensemble.Leader));
-        ensemble.Until(ensemble.MembersAreLevel);
+        ensemble.Until(ensemble.MembersHaveCaughtUp);
 
         Assert.True(Verdict.OfTrees(ensemble.World).TryGet(PathRules.Config, out var znode));
         Assert.Equal(
@@ -34,12 +34,12 @@ public class ReconfigTests
         var joining = ensemble.World.Servers[3];
         joining.Start();
         // An operator waits until the new server answers before adding it.
-        ensemble.Until(() => ensemble.AreLevel(4));
+        ensemble.Until(() => ensemble.HaveCaughtUp(4));
         Assert.Equal(ServerRole.Observing, joining.Serving!.Role);
 
         ensemble.Change(joining: [4]);
 
-        ensemble.Until(() => joining.Serving is { Role: ServerRole.Following } && ensemble.AreLevel(1, 2, 3, 4));
+        ensemble.Until(() => joining.Serving is { Role: ServerRole.Following } && ensemble.HaveCaughtUp(1, 2, 3, 4));
         // The new server votes: four servers survive the loss of one, but not of two.
         ensemble.World.Servers.First(server => server.IsUp && server != joining && server != ensemble.Leader).Crash();
         ensemble.AwaitDone(ensemble.WriteAtLast(ensemble.Leader));
@@ -60,15 +60,15 @@ public class ReconfigTests
             Load(ensemble, writes, seed);
             ensemble.Change(joining: [i + 3], leaving: [i]);
             Load(ensemble, writes, seed + i);
-            ensemble.Until(() => ensemble.AreLevel(i + 1, i + 2, i + 3));
+            ensemble.Until(() => ensemble.HaveCaughtUp(i + 1, i + 2, i + 3));
             // The one that was removed serves its clients until it is stopped.
-            ensemble.Until(() => ensemble.AreLevel(i));
+            ensemble.Until(() => ensemble.HaveCaughtUp(i));
             servers[i - 1].Stop();
         }
 
         ensemble.Until(() => ensemble.World.Leader is not null);
         ensemble.AwaitDone(ensemble.WriteAtLast(ensemble.Leader));
-        ensemble.Until(() => ensemble.AreLevel(4, 5, 6));
+        ensemble.Until(() => ensemble.HaveCaughtUp(4, 5, 6));
         Assert.Equal([4, 5, 6], ensemble.World.Members.Select(server => server.Id));
         var done = writes.Where(write => write.Reply is CreatedReply).ToArray();
         Assert.True(done.Length > writes.Count / 2, $"{done.Length} of {writes.Count}");
@@ -85,17 +85,17 @@ public class ReconfigTests
         foreach (var server in servers[3..])
             server.Start();
         ensemble.AwaitDone(ensemble.WriteAtLast(ensemble.Leader));
-        ensemble.Until(() => ensemble.AreLevel(4, 5, 6));
+        ensemble.Until(() => ensemble.HaveCaughtUp(4, 5, 6));
 
         ensemble.Change(joining: [4, 5, 6], leaving: [1, 2, 3]);
 
-        ensemble.Until(() => ensemble.AreLevel(4, 5, 6));
-        ensemble.Until(() => ensemble.AreLevel(1, 2, 3));
+        ensemble.Until(() => ensemble.HaveCaughtUp(4, 5, 6));
+        ensemble.Until(() => ensemble.HaveCaughtUp(1, 2, 3));
         foreach (var server in servers[..3])
             server.Crash();
         ensemble.Until(() => ensemble.World.Leader is not null);
         ensemble.AwaitDone(ensemble.WriteAtLast(ensemble.Leader));
-        ensemble.Until(() => ensemble.AreLevel(4, 5, 6));
+        ensemble.Until(() => ensemble.HaveCaughtUp(4, 5, 6));
     }
 
     [Theory]
@@ -105,7 +105,7 @@ public class ReconfigTests
         using var ensemble = Serving(seed, PeerSettings.Default);
         var servers = ensemble.World.Servers[..3];
         var first = ensemble.Leader;
-        var heir = servers.First(server => server != first && server.Id != seed % 3);
+        var successor = servers.First(server => server != first && server.Id != seed % 3);
         // They have their sessions.
         ensemble.Until(() => ensemble.ClientOf(first).IsConnected);
         ensemble.Administer(first, new Sync("/"));
@@ -113,14 +113,14 @@ public class ReconfigTests
         Clients.Operation[] writes =
             [.. Enumerable.Range(0, seed % 5).Select(i => ensemble.Administer(first, new Create($"/before-{i}", [], Acl.Open)))];
 
-        var asked = ensemble.Administer(first, new TransferLeadership(heir.Id));
+        var asked = ensemble.Administer(first, new TransferLeadership(successor.Id));
 
         // Messages and disks take less than a millisecond each; whatever waits for a timer would take much longer.
-        ensemble.Until(() => heir.Leads && servers.All(server => server.Serves), TimeSpan.FromMilliseconds(50));
+        ensemble.Until(() => successor.Leads && servers.All(server => server.Serves), TimeSpan.FromMilliseconds(50));
         ensemble.Until(() => asked.IsOver);
         Assert.IsType<DoneReply>(asked.Reply);
         ensemble.AwaitDone(writes);
-        ensemble.AwaitDone(ensemble.WriteAtLast(heir));
+        ensemble.AwaitDone(ensemble.WriteAtLast(successor));
     }
 
     [Theory]
@@ -144,9 +144,9 @@ public class ReconfigTests
         Assert.Equal(session, ensemble.ClientOf(removed).Session);
         ensemble.AwaitDone(ensemble.Write(removed));
 
-        var heir = servers.First(server => server != ensemble.Leader && server != removed);
-        ensemble.Administer(ensemble.Leader, new TransferLeadership(heir.Id));
-        ensemble.Until(() => heir.Leads && ensemble.AreLevel(removed.Id));
+        var successor = servers.First(server => server != ensemble.Leader && server != removed);
+        ensemble.Administer(ensemble.Leader, new TransferLeadership(successor.Id));
+        ensemble.Until(() => successor.Leads && ensemble.HaveCaughtUp(removed.Id));
     }
 
     [Fact]
@@ -187,15 +187,15 @@ public class ReconfigTests
             server.Start();
         ensemble.Until(() => servers[3..5].All(server => server.Position > 0));
         ensemble.Change(joining: [4, 5]);
-        ensemble.Until(() => ensemble.AreLevel(4, 5));
+        ensemble.Until(() => ensemble.HaveCaughtUp(4, 5));
         ensemble.Change(leaving: [.. others.Select(server => server.Id)]);
-        ensemble.Until(() => ensemble.AreLevel(4, 5));
+        ensemble.Until(() => ensemble.HaveCaughtUp(4, 5));
         foreach (var server in others)
             server.Crash();
 
         away.Start();
 
-        ensemble.Until(() => ensemble.AreLevel(away.Id, 4, 5));
+        ensemble.Until(() => ensemble.HaveCaughtUp(away.Id, 4, 5));
     }
 
     [Theory]
@@ -206,7 +206,7 @@ public class ReconfigTests
         using var ensemble = new ScriptedEnsemble(new WorldOptions
         {
             Seed = seed,
-            Strangers = 3,
+            Spares = 3,
             Peers = settings with { HistoryInMemory = seed % 2 == 0 ? 2000 : 1 << 20, MaxBehind = 0 },
         });
         var (world, chance) = (ensemble.World, ensemble.World.Chance);
@@ -246,12 +246,12 @@ public class ReconfigTests
 
         // Every member serves again, and all servers, members or not, end up with the same tree.
         ensemble.AllIsWell();
-        ensemble.Until(() => ensemble.AreLevel([.. world.Servers.Select(server => server.Id)]));
+        ensemble.Until(() => ensemble.HaveCaughtUp([.. world.Servers.Select(server => server.Id)]));
     }
 
     private static ScriptedEnsemble Serving(int seed, PeerSettings? settings = null)
     {
-        var options = new WorldOptions { Seed = seed, Strangers = 3 };
+        var options = new WorldOptions { Seed = seed, Spares = 3 };
         return ScriptedEnsemble.Serving(options with { Peers = settings ?? options.Peers });
     }
 

@@ -70,7 +70,7 @@ internal sealed class ScriptedEnsemble : IDisposable
     /// <summary>If a server's client is connected, it writes, or reads what is new.</summary>
     public void AskSomething(Server server)
     {
-        if (!ClientOf(server).IsConnected || ClientOf(server).UnderWay > 20)
+        if (!ClientOf(server).IsConnected || ClientOf(server).InFlight > 20)
             return;
         if (World.Chance.Next(4) == 0)
             ClientOf(server).Send((OperationKind.SyncedRead, new GetData($"/{World.Chance.Next(1, created + 2)}")));
@@ -88,7 +88,7 @@ internal sealed class ScriptedEnsemble : IDisposable
     /// <summary>Sends the request if an administrator is connected to this server.</summary>
     public void TryToAdminister(Server through, WriteRequest request)
     {
-        if (Of(administrators, through, administrator: true) is { IsConnected: true, UnderWay: < 3 } administrator)
+        if (Of(administrators, through, administrator: true) is { IsConnected: true, InFlight: < 3 } administrator)
             administrator.Send(request);
     }
 
@@ -104,10 +104,10 @@ internal sealed class ScriptedEnsemble : IDisposable
     public string Spec(int id, MemberRole role) => $"server.{id}={EnsembleText.Spec(World.MemberOf(id, role))}";
 
     /// <summary>Whether these servers serve, and have delivered everything that any has.</summary>
-    public bool AreLevel(params int[] servers) => World.Leader is not null && Array.TrueForAll(servers, IsLevel);
+    public bool HaveCaughtUp(params int[] servers) => World.Leader is not null && Array.TrueForAll(servers, IsLevel);
 
     /// <summary>True if all members serve and have caught up.</summary>
-    public bool MembersAreLevel() => World.Leader is not null && World.Members.All(server => IsLevel(server.Id));
+    public bool MembersHaveCaughtUp() => World.Leader is not null && World.Members.All(server => IsLevel(server.Id));
 
     /// <summary>Time passes, and no message arrives and no disk writes.</summary>
     public void StandStill(TimeSpan time)
@@ -141,7 +141,7 @@ internal sealed class ScriptedEnsemble : IDisposable
 
         Until(() => World.Members.All(static server => server.Serves), TimeSpan.FromMinutes(2));
         var calmSince = World.Now;
-        Until(() => World.Clients.All.All(static client => client.UnderWay == 0) && MembersAreLevel());
+        Until(() => World.Clients.All.All(static client => client.InFlight == 0) && MembersHaveCaughtUp());
         var tree = Verdict.OfTrees(World);
         Verdict.OfClients(World, calmSince);
         return tree;

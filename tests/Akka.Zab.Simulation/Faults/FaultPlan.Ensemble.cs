@@ -58,7 +58,7 @@ internal sealed partial class FaultPlan
     {
         foreach (var client in world.Clients.All)
         {
-            if (!client.IsAdministrator || !client.IsConnected || client.UnderWay > 2)
+            if (!client.IsAdministrator || !client.IsConnected || client.InFlight > 2)
                 continue;
             if (request() is not { } write)
                 return false;

@@ -48,7 +48,7 @@ internal sealed class Run : IDisposable
             Seed = seed,
             Participants = kind switch { 0 => 5, 6 => 4, 7 => 2, _ => 3 },
             Observers = kind is 1 or 2 or 3 ? 1 : 0,
-            Strangers = kind is 3 or 4 or 5 ? chance.Next(1, 3) : 0,
+            Spares = kind is 3 or 4 or 5 ? chance.Next(1, 3) : 0,
             SnapshotAfterTxns = chance.Next(20, 300),
             KeepSnapshots = chance.Next(1, 4),
             Peers = PeerSettings.Default with
@@ -90,7 +90,7 @@ internal sealed class Run : IDisposable
         World.RunFor(TimeSpan.FromSeconds(1));
         workload.Stop();
         World.RunUntil(
-            () => World.Clients.All.All(client => client.UnderWay == 0) && IsSettled(), SettlesWithin,
+            () => World.Clients.All.All(client => client.InFlight == 0) && IsSettled(), SettlesWithin,
             "that every request is answered and every server has everything");
         World.RunFor(TimeSpan.FromMilliseconds(20));
         Verdict.OfTrees(World);

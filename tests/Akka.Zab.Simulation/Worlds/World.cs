@@ -35,7 +35,7 @@ internal sealed class World : IDisposable
             members[i] = MemberOf(i + 1, i < options.Participants ? MemberRole.Participant : MemberRole.Observer);
         Beginning = Ensemble = new Ensemble(members);
         Ensembles.Add((0, Beginning));
-        var servers = members.Length + options.Strangers;
+        var servers = members.Length + options.Spares;
         Network = new Network(this, servers);
         Safety = new Safety(this);
         Clients = new ClientSet(this);
@@ -67,7 +67,7 @@ internal sealed class World : IDisposable
     public List<(long Zxid, Ensemble Ensemble)> Ensembles { get; } = [];
 
     /// <summary>Whether the ensemble may be changed while it runs.</summary>
-    public bool IsReconfigurable => Options.Strangers > 0;
+    public bool IsReconfigurable => Options.Spares > 0;
 
     /// <summary>The servers that are members now.</summary>
     public IEnumerable<Server> Members => Servers.Where(server => Ensemble.Has(server.Id));

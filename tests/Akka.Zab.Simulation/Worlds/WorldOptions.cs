@@ -18,7 +18,7 @@ internal sealed record WorldOptions
     /// Servers beside those that are no members at first, and know one member each. Where there are any, the ensemble
     /// may be changed while it runs.
     /// </summary>
-    public int Strangers { get; init; }
+    public int Spares { get; init; }
 
     /// <summary>The settings of every peer.</summary>
     public PeerSettings Peers { get; init; } = PeerSettings.Default with { Tick = TimeSpan.FromMilliseconds(200) };

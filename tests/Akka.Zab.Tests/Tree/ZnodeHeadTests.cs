@@ -42,8 +42,8 @@ public class ZnodeHeadTests
         {
             head = head.Modified(number, number, version);
 
-            var anew = ZnodeHead.Pack("name"u8, stat with { ModifiedZxid = number, ModifiedTime = number, Version = version });
-            Assert.Equal(BytesOf(anew), BytesOf(head));
+            var repacked = ZnodeHead.Pack("name"u8, stat with { ModifiedZxid = number, ModifiedTime = number, Version = version });
+            Assert.Equal(BytesOf(repacked), BytesOf(head));
             Assert.False(head.HasData);
         }
     }
