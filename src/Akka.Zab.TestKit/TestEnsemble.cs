@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Client;
@@ -108,6 +109,7 @@ public sealed class TestEnsemble : IAsyncDisposable
     /// </summary>
     /// <exception cref="ArgumentException">The client belongs to another ensemble.</exception>
     /// <exception cref="InvalidOperationException">The session has already ended, or the ensemble has no leader.</exception>
+    [SuppressMessage("ApiDesign", "RS0026", Justification = "The required parameters tell the overloads apart.")]
     public async Task ExpireSessionAsync(ZabClient client, CancellationToken cancellationToken = default)
     {
         await ExpireSessionAsync(SessionOf(client), cancellationToken).ConfigureAwait(false);
@@ -117,6 +119,7 @@ public sealed class TestEnsemble : IAsyncDisposable
     /// <summary>Expires the session of any ZooKeeper client now. Returns when its ephemeral znodes are deleted.</summary>
     /// <exception cref="ArgumentException">The ensemble never had this session.</exception>
     /// <exception cref="InvalidOperationException">The session has already ended, or the ensemble has no leader.</exception>
+    [SuppressMessage("ApiDesign", "RS0026", Justification = "The required parameters tell the overloads apart.")]
     public async Task ExpireSessionAsync(long sessionId, CancellationToken cancellationToken = default)
     {
         ThrowIfDisposed();
