@@ -101,11 +101,22 @@ public sealed partial class ZabClient : IAsyncDisposable
     }
 
     /// <summary>Looks for the chroot until it has been seen once; a server reports a missing one as any missing znode.</summary>
-    private async Task<bool> IsChrootMissingAsync(CancellationToken cancellation)
+    private async Task<bool> IsChrootMissingAsync(CancellationToken cancellation) =>
+        !_isChrootSeen && await ProbeMissingChrootAsync(cancellation).ConfigureAwait(false);
+
+    /// <summary>The chroot; null if there is none.</summary>
+    internal string? ChrootPath => Chroot.At(_options.Chroot) is null ? null : _options.Chroot;
+
+    /// <summary>True if the chroot existed when it was last looked for.</summary>
+    internal bool IsChrootSeen => _isChrootSeen;
+
+    /// <summary>Asks the server, and returns true if the chroot does not exist.</summary>
+    internal async Task<bool> ProbeMissingChrootAsync(CancellationToken cancellation)
     {
-        if (_isChrootSeen) return false;
         var root = await SendAsync(new Exists("/"), null, cancellation).ConfigureAwait(false);
-        _isChrootSeen = root is StatReply;
+        // Some servers hide the stat of a znode that the client may not read.
+        if (root is StatReply or ErrorReply { Error: ZabError.NoAuth }) _isChrootSeen = true;
+        else if (root is ErrorReply { Error: ZabError.NoNode }) _isChrootSeen = false;
         return root is ErrorReply { Error: ZabError.NoNode };
     }
 

@@ -6,11 +6,14 @@ namespace Akka.Zab.Extensions;
 /// <summary>
 /// Healthy while the client is connected; degraded while it looks for another server and its session may live;
 /// unhealthy before the first connection, when the session has ended, and when no server has been reached for the
-/// session timeout. It asks nobody: the client knows by its heartbeats.
+/// session timeout. The state comes from the heartbeats; only a chroot, which must exist, takes a request.
 /// </summary>
 internal sealed class ZabHealthCheck(ZabClientProvider clients, TimeSpan sessionTimeout) : IHealthCheck
 {
-    public Task<HealthCheckResult> CheckHealthAsync(
+    // A chroot that existed at the last check is not worth delaying a probe for.
+    private static readonly TimeSpan RecheckTimeout = TimeSpan.FromMilliseconds(500);
+
+    public async Task<HealthCheckResult> CheckHealthAsync(
         HealthCheckContext context, CancellationToken cancellationToken = default)
     {
         var data = new Dictionary<string, object>();
@@ -26,6 +29,13 @@ internal sealed class ZabHealthCheck(ZabClientProvider clients, TimeSpan session
         data["state"] = state.ToString();
         data["session"] = $"0x{client.SessionId:x}";
         data["zxid"] = $"0x{client.Hub.LastZxid:x}";
+        if (state is ConnectionState.Connected or ConnectionState.ConnectedReadOnly && client.ChrootPath is { } chroot)
+        {
+            if (await IsChrootMissingAsync(client, cancellationToken).ConfigureAwait(false))
+                return Result(context.Registration.FailureStatus, ErrorDetails.MissingChroot(chroot));
+            if (!client.IsChrootSeen)
+                return Result(HealthStatus.Degraded, $"The server has not confirmed that the chroot {chroot} exists.");
+        }
         return state switch
         {
             ConnectionState.Connected => Result(HealthStatus.Healthy, "Connected to the ensemble."),
@@ -42,7 +52,20 @@ internal sealed class ZabHealthCheck(ZabClientProvider clients, TimeSpan session
             _ => Result(context.Registration.FailureStatus, "The client is closed."),
         };
 
-        Task<HealthCheckResult> Result(HealthStatus status, string description) =>
-            Task.FromResult(new HealthCheckResult(status, description, null, data));
+        HealthCheckResult Result(HealthStatus status, string description) => new(status, description, null, data);
+    }
+
+    /// <summary>Returns false also if the server does not answer in time.</summary>
+    private async Task<bool> IsChrootMissingAsync(ZabClient client, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await client.ProbeMissingChrootAsync(CancellationToken.None)
+                .WaitAsync(client.IsChrootSeen ? RecheckTimeout : sessionTimeout / 2, cancellationToken).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            return false;
+        }
     }
 }
