@@ -42,6 +42,14 @@ public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect
         }
     }
 
+    /// <summary>Converts to <see cref="GetAsync"/>, so that recipes that outlive a session accept this object.</summary>
+    /// <param name="sessions">The sessions.</param>
+    public static implicit operator Func<CancellationToken, ValueTask<ZabClient>>(ZabSessions sessions)
+    {
+        ArgumentNullException.ThrowIfNull(sessions);
+        return sessions.GetAsync;
+    }
+
     /// <summary>Returns a client with a live session, connecting first if necessary.</summary>
     /// <param name="cancellation">Cancels the wait; the connection attempt continues for other callers.</param>
     /// <exception cref="ObjectDisposedException">This object has been disposed.</exception>
@@ -143,6 +151,6 @@ public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect
         _stop.Dispose();
     }
 
-    private static bool IsAlive(ZabClient? client) =>
+    internal static bool IsAlive(ZabClient? client) =>
         client?.State is not (null or ConnectionState.Expired or ConnectionState.Closed);
 }

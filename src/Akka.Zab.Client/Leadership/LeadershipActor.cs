@@ -122,6 +122,9 @@ internal sealed class LeadershipActor : UntypedActor, IWithTimers
                 _candidate.Tell(new LeadershipOver(_path, e.Error), Self);
                 Context.Stop(Self);
                 break;
+            case ObjectDisposedException:
+                OnFailed(ZabException.For(ZabError.SessionExpired));
+                break;
             case var e:
                 _log.Error(e, "The election {0} has failed.", _path);
                 _candidate.Tell(new LeadershipOver(_path, null), Self);

@@ -24,13 +24,13 @@ public sealed record LostLeadership(string Path, long FencingToken);
 /// </summary>
 /// <param name="Path">The election's znode.</param>
 /// <param name="Error">
-/// The cause: <see cref="ZabError.SessionExpired"/> if the session has ended; null for other failures, which are
-/// logged.
+/// The cause: <see cref="ZabError.SessionExpired"/> if the client's session has ended or the sessions were disposed;
+/// null for other failures, which are logged.
 /// </param>
 public sealed record LeadershipOver(string Path, ZabError? Error);
 
 /// <summary>
-/// Send this to the actor returned by <see cref="ZabLeadership.Start"/> to step down and leave the election. A
+/// Send this to the actor started by <see cref="ZabLeadership"/> to step down and leave the election. A
 /// candidate that was leading receives <see cref="LostLeadership"/>.
 /// </summary>
 public sealed record Resign
@@ -40,7 +40,7 @@ public sealed record Resign
 }
 
 /// <summary>
-/// Send this to the actor returned by <see cref="ZabLeadership.Start"/> to rejoin the election at the end of the queue.
+/// Send this to the actor started by <see cref="ZabLeadership"/> to rejoin the election at the end of the queue.
 /// Ignored if the candidate has not left.
 /// </summary>
 public sealed record StandAgain

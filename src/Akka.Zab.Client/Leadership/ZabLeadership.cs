@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Zab.Client.Recipes;
 
@@ -34,14 +36,45 @@ public static class ZabLeadership
     /// </returns>
     /// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
     public static IActorRef Start(
-        IActorRefFactory parent, ZabClient zab, string path, IActorRef candidate, string? id = null)
+        IActorRefFactory parent, ZabClient zab, string path, IActorRef candidate, string? id = null) =>
+        StartActor(parent, new SessionSource(zab), path, candidate, id);
+
+    /// <summary>
+    /// Joins an election on behalf of an actor, and rejoins it in each new session. Leadership never carries over: a
+    /// leader whose session ends receives <see cref="LostLeadership"/>, and its next term has a higher fencing token.
+    /// </summary>
+    /// <remarks>
+    /// Failures to reach a server are logged and retried. The candidate receives <see cref="LeadershipOver"/> when the
+    /// sessions are disposed, or when the servers refuse its credentials or its lock node.
+    /// </remarks>
+    /// <param name="parent">The actor system, or the context of the actor that supervises the election actor.</param>
+    /// <param name="clients">
+    /// Returns a client with a live session: a <see cref="ZabSessions"/>, or in a .NET host <c>IZabClientProvider.GetAsync</c>.
+    /// </param>
+    /// <param name="path">A znode used only by this election; created if missing.</param>
+    /// <param name="candidate">Your actor. It must be in this actor system, because remote messages can be lost.</param>
+    /// <param name="id">The candidate's id, visible to others; null for its actor path.</param>
+    /// <returns>
+    /// The election actor. It accepts <see cref="Resign"/> and <see cref="StandAgain"/>; stop it to leave the election
+    /// permanently.
+    /// </returns>
+    /// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
+    [OverloadResolutionPriority(-1)]
+    [SuppressMessage("ApiDesign", "RS0026", Justification = "The overloads differ in a required parameter.")]
+    public static IActorRef Start(
+        IActorRefFactory parent, Func<CancellationToken, ValueTask<ZabClient>> clients, string path, IActorRef candidate,
+        string? id = null) =>
+        StartActor(parent, new SessionSource(clients), path, candidate, id);
+
+    private static IActorRef StartActor(IActorRefFactory parent, SessionSource source, string path, IActorRef candidate, string? id)
     {
         ArgumentNullException.ThrowIfNull(parent);
-        ArgumentNullException.ThrowIfNull(zab);
         ArgumentNullException.ThrowIfNull(candidate);
-        var election = new ZabElection(zab, path, id ?? candidate.Path.ToString());
+        var election = new ZabElection(path, id ?? candidate.Path.ToString(), source);
+        // The actor retries a failure to connect itself, so that it can log each one.
         Func<CancellationToken, Task<ILead>> stand =
-            async cancellation => await election.LeadAsync(cancellation).ConfigureAwait(false);
+            async cancellation =>
+                await election.JoinAsync(static error => error != ZabError.OperationTimeout, cancellation).ConfigureAwait(false);
         return parent.ActorOf(Props.Create(() => new LeadershipActor(path, candidate, stand)));
     }
 }

@@ -82,12 +82,7 @@ public static class WatchStreams
     public static async IAsyncEnumerable<IReadOnlyList<ZnodeChange>> WatchSubtreeAsync(
         this ZabClient zab, string path, [EnumeratorCancellation] CancellationToken cancellation = default)
     {
-        ArgumentNullException.ThrowIfNull(zab);
-        var cache = await ZnodeCache.StartAsync(zab, path, cancellation).ConfigureAwait(false);
-        await using var _ = cache.ConfigureAwait(false);
-        var first = cache.State;
-        yield return ZnodeCache.FromNothing(first);
-        await foreach (var changes in cache.ReadChangesAsync(first, cancellation).ConfigureAwait(false))
+        await foreach (var changes in new SessionSource(zab).WatchSubtreeAsync(path, cancellation).ConfigureAwait(false))
             yield return changes;
     }
 

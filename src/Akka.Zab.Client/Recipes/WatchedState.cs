@@ -14,7 +14,7 @@ internal sealed class WatchedState<T>(T first) where T : class?
     private readonly Lock _lock = new();
     private readonly List<Channel<T>> _readers = [];
     private volatile T _current = first;
-    private ZabException? _failure;
+    private Exception? _failure;
     private bool _ended;
 
     /// <summary>The last published state.</summary>
@@ -37,7 +37,7 @@ internal sealed class WatchedState<T>(T first) where T : class?
     public void MarkLoaded() => _loaded.TrySetResult();
 
     /// <summary>Runs the watch loop until it is cancelled or fails, which ends all readers.</summary>
-    /// <remarks>A <see cref="ZabException"/> is passed to the readers instead of being thrown.</remarks>
+    /// <remarks>A failure is passed to the readers instead of being thrown.</remarks>
     public async Task FollowAsync(Func<Task> follow)
     {
         try
@@ -48,7 +48,7 @@ internal sealed class WatchedState<T>(T first) where T : class?
         {
             End(null);
         }
-        catch (ZabException e)
+        catch (Exception e)
         {
             End(e);
         }
@@ -75,7 +75,7 @@ internal sealed class WatchedState<T>(T first) where T : class?
         }
     }
 
-    private void End(ZabException? failure)
+    private void End(Exception? failure)
     {
         lock (_lock)
         {

@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
@@ -12,7 +14,7 @@ namespace Akka.Zab.Client.Recipes;
 /// </typeparam>
 public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
 {
-    private readonly ZabClient _zab;
+    private readonly SessionSource _source;
     private readonly string _path;
     private readonly JsonTypeInfo<T> _json;
     private readonly CancellationTokenSource _stop = new();
@@ -20,9 +22,9 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
     private readonly Task _following;
     private volatile JsonException? _invalid;
 
-    private ZabConfiguration(ZabClient zab, string path, JsonTypeInfo<T> json)
+    private ZabConfiguration(SessionSource source, string path, JsonTypeInfo<T> json)
     {
-        _zab = zab;
+        _source = source;
         _path = Paths.Check(path);
         _json = json;
         _following = _settings.FollowAsync(FollowAsync);
@@ -48,11 +50,35 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
     /// <exception cref="SessionExpiredException">The session has ended.</exception>
     /// <exception cref="NoAuthException">The ACLs do not allow this client to read the znode.</exception>
     public static async Task<ZabConfiguration<T>> StartAsync(
-        ZabClient zab, string path, JsonTypeInfo<T> json, CancellationToken cancellation = default)
+        ZabClient zab, string path, JsonTypeInfo<T> json, CancellationToken cancellation = default) =>
+        await LoadAsync(new SessionSource(zab), path, json, cancellation).ConfigureAwait(false);
+
+    /// <summary>
+    /// Reads the settings and watches them across sessions. They keep their value through an outage or expiry, and a
+    /// change made meanwhile is reported in the next session.
+    /// </summary>
+    /// <param name="clients">
+    /// Returns a client with a live session: a <see cref="ZabSessions"/>, or in a .NET host <c>IZabClientProvider.GetAsync</c>.
+    /// </param>
+    /// <param name="path">The znode with the document; it need not exist.</param>
+    /// <param name="json">The type information from your <c>JsonSerializerContext</c>.</param>
+    /// <param name="cancellationToken">Cancels the first load.</param>
+    /// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
+    /// <exception cref="OperationTimeoutException">No session could be opened for the first load.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow the client to read the znode.</exception>
+    /// <exception cref="ObjectDisposedException">The sessions have been disposed.</exception>
+    [OverloadResolutionPriority(-1)]
+    [SuppressMessage("ApiDesign", "RS0026", Justification = "The overloads differ in a required parameter.")]
+    public static Task<ZabConfiguration<T>> StartAsync(
+        Func<CancellationToken, ValueTask<ZabClient>> clients, string path, JsonTypeInfo<T> json,
+        CancellationToken cancellationToken = default) =>
+        LoadAsync(new SessionSource(clients), path, json, cancellationToken);
+
+    private static async Task<ZabConfiguration<T>> LoadAsync(
+        SessionSource source, string path, JsonTypeInfo<T> json, CancellationToken cancellation)
     {
-        ArgumentNullException.ThrowIfNull(zab);
         ArgumentNullException.ThrowIfNull(json);
-        var configuration = new ZabConfiguration<T>(zab, path, json);
+        var configuration = new ZabConfiguration<T>(source, path, json);
         try
         {
             await configuration._settings.Loaded.WaitAsync(cancellation).ConfigureAwait(false);
@@ -70,7 +96,8 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
     /// disposed.
     /// </summary>
     /// <param name="cancellation">Ends the operation.</param>
-    /// <exception cref="SessionExpiredException">The session has ended.</exception>
+    /// <exception cref="SessionExpiredException">This object was started with one client, whose session has ended.</exception>
+    /// <exception cref="ObjectDisposedException">This object was started with sessions, which have been disposed.</exception>
     /// <exception cref="NoAuthException">The ACLs no longer allow this client to read the znode.</exception>
     public IAsyncEnumerable<T?> ReadAsync(CancellationToken cancellation = default) => _settings.ReadAsync(cancellation);
 
@@ -90,11 +117,13 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
     /// The session has ended. If the request was in flight, the change may have been applied.
     /// </exception>
     /// <exception cref="NoAuthException">The ACLs do not allow this client to read or write the settings.</exception>
+    /// <exception cref="OperationTimeoutException">No new session could be opened; the settings are unchanged.</exception>
     public async Task<T> UpdateAsync(Func<T?, T> change, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(change);
         T? changed = null;
-        await new ZabValue(_zab, _path).UpdateAsync(
+        var zab = await _source.GetAsync(cancellation).ConfigureAwait(false);
+        await new ZabValue(zab, _path).UpdateAsync(
             data =>
             {
                 changed = change(Read(data));
@@ -116,7 +145,7 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
 
     private async Task FollowAsync()
     {
-        await foreach (var state in _zab.WatchDataAsync(_path, _stop.Token).ConfigureAwait(false))
+        await foreach (var state in _source.WatchDataAsync(_path, _stop.Token).ConfigureAwait(false))
         {
             Take(state.Data);
             _settings.MarkLoaded();

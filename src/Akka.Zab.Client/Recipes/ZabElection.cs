@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Text;
-using Akka.Zab.Client.Diagnostics;
 
 namespace Akka.Zab.Client.Recipes;
 
@@ -13,16 +12,50 @@ public sealed record Candidate(string Id, long FencingToken);
 /// Leader election: the candidate that has waited longest leads. When the leader leaves, only its successor is
 /// notified.
 /// </summary>
-/// <param name="zab">The client whose session holds the leadership.</param>
-/// <param name="path">
-/// A znode used only by this election; created if missing, and deleted some time after its last use.
-/// </param>
-/// <param name="id">This candidate's id, visible to others.</param>
-/// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
-public sealed class ZabElection(ZabClient zab, string path, string id)
+/// <remarks>
+/// An election that is created with <see cref="ZabSessions"/> continues in the next session instead of throwing
+/// <see cref="SessionExpiredException"/>. Leadership never carries over: its hold is lost, and the next term has a higher
+/// fencing token. Calls throw <see cref="ObjectDisposedException"/> once the sessions are disposed.
+/// </remarks>
+public sealed class ZabElection
 {
-    private readonly WaitingLine _line = new(zab, Paths.Check(path));
-    private readonly byte[] _id = Encoding.UTF8.GetBytes(id ?? throw new ArgumentNullException(nameof(id)));
+    private readonly SessionSource _source;
+    private readonly string _path;
+    private readonly byte[] _id;
+
+    /// <summary>Creates a candidate for one session.</summary>
+    /// <param name="zab">The client whose session holds the leadership.</param>
+    /// <param name="path">A znode used only by this election; created if missing, and deleted some time after its last use.</param>
+    /// <param name="id">This candidate's id, visible to others.</param>
+    /// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
+    public ZabElection(ZabClient zab, string path, string id)
+        : this(path, id, new SessionSource(zab))
+    {
+    }
+
+    /// <summary>
+    /// Creates a candidate that rejoins the election in each new session. <see cref="LeadAsync"/> and
+    /// <see cref="RunWhileLeadingAsync"/> wait through an outage; reads throw <see cref="OperationTimeoutException"/>.
+    /// </summary>
+    /// <param name="clients">
+    /// Returns a client with a live session: a <see cref="ZabSessions"/>, or in a .NET host <c>IZabClientProvider.GetAsync</c>.
+    /// </param>
+    /// <param name="path">A znode used only by this election; created if missing, and deleted some time after its last use.</param>
+    /// <param name="id">This candidate's id, visible to others.</param>
+    /// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
+    [OverloadResolutionPriority(-1)]
+    public ZabElection(Func<CancellationToken, ValueTask<ZabClient>> clients, string path, string id)
+        : this(path, id, new SessionSource(clients))
+    {
+    }
+
+    internal ZabElection(string path, string id, SessionSource source)
+    {
+        ArgumentNullException.ThrowIfNull(id);
+        _source = source;
+        _path = Paths.Check(path);
+        _id = Encoding.UTF8.GetBytes(id);
+    }
 
     /// <summary>Joins the election and waits until this candidate leads. Dispose the result to step down.</summary>
     /// <param name="cancellation">Withdraws from the election.</param>
@@ -32,11 +65,10 @@ public sealed class ZabElection(ZabClient zab, string path, string id)
     /// <exception cref="SessionExpiredException">The session has ended, which deleted the lock node.</exception>
     /// <exception cref="NoNodeException">The lock node was deleted while waiting.</exception>
     /// <exception cref="NoAuthException">The ACLs do not allow this client to create a lock node.</exception>
-    public Task<Hold> LeadAsync(CancellationToken cancellation = default) =>
-        MeasuredHold.WaitAsync(
-            zab, "election", path, this, static (election, cancelled) => election.StandAsync(cancelled), cancellation);
+    public Task<Hold> LeadAsync(CancellationToken cancellation = default) => JoinAsync(static _ => true, cancellation);
 
-    private Task<Hold> StandAsync(CancellationToken cancellation) => _line.HoldAsync(NodeTags.Latch, _id, new Deadline(cancellation))!;
+    internal Task<Hold> JoinAsync(Func<ZabError, bool> shouldRetry, CancellationToken cancellation) =>
+        _source.RunAsync(zab => new ElectionQueue(zab, _path).LeadAsync(_id, cancellation), shouldRetry, cancellation);
 
     /// <summary>
     /// Runs <paramref name="work"/> every time this client leads, until cancelled. When leadership is lost, the work is
@@ -49,7 +81,8 @@ public sealed class ZabElection(ZabClient zab, string path, string id)
     /// <param name="cancellation">Ends the operation.</param>
     /// <remarks>
     /// Survives a connection loss. An exception from <paramref name="work"/> ends the call and is rethrown, unless it
-    /// is the cancellation caused by losing leadership.
+    /// is the cancellation caused by losing leadership. With <see cref="ZabSessions"/>, a connection or session error
+    /// that the work throws after leadership is lost does not end the call either.
     /// </remarks>
     /// <exception cref="OperationCanceledException">The call was cancelled.</exception>
     /// <exception cref="SessionExpiredException">The session has ended; continue with a new client.</exception>
@@ -61,7 +94,19 @@ public sealed class ZabElection(ZabClient zab, string path, string id)
         Func<Hold, CancellationToken, Task> work, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(work);
-        return StandAgainAsync(LeadAsync, work, cancellation);
+        return StandAgainAsync(LeadAsync, _source.Renews ? WorkAsync : work, cancellation);
+
+        async Task WorkAsync(Hold lead, CancellationToken stop)
+        {
+            try
+            {
+                await work(lead, stop).ConfigureAwait(false);
+            }
+            catch (ZabException e) when (SessionSource.IsTransient(e) && !lead.IsHeld)
+            {
+                // The work's own calls failed with the session that held the leadership.
+            }
+        }
     }
 
     /// <summary>The loop of every candidate: it stands, works while it leads, steps down, and stands again.</summary>
@@ -97,25 +142,15 @@ public sealed class ZabElection(ZabClient zab, string path, string id)
     /// <param name="cancellation">Cancels the wait.</param>
     /// <exception cref="SessionExpiredException">The session has ended.</exception>
     /// <exception cref="NoAuthException">The ACLs do not allow this client to read the candidates.</exception>
-    public async Task<Candidate?> GetLeaderAsync(CancellationToken cancellation = default)
-    {
-        foreach (var node in await _line.ReadAsync(cancellation).ConfigureAwait(false))
-            if (await ReadAsync(node, watch: false, cancellation).ConfigureAwait(false) is { } leader) return leader;
-        return null;
-    }
+    public Task<Candidate?> GetLeaderAsync(CancellationToken cancellation = default) =>
+        _source.RunAsync(zab => new ElectionQueue(zab, _path).GetLeaderAsync(cancellation), cancellation);
 
     /// <summary>Returns all candidates, the leader first.</summary>
     /// <param name="cancellation">Cancels the wait.</param>
     /// <exception cref="SessionExpiredException">The session has ended.</exception>
     /// <exception cref="NoAuthException">The ACLs do not allow this client to read the candidates.</exception>
-    public async Task<IReadOnlyList<Candidate>> GetCandidatesAsync(CancellationToken cancellation = default)
-    {
-        var candidates = new List<Candidate>();
-        foreach (var node in await _line.ReadAsync(cancellation).ConfigureAwait(false))
-            if (await ReadAsync(node, watch: false, cancellation).ConfigureAwait(false) is { } candidate)
-                candidates.Add(candidate);
-        return candidates;
-    }
+    public Task<IReadOnlyList<Candidate>> GetCandidatesAsync(CancellationToken cancellation = default) =>
+        _source.RunAsync(zab => new ElectionQueue(zab, _path).GetCandidatesAsync(cancellation), cancellation);
 
     /// <summary>
     /// Yields the current leader, then every new one; null while there is no candidate. If leaders change faster than
@@ -125,47 +160,7 @@ public sealed class ZabElection(ZabClient zab, string path, string id)
     /// <param name="cancellation">Ends the operation.</param>
     /// <exception cref="SessionExpiredException">The session has ended.</exception>
     /// <exception cref="NoAuthException">The ACLs do not allow this client to read the candidates.</exception>
-    public async IAsyncEnumerable<Candidate?> WatchLeaderAsync(
-        [EnumeratorCancellation] CancellationToken cancellation = default)
-    {
-        (bool Told, Candidate? Leader) last = default;
-        while (true)
-        {
-            var line = await _line.ReadAsync(cancellation).ConfigureAwait(false);
-            // While somebody leads, a newcomer stands behind him: nobody but him has to be watched.
-            using var listener = zab.Hub.Listen(line.Count > 0 ? _line.PathOf(line[0]) : path);
-            Candidate? leader = null;
-            if (line.Count > 0)
-            {
-                leader = await ReadAsync(line[0], watch: true, cancellation).ConfigureAwait(false);
-                if (leader is null) continue; // gone in between
-            }
-            else if (await HasBegunAsync(cancellation).ConfigureAwait(false))
-            {
-                continue;
-            }
-            if (!last.Told || last.Leader != leader)
-            {
-                last = (true, leader);
-                yield return leader;
-            }
-            await listener.NextAsync(cancellation).ConfigureAwait(false);
-        }
-    }
-
-    /// <summary>Whether somebody stands by now; if not, a watch is left that tells of the first.</summary>
-    private async Task<bool> HasBegunAsync(CancellationToken cancellation)
-    {
-        var children = await zab.ReadWatchedAsync<ChildrenReply>(new GetChildren(path, Watch: true), cancellation)
-            .ConfigureAwait(false);
-        return children is not null && WaitingLine.Order(children.Names).Count > 0;
-    }
-
-    /// <summary>A candidate; null if it is gone.</summary>
-    private async Task<Candidate?> ReadAsync(WaitNode node, bool watch, CancellationToken cancellation)
-    {
-        var data = await zab.TryReadAsync<DataReply>(new GetData(_line.PathOf(node), watch), cancellation)
-            .ConfigureAwait(false);
-        return data is null ? null : new Candidate(Encoding.UTF8.GetString(data.Data ?? []), data.Stat.CreatedZxid);
-    }
+    public IAsyncEnumerable<Candidate?> WatchLeaderAsync(CancellationToken cancellation = default) =>
+        _source.WatchDistinctAsync(
+            (zab, token) => new ElectionQueue(zab, _path).WatchLeaderAsync(token), static leader => leader, cancellation);
 }

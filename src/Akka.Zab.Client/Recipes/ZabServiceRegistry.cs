@@ -108,22 +108,20 @@ public sealed class ZabServiceRegistry(ZabClient zab, string path, TimeProvider?
     private ZabGroup Group(string service) => new(zab, Paths.Check(Paths.Child(_path, service)));
 
     // What somebody else has put there is no instance, and no reason to hide the others.
-    private static List<ServiceInstance> Read(IReadOnlyList<GroupMember> members)
+    private static List<ServiceInstance> Read(IReadOnlyList<GroupMember> members) =>
+        [.. members.Select(static member => Parse(member.Data)).OfType<ServiceInstance>()];
+
+    /// <summary>Parses the data of an instance's znode; null if it is not an instance.</summary>
+    internal static ServiceInstance? Parse(byte[]? data)
     {
-        var instances = new List<ServiceInstance>(members.Count);
-        foreach (var member in members)
+        try
         {
-            try
-            {
-                var json = ServiceInstanceJson.Default.ServiceInstance;
-                if (JsonSerializer.Deserialize(ZnodeText.Json(member.Data), json) is { } instance) instances.Add(instance);
-            }
-            catch (JsonException)
-            {
-                continue;
-            }
+            return JsonSerializer.Deserialize(ZnodeText.Json(data), ServiceInstanceJson.Default.ServiceInstance);
         }
-        return instances;
+        catch (JsonException)
+        {
+            return null;
+        }
     }
 }
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 
 namespace Akka.Zab.Client.Recipes;
@@ -22,7 +23,8 @@ public sealed record ZnodeChange(string Path, CachedZnode? Before, CachedZnode? 
 
 /// <summary>
 /// An up-to-date local copy of a subtree. Every state of the cache is one that the subtree really had: transactions
-/// appear atomically, and the cache never goes back in time. It survives reconnects.
+/// appear atomically, and the cache never goes back in time. It survives reconnects, and also session
+/// expiry if it is started with <see cref="ZabSessions"/>.
 /// </summary>
 /// <remarks>
 /// After a change, only the affected znodes are read again, in one request; after a connection loss, the whole subtree
@@ -30,23 +32,15 @@ public sealed record ZnodeChange(string Path, CachedZnode? Before, CachedZnode? 
 /// </remarks>
 public sealed class ZnodeCache : IAsyncDisposable
 {
-    private readonly ZabClient _zab;
-    private readonly string _path;
-    private readonly WatchListener _listener;
     private readonly CancellationTokenSource _stop = new();
     private readonly WatchedState<ImmutableSortedDictionary<string, CachedZnode>> _states = new(Empty);
     private readonly Task _following;
 
-    private static readonly ImmutableSortedDictionary<string, CachedZnode> Empty =
+    internal static readonly ImmutableSortedDictionary<string, CachedZnode> Empty =
         ImmutableSortedDictionary.Create<string, CachedZnode>(StringComparer.Ordinal);
 
-    private ZnodeCache(ZabClient zab, string path)
-    {
-        _zab = zab;
-        _path = path;
-        _listener = zab.Hub.Listen(path, recursive: true);
-        _following = _states.FollowAsync(FollowAsync);
-    }
+    private ZnodeCache(SessionSource source, string path) =>
+        _following = _states.FollowAsync(() => source.RunAsync(zab => FollowAsync(zab, path), _ => IsLoaded(), _stop.Token));
 
     /// <summary>
     /// A consistent snapshot of the znodes by path, in ordinal order. Empty while the root does not exist.
@@ -66,11 +60,30 @@ public sealed class ZnodeCache : IAsyncDisposable
     /// <param name="cancellation">Cancels the operation.</param>
     /// <exception cref="SessionExpiredException">The session has ended.</exception>
     public static async Task<ZnodeCache> StartAsync(
-        ZabClient zab, string path, CancellationToken cancellation = default)
+        ZabClient zab, string path, CancellationToken cancellation = default) =>
+        await LoadAsync(new SessionSource(zab), path, cancellation).ConfigureAwait(false);
+
+    /// <summary>
+    /// Reads a subtree and watches it across sessions. The cache keeps its content through an outage or expiry, reloads
+    /// it in the next session, and reports the differences as one batch.
+    /// </summary>
+    /// <param name="clients">
+    /// Returns a client with a live session: a <see cref="ZabSessions"/>, or in a .NET host <c>IZabClientProvider.GetAsync</c>.
+    /// </param>
+    /// <param name="path">The root of the subtree; it need not exist. Znodes that the client may not read are omitted.</param>
+    /// <param name="cancellationToken">Cancels the first load.</param>
+    /// <exception cref="OperationTimeoutException">No session could be opened for the first load.</exception>
+    /// <exception cref="ObjectDisposedException">The sessions have been disposed.</exception>
+    [OverloadResolutionPriority(-1)]
+    [SuppressMessage("ApiDesign", "RS0026", Justification = "The overloads differ in a required parameter.")]
+    public static Task<ZnodeCache> StartAsync(
+        Func<CancellationToken, ValueTask<ZabClient>> clients, string path, CancellationToken cancellationToken = default) =>
+        LoadAsync(new SessionSource(clients), path, cancellationToken);
+
+    internal static async Task<ZnodeCache> LoadAsync(SessionSource source, string path, CancellationToken cancellation)
     {
-        ArgumentNullException.ThrowIfNull(zab);
         ArgumentNullException.ThrowIfNull(path);
-        var cache = new ZnodeCache(zab, path);
+        var cache = new ZnodeCache(source, path);
         try
         {
             await cache._states.Loaded.WaitAsync(cancellation).ConfigureAwait(false);
@@ -87,7 +100,8 @@ public sealed class ZnodeCache : IAsyncDisposable
     /// Yields the changes from now on, one batch per state. A slow reader gets the net change since its last batch.
     /// </summary>
     /// <param name="cancellation">Ends the operation.</param>
-    /// <exception cref="SessionExpiredException">The session has ended.</exception>
+    /// <exception cref="SessionExpiredException">The cache was started with one client, whose session has ended.</exception>
+    /// <exception cref="ObjectDisposedException">The cache was started with sessions, which have been disposed.</exception>
     public async IAsyncEnumerable<IReadOnlyList<ZnodeChange>> ReadChangesAsync(
         [EnumeratorCancellation] CancellationToken cancellation = default)
     {
@@ -114,9 +128,6 @@ public sealed class ZnodeCache : IAsyncDisposable
         if (_stop.IsCancellationRequested) return;
         await _stop.CancelAsync().ConfigureAwait(false);
         await _following.ConfigureAwait(false);
-        // Others of this client may watch the same subtree. Nobody waits for the answer: there may be no connection.
-        _zab.Hub.Leave(
-            _listener, () => _ = _zab.CallAsync(new RemoveWatches(_path, WatchType.PersistentRecursive), default));
         _stop.Dispose();
     }
 
@@ -131,87 +142,14 @@ public sealed class ZnodeCache : IAsyncDisposable
         return changes;
     }
 
-    private async Task FollowAsync()
-    {
-        while (true)
-        {
-            if (!await LoadAsync().ConfigureAwait(false)) continue;
-            _states.MarkLoaded();
-            await FollowUntilLostAsync().ConfigureAwait(false);
-        }
-    }
+    private bool IsLoaded() => _states.Loaded.IsCompleted;
 
-    /// <summary>Reads everything, watch first, and then again what has changed meanwhile.</summary>
-    /// <returns>False if the connection came or went meanwhile, so that something may have been missed.</returns>
-    private async Task<bool> LoadAsync()
+    private async Task<bool> FollowAsync(ZabClient zab, string path)
     {
-        var watched = await _zab
-            .CallAsync(new AddWatch(_path, AddWatchMode.PersistentRecursive), _stop.Token).ConfigureAwait(false);
-        if (watched is ErrorReply refused) throw refused.ToException(_path);
-        var tree = Empty.ToBuilder();
-        HashSet<string> level = [_path];
-        var dirty = new HashSet<string>(StringComparer.Ordinal);
-        while (level.Count > 0)
-        {
-            var children = new HashSet<string>(StringComparer.Ordinal);
-            await SubtreeReader.ReadAsync(_zab, level, tree, children, _stop.Token).ConfigureAwait(false);
-            level = children;
-        }
-        return Drain(dirty) && await SettleAsync(tree, dirty).ConfigureAwait(false);
-    }
-
-    private async Task FollowUntilLostAsync()
-    {
-        var dirty = new HashSet<string>(StringComparer.Ordinal);
-        while (true)
-        {
-            if (await _listener.NextAsync(_stop.Token).ConfigureAwait(false) is not { } fired)
-            {
-                // The connection has come or gone: what happened without it, no watch tells.
-                if (_zab.Hub.State != ConnectionState.Disconnected) return;
-                continue;
-            }
-            dirty.Add(fired.Path);
-            if (!Drain(dirty) || !await SettleAsync(_states.Current.ToBuilder(), dirty).ConfigureAwait(false)) return;
-        }
-    }
-
-    /// <summary>
-    /// Reads what has changed, in one request, until nothing else has changed before its answer came: then the tree is
-    /// that of the answer's time. What is read in that request may have changed again; that is the next state.
-    /// </summary>
-    /// <returns>False if the connection was lost meanwhile.</returns>
-    private async Task<bool> SettleAsync(
-        ImmutableSortedDictionary<string, CachedZnode>.Builder tree, HashSet<string> dirty)
-    {
-        while (true)
-        {
-            var together = await SubtreeReader.ReadAsync(_zab, dirty, tree, null, _stop.Token).ConfigureAwait(false);
-            var since = new HashSet<string>(StringComparer.Ordinal);
-            if (!Drain(since)) return false;
-            if (since.Count == 0 || (together && since.IsSubsetOf(dirty)))
-            {
-                _states.Publish(tree.ToImmutable());
-                if (since.Count == 0)
-                {
-                    dirty.Clear();
-                    return true;
-                }
-            }
-            if (together) dirty.UnionWith(since);
-            else dirty = since;
-        }
-    }
-
-    /// <summary>Takes what has been told so far.</summary>
-    /// <returns>False if the connection was lost meanwhile.</returns>
-    private bool Drain(HashSet<string> dirty)
-    {
-        while (_listener.TryNext(out var fired))
-        {
-            if (fired is null) return false;
-            dirty.Add(fired.Path);
-        }
+        // The new session's server may be behind the previous one's.
+        if (IsLoaded()) await zab.SyncAsync(_stop.Token).ConfigureAwait(false);
+        using var follower = new SubtreeFollower(zab, path, _states, _stop.Token);
+        await follower.FollowAsync().ConfigureAwait(false);
         return true;
     }
 }

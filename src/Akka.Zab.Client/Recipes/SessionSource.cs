@@ -1,0 +1,136 @@
+using System.Runtime.CompilerServices;
+
+namespace Akka.Zab.Client.Recipes;
+
+/// <summary>The sessions of a recipe: either one client's, or a series in which the recipe continues after an expiry.</summary>
+internal sealed class SessionSource
+{
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+
+    private readonly Func<CancellationToken, ValueTask<ZabClient>> _clients;
+    private readonly ZabClient? _only;
+
+    public SessionSource(ZabClient zab)
+    {
+        ArgumentNullException.ThrowIfNull(zab);
+        _only = zab;
+        _clients = _ => ValueTask.FromResult(zab);
+    }
+
+    public SessionSource(Func<CancellationToken, ValueTask<ZabClient>> clients)
+    {
+        ArgumentNullException.ThrowIfNull(clients);
+        _clients = clients;
+    }
+
+    /// <summary>True if another session follows one that has ended.</summary>
+    public bool Renews => _only is null;
+
+    /// <summary>True for a failure that a later attempt or another session can cure.</summary>
+    public static bool IsTransient(ZabException failure) =>
+        failure.Error is ZabError.SessionExpired or ZabError.OperationTimeout or ZabError.ConnectionLoss
+            or ZabError.NotReadOnly or ZabError.ThrottledOp;
+
+    /// <summary>Returns the current client, for a call that must not be repeated.</summary>
+    public ValueTask<ZabClient> GetAsync(CancellationToken cancellationToken) => _clients(cancellationToken);
+
+    /// <summary>Runs a call, and again in the next session if the session ends. Fails if no session can be opened.</summary>
+    public Task<T> RunAsync<T>(Func<ZabClient, Task<T>> call, CancellationToken cancellationToken) =>
+        RunAsync(call, static _ => false, cancellationToken);
+
+    /// <summary>Runs a call, and again in the next session if the session ends.</summary>
+    /// <param name="call">The call; it must be safe to repeat.</param>
+    /// <param name="shouldRetry">Receives the other transient errors, such as those of an outage; returns false to fail.</param>
+    /// <param name="cancellationToken">Ends the retries.</param>
+    public Task<T> RunAsync<T>(Func<ZabClient, Task<T>> call, Func<ZabError, bool> shouldRetry, CancellationToken cancellationToken) =>
+        _only is null ? RetryAsync(call, shouldRetry, cancellationToken) : call(_only);
+
+    /// <summary>
+    /// Yields the items of a stream that is restarted in each session. An outage ends it only before the first item.
+    /// </summary>
+    public async IAsyncEnumerable<T> WatchAsync<T>(
+        Func<ZabClient, CancellationToken, IAsyncEnumerable<T>> watch, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var hasYielded = false;
+        while (await RunAsync(OpenAsync, _ => hasYielded, cancellationToken).ConfigureAwait(false) is { } items)
+        {
+            await using var _ = items.ConfigureAwait(false);
+            hasYielded = true;
+            while (true)
+            {
+                yield return items.Current;
+                try
+                {
+                    if (!await items.MoveNextAsync().ConfigureAwait(false)) yield break;
+                }
+                catch (SessionExpiredException) when (Renews)
+                {
+                    break;
+                }
+            }
+        }
+
+        // Returns the stream at its first item; null if it has none.
+        async Task<IAsyncEnumerator<T>?> OpenAsync(ZabClient zab)
+        {
+            // The new session's server may be behind the previous one's.
+            if (hasYielded) await zab.SyncAsync(cancellationToken).ConfigureAwait(false);
+            var items = watch(zab, cancellationToken).GetAsyncEnumerator(cancellationToken);
+            var hasItem = false;
+            try
+            {
+                hasItem = await items.MoveNextAsync().ConfigureAwait(false);
+                return hasItem ? items : null;
+            }
+            finally
+            {
+                if (!hasItem) await items.DisposeAsync().ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>Like <see cref="WatchAsync"/>, but skips a state that has the version of the previous one.</summary>
+    public async IAsyncEnumerable<T> WatchDistinctAsync<T, TVersion>(
+        Func<ZabClient, CancellationToken, IAsyncEnumerable<T>> watch, Func<T, TVersion> versionOf,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        (bool Exists, TVersion? Version) last = default;
+        await foreach (var state in WatchAsync(watch, cancellationToken).ConfigureAwait(false))
+        {
+            var version = versionOf(state);
+            if (last.Exists && EqualityComparer<TVersion>.Default.Equals(last.Version, version)) continue;
+            last = (true, version);
+            yield return state;
+        }
+    }
+
+    private async Task<T> RetryAsync<T>(Func<ZabClient, Task<T>> call, Func<ZabError, bool> shouldRetry, CancellationToken cancellationToken)
+    {
+        ZabClient? ended = null;
+        while (true)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            ZabClient? zab = null;
+            try
+            {
+                zab = await _clients(cancellationToken).ConfigureAwait(false);
+                return await call(zab).ConfigureAwait(false);
+            }
+            catch (SessionExpiredException) when (zab is not null)
+            {
+                // A source that returns an ended client again has no further sessions.
+                if (zab == ended) throw;
+                if (!ZabSessions.IsAlive(zab))
+                {
+                    ended = zab;
+                    continue;
+                }
+            }
+            catch (ZabException e) when (IsTransient(e) && shouldRetry(e.Error))
+            {
+                // Retried after the delay.
+            }
+            await Task.Delay(RetryDelay, zab?.Hub.Time ?? TimeProvider.System, cancellationToken).ConfigureAwait(false);
+        }
+    }
+}
