@@ -1,0 +1,115 @@
+using Akka.Zab.Client;
+using Akka.Zab.Client.Recipes;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Primitives;
+
+namespace Akka.Zab.Extensions;
+
+/// <summary>One state of the registry.</summary>
+/// <param name="Services">The instances by service name, ignoring case; null before the first load.</param>
+/// <param name="Changed">Fires when a newer state exists.</param>
+internal sealed record RegistrySnapshot(ILookup<string, ServiceInstance>? Services, IChangeToken Changed);
+
+/// <summary>
+/// A copy of the whole registry, from the first lookup on and across sessions. One recursive watch serves all names, so
+/// neither memory nor watches grow with the host names that an application calls.
+/// </summary>
+internal sealed partial class RegistryCache : IDisposable
+{
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+
+    private readonly IZabClientProvider _clients;
+    private readonly Func<string?> _connectionFailure;
+    private readonly TimeSpan _timeout;
+    private readonly TimeProvider _time;
+    private readonly ILogger _log;
+    private readonly CancellationTokenSource _stop = new();
+    private readonly TaskCompletionSource _loaded = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Lazy<Task> _firstWait;
+    private CancellationTokenSource _changed = new();
+    private volatile RegistrySnapshot _current;
+    private volatile Exception? _failure;
+
+    public RegistryCache(
+        IZabClientProvider clients, Func<string?> connectionFailure, ZabServiceDiscoveryOptions options, TimeProvider time, ILogger log)
+    {
+        (_clients, _connectionFailure, Path, _timeout, _time, _log) =
+            (clients, connectionFailure, options.RegistryPath, options.LoadTimeout, time, log);
+        _current = new RegistrySnapshot(null, new CancellationChangeToken(_changed.Token));
+        _firstWait = new Lazy<Task>(() =>
+        {
+            Task.Run(() => ZabSessions.RepeatAsync(_clients.GetAsync, FollowAsync, ShouldRetry, RetryDelay, _time, _stop.Token)).Forget();
+            return WaitForLoadAsync();
+        });
+    }
+
+    /// <summary>The registry's znode.</summary>
+    public string Path { get; }
+
+    /// <summary>Why the registry is not loaded.</summary>
+    public string Failure => _connectionFailure() ?? _failure?.Message ?? $"No server answered within {_timeout.TotalSeconds:0.###} s.";
+
+    /// <summary>Returns the latest state, after waiting up to the timeout for the first load.</summary>
+    /// <param name="isRequired">False to wait only until the timeout of the very first lookup has passed.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public async Task<RegistrySnapshot> GetAsync(bool isRequired, CancellationToken cancellationToken)
+    {
+        var firstWait = _firstWait.Value;
+        await (isRequired ? WaitForLoadAsync() : firstWait).WaitAsync(cancellationToken).ConfigureAwait(false);
+        return _current;
+    }
+
+    public void Dispose() => _stop.Cancel();
+
+    private async Task WaitForLoadAsync() =>
+        await _loaded.Task.WaitAsync(_timeout, _time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    private async Task FollowAsync(ZabClient zab, CancellationToken cancellationToken)
+    {
+        // The new session's server may be behind the previous one's.
+        if (_loaded.Task.IsCompleted) await zab.SyncAsync(cancellationToken).ConfigureAwait(false);
+        var instances = new SortedDictionary<string, (string Service, ServiceInstance Instance)>(StringComparer.Ordinal);
+        await foreach (var changes in zab.WatchSubtreeAsync(Path, cancellationToken).ConfigureAwait(false))
+        {
+            foreach (var (path, _, after) in changes)
+            {
+                if (path[Path.Length..].Split('/') is not [_, var service, _]) continue;
+                if (after is null) instances.Remove(path);
+                else if (ZabServiceRegistry.Parse(after.Data) is { Address.IsAbsoluteUri: true } instance) instances[path] = (service, instance);
+                else Ignore(path);
+            }
+            Publish(instances.Values.ToLookup(static one => one.Service, static one => one.Instance, StringComparer.OrdinalIgnoreCase));
+        }
+
+        void Ignore(string path)
+        {
+            instances.Remove(path);
+            IsNoInstance(_log, path);
+        }
+    }
+
+    private void Publish(ILookup<string, ServiceInstance> services)
+    {
+        var previous = _changed;
+        _changed = new CancellationTokenSource();
+        _current = new RegistrySnapshot(services, new CancellationChangeToken(_changed.Token));
+        _failure = null;
+        _loaded.TrySetResult();
+        previous.CancelAsync().Forget();
+    }
+
+    private bool ShouldRetry(Exception failure)
+    {
+        // The client logs outages and expiries itself.
+        var isLogged = failure is ObjectDisposedException || (failure is ZabException zab && SessionSource.IsTransient(zab));
+        if (!isLogged && failure.GetType() != _failure?.GetType()) CannotRead(_log, Path, failure.Message);
+        _failure = failure;
+        return failure is not ObjectDisposedException;
+    }
+
+    [LoggerMessage(LogLevel.Warning, "Service discovery ignores {Path}: its data is not an instance with an absolute address.")]
+    private static partial void IsNoInstance(ILogger log, string path);
+
+    [LoggerMessage(LogLevel.Warning, "The service registry {Path} cannot be read; retrying: {Reason}")]
+    private static partial void CannotRead(ILogger log, string path, string reason);
+}

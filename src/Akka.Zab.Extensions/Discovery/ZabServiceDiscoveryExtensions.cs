@@ -1,0 +1,45 @@
+using Akka.Zab.Client.Recipes;
+using Akka.Zab.Extensions;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using Microsoft.Extensions.ServiceDiscovery;
+
+namespace Microsoft.Extensions.DependencyInjection;
+
+/// <summary>Makes the service registry a source of Microsoft.Extensions.ServiceDiscovery.</summary>
+public static class ZabServiceDiscoveryExtensions
+{
+    /// <summary>
+    /// Adds service discovery that resolves names such as <c>http://orders</c> from configuration, then from the service
+    /// registry, and otherwise leaves them to DNS. Call <c>AddServiceDiscovery()</c> on each HTTP client that should use it.
+    /// </summary>
+    /// <remarks>
+    /// The registry is loaded at the first lookup and then watched, so lookups send no request, and they keep their last
+    /// results during an outage. A lookup fails with <see cref="HttpRequestException"/> if the registry cannot be loaded
+    /// in time, or if the service has instances but none is healthy and has a matching endpoint.
+    /// </remarks>
+    /// <param name="services">The services, which must include a client.</param>
+    /// <param name="configure">Sets the options; null for the defaults.</param>
+    /// <param name="client">The name of the client; empty for the default client.</param>
+    /// <exception cref="ArgumentException">The registry's path or the timeout is invalid.</exception>
+    public static IServiceCollection AddZabServiceDiscovery(
+        this IServiceCollection services, Action<ZabServiceDiscoveryOptions>? configure = null, string client = "")
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        ArgumentNullException.ThrowIfNull(client);
+        var options = new ZabServiceDiscoveryOptions();
+        configure?.Invoke(options);
+        Paths.Check(options.RegistryPath);
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(options.LoadTimeout, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(options.LoadTimeout, TimeSpan.FromHours(1));
+        return services.AddServiceDiscovery().AddSingleton<IServiceEndpointProviderFactory>(all => new RegistryEndpointProviderFactory(
+            new RegistryCache(
+                ClientsOf(all, client), () => all.GetKeyedService<ZabClientProvider>(client)?.Monitor.Failure, options,
+                all.GetService<TimeProvider>() ?? TimeProvider.System, all.GetRequiredService<ILogger<RegistryCache>>()),
+            all.GetRequiredService<IOptions<ServiceDiscoveryOptions>>().Value));
+    }
+
+    private static IZabClientProvider ClientsOf(IServiceProvider all, string client) =>
+        all.GetKeyedService<IZabClientProvider>(client) ?? throw new InvalidOperationException(
+            "AddZabServiceDiscovery needs a client. Call " + (client.Length == 0 ? "AddZabClient." : $"AddKeyedZabClient(\"{client}\")."));
+}

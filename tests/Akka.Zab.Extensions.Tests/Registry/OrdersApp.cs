@@ -1,0 +1,21 @@
+#pragma warning disable CS7022 // This sample is a whole program, so it has a Main of its own.
+
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
+
+internal static class OrdersApp
+{
+    public static Task Main(string[] args) => Build(args).RunAsync();
+
+    public static WebApplication Build(string[] args)
+    {
+        var builder = WebApplication.CreateBuilder(args);
+        builder.Services.AddZabClient(builder.Configuration["zab"] ?? "localhost:2181");
+        builder.Services.AddZabServiceRegistration((_, me) => (me.Service, me.Address) = ("orders", new Uri(builder.Configuration["urls"]!)));
+        builder.Services.AddZabServiceDiscovery().ConfigureHttpClientDefaults(http => http.AddServiceDiscovery());
+        var app = builder.Build();
+        app.MapGet("/name", () => $"orders at {app.Urls.First()}");
+        app.MapGet("/call", (IHttpClientFactory http) => http.CreateClient().GetStringAsync("http://orders/name"));
+        return app;
+    }
+}
