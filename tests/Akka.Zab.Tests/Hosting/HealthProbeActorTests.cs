@@ -6,7 +6,7 @@ using Akka.Zab.Protocol;
 namespace Akka.Zab.Tests.Hosting;
 
 /// <summary>How a server answers health probes.</summary>
-public sealed class HealthProbeActorTests : TestKit.Xunit2.TestKit
+public sealed class HealthProbeActorTests : Akka.TestKit.Xunit2.TestKit
 {
     private readonly IActorRef _healthProbe;
 

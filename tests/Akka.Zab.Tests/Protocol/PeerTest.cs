@@ -4,6 +4,7 @@ using Akka.Zab.History;
 using Akka.Zab.Protocol;
 using Akka.Zab.Replica;
 using Akka.Zab.Tree;
+using PeerLauncher = Akka.Zab.TestKit.Probes.PeerLauncher;
 
 namespace Akka.Zab.Tests.Protocol;
 
@@ -11,43 +12,35 @@ namespace Akka.Zab.Tests.Protocol;
 /// One peer among probes: a probe stands for each other server, for the history, the replica and the session
 /// registry. Everything runs on the test's thread and in virtual time, so what a test does not do does not happen.
 /// </summary>
-public abstract class PeerTest : TestKit.Xunit2.TestKit
+public abstract class PeerTest : Akka.TestKit.Xunit2.TestKit
 {
-    private const string InVirtualTime = """
-        akka.loglevel = OFF
-        akka.stdout-loglevel = OFF
-        akka.actor.guardian-supervisor-strategy = "Akka.Actor.StoppingSupervisorStrategy"
-        akka.scheduler.implementation = "Akka.TestKit.TestScheduler, Akka.TestKit"
-        akka.actor.default-dispatcher.type = "Akka.TestKit.CallingThreadDispatcherConfigurator, Akka.TestKit"
-        akka.actor.internal-dispatcher.type = "Akka.TestKit.CallingThreadDispatcherConfigurator, Akka.TestKit"
-        """;
-
+    private readonly PeerLauncher launcher;
     private readonly Dictionary<int, TestProbe> servers = [];
     private long durable;
 
     /// <param name="config">What is different from other tests.</param>
     protected PeerTest(string config = "")
-        : base(Configuration.ConfigurationFactory.ParseString(config).WithFallback(InVirtualTime))
+        : base(Configuration.ConfigurationFactory.ParseString(config).WithFallback(PeerLauncher.InVirtualTime))
     {
         Journal = CreateTestProbe("journal");
         Replica = CreateTestProbe("replica");
         Sessions = CreateTestProbe("sessions");
-        Time = new VirtualTime(Sys);
+        launcher = new PeerLauncher(Sys);
     }
 
-    internal PeerSettings Settings { get; set; } = PeerSettings.Default;
+    internal PeerSettings Settings { get => launcher.Settings; set => launcher.Settings = value; }
 
     /// <summary>Whether the ensemble can be changed while it runs.</summary>
-    protected bool Reconfigurable { get; set; }
+    protected bool Reconfigurable { get => launcher.Reconfigurable; set => launcher.Reconfigurable = value; }
 
     /// <summary>What the servers prove to each other that they know.</summary>
-    protected string EnsembleSecret { get; set; } = "";
+    protected string EnsembleSecret { get => launcher.Secret; set => launcher.Secret = value; }
 
     /// <summary>The ensemble that every server's history is of. Where nobody could find another server, it has none.</summary>
     protected long EnsembleId => Reconfigurable ? 7 : 0;
 
     /// <summary>What votes weigh that do not weigh 1, by server.</summary>
-    protected Dictionary<int, int> Weights { get; } = [];
+    protected Dictionary<int, int> Weights => launcher.Weights;
 
     protected IActorRef Peer { get; private set; } = ActorRefs.Nobody;
 
@@ -57,7 +50,7 @@ public abstract class PeerTest : TestKit.Xunit2.TestKit
 
     protected TestProbe Sessions { get; }
 
-    private protected VirtualTime Time { get; }
+    private protected VirtualTime Time => launcher.Time;
 
     /// <summary>The epoch that a restore would continue at now.</summary>
     protected int ClockEpoch => EpochClock.At(Time.Clock.GetUtcNow().ToUnixTimeMilliseconds());
@@ -76,25 +69,7 @@ public abstract class PeerTest : TestKit.Xunit2.TestKit
         observers ??= [];
         foreach (var id in voters.Concat(observers).Where(id => id != self))
             servers[id] = CreateTestProbe($"server-{id}");
-        var ensemble = new Ensemble(
-        [
-            .. voters.Select(id => MemberOf(id, MemberRole.Participant)),
-            .. observers.Select(id => MemberOf(id, MemberRole.Observer)),
-        ]);
-        Peer = Sys.ActorOf(Akka.Zab.Protocol.Peer.Props(new PeerContext
-        {
-            Self = self,
-            Ensemble = ensemble,
-            Reconfigurable = Reconfigurable,
-            Directory = new Directory(servers),
-            History = Journal,
-            Replica = Replica,
-            Sessions = Sessions,
-            Settings = Settings,
-            Secret = EnsembleSecret,
-            Random = new Random(1),
-            Time = Time.Clock,
-        }));
+        Peer = launcher.Start(self, voters, observers, id => servers[id].Ref, Journal, Replica, Sessions);
         Journal.ExpectMsg<OpenHistory>();
         Tell(new Recovered(
             currentEpoch, currentEpoch, tree ?? ZnodeTree.Empty, batches ?? [], committed, vote, EnsembleId) with
@@ -107,14 +82,6 @@ public abstract class PeerTest : TestKit.Xunit2.TestKit
         Replica.ExpectMsg<ServingChanged>(changed => Assert.False(changed.Serving));
         Sessions.ExpectMsg<ServingChanged>(changed => Assert.False(changed.Serving));
     }
-
-    private Member MemberOf(int id, MemberRole role) => new(id, role)
-    {
-        Host = Reconfigurable ? $"s{id}" : "",
-        Port = Reconfigurable ? 1 : 0,
-        ElectionPort = 2,
-        Weight = Weights.GetValueOrDefault(id, 1),
-    };
 
     protected void Tell(object message) => Peer.Tell(message, ActorRefs.NoSender);
 
@@ -164,9 +131,4 @@ public abstract class PeerTest : TestKit.Xunit2.TestKit
     }
 
     internal void AssertLooking() => Assert.Equal(ServerRole.Looking, Status().Role);
-
-    private sealed class Directory(Dictionary<int, TestProbe> servers) : IPeerDirectory
-    {
-        public ICanTell Peer(int server) => servers[server].Ref;
-    }
 }

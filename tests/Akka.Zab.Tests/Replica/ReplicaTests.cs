@@ -8,7 +8,7 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Tests.Replica;
 
-public class ReplicaTests : TestKit.Xunit2.TestKit
+public class ReplicaTests : Akka.TestKit.Xunit2.TestKit
 {
     private const long Epoch = 1L << 32;
     private const long Here = 100;

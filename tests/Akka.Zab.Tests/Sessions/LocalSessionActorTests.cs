@@ -9,7 +9,7 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Tests.Sessions;
 
 /// <summary>ZOOKEEPER-PROTOCOL.md, section 10, local sessions, and section 12, read-only mode: one connection.</summary>
-public class LocalSessionActorTests : TestKit.Xunit2.TestKit
+public class LocalSessionActorTests : Akka.TestKit.Xunit2.TestKit
 {
     private const long SessionId = (1L << 56) | 5;
     private static readonly byte[] Secret = [.. Enumerable.Range(0, 16).Select(i => (byte)i)];

@@ -1,55 +1,78 @@
-using Akka.Zab.History;
 using Akka.Zab.Protocol;
-using Akka.Zab.Tree;
+using Akka.Zab.TestKit.Probes;
 
 namespace Akka.Zab.Examples.Protocols.Zab;
 
-/// <summary>ZAB with three servers. T12 is the zxid of the second transaction of epoch 1.</summary>
-public class ZabTests : ServerOne
+/// <summary>
+/// ZAB with three servers. Server 1 runs the real protocol code, and probes play servers 2 and 3. T12 is the zxid of the second
+/// transaction of epoch 1.
+/// </summary>
+public sealed class ZabTests : IDisposable
 {
-    private static readonly long T11 = Zxid.Of(1, 1), T12 = Zxid.Of(1, 2), T21 = Zxid.Of(2, 1), T22 = Zxid.Of(2, 2);
+    private static readonly Zxid T11 = new(1, 1), T12 = new(1, 2), T21 = new(2, 1), T22 = new(2, 2);
+
+    private ProbedPeer peer = null!;
+    private ServerProbe two = null!, three = null!;
+
+    public void Dispose() => peer.Dispose();
 
     [Fact]
     public void The_latest_epoch_wins_then_the_greatest_zxid_then_the_greatest_id()
     {
-        StartServer1(history: [T11, T12]);
-        Server3.HearsVoteFor(1); // each server first votes for itself
+        Start(new() { History = [T11, T12] });
+        three.ExpectMsg(new Vote(Leader: 1, T12)); // each server first votes for itself
 
-        Server3.VotesFor(3, last: T11);
-        Server3.HearsVoteFor(1);
+        three.Send(new Vote(Leader: 3, T11));
+        three.ExpectMsg(new Vote(Leader: 1, T12));
 
-        Server2.VotesFor(2, last: T12);
-        Server3.HearsVoteFor(2);
+        two.Send(new Vote(Leader: 2, T12));
+        three.ExpectMsg(new Vote(Leader: 2, T12));
 
-        Server3.VotesFor(3, last: T11, epoch: 2); // it knows that 1.2 was dropped
-        Server3.HearsVoteFor(3);
+        var ofLaterEpoch = new Vote(Leader: 3, T11) { Epoch = 2 }; // server 3 knows that 1.2 was dropped
+        three.Send(ofLaterEpoch);
+        three.ExpectMsg(ofLaterEpoch);
 
-        Server2.VotesFor(3, last: T11, epoch: 2);
-        AssertServer1(ServerRole.Following, leader: 3);
+        two.Send(ofLaterEpoch);
+        peer.ExpectRole(ServerRole.Following);
+        Assert.Equal(3, peer.Leader);
+    }
+
+    [Fact]
+    public void Half_of_the_servers_are_no_majority()
+    {
+        Start(new() { Voters = [1, 2, 3, 4] });
+
+        two.Send(new Vote(Leader: 1));
+        peer.Advance(peer.Tick);
+        peer.ExpectRole(ServerRole.Looking);
+
+        three.Send(new Vote(Leader: 1));
+        peer.Advance(peer.Tick); // it waits briefly for a better vote from server 4
+        peer.ExpectRole(ServerRole.Leading);
     }
 
     [Fact]
     public void Every_leader_has_an_epoch_of_its_own()
     {
-        StartServer1(history: [T11]);
-        Server2.VotesFor(1, last: T11);
-        Server3.VotesFor(1, last: T11);
+        Start(new() { History = [T11] });
+        Elect(leader: 1, T11);
 
-        var epoch = Server2.Joins(last: T11, promised: 4);
+        two.Send(new FollowerInfo(AcceptedEpoch: 4));
 
-        Assert.Equal(5, epoch);
+        two.ExpectMsg(new LeaderInfo(Epoch: 5));
     }
 
     [Fact]
-    public void A_server_that_has_promised_an_epoch_follows_no_leader_of_an_earlier_one()
+    public void A_server_that_has_accepted_an_epoch_follows_no_leader_of_an_earlier_one()
     {
-        StartServer1(history: [T11], promised: 5);
-        Server2.VotesFor(3, last: T11);
-        Server3.VotesFor(3, last: T11);
+        Start(new() { History = [T11], AcceptedEpoch = 5 });
+        Elect(leader: 3, T11);
+        three.ExpectMsg(new FollowerInfo(AcceptedEpoch: 5));
 
-        Server3.Invites(epoch: 4);
+        three.Reply(new LeaderInfo(Epoch: 4));
 
-        AssertServer1(ServerRole.Looking);
+        three.ExpectMsg<LinkClosed>();
+        peer.ExpectRole(ServerRole.Looking);
     }
 
     [Fact]
@@ -57,12 +80,12 @@ public class ZabTests : ServerOne
     {
         Server1FollowsServer3();
 
-        DiskFallsBehind();
-        Server3.Proposes(T21);
-        Server3.HearsNo<Ack>();
+        peer.Journal.Pause();
+        three.Send(new Proposal(T21));
+        three.ExpectNoMsg();
 
-        DiskCatchesUp();
-        Server3.HearsAck(T21);
+        peer.Journal.Resume();
+        three.ExpectMsg(new Ack(T21));
     }
 
     [Fact]
@@ -70,13 +93,16 @@ public class ZabTests : ServerOne
     {
         Server1Leads();
 
-        DiskFallsBehind();
-        Write();
-        Server2.Acknowledges(T21);
-        AssertCommitted(T11);
+        var create = new Create("/orders", [], Acl.Open);
+        peer.Journal.Pause();
+        peer.Client.Send(peer.Ref, create);
+        two.ExpectMsg(new Proposal(T21, create));
+        two.Reply(new Ack(T21));
+        peer.Client.ExpectNoMsg(); // only server 2 has it on disk
 
-        DiskCatchesUp(); // servers 1 and 2 have it, and nobody waits for server 3
-        AssertCommitted(T21);
+        peer.Journal.Resume(); // now servers 1 and 2 have it
+        two.ExpectMsg(new Commit(T21));
+        peer.Client.ExpectMsg<CreatedReply>();
     }
 
     [Fact]
@@ -84,11 +110,11 @@ public class ZabTests : ServerOne
     {
         Server1FollowsServer3();
 
-        Server3.Proposes(T21);
-        AssertCommitted(T11);
+        three.Send(new Proposal(T21));
+        Assert.Equal(T11, peer.LastCommitted);
 
-        Server3.Commits(T21);
-        AssertCommitted(T21);
+        three.Send(new Commit(T21));
+        Assert.Equal(T21, peer.LastCommitted);
     }
 
     [Fact]
@@ -96,29 +122,12 @@ public class ZabTests : ServerOne
     {
         Server1Leads();
 
-        Write();
-        for (var tick = 0; tick <= Settings.SyncLimit; tick++)
-            Time.Advance(Settings.Tick);
+        peer.Client.Send(peer.Ref, new Create("/orders", [], Acl.Open));
+        peer.Advance(peer.SyncTimeout + peer.Tick); // no probe answers the pings
 
-        AssertServer1(ServerRole.Looking);
-        AssertCommitted(T11);
-    }
-
-    [Fact]
-    public void Any_two_majorities_have_a_server_in_common()
-    {
-        var majority = new MajorityQuorum(new ServerSet(1, 2, 3, 4));
-        ServerSet[] sets =
-        [
-            new(1), new(2), new(3), new(4),
-            new(1, 2), new(1, 3), new(1, 4), new(2, 3), new(2, 4), new(3, 4),
-            new(1, 2, 3), new(1, 2, 4), new(1, 3, 4), new(2, 3, 4), new(1, 2, 3, 4),
-        ];
-
-        var majorities = sets.Where(set => majority.IsReachedBy(set)).ToArray();
-
-        Assert.NotEmpty(majorities);
-        Assert.All(majorities, one => Assert.All(majorities, other => Assert.NotEqual(0, one.And(other).Count)));
+        peer.ExpectRole(ServerRole.Looking);
+        peer.Client.ExpectMsg(new ErrorReply(ZabError.ConnectionLoss));
+        Assert.Equal(T11, peer.LastCommitted);
     }
 
     [Fact]
@@ -126,101 +135,116 @@ public class ZabTests : ServerOne
     {
         // Server 2 has the first proposal and never hears of the second. Servers 1 and 3 have both: that is a majority.
         Server1FollowsServer3();
-        Server3.Proposes(T21);
-        Server3.Proposes(T22);
-        Server3.HearsAck(T21);
-        Server3.HearsAck(T22);
+        three.Send(new Proposal(T21));
+        three.Send(new Proposal(T22));
+        three.ExpectMsg(new Ack(T21));
+        three.ExpectMsg(new Ack(T22));
 
-        Server3.Dies();
-        Server2.VotesFor(2, last: T21, round: 2);
-        Server2.HearsVoteFor(1);
-        Server2.VotesFor(1, last: T22, round: 2);
-        AssertServer1(ServerRole.Leading, leader: 1);
+        three.Disconnect();
+        two.ExpectMsg(new Vote(Leader: 1, T22) { Round = 2 });
+        two.Reply(new Vote(Leader: 1, T22) { Round = 2 });
+        peer.ExpectRole(ServerRole.Leading);
 
-        Server2.Joins(last: T21);
-        Assert.Equal(T22, Server2.Hears<SyncBatch>().LastZxid);
-        Server2.CatchesUp();
-        AssertCommitted(T22);
+        Join(two, T21);
+        two.ExpectMsg(new Diff(After: T21));
+        two.ExpectMsg(new Proposal(T22));
+        two.ExpectMsg(new NewLeader(Epoch: 3, T22));
+        two.Reply(new AckNewLeader(T22));
+        Assert.Equal(T22, peer.LastCommitted);
     }
 
     [Fact]
     public void A_follower_is_sent_what_it_lacks_and_told_what_to_drop()
     {
-        StartServer1(history: [T11, T21]);
-        Server2.VotesFor(1, last: T21);
-        Server3.VotesFor(1, last: T21);
+        Start(new() { History = [T11, T21] });
+        Elect(leader: 1, T21);
 
-        Server2.Joins(last: T11);
-        Assert.Equal(T11, Server2.Hears<SyncDiff>().After);
-        Assert.Equal(T21, Server2.Hears<SyncBatch>().LastZxid);
+        Join(two, T11);
+        two.ExpectMsg(new Diff(After: T11));
+        two.ExpectMsg(new Proposal(T21));
 
-        Server3.Joins(last: T12);
-        Assert.Equal(T11, Server3.Hears<SyncTrunc>().To);
-        Assert.Equal(T21, Server3.Hears<SyncBatch>().LastZxid);
+        Join(three, T12);
+        three.ExpectMsg(new Trunc(To: T11));
+        three.ExpectMsg(new Proposal(T21));
     }
 
     [Fact]
     public void The_new_epoch_begins_when_a_majority_has_the_history_of_its_leader()
     {
-        StartServer1(history: [T11]);
-        Server2.VotesFor(1, last: T11);
-        Server3.VotesFor(1, last: T11);
+        Start(new() { History = [T11] });
+        Elect(leader: 1, T11);
 
-        Server2.Joins(last: 0);
-        Assert.False(Status().Serving);
+        Join(two, last: default);
+        two.FishForMessage(message => message is NewLeader);
+        Assert.False(peer.IsServing);
 
-        Server2.CatchesUp();
-        Assert.True(Status().Serving);
-        AssertCommitted(T11);
+        two.Reply(new AckNewLeader(T11));
+        Assert.True(peer.IsServing);
+        Assert.Equal(T11, peer.LastCommitted);
     }
 
     [Fact]
     public void A_proposal_that_only_its_leader_had_is_dropped_when_that_server_comes_back()
     {
-        // Server 1 led epoch 1, and died when it had just written 1.2. The others went on with 2.1.
-        StartServer1(history: [T11, T12]);
-        Server2.VotesFor(3, last: T21);
-        Server3.VotesFor(3, last: T21);
-        Server3.Invites(epoch: 3);
-        Assert.Equal(T12, Server3.Hears<AckEpoch>().LastZxid);
+        // Server 1 led epoch 1, and crashed when it had just written 1.2. The others continued with 2.1.
+        Start(new() { History = [T11, T12] });
+        Elect(leader: 3, T21);
+        three.ExpectMsg<FollowerInfo>();
+        three.Reply(new LeaderInfo(Epoch: 3));
+        three.ExpectMsg(new AckEpoch(T12));
 
-        Server3.CutsOffAfter(T11);
-        Server3.Sends(T21);
-        Server3.Leads();
+        three.Send(new Trunc(To: T11));
+        three.Send(new Proposal(T21));
+        three.Send(new NewLeader(Epoch: 3, T21));
 
-        AssertOnDisk(T11, T21);
+        three.ExpectMsg(new AckNewLeader(T21));
+        Assert.Equal([T11, T21], peer.Journal.History);
     }
 
-    private void Server1FollowsServer3()
+    private void Start(ProbedPeerOptions options)
     {
-        StartServer1(history: [T11]);
-        Server2.VotesFor(3, last: T11);
-        Server3.VotesFor(3, last: T11);
-        Server3.Invites(epoch: 2);
-        Server3.ContinuesAfter(T11);
-        Server3.Leads();
+        peer = ProbedPeer.Start(options);
+        (two, three) = (peer.Server(2), peer.Server(3));
+    }
+
+    private void Elect(int leader, Zxid last)
+    {
+        two.Send(new Vote(leader, last));
+        two.ReceiveAll(); // discards the peer's votes
+        three.ReceiveAll();
+        three.Send(new Vote(leader, last));
+    }
+
+    private static void Join(ServerProbe follower, Zxid last)
+    {
+        follower.Send(new FollowerInfo(AcceptedEpoch: last.Epoch));
+        follower.ExpectMsg<LeaderInfo>();
+        follower.Reply(new AckEpoch(last));
     }
 
     private void Server1Leads()
     {
-        StartServer1(history: [T11]);
-        Server2.VotesFor(1, last: T11);
-        Server3.VotesFor(1, last: T11);
-        Server2.Joins(last: T11);
-        Server3.Joins(last: T11);
-        Server2.CatchesUp();
-        Server3.CatchesUp();
+        Start(new() { History = [T11] });
+        Elect(leader: 1, T11);
+        two.Send(new FollowerInfo(AcceptedEpoch: 1));
+        two.ExpectMsg(new LeaderInfo(Epoch: 2));
+        two.Reply(new AckEpoch(T11));
+        two.ExpectMsg(new Diff(After: T11));
+        two.ExpectMsg(new NewLeader(Epoch: 2, T11));
+        two.Reply(new AckNewLeader(T11));
+        two.ExpectMsg(new UpToDate(Committed: T11));
     }
 
-    private void AssertServer1(ServerRole role, int leader = 0) =>
-        Assert.Equal((role, leader), (Status().Role, Status().Leader));
-
-    private void AssertCommitted(long zxid) => Assert.Equal(zxid, Status().LastCommitted);
-
-    /// <summary>The initial history of the epoch: the part that was kept, and the transactions added to it.</summary>
-    private void AssertOnDisk(long kept, params long[] then)
+    private void Server1FollowsServer3()
     {
-        var history = (EstablishEpoch)Journal.FishForMessage(message => message is EstablishEpoch);
-        Assert.Equal([kept, .. then], [history.KeepUpTo, .. history.Batches.Select(batch => batch.LastZxid)]);
+        Start(new() { History = [T11] });
+        Elect(leader: 3, T11);
+        three.ExpectMsg(new FollowerInfo(AcceptedEpoch: 1));
+        three.Reply(new LeaderInfo(Epoch: 2));
+        three.ExpectMsg(new AckEpoch(T11));
+        three.Reply(new Diff(After: T11));
+        three.Reply(new NewLeader(Epoch: 2, T11));
+        three.ExpectMsg(new AckNewLeader(T11));
+        three.Reply(new UpToDate(Committed: T11));
     }
 }

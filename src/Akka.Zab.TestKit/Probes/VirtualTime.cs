@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.TestKit;
 using Microsoft.Extensions.Time.Testing;
 
-namespace Akka.Zab.Tests.Protocol;
+namespace Akka.Zab.TestKit.Probes;
 
 /// <summary>Advances a fake clock together with the <see cref="TestScheduler"/> that fires the timers of actors.</summary>
 internal sealed class VirtualTime(ActorSystem system)
