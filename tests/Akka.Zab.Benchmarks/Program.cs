@@ -22,6 +22,7 @@ const string usage = """
       runtime [ROUNDS=4] [PART...]               the defaults, and each runtime part switched back to Akka.NET's own: transport,
                                                  dispatch, journal-thread, scheduler, journal, snapshots
       snapshots [ZNODES=1000000] [BYTES=128]     request latency during a snapshot, and the restart time afterwards
+      testkit [ROUNDS=20]                        the start of a TestEnsemble, a test of a lock under expiry, and a failover
       waiters [COUNT...]                         client allocations for that many waiters on one lock
     Needs gcc and libzookeeper-st-dev for the load generators in Load. Data goes to a folder in WORK_DIR, by default /tmp.
     """;
@@ -43,6 +44,9 @@ static async Task<int> RunAsync(string[] args)
     {
         case ["snapshots", .. var rest] when rest.Length <= 2:
             await SnapshotBenchmark.RunAsync(Number(rest, 0, 1_000_000), Number(rest, 1, 128));
+            return 0;
+        case ["testkit", .. var rest] when rest.Length <= 1:
+            await TestKitBenchmark.RunAsync(Number(rest, 0, 20));
             return 0;
         case ["waiters", .. var rest]:
             await InFolderAsync(work => WaitersBenchmark.RunAsync(
