@@ -1,7 +1,5 @@
-using Akka.Actor;
-using Akka.Configuration;
 using Akka.Zab.Client;
-using Akka.Zab.ZooKeeper;
+using Akka.Zab.TestKit;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -13,33 +11,21 @@ public sealed class OneServer : IAsyncLifetime
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
     private static int _root;
 
-    private readonly string _folder = Directory.CreateTempSubdirectory("zab-").FullName;
-    private ActorSystem _system = null!;
+    private TestEnsemble _ensemble = null!;
 
     /// <summary>Where it is, without a chroot.</summary>
-    public string Address { get; private set; } = "";
+    public string Address => _ensemble.ConnectionString;
 
-    public async Task InitializeAsync()
-    {
-        _system = ActorSystem.Create("zab", ConfigurationFactory.ParseString($$"""
-            akka.loglevel = WARNING
-            akka.zab {
-              data-dir = "{{_folder}}/zab"
-              client-port { host = "127.0.0.1", port = 0 }
-              tick-time = 200ms
-              session-timeout.min = 400ms
-              sasl.users = [{ name = bob, password = "se cret" }]
-            }
-            """));
-        await Zab.Get(_system).WhenServingAsync().WaitAsync(Patience);
-        Address = $"127.0.0.1:{ZooKeeperPort.Get(_system).Endpoint.Port}";
-    }
+    public async Task InitializeAsync() => _ensemble = await TestEnsemble.StartAsync(settings: """
+        akka.loglevel = WARNING
+        akka.zab {
+          tick-time = 200ms
+          session-timeout.max = 4s
+          sasl.users = [{ name = bob, password = "se cret" }]
+        }
+        """);
 
-    public async Task DisposeAsync()
-    {
-        await _system.Terminate().WaitAsync(Patience);
-        Directory.Delete(_folder, recursive: true);
-    }
+    public async Task DisposeAsync() => await _ensemble.DisposeAsync();
 
     /// <summary>A connection string whose root no other test uses; it exists.</summary>
     public async Task<string> RootAsync()

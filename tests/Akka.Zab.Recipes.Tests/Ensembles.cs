@@ -1,7 +1,6 @@
 using Akka.Actor;
-using Akka.Configuration;
 using Akka.Zab.Client;
-using Akka.Zab.ZooKeeper;
+using Akka.Zab.TestKit;
 
 // They wait for most of their time, and need not wait for each other.
 [assembly: CollectionBehavior(MaxParallelThreads = 4)]
@@ -108,11 +107,12 @@ internal sealed class SharedServers : IAsyncDisposable
 
     private readonly string _folder = Directory.CreateTempSubdirectory("zab-").FullName;
     private ZooKeeperProcess? _zooKeeper;
+    private TestEnsemble? _member;
 
-    public ActorSystem System { get; private set; } = null!;
+    public ActorSystem System => _member!.SystemOf(1);
 
     /// <summary>Where the member listens for ZooKeeper's clients.</summary>
-    public string Wire { get; private set; } = "";
+    public string Wire => _member!.ConnectionString;
 
     public string ZooKeeper { get; private set; } = "";
 
@@ -132,28 +132,21 @@ internal sealed class SharedServers : IAsyncDisposable
         }
     }
 
-    private async Task StartMemberAsync()
-    {
-        System = ActorSystem.Create("zab", ConfigurationFactory.ParseString($$"""
-            akka.loglevel = WARNING
-            akka.actor.provider = remote
-            akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
-            akka.zab {
-              data-dir = "{{_folder}}/zab"
-              client-port { host = "127.0.0.1", port = 0 }
-              tick-time = 200ms
-              session-timeout.min = 400ms
-              extended-types = on
-              sasl.users = [{ name = {{Ensembles.Login.User}}, password = "{{Ensembles.Login.Password}}" }]
-            }
-            """));
-        await Zab.Get(System).WhenServingAsync().WaitAsync(Patience);
-        Wire = $"127.0.0.1:{ZooKeeperPort.Get(System).Endpoint.Port}";
-    }
+    private async Task StartMemberAsync() => _member = await TestEnsemble.StartAsync(settings: $$"""
+        akka.loglevel = WARNING
+        akka.actor.provider = remote
+        akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
+        akka.zab {
+          tick-time = 200ms
+          session-timeout.max = 4s
+          extended-types = on
+          sasl.users = [{ name = {{Ensembles.Login.User}}, password = "{{Ensembles.Login.Password}}" }]
+        }
+        """);
 
     public async ValueTask DisposeAsync()
     {
-        if (System is not null) await System.Terminate().WaitAsync(Patience);
+        if (_member is not null) await _member.DisposeAsync();
         _zooKeeper?.Dispose();
         Directory.Delete(_folder, recursive: true);
     }

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.ZooKeeper.Tests.Connections;
 
-public class SlowRequestsTests : TestKit.Xunit2.TestKit
+public class SlowRequestsTests : Akka.TestKit.Xunit2.TestKit
 {
     readonly FakeTimeProvider _clock = new(DateTimeOffset.MinValue);
     readonly WriteStages _stages = new();
