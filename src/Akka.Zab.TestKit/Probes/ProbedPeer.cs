@@ -185,7 +185,7 @@ public sealed class ProbedPeer : IDisposable
         }
         catch (InvalidOperationException misuse)
         {
-            throw driver.Transcript.Failure($"{(neighbour is null ? "A client" : $"Server {name}")} cannot send {message}: {misuse.Message}.");
+            throw driver.Transcript.Failure($"{(neighbour is null ? "A client" : $"Server {name}")} cannot send {message ?? "null"}: {misuse.Message}.");
         }
     }
 
@@ -193,6 +193,8 @@ public sealed class ProbedPeer : IDisposable
     {
         switch (message, neighbour)
         {
+            case (null or ReadRequest { Path: null } or ForwardedWrite { Write: null } or ForwardedReply { Write: null }, _):
+                throw new InvalidOperationException("a message, its path and its write must not be null");
             case (PeerMessage protocol, not null):
                 neighbour.Send(protocol);
                 break;
@@ -204,10 +206,10 @@ public sealed class ProbedPeer : IDisposable
                 break;
             case (_, not null):
                 throw new InvalidOperationException(
-                    $"{message?.GetType().Name} is not a PeerMessage. Send a client's request from peer.Client, or in a ForwardedWrite");
+                    $"{message.GetType().Name} is not a PeerMessage. Send a client's request from peer.Client, or in a ForwardedWrite");
             default:
                 throw new InvalidOperationException(
-                    $"{message?.GetType().Name} is not a read or a write. Send a PeerMessage from peer.Server(id)");
+                    $"{message.GetType().Name} is not a read or a write. Send a PeerMessage from peer.Server(id)");
         }
     }
 }

@@ -31,6 +31,8 @@ public class ProbeFailureTests
         { new Ack(T11), "Server 2 cannot send Ack { Zxid = 1.1 }: only a follower sends this" },
         { new Commit(T11), "expect FollowerInfo first" },
         { new LinkClosed("stops"), "there is no link" },
+        { null!, "cannot send null" },
+        { new ForwardedWrite(null!), "must not be null" },
         { new Vote(300), "there is no server 300" },
         { new Vote(2, T21) { Epoch = 1 }, "ahead of its epoch" },
     };
@@ -57,6 +59,7 @@ public class ProbeFailureTests
         using var peer = Leader();
 
         AssertFails("from peer.Server(id)", () => peer.Ref.Tell(new Vote(1), ActorRefs.NoSender));
+        AssertFails("must not be null", () => peer.Client.Send(peer.Ref, new GetData(null!)));
         AssertFails("TestEnsemble for CloseSession", () => peer.Client.Send(peer.Ref, new CloseSession()));
     }
 
