@@ -1,0 +1,189 @@
+using Akka.Actor;
+
+namespace Akka.Zab.Client.Actors;
+
+/// <summary>
+/// Which actor owns which watch of a client actor's session, and which actors subscribe to the session. A watch that was set
+/// without a local sender belongs to the client actor, and its events go to the subscribers.
+/// </summary>
+/// <param name="self">The client actor.</param>
+/// <param name="monitor">Makes the client actor call <see cref="Forget"/> when an actor stops.</param>
+internal sealed class ActorWatches(IActorRef self, Action<IActorRef> monitor)
+{
+    private readonly Dictionary<string, List<Watch>> _watches = new(StringComparer.Ordinal);
+
+    // A listener keeps caches that share the session from removing the recursive watch on its path.
+    private readonly Dictionary<string, WatchListener> _listeners = new(StringComparer.Ordinal);
+    private readonly HashSet<IActorRef> _subscribers = [];
+    private ConnectionState _state = ConnectionState.Disconnected;
+    private ZabClient? _client;
+
+    private IEnumerable<Watch> All => _watches.Values.SelectMany(static watches => watches);
+
+    public void Subscribe(IActorRef subscriber)
+    {
+        monitor(subscriber);
+        _subscribers.Add(subscriber);
+        subscriber.Tell(new ConnectionStateChanged(_state), self);
+    }
+
+    public void Unsubscribe(IActorRef subscriber) => _subscribers.Remove(subscriber);
+
+    /// <summary>Ends the subscription and the watches of an actor.</summary>
+    public void Forget(IActorRef actor)
+    {
+        Unsubscribe(actor);
+        Remove(All.Where(watch => watch.Owner.Equals(actor)));
+    }
+
+    /// <summary>Ends all subscriptions and watches, because the client actor stops.</summary>
+    public void Close()
+    {
+        OnState(ConnectionState.Closed);
+        Remove(All);
+    }
+
+    /// <summary>Sets the persistent watches in a new session. One-shot watches have ended with the previous one.</summary>
+    public void Use(ZabClient client)
+    {
+        _client = client;
+        _listeners.Clear();
+        var oneShot = All.Where(static watch => !watch.IsPersistent).ToList();
+        Remove(oneShot);
+        foreach (var (path, type) in All.Select(static watch => (watch.Path, watch.Type)).Distinct())
+        {
+            Listen(path, type);
+            client.Send(new ClientCall(new AddWatch(path, type == WatchType.Persistent ? AddWatchMode.Persistent : AddWatchMode.PersistentRecursive)));
+        }
+        ReportMissed(oneShot);
+    }
+
+    public void OnState(ConnectionState state)
+    {
+        if (state == _state) return;
+        _state = state;
+        foreach (var subscriber in _subscribers) subscriber.Tell(new ConnectionStateChanged(state), self);
+        if (state is ConnectionState.Connected or ConnectionState.ConnectedReadOnly)
+            ReportMissed(All.Where(static watch => watch is { IsPersistent: true, IsConfirmed: true }));
+    }
+
+    /// <summary>Records a persistent watch before its request is sent, because replayed events precede the reply.</summary>
+    public void OnSending(Request request, IActorRef sender)
+    {
+        if (PersistentTypeOf(request) is { } type) Add(((ReadRequest)request).Path, type, sender);
+    }
+
+    public void OnReply(Request request, IActorRef sender, Reply reply)
+    {
+        if (request is not ReadRequest { Path: var path }) return;
+        if (PersistentTypeOf(request) is { } type)
+        {
+            var watches = Find(path, type, sender);
+            if (reply is DoneReply) watches.ForEach(static watch => watch.IsConfirmed = true);
+            else Remove(watches.Where(static watch => !watch.IsConfirmed));
+        }
+        else if ((request, reply) is (GetData { Watch: true }, DataReply) or (Exists { Watch: true }, StatReply or ErrorReply { Error: ZabError.NoNode }))
+        {
+            Add(path, WatchType.Data, sender);
+        }
+        else if ((request, reply) is (GetChildren { Watch: true }, ChildrenReply))
+        {
+            Add(path, WatchType.Children, sender);
+        }
+    }
+
+    /// <summary>Answers <see cref="RemoveWatches"/> or <see cref="CheckWatches"/>, which concern only the sender's own watches.</summary>
+    public Reply Execute(Request request, IActorRef sender)
+    {
+        var found = Find(((ReadRequest)request).Path, (request as RemoveWatches)?.Type ?? ((CheckWatches)request).Type, sender);
+        if (request is RemoveWatches) Remove(found);
+        return found.Count > 0 ? DoneReply.Instance : new ErrorReply(ZabError.NoWatcher);
+    }
+
+    public void OnEvent(WatchEvent fired)
+    {
+        var triggered = new List<Watch>();
+        for (var path = fired.Path; ; path = path[..Math.Max(1, path.LastIndexOf('/'))])
+        {
+            if (_watches.TryGetValue(path, out var watches)) triggered.AddRange(watches.Where(watch => watch.IsTriggeredBy(fired)));
+            if (path.Length <= 1) break;
+        }
+        foreach (var recipient in Recipients(triggered)) recipient.Tell(fired, self);
+        Remove(triggered.Where(static watch => !watch.IsPersistent));
+    }
+
+    private static WatchType? PersistentTypeOf(Request request) => ((request as AddWatch)?.Mode ?? (request as ResumeWatch)?.Mode) switch
+    {
+        AddWatchMode.Persistent => WatchType.Persistent,
+        AddWatchMode.PersistentRecursive => WatchType.PersistentRecursive,
+        _ => null,
+    };
+
+    private IActorRef OwnerOf(IActorRef sender) => sender.IsLocalActor() ? sender : self;
+
+    private IEnumerable<IActorRef> Recipients(IEnumerable<Watch> watches) =>
+        watches.SelectMany(watch => watch.Owner.Equals(self) ? _subscribers : [watch.Owner]).Distinct();
+
+    private void ReportMissed(IEnumerable<Watch> watches)
+    {
+        foreach (var atPath in watches.GroupBy(static watch => watch.Path))
+            foreach (var recipient in Recipients(atPath)) recipient.Tell(new WatchEventsMissed(atPath.Key), self);
+    }
+
+    private List<Watch> Find(string path, WatchType type, IActorRef sender) => _watches.GetValueOrDefault(path)?
+        .FindAll(watch => (type == WatchType.Any || watch.Type == type) && watch.Owner.Equals(OwnerOf(sender))) ?? [];
+
+    private void Add(string path, WatchType type, IActorRef sender)
+    {
+        if (Find(path, type, sender).Count > 0) return;
+        if (!_watches.TryGetValue(path, out var watches)) _watches[path] = watches = [];
+        watches.Add(new Watch(path, type, OwnerOf(sender)));
+        if (sender.IsLocalActor()) monitor(sender);
+        Listen(path, type);
+    }
+
+    private void Listen(string path, WatchType type)
+    {
+        if (type == WatchType.PersistentRecursive && !_listeners.ContainsKey(path))
+            _listeners[path] = _client!.Hub.Listen(path, recursive: true, static _ => { });
+    }
+
+    /// <summary>One-shot watches stay on the server until they fire, because a lock of this session may rely on the same one.</summary>
+    private void Remove(IEnumerable<Watch> watches)
+    {
+        foreach (var watch in watches.ToList())
+        {
+            var others = _watches[watch.Path];
+            others.Remove(watch);
+            if (others.Count == 0) _watches.Remove(watch.Path);
+            if (!watch.IsPersistent || others.Exists(other => other.Type == watch.Type)) continue;
+            var removal = new ClientCall(new RemoveWatches(watch.Path, watch.Type));
+            if (watch.Type == WatchType.Persistent) _client!.Send(removal);
+            else if (_listeners.Remove(watch.Path, out var listener)) _client!.Hub.Leave(listener, () => _client.Send(removal));
+        }
+    }
+
+    private sealed class Watch(string path, WatchType type, IActorRef owner)
+    {
+        public string Path => path;
+
+        public WatchType Type => type;
+
+        public IActorRef Owner => owner;
+
+        public bool IsPersistent => type is WatchType.Persistent or WatchType.PersistentRecursive;
+
+        /// <summary>True once a server has accepted this persistent watch.</summary>
+        public bool IsConfirmed { get; set; }
+
+        /// <param name="fired">An event at or below the path.</param>
+        public bool IsTriggeredBy(WatchEvent fired) => type switch
+        {
+            WatchType.PersistentRecursive => fired.Type != WatchEventType.NodeChildrenChanged,
+            _ when fired.Path != path => false,
+            WatchType.Data => fired.Type != WatchEventType.NodeChildrenChanged,
+            WatchType.Children => fired.Type is WatchEventType.NodeChildrenChanged or WatchEventType.NodeDeleted,
+            _ => true,
+        };
+    }
+}

@@ -1,0 +1,92 @@
+using Akka.Actor;
+using Akka.Zab.Client.Recipes;
+
+namespace Akka.Zab.Client.Actors;
+
+/// <summary>What the claims of a client actor share.</summary>
+/// <param name="Self">The client actor.</param>
+/// <param name="Sessions">Its sessions.</param>
+/// <param name="Options">Its limits.</param>
+internal sealed record ClaimContext(IActorRef Self, ActorSessions Sessions, ZabClientActorOptions Options);
+
+/// <summary>A lock or a candidacy of one actor. It runs outside the client actor, so that a loss is reported without delay.</summary>
+internal abstract class Claim(ClaimContext context)
+{
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
+
+    // The source is never disposed, because it has no timer and may be cancelled at any time.
+    private readonly CancellationTokenSource _stop = new();
+
+    /// <summary>Completes when nothing is held or awaited any more; fails if the release does.</summary>
+    public Task Finished { get; private set; } = Task.CompletedTask;
+
+    protected ClaimContext Context => context;
+
+    /// <summary>True if the claim was stopped because the client actor stops.</summary>
+    protected bool IsAbandoned { get; private set; }
+
+    /// <param name="previous">The owner's earlier claim on the same path, which must not be in the way.</param>
+    public void Start(Task previous) => Finished = Task.Run(async () =>
+    {
+        await previous.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await RunAsync(_stop.Token).ConfigureAwait(false);
+    });
+
+    public void Stop(bool isAbandoned)
+    {
+        if (_stop.IsCancellationRequested) return;
+        IsAbandoned = isAbandoned;
+        _stop.Cancel();
+    }
+
+    /// <summary>Handles the same request again, as a restarted owner sends it. Returns false if this claim is ending.</summary>
+    public bool TryRepeat(IActorRef sender) => !_stop.IsCancellationRequested && Repeat(sender);
+
+    protected abstract bool Repeat(IActorRef sender);
+
+    protected abstract Task RunAsync(CancellationToken stop);
+
+    /// <summary>Repeats an attempt across outages and sessions, and after somebody has deleted its lock node.</summary>
+    protected async Task<T> RetryAsync<T>(Func<Task<T>> attempt, Func<bool> mayRetry, CancellationToken stop)
+    {
+        while (true)
+        {
+            try
+            {
+                return await attempt().ConfigureAwait(false);
+            }
+            catch (ZabException e) when (IsTransient(e.Error) && mayRetry())
+            {
+                if (e is NoNodeException && await IsChrootMissingAsync(stop).ConfigureAwait(false)) throw;
+                await Task.Delay(RetryPause, stop).ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>Calls <paramref name="ended"/> as soon as a hold is lost or the claim is stopped, and then completes.</summary>
+    protected static async Task UntilEndedAsync(Hold hold, Action ended, CancellationToken stop)
+    {
+        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var isEnded = 0;
+        // Callbacks report the end, because a continuation would need a pool thread.
+        using var lost = hold.Lost.UnsafeRegister(End, null);
+        using var stopped = stop.UnsafeRegister(End, null);
+        await done.Task.ConfigureAwait(false);
+
+        void End(object? state)
+        {
+            if (Interlocked.Exchange(ref isEnded, 1) != 0) return;
+            ended();
+            done.SetResult();
+        }
+    }
+
+    private static bool IsTransient(ZabError error) => error is ZabError.SessionExpired or ZabError.ConnectionLoss
+        or ZabError.OperationTimeout or ZabError.ThrottledOp or ZabError.NotReadOnly or ZabError.NoNode;
+
+    private async Task<bool> IsChrootMissingAsync(CancellationToken stop)
+    {
+        var client = await context.Sessions.GetAsync(stop).ConfigureAwait(false);
+        return await client.CallAsync(new Exists("/"), stop).ConfigureAwait(false) is ErrorReply { Error: ZabError.NoNode };
+    }
+}

@@ -1,0 +1,60 @@
+using Akka.Actor;
+using Akka.Event;
+
+namespace Akka.Zab.Client.Actors;
+
+/// <summary>The locks and candidacies of a client actor, by owner.</summary>
+/// <param name="self">The client actor, which passes each <see cref="Ended"/> to <see cref="OnEnded"/>.</param>
+internal sealed class Claims(IActorRef self)
+{
+    private readonly Dictionary<Key, Claim> _claims = [];
+
+    /// <summary>Starts a claim, unless the owner already has one with this key.</summary>
+    public void Start(Key key, IActorRef sender, Claim claim)
+    {
+        if (_claims.TryGetValue(key, out var earlier) && earlier.TryRepeat(sender)) return;
+        _claims[key] = claim;
+        claim.Start(earlier?.Finished ?? Task.CompletedTask);
+        claim.Finished.PipeTo(self, success: () => new Ended(key, claim), failure: _ => new Ended(key, claim));
+    }
+
+    /// <summary>Stops a claim, and answers when it has been released.</summary>
+    public void Stop(Key key, object request, IActorRef sender, object answer)
+    {
+        if (!_claims.TryGetValue(key, out var claim))
+        {
+            sender.Answer(answer, self);
+            return;
+        }
+        claim.Stop(isAbandoned: false);
+        claim.Finished.ContinueWith(
+            finished => sender.Answer(finished.Exception is { } failure ? new Status.Failure(failure.InnerExceptions[0], request) : answer, self),
+            TaskScheduler.Default);
+    }
+
+    /// <summary>Stops the claims of an actor that has stopped.</summary>
+    public void Forget(IActorRef owner)
+    {
+        foreach (var (key, claim) in _claims)
+            if (key.Owner.Equals(owner)) claim.Stop(isAbandoned: false);
+    }
+
+    /// <summary>Stops all claims, because the client actor stops. Holders have been told when this returns.</summary>
+    public void Abandon()
+    {
+        foreach (var claim in _claims.Values) claim.Stop(isAbandoned: true);
+    }
+
+    /// <summary>Completes when the current claims of the application's actors have finished.</summary>
+    public Task WhenUsersReleased() =>
+        Task.WhenAll(_claims.Where(static pair => pair.Key.Owner.Path.Elements is ["user", ..]).Select(static pair => pair.Value.Finished));
+
+    public void OnEnded(Ended ended)
+    {
+        if (_claims.GetValueOrDefault(ended.Key) == ended.Claim) _claims.Remove(ended.Key);
+    }
+
+    internal readonly record struct Key(IActorRef Owner, string Path, bool IsElection);
+
+    internal sealed record Ended(Key Key, Claim Claim) : IDeadLetterSuppression;
+}

@@ -1,0 +1,208 @@
+using Akka.Actor;
+using Akka.Dispatch.SysMsg;
+using Akka.Event;
+using Akka.Zab.Client.Recipes;
+
+namespace Akka.Zab.Client.Actors;
+
+/// <summary>The actor that <see cref="ZabClientActor"/> starts: it takes the application's messages, and follows the sessions.</summary>
+internal sealed class ClientFrontActor : UntypedActor
+{
+    private static readonly TimeSpan ReopenPause = TimeSpan.FromSeconds(1);
+
+    private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly ClaimContext _context;
+    private readonly ActorWatches _watches;
+    private readonly PendingRequests _requests;
+    private readonly Claims _claims;
+    private readonly Action<object> _onSessionEvent;
+    private readonly ITimer _timeoutTimer;
+    private readonly ITimer _reopenTimer;
+    private ZabClient? _client;
+    private string? _lastFailure;
+    private bool _isTimerSet;
+
+    public ClientFrontActor(ActorSessions sessions, ZabClientActorOptions options)
+    {
+        var (self, context) = (Self, Context);
+        _context = new ClaimContext(self, sessions, options);
+        _watches = new ActorWatches(self, actor => context.Watch(actor));
+        _requests = new PendingRequests(self, options, _watches);
+        _claims = new Claims(self);
+        _onSessionEvent = content => self.Tell(new SessionEvent(content), ActorRefs.NoSender);
+        _timeoutTimer = Timer(new CheckTimeouts());
+        _reopenTimer = Timer(new Reopen());
+
+        ITimer Timer(object message) => options.Time.CreateTimer(
+            _ => self.Tell(message, ActorRefs.NoSender), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+    }
+
+    protected override void PreStart()
+    {
+        ((ExtendedActorSystem)Context.System).SystemGuardian.Tell(RegisterTerminationHook.Instance, Self);
+        Open();
+    }
+
+    protected override void PostStop()
+    {
+        _timeoutTimer.Dispose();
+        _reopenTimer.Dispose();
+        CloseAsync().Forget();
+    }
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case Request request:
+                _requests.Add(request, Sender);
+                break;
+            case PendingRequests.Replied replied:
+                if (replied is { Entry.Request: AddAuth auth, Reply: DoneReply }) _context.Sessions.Remember(auth);
+                _requests.OnReply(replied);
+                break;
+            case CheckTimeouts:
+                _isTimerSet = false;
+                _requests.FailOverdue(_context.Sessions.Servers);
+                break;
+            case Opened opened:
+                OnOpened(opened.Client);
+                break;
+            case OpenFailed failed:
+                OnOpenFailed(failed.Cause);
+                break;
+            case Reopen:
+                Open();
+                break;
+            case SessionEvent { Content: WatchEvent fired }:
+                _watches.OnEvent(fired);
+                break;
+            case SessionEvent { Content: ConnectionStateChanged changed }:
+                _watches.OnState(changed.State);
+                if (changed.State is ConnectionState.Expired or ConnectionState.Closed) Open();
+                break;
+            case Claims.Ended ended:
+                _claims.OnEnded(ended);
+                break;
+            case Terminated { ActorRef: var actor }:
+                _watches.Forget(actor);
+                _requests.AfterEarlierRequests(() => _claims.Forget(actor));
+                break;
+            case ShutdownDelay.AwaitReleases:
+                _claims.WhenUsersReleased().PipeTo(Sender, success: static () => Done.Instance, failure: static _ => Done.Instance);
+                break;
+            case TerminationHook:
+                CloseAsync().PipeTo(Self, success: static () => PoisonPill.Instance);
+                Become(static _ => { });
+                break;
+            case Status or Reply:
+                // Answering an answer could start an endless exchange.
+                Unhandled(message);
+                break;
+            default:
+                OnCommand(message, Sender);
+                break;
+        }
+        if (_isTimerSet || _requests.NextTimeout is not { } delay) return;
+        _isTimerSet = true;
+        _timeoutTimer.Change(delay + TimeSpan.FromMilliseconds(1), Timeout.InfiniteTimeSpan);
+    }
+
+    private void OnCommand(object message, IActorRef sender)
+    {
+        try
+        {
+            switch (message)
+            {
+                case SubscribeToSession subscribe:
+                    var subscriber = Local(subscribe.Subscriber);
+                    sender.Answer(DoneReply.Instance, Self);
+                    _watches.Subscribe(subscriber);
+                    break;
+                case UnsubscribeFromSession unsubscribe:
+                    _watches.Unsubscribe(Local(unsubscribe.Subscriber));
+                    sender.Answer(DoneReply.Instance, Self);
+                    break;
+                case AcquireLock { Timeout: { } timeout } when timeout < TimeSpan.Zero && timeout != Timeout.InfiniteTimeSpan:
+                    throw new ArgumentException($"The timeout {timeout} is negative. Use null to wait indefinitely.");
+                case AcquireLock acquire:
+                    Start(KeyOf(acquire.Owner, acquire.Path, isElection: false), new LockClaim(_context, acquire, sender));
+                    break;
+                case ReleaseLock release:
+                    Stop(KeyOf(release.Owner, release.Path, isElection: false), new LockReleased(release.Path));
+                    break;
+                case JoinElection join:
+                    var key = KeyOf(join.Candidate, join.Path, isElection: true);
+                    sender.Answer(DoneReply.Instance, Self);
+                    Start(key, new ElectionClaim(_context, join, _log));
+                    break;
+                case LeaveElection leave:
+                    Stop(KeyOf(leave.Candidate, leave.Path, isElection: true), DoneReply.Instance);
+                    break;
+                default:
+                    throw new ArgumentException(
+                        $"The client actor does not accept {message.GetType()}. Send a request such as GetData, or SubscribeToSession, "
+                        + "AcquireLock or JoinElection.");
+            }
+        }
+        catch (ArgumentException invalid)
+        {
+            sender.Answer(new Status.Failure(invalid, message), Self);
+            if (sender.IsNobody() || sender is DeadLetterActorRef) _log.Warning("A message without a sender is refused: {0}", invalid.Message);
+        }
+
+        void Start(Claims.Key key, Claim claim)
+        {
+            Context.Watch(key.Owner);
+            _requests.AfterEarlierRequests(() => _claims.Start(key, sender, claim));
+        }
+
+        void Stop(Claims.Key key, object answer) => _requests.AfterEarlierRequests(() => _claims.Stop(key, message, sender, answer));
+    }
+
+    private static Claims.Key KeyOf(IActorRef owner, string path, bool isElection) => new(Local(owner), Paths.Check(path), isElection);
+
+    private static IActorRef Local(IActorRef? actor) => actor.IsLocalActor()
+        ? actor!
+        : throw new ArgumentException(
+            $"{actor?.Path.ToString() ?? "null"} is not a local actor. Name one, such as Self, so that its end can be noticed reliably.");
+
+    private void Open() => _context.Sessions.GetAsync(CancellationToken.None)
+        .PipeTo(Self, success: static client => new Opened(client), failure: static cause => new OpenFailed((cause as AggregateException)?.InnerException ?? cause));
+
+    private void OnOpened(ZabClient client)
+    {
+        (_client, _lastFailure) = (client, null);
+        client.Hub.Subscribe(_onSessionEvent);
+        _watches.Use(client);
+        _requests.Use(client);
+    }
+
+    private void OnOpenFailed(Exception cause)
+    {
+        if (cause.Message != _lastFailure) _log.Warning("No session with {0}; retrying: {1}", _context.Sessions.Servers, cause.Message);
+        _lastFailure = cause.Message;
+        // An outage may end before a request times out; refused credentials and wrong settings do not.
+        if (cause is not (OperationTimeoutException or ConnectionLossException)) _requests.FailWaiting(cause);
+        _reopenTimer.Change(ReopenPause, Timeout.InfiniteTimeSpan);
+    }
+
+    private Task CloseAsync()
+    {
+        _client?.Hub.Unsubscribe(_onSessionEvent);
+        _requests.FailAll();
+        _claims.Abandon();
+        _watches.Close();
+        return _context.Sessions.CloseAsync();
+    }
+
+    private sealed record Opened(ZabClient Client) : IDeadLetterSuppression;
+
+    private sealed record OpenFailed(Exception Cause) : IDeadLetterSuppression;
+
+    private sealed record SessionEvent(object Content) : IDeadLetterSuppression;
+
+    private sealed record CheckTimeouts : IDeadLetterSuppression;
+
+    private sealed record Reopen : IDeadLetterSuppression;
+}

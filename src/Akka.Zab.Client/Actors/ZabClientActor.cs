@@ -1,0 +1,98 @@
+using System.Diagnostics.CodeAnalysis;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Zab.Client.Transport;
+
+namespace Akka.Zab.Client.Actors;
+
+/// <summary>
+/// Starts the client actor, and is its key in Akka.Hosting's <c>ActorRegistry</c>. The actor owns a session, fails over, and opens a
+/// new session after an expiry. It answers each <see cref="Request"/> with its <see cref="Reply"/>, or with a
+/// <see cref="Status.Failure"/> whose cause is the exception that <see cref="ZabClient"/> would throw and whose state is the request.
+/// </summary>
+/// <remarks>
+/// The actor also accepts <see cref="SubscribeToSession"/>, <see cref="AcquireLock"/> and <see cref="JoinElection"/>. It runs until
+/// you stop it, which closes its session, or until the application's actors have stopped.
+/// </remarks>
+[SuppressMessage("ApiDesign", "RS0026", Justification = "The overloads differ in their required parameters.")]
+public sealed class ZabClientActor
+{
+    private ZabClientActor()
+    {
+    }
+
+    /// <summary>
+    /// Starts a client actor with the <c>akka.zab.client</c> settings, which by default name the member in this actor system.
+    /// </summary>
+    /// <param name="system">The actor system.</param>
+    /// <param name="options">The limits; null for the defaults.</param>
+    /// <returns>The actor, which accepts messages before it is connected.</returns>
+    /// <exception cref="ConfigurationException">A setting is invalid or unknown; the message names it.</exception>
+    /// <exception cref="ArgumentException">An option is out of range.</exception>
+    public static IActorRef Start(ActorSystem system, ZabClientActorOptions? options = null)
+    {
+        ArgumentNullException.ThrowIfNull(system);
+        var servers = ZabClientSettings.Read(system.Settings.Config).Servers;
+        var name = servers.Count > 0
+            ? string.Join(',', servers)
+            : "a member in this actor system (akka.zab.client.servers is empty)";
+        return Start(system, new ActorSessions(token => ZabClient.ConnectAsync(system, token), name, isShared: false), options);
+    }
+
+    /// <summary>Starts a client actor for a list of servers.</summary>
+    /// <param name="system">The actor system.</param>
+    /// <param name="servers">
+    /// A comma-separated list, such as <c>zab1:2181,zab2:2181/app</c> for ZooKeeper's protocol, or <c>akka.tcp://zab@zab1:4051</c>
+    /// for Akka.Remote, which the application must enable.
+    /// </param>
+    /// <param name="clientOptions">The options of each session; null for the defaults.</param>
+    /// <param name="options">The limits; null for the defaults.</param>
+    /// <returns>The actor, which accepts messages before it is connected.</returns>
+    /// <exception cref="ArgumentException">The list is malformed, or an option is out of range.</exception>
+    public static IActorRef Start(
+        ActorSystem system, string servers, ZabClientOptions? clientOptions = null, ZabClientActorOptions? options = null) =>
+        Start(system, new ActorSessions(Connector(system, servers, clientOptions), servers, isShared: false), options);
+
+    /// <summary>Starts a client actor that shares its sessions with other code, and therefore does not close them.</summary>
+    /// <param name="system">The actor system.</param>
+    /// <param name="sessions">The sessions.</param>
+    /// <param name="options">The limits; null for the defaults.</param>
+    /// <returns>The actor, which accepts messages before it is connected.</returns>
+    /// <exception cref="ArgumentException">An option is out of range.</exception>
+    public static IActorRef Start(ActorSystem system, ZabSessions sessions, ZabClientActorOptions? options = null)
+    {
+        ArgumentNullException.ThrowIfNull(system);
+        ArgumentNullException.ThrowIfNull(sessions);
+        return Start(system, new ActorSessions(token => sessions.GetAsync(token).AsTask(), "the servers", isShared: true), options);
+    }
+
+    /// <summary>Validates a list of servers of either kind, and returns the function that connects to them.</summary>
+    internal static Func<CancellationToken, Task<ZabClient>> Connector(ActorSystem system, string servers, ZabClientOptions? options)
+    {
+        ArgumentNullException.ThrowIfNull(system);
+        ArgumentNullException.ThrowIfNull(servers);
+        options?.Validate();
+        if (!servers.Contains("://", StringComparison.Ordinal))
+        {
+            ConnectString.Parse(servers);
+            return token => ZabClient.ConnectAsync(servers, options, token);
+        }
+        var addresses = servers.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        return Array.Find(addresses, static address => !SettingsReader.IsAddress(address, out _)) is { } wrong
+            ? throw new ArgumentException(
+                $"\"{wrong}\" is not the address of an actor system, such as akka.tcp://zab@server1:4051.", nameof(servers))
+            : token => ZabClient.ConnectAsync(system, addresses, options, token);
+    }
+
+    private static IActorRef Start(ActorSystem system, ActorSessions sessions, ZabClientActorOptions? options)
+    {
+        options ??= new ZabClientActorOptions();
+        options.Validate();
+        ZabMessageSerializer.Register(system);
+        // A system actor outlives the application's actors, so their locks are held until they have stopped.
+        var name = $"zab-front-{Guid.NewGuid():N}";
+        var front = ((ExtendedActorSystem)system).SystemActorOf(Props.Create(() => new ClientFrontActor(sessions, options)), name);
+        system.ActorOf(Props.Create(() => new ShutdownDelay(front)), name);
+        return front;
+    }
+}
