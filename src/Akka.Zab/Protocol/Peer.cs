@@ -98,8 +98,10 @@ internal sealed class Peer : UntypedActor, IWithTimers
     // A server that stops in good order lets the others know, so that they need not find out.
     protected override void PostStop() => role?.Leave();
 
-    protected override bool AroundReceive(Receive receive, object message) =>
-        Filter.Admit(message, Sender) is not { } admitted || base.AroundReceive(receive, admitted);
+    // A client's request outside a session is left unhandled, which gets its sender an answer.
+    protected override bool AroundReceive(Receive receive, object message) => message is Client.Request
+        ? base.AroundReceive(static _ => false, message)
+        : Filter.Admit(message, Sender) is not { } admitted || base.AroundReceive(receive, admitted);
 
     /// <summary>The behaviour until the journal has been read.</summary>
     protected override void OnReceive(object message)

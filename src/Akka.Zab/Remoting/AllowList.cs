@@ -101,7 +101,7 @@ internal static class AllowList
     }
 
     /// <summary>The path of the one actor that the message is for; null for a selection with wildcards or <c>..</c>.</summary>
-    private static string? Target(string recipient, Payload message)
+    public static string? Target(string recipient, Payload message)
     {
         const int ChildName = 2;
         if (message.Serializer != SerializerId.Selection)
@@ -120,7 +120,7 @@ internal static class AllowList
     }
 
     // A client message has its name in its body, because Akka.NET would resolve a manifest as a .NET type.
-    private static string? NameOf(Payload message) => message switch
+    public static string? NameOf(Payload message) => message switch
     {
         { Serializer: not SerializerId.Client } => message.Manifest,
         { Manifest: "", Body.Bytes.Span: [1, var length, .. var rest] } when length <= rest.Length => Encoding.Latin1.GetString(rest[..length]),

@@ -211,6 +211,8 @@ internal sealed class GuardedConnection : AssociationHandle, IHandleEventListene
             (needs, var refusal) = _guard.Filter(envelope, _ends!);
             if (refusal is not null)
             {
+                if (MisdirectedRequests.AnswerTo(envelope, _ends!, _guard.Redirection) is { } answer)
+                    lock (_guard.Lock) Send(answer);
                 if (Drop(envelope, refusal) is not { } placeholder) return;
                 inbound = new InboundPayload(frame = placeholder);
             }

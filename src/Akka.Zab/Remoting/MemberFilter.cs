@@ -24,6 +24,7 @@ internal static class MemberFilter
     {
         if (IsTooDeep(envelope.Message, MaxDepth)) return Verdict.Refuse($"it is nested more than {MaxDepth} deep");
         if (envelope.Content.Serializer == SerializerId.Selection) return Verdict.Refuse("it is a selection inside a selection");
+        if (MisdirectedRequests.IsOne(envelope, ends)) return Verdict.Refuse("it is a request outside a session");
         var needs = Needs(envelope);
         return needs == Trust.None || envelope.Sender is null || ends.IsPeers(envelope.Sender)
             ? new Verdict(needs)

@@ -31,6 +31,7 @@ internal sealed class PortGuard
         Warnings = new LimitedLog(Log, TimeProvider.System);
         Timeout = system.Settings.Config.GetTimeSpan("akka.remote.handshake-timeout", TimeSpan.FromSeconds(15));
         if (secret.Length > 0) MessageAuthenticator = new MessageAuthenticator(secret, Self);
+        Redirection = MisdirectedRequests.Serialize(system);
         _servers[Addresses.Endpoint(local)] = true;
     }
 
@@ -48,6 +49,9 @@ internal sealed class PortGuard
     public int Uid { get; }
 
     public MessageFilter Filter { get; }
+
+    /// <summary>The answer to a request outside a session.</summary>
+    public Payload Redirection { get; }
 
     /// <summary>Null without a secret.</summary>
     public MessageAuthenticator? MessageAuthenticator { get; }

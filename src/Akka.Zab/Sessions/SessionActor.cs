@@ -78,8 +78,9 @@ internal sealed partial class SessionActor : UntypedActor
     }
 
     /// <summary>Messages of clients pass the sink first, which knows what is from this client and what was lost.</summary>
+    /// <remarks>A request without its envelope is left unhandled, which gets its sender an answer.</remarks>
     protected override bool AroundReceive(Receive receive, object message) =>
-        (message is IZabMessage ? _sink.Admit(message, Sender) : message) is not { } admitted
+        (message is IZabMessage and not Request ? _sink.Admit(message, Sender) : message) is not { } admitted
         || base.AroundReceive(receive, admitted);
 
     protected override void OnReceive(object message) => Attaching(message);

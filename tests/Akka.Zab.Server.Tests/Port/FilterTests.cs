@@ -54,6 +54,25 @@ public sealed class FilterTests
         To("/user/zab-figures", Of(new GetClients(2)), $"{Member}/temp/a"), To("/user", _identify, $"{Peer}0/user/a"),
         To(Daemon, Join(Address.Parse(Member))), To("/system/zab/clients", Watch($"{Self}/user/zab", $"{Self}/system/zab/clients")));
 
+    [Fact]
+    public void A_request_outside_a_session_reaches_no_actor_and_only_the_peer_is_answered()
+    {
+        var request = Of(new GetData("/"));
+        Assert.All([To("/user/zab", request), To("/", Select("/user/zab/clients", new Payload(1, "", default)))], envelope =>
+        {
+            AssertRefused(envelope);
+            Assert.NotNull(MemberFilter.Check(envelope, _ends).Refusal);
+            Assert.Equal($"{Peer}/user/a", MisdirectedRequests.AnswerTo(envelope, _ends, Payload.Empty)?.Recipient);
+        });
+        Assert.All(
+            [
+                To("/user/zab", request, $"{Member}/user/a"), To("/user/zab", request, "akka.tcp://zab@other-app:2552/user/a"),
+                To("/user/zab", request) with { Sender = null }, To("/system/zab/sessions", _identify),
+                To("/system/distributedPubSubMediator", new Payload(9, "A", default)),
+            ],
+            envelope => Assert.Null(MisdirectedRequests.AnswerTo(envelope, _ends, Payload.Empty)));
+    }
+
     [Theory]
     [InlineData("")]
     [InlineData("ID")]
