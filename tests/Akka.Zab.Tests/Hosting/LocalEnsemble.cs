@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Protocol;
 using Akka.Zab.Replica;
+using Akka.Zab.TestKit;
 
 namespace Akka.Zab.Tests.Hosting;
 
@@ -9,7 +10,7 @@ namespace Akka.Zab.Tests.Hosting;
 internal sealed class LocalEnsemble(string settings = "") : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-    private readonly string _folder = Directory.CreateTempSubdirectory("zab-").FullName;
+    private readonly ServerSystems _systems = new();
 
     public int[] Ports { get; private init; } = FreePorts.Of(3);
 
@@ -26,14 +27,14 @@ internal sealed class LocalEnsemble(string settings = "") : IDisposable
     public bool Tls { get; init; }
 
     /// <summary>Those that are up, by their ids.</summary>
-    public Dictionary<int, ActorSystem> Servers { get; } = [];
+    public IDictionary<int, ActorSystem> Servers => _systems.Running;
 
     /// <summary>Where a server keeps its data.</summary>
-    public string DataOf(int id) => Path.Combine(_folder, $"{id}");
+    public string DataOf(int id) => _systems.DataOf(id);
 
     /// <param name="id">Which.</param>
     /// <param name="own">What this one has in <c>akka.zab</c> besides; null for what all have.</param>
-    public void Start(int id, string? own = null) => Servers[id] = ActorSystem.Create("zab", ConfigOf(id, own));
+    public void Start(int id, string? own = null) => _systems.Start(id, ConfigOf(id, own));
 
     /// <summary>The configuration of a server's actor system.</summary>
     /// <param name="id">Which.</param>
@@ -66,11 +67,7 @@ internal sealed class LocalEnsemble(string settings = "") : IDisposable
     /// <summary>From their next start on the servers are elsewhere.</summary>
     public void Move() => FreePorts.Of(Ports.Length).CopyTo(Ports, 0);
 
-    public async Task StopAsync(int id)
-    {
-        Servers.Remove(id, out var system);
-        await system!.Terminate().WaitAsync(Patience);
-    }
+    public Task StopAsync(int id) => _systems.StopAsync(id);
 
     /// <summary>Waits until these serve; one of them leads.</summary>
     public async Task AllServeAsync(params int[] ids)
@@ -91,9 +88,5 @@ internal sealed class LocalEnsemble(string settings = "") : IDisposable
         return (await replica.Ask<TreeSnapshot>(new GetTree(), Patience)).Tree.Digest();
     }
 
-    public void Dispose()
-    {
-        Task.WhenAll(Servers.Values.Select(server => server.Terminate())).Wait(Patience);
-        Directory.Delete(_folder, recursive: true);
-    }
+    public void Dispose() => _systems.DisposeAsync().AsTask().GetAwaiter().GetResult();
 }
