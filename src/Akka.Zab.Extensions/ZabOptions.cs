@@ -6,8 +6,8 @@ namespace Akka.Zab.Extensions;
 
 /// <summary>
 /// The client options that <c>AddZabClient</c> binds from configuration. Set <see cref="ConnectionString"/> for
-/// ZooKeeper's protocol, or <see cref="Servers"/> for Akka.Remote. With neither, the client uses the member in the
-/// application's own <c>ActorSystem</c>, which <c>AddZabMember</c> registers.
+/// ZooKeeper's protocol, or <see cref="Servers"/> for Akka.Remote. With neither, the client uses the servers in
+/// <c>akka.zab.client</c> of the application's <c>ActorSystem</c>, or else the member in that system.
 /// </summary>
 public sealed class ZabOptions
 {

@@ -32,7 +32,7 @@ public static class ZabServiceCollectionExtensions
 
     /// <summary>Adds a client, as <see cref="AddZabClient(IServiceCollection, IConfiguration)"/> does.</summary>
     /// <param name="services">The services.</param>
-    /// <param name="configure">Sets the options; null for the member in the application's own actor system.</param>
+    /// <param name="configure">Sets the options; null for the servers of the application's actor system, or its member.</param>
     public static OptionsBuilder<ZabOptions> AddZabClient(
         this IServiceCollection services, Action<ZabOptions>? configure = null) =>
         services.AddKeyedZabClient(Options.Options.DefaultName, configure);
@@ -71,7 +71,7 @@ public static class ZabServiceCollectionExtensions
     /// <summary>Adds a named client.</summary>
     /// <param name="services">The services.</param>
     /// <param name="name">The service key; empty for the default client.</param>
-    /// <param name="configure">Sets its options; null for the member in the application's own actor system.</param>
+    /// <param name="configure">Sets its options; null for the servers of the application's actor system, or its member.</param>
     public static OptionsBuilder<ZabOptions> AddKeyedZabClient(
         this IServiceCollection services, string name, Action<ZabOptions>? configure = null)
     {
@@ -103,10 +103,10 @@ public static class ZabServiceCollectionExtensions
         services.TryAddScoped<Leadership>();
         services.TryAddScoped<ILeadership>(static scope => scope.GetRequiredService<Leadership>());
         services.TryAddScoped<T>();
-        return services.AddSingleton<IHostedService>(all => new LeaderService<T>(
+        return services.AddSingleton<IHostedService>(all => StoppedBeforeSession(all, client, new LeaderService<T>(
             path, id ?? $"{Environment.MachineName}-{Environment.ProcessId}",
             all.GetRequiredService<IServiceScopeFactory>(), all.GetRequiredKeyedService<IZabClientProvider>(client),
-            TimeOf(all), all.GetRequiredService<ILogger<LeaderService<T>>>()));
+            TimeOf(all), all.GetRequiredService<ILogger<LeaderService<T>>>())));
     }
 
     /// <summary>Registers the application in a service registry once it has started, until it begins to stop.</summary>
@@ -121,10 +121,10 @@ public static class ZabServiceCollectionExtensions
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(configure);
-        return services.AddSingleton<IHostedService>(all => new RegistrationService(
+        return services.AddSingleton<IHostedService>(all => StoppedBeforeSession(all, client, new RegistrationService(
             all, configure, all.GetRequiredKeyedService<IZabClientProvider>(client),
             all.GetRequiredService<IHostApplicationLifetime>(), TimeOf(all),
-            all.GetRequiredService<ILogger<RegistrationService>>()));
+            all.GetRequiredService<ILogger<RegistrationService>>())));
     }
 
     /// <summary>
@@ -178,20 +178,29 @@ public static class ZabServiceCollectionExtensions
         return builder.ValidateOnStart();
     }
 
+    private static IHostedService StoppedBeforeSession(IServiceProvider all, string client, IHostedService service)
+    {
+        all.GetKeyedService<ZabClientProvider>(client)?.ShutdownOrder.Add(service);
+        return service;
+    }
+
     private static ZabClientProvider Clients(IServiceProvider all, string name)
     {
         var time = TimeOf(all);
         var monitor = new ConnectionMonitor(time, all.GetService<ILogger<ZabClientService>>() ?? NullLogger<ZabClientService>.Instance);
         long? firstAttempt = null;
-        return new ZabClientProvider(ConnectAsync, monitor);
+        ZabClientProvider? clients = null;
+        return clients = new ZabClientProvider(ConnectAsync, monitor);
 
         Task<ZabClient> ConnectAsync(CancellationToken cancellation)
         {
             var options = OptionsOf(all, name);
-            var isOverAkka = string.IsNullOrWhiteSpace(options.ConnectionString);
-            var isMember = isOverAkka && options.Servers.Count == 0;
+            var system = string.IsNullOrWhiteSpace(options.ConnectionString) ? all.GetRequiredService<ActorSystem>() : null;
+            var inherited = system is not null && options.Servers.Count == 0
+                && ZabClientSettings.Read(system.Settings.Config) is { Servers.Count: > 0 } settings ? settings : null;
+            var isMember = system is not null && options.Servers.Count == 0 && inherited is null;
             var started = firstAttempt ??= time.GetTimestamp();
-            var how = options.ToClientOptions();
+            var how = inherited is null ? options.ToClientOptions() : InheritedOptions.Merge(options.ToClientOptions(), inherited.Options);
             how = how with
             {
                 Label = how.Label ?? all.GetService<IHostEnvironment>()?.ApplicationName,
@@ -201,9 +210,10 @@ public static class ZabServiceCollectionExtensions
                     if (!isMember || time.GetElapsedTime(started) > MemberStartTime) monitor.OnUnreachable(servers);
                 },
             };
-            return isOverAkka
-                ? ZabClient.ConnectAsync(all.GetRequiredService<ActorSystem>(), options.Servers, how, cancellation)
-                : ZabClient.ConnectAsync(options.ConnectionString!, how, cancellation);
+            if (system is null) return ZabClient.ConnectAsync(options.ConnectionString!, how, cancellation);
+            if (inherited is { OverTheWire: true }) return ZabClient.ConnectAsync(string.Join(',', inherited.Servers), how, cancellation);
+            clients!.ShutdownOrder.Attach(system);
+            return ZabClient.ConnectAsync(system, inherited?.Servers ?? [.. options.Servers], how, cancellation);
         }
     }
 

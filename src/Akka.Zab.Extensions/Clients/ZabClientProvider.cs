@@ -8,8 +8,13 @@ namespace Akka.Zab.Extensions;
 internal sealed class ZabClientProvider(Func<CancellationToken, Task<ZabClient>> connect, ConnectionMonitor monitor)
     : IZabClientProvider, IAsyncDisposable, IDisposable
 {
+    private ShutdownOrder? _shutdownOrder;
+
     /// <summary>One after the other.</summary>
     public ZabSessions Sessions { get; } = new(cancellation => monitor.FollowAsync(() => connect(cancellation)));
+
+    /// <summary>Applies if the sessions run over an actor system.</summary>
+    public ShutdownOrder ShutdownOrder => LazyInitializer.EnsureInitialized(ref _shutdownOrder, () => new ShutdownOrder(DisposeAsync));
 
     public ConnectionMonitor Monitor => monitor;
 

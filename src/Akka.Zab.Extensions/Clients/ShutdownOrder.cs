@@ -1,0 +1,51 @@
+using Akka.Actor;
+using Akka.Zab.Client;
+using Microsoft.Extensions.Hosting;
+
+namespace Akka.Zab.Extensions;
+
+/// <summary>
+/// Ends a host's session before the actor system that carries it. The host may stop that system before the client's other services,
+/// and a session that is left open holds its locks until it expires.
+/// </summary>
+/// <param name="closeSession">Closes the session for good.</param>
+internal sealed class ShutdownOrder(Func<ValueTask> closeSession)
+{
+    private readonly Lock _lock = new();
+    private readonly List<IHostedService> _services = [];
+    private bool _isAttached;
+    private Task? _stopped;
+
+    /// <summary>Adds a service that must have stopped before the session ends.</summary>
+    public void Add(IHostedService service)
+    {
+        lock (_lock) _services.Add(service);
+    }
+
+    /// <summary>Adds the steps to the coordinated shutdown of the actor system, once.</summary>
+    public void Attach(ActorSystem system)
+    {
+        if (Interlocked.Exchange(ref _isAttached, true)) return;
+        var shutdown = CoordinatedShutdown.Get(system);
+        shutdown.AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "zab-stop-services", async () =>
+        {
+            await StopServicesAsync().ConfigureAwait(false);
+            return Done.Instance;
+        });
+        shutdown.AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "zab-close-host-session", async () =>
+        {
+            // A service that outlasts both phases leaves the session to expire, so that its successor does not start at once.
+            await StopServicesAsync().ConfigureAwait(false);
+            await closeSession().ConfigureAwait(false);
+            return Done.Instance;
+        });
+    }
+
+    private Task StopServicesAsync()
+    {
+        lock (_lock)
+        {
+            return _stopped ??= Task.WhenAll(_services.Select(static service => Task.Run(() => service.StopAsync(CancellationToken.None))));
+        }
+    }
+}
