@@ -10,10 +10,6 @@ namespace Microsoft.Extensions.DependencyInjection;
 /// <summary>Registers a member of the ensemble that runs within the host.</summary>
 public static class ZabMemberServiceCollectionExtensions
 {
-    // The host sees to it that the actor system ends, and when.
-    private static readonly Config HostEndsIt =
-        ConfigurationFactory.ParseString("akka.coordinated-shutdown.run-by-clr-shutdown-hook = off");
-
     /// <summary>
     /// Adds a member of the ensemble, and registers its <see cref="ActorSystem"/> and <see cref="Zab"/> as services.
     /// They start before other services and stop after them, regardless of registration order. <c>AddZabClient</c>
@@ -54,7 +50,8 @@ public static class ZabMemberServiceCollectionExtensions
                 throw new InvalidOperationException(
                     "ZabMemberOptions.Configuration cannot be used, because the services have an ActorSystem already. Put the settings into that system's configuration.");
             services.AddSingleton(_ => ActorSystem.Create(
-                options.SystemName, configuration.WithFallback(HostEndsIt).WithFallback(MemberRemoting.Adapter)));
+                options.SystemName,
+                configuration.WithFallback(ZabAkkaHostingExtensions.HostStopsSystem).WithFallback(MemberRemoting.Adapter)));
         }
         services.AddSingleton(static all => Zab.Get(all.GetRequiredService<ActorSystem>()));
         services.AddSingleton(options);

@@ -53,6 +53,9 @@ internal sealed record ZabSettings
     /// <summary>The peers of members that share this process and have no addresses; otherwise null.</summary>
     public IPeerDirectory? InProcessPeers { get; init; }
 
+    /// <summary>The value of <c>system-name</c>, which <see cref="Members"/> and <see cref="Join"/> already have; null if it is not set.</summary>
+    public string? SystemName { get; init; }
+
     /// <summary>Members to learn the ensemble from; not empty for a server that is yet to become one.</summary>
     public required IReadOnlyList<Address> Join { get; init; }
 
@@ -138,10 +141,12 @@ internal sealed record ZabSettings
     /// <summary>
     /// Reads and checks what <paramref name="system"/> has under <c>akka.zab</c>, the defaults included.
     /// </summary>
+    /// <param name="system">The actor system's configuration.</param>
+    /// <param name="defaultName">The actor system's name for members that are given as <c>HOST:PORT</c>.</param>
     /// <exception cref="ConfigurationException">
     /// Something is wrong; the message is one sentence that names the key.
     /// </exception>
-    public static ZabSettings Read(Config system)
+    public static ZabSettings Read(Config system, string defaultName = MemberAddresses.DefaultSystemName)
     {
         var reference = Reference.GetConfig(Path);
         var given = SettingsReader.SectionOf(system, Path);
@@ -150,8 +155,10 @@ internal sealed record ZabSettings
 
         var serverId = reader.Is("server-id", "auto")
             ? ServerIdOf(Dns.GetHostName(), reader) : reader.Int("server-id", 1, 255);
-        var join = ReadJoin(reader);
-        var members = ReadMembers(given, serverId, join.Length > 0);
+        var systemName = MemberAddresses.ReadSystemName(reader);
+        var addresses = new MemberAddresses(system, systemName, defaultName);
+        var join = ReadJoin(reader, addresses);
+        var members = ReadMembers(given, serverId, join.Length > 0, addresses);
         var memory = MemoryBudget.Read(reader, members.Length);
         reader = new SettingsReader(memory.Resolve(given.WithFallback(reference)), Path);
         var reconfigurable = reader.Flag("reconfig");
@@ -169,6 +176,7 @@ internal sealed record ZabSettings
         {
             ServerId = serverId,
             Members = members,
+            SystemName = systemName,
             Join = join,
             Reconfigurable = reconfigurable,
             Secret = ReadSecret(reader),
@@ -267,20 +275,20 @@ internal sealed record ZabSettings
             : throw SettingsReader.WrongSecret(Path, key, $"at least {MinSecretLength} characters");
     }
 
-    private static Address[] ReadJoin(SettingsReader reader)
+    private static Address[] ReadJoin(SettingsReader reader, MemberAddresses parser)
     {
         var texts = reader.Texts("join");
         var addresses = new Address[texts.Count];
         for (var i = 0; i < addresses.Length; i++)
         {
-            if (!SettingsReader.IsAddress(texts[i], out addresses[i]))
+            if (!parser.TryRead(texts[i], out addresses[i]))
                 throw reader.Wrong("join", "a list of addresses such as \"akka.tcp://zab@host:4051\"");
         }
 
         return addresses;
     }
 
-    private static MemberSettings[] ReadMembers(Config given, int serverId, bool joins)
+    private static MemberSettings[] ReadMembers(Config given, int serverId, bool joins, MemberAddresses addresses)
     {
         const string key = $"{Path}.members";
         if (!given.HasPath("members")) return [new MemberSettings(serverId, null, IsObserver: false, "")];
@@ -296,7 +304,7 @@ internal sealed record ZabSettings
         {
             if (!entries[i].IsObject())
                 throw new ConfigurationException($"{key} must be a list of {{ id, address, role, client }}.");
-            members[i] = ReadMember(entries[i].GetObject().Items, $"entry {i + 1} of {key}");
+            members[i] = ReadMember(entries[i].GetObject().Items, $"entry {i + 1} of {key}", addresses);
         }
         CheckMembers(members, serverId, key);
         if (joins && members.Length > 1)
@@ -305,7 +313,8 @@ internal sealed record ZabSettings
         return members;
     }
 
-    private static MemberSettings ReadMember(Dictionary<string, Configuration.Hocon.HoconValue> items, string where)
+    private static MemberSettings ReadMember(
+        Dictionary<string, Configuration.Hocon.HoconValue> items, string where, MemberAddresses addresses)
     {
         foreach (var name in items.Keys)
             if (name is not ("id" or "address" or "role" or "client" or "weight" or "group"))
@@ -314,7 +323,7 @@ internal sealed record ZabSettings
         if (!int.TryParse(Value("id"), out var id) || id is < 1 or > 255)
             throw new ConfigurationException(
                 $"The id in {where} must be a whole number from 1 to 255, not \"{Value("id")}\".");
-        if (!SettingsReader.IsAddress(Value("address"), out var address))
+        if (!addresses.TryRead(Value("address"), out var address))
             throw new ConfigurationException(
                 $"The address in {where} must be one such as \"akka.tcp://zab@host:4051\", " +
                 $"not \"{Value("address")}\".");

@@ -49,16 +49,37 @@ public sealed class AkkaClusterHostingTests : IAsyncLifetime
         Assert.StartsWith("orders-singleton-", Assert.Single(names));
     }
 
+    [Fact]
+    public async Task The_first_seed_node_rejoins_the_same_cluster_after_a_restart()
+    {
+        await OneServer.UntilAsync(() => _hosts.All(static host => NodesUp(host).Length == 3));
+        await _hosts[0].StopAsync();
+        _hosts[0].Dispose();
+
+        _hosts[0] = Application(1);
+        await _hosts[0].StartAsync();
+
+        await OneServer.UntilAsync(() => NodesUp(_hosts[0]).Contains(Address(1)));
+        Assert.Equal(3, NodesUp(_hosts[0]).Length);
+
+        static string[] NodesUp(IHost host) =>
+        [
+            .. Cluster.Cluster.Get(host.Services.GetRequiredService<ActorSystem>()).State.Members
+                .Where(static member => member.Status == Cluster.MemberStatus.Up).Select(static member => member.Address.ToString()),
+        ];
+    }
+
     private IHost Application(int id)
     {
         var builder = OneServer.Builder();
         builder.Services.AddHealthChecks();
         builder.Services.AddAkka("orders", akka => akka
-            .AddHocon("akka.loglevel = WARNING", HoconAddMode.Prepend)
+            .AddHocon("akka { loglevel = WARNING, cluster.gossip-interval = 200ms }", HoconAddMode.Prepend)
             .WithRemoting("127.0.0.1", _ports[id - 1])
             .WithClustering(new ClusterOptions
             {
-                SeedNodes = [Address(1)],
+                // All three. A node that is the only seed node starts a second cluster when it restarts.
+                SeedNodes = [Address(1), Address(2), Address(3)],
                 SplitBrainResolver = new LeaseMajorityOption { LeaseImplementation = new ZabLeaseOption() },
             })
             .WithZabMember(member =>

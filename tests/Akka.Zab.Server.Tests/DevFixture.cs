@@ -44,7 +44,7 @@ internal sealed class DevFixture : IAsyncDisposable
     public static Task<DevFixture> StartAsync(params string[] more) => StartAsync(new DevFixture(), more);
 
     /// <summary>Starts another copy of the program.</summary>
-    public static Task<DevFixture> StartWithAsync(string program) => StartAsync(new DevFixture { _program = program });
+    public static Task<DevFixture> StartWithAsync(string program, params string[] more) => StartAsync(new DevFixture { _program = program }, more);
 
     /// <summary>Starts it with its HTTP ports, which the others do without.</summary>
     public static Task<DevFixture> StartWithHttpAsync(params string[] more) =>

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Event;
 using Akka.Hosting;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Discovery;
@@ -22,6 +23,9 @@ public static class ZabAkkaHostingExtensions
         }
         """;
 
+    /// <summary>Leaves SIGTERM to the host. Akka.NET's own hook would stop the actor system while the host's services still use it.</summary>
+    internal const string HostStopsSystem = "akka.coordinated-shutdown.run-by-clr-shutdown-hook = off";
+
     /// <summary>The client's reference configuration, which binds the message serializer.</summary>
     private static readonly Config Messages = ConfigurationFactory.FromResource(
         "Akka.Zab.Client.reference.conf", typeof(ZabMessageSerializer).Assembly);
@@ -43,6 +47,7 @@ public static class ZabAkkaHostingExtensions
         return builder
             .AddHocon(options.ToHocon(), HoconAddMode.Prepend)
             .AddHocon(Remoting, HoconAddMode.Append)
+            .AddHocon(HostStopsSystem, HoconAddMode.Append)
             .AddHocon(MemberRemoting.Adapter, HoconAddMode.Append)
             .AddHocon(Messages, HoconAddMode.Append)
             .AddHocon(ZabLeaseOption.Defaults, HoconAddMode.Append)
@@ -52,8 +57,8 @@ public static class ZabAkkaHostingExtensions
     }
 
     /// <summary>
-    /// Sets the servers used by <c>ZabClient.ConnectAsync(system)</c>, leases and discovery in this actor system. By
-    /// default they use the member in the same actor system.
+    /// Sets the servers used by <c>ZabClient.ConnectAsync(system)</c>, leases and discovery in this actor system, and by
+    /// an <c>AddZabClient</c> that names none. By default they use the member in the same actor system.
     /// </summary>
     /// <param name="builder">The actor system's builder.</param>
     /// <param name="servers">
@@ -82,8 +87,50 @@ public static class ZabAkkaHostingExtensions
                 }
                 """,
                 HoconAddMode.Prepend)
+            .AddHocon(HostStopsSystem, HoconAddMode.Append)
             .AddHocon(Messages, HoconAddMode.Append)
             .AddHocon(ZabLeaseOption.Defaults, HoconAddMode.Append);
+    }
+
+    /// <summary>
+    /// Joins the Akka cluster of the servers, which need <c>akka.zab.system-name</c> set to this actor system's name.
+    /// Gives this node the role <c>zab-app</c>, and restricts singletons, sharding, pub/sub, distributed data and the
+    /// split-brain resolver to that role unless they have another. Clients, leases and discovery use the same servers
+    /// unless <see cref="WithZabClient"/> names others.
+    /// </summary>
+    /// <remarks>
+    /// Call it after <c>WithRemoting</c> and, if you use it, <c>WithClustering</c>. If the node cannot join, it keeps
+    /// trying and logs the reason.
+    /// </remarks>
+    /// <param name="builder">The actor system's builder.</param>
+    /// <param name="servers">
+    /// The hosts and Akka.Remote ports of all servers, as they appear in <c>akka.zab.members</c>:
+    /// <c>zab1:4051,zab2:4051,zab3:4051</c>. Complete addresses are accepted too.
+    /// </param>
+    /// <returns>The builder.</returns>
+    /// <exception cref="ArgumentException">
+    /// The list is empty, or an entry is malformed or names another actor system.
+    /// </exception>
+    public static AkkaConfigurationBuilder WithZabSeedNodes(this AkkaConfigurationBuilder builder, string servers)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(servers);
+        var current = builder.Configuration.GetOrElse(Config.Empty);
+        var seeds = SeedNodeSettings.Parse(servers, SeedNodeSettings.SystemNameOf(builder), current);
+        if (builder.ActorRefProvider is not { HasValue: true, Value: ProviderSelection.Custom })
+            builder.WithActorRefProvider(ProviderSelection.Cluster.Instance);
+        return builder
+            .AddHocon(SeedNodeSettings.ToHocon(seeds, current), HoconAddMode.Prepend)
+            .AddHocon(Remoting, HoconAddMode.Append)
+            .AddHocon(HostStopsSystem, HoconAddMode.Append)
+            .AddHocon(Messages, HoconAddMode.Append)
+            .AddHocon(ZabLeaseOption.Defaults, HoconAddMode.Append)
+            .WithActors(static (system, _) =>
+            {
+                SeedNodeSettings.Verify(Cluster.Cluster.Get(system));
+                if (SeedNodeSettings.ResolverWarning(system.Settings.Config) is { } warning) system.Log.Warning("{0}", warning);
+                ((ExtendedActorSystem)system).SystemActorOf(Props.Create(static () => new SeedCheckActor()), ClusterNames.SeedCheck);
+            });
     }
 
     /// <summary>

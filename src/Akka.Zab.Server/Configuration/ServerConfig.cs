@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Client;
 using Akka.Zab.Server.Logs;
@@ -19,7 +20,10 @@ internal static class ServerConfig
         akka.cluster.run-coordinated-shutdown-when-down = off
         """;
 
-    /// <summary>A standalone server opens a remoting port only if one of these is set.</summary>
+    /// <summary>Where a standalone seed node listens by default.</summary>
+    const string StandaloneSeedNode = "akka.remote.dot-netty.tcp { hostname = \"127.0.0.1\", port = 4051 }";
+
+    /// <summary>A standalone server opens a remoting port only if one of these, or <c>akka.zab.system-name</c>, is set.</summary>
     static readonly string[] _remoting =
     [
         "akka.actor.provider", "akka.cluster.seed-nodes", "akka.remote.enabled-transports",
@@ -30,6 +34,7 @@ internal static class ServerConfig
     public static Config Complete(Config config, ZabSettings settings)
     {
         var complete = ConfigurationFactory.ParseString(Fixed)
+            .WithFallback(RenamedSeedNodes(config, settings.SystemName))
             .WithFallback(config)
             .WithFallback(settings.Log.IsJson ? ConfigurationFactory.ParseString(JsonLogger.Settings) : ConfigurationFactory.Empty)
             .WithFallback(ConfigurationFactory.FromResource(Defaults, typeof(ServerConfig).Assembly))
@@ -37,10 +42,11 @@ internal static class ServerConfig
                 "Akka.Zab.Client.reference.conf", typeof(ZabMessageSerializer).Assembly))
             .WithFallback(ZabSettings.Messages);
         complete = complete.WithFallback(SchedulerTick(settings));
-        if (settings.Self.Address is null && !_remoting.Any(config.HasPath))
+        if (settings.Self.Address is null && settings.SystemName is null && !_remoting.Any(config.HasPath))
             return ConfigurationFactory.ParseString("akka.actor.provider = local").WithFallback(complete);
         complete = Guard(config).WithFallback(complete).WithFallback(FailureDetectors(settings));
-        if (settings.Self.Address is not { } self) return complete;
+        if (settings.Self.Address is not { } self)
+            return settings.SystemName is null ? complete : complete.WithFallback(ConfigurationFactory.ParseString(StandaloneSeedNode));
         // A joining server uses the existing servers as seed nodes. With only itself, it would start a second cluster.
         var nodes = settings.Join.Count > 0 ? settings.Join : [.. settings.Members.Select(member => member.Address!)];
         var seeds = string.Join(", ", nodes.Select(address => $"\"{address}\""));
@@ -54,6 +60,14 @@ internal static class ServerConfig
             ? complete.WithFallback(ConfigurationFactory.ParseString(
                 $"akka.remote.dot-netty.tcp.public-hostname = \"{self.Host}\""))
             : complete;
+    }
+
+    static Config RenamedSeedNodes(Config config, string? systemName)
+    {
+        const string key = "akka.cluster.seed-nodes";
+        if (systemName is null || !config.HasPath(key)) return ConfigurationFactory.Empty;
+        var seeds = config.GetStringList(key, []).Select(seed => $"\"{Address.Parse(seed).WithSystem(systemName)}\"");
+        return ConfigurationFactory.ParseString($"{key} = [{string.Join(", ", seeds)}]");
     }
 
     /// <summary>

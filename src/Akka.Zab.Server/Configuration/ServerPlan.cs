@@ -19,7 +19,7 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
     readonly Config _whole = Config.WithFallback(KnownSettings.ToConfig());
 
     /// <summary>The name of the actor system.</summary>
-    public string SystemName => Settings.Self.Address?.System ?? "zab";
+    public string SystemName => Settings.Self.Address?.System ?? Settings.SystemName ?? MemberAddresses.DefaultSystemName;
 
     /// <summary>True if Akka.Remote is enabled.</summary>
     public bool HasRemoting => _whole.GetString("akka.actor.provider") is not ("local" or "Akka.Actor.LocalActorRefProvider");

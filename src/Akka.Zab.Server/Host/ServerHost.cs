@@ -56,7 +56,7 @@ internal static class ServerHost
             SocketThreads.Choose(plan.Settings);
             using var export = MetricsExport.Start(plan.Settings);
             var cluster = ClusterPlan.Of(plan);
-            var knownNodes = new KnownNodes();
+            var knownNodes = new KnownNodes(plan.Settings.DataFolder);
             var server = await StartAsync(plan, cluster, knownNodes, isFirst: true, stop).ConfigureAwait(false);
             PrintSummary(plan, server.Addresses);
 

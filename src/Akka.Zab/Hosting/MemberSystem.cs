@@ -27,6 +27,9 @@ internal static class MemberSystem
     public static void Check(Address actual, Config config, ZabSettings settings)
     {
         foreach (var store in (StoreSettings[])[settings.Journal, settings.Snapshots]) CheckConnectionString(store);
+        if (settings.SystemName is { } name && name != actual.System)
+            throw new ConfigurationException(
+                $"akka.zab.system-name is {name}, but this actor system is called {actual.System}. An embedded member does not need that setting.");
         if (settings.Self.Address is not { } expected) return;
         if (actual.HasLocalScope)
             throw new ConfigurationException(

@@ -58,7 +58,9 @@ internal static class AllowList
         if (envelope.Recipient.Length > LongestPath || envelope.Sender?.Length > LongestPath)
             return Verdict.Refuse($"it has a path of more than {LongestPath} characters");
         if (Addresses.Below(ends.Self, envelope.Recipient) is not { } recipient)
-            return Verdict.Refuse($"it is not addressed to {ends.Self}, the address of this server");
+        {
+            return Verdict.Refuse($"it is not addressed to {ends.Self}, the address of this server, whose name is set by akka.zab.system-name");
+        }
         var message = envelope.Content;
         if (Target(recipient, envelope.Message) is not { } path || NameOf(message) is not { } name || Find(message.Serializer, name, path) is not { } rule)
             return Verdict.Refuse("that actor does not accept such a message from another process");

@@ -288,13 +288,17 @@ internal sealed class GuardedConnection : AssociationHandle, IHandleEventListene
     private ByteString? Drop(Envelope envelope, string reason)
     {
         var message = envelope.Content;
-        Warn(
-            reason,
-            $"A message from {_ends!.Peer} to {Printable(envelope.Recipient)} (serializer {message.Serializer}, manifest "
-            + $"\"{Printable(message.Manifest)}\") is refused: {reason}.");
+        if (SeedNodeTraffic.Correction(envelope, _ends!) is { } correction) Send(correction);
+        if (!SeedNodeTraffic.IsFromClusterTool(message))
+        {
+            Warn(
+                reason,
+                $"A message from {_ends!.Peer} to {Printable(envelope.Recipient)} (serializer {message.Serializer}, manifest "
+                + $"\"{Printable(message.Manifest)}\") is refused: {reason}.");
+        }
         return envelope.Sequence is null
             ? null
-            : new Envelope($"{_ends.Self}/deadLetters", null, Payload.Empty, envelope.Sequence).Write().ToByteString();
+            : new Envelope($"{_ends!.Self}/deadLetters", null, Payload.Empty, envelope.Sequence).Write().ToByteString();
 
         static string Printable(string text) => string.Concat(text.Take(200).Select(static letter => char.IsControl(letter) ? '?' : letter));
     }

@@ -9,6 +9,8 @@ namespace Akka.Zab.Server.Tests.Packages;
 public sealed class PackagesTests : IDisposable
 {
     const string DevServers = "127.0.0.1:2181,127.0.0.1:2182,127.0.0.1:2183";
+    const string DevSeedNodes = "127.0.0.1:4051,127.0.0.1:4052,127.0.0.1:4053";
+    const string SeedNodesPage = "src/docs/operate/akka-cluster.md";
 
     static readonly string[] _packages =
         ["Akka.Zab.Runtime", "Akka.Zab.Client", "Akka.Zab.Extensions", "Akka.Zab", "Akka.Zab.Hosting", "Akka.Zab.Server"];
@@ -54,7 +56,7 @@ public sealed class PackagesTests : IDisposable
         await DotNet.RunAsync(
             _folder, _environment,
             "tool", "install", "Akka.Zab.Server", "--prerelease", "--tool-path", tools, "--add-source", Source);
-        await using var ensemble = await DevFixture.StartWithAsync(Path.Combine(tools, "zab"));
+        await using var ensemble = await DevFixture.StartWithAsync(Path.Combine(tools, "zab"), "--set", "akka.zab.system-name=orders");
 
         // The lock program is also trimmed, which the client supports over the ZooKeeper protocol.
         Save("lock.cs", SampleTests.LockPage, ensemble.Hosts);
@@ -67,6 +69,9 @@ public sealed class PackagesTests : IDisposable
         Assert.Matches("Process [0-9]+ sends bill 1, fencing token [0-9]+", await DotNet.RunUntilAsync(_folder, "sends bill", "run", "lead.cs"));
         Save("orders.cs", SampleTests.EmbeddingPage, ensemble.Hosts);
         Assert.Matches("fencing token [0-9]+", await DotNet.RunUntilAsync(_folder, "sends the bills", "run", "orders.cs"));
+        var seedNodes = string.Join(',', ensemble.Addresses.Select(address => address.Split('@')[1]));
+        File.WriteAllText(Path.Combine(_folder, "seeds.cs"), MarkdownPage.Read(SeedNodesPage).Programs.Single().Replace(DevSeedNodes, seedNodes));
+        Assert.Contains("akka.tcp://orders@", await DotNet.RunUntilAsync(_folder, "The singleton runs on", "run", "seeds.cs"));
         Assert.Matches("Process [0-9]+ holds the lock, fencing token [0-9]+", await locking.StandardOutput.ReadToEndAsync());
         await locking.WaitForExitAsync();
         Assert.Equal(0, locking.ExitCode);

@@ -17,14 +17,11 @@ internal sealed record DevOptions(
     /// <summary>All on loopback.</summary>
     public const string Host = "127.0.0.1";
 
-    /// <summary>The name of the actor systems.</summary>
-    public const string System = "zab";
-
     public IEnumerable<int> Ids => Enumerable.Range(1, Servers);
 
     public string ClientAddress(int id) => $"{Host}:{ClientPort + id - 1}";
 
-    public string RemoteAddress(int id) => $"akka.tcp://{System}@{Host}:{RemotePort + id - 1}";
+    public string RemoteAddress(int id) => $"akka.tcp://{MemberAddresses.DefaultSystemName}@{Host}:{RemotePort + id - 1}";
 
     public string HttpAddress(int id) => $"http://{Host}:{AdminPort + id - 1}";
 

@@ -53,12 +53,7 @@ internal sealed partial class ZooKeeperFile
     void AddServers()
     {
         var servers = _lines.Where(line => line.Key.Split('.') is ["server" or "group" or "weight", _]).ToArray();
-        if (servers.Length == 0)
-        {
-            // A standalone ZooKeeper has no quorum port.
-            Set(new Location(_file, 0, 0), "akka.actor.provider", new TextPiece(new Location(_file, 0, 0), "local", IsQuoted: false));
-            return;
-        }
+        if (servers.Length == 0) return;
         var secure = IsOn("sslQuorum");
         foreach (var line in servers)
         {
@@ -84,7 +79,7 @@ internal sealed partial class ZooKeeperFile
             var items = new List<(string Name, string Value)>
             {
                 ("id", $"{member.Id}"),
-                ("address", $"akka.{(secure ? "ssl." : "")}tcp://{DefaultSystem}@{member.Host}:{member.Port}"),
+                ("address", $"akka.{(secure ? "ssl." : "")}tcp://{MemberAddresses.DefaultSystemName}@{member.Host}:{member.Port}"),
             };
             if (member.Role == MemberRole.Observer) items.Add(("role", "observer"));
             if (client.Length > 0) items.Add(("client", client));
@@ -138,9 +133,6 @@ internal sealed partial class ZooKeeperFile
     Line? Find(string key) => _lines.FindLast(line => line.Key == key);
 
     bool IsOn(string key) => Find(key) is { } line && ZooKeeperKeys.ParseFlag(line.Value) == true;
-
-    /// <summary>The default name of the actor systems.</summary>
-    const string DefaultSystem = "zab";
 
     /// <summary>ZooKeeper keeps a server's own id in the file myid of its data folder.</summary>
     (string Id, Location Location) OwnId()

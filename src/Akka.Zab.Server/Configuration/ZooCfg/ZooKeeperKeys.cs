@@ -30,6 +30,7 @@ internal static class ZooKeeperKeys
         ["snapCount"] = Number("akka.zab.snapshot.every-transactions"),
         ["autopurge.snapRetainCount"] = Number("akka.zab.snapshot.keep"),
         ["jute.maxbuffer"] = new("a number of bytes", value => Bytes(value) is { } bytes ? [($"{Port}.max-request", $"{bytes}b")] : null),
+        ["systemName"] = Text("akka.zab.system-name"),
         ["reconfigEnabled"] = Flag("akka.zab.reconfig"),
         ["localSessionsEnabled"] = Flag("akka.zab.sessions.local"),
         ["localSessionsUpgradingEnabled"] = Flag("akka.zab.sessions.local-upgrade"),

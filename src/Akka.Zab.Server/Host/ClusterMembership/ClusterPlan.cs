@@ -10,12 +10,17 @@ namespace Akka.Zab.Server.Host.ClusterMembership;
 
 /// <summary>Describes how a server's actor system takes part in an Akka cluster.</summary>
 /// <param name="Config">The actor system's configuration, without seed nodes: <see cref="MembershipActor"/> does the joining.</param>
-/// <param name="Seeds">The seed nodes to contact besides the ensemble's members. If empty, the server joins no cluster.</param>
+/// <param name="Seeds">The seed nodes to contact besides the ensemble's members.</param>
 /// <param name="Bootstraps">True if the ensemble may start a new cluster; false if an application does.</param>
 internal sealed record ClusterPlan(Config Config, ImmutableArray<Address> Seeds, bool Bootstraps)
 {
     const string Provider = "akka.actor.provider";
     const string SeedNodes = "akka.cluster.seed-nodes";
+    const string Downing = "akka.cluster.downing-provider-class";
+    const string SplitBrainResolver = "Akka.Cluster.SBR.SplitBrainResolverProvider, Akka.Cluster";
+
+    /// <summary>False if the server stays out of any cluster.</summary>
+    public bool Joins => Bootstraps || !Seeds.IsEmpty;
 
     public static ClusterPlan Of(ServerPlan plan)
     {
@@ -28,7 +33,12 @@ internal sealed record ClusterPlan(Config Config, ImmutableArray<Address> Seeds,
             {{Provider}} = "{{ServerClusterActorRefProvider.FullName}}"
             {{SeedNodes}} = []
             """);
-        return new ClusterPlan(ours.WithFallback(config), seeds, seeds.Length > 0 && servers.Contains(seeds[0]));
+        if (config.GetString(Downing, SplitBrainResolver) == SplitBrainResolver)
+            ours = ours.WithFallback(ConfigurationFactory.ParseString($"{Downing} = \"{ServerDowningProvider.FullName}\""));
+        var bootstraps = seeds is [var first, ..]
+            ? servers.Contains(first) || first.Equals(plan.Address)
+            : plan.Settings.SystemName is not null && !config.HasPath(SeedNodes);
+        return new ClusterPlan(ours.WithFallback(config), seeds, bootstraps);
     }
 
     /// <summary>Starts the <see cref="MembershipActor"/>, if the actor system has a cluster provider.</summary>

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
+using Akka.Zab.Client;
 using Akka.Zab.Hosting;
 using Akka.Zab.Protocol;
 
@@ -29,6 +30,8 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
     TimeSpan _nextRestartCheck;
     int _missing;
     bool _wasRemoved;
+    bool _hasWarnedOfRole;
+    Address[] _servers = [];
     ImmutableArray<Address> _seeds = [];
 
     public MembershipActor(ClusterPlan plan, MemberActors server, KnownNodes knownNodes, TaskCompletionSource restartRequested)
@@ -65,6 +68,7 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
     void OnStatus(PeerStatus status)
     {
         var node = Node;
+        _servers = [.. Others(status).Select(member => HealthProbeActor.AddressOf(member, Context.System))];
         Timers.StartSingleTimer(nameof(Tick), new Tick(), node != NodeState.Joined ? _fastInterval : _missing > 0 ? _suspectInterval : _slowInterval);
         var role = (status.Serving, status.Serving && status.Role == ServerRole.Leading);
         if (role != _role) (_role, _since) = (role, Now);
@@ -76,10 +80,10 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
                 if (status.Serving) CheckVisibilityAsync(Context.System, status, _cluster.SelfUniqueAddress.Uid).PipeTo(Self);
                 break;
             case MembershipAction.Join:
-                JoinCluster(status, bootstraps: false);
+                JoinCluster(bootstraps: false);
                 break;
             case MembershipAction.Bootstrap:
-                JoinCluster(status, _plan.Bootstraps);
+                JoinCluster(_plan.Bootstraps);
                 break;
             case MembershipAction.Leave:
                 _log.Info("This server is in a different Akka cluster from the other servers; leaving it to join theirs");
@@ -103,21 +107,41 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
         var isGone = change is ClusterEvent.MemberDowned or ClusterEvent.MemberRemoved;
         _wasRemoved |= isGone && change.Member.UniqueAddress.Equals(_cluster.SelfUniqueAddress);
         if (_wasRemoved) return;
-        var known = _knownNodes.Known;
-        _knownNodes.Known = isGone ? known.Remove(change.Member.Address) : known.Add(change.Member.Address);
+        var member = change.Member;
+        var isServer = member.HasRole(ClusterNames.ServerRole) || member.Address.Equals(_cluster.SelfAddress) || _servers.Contains(member.Address);
+        if (change is ClusterEvent.MemberUp && !isServer && !member.HasRole(ClusterNames.ApplicationRole)) WarnOfMissingRole(member.Address);
+        try
+        {
+            if (isGone) _knownNodes.Remove(member.Address);
+            else _knownNodes.Add(member.Address, isServer);
+            if (change is ClusterEvent.MemberUp && member.Address.Equals(_cluster.SelfAddress))
+                _knownNodes.Retain(_cluster.State.Members.Select(node => node.Address));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            _log.Warning("The list of application nodes cannot be saved, so this server may not find them after a restart: {0}", e.Message);
+        }
+    }
+
+    void WarnOfMissingRole(Address node)
+    {
+        if (_hasWarnedOfRole) return;
+        _hasWarnedOfRole = true;
+        _log.Warning(
+            "The node {0} has joined without the role {1}, so the servers count in its split-brain majority, and its singletons and shards "
+            + "start only if they have a role. Call WithZabSeedNodes in the application, or use the HOCON in operate/akka-cluster.md.",
+            node, ClusterNames.ApplicationRole);
     }
 
     /// <summary>
     /// Contacts the seed nodes. Akka lets the first seed node start a cluster, so a bootstrapping server lists itself first.
     /// </summary>
-    void JoinCluster(PeerStatus status, bool bootstraps)
+    void JoinCluster(bool bootstraps)
     {
         var self = _cluster.SelfAddress;
-        var others = _plan.Seeds
-            .Concat(Others(status).Select(member => HealthProbeActor.AddressOf(member, Context.System)))
-            .Concat(_knownNodes.Known).Where(address => !address.Equals(self)).Distinct();
+        var others = _plan.Seeds.Concat(_servers).Concat(_knownNodes.PeersOf(self)).Where(address => !address.Equals(self)).Distinct();
         ImmutableArray<Address> seeds = bootstraps ? [self, .. others] : [.. others];
-        if (_plan.Seeds.IsEmpty || seeds.IsEmpty || seeds.SequenceEqual(_seeds)) return;
+        if (!_plan.Joins || seeds.IsEmpty || seeds.SequenceEqual(_seeds)) return;
         _seeds = seeds;
         _cluster.JoinSeedNodes(seeds);
     }
@@ -163,10 +187,4 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
 
     /// <summary>Reports whether this server may restart now.</summary>
     sealed record RestartChecked(bool IsSafe);
-}
-
-/// <summary>The Akka cluster nodes that a server knows, kept across restarts of its actor system.</summary>
-internal sealed class KnownNodes
-{
-    public ImmutableHashSet<Address> Known { get; set; } = [];
 }

@@ -1,0 +1,19 @@
+namespace Akka.Zab.Client;
+
+/// <summary>The names on which servers and applications in one Akka cluster agree.</summary>
+internal static class ClusterNames
+{
+    /// <summary>The role of every node that runs application actors. Only these nodes count in the split-brain majority.</summary>
+    public const string ApplicationRole = "zab-app";
+
+    /// <summary>The default role of a server.</summary>
+    public const string ServerRole = "znode";
+
+    /// <summary>The application's system actor that a server tells its address if it was dialled by another one.</summary>
+    public const string SeedCheck = "zab-seed-check";
+
+    /// <summary>The settings that restrict each split-brain strategy to a role.</summary>
+    public static IEnumerable<string> ResolverRoleKeys =>
+        from strategy in (string[])["keep-majority", "lease-majority", "static-quorum", "keep-oldest"]
+        select $"akka.cluster.split-brain-resolver.{strategy}.role";
+}

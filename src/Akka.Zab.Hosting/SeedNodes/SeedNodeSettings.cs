@@ -1,0 +1,95 @@
+using System.Reflection;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Hosting;
+using Akka.Zab.Client;
+
+namespace Akka.Zab.Hosting;
+
+/// <summary>The settings of an application whose seed nodes are the servers.</summary>
+internal static class SeedNodeSettings
+{
+    private const string Roles = "akka.cluster.roles";
+    private const string ClientServers = "akka.zab.client.servers";
+
+    /// <summary>The settings that restrict a cluster tool to a role. Without one, it expects its actors on the servers too.</summary>
+    private static readonly string[] ToolRoleKeys =
+    [
+        "akka.cluster.singleton.role", "akka.cluster.singleton-proxy.role", "akka.cluster.sharding.role",
+        "akka.cluster.sharded-daemon-process.sharding.role", "akka.cluster.pub-sub.role", "akka.cluster.distributed-data.role",
+        "akka.cluster.client.receptionist.role",
+    ];
+
+    /// <summary>The name given to <c>AddAkka</c>, which Akka.Hosting does not expose; null if a later version keeps it elsewhere.</summary>
+    public static string? SystemNameOf(AkkaConfigurationBuilder builder) => typeof(AkkaConfigurationBuilder)
+        .GetField("ActorSystemName", BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)?.GetValue(builder) as string;
+
+    /// <summary>Parses a comma-separated list of <c>HOST:PORT</c> or complete addresses.</summary>
+    /// <exception cref="ArgumentException">The list is empty, or an entry is malformed or has another actor system name.</exception>
+    public static Address[] Parse(string servers, string? systemName, Config current)
+    {
+        var protocol = current.GetBoolean("akka.remote.dot-netty.tcp.enable-ssl") ? "akka.ssl.tcp" : "akka.tcp";
+        var entries = servers.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        return entries.Length > 0
+            ? [.. entries.Select(Read).Distinct()]
+            : throw new ArgumentException($"\"{servers}\" names no server. List them as in zab1:4051,zab2:4051,zab3:4051.", nameof(servers));
+
+        Address Read(string entry)
+        {
+            var text = systemName is not null && SettingsReader.IsEndpoint(entry) ? $"{protocol}://{systemName}@{entry}" : entry;
+            if (!SettingsReader.IsAddress(text, out var address))
+            {
+                var example = systemName is null ? "akka.tcp://orders@zab1:4051" : "zab1:4051";
+                throw new ArgumentException($"\"{entry}\" is not a server's host and Akka.Remote port, such as {example}.", nameof(servers));
+            }
+            return systemName is null || address.System == systemName
+                ? address
+                : throw new ArgumentException(SeedCheckActor.NameMismatch(address, systemName), nameof(servers));
+        }
+    }
+
+    /// <summary>Returns what to put in front of the current configuration. Roles and client servers that it has are kept.</summary>
+    public static string ToHocon(Address[] seeds, Config current)
+    {
+        var addresses = HoconText.Of(seeds.Select(static seed => seed.ToString()));
+        List<string> lines =
+        [
+            $"akka.cluster.seed-nodes = {addresses}",
+            $"{Roles} = {HoconText.Of(current.GetStringList(Roles, []).Append(ClusterNames.ApplicationRole).Distinct())}",
+            .. from key in ToolRoleKeys.Concat(ClusterNames.ResolverRoleKeys)
+               where string.IsNullOrEmpty(current.GetString(key))
+               select $"{key} = {ClusterNames.ApplicationRole}",
+        ];
+        if (current.GetStringList(ClientServers, []).Count == 0) lines.Add($"{ClientServers} = {addresses}");
+        return string.Join('\n', lines);
+    }
+
+    /// <summary>Checks the running actor system for later calls that have undone these settings.</summary>
+    /// <exception cref="ConfigurationException">The role is missing, or the seed nodes have the wrong protocol.</exception>
+    public static void Verify(Cluster.Cluster cluster)
+    {
+        if (!cluster.SelfRoles.Contains(ClusterNames.ApplicationRole))
+        {
+            throw new ConfigurationException(
+                $"{Roles} is [{string.Join(", ", cluster.SelfRoles)}] and lacks {ClusterNames.ApplicationRole}, because a later call has "
+                + "replaced it. Call WithZabSeedNodes after WithClustering, or add that role.");
+        }
+        if (cluster.Settings.SeedNodes.FirstOrDefault(seed => seed.Protocol != cluster.SelfAddress.Protocol) is { } other)
+        {
+            throw new ConfigurationException(
+                $"The seed node {other} has another protocol than this node, {cluster.SelfAddress}. Call WithZabSeedNodes after WithRemoting.");
+        }
+    }
+
+    /// <summary>Returns a warning if this node and a server would resolve a partition differently; otherwise null.</summary>
+    public static string? ResolverWarning(Config config)
+    {
+        const string Section = "akka.cluster.split-brain-resolver";
+        var strategy = config.GetString($"{Section}.active-strategy");
+        var role = config.GetString($"{Section}.{strategy}.role");
+        return (strategy, role) is ("keep-majority", ClusterNames.ApplicationRole)
+            ? null
+            : $"This node resolves partitions with {strategy} and the role \"{role}\". A server may be the node that decides, and by default "
+                + $"it uses keep-majority and the role {ClusterNames.ApplicationRole}. Give the servers the same {Section} settings.";
+    }
+}

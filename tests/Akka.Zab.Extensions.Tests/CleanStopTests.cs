@@ -1,0 +1,158 @@
+using Akka.Actor;
+using Akka.Hosting;
+using Akka.Remote.Hosting;
+using Akka.Zab.Client;
+using Akka.Zab.Client.Recipes;
+using Akka.Zab.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Akka.Zab.Extensions.Tests;
+
+/// <summary>A host with an embedded member releases its leadership, registration and locks when it stops.</summary>
+public sealed class CleanStopTests : IDisposable
+{
+    private readonly DirectoryInfo _data = Directory.CreateTempSubdirectory("zab-");
+
+    public enum Stop
+    {
+        /// <summary>The host stops its services in the reverse order of their registration.</summary>
+        Host,
+
+        /// <summary>The actor system shuts down first, as it does when its own SIGTERM hook runs.</summary>
+        ActorSystem,
+    }
+
+    public void Dispose() => _data.Delete(recursive: true);
+
+    [Theory]
+    [InlineData(true, true, Stop.Host)]
+    [InlineData(true, false, Stop.Host)]
+    [InlineData(true, true, Stop.ActorSystem)]
+    [InlineData(false, false, Stop.Host)]
+    [InlineData(false, true, Stop.ActorSystem)]
+    public async Task A_standalone_member_restarts_with_nothing_held(bool usesAkkaHosting, bool isMemberFirst, Stop stop)
+    {
+        using (var host = Application(AddMember, isMemberFirst))
+        {
+            await host.StartAsync();
+            await HoldAsync(host);
+            await StopAsync(host, stop);
+        }
+
+        var builder = OneServer.Builder();
+        AddMember(builder.Services);
+        using var next = builder.Build();
+        await next.StartAsync();
+        await AssertNothingIsHeldAsync(next);
+        await next.StopAsync();
+
+        void AddMember(IServiceCollection services)
+        {
+            if (usesAkkaHosting) services.AddAkka("orders", akka => Quiet(akka).WithZabMember(member => member.DataFolder = _data.FullName));
+            else services.AddZabMember($"akka {{ loglevel = WARNING, zab.data-dir = {HoconString(_data.FullName)} }}");
+        }
+    }
+
+    [Fact]
+    public async Task One_of_three_members_leaves_nothing_held()
+    {
+        var ports = FreePorts.Of(3);
+        using var stopping = Application(services => AddMember(services, 3), isMemberFirst: false);
+        using IHost first = Other(1), second = Other(2);
+        await Task.WhenAll(stopping.StartAsync(), first.StartAsync(), second.StartAsync());
+        await HoldAsync(stopping);
+
+        await StopAsync(stopping, Stop.Host);
+
+        await AssertNothingIsHeldAsync(first);
+        await Task.WhenAll(first.StopAsync(), second.StopAsync());
+
+        IHost Other(int id)
+        {
+            var builder = OneServer.Builder();
+            AddMember(builder.Services, id);
+            return builder.Build();
+        }
+
+        void AddMember(IServiceCollection services, int id) => services.AddAkka("orders", akka => Quiet(akka)
+            .WithRemoting("127.0.0.1", ports[id - 1])
+            .WithZabMember(member =>
+            {
+                (member.ServerId, member.DataFolder) = (id, Path.Combine(_data.FullName, $"{id}"));
+                for (var i = 1; i <= 3; i++) member.Members[i] = $"akka.tcp://orders@127.0.0.1:{ports[i - 1]}";
+            }));
+    }
+
+    [Fact]
+    public async Task The_host_decides_when_the_actor_system_stops()
+    {
+        var builder = OneServer.Builder();
+        builder.Services.AddAkka("orders", akka => Quiet(akka).WithZabMember(member => member.DataFolder = _data.FullName));
+        using var host = builder.Build();
+        await host.StartAsync();
+        Assert.False(SystemOf(host).Settings.Config.GetBoolean("akka.coordinated-shutdown.run-by-clr-shutdown-hook"));
+        await host.StopAsync();
+    }
+
+    private static IHost Application(Action<IServiceCollection> addMember, bool isMemberFirst)
+    {
+        var builder = OneServer.Builder();
+        if (isMemberFirst) addMember(builder.Services);
+        builder.Services.AddZabClient(options => options.SessionTimeout = TimeSpan.FromSeconds(40));
+        builder.Services.AddSingleton<Progress>().AddLeaderService<Billing>("/leaders/billing");
+        builder.Services.AddZabServiceRegistration(
+            static (_, instance) => (instance.Service, instance.Address) = ("orders", new Uri("http://127.0.0.1:1")));
+        if (!isMemberFirst) addMember(builder.Services);
+        return builder.Build();
+    }
+
+    private static async Task HoldAsync(IHost host)
+    {
+        await host.Services.GetRequiredService<Progress>().Leads.Task.WaitAsync(OneServer.Patience);
+        await host.Services.GetRequiredService<IZabLockProvider>().CreateLock("never released").AcquireAsync(OneServer.Patience);
+        var registry = new ZabServiceRegistry(await host.Services.GetRequiredService<IZabClientProvider>().GetAsync(), "/services");
+        await OneServer.UntilAsync(async () => (await registry.GetInstancesAsync("orders")).Any());
+    }
+
+    private static async Task StopAsync(IHost host, Stop stop)
+    {
+        var progress = host.Services.GetRequiredService<Progress>();
+        if (stop == Stop.ActorSystem) await SystemOf(host).Terminate();
+        await host.StopAsync();
+        Assert.True(progress.StoppedAsLeader, "The leader service must stop before its leadership ends.");
+    }
+
+    private static async Task AssertNothingIsHeldAsync(IHost host)
+    {
+        await using var zab = await ZabClient.ConnectAsync(SystemOf(host));
+        await zab.SyncAsync();
+        Assert.Equal(0, (await Zab.Get(SystemOf(host)).StatusAsync()).Ephemerals);
+    }
+
+    private static ActorSystem SystemOf(IHost host) => host.Services.GetRequiredService<ActorSystem>();
+
+    private static AkkaConfigurationBuilder Quiet(AkkaConfigurationBuilder akka) =>
+        akka.AddHocon("akka.loglevel = ERROR", HoconAddMode.Prepend);
+
+    private static string HoconString(string text) => System.Text.Json.JsonSerializer.Serialize(text);
+
+    private sealed class Progress
+    {
+        public TaskCompletionSource Leads { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public bool StoppedAsLeader { get; set; }
+    }
+
+    private sealed class Billing(Progress progress, IZabClientProvider clients) : IHostedService
+    {
+        public Task StartAsync(CancellationToken cancellationToken)
+        {
+            progress.Leads.TrySetResult();
+            return Task.CompletedTask;
+        }
+
+        public async Task StopAsync(CancellationToken cancellationToken) => progress.StoppedAsLeader =
+            clients.Current is { } zab && (await zab.GetChildrenAsync("/leaders/billing")).Names.Any();
+    }
+}

@@ -1,0 +1,68 @@
+using Akka.Cluster.Hosting;
+using Akka.Hosting;
+using Akka.Zab.Hosting;
+using Akka.Zab.Server.Tests.Port;
+
+namespace Akka.Zab.Server.Tests.ClusterMembership;
+
+/// <summary>Servers do not count in the application's split-brain majority, whichever node decides.</summary>
+public sealed class ApplicationMajorityTests
+{
+    const string Fast = """
+        akka.cluster {
+          gossip-interval = 200ms
+          failure-detector { heartbeat-interval = 300ms, acceptable-heartbeat-pause = 3s }
+          split-brain-resolver { stable-after = 2s, down-all-when-unstable = off }
+        }
+        """;
+
+    [Fact]
+    public Task The_application_survives_the_loss_of_most_servers() =>
+        // The node with the lowest address is the cluster's leader, and decides.
+        Task.WhenAll(LoseServersAsync(serverDecides: true), LoseServersAsync(serverDecides: false));
+
+    [Fact]
+    public async Task A_server_survives_the_crash_of_the_only_application_node()
+    {
+        int[] ports = [.. FreePorts.Of(2).Order()];
+        await using var server = await StartServerAsync(ports[0]);
+        var node = Cluster.Cluster.Get(server.System);
+        await using (var application = await JoinAsync(ports[0], ports[1]))
+        {
+            await application.HasNodesAsync(2);
+            await HostedApplication.UntilAsync(() => node.State.Members.Count(member => member.Status == Cluster.MemberStatus.Up) == 2);
+        }
+
+        await HostedApplication.UntilAsync(() => node.IsTerminated || node.State.Members.Count == 1);
+        Assert.Equal(Cluster.MemberStatus.Up, node.SelfMember.Status);
+    }
+
+    static async Task LoseServersAsync(bool serverDecides)
+    {
+        int[] ports = [.. FreePorts.Of(2).Order()];
+        var (serverPort, applicationPort) = serverDecides ? (ports[0], ports[1]) : (ports[1], ports[0]);
+        await using var server = await StartServerAsync(serverPort);
+        await using var application = await JoinAsync(serverPort, applicationPort);
+        // Plain nodes stand in for the other servers, because they can end without leaving the cluster.
+        var others = await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => HostedApplication.StartAsync(akka => akka
+            .AddHocon(Fast, HoconAddMode.Prepend)
+            .WithClustering(new ClusterOptions { Roles = ["znode"], SeedNodes = [$"{server.Address}"] }))));
+        try
+        {
+            await application.HasNodesAsync(5);
+        }
+        finally
+        {
+            await Task.WhenAll(others.Select(other => other.DisposeAsync().AsTask()));
+        }
+
+        await HostedApplication.UntilAsync(() => application.Node.IsTerminated || application.Node.State.Members.Count <= 2);
+        Assert.Equal(
+            ports, application.Node.State.Members.Where(member => member.Status == Cluster.MemberStatus.Up).Select(member => member.Address.Port!.Value));
+    }
+
+    static Task<InProcessServer> StartServerAsync(int port) => InProcessServer.StartAsync(1, [port], $"akka.zab.system-name = orders\n{Fast}");
+
+    static Task<HostedApplication> JoinAsync(int server, int port) =>
+        HostedApplication.StartAsync(akka => akka.AddHocon(Fast, HoconAddMode.Prepend).WithZabSeedNodes($"127.0.0.1:{server}"), port);
+}

@@ -1,0 +1,60 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Event;
+using Akka.Hosting;
+using Akka.Remote.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Akka.Zab.Server.Tests.ClusterMembership;
+
+/// <summary>An Akka.Hosting application called orders. It ends like a crash, without leaving its cluster.</summary>
+internal sealed class HostedApplication(IHost host, ConcurrentQueue<string> log) : IAsyncDisposable
+{
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
+
+    public ActorSystem System { get; } = host.Services.GetRequiredService<ActorSystem>();
+
+    public Cluster.Cluster Node => Cluster.Cluster.Get(System);
+
+    public static async Task<HostedApplication> StartAsync(Action<AkkaConfigurationBuilder> configure, int port = 0)
+    {
+        var log = new ConcurrentQueue<string>();
+        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+        builder.Services.AddAkka("orders", akka => configure(akka
+            .AddHocon(
+                """
+                akka { loglevel = WARNING, stdout-loglevel = OFF, loggers = [], coordinated-shutdown.run-by-actor-system-terminate = off }
+                akka.cluster { gossip-interval = 200ms, seed-node-timeout = 1s, sharding.retry-interval = 200ms }
+                """,
+                HoconAddMode.Prepend)
+            .WithRemoting("127.0.0.1", port)
+            .WithActors((system, _) => system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new Recorder(log))), typeof(LogEvent)))));
+        var application = builder.Build();
+        await application.StartAsync();
+        return new HostedApplication(application, log);
+    }
+
+    public static async Task UntilAsync(Func<bool> condition)
+    {
+        using var timeout = new CancellationTokenSource(Timeout);
+        while (!condition()) await Task.Delay(20, timeout.Token);
+    }
+
+    public Task LogsAsync(string text) => UntilAsync(() => log.Any(line => line.Contains(text, StringComparison.Ordinal)));
+
+    /// <summary>Waits until the cluster has this many nodes, all of them up.</summary>
+    public Task HasNodesAsync(int count) => UntilAsync(
+        () => Node.State.Members is var members && members.Count == count && members.All(member => member.Status == Cluster.MemberStatus.Up));
+
+    public async ValueTask DisposeAsync()
+    {
+        await System.Terminate();
+        host.Dispose();
+    }
+
+    sealed class Recorder(ConcurrentQueue<string> log) : UntypedActor
+    {
+        protected override void OnReceive(object message) => log.Enqueue($"{((LogEvent)message).Message}");
+    }
+}

@@ -1,0 +1,106 @@
+using Akka.Actor;
+using Akka.Cluster.Hosting;
+using Akka.Cluster.Hosting.SBR;
+using Akka.Cluster.Sharding;
+using Akka.Cluster.Tools.PublishSubscribe;
+using Akka.Configuration;
+using Akka.DistributedData;
+using Akka.Event;
+using Akka.Hosting;
+using Akka.Zab.Client;
+using Akka.Zab.Hosting;
+using Akka.Zab.Server.Tests.Port;
+
+namespace Akka.Zab.Server.Tests.ClusterMembership;
+
+/// <summary>An application uses a server as its seed node.</summary>
+public sealed class SeedNodeTests
+{
+    const string Orders = "akka.zab.system-name = orders\nakka.cluster.gossip-interval = 200ms";
+
+    static readonly TimeSpan _timeout = HostedApplication.Timeout;
+
+    readonly int _port = FreePorts.One();
+
+    [Fact]
+    public async Task Singletons_shards_and_distributed_data_need_no_role_and_the_client_needs_no_servers()
+    {
+        await using var server = await InProcessServer.StartAsync(1, [_port], Orders);
+        await using var application = await HostedApplication.StartAsync(akka => akka
+            .WithZabSeedNodes($"127.0.0.1:{_port}")
+            .WithSingleton<Echo>("echo", Props.Create(() => new Echo()))
+            .WithShardRegion<SeedNodeTests>(
+                "shards", _ => Props.Create(() => new Echo()), HashCodeMessageExtractor.Create(2, message => message as string), new ShardOptions()));
+        var (system, actors) = (application.System, ActorRegistry.For(application.System));
+
+        Assert.Equal("a", await actors.Get<Echo>().Ask<string>("a", _timeout));
+        Assert.Equal("b", await actors.Get<SeedNodeTests>().Ask<string>("b", _timeout));
+        await application.HasNodesAsync(2);
+        var update = Dsl.Update(new FlagKey("flag"), Flag.True, new WriteAll(_timeout));
+        Assert.IsType<UpdateSuccess>(await DistributedData.DistributedData.Get(system).Replicator.Ask(update, _timeout));
+        Assert.Equal("zab-app", DistributedPubSubSettings.Create(system).Role);
+        await using var zab = await ZabClient.ConnectAsync(system);
+        Assert.Equal("/a", (await zab.CreateAsync("/a", [])).Path);
+        Assert.DoesNotContain(Warnings(server), line => line.Contains("refused") || line.Contains("role"));
+    }
+
+    [Fact]
+    public async Task An_application_without_the_role_causes_one_warning_and_its_gossip_none()
+    {
+        await using var server = await InProcessServer.StartAsync(1, [_port], Orders);
+        await using var application = await HostedApplication.StartAsync(
+            akka => akka.WithClustering(new ClusterOptions { SeedNodes = [$"{server.Address}"] }));
+        await server.WarnsAsync("has joined without the role zab-app");
+
+        var system = application.System;
+        system.ActorSelection($"{server.Address}/system/distributedPubSubMediator").Tell(new Publish("topic", "text"));
+        system.ActorSelection($"{server.Address}/user/ddataReplicator").Tell(Dsl.Get(new FlagKey("flag")));
+        system.ActorSelection($"{server.Address}/user/last").Tell("a string has the serializer 17");
+        await server.WarnsAsync("is refused");
+        Assert.Contains("serializer 17", Assert.Single(Warnings(server), line => line.Contains("is refused")));
+    }
+
+    [Theory]
+    [InlineData("", "127.0.0.1", "is called \"zab\". Set akka.zab.system-name = orders on every server.")]
+    [InlineData(Orders, "localhost", "Write 127.0.0.1:")]
+    public async Task The_application_logs_how_to_correct_a_wrong_address(string settings, string host, string error)
+    {
+        await using var server = await InProcessServer.StartAsync(1, [_port], settings);
+        await using var application = await HostedApplication.StartAsync(akka => akka.WithZabSeedNodes($"{host}:{_port}"));
+        await application.LogsAsync(error);
+    }
+
+    [Theory]
+    [InlineData(" ", "names no server")]
+    [InlineData("127.0.0.1", "such as zab1:4051")]
+    [InlineData("akka.tcp://zab@127.0.0.1:1", "Set akka.zab.system-name = orders")]
+    public async Task An_invalid_list_is_refused(string servers, string error) => Assert.Contains(
+        error, (await Assert.ThrowsAsync<ArgumentException>(() => HostedApplication.StartAsync(akka => akka.WithZabSeedNodes(servers)))).Message);
+
+    [Fact]
+    public async Task The_applications_own_roles_are_kept_and_another_resolver_causes_a_warning()
+    {
+        await using var application = await HostedApplication.StartAsync(akka => akka
+            .WithClustering(new ClusterOptions { Roles = ["web"], SplitBrainResolver = new KeepOldestOption() })
+            .WithDistributedPubSub("web")
+            .WithZabSeedNodes($"127.0.0.1:{_port}"));
+        Assert.Equal(["web", "zab-app"], application.Node.SelfRoles.Order());
+        Assert.Equal("web", DistributedPubSubSettings.Create(application.System).Role);
+        await application.LogsAsync("Give the servers the same akka.cluster.split-brain-resolver settings");
+    }
+
+    [Fact]
+    public async Task A_later_call_that_removes_the_role_fails_the_start()
+    {
+        var error = await Assert.ThrowsAsync<ConfigurationException>(() => HostedApplication.StartAsync(
+            akka => akka.WithZabSeedNodes($"127.0.0.1:{_port}").WithClustering(new ClusterOptions { Roles = ["web"] })));
+        Assert.Contains("Call WithZabSeedNodes after WithClustering", error.Message);
+    }
+
+    static IEnumerable<string> Warnings(InProcessServer server) => server.Events.OfType<LogEvent>().Select(entry => $"{entry.Message}");
+
+    sealed class Echo : UntypedActor
+    {
+        protected override void OnReceive(object message) => Sender.Tell(message);
+    }
+}
