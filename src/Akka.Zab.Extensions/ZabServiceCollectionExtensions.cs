@@ -130,7 +130,7 @@ public static class ZabServiceCollectionExtensions
     /// <summary>
     /// Adds a health check for a client. It reports healthy while connected and degraded while reconnecting. It reports
     /// unhealthy before the first connection, after the session has ended, and when no server has been reachable for
-    /// the session timeout. The check sends no request.
+    /// the session timeout. With a chroot, it sends one request, and reports unhealthy while the chroot does not exist.
     /// </summary>
     /// <param name="checks">The health checks.</param>
     /// <param name="name">The name of the check.</param>
