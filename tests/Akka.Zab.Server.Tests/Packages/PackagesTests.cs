@@ -70,7 +70,10 @@ public sealed class PackagesTests : IDisposable
         Save("orders.cs", SampleTests.EmbeddingPage, ensemble.Hosts);
         Assert.Matches("fencing token [0-9]+", await DotNet.RunUntilAsync(_folder, "sends the bills", "run", "orders.cs"));
         var seedNodes = string.Join(',', ensemble.Addresses.Select(address => address.Split('@')[1]));
-        File.WriteAllText(Path.Combine(_folder, "seeds.cs"), MarkdownPage.Read(SeedNodesPage).Programs.Single().Replace(DevSeedNodes, seedNodes));
+        // A registry may lack the oldest versions of the dependencies of Akka.Cluster.Hosting.
+        File.WriteAllText(
+            Path.Combine(_folder, "seeds.cs"),
+            $"#:property NoWarn=NU1603\n{MarkdownPage.Read(SeedNodesPage).Programs.Single().Replace(DevSeedNodes, seedNodes)}");
         Assert.Contains("akka.tcp://orders@", await DotNet.RunUntilAsync(_folder, "The singleton runs on", "run", "seeds.cs"));
         Assert.Matches("Process [0-9]+ holds the lock, fencing token [0-9]+", await locking.StandardOutput.ReadToEndAsync());
         await locking.WaitForExitAsync();
