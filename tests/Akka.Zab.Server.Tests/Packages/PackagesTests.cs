@@ -13,7 +13,10 @@ public sealed class PackagesTests : IDisposable
     const string SeedNodesPage = "src/docs/operate/akka-cluster.md";
 
     static readonly string[] _packages =
-        ["Akka.Zab.Runtime", "Akka.Zab.Client", "Akka.Zab.Extensions", "Akka.Zab", "Akka.Zab.Hosting", "Akka.Zab.Server"];
+    [
+        "Akka.Zab.Runtime", "Akka.Zab.Client", "Akka.Zab.Extensions", "Akka.Zab", "Akka.Zab.Hosting", "Akka.Zab.ZooKeeper",
+        "Akka.Zab.TestKit", "Akka.Zab.Server",
+    ];
 
     readonly string _folder = Directory.CreateTempSubdirectory("zab-packages-").FullName;
     readonly Dictionary<string, string> _environment;
@@ -78,6 +81,14 @@ public sealed class PackagesTests : IDisposable
         Assert.Matches("Process [0-9]+ holds the lock, fencing token [0-9]+", await locking.StandardOutput.ReadToEndAsync());
         await locking.WaitForExitAsync();
         Assert.Equal(0, locking.ExitCode);
+
+        File.WriteAllText(Path.Combine(_folder, "testkit.cs"), """
+            #:package Akka.Zab.TestKit@*-*
+            #:property PublishAot=false
+            await using var ensemble = await Akka.Zab.TestKit.TestEnsemble.StartAsync(servers: 3);
+            await ensemble.KillLeaderAsync();
+            """);
+        await DotNet.RunAsync(_folder, _environment, "run", "testkit.cs");
     }
 
     /// <summary>Saves the program of a page as it is printed, except for the ports of the servers.</summary>
