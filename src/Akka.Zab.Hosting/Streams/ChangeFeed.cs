@@ -1,0 +1,83 @@
+using System.Threading.Channels;
+using Akka.Zab.Client;
+using Akka.Zab.Client.Recipes;
+
+namespace Akka.Zab.Hosting;
+
+/// <summary>
+/// Copies a subtree's changes to a channel without gaps. After a lost connection or a full buffer it resumes in a new session,
+/// because a reattached session restores its watch and would deliver new events ahead of the missed ones.
+/// </summary>
+internal sealed class ChangeFeed(Func<CancellationToken, Task<ZabClient>> connect, string path, long? sinceZxid)
+{
+    private static readonly TimeSpan CheckpointInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
+
+    private readonly TaskCompletionSource<long> _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private ChangePosition? _position = sinceZxid is { } zxid ? new ChangePosition(zxid, 0) : null;
+    private bool _hasConnected;
+
+    /// <summary>Completes with the zxid after which changes are reported, once a server has accepted the watch.</summary>
+    public Task<long> Started => _started.Task;
+
+    /// <summary>Runs until cancelled or until it fails, and then completes the channel with the cause.</summary>
+    public async Task RunAsync(ChannelWriter<WatchEvent> output, CancellationToken cancellationToken)
+    {
+        try
+        {
+            while (true)
+            {
+                try
+                {
+                    await FollowSessionAsync(output, cancellationToken).ConfigureAwait(false);
+                }
+                catch (ZabException e) when (_hasConnected && e.Error is ZabError.ConnectionLoss or ZabError.SessionExpired
+                    or ZabError.OperationTimeout or ZabError.NotReadOnly or ZabError.ThrottledOp)
+                {
+                    await Task.Delay(RetryPause, cancellationToken).ConfigureAwait(false);
+                }
+            }
+        }
+        catch (Exception e)
+        {
+            if (cancellationToken.IsCancellationRequested) _started.TrySetCanceled(cancellationToken);
+            else _started.TrySetException(e);
+            output.TryComplete(e);
+        }
+    }
+
+    private async Task FollowSessionAsync(ChannelWriter<WatchEvent> output, CancellationToken cancellationToken)
+    {
+        var client = await connect(cancellationToken).ConfigureAwait(false);
+        _hasConnected = true;
+        try
+        {
+            // The sync keeps a lagging server from being behind the position.
+            await client.SyncAsync(cancellationToken).ConfigureAwait(false);
+            var start = _position ??= new ChangePosition(client.Hub.LastZxid, 0);
+            var buffer = new ChangeBuffer(start);
+            using var listener = client.Hub.Listen(path, recursive: true, buffer.Add);
+            var resume = new ResumeWatch(path, AddWatchMode.PersistentRecursive, start.CompleteZxid);
+            if (await client.CallAsync(resume, cancellationToken).ConfigureAwait(false) is ErrorReply refusal)
+            {
+                throw refusal.ToException(path).Because(refusal.Error != ZabError.ChangesForgotten ? null
+                    : $"The servers no longer have the changes after zxid 0x{start.CompleteZxid:x}. Start a new stream, then read the subtree again.");
+            }
+            _started.TrySetResult(start.CompleteZxid);
+            // Checkpoints keep the position of a quiet subtree within the changes that the servers retain.
+            using var checkpoints = client.Hub.Time.CreateTimer(
+                _ => client.Send(new InlineCall(new Exists("/"), reply =>
+                {
+                    if (reply is StatReply) buffer.Checkpoint(client.Hub.LastZxid);
+                })),
+                null, CheckpointInterval, CheckpointInterval);
+            await foreach (var change in buffer.Events.ReadAllAsync(cancellationToken).ConfigureAwait(false))
+                await output.WriteAsync(change, cancellationToken).ConfigureAwait(false);
+            _position = buffer.Position;
+        }
+        finally
+        {
+            client.DisposeAsync().AsTask().Forget();
+        }
+    }
+}

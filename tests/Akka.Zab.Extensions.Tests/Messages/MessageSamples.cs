@@ -1,0 +1,115 @@
+using Akka.Actor;
+using Akka.Hosting;
+using Akka.Streams.Dsl;
+using Akka.Zab.Client;
+using Akka.Zab.Client.Actors;
+using Akka.Zab.Client.Leadership;
+using Akka.Zab.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Akka.Zab.Extensions.Tests.Messages;
+
+/// <summary>The samples of the manual's page on messages.</summary>
+public sealed class MessageSamples(OneServer server) : MessageTest(server), IClassFixture<OneServer>
+{
+    [Fact]
+    public async Task Find_the_client_actor_in_the_registry()
+    {
+        var (builder, connectionString) = (OneServer.Builder(), Servers);
+
+        builder.Services.AddAkka("orders", akka => akka
+            .WithZabClient(connectionString)
+            .WithZabClientActor()
+            .WithActors((system, registry) =>
+                system.ActorOf(Props.Create(() => new Exporter(registry.Get<ZabClientActor>())))));
+
+        using var host = builder.Build();
+        await host.StartAsync();
+        await UntilChildrenAsync("/locks/export", 1);
+        await host.Services.GetRequiredService<IRequiredActor<ZabClientActor>>().ActorRef.Ask<DataReply>(new GetData("/"), Timeout);
+        await host.StopAsync();
+        Assert.Equal(0, (await Other.ExistsAsync("/locks/export"))?.ChildCount ?? 0);
+    }
+
+    [Fact]
+    public async Task Watch_and_lead()
+    {
+        var (zab, probe) = (ZabClientActor.Start(Sys, Servers), new Probe(Sys));
+        await Other.CreateAsync("/config", [1]);
+        Sys.ActorOf(Props.Create(() => new ConfigReader(zab, probe.Ref)));
+        Assert.Equal([1], await probe.NextAsync<byte[]>());
+        await Other.SetDataAsync("/config", [2]);
+        Assert.Equal([2], await probe.NextAsync<byte[]>());
+
+        Sys.ActorOf(Props.Create(() => new Scheduler(zab, probe.Ref)));
+        Assert.True(await probe.NextAsync<long>() > 0);
+    }
+
+    [Fact]
+    public async Task Stream_changes()
+    {
+        var (system, connectionString, probe) = (Sys, Servers, new Probe(Sys));
+
+        var (started, done) = ZabSource.Changes(system, connectionString, "/orders")
+            .ToMaterialized(Sink.ForEach<WatchEvent>(Process), Keep.Both)
+            .Run(system);
+        await started;   // every change from here on is delivered
+
+        await Other.CreateAsync("/orders", []);
+        Assert.Equal("/orders", await probe.NextAsync<string>());
+        Assert.False(done.IsCompleted);
+
+        void Process(WatchEvent change) => probe.Ref.Tell(change.Path);
+    }
+
+    private sealed class ConfigReader : ReceiveActor
+    {
+        public ConfigReader(IActorRef zab, IActorRef observer)
+        {
+            // In the constructor of a ReceiveActor.
+            zab.Tell(new AddWatch("/config", AddWatchMode.Persistent));
+            zab.Tell(new GetData("/config"));
+
+            Receive<WatchEvent>(_ => zab.Tell(new GetData("/config")));
+            Receive<WatchEventsMissed>(_ => zab.Tell(new GetData("/config")));
+            Receive<DataReply>(reply => Apply(reply.Data));
+
+            void Apply(byte[]? data) => observer.Tell(data);
+        }
+    }
+
+    private sealed class Scheduler : ReceiveActor
+    {
+        public Scheduler(IActorRef zab, IActorRef observer)
+        {
+            zab.Tell(new JoinElection("/leaders/scheduler", Self));
+
+            Receive<BecomeLeader>(leader => StartScheduling(leader.FencingToken));
+            Receive<LostLeadership>(_ => StopScheduling());
+
+            void StartScheduling(long fencingToken) => observer.Tell(fencingToken);
+            void StopScheduling() => observer.Tell("stopped");
+        }
+    }
+
+    private sealed class Exporter : ReceiveActor
+    {
+        public Exporter(IActorRef zab)
+        {
+            zab.Tell(new AcquireLock("/locks/export", Self));
+
+            Receive<LockAcquired>(held => StartExport(held.FencingToken));
+            Receive<LockLost>(lost =>
+            {
+                StopExport();
+                zab.Tell(new AcquireLock(lost.Path, Self));
+            });
+        }
+
+        public long? Token { get; private set; }
+
+        private void StartExport(long fencingToken) => Token = fencingToken;
+
+        private void StopExport() => Token = null;
+    }
+}

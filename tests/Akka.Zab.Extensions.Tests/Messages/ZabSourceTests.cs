@@ -1,0 +1,76 @@
+using Akka.Streams;
+using Akka.Streams.Dsl;
+using Akka.Zab.Client;
+using Akka.Zab.Hosting;
+using Akka.Zab.Recipes.Tests.Processes;
+
+namespace Akka.Zab.Extensions.Tests.Messages;
+
+/// <summary>The stream of a subtree's changes has no gaps, or says that it has.</summary>
+public sealed class ZabSourceTests(OneServer server) : MessageTest(server), IClassFixture<OneServer>
+{
+    [Fact]
+    public async Task Changes_during_an_outage_are_replayed_in_order()
+    {
+        await using var proxy = FaultyProxy.Start(Address);
+        var changes = await StartAsync($"127.0.0.1:{proxy.Port}{Root}");
+        await Other.CreateAsync("/before", []);
+        Assert.Equal("/before", (await NextAsync(changes)).Path);
+
+        proxy.Become(Fault.Reset);
+        await Other.CreateAsync("/brief", []);
+        await Other.DeleteAsync("/brief");
+        proxy.Become(Fault.None);
+        await Other.CreateAsync("/after", []);
+
+        foreach (var path in (string[])["/brief", "/brief", "/after"]) Assert.Equal(path, (await NextAsync(changes)).Path);
+    }
+
+    [Fact]
+    public async Task A_slow_consumer_gets_each_event_of_a_transaction_that_exceeds_the_buffer()
+    {
+        var changes = await StartAsync(Servers);
+        var paths = Enumerable.Range(0, 9000).Select(i => $"/{i}").ToList();
+        await Other.MultiAsync([.. paths.Select(NewZnode)]);
+        await Other.CreateAsync("/last", []);
+
+        foreach (var path in paths.Append("/last")) Assert.Equal(path, (await NextAsync(changes)).Path);
+    }
+
+    [Fact]
+    public async Task A_consumer_that_falls_behind_the_servers_history_fails_after_its_buffer()
+    {
+        await Other.CreateAsync("/a", []);
+        var changes = await StartAsync(Servers);
+        await Task.WhenAll(Enumerable.Range(0, 26_000).Select(_ => Other.SetDataAsync("/a", [])));
+
+        var received = 0;
+        var failure = await Assert.ThrowsAnyAsync<Exception>(async () =>
+        {
+            for (; received < 26_000; received++) await NextAsync(changes);
+        });
+
+        Assert.Equal(ZabError.ChangesForgotten, Assert.IsType<ZabException>(failure.GetBaseException()).Error);
+        Assert.InRange(received, 4096, 4200);
+    }
+
+    [Fact]
+    public async Task A_stream_resumes_after_a_zxid()
+    {
+        var seen = await Other.CreateAsync("/seen", []);
+        await Other.CreateAsync("/missed", []);
+
+        var first = await ZabSource.Changes(Sys, Servers, "/", seen.Stat.CreatedZxid).RunWith(Sink.First<WatchEvent>(), Sys).WaitAsync(Timeout);
+
+        Assert.Equal("/missed", first.Path);
+    }
+
+    private static async Task<WatchEvent> NextAsync(ISinkQueue<WatchEvent> changes) => (await changes.PullAsync().WaitAsync(Timeout)).Value;
+
+    private async Task<ISinkQueue<WatchEvent>> StartAsync(string servers)
+    {
+        var (started, changes) = ZabSource.Changes(Sys, servers, "/").ToMaterialized(Sink.Queue<WatchEvent>(), Keep.Both).Run(Sys);
+        await started.WaitAsync(Timeout);
+        return changes;
+    }
+}
