@@ -8,6 +8,7 @@ public class SampleTests
     /// <summary>The pages whose programs <see cref="Packages.PackagesTests"/> runs.</summary>
     public const string LockPage = "src/docs/start/first-lock.md",
         FailoverPage = "src/docs/start/first-failover.md",
+        MessagesPage = "src/docs/develop/akka-messages.md",
         EmbeddingPage = "src/docs/develop/embedding.md";
 
     static readonly string[] _pages = ["README.md", "src/PACKAGE.md", "src/docs/start/", "src/docs/concepts/", "src/docs/develop/"];
@@ -19,7 +20,7 @@ public class SampleTests
     {
         var tested = MarkdownPage.SourceFiles("*.cs").Where(file => IsIn(_projects, file))
             .Select(file => File.ReadAllText(Path.Combine(Repository.Folder, file)))
-            .Concat(new[] { LockPage, FailoverPage, EmbeddingPage }.Select(page => MarkdownPage.Read(page).Programs.Single()))
+            .Concat(new[] { LockPage, FailoverPage, MessagesPage, EmbeddingPage }.Select(page => MarkdownPage.Read(page).Programs.Single()))
             .Select(WithoutIndentation).ToList();
         var samples = MarkdownPage.All.Where(page => IsIn(_pages, page.Name))
             .SelectMany(page => page.Samples, (page, code) => (page.Name, Code: code)).ToList();

@@ -68,6 +68,8 @@ public sealed class PackagesTests : IDisposable
             "publish", "lock.cs", "--self-contained", "-p:PublishAot=false", "-p:PublishTrimmed=true", "-o", "trimmed");
         using var locking = new Command(Path.Combine(_folder, "trimmed", "lock")).Start();
 
+        Save("messages.cs", SampleTests.MessagesPage, ensemble.Hosts);
+        Assert.Matches("/greeting-[0-9]+ says hello", await DotNet.RunUntilAsync(_folder, "says hello", "run", "messages.cs"));
         Save("lead.cs", SampleTests.FailoverPage, ensemble.Hosts);
         Assert.Matches("Process [0-9]+ sends bill 1, fencing token [0-9]+", await DotNet.RunUntilAsync(_folder, "sends bill", "run", "lead.cs"));
         Save("orders.cs", SampleTests.EmbeddingPage, ensemble.Hosts);
