@@ -5,6 +5,7 @@ using Akka.Zab.Protocol;
 using Akka.Zab.Replica;
 using Akka.Zab.Sessions;
 using Akka.Zab.Tree;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Tests.Sessions;
 
@@ -17,7 +18,7 @@ public class LocalSessionActorTests : Akka.TestKit.Xunit2.TestKit
     private readonly TestProbe _peer;
     private readonly TestProbe _registry;
     private readonly TestProbe _client;
-    private SessionSettings _settings = new(1, 2000, 4000, 40_000) { LocalSessions = true };
+    private SessionSettings _settings = new(1, 2000, 4000, 40_000) { LocalSessions = true, Time = new FakeTimeProvider() };
 
     public LocalSessionActorTests()
     {
