@@ -41,7 +41,7 @@ public sealed class ManualSamplesTests(OneServer server) : IDisposable
         {
             instance.Service = "orders";
             instance.Address = new Uri("http://10.0.0.1:8080");
-            instance.ReportHealth = true; // unhealthy while the application's health checks are
+            instance.ReportHealth = true; // listed as unhealthy while a health check of the application fails
         });
         builder.Services.AddOpenTelemetry()
             .WithMetrics(metrics => metrics.AddMeter(ZabTelemetry.MeterName))

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
 using Microsoft.Extensions.Logging;
@@ -8,7 +9,14 @@ namespace Akka.Zab.Extensions;
 /// <summary>One state of the registry.</summary>
 /// <param name="Services">The instances by service name, ignoring case; null before the first load.</param>
 /// <param name="Changed">Fires when a newer state exists.</param>
-internal sealed record RegistrySnapshot(ILookup<string, ServiceInstance>? Services, IChangeToken Changed);
+/// <param name="Vanished">The services that have recently lost their last instance, by name.</param>
+internal sealed record RegistrySnapshot(
+    ILookup<string, ServiceInstance>? Services, IChangeToken Changed, ImmutableDictionary<string, VanishedService> Vanished);
+
+/// <summary>A service without instances, which keeps its last ones for <see cref="ZabServiceDiscoveryOptions.LastInstanceGrace"/>.</summary>
+/// <param name="Instances">Its last instances.</param>
+/// <param name="GraceOver">Cancelled when they must no longer be used.</param>
+internal sealed record VanishedService(List<ServiceInstance> Instances, CancellationToken GraceOver);
 
 /// <summary>
 /// A copy of the whole registry, from the first lookup on and across sessions. One recursive watch serves all names, so
@@ -21,6 +29,7 @@ internal sealed partial class RegistryCache : IDisposable
     private readonly IZabClientProvider _clients;
     private readonly Func<string?> _connectionFailure;
     private readonly TimeSpan _timeout;
+    private readonly TimeSpan _grace;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
     private readonly CancellationTokenSource _stop = new();
@@ -33,9 +42,10 @@ internal sealed partial class RegistryCache : IDisposable
     public RegistryCache(
         IZabClientProvider clients, Func<string?> connectionFailure, ZabServiceDiscoveryOptions options, TimeProvider time, ILogger log)
     {
-        (_clients, _connectionFailure, Path, _timeout, _time, _log) =
-            (clients, connectionFailure, options.RegistryPath, options.LoadTimeout, time, log);
-        _current = new RegistrySnapshot(null, new CancellationChangeToken(_changed.Token));
+        (_clients, _connectionFailure, Path, _timeout, _grace, _time, _log) =
+            (clients, connectionFailure, options.RegistryPath, options.LoadTimeout, options.LastInstanceGrace, time, log);
+        _current = new RegistrySnapshot(
+            null, new CancellationChangeToken(_changed.Token), ImmutableDictionary.Create<string, VanishedService>(StringComparer.OrdinalIgnoreCase));
         _firstWait = new Lazy<Task>(() =>
         {
             Task.Run(() => ZabSessions.RepeatAsync(_clients.GetAsync, FollowAsync, ShouldRetry, RetryDelay, _time, _stop.Token)).Forget();
@@ -92,10 +102,20 @@ internal sealed partial class RegistryCache : IDisposable
     {
         var previous = _changed;
         _changed = new CancellationTokenSource();
-        _current = new RegistrySnapshot(services, new CancellationChangeToken(_changed.Token));
+        _current = new RegistrySnapshot(services, new CancellationChangeToken(_changed.Token), VanishedIn(services));
         _failure = null;
         _loaded.TrySetResult();
         previous.CancelAsync().Forget();
+    }
+
+    private ImmutableDictionary<string, VanishedService> VanishedIn(ILookup<string, ServiceInstance> services)
+    {
+        var (before, _, vanished) = _current;
+        vanished = vanished.RemoveRange(vanished.Where(static one => one.Value.GraceOver.IsCancellationRequested).Select(static one => one.Key));
+        // The source is not disposed, because its timer releases it.
+        foreach (var service in before?.Where(service => !services.Contains(service.Key)) ?? [])
+            vanished = vanished.SetItem(service.Key, new VanishedService([.. service], new CancellationTokenSource(_grace, _time).Token));
+        return vanished;
     }
 
     private bool ShouldRetry(Exception failure)

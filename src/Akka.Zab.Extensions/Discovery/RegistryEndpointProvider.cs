@@ -1,4 +1,5 @@
 using Akka.Zab.Client.Recipes;
+using Microsoft.Extensions.Primitives;
 using Microsoft.Extensions.ServiceDiscovery;
 
 namespace Akka.Zab.Extensions;
@@ -13,11 +14,16 @@ internal sealed class RegistryEndpointProvider(RegistryCache registry, ServiceEn
         if (endpoints.Endpoints.Count > 0) return;
         // Calls to DNS names must work while the ensemble is down.
         var isRequired = !query.ServiceName.Contains('.', StringComparison.Ordinal);
-        var (services, changed) = await registry.GetAsync(isRequired, cancellationToken).ConfigureAwait(false);
+        var (services, changed, vanished) = await registry.GetAsync(isRequired, cancellationToken).ConfigureAwait(false);
         endpoints.AddChangeToken(changed);
         if (services is null && isRequired)
             throw Unresolved($"the service registry {registry.Path} could not be loaded. {registry.Failure} Check the ensemble, and try again.");
-        if (services?[query.ServiceName].ToList() is not { Count: > 0 } instances) return;
+        if (services?[query.ServiceName].ToList() is not { Count: > 0 } instances)
+        {
+            if (vanished.GetValueOrDefault(query.ServiceName) is not { GraceOver.IsCancellationRequested: false } last) return;
+            endpoints.AddChangeToken(new CancellationChangeToken(last.GraceOver));
+            instances = last.Instances;
+        }
 
         var addresses = InstanceEndpoints.Select(instances, query.EndpointName, schemes);
         if (addresses.Count == 0) throw Unresolved(WhyNone(instances));

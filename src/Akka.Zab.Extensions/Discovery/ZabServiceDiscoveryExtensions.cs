@@ -21,7 +21,7 @@ public static class ZabServiceDiscoveryExtensions
     /// <param name="services">The services, which must include a client.</param>
     /// <param name="configure">Sets the options; null for the defaults.</param>
     /// <param name="client">The name of the client; empty for the default client.</param>
-    /// <exception cref="ArgumentException">The registry's path or the timeout is invalid.</exception>
+    /// <exception cref="ArgumentException">The registry's path, the timeout or the grace period is invalid.</exception>
     public static IServiceCollection AddZabServiceDiscovery(
         this IServiceCollection services, Action<ZabServiceDiscoveryOptions>? configure = null, string client = "")
     {
@@ -32,6 +32,8 @@ public static class ZabServiceDiscoveryExtensions
         Paths.Check(options.RegistryPath);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(options.LoadTimeout, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(options.LoadTimeout, TimeSpan.FromHours(1));
+        ArgumentOutOfRangeException.ThrowIfLessThan(options.LastInstanceGrace, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(options.LastInstanceGrace, TimeSpan.FromHours(1));
         return services.AddServiceDiscovery().AddSingleton<IServiceEndpointProviderFactory>(all => new RegistryEndpointProviderFactory(
             new RegistryCache(
                 ClientsOf(all, client), () => all.GetKeyedService<ZabClientProvider>(client)?.Monitor.Failure, options,

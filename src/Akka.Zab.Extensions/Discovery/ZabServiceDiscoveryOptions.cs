@@ -11,4 +11,10 @@ public sealed class ZabServiceDiscoveryOptions
     /// Lookups after that load never wait.
     /// </summary>
     public TimeSpan LoadTimeout { get; set; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>
+    /// How long a service keeps its last instances after all of them have left the registry; zero to one hour. This bridges the
+    /// moment in which instances register again after their sessions have expired. Default 10 s.
+    /// </summary>
+    public TimeSpan LastInstanceGrace { get; set; } = TimeSpan.FromSeconds(10);
 }

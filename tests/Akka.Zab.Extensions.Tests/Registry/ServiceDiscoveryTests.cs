@@ -5,6 +5,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.ServiceDiscovery;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Extensions.Tests.Registry;
 
@@ -154,6 +155,24 @@ public sealed class ServiceDiscoveryTests(OneServer server) : IClassFixture<OneS
     }
 
     [Fact]
+    public async Task A_service_that_loses_its_last_instance_keeps_it_for_the_grace_period()
+    {
+        var time = new FakeTimeProvider();
+        var registration = await RegisterAsync("orders", "a", "http://127.0.0.1:1");
+        await StartAsync(add: services => services.AddSingleton<TimeProvider>(time), grace: TimeSpan.FromSeconds(5));
+        await CallAsync("http://orders/");
+
+        await registration.DisposeAsync();
+        await RegisterAsync("stock", "a", "http://127.0.0.1:3");
+        await UntilResolvedAsync("http://127.0.0.1:3/", "http://stock/");
+        // This query is new, so no cached result can answer it.
+        Assert.Equal("http://127.0.0.1:1/", await CallAsync("https+http://orders/"));
+
+        time.Advance(TimeSpan.FromSeconds(5));
+        await UntilResolvedAsync("http://orders/");
+    }
+
+    [Fact]
     public async Task A_first_lookup_without_a_server_fails_clearly_while_other_names_work()
     {
         await RegisterAsync("orders", "a", "http://127.0.0.1:1");
@@ -181,12 +200,12 @@ public sealed class ServiceDiscoveryTests(OneServer server) : IClassFixture<OneS
         Assert.Contains("AddZabClient", missing.Message, StringComparison.Ordinal);
     }
 
-    private async Task StartAsync(TimeSpan? loadTimeout = null, Action<IServiceCollection>? add = null)
+    private async Task StartAsync(TimeSpan? loadTimeout = null, Action<IServiceCollection>? add = null, TimeSpan grace = default)
     {
         var builder = OneServer.Builder();
         builder.Configuration.AddInMemoryCollection([new("Services:configured:http:0", "http://127.0.0.1:8")]);
         builder.Services.AddZabClient($"127.0.0.1:{_proxy.Port}{_root[server.Address.Length..]}");
-        builder.Services.AddZabServiceDiscovery(options => options.LoadTimeout = loadTimeout ?? OneServer.Patience);
+        builder.Services.AddZabServiceDiscovery(options => (options.LoadTimeout, options.LastInstanceGrace) = (loadTimeout ?? OneServer.Patience, grace));
         builder.Services.AddHttpClient("test").ConfigurePrimaryHttpMessageHandler(() => new EchoHandler()).AddServiceDiscovery();
         add?.Invoke(builder.Services);
         _host = builder.Build();
