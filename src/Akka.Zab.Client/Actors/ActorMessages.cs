@@ -29,7 +29,11 @@ public sealed record WatchEventsMissed(string Path);
 /// <param name="Owner">A local actor. The lock is released, or the wait ends, when it stops.</param>
 public sealed record AcquireLock(string Path, IActorRef Owner)
 {
-    /// <summary>How long to wait for other holders; zero to not wait. Default null: indefinitely, also through outages.</summary>
+    /// <summary>
+    /// How long to wait for other holders; zero to not wait. The wait for a connection lasts at least
+    /// <see cref="ZabClientActorOptions.RequestTimeout"/>. If the owner already waits, the first request's timeout applies. Default
+    /// null: indefinitely, also through outages.
+    /// </summary>
     public TimeSpan? Timeout { get; init; }
 }
 

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 
 namespace Akka.Zab.Client.Actors;
 
@@ -9,10 +10,14 @@ internal static class Answers
     public static bool IsLocalActor(this IActorRef? actor) =>
         actor is IActorRefScope { IsLocal: true } && actor.Path.Elements is ["user" or "system", ..];
 
-    /// <summary>Sends an answer, unless the message had no sender.</summary>
-    public static void Answer(this IActorRef recipient, object answer, IActorRef from)
+    /// <summary>Sends an answer. If the message had no sender, a failure goes to <paramref name="log"/> and anything else is dropped.</summary>
+    public static void Answer(this IActorRef recipient, object answer, IActorRef from, ILoggingAdapter? log = null)
     {
-        if (recipient.IsNobody() || recipient is DeadLetterActorRef) return;
+        if (recipient.IsNobody() || recipient is DeadLetterActorRef)
+        {
+            if (answer is Status.Failure { Cause: var cause }) log?.Warning("A message without a sender has failed: {0}", cause.Message);
+            return;
+        }
         // Akka.Remote can serialize neither a ZabException nor every message that a failure may refer to.
         if (answer is Status.Failure failure && recipient is IActorRefScope { IsLocal: false })
         {

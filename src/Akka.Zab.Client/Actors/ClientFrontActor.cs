@@ -27,7 +27,7 @@ internal sealed class ClientFrontActor : UntypedActor
         var (self, context) = (Self, Context);
         _context = new ClaimContext(self, sessions, options);
         _watches = new ActorWatches(self, actor => context.Watch(actor));
-        _requests = new PendingRequests(self, options, _watches);
+        _requests = new PendingRequests(self, options, _watches, _log);
         _claims = new Claims(self);
         _onSessionEvent = content => self.Tell(new SessionEvent(content), ActorRefs.NoSender);
         _timeoutTimer = Timer(new CheckTimeouts());
@@ -147,8 +147,7 @@ internal sealed class ClientFrontActor : UntypedActor
         }
         catch (ArgumentException invalid)
         {
-            sender.Answer(new Status.Failure(invalid, message), Self);
-            if (sender.IsNobody() || sender is DeadLetterActorRef) _log.Warning("A message without a sender is refused: {0}", invalid.Message);
+            sender.Answer(new Status.Failure(invalid, message), Self, _log);
         }
 
         void Start(Claims.Key key, Claim claim)

@@ -12,9 +12,7 @@ internal sealed class LockClaim(ClaimContext context, AcquireLock request, IActo
     private LockAcquired? _acquired;
     private bool _isOver;
 
-    private TimeSpan TimeLeft => request.Timeout is { } timeout && TimerDelay.OrNever(timeout) >= TimeSpan.Zero
-        ? TimeSpan.FromTicks(Math.Max(0, (timeout - Context.Options.Time.GetElapsedTime(_startedAt)).Ticks))
-        : Timeout.InfiniteTimeSpan;
+    private TimeSpan TimeLeft => TimeLeftOf(atLeast: TimeSpan.Zero);
 
     protected override bool Repeat(IActorRef sender)
     {
@@ -52,7 +50,7 @@ internal sealed class LockClaim(ClaimContext context, AcquireLock request, IActo
     private async Task<Hold?> AcquireAsync(CancellationToken stop)
     {
         // A short timeout limits the wait for other holders, not for the first connection.
-        var limit = TimeLeft is var left && left >= TimeSpan.Zero && left < Context.Options.RequestTimeout ? Context.Options.RequestTimeout : left;
+        var limit = TimeLeftOf(atLeast: Context.Options.RequestTimeout);
         ZabClient client;
         try
         {
@@ -64,6 +62,11 @@ internal sealed class LockClaim(ClaimContext context, AcquireLock request, IActo
         }
         return await new ZabMutex(client, request.Path).TryAcquireAsync(TimeLeft, stop).ConfigureAwait(false);
     }
+
+    /// <summary>What is left of the timeout, or of <paramref name="atLeast"/> if that is longer, since the request arrived.</summary>
+    private TimeSpan TimeLeftOf(TimeSpan atLeast) => request.Timeout is { } timeout && TimerDelay.OrNever(timeout) >= TimeSpan.Zero
+        ? TimeSpan.FromTicks(Math.Max(0, Math.Max(timeout.Ticks, atLeast.Ticks) - Context.Options.Time.GetElapsedTime(_startedAt).Ticks))
+        : Timeout.InfiniteTimeSpan;
 
     private OperationCanceledException Withdrawn() => new(
         $"The wait for the lock {request.Path} has ended, because {(IsAbandoned ? "the client actor has stopped" : "its owner released it or stopped")}.");

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Akka.Actor;
+using Akka.Event;
 using Akka.Zab.Client.Diagnostics;
 
 namespace Akka.Zab.Client.Actors;
@@ -8,7 +9,8 @@ namespace Akka.Zab.Client.Actors;
 /// <param name="self">The client actor, which passes each <see cref="Replied"/> to <see cref="OnReply"/>.</param>
 /// <param name="options">The limits.</param>
 /// <param name="watches">The watches that the requests set and remove.</param>
-internal sealed class PendingRequests(IActorRef self, ZabClientActorOptions options, ActorWatches watches)
+/// <param name="log">Gets the failures of requests that have no sender.</param>
+internal sealed class PendingRequests(IActorRef self, ZabClientActorOptions options, ActorWatches watches, ILoggingAdapter log)
 {
     private readonly Queue<Entry> _inFlight = new();
     private readonly Queue<Entry> _waiting = new();
@@ -24,7 +26,7 @@ internal sealed class PendingRequests(IActorRef self, ZabClientActorOptions opti
         {
             var detail = $"The client actor has {options.MaxPendingRequests} unanswered requests, so this one was not executed. "
                 + "Wait for answers, or raise ZabClientActorOptions.MaxPendingRequests.";
-            sender.Answer(Answers.Of(request, new ErrorReply(ZabError.ThrottledOp) { Detail = detail }), self);
+            sender.Answer(Answers.Of(request, new ErrorReply(ZabError.ThrottledOp) { Detail = detail }), self, log);
             return;
         }
         _waiting.Enqueue(_lastWaiting = new Entry(request, sender, options.Time.GetTimestamp()) { Reply = Answers.RefusalOf(request) });
@@ -106,7 +108,8 @@ internal sealed class PendingRequests(IActorRef self, ZabClientActorOptions opti
             while (_inFlight.TryPeek(out var oldest) && oldest.Reply is { } reply)
             {
                 _inFlight.Dequeue();
-                oldest.Sender.Answer(oldest.Cause is { } cause ? new Status.Failure(cause, oldest.Request) : Answers.Of(oldest.Request, reply), self);
+                var answer = oldest.Cause is { } cause ? new Status.Failure(cause, oldest.Request) : Answers.Of(oldest.Request, reply);
+                oldest.Sender.Answer(answer, self, log);
             }
             if (!_waiting.TryPeek(out var next) || !TryStart(next)) return;
             _inFlight.Enqueue(_waiting.Dequeue());
@@ -140,7 +143,7 @@ internal sealed class PendingRequests(IActorRef self, ZabClientActorOptions opti
         TimeSpan.FromTicks(Math.Max(0, (options.RequestTimeout - options.Time.GetElapsedTime(entry.ArrivedAt)).Ticks));
 
     /// <summary>The session has answered a request.</summary>
-    internal sealed record Replied(Entry Entry, Reply Reply) : Akka.Event.IDeadLetterSuppression;
+    internal sealed record Replied(Entry Entry, Reply Reply) : IDeadLetterSuppression;
 
     /// <summary>One request and its progress.</summary>
     internal sealed class Entry(Request request, IActorRef sender, long arrivedAt)

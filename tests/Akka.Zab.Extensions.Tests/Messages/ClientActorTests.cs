@@ -79,6 +79,33 @@ public sealed class ClientActorTests(OneServer server) : MessageTest(server), IC
     }
 
     [Fact]
+    public async Task The_timeout_of_a_lock_includes_its_wait_behind_earlier_requests()
+    {
+        var time = new FakeTimeProvider();
+        await using var unreachable = new ZabSessions(token => new TaskCompletionSource<ZabClient>().Task.WaitAsync(token));
+        var (zab, owner) = (ZabClientActor.Start(Sys, unreachable, new ZabClientActorOptions { Time = time }), new Probe(Sys));
+        zab.Tell(NewZnode("/a"));
+        zab.Tell(new AcquireLock("/lock", owner.Ref) { Timeout = TimeSpan.FromSeconds(2) });
+        await zab.Ask<DoneReply>(new UnsubscribeFromSession(owner.Ref));
+
+        time.Advance(TimeSpan.FromSeconds(11));
+
+        await owner.FailureAsync<OperationTimeoutException>();
+    }
+
+    [Fact]
+    public async Task A_request_that_fails_without_a_sender_is_logged()
+    {
+        using var system = ActorSystem.Create("app", "akka.loglevel = WARNING");
+        var (zab, log) = (ZabClientActor.Start(system, Servers), new Probe(system));
+        system.EventStream.Subscribe(log.Ref, typeof(Akka.Event.Warning));
+
+        zab.Tell(new Delete("/missing"), ActorRefs.NoSender);
+
+        Assert.Contains("/missing", $"{(await log.NextAsync<Akka.Event.Warning>()).Message}", StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Refused_credentials_and_a_missing_chroot_are_reported()
     {
         var refused = ZabClientActor.Start(Sys, Servers, new ZabClientOptions { Sasl = new SaslCredentials("bob", "wrong") });

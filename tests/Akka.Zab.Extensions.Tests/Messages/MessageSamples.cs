@@ -68,11 +68,14 @@ public sealed class MessageSamples(OneServer server) : MessageTest(server), ICla
         {
             // In the constructor of a ReceiveActor.
             zab.Tell(new AddWatch("/config", AddWatchMode.Persistent));
-            zab.Tell(new GetData("/config"));
 
+            Receive<DoneReply>(_ => zab.Tell(new GetData("/config")));
             Receive<WatchEvent>(_ => zab.Tell(new GetData("/config")));
             Receive<WatchEventsMissed>(_ => zab.Tell(new GetData("/config")));
             Receive<DataReply>(reply => Apply(reply.Data));
+            Receive<Status.Failure>(
+                failure => failure.Cause is OperationTimeoutException or ConnectionLossException or SessionExpiredException,
+                failure => zab.Tell(failure.State));
 
             void Apply(byte[]? data) => observer.Tell(data);
         }
