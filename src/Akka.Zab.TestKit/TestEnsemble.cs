@@ -21,18 +21,22 @@ public sealed class TestEnsemble : IAsyncDisposable
     private readonly ServerGroup _servers;
     private readonly TestClients _clients;
     private readonly Lazy<Task> _disposed;
-    private int _isRunningWithFaults;
+    private readonly CancellationTokenSource _disposing = new();
+    private readonly SemaphoreSlim _faultRun = new(1);
 
     private TestEnsemble(int servers, Config config)
     {
         _network = new ClientNetwork(servers);
         _servers = new ServerGroup(servers, config, _network);
         _clients = new TestClients(_network);
-        _disposed = new Lazy<Task>(() =>
+        _disposed = new Lazy<Task>(async () =>
         {
+            // A run restarts stopped servers when it ends, so it has to end first.
+            await _disposing.CancelAsync().ConfigureAwait(false);
+            await _faultRun.WaitAsync().ConfigureAwait(false);
             _clients.Dispose();
             _network.Dispose();
-            return _servers.DisposeAsync().AsTask();
+            await _servers.DisposeAsync().ConfigureAwait(false);
         });
         ConnectionString = string.Join(',', _network.Addresses);
         ServerIds = [.. Enumerable.Range(1, servers)];
@@ -250,16 +254,21 @@ public sealed class TestEnsemble : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(body);
         if (timeout < TimeSpan.Zero && timeout != Timeout.InfiniteTimeSpan)
             throw new ArgumentOutOfRangeException(nameof(timeout), timeout, "The timeout must not be negative.");
-        if (Interlocked.Exchange(ref _isRunningWithFaults, 1) == 1)
+        if (!_faultRun.Wait(0, CancellationToken.None))
             throw new InvalidOperationException("This ensemble is already running with faults. Start one ensemble for each parallel run.");
         try
         {
+            using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _disposing.Token);
             return await new FaultRun(seed, _servers, _network, _clients)
-                .RunAsync(body, atWrites, timeout ?? ServerSystems.Timeout, cancellationToken).ConfigureAwait(false);
+                .RunAsync(body, atWrites, timeout ?? ServerSystems.Timeout, ended.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (_disposing.IsCancellationRequested)
+        {
+            throw new ObjectDisposedException(nameof(TestEnsemble), "The ensemble was disposed during the run.");
         }
         finally
         {
-            Volatile.Write(ref _isRunningWithFaults, 0);
+            _faultRun.Release();
         }
     }
 

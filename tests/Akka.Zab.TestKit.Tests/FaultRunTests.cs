@@ -54,6 +54,17 @@ public class FaultRunTests
     }
 
     [Fact]
+    public async Task Disposing_the_ensemble_ends_a_run()
+    {
+        var ensemble = await TestEnsemble.StartAsync();
+        var running = ensemble.RunWithFaultsAsync(1, run => Task.Delay(Timeout.Infinite, run.Ended), timeout: Timeout.InfiniteTimeSpan);
+
+        await ensemble.DisposeAsync();
+
+        await Assert.ThrowsAsync<ObjectDisposedException>(() => running.WaitAsync(TimeSpan.FromSeconds(20)));
+    }
+
+    [Fact]
     public async Task A_body_that_hangs_fails_and_runs_do_not_nest()
     {
         await using var ensemble = await TestEnsemble.StartAsync();
