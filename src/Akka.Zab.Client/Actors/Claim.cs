@@ -55,7 +55,7 @@ internal abstract class Claim(ClaimContext context)
             {
                 return await attempt().ConfigureAwait(false);
             }
-            catch (ZabException e) when (IsTransient(e.Error) && mayRetry())
+            catch (ZabException e) when ((SessionSource.IsTransient(e) || e.Error == ZabError.NoNode) && mayRetry())
             {
                 if (e is NoNodeException && await IsChrootMissingAsync(stop).ConfigureAwait(false)) throw;
                 await Task.Delay(RetryPause, stop).ConfigureAwait(false);
@@ -80,9 +80,6 @@ internal abstract class Claim(ClaimContext context)
             done.SetResult();
         }
     }
-
-    private static bool IsTransient(ZabError error) => error is ZabError.SessionExpired or ZabError.ConnectionLoss
-        or ZabError.OperationTimeout or ZabError.ThrottledOp or ZabError.NotReadOnly or ZabError.NoNode;
 
     private async Task<bool> IsChrootMissingAsync(CancellationToken stop)
     {

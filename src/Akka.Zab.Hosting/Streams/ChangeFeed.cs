@@ -31,8 +31,7 @@ internal sealed class ChangeFeed(Func<CancellationToken, Task<ZabClient>> connec
                 {
                     await FollowSessionAsync(output, cancellationToken).ConfigureAwait(false);
                 }
-                catch (ZabException e) when (_hasConnected && e.Error is ZabError.ConnectionLoss or ZabError.SessionExpired
-                    or ZabError.OperationTimeout or ZabError.NotReadOnly or ZabError.ThrottledOp)
+                catch (ZabException e) when (_hasConnected && SessionSource.IsTransient(e))
                 {
                     await Task.Delay(RetryPause, cancellationToken).ConfigureAwait(false);
                 }
