@@ -317,6 +317,10 @@ internal sealed class Peer : UntypedActor, IWithTimers
             AnswerVote(notification);
     }
 
+    /// <summary>Starts to serve clients under a leader.</summary>
+    /// <param name="settledAt">As <see cref="UpToDate.SettledAt"/>; null if the leader does not settle writes.</param>
+    public void StartServing(long? settledAt) => AnnounceServing(true);
+
     /// <summary>
     /// Says to the other actors of this server whether clients are served. Before anything else can be answered.
     /// </summary>

@@ -81,6 +81,9 @@ internal sealed record PeerSettings
     /// </summary>
     public TimeSpan? ReadOnlyAfter { get; init; }
 
+    /// <summary>Whether clients keep their connections through an election.</summary>
+    public bool HoldsConnections { get; init; }
+
     /// <summary>How long a leader that is about to stop waits until a follower can take over.</summary>
     public TimeSpan StopTransferTimeout { get; init; } = TimeSpan.FromSeconds(1);
 

@@ -14,7 +14,7 @@ internal sealed class NextVersion : IDisposable
 
     static readonly Change[] _changes =
     [
-        new("LinkMessages.cs", "int Current = 5;", "int Current = 6;"),
+        new("LinkMessages.cs", "int Current = 6;", "int Current = 7;"),
         new(
             "LinkMessages.cs",
             "record NewLeader(long Link, long Number, int Epoch, long LastZxid) : LinkMessage(Link, Number);",

@@ -145,7 +145,9 @@ internal sealed class Broadcast : PeerComponent
     public void SendUpToDate(LearnerLink learner)
     {
         learner.Phase = LearnerPhase.Serving;
-        learner.Send(new UpToDate(learner.Link, learner.Next(), learner.Votes ? window.Committed : learner.SentUpTo));
+        var upToDate = new UpToDate(learner.Link, learner.Next(), learner.Votes ? window.Committed : learner.SentUpTo);
+        var settles = Settings.HoldsConnections && learner.Version >= ProtocolVersion.WithSettlement;
+        learner.Send(settles ? upToDate with { Settles = true, SettledAt = History.LastZxid } : upToDate);
         if (!learner.Votes)
             Inform(learner);
     }

@@ -71,6 +71,21 @@ internal sealed class ConfirmedAnswers(Peer peer, LearnerSet learners, Broadcast
     /// <summary>Discards the confirmations of a server.</summary>
     public void RemoveVoter(int server) => confirmation.Leave(server);
 
+    /// <summary>Discards the replies for a server whose link has ended, so that none arrives on its next link.</summary>
+    public void Discard(int server)
+    {
+        for (var left = unconfirmed.Count; left > 0; left--)
+        {
+            var waiting = unconfirmed.Dequeue();
+            if (waiting.Origin != server)
+                unconfirmed.Enqueue(waiting);
+            else if (waiting.IsSync)
+                batcher.Pending.SyncIsAnswered(waiting.Answer.SessionId);
+        }
+
+        batcher.ScheduleFlush();
+    }
+
     public void ReleaseConfirmed()
     {
         if (unconfirmed.Count == 0)

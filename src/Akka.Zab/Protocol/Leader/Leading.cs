@@ -11,8 +11,8 @@ namespace Akka.Zab.Protocol;
 /// <see cref="LearnerSync"/> and <see cref="Broadcast"/>. Each part uses only those that are constructed before it.
 /// </summary>
 /// <remarks>
-/// A leader that steps down proposes nothing more, ends its links, disconnects its clients and looks for a leader. Writes in
-/// flight stay unanswered: the next leader commits those that are in its history, and has the others truncated.
+/// A leader that steps down proposes nothing more, ends its links, stops serving and looks for a leader. The next leader
+/// commits the writes in flight that are in its history, and has the others truncated.
 /// </remarks>
 internal sealed class Leading : PeerRole
 {
@@ -321,6 +321,9 @@ internal sealed class Leading : PeerRole
         sync.StopSnapshot(learner);
         broadcast.RemoveVoter(learner.Server);
         answers.RemoveVoter(learner.Server);
+        // The learner forwards its unanswered writes again on its next link.
+        batcher.Pending.Discard(learner.Server);
+        answers.Discard(learner.Server);
     }
 
     private void OnTick()

@@ -109,6 +109,33 @@ internal sealed class PendingWrites(long maxBytes = long.MaxValue)
             released.Enqueue(write);
     }
 
+    /// <summary>Discards the writes that came from a server.</summary>
+    public void Discard(int origin)
+    {
+        if (returned is { } again && again.Origin == origin)
+        {
+            Bytes -= SizeOf(again.Operation);
+            returned = null;
+        }
+
+        Discard(origin, released);
+        Discard(origin, arrived);
+        foreach (var line in behindSync.Values)
+            Discard(origin, line.Waiting);
+    }
+
+    private void Discard(int origin, Queue<OriginWrite> writes)
+    {
+        for (var left = writes.Count; left > 0; left--)
+        {
+            var write = writes.Dequeue();
+            if (write.Origin == origin)
+                Bytes -= SizeOf(write.Operation);
+            else
+                writes.Enqueue(write);
+        }
+    }
+
     private static bool MayBeRefused(in OriginWrite write) =>
         write.RequestId != 0 && write.Operation is not (OpenSession or ReattachSession or CloseSession);
 

@@ -26,7 +26,7 @@ internal sealed class WriteProcessor(
         changes.RecordSettings(tree);
         foreach (var (id, session) in tree.Sessions)
             sessions.Track(id, session.TimeoutMs);
-        Peer.AnnounceServing(true);
+        Peer.StartServing(settledAt: tree.LastZxid);
         Flush();
     }
 

@@ -233,7 +233,7 @@ internal sealed class Following : PeerRole
         if (!History.Vote.HasVote())
             return;
         Log.Info("Server {0}: serving in epoch {1} of server {2}", Self, Epoch, Leader);
-        Peer.AnnounceServing(true);
+        Peer.StartServing(upToDate.Settles ? upToDate.SettledAt : null);
     }
 
     /// <summary>The link survives a reconfiguration. Even a removed server keeps serving, so its clients can move in their own time.</summary>

@@ -19,10 +19,13 @@ internal static partial class ProtocolVersion
     /// <summary>The first one in which servers say which versions they speak.</summary>
     public const int Oldest = 4;
 
-    public const int Current = 5;
+    public const int Current = 6;
 
     /// <summary>The first one with <see cref="MemoryLimits"/>, <see cref="CheckDigest"/> and <see cref="TreeDigest"/>.</summary>
     public const int WithDigests = 5;
+
+    /// <summary>The first one with <see cref="UpToDate.Settles"/>.</summary>
+    public const int WithSettlement = 6;
 
     /// <summary>The highest version that this program and another have in common; 0 if there is none.</summary>
     public static int InCommon(int oldest, int newest) =>
@@ -139,7 +142,14 @@ internal sealed record AckNewLeader(long Link, long Number, long LastZxid) : Lin
 
 /// <summary>Leader: the epoch is established; serve clients. UPTODATE.</summary>
 /// <param name="Committed">Everything up to here is committed.</param>
-internal sealed record UpToDate(long Link, long Number, long Committed) : LinkMessage(Link, Number);
+internal sealed record UpToDate(long Link, long Number, long Committed) : LinkMessage(Link, Number)
+{
+    /// <summary>True if the leader keeps the rules that let a learner hold its connections through an election.</summary>
+    public bool Settles { get; init; }
+
+    /// <summary>No write that the learner forwarded on an earlier link gets a later zxid than this.</summary>
+    public long SettledAt { get; init; }
+}
 
 /// <summary>Leader: a batch to be journalled and acknowledged. PROPOSAL, with the COMMIT of earlier ones.</summary>
 /// <param name="FirstZxid">Its first transaction.</param>

@@ -50,7 +50,7 @@ internal static class MessageCheck
         SyncBatchesTaken m => m.Bytes >= 0 ? null : $"{m.Bytes} bytes",
         NewLeader m => OnEpoch(m.Epoch, epoch) ?? OnZxid(m.LastZxid),
         AckNewLeader m => OnZxid(m.LastZxid),
-        UpToDate m => OnZxid(m.Committed),
+        UpToDate m => OnZxid(m.Committed) ?? OnZxid(m.SettledAt),
         PeerPong m => m.Touched is not null ? null : "the sessions are missing",
         ForwardWrites m => OnBytes(m.Bytes),
         ForwardAnswers m => OnBytes(m.Bytes),
