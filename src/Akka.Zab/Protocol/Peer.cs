@@ -409,7 +409,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
             case LeaveLead:
                 Sender.Tell(new LeadIsLeft(0));
                 break;
-            case FoundInJournal or JournalPart or SnapshotChunk or LinkMessage or LinkBroken or MessagePart
+            case FoundInJournal or JournalPart or SnapshotChunk or LinkMessage or LinkBroken or MessagePart or PeerAck
                 or SubmitWrites or TouchSessions or PeerTimer or FlushBatch or DigestComputed:
                 // Of a link, a service or a wait that is over.
                 break;

@@ -64,7 +64,7 @@ internal sealed class PeerHistory(
     /// link expired while it wrote a large one would otherwise be sent it forever.
     /// </summary>
     public LearnerChecksums Checksums => hasFreshSnapshot && Log.ChecksumAt(LastZxid) == BatchChecksum.Unknown
-        ? default
+        ? new(Compares: false, Committed, BatchChecksum.Unknown, BatchChecksum.Unknown)
         : new(Compares: true, Committed, Log.ChecksumAt(Committed), Log.ChecksumAt(LastZxid));
 
     /// <summary>When the latest batches came.</summary>

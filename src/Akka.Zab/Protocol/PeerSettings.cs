@@ -30,6 +30,7 @@ internal sealed record PeerSettings
         NotificationInterval = TimeOf(reader, "election.resend", 1, 60_000),
         MaxNotificationInterval = TimeOf(reader, "election.longest-resend", 1, 60_000),
         ReadOnlyAfter = reader.Flag("read-only-mode") ? TimeSpan.FromMilliseconds(Math.Max(2000, tickMs)) : null,
+        CommitsEarly = reader.Flag("early-commit"),
         MaxBatchBytes = (int)reader.Bytes("batch.max-bytes", 64 << 10, 16 << 20),
         MaxTransactionBytes = (int)Math.Clamp(4L * maxRequestBytes, 4 << 20, 512 << 20),
         MaxOutstandingBatches = reader.Int("batch.max-in-flight", 1, 64),
@@ -86,6 +87,9 @@ internal sealed record PeerSettings
 
     /// <summary>How long a leader that is about to stop waits until a follower can take over.</summary>
     public TimeSpan StopTransferTimeout { get; init; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>Whether followers commit their clients' writes as soon as they know that a quorum holds them.</summary>
+    public required bool CommitsEarly { get; init; }
 
     /// <summary>Bytes after which a batch is closed. A single transaction may be longer.</summary>
     public required int MaxBatchBytes { get; init; }

@@ -29,6 +29,8 @@ internal static class CoverageGoals
         (typeof(UpToDate), [Role.Following, Role.Observing]),
         (typeof(Propose), [Role.Following, Role.Looking]),
         (typeof(Ack), [Role.Leading, Role.Looking]),
+        (typeof(Held), [Role.Following]),
+        (typeof(PeerAck), [Role.Following]),
         (typeof(Commit), [Role.Following, Role.Looking]),
         (typeof(Inform), [Role.Observing]),
         (typeof(PeerPing), [Role.Following, Role.Observing, Role.Looking]),
@@ -63,6 +65,8 @@ internal static class CoverageGoals
             yield return "DIFF or TRUNC, and batches";
             yield return "disk: journal behind a snapshot deleted";
             yield return "epoch is full";
+            foreach (var kind in (string[])["3 voters", "5 voters", "weights", "groups", "a server that has it off", "a changed ensemble"])
+                yield return $"early commit with {kind}";
             yield return Clients.ClientLink.ReadDirectly;
             yield return "the ensemble is changed";
             yield return "epoch begins though too few have their vote";

@@ -46,7 +46,10 @@ internal sealed class Run : IDisposable
         return new WorldOptions
         {
             Seed = seed,
-            Participants = kind switch { 0 => 5, 6 => 4, 7 => 2, _ => 3 },
+            Participants = kind switch { 0 or 8 => 5, 6 => 4, 7 => 2, _ => 3 },
+            // With these weights, some pairs of servers are a quorum and others are not.
+            Weights = kind == 8 && seed % 4 < 2 ? [3, 2, 2, 1, 1] : [],
+            Groups = kind == 8 && seed % 4 >= 2 ? [1, 1, 1, 2, 3] : [],
             Observers = kind is 1 or 2 or 3 ? 1 : 0,
             Spares = kind is 3 or 4 or 5 ? chance.Next(1, 3) : 0,
             SnapshotAfterTxns = chance.Next(20, 300),
@@ -67,6 +70,7 @@ internal sealed class Run : IDisposable
                 MaxBehind = chance.Next(2) == 0 ? 0 : chance.Next(200, 50_000),
             },
             KeepJournalBytes = chance.Next(2) == 0 ? 0 : chance.Next(1_000, 100_000),
+            WithoutEarlyCommit = chance.Next(4) == 0 ? chance.Next(1, 4) : 0,
         };
     }
 

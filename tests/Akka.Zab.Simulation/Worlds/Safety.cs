@@ -142,11 +142,34 @@ internal sealed class Safety(World world)
         }
 
         Holds(isHeld, "Durability", server, batch.LastZxid, "it is committed, and on no quorum of disks");
+        if (server.Peer?.Role is Following following && following.Epoch == epoch)
+            CommitsEarly(server, following.Leader, batch);
         history.Add(batch);
         if (Zxid.Counter(batch.LastZxid) == world.Options.Peers.LastCounter)
             world.Coverage.Hit("epoch is full");
         foreach (var txn in TxnCodec.Decode(batch))
             world.Committed.Add(new Committed(world.Now, txn) { ProposedAt = proposed.At });
+    }
+
+    /// <summary>A follower delivers a batch of its epoch that nobody has delivered.</summary>
+    private void CommitsEarly(Server server, int leader, TxnBatch batch)
+    {
+        // A leader may crash between sending a COMMIT and delivering it.
+        if (world.Servers[leader - 1] is not { Leads: true } leading || leading.Serving!.Epoch != Zxid.Epoch(batch.LastZxid))
+            return;
+        var options = world.Options;
+        Holds(
+            options.WithoutEarlyCommit != server.Id && options.WithoutEarlyCommit != leader, "EarlyCommit", server, batch.LastZxid,
+            "committed before the leader, although the setting is off");
+        Holds(
+            !world.IsReconfigurable || !TxnCodec.IsReconfig(batch), "EarlyCommit", server, batch.LastZxid,
+            "a reconfiguration is committed before the leader");
+        var kind = options.Weights.Length > 0 ? "weights"
+            : options.Groups.Length > 0 ? "groups"
+            : options.WithoutEarlyCommit != 0 ? "a server that has it off"
+            : world.Ensembles.Count > 2 ? "a changed ensemble"
+            : $"{world.Ensemble.Quorum.Voters.Count} voters";
+        world.Coverage.Hit($"early commit with {kind}");
     }
 
     /// <summary>The ensemble is another, which needs a quorum of itself too for the change to be committed.</summary>

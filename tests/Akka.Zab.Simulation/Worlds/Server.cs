@@ -290,7 +290,7 @@ internal sealed class Server
                 History = Watched(history, server.ShowToHistory),
                 Replica = watchedReplica,
                 Sessions = Watched(sessions, server.ShowToSessions),
-                Settings = options.Peers,
+                Settings = server.Id == options.WithoutEarlyCommit ? options.Peers with { CommitsEarly = false } : options.Peers,
                 Random = new Random(world.Chance.Next()),
             };
             server.PeerRef = Context.ActorOf(ActorMaker.Props(() => server.Peer = new Peer(context)), "peer");

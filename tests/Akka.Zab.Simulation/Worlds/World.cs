@@ -124,6 +124,8 @@ internal sealed class World : IDisposable
         Host = IsReconfigurable ? $"s{id}" : "",
         Port = 1,
         ElectionPort = 2,
+        Weight = id <= Options.Weights.Length ? Options.Weights[id - 1] : 1,
+        Group = id <= Options.Groups.Length ? Options.Groups[id - 1] : 0,
     };
 
     public void StartAll()

@@ -20,6 +20,15 @@ internal sealed record WorldOptions
     /// </summary>
     public int Spares { get; init; }
 
+    /// <summary>The weight of each participant; empty for 1 each.</summary>
+    public int[] Weights { get; init; } = [];
+
+    /// <summary>The group of each participant; empty for no groups.</summary>
+    public int[] Groups { get; init; } = [];
+
+    /// <summary>A server that has <c>early-commit</c> off, whatever <see cref="Peers"/> says; 0 for none.</summary>
+    public int WithoutEarlyCommit { get; init; }
+
     /// <summary>The settings of every peer.</summary>
     public PeerSettings Peers { get; init; } = PeerSettings.Default with { Tick = TimeSpan.FromMilliseconds(200) };
 

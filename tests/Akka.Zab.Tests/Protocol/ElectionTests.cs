@@ -30,7 +30,7 @@ public class ElectionTests : PeerTest
             Vote(server, new Vote(3, 0, 0));
 
         Assert.Equal(
-            new FollowerInfo(0, 1, ProtocolVersion.Current, 1, MemberRole.Participant, 0),
+            new FollowerInfo(0, 1, ProtocolVersion.Current, 1, MemberRole.Participant, 0) { CommitsEarly = true },
             Next<FollowerInfo>(3) with { Link = 0 });
         Assert.Equal((ServerRole.Following, 3), (Status().Role, Status().Leader));
     }

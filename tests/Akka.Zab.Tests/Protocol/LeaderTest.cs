@@ -18,6 +18,9 @@ public abstract class LeaderTest : PeerTest
     /// <summary>The protocol version of servers that do not speak the current one.</summary>
     protected Dictionary<int, int> Versions { get; } = [];
 
+    /// <summary>The servers that join with <c>early-commit</c> on.</summary>
+    protected HashSet<int> CommitEarly { get; } = [];
+
     internal ZnodeTree Committed { get; private set; } = ZnodeTree.Empty;
 
     internal void Elect(
@@ -52,6 +55,7 @@ public abstract class LeaderTest : PeerTest
         {
             Vote = vote,
             EnsembleId = EnsembleId,
+            CommitsEarly = CommitEarly.Contains(server),
         });
     }
 

@@ -19,13 +19,18 @@ internal sealed class DigestSchedule(TimeSpan? interval)
     /// <summary>Notes that a learner has caught up.</summary>
     public void Joined() => hasJoined = true;
 
-    /// <summary>True if a comparison is due; it then counts as started.</summary>
-    public bool TryBegin(TimeSpan now)
+    public bool IsDue(TimeSpan now)
     {
         if (interval is not { } least || isRunning)
             return false;
         var since = now - began;
-        if (hasJoined ? since < took * PauseAfterJoin : since < least || since < took * Pause)
+        return hasJoined ? since >= took * PauseAfterJoin : since >= least && since >= took * Pause;
+    }
+
+    /// <summary>True if a comparison is due; it then counts as started.</summary>
+    public bool TryBegin(TimeSpan now)
+    {
+        if (!IsDue(now))
             return false;
         (began, isRunning, hasJoined) = (now, true, false);
         return true;

@@ -2,13 +2,18 @@ namespace Akka.Zab.Protocol;
 
 /// <summary>
 /// The leader's side of comparing trees. Links deliver in order, so a learner that receives <see cref="CheckDigest"/> has
-/// committed exactly what the leader had when it sent it. No transaction is needed, and an idle ensemble is checked too.
+/// committed exactly what the leader had when it sent it, unless it may commit early. No transaction is needed, and an idle ensemble
+/// is checked too.
 /// </summary>
 /// <param name="peer">The leader's peer.</param>
 /// <param name="learners">The learners that are connected, at any time.</param>
-internal sealed class LeaderDigests(Peer peer, IEnumerable<LearnerLink> learners)
+/// <param name="early">Says how far followers may have committed.</param>
+internal sealed class LeaderDigests(Peer peer, IEnumerable<LearnerLink> learners, EarlyCommitOffers early)
 {
     private readonly DigestSchedule schedule = new(peer.World.Settings.DigestInterval);
+
+    /// <summary>True if a comparison is due, but a follower may be ahead. No HELD is sent until the leader has caught up.</summary>
+    public bool AwaitsCommit { get; private set; }
 
     private IEnumerable<LearnerLink> Comparable =>
         learners.Where(static learner => learner is { Phase: LearnerPhase.Serving, Version: >= ProtocolVersion.WithDigests });
@@ -19,7 +24,8 @@ internal sealed class LeaderDigests(Peer peer, IEnumerable<LearnerLink> learners
     /// <summary>Starts a comparison if one is due. Every learner that serves must have been sent the last commit.</summary>
     public void BeginIfDue()
     {
-        if (!Comparable.Any() || !schedule.TryBegin(peer.Now))
+        AwaitsCommit = early.LastHeld > peer.History.Committed && schedule.IsDue(peer.Now);
+        if (AwaitsCommit || !Comparable.Any() || !schedule.TryBegin(peer.Now))
             return;
         foreach (var learner in Comparable)
             learner.Send(new CheckDigest(learner.Link, learner.Next(), peer.History.Committed));

@@ -1,8 +1,14 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+
 namespace Akka.Zab.Protocol;
 
 /// <summary>The servers that make up the ensemble, and who of them decides: one configuration.</summary>
 internal sealed class Ensemble
 {
+    private long quorumHash;
+
     /// <param name="members">The servers; at least one votes.</param>
     /// <param name="quorum">Who decides; null for what follows from the members' groups and weights.</param>
     /// <param name="version">The transaction that made it; 0 if it comes from settings.</param>
@@ -46,6 +52,9 @@ internal sealed class Ensemble
     /// <summary>The zxid of the transaction that made it; 0 if it comes from settings.</summary>
     public long Version { get; }
 
+    /// <summary>A hash of the voters with their weights and groups. Servers with the same hash have the same quorums.</summary>
+    public long QuorumHash => quorumHash != 0 ? quorumHash : quorumHash = HashVoters();
+
     /// <summary>Whether votes differ in their weight, or are counted by group.</summary>
     public bool IsWeighted
     {
@@ -75,5 +84,12 @@ internal sealed class Ensemble
         }
 
         return null;
+    }
+
+    private long HashVoters()
+    {
+        var voters = Members.Where(member => Votes(member.Id)).OrderBy(static member => member.Id)
+            .Select(static member => FormattableString.Invariant($"{member.Id}:{member.Weight}:{member.Group}"));
+        return BinaryPrimitives.ReadInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(' ', voters))));
     }
 }

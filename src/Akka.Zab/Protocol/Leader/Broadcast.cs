@@ -9,19 +9,21 @@ namespace Akka.Zab.Protocol;
 internal sealed class Broadcast : PeerComponent
 {
     private readonly LearnerSet learners;
+    private readonly EarlyCommitOffers early;
     private readonly AfterDurable afterDurable;
     private readonly ProposalWindow window;
     private readonly JournalBacklog backlog = new();
     private readonly SpeculativeTreeRefresh refresh;
     private readonly Func<LearnerLink, bool> isTooFarBehind;
 
-    // The last commit that the voters were told of, by a COMMIT or within a PROPOSAL.
+    // The last commit that the voters were told of, by a COMMIT, within a PROPOSAL, or by a HELD that implies it.
     private long announced;
 
-    public Broadcast(Peer peer, LearnerSet learners, AfterDurable afterDurable)
+    public Broadcast(Peer peer, LearnerSet learners, EarlyCommitOffers early, AfterDurable afterDurable)
         : base(peer)
     {
         this.learners = learners;
+        this.early = early;
         this.afterDurable = afterDurable;
         window = new ProposalWindow(Quorum, History.Committed);
         refresh = new SpeculativeTreeRefresh(peer);
@@ -75,10 +77,11 @@ internal sealed class Broadcast : PeerComponent
         announced = window.Committed;
         if (TxnCodec.IsReconfig(batch))
             PromoteNewVoters(batch.FirstZxid - 1);
+        var origins = early.TakeOrigins(batch);
         foreach (var learner in learners.All)
         {
             if (learner.Votes && learner.Phase >= LearnerPhase.Establishing)
-                SendProposal(learner, batch);
+                SendProposal(learner, batch, origins);
         }
 
         // The leader's own write comes last, because the way to the followers' disks is longer.
@@ -118,7 +121,7 @@ internal sealed class Broadcast : PeerComponent
         return true;
     }
 
-    /// <summary>Tells the learners of the commit, unless a proposal has carried it already, and then applies it here.</summary>
+    /// <summary>Tells the learners of the commit, unless they know of it already, and then applies it here.</summary>
     public void AnnounceCommit()
     {
         var isNews = announced < window.Committed;
@@ -129,7 +132,7 @@ internal sealed class Broadcast : PeerComponent
                 continue;
             if (!learner.Votes)
                 Inform(learner);
-            else if (isNews)
+            else if (isNews && !learner.Derives(window.Committed))
                 learner.Send(new Commit(learner.Link, learner.Next(), window.Committed));
         }
 
@@ -161,11 +164,12 @@ internal sealed class Broadcast : PeerComponent
     }
 
     // A promoted observer may lag behind the commits, and must not be told of one that it does not hold.
-    private void SendProposal(LearnerLink learner, TxnBatch batch)
+    private void SendProposal(LearnerLink learner, TxnBatch batch, byte[]? origins = null)
     {
         learner.SentUpTo = batch.LastZxid;
-        learner.Send(new Propose(
-            learner.Link, learner.Next(), batch.FirstZxid, batch.LastZxid, batch.Bytes, Math.Min(batch.LastZxid, window.Committed)));
+        var propose = new Propose(
+            learner.Link, learner.Next(), batch.FirstZxid, batch.LastZxid, batch.Bytes, Math.Min(batch.LastZxid, window.Committed));
+        learner.Send(early.WithOrigins(propose, learner, origins));
     }
 
     /// <summary>Sends the voters that a reconfiguration adds all proposals before it, up to <paramref name="upTo"/>.</summary>

@@ -33,6 +33,23 @@ internal sealed class ConfirmedAnswers(Peer peer, LearnerSet learners, Broadcast
         confirmation.Asked + 1, History.LastZxid, write.Origin,
         new Answer(write.SessionId, write.RequestId, proposer.Last, reply), write.Operation is Sync));
 
+    /// <summary>
+    /// True if a reply for this server has to arrive before it commits up to <paramref name="zxid"/>, where the session's next
+    /// write may be. A sync does not count: the writes behind it are not proposed until it is answered.
+    /// </summary>
+    public bool MustPrecede(int server, long zxid)
+    {
+        foreach (var waiting in unconfirmed)
+        {
+            if (waiting.Proposed >= zxid)
+                break;
+            if (waiting.Origin == server && !waiting.IsSync)
+                return true;
+        }
+
+        return false;
+    }
+
     /// <summary>Sends a reply that needs no confirmation.</summary>
     public void SendNow(Proposer proposer, in OriginWrite write, Reply reply)
     {

@@ -119,9 +119,11 @@ internal sealed class EpochNegotiation(
         var hasVote = info.Vote.HasVote() || isInitialMember;
         var role = (hasVote || bootstrap.AwaitsAllVoters) && Quorum.Voters.Contains(info.Server)
             ? MemberRole.Participant : MemberRole.Observer;
+        var version = ProtocolVersion.InCommon(info.OldestVersion, info.Version);
         return new LearnerLink(info.Server, role, info.Link, sender, Peer.Me, Peer.Now)
         {
-            Version = ProtocolVersion.InCommon(info.OldestVersion, info.Version),
+            Version = version,
+            CommitsEarly = Settings.CommitsEarly && info.CommitsEarly && version >= ProtocolVersion.WithEarlyCommit,
             Frame = Math.Min(Context.Frame, info.Frame),
             HasVote = hasVote,
             KnowsEnsemble = info.EnsembleId != 0 || isInitialMember,

@@ -22,6 +22,7 @@ internal sealed class Leading : PeerRole
     private readonly LearnerSet learners;
     private readonly LearnerSync sync;
     private readonly EpochNegotiation negotiation;
+    private readonly EarlyCommitOffers early;
     private readonly Broadcast broadcast;
     private readonly WriteBatcher batcher;
     private readonly ConfirmedAnswers answers;
@@ -42,15 +43,16 @@ internal sealed class Leading : PeerRole
         learners = new LearnerSet(peer, term, bootstrap, election.Supporters, OnLinkEnded);
         sync = new LearnerSync(peer, term, bootstrap, learners);
         negotiation = new EpochNegotiation(peer, term, bootstrap, learners, sync, afterDurable, OnOwnHistoryDurable);
-        broadcast = new Broadcast(peer, learners, afterDurable);
+        early = new EarlyCommitOffers(peer, learners);
+        broadcast = new Broadcast(peer, learners, early, afterDurable);
         batcher = new WriteBatcher(peer, term, broadcast);
         answers = new ConfirmedAnswers(peer, learners, broadcast, batcher);
         sessions = new SessionTracker(peer, batcher);
         transfer = new LeadershipTransfer(peer, term, learners, broadcast, batcher, answers);
         changes = new MembershipChanges(peer, term, bootstrap, learners, broadcast, batcher, answers, transfer);
         treeLimit = new TreeLimit(Self, Settings.Rules.MaxBytes);
-        writes = new WriteProcessor(peer, term, broadcast, batcher, answers, sessions, changes, treeLimit);
-        digests = new LeaderDigests(peer, learners.All);
+        writes = new WriteProcessor(peer, term, broadcast, batcher, answers, sessions, changes, treeLimit, early);
+        digests = new LeaderDigests(peer, learners.All, early);
         onLinkMessage = Receive;
     }
 
@@ -286,6 +288,8 @@ internal sealed class Leading : PeerRole
     {
         broadcast.AcknowledgeOwn(zxid);
         Commit();
+        if (!digests.AwaitsCommit)
+            early.Offer(zxid, answers);
         batcher.ScheduleFlush();
     }
 
@@ -301,6 +305,8 @@ internal sealed class Leading : PeerRole
             History.Commit(broadcast.Committed);
         writes.Flush();
         broadcast.AnnounceCommit();
+        if (digests.AwaitsCommit)
+            digests.BeginIfDue();
         if (changes.ApplyCommitted())
             Commit();
     }

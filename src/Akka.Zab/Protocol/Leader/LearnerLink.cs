@@ -62,6 +62,15 @@ internal sealed class LearnerLink(int server, MemberRole role, long link, IActor
     /// <summary>The version of the protocol that both sides speak.</summary>
     public int Version { get; init; } = ProtocolVersion.Current;
 
+    /// <summary>True if both sides know early commits, and have them on.</summary>
+    public bool CommitsEarly { get; init; }
+
+    /// <summary>The end of the last batch with a write that it forwarded and may commit early.</summary>
+    public long LastOwnWrite { get; set; }
+
+    /// <summary>The last HELD that it was sent.</summary>
+    public Held? LastHeld { get; set; }
+
     /// <summary>The largest frame that both sides take, in bytes.</summary>
     public int Frame { get => sender.Frame; init => sender.Frame = value; }
 
@@ -116,6 +125,9 @@ internal sealed class LearnerLink(int server, MemberRole role, long link, IActor
 
     /// <summary>The number that the next message to it has to carry. To be used at once, in order.</summary>
     public long Next() => output.Next();
+
+    /// <summary>True if it commits up to <paramref name="zxid"/> without a COMMIT, because its journal completes the quorum.</summary>
+    public bool Derives(long zxid) => LastHeld is { Suffices: true } held && zxid <= Math.Min(held.Zxid, Acknowledged);
 
     public bool Accepts(LinkMessage message) => input.Accepts(message);
 

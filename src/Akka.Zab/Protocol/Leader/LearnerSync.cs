@@ -180,9 +180,10 @@ internal sealed class LearnerSync(Peer peer, LeaderTerm term, Bootstrap bootstra
 
     private void Execute(LearnerLink learner, SyncPlan plan, ZnodeTree? tree, long checksum)
     {
-        // A former voter may hold uncommitted proposals, which it would take as committed.
-        if (!learner.Votes && plan.Kind != SyncKind.Snap && plan.After > History.Committed)
-            (plan, checksum) = (new SyncPlan(SyncKind.Trunc, History.Committed), History.Log.ChecksumAt(History.Committed));
+        // A former voter may hold uncommitted proposals, which it would take as committed. It keeps what it has committed early.
+        var committed = Math.Max(History.Committed, History.Log.FloorOf(learner.Checksums.Committed));
+        if (!learner.Votes && plan.Kind != SyncKind.Snap && plan.After > committed)
+            (plan, checksum) = (new SyncPlan(SyncKind.Trunc, committed), History.Log.ChecksumAt(committed));
         if (plan.Kind != SyncKind.Snap && learner.Checksums.NeedSnapshot(plan.After, checksum))
         {
             ChoosePlan(learner, HistoryExtent.None);

@@ -10,7 +10,7 @@ namespace Akka.Zab.Protocol;
 /// </summary>
 internal sealed class WriteProcessor(
     Peer peer, LeaderTerm term, Broadcast broadcast, WriteBatcher batcher, ConfirmedAnswers answers, SessionTracker sessions,
-    MembershipChanges changes, TreeLimit treeLimit) : PeerComponent(peer)
+    MembershipChanges changes, TreeLimit treeLimit, EarlyCommitOffers early) : PeerComponent(peer)
 {
     private const int MaxReapedAtOnce = 10_000;
 
@@ -75,7 +75,11 @@ internal sealed class WriteProcessor(
         while (proposer.BatchBytes < Settings.MaxBatchBytes && proposer.Counter < Settings.LastCounter
             && batcher.Pending.TryTake(out var write))
         {
-            switch (proposer.Validate(write, time, out var answer))
+            var before = proposer.Last;
+            var outcome = proposer.Validate(write, time, out var answer);
+            if (proposer.Last != before)
+                early.AddOrigin(write.Origin);
+            switch (outcome)
             {
                 case WriteOutcome.Answered:
                     if (answer is ErrorReply { Error: ZabError.SystemError } or MultiReply { Error: ZabError.SystemError })

@@ -17,6 +17,8 @@ internal sealed class Following : PeerRole
     private readonly AfterDurable afterDurable;
     private readonly LeaderJoin join;
     private readonly WriteForwarder forwarder;
+    private readonly EarlyQuorum early;
+    private readonly PeerAcknowledgements peerAcks;
 
     // Sessions whose clients were heard from since the last pong.
     private readonly HashSet<long> touched = [];
@@ -27,9 +29,11 @@ internal sealed class Following : PeerRole
         : base(peer)
     {
         link = new LeaderLink(peer, leader);
-        afterDurable = new AfterDurable(History, zxid => link.Send(new Ack(link.Id, link.Next(), zxid)));
+        afterDurable = new AfterDurable(History, OnBatchDurable);
         join = new LeaderJoin(peer, link, afterDurable);
         forwarder = new WriteForwarder(peer, link);
+        early = new EarlyQuorum(Self, leader, Membership);
+        peerAcks = new PeerAcknowledgements(peer);
         ensemble = Membership.Active;
     }
 
@@ -59,6 +63,10 @@ internal sealed class Following : PeerRole
                 if (linked.Link == link.Id)
                     OnLinkMessage(linked);
                 break;
+            case PeerAck ack:
+                early.OnPeerAck(ack);
+                CommitEarly();
+                break;
             case MessagePart part:
                 if (part.Stream == link.Id)
                     OnPart(part);
@@ -73,9 +81,11 @@ internal sealed class Following : PeerRole
             case Durable durable:
                 History.Advance(durable);
                 afterDurable.Release();
+                CommitEarly();
                 break;
             case ServerUnreachable unreachable:
                 Peer.Otherwise(unreachable);
+                peerAcks.OnUnreachable(unreachable.Server);
                 if (unreachable.Server == Leader)
                     Peer.Look($"the leader, server {Leader}, cannot be reached");
                 break;
@@ -144,6 +154,7 @@ internal sealed class Following : PeerRole
                 break;
             case NewLeader newLeader when Phase == JoinPhase.CatchingUp:
                 join.OnNewLeader(newLeader);
+                afterDurable.Run(History.Issued, () => early.OnDurable(newLeader.LastZxid));
                 break;
             case UpToDate upToDate when Phase == JoinPhase.Established:
                 OnUpToDate(upToDate);
@@ -151,7 +162,14 @@ internal sealed class Following : PeerRole
             case Propose propose when Phase >= JoinPhase.Establishing:
                 Append(propose.FirstZxid, propose.LastZxid, propose.Bytes);
                 Peer.Metrics.ProposalsReceived.Add(1);
+                early.OnProposal(propose);
+                peerAcks.OnProposal(propose);
                 Commit(propose.Committed);
+                break;
+            case Held held when Phase == JoinPhase.Serving && Settings.CommitsEarly:
+                CheckCommittable(held.Zxid);
+                early.OnHeld(held);
+                CommitEarly();
                 break;
             case Commit commit when Phase == JoinPhase.Serving:
                 Commit(commit.Zxid);
@@ -269,11 +287,27 @@ internal sealed class Following : PeerRole
         afterDurable.Acknowledge(History.Append(batch, txns), batch.LastZxid);
     }
 
+    private void OnBatchDurable(long zxid)
+    {
+        link.Send(new Ack(link.Id, link.Next(), zxid));
+        peerAcks.OnDurable(zxid);
+        early.OnDurable(zxid);
+    }
+
+    // A PEER ACK is not checked against this history, so the result may lie within a batch.
+    private void CommitEarly()
+    {
+        if (early.Decided(History.Committed) is var decided && decided > History.Committed)
+            Commit(History.Log.FloorOf(decided));
+    }
+
+    private void CheckCommittable(long zxid) => Claim.Holds(
+        zxid <= History.Committed || (zxid <= History.LastZxid && History.Log.EndsBatch(zxid)),
+        "only what is in the history is committed", zxid, History.LastZxid);
+
     private void Commit(long zxid)
     {
-        Claim.Holds(
-            zxid <= History.Committed || (zxid <= History.LastZxid && History.Log.EndsBatch(zxid)),
-            "only what is in the history is committed", zxid, History.LastZxid);
+        CheckCommittable(zxid);
         if (zxid > History.Committed)
             Peer.Metrics.CommitsReceived.Add(1);
         History.Commit(zxid);

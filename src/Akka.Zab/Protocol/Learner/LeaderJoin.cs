@@ -56,6 +56,7 @@ internal sealed class LeaderJoin(Peer peer, LeaderLink link, AfterDurable afterD
             Frame = Context.Frame,
             Vote = History.Vote,
             EnsembleId = History.EnsembleId,
+            CommitsEarly = Settings.CommitsEarly,
         });
     }
 

@@ -27,6 +27,9 @@ internal static partial class ProtocolVersion
     /// <summary>The first one with <see cref="UpToDate.Settles"/>.</summary>
     public const int WithSettlement = 6;
 
+    /// <summary>The first one with <see cref="Held"/> and <see cref="PeerAck"/>.</summary>
+    public const int WithEarlyCommit = 6;
+
     /// <summary>The highest version that this program and another have in common; 0 if there is none.</summary>
     public static int InCommon(int oldest, int newest) =>
         Math.Min(newest, Current) is var highest && highest >= Math.Max(oldest, Oldest) ? highest : 0;
@@ -64,6 +67,9 @@ internal sealed record FollowerInfo(long Link, long Number, int Version, int Ser
 
     /// <summary>The ensemble that the learner's history is of; 0 if it has none, or does not know.</summary>
     public long EnsembleId { get; init; }
+
+    /// <summary>True if the learner has <c>early-commit</c> on.</summary>
+    public bool CommitsEarly { get; init; }
 }
 
 /// <summary>Leader: this is to be the epoch. LEADERINFO.</summary>
@@ -157,7 +163,14 @@ internal sealed record UpToDate(long Link, long Number, long Committed) : LinkMe
 /// <param name="Bytes">The encoded transactions.</param>
 /// <param name="Committed">Everything up to here is committed.</param>
 internal sealed record Propose(
-    long Link, long Number, long FirstZxid, long LastZxid, byte[] Bytes, long Committed) : LinkMessage(Link, Number);
+    long Link, long Number, long FirstZxid, long LastZxid, byte[] Bytes, long Committed) : LinkMessage(Link, Number)
+{
+    /// <summary>The ids of the followers that get a <see cref="PeerAck"/> for this batch; null for none.</summary>
+    public byte[]? Origins { get; init; }
+
+    /// <summary>A random number that identifies the leader's term in those acknowledgements; 0 if there are none.</summary>
+    public long Token { get; init; }
+}
 
 /// <summary>Learner: its journal holds everything up to here. ACK.</summary>
 /// <param name="Zxid">The last transaction that it holds.</param>

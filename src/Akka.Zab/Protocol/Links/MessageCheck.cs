@@ -29,6 +29,8 @@ internal static class MessageCheck
     {
         Propose m => OnBatch(m.FirstZxid, m.LastZxid, m.Bytes) ?? OnZxid(m.Committed),
         Ack m => OnZxid(m.Zxid),
+        Held m => OnZxid(m.Zxid),
+        PeerAck m => OnServer(m.Server, self) ?? OnZxid(m.Zxid),
         Commit m => OnZxid(m.Zxid),
         Inform m => OnBatch(m.FirstZxid, m.LastZxid, m.Bytes),
         SyncBatch m => OnBatch(m.FirstZxid, m.LastZxid, m.Bytes),

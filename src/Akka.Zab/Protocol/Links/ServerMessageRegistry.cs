@@ -27,7 +27,7 @@ internal static class ServerMessageRegistry
             f.Int64(m.Link), f.Int64(m.Number), f.Int32(m.Version), f.Int32(m.Server), f.Choice(m.Role), f.Int32(m.AcceptedEpoch))
             {
                 OldestVersion = f.Int32(m.OldestVersion), Frame = f.Int32(m.Frame), Vote = f.Choice(m.Vote),
-                EnsembleId = f.Int64(m.EnsembleId),
+                EnsembleId = f.Int64(m.EnsembleId), CommitsEarly = f.Flag(m.CommitsEarly),
             }),
         Of<LeaderInfo>("leader-info/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Int32(m.Version), f.Int32(m.Epoch))
             { OldestVersion = f.Int32(m.OldestVersion), Frame = f.Int32(m.Frame), BootstrapId = f.Int64(m.BootstrapId) }),
@@ -57,8 +57,11 @@ internal static class ServerMessageRegistry
             { Settles = f.Flag(m.Settles), SettledAt = f.Int64(m.SettledAt) }),
 
         Of<Propose>("propose/1", (f, m) => new(
-            f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.FirstZxid), f.Int64(m.LastZxid), f.Bytes(m.Bytes), f.Int64(m.Committed))),
+            f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.FirstZxid), f.Int64(m.LastZxid), f.Bytes(m.Bytes), f.Int64(m.Committed))
+            { Origins = f.BytesOrNull(m.Origins), Token = f.Int64(m.Token) }),
         Of<Ack>("ack/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.Zxid))),
+        Of<Held>("held/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.Zxid), f.Flag(m.Suffices), f.Int64(m.QuorumHash))),
+        Of<PeerAck>("peer-ack/1", (f, m) => new(f.Int64(m.Token), f.Int32(m.Server), f.Int64(m.Zxid))),
         Of<Commit>("commit/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.Zxid))),
         Of<Inform>("inform/1", (f, m) => new(
             f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.FirstZxid), f.Int64(m.LastZxid), f.Bytes(m.Bytes))),

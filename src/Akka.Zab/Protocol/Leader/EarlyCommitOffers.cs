@@ -1,0 +1,73 @@
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Protocol;
+
+/// <summary>
+/// The leader's side of early commits: it tells the followers where writes came from what its own journal holds, and has other
+/// followers acknowledge to them where that is no quorum. The safety argument is in <c>docs/internals/early-commit.md</c>.
+/// </summary>
+internal sealed class EarlyCommitOffers(Peer peer, LearnerSet learners) : PeerComponent(peer)
+{
+    private readonly List<byte> needPeers = [];
+    private ServerSet origins;
+    private long token;
+
+    /// <summary>The last zxid in any HELD. No follower has committed beyond both this and the leader's commit.</summary>
+    public long LastHeld { get; private set; }
+
+    /// <summary>Notes the origin of a transaction in the next batch.</summary>
+    public void AddOrigin(int server) => origins.Add(server);
+
+    /// <summary>Ends a batch. Returns its origins that need the acknowledgements of other followers; null if there is none.</summary>
+    public byte[]? TakeOrigins(TxnBatch batch)
+    {
+        needPeers.Clear();
+        foreach (var learner in learners.All)
+        {
+            if (!origins.Contains(learner.Server) || !TakesPart(learner))
+                continue;
+            learner.LastOwnWrite = batch.LastZxid;
+            if (!IsQuorumWith(learner))
+                needPeers.Add((byte)learner.Server);
+        }
+
+        origins.Clear();
+        return needPeers.Count == 0 ? null : [.. needPeers];
+    }
+
+    /// <summary>Adds the result of <see cref="TakeOrigins"/> to a proposal, if its receiver takes part.</summary>
+    public Propose WithOrigins(Propose propose, LearnerLink learner, byte[]? origins)
+    {
+        if (origins is null || !TakesPart(learner))
+            return propose;
+        if (token == 0)
+            token = Context.Random.NextInt64(1, long.MaxValue);
+        return propose with { Origins = origins, Token = token };
+    }
+
+    /// <summary>Sends HELD to the followers that wait for a commit.</summary>
+    /// <param name="zxid">The last transaction in the leader's journal.</param>
+    /// <param name="answers">The replies that a later write of the same session must not overtake.</param>
+    public void Offer(long zxid, ConfirmedAnswers answers)
+    {
+        if (zxid <= History.Committed)
+            return;
+        foreach (var learner in learners.All)
+        {
+            if (learner.LastOwnWrite <= Math.Max(History.Committed, learner.LastHeld?.Zxid ?? 0) || !TakesPart(learner)
+                || answers.MustPrecede(learner.Server, zxid))
+            {
+                continue;
+            }
+
+            LastHeld = zxid;
+            learner.LastHeld = new Held(learner.Link, learner.Next(), zxid, IsQuorumWith(learner), Membership.Active.QuorumHash);
+            learner.Send(learner.LastHeld);
+        }
+    }
+
+    private bool TakesPart(LearnerLink learner) =>
+        learner is { CommitsEarly: true, Votes: true, HasVote: true, Phase: LearnerPhase.Serving } && Membership.IsSettled;
+
+    private bool IsQuorumWith(LearnerLink learner) => Quorum.IsReachedBy(new ServerSet(Self, learner.Server));
+}
