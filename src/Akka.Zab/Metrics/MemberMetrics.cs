@@ -71,6 +71,7 @@ internal sealed class MemberMetrics : IDisposable
         ClientsCameBack = Count("revalidate_count");
         ClientsReconnected = Count("connection_revalidate_count");
         ClientsDropped = Count("connection_drop_count");
+        ClientsResumed = Count("connection_resume_count");
         SessionsExpired = Count("stale_sessions_expired");
         Failures = Count("unrecoverable_error_count");
         LoginsRefused = Count("auth_failed_count");
@@ -153,6 +154,7 @@ internal sealed class MemberMetrics : IDisposable
     public Counter<long> ClientsCameBack { get; }
     public Counter<long> ClientsReconnected { get; }
     public Counter<long> ClientsDropped { get; }
+    public Counter<long> ClientsResumed { get; }
     public Counter<long> SessionsExpired { get; }
     public Counter<long> Failures { get; }
     public Counter<long> LoginsRefused { get; }

@@ -16,6 +16,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
 {
     private readonly Queue<Action<ZnodeTree>> treeRequests = new();
     private readonly Dictionary<int, (FollowerInfo Info, IActorRef Sender)> joins = [];
+    private readonly ServicePeriods periods;
     private PeerRole? role;
     private ServerSet unreachable;
     private int highestEpochSeen;
@@ -26,6 +27,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
     public Peer(PeerContext world)
     {
         World = world;
+        periods = new ServicePeriods(world.Settings.HoldsConnections);
         Membership = new Membership(world.Ensemble, world.Reconfigurable, world.Directory.Update);
         Log = UntypedActor.Context.GetLogger();
         History = new PeerHistory(world.History, world.Replica, Membership, world.Settings, world.Metrics, Log);
@@ -319,16 +321,26 @@ internal sealed class Peer : UntypedActor, IWithTimers
 
     /// <summary>Starts to serve clients under a leader.</summary>
     /// <param name="settledAt">As <see cref="UpToDate.SettledAt"/>; null if the leader does not settle writes.</param>
-    public void StartServing(long? settledAt) => AnnounceServing(true);
+    public void StartServing(long? settledAt) => AnnounceServing(true, periods.Start(role!.Epoch, settledAt));
+
+    /// <summary>True if these writes may go to the leader. Their session submits them again if it is resumed.</summary>
+    public bool Accepts(SubmitWrites writes) => Serving && (writes.Period ?? periods.Current) == periods.Current;
 
     /// <summary>
     /// Says to the other actors of this server whether clients are served. Before anything else can be answered.
     /// </summary>
-    public void AnnounceServing(bool serving)
+    public void AnnounceServing(bool serving, long? resumesAt = null)
     {
+        if (Serving && !serving)
+            periods.Stop();
         Serving = serving;
         ReadOnly = false;
-        Announce(new ServingChanged(role!.Name, role.Leader, role.Epoch, serving));
+        Announce(new ServingChanged(role!.Name, role.Leader, role.Epoch, serving)
+        {
+            Period = periods.Current,
+            Holds = !serving && periods.Holds,
+            ResumesAt = resumesAt,
+        });
         if (!serving || withoutLeader is not (var at, var reason))
             return;
         withoutLeader = null;
@@ -357,7 +369,8 @@ internal sealed class Peer : UntypedActor, IWithTimers
     {
         Log.Info("Server {0}: serves read-only clients while it looks for a leader", World.Self);
         ReadOnly = true;
-        Announce(new ServingChanged(role!.Name, role.Leader, role.Epoch, Serving: false) { ReadOnly = true });
+        periods.Release();
+        Announce(new ServingChanged(role!.Name, role.Leader, role.Epoch, Serving: false) { ReadOnly = true, Period = periods.Current });
     }
 
     /// <summary>Disconnects clients first and admits them last, because a replica that is not serving forgets new sessions.</summary>

@@ -22,7 +22,11 @@ internal readonly record struct NumberedWrite(long RequestId, WriteRequest Opera
 /// Whether the session is known to this server only, which guarantees that it is open: the leader knows nothing of it.
 /// </param>
 internal sealed record SubmitWrites(
-    long SessionId, NumberedWrite[] Writes, Identities? Who = null, bool Local = false);
+    long SessionId, NumberedWrite[] Writes, Identities? Who = null, bool Local = false)
+{
+    /// <summary>The service period in which the session was attached or last resumed; null for writes that nobody submits again.</summary>
+    public int? Period { get; init; }
+}
 
 /// <summary>
 /// The member to its peer: this server is about to stop. A leader transfers the leadership first. Answered with
@@ -41,8 +45,7 @@ internal sealed record LeadIsLeft(int Successor);
 internal sealed record TouchSessions(long[] SessionIds);
 
 /// <summary>
-/// Peer to session registry and replica: whether this server serves clients now. Sent at every change; when it
-/// stops serving, the connected clients are disconnected, and their requests in flight are not answered.
+/// Peer to session registry and replica: whether this server serves clients now. Sent at every change.
 /// </summary>
 /// <param name="Role">The server's role.</param>
 /// <param name="Leader">The leader's id, or 0.</param>

@@ -6,12 +6,13 @@ namespace Akka.Zab.Protocol;
 /// <summary>What can be set about the protocol. Every server of an ensemble should have the same.</summary>
 internal sealed record PeerSettings
 {
-    /// <summary>What reference.conf says for a server with plenty of memory, without a tree limit and digest checks.</summary>
+    /// <summary>What reference.conf says for a server with plenty of memory, without a tree limit, digest checks and held connections.</summary>
     public static PeerSettings Default { get; } = ZabSettings.Read(
         Configuration.ConfigurationFactory.ParseString("akka.zab.memory.available = 16GiB")).Peer with
     {
         Rules = TreeRules.Default,
         ReportsLimits = false,
+        HoldsConnections = false,
         DigestInterval = null,
     };
 
@@ -31,6 +32,7 @@ internal sealed record PeerSettings
         MaxNotificationInterval = TimeOf(reader, "election.longest-resend", 1, 60_000),
         ReadOnlyAfter = reader.Flag("read-only-mode") ? TimeSpan.FromMilliseconds(Math.Max(2000, tickMs)) : null,
         CommitsEarly = reader.Flag("early-commit"),
+        HoldsConnections = !reader.Is("sessions.hold", "off"),
         MaxBatchBytes = (int)reader.Bytes("batch.max-bytes", 64 << 10, 16 << 20),
         MaxTransactionBytes = (int)Math.Clamp(4L * maxRequestBytes, 4 << 20, 512 << 20),
         MaxOutstandingBatches = reader.Int("batch.max-in-flight", 1, 64),

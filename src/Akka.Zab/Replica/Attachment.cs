@@ -39,6 +39,12 @@ internal sealed class Attachment(int connection, long sessionId, IActorRef sessi
     /// <summary>Whether its session was closed in the batch in hand.</summary>
     public bool Ended { get; set; }
 
+    /// <summary>Whether another connection has reattached the session since this one did.</summary>
+    public bool IsSuperseded { get; set; }
+
+    /// <summary>Whether the connection is held until the server serves again.</summary>
+    public bool IsSuspended { get; set; }
+
     /// <summary>Makes room for results to come.</summary>
     public void Reserve(int count)
     {

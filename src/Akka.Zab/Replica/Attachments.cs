@@ -12,6 +12,8 @@ internal sealed class Attachments
 
     public int Count => _byConnection.Count;
 
+    public IEnumerable<Attachment> All => _byConnection.Values;
+
     public void Add(Attachment attachment)
     {
         Remove(attachment.Connection);
@@ -51,6 +53,13 @@ internal sealed class Attachments
 
     /// <summary>The first of a session's connections; the others follow by <see cref="Attachment.Next"/>.</summary>
     public Attachment? OfSession(long sessionId) => _bySession.GetValueOrDefault(sessionId);
+
+    /// <summary>Notes that the connection of this request has opened or reattached the session, here or on another server.</summary>
+    public void SetOwner(long sessionId, long requestId)
+    {
+        for (var attachment = OfSession(sessionId); attachment is not null; attachment = attachment.Next)
+            attachment.IsSuperseded = attachment.Connection != RequestIds.ConnectionOf(requestId);
+    }
 
     public void Clear()
     {

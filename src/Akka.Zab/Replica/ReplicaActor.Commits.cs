@@ -74,6 +74,7 @@ internal sealed partial class ReplicaActor
             asker!.AddAnswer(txn.Header.RequestId, zxid, reply);
             ReadWaiting(asker, edit);
         }
+        if (txn.Body is OpenSessionTxn && txn.Header.RequestId != 0) _attachments.SetOwner(txn.Header.SessionId, txn.Header.RequestId);
         if (txn.Body is CloseSessionTxn closed)
         {
             QueueSessionEnd(txn.Header.SessionId);

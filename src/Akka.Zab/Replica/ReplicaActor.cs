@@ -13,6 +13,8 @@ namespace Akka.Zab.Replica;
 internal sealed partial class ReplicaActor : UntypedActor
 {
     private readonly Attachments _attachments = new();
+    private readonly Suspensions _suspensions;
+    private readonly List<AwaitApplied> _awaiting = [];
     private readonly List<WatchEvent> _late = [];
     private readonly List<(WatchKind Kind, string Path)> _toRegister = [];
     private WatchTable _watches = new();
@@ -36,6 +38,7 @@ internal sealed partial class ReplicaActor : UntypedActor
     {
         (_denyOpen, _metrics, _whenSessionEnds) = (rules.DenyOpen, metrics, whenSessionEnds);
         _published = new PublishedTree(_denyOpen, metrics.BytesRead);
+        _suspensions = new Suspensions(_attachments, Self);
         _changes = new ChangeLog(maxBytes: rules.ChangeLogBytes);
         _sizeWarning = new TreeSizeWarning(rules.MaxBytes);
     }
@@ -72,10 +75,10 @@ internal sealed partial class ReplicaActor : UntypedActor
                 ReleaseAnswers();
                 break;
             case AttachSession attach:
-                var direct = new DirectReads(_published);
-                _attachments.Add(new Attachment(attach.Connection, attach.SessionId, attach.Session, attach.Who, direct));
-                var isGlobal = _tree.TryGetSession(attach.SessionId, out _);
-                attach.Session.Tell(new SessionAttached(_tree.LastZxid) { IsGlobal = isGlobal, Direct = direct }, Self);
+                OnAttach(attach);
+                break;
+            case AwaitApplied awaited:
+                _awaiting.Add(awaited);
                 break;
             case IdentitiesChanged changed:
                 if (_attachments.TryGet(changed.Connection, out var known)) known.Who = changed.Who;
@@ -88,7 +91,9 @@ internal sealed partial class ReplicaActor : UntypedActor
                 break;
             case ClientsServed clients:
                 _isRecovered = true;
-                if (!clients.Serving) Forget();
+                // These may wait for a zxid that is about to be truncated.
+                if (!clients.Serving) ClearWaiting();
+                if (!_suspensions.Change(clients)) Forget();
                 break;
             case ResetReplica reset:
                 Forget();
@@ -113,7 +118,34 @@ internal sealed partial class ReplicaActor : UntypedActor
                 break;
         }
         Flush();
+        _suspensions.ResumeIfSettled(_tree);
+        if (_awaiting.Count > 0) _awaiting.RemoveAll(TryAnswer);
     }
+
+    private void OnAttach(AttachSession attach)
+    {
+        var attachment = new Attachment(attach.Connection, attach.SessionId, attach.Session, attach.Who, new DirectReads(_published));
+        _attachments.Add(attachment);
+        if (_suspensions.IsHolding) _suspensions.Suspend(attachment);
+        else TellAttached(attachment);
+    }
+
+    private bool TryAnswer(AwaitApplied awaited)
+    {
+        if (!_attachments.TryGet(awaited.Connection, out var attachment)) return true;
+        if (awaited.Zxid > _tree.LastZxid) return false;
+        TellAttached(attachment);
+        return true;
+    }
+
+    private void TellAttached(Attachment attachment) => attachment.Session.Tell(
+        new SessionAttached(_tree.LastZxid)
+        {
+            IsGlobal = _tree.TryGetSession(attachment.SessionId, out _),
+            Direct = attachment.Direct,
+            Period = _suspensions.Period,
+        },
+        Self);
 
     private void OnReads(SubmitReads submitted)
     {
@@ -240,8 +272,15 @@ internal sealed partial class ReplicaActor : UntypedActor
     {
         _published.Tree = null;
         _published = new PublishedTree(_denyOpen, _metrics.BytesRead);
+        _suspensions.DropAll();
         _attachments.Clear();
-        _heldAnswers.Clear();
+        ClearWaiting();
         _watches = new WatchTable();
+    }
+
+    private void ClearWaiting()
+    {
+        _heldAnswers.Clear();
+        _awaiting.Clear();
     }
 }

@@ -13,10 +13,19 @@ namespace Akka.Zab.Replica;
 internal sealed record ResetReplica(ZnodeTree Tree);
 
 /// <summary>
-/// Peer to replica, at every change: whether this server serves clients. When it does so no longer, what they had under
-/// way is not answered.
+/// Peer to replica, at every change: whether this server serves clients. When it stops, their connections are held or closed.
 /// </summary>
-internal record ClientsServed(bool Serving);
+internal record ClientsServed(bool Serving)
+{
+    /// <summary>The service period, which a session names with its writes.</summary>
+    public int Period { get; init; }
+
+    /// <summary>While the server does not serve: whether connections are held.</summary>
+    public bool Holds { get; init; }
+
+    /// <summary>When the server starts to serve: the zxid at which held connections resume; null if they are closed.</summary>
+    public long? ResumesAt { get; init; }
+}
 
 /// <summary>Peer to replica: these batches, in zxid order without a gap, are committed.</summary>
 internal sealed record CommitBatches(TxnBatch[] Batches)
@@ -61,7 +70,28 @@ internal sealed record SessionAttached(long LastApplied)
 
     /// <summary>By which the connection may read the tree itself.</summary>
     public DirectReads? Direct { get; init; }
+
+    /// <summary>The service period, which the session names with its writes.</summary>
+    public int Period { get; init; }
 }
+
+/// <summary>Session to replica: answered by another <see cref="SessionAttached"/> once this transaction is applied.</summary>
+internal sealed record AwaitApplied(int Connection, long Zxid);
+
+/// <summary>
+/// Replica to session, after all results so far: the server has no leader, and the connection is held. It counts as a message
+/// in flight for <see cref="DirectReads"/> until the session has resumed.
+/// </summary>
+internal sealed record SessionSuspended;
+
+/// <summary>Replica to session: every write of the connection that will ever be committed is answered by now.</summary>
+/// <param name="Period">The new service period.</param>
+/// <param name="IsGlobal">Whether the session is in the tree.</param>
+internal sealed record SessionResumed(int Period, bool IsGlobal);
+
+/// <summary>Replica to session: the connection cannot be held or resumed.</summary>
+/// <param name="Reason">What the client is told.</param>
+internal sealed record SessionDropped(DisconnectReason Reason);
 
 /// <summary>Session to replica: answered by <see cref="ResultsTold"/>.</summary>
 internal sealed record TellResults;

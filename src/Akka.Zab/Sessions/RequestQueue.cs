@@ -73,6 +73,10 @@ internal sealed class RequestQueue(int connection)
         return true;
     }
 
+    /// <summary>True if the result of a request of this connection has arrived.</summary>
+    public bool IsAnswered(long requestId) =>
+        (uint)requestId - _head >= (uint)Count || _slots[(uint)requestId & (uint)(_slots.Length - 1)].Done;
+
     /// <summary>
     /// A watch has fired. Its event passes every request that is not answered yet. It follows the results that came before
     /// it, which may have to wait for their turn: one of them may be the reply that left the watch, and a client expects no

@@ -43,7 +43,7 @@ internal sealed partial class SessionActor
     {
         if (_direct is null) return;
         _queue.HasSeen(_direct.LastZxid);
-        if (staysOpen && IsKnownAsRequired()) _direct.Allow(_who, _settings.Time, _touchedMs + _settings.TouchEveryMs);
+        if (staysOpen && _identity.IsKnownAsRequired()) _direct.Allow(_identity.Who, _settings.Time, _touchedMs + _settings.TouchEveryMs);
         else _direct.Forbid();
     }
 
@@ -63,7 +63,7 @@ internal sealed partial class SessionActor
 
     private ZabError Validate(Request operation)
     {
-        if (!IsKnownAsRequired() && operation is not (AddAuth or SaslLogin))
+        if (!_identity.IsKnownAsRequired() && operation is not (AddAuth or SaslLogin))
             return ZabError.SessionClosedRequireAuth;
         var verdict = RequestCheck.Verdict(operation);
         return verdict == ZabError.Ok && _queue.Count > _maxInFlight && operation is not CloseSession
@@ -87,11 +87,11 @@ internal sealed partial class SessionActor
                 _audited?.Add(requestId, write);
                 return null;
             case AddAuth auth:
-                return Authenticate(auth);
+                return _identity.Authenticate(auth);
             case SaslLogin login:
-                return Authenticate(login);
+                return _identity.Authenticate(login);
             case WhoAmI:
-                return new WhoAmIReply(DigestId.WithoutSecrets(_who, hideSuper: _settings.SkipAcl));
+                return new WhoAmIReply(DigestId.WithoutSecrets(_identity.Who, hideSuper: _settings.SkipAcl));
             default:
                 return DoneReply.Instance;
         }
@@ -107,7 +107,7 @@ internal sealed partial class SessionActor
         }
         if (_writes.Count > 0)
         {
-            _neighbours.Peer.Tell(new SubmitWrites(_sessionId, _writes.ToArray(), _who, _local));
+            _channel.Submit(new SubmitWrites(_sessionId, _writes.ToArray(), _identity.Who, _local) { Period = _channel.Period });
             _writes.Clear();
         }
     }
@@ -133,19 +133,21 @@ internal sealed partial class SessionActor
                 break;
             }
             if (_audited?.Remove(result.RequestId, out var write) == true)
-                _settings.Audit!.LogWrite(write, reply, _sessionId, _who, _opening.Remote);
+                _settings.Audit!.LogWrite(write, reply, _sessionId, _identity.Who, _opening.Remote);
             if (_queue.Complete(result.RequestId, result.Zxid, reply)
                 && reply is ErrorReply { Error: ZabError.SessionExpired })
             {
                 end = DisconnectReason.SessionExpired;
             }
         }
+        _channel.Trim();
         Deliver();
         return end;
     }
 
     private void Deliver()
     {
+        if (_channel.IsSuspended) return;
         var outputs = _queue.Take();
         if (outputs.Length > 0) _sink.Deliver(outputs);
     }
@@ -154,6 +156,6 @@ internal sealed partial class SessionActor
     private void AuditUnanswered()
     {
         foreach (var write in _audited?.Values ?? Enumerable.Empty<WriteRequest>())
-            _settings.Audit!.LogWrite(write, null, _sessionId, _who, _opening.Remote);
+            _settings.Audit!.LogWrite(write, null, _sessionId, _identity.Who, _opening.Remote);
     }
 }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Codecs;
 using Akka.Zab.Protocol;
@@ -13,8 +14,9 @@ namespace Akka.Zab.Sessions;
 /// <see cref="Leaving"/>. The actor ends with the connection. The session lives on until it is closed or expires.
 /// </summary>
 /// <remarks>
-/// How requests are passed on and answered is in SessionActor.Requests.cs, whom the connection is known as in
-/// SessionActor.Identity.cs, and what is special about a session that only this server knows in SessionActor.Local.cs.
+/// How requests are passed on and answered is in SessionActor.Requests.cs, and what is special about a session that only this
+/// server knows in SessionActor.Local.cs. An open or closing connection is held while the server has no leader: it takes
+/// requests as before, but sends nothing.
 /// </remarks>
 internal sealed partial class SessionActor : UntypedActor
 {
@@ -26,6 +28,8 @@ internal sealed partial class SessionActor : UntypedActor
     private readonly SessionOpening _opening;
     private readonly long _sessionId;
     private readonly int _timeoutMs;
+    private readonly ConnectionIdentity _identity;
+    private readonly WriteChannel _channel;
     private long _touchedMs;
     private DirectReads? _direct;
 
@@ -53,7 +57,8 @@ internal sealed partial class SessionActor : UntypedActor
         _opening = opening;
         _sessionId = opening.SessionId;
         _local = opening.How is Admission.OpenLocal or Admission.ReattachLocal;
-        _who = settings.SkipAcl ? ClientIdentities.AsSuper(who) : who;
+        _identity = new ConnectionIdentity(settings, neighbours.Replica, _sessionId, connection, static () => Context.GetLogger(), who);
+        _channel = new WriteChannel(_sessionId, neighbours.Peer, settings.HoldMs > 0 ? new UnansweredWrites(_queue) : null);
         _maxInFlight = sink.HoldsBack ? int.MaxValue : settings.MaxOutstandingRequests;
         _writesInFlight = sink.HoldsBack || settings.AkkaWrites is null ? null : new WriteBudget.Account(settings.AkkaWrites);
         _audited = settings.Audit is null ? null : [];
@@ -66,12 +71,12 @@ internal sealed partial class SessionActor : UntypedActor
         ActorMaker.Props(() => new SessionActor(settings, neighbours, request, sink, connection, opening, who));
 
     protected override void PreStart() =>
-        _neighbours.Replica.Tell(new AttachSession(_connection, _sessionId, Self, _who));
+        _neighbours.Replica.Tell(new AttachSession(_connection, _sessionId, Self, _identity.Who));
 
     protected override void PostStop()
     {
         _neighbours.Replica.Tell(new DetachSession(_connection));
-        _login?.Dispose();
+        _identity.Dispose();
         _writesInFlight?.Close();
         AuditUnanswered();
         _tellEnd?.Invoke(DisconnectReason.NotServing);
@@ -90,8 +95,19 @@ internal sealed partial class SessionActor : UntypedActor
     {
         switch (message)
         {
+            case SessionAttached attached when _request.LastZxidSeen > attached.LastApplied:
+                // A follower may commit a write before this server does, so the history decides whether it is worth waiting.
+                _neighbours.Peer.Tell(new GetPeerStatus());
+                break;
             case SessionAttached attached:
                 OnAttached(attached);
+                break;
+            case PeerStatus { Serving: true } status when status.LastProposed >= _request.LastZxidSeen:
+                _neighbours.Replica.Tell(new AwaitApplied(_connection, _request.LastZxidSeen));
+                break;
+            case PeerStatus status:
+                Context.Parent.Tell(new ClientIsAhead(_opening.Remote, _request.LastZxidSeen, status.LastCommitted));
+                End(DisconnectReason.Behind);
                 break;
             default:
                 Otherwise(message);
@@ -127,6 +143,12 @@ internal sealed partial class SessionActor : UntypedActor
                 if (Answer(results.Results) is { } reason) End(reason);
                 _direct?.Delivered();
                 break;
+            case SessionSuspended:
+                Suspend();
+                break;
+            case SessionResumed resumed:
+                Resume(resumed);
+                break;
             case ReleaseClient { Reason: DisconnectReason.NotServing }:
                 _direct?.Forbid();
                 Become(Leaving);
@@ -153,6 +175,13 @@ internal sealed partial class SessionActor : UntypedActor
                 End(DisconnectReason.SessionMoved);
                 break;
             case SessionResults:
+                EndIfAnswered(reason);
+                break;
+            case SessionSuspended:
+                Suspend();
+                break;
+            case SessionResumed resumed:
+                Resume(resumed);
                 EndIfAnswered(reason);
                 break;
             case SessionEnded when reason == DisconnectReason.Closed:
@@ -195,8 +224,14 @@ internal sealed partial class SessionActor : UntypedActor
             case SessionUpgraded:
                 _local = false;
                 break;
-            case ResultsTold:
+            case ResultsTold or SessionSuspended:
                 End(DisconnectReason.NotServing);
+                break;
+            case HoldExpired expired:
+                if (_channel.IsSuspended && expired.Period == _channel.Period) Drop(DisconnectReason.NotServing);
+                break;
+            case SessionDropped dropped:
+                Drop(dropped.Reason);
                 break;
             case ReleaseClient release:
                 End(release.Reason);
@@ -213,12 +248,7 @@ internal sealed partial class SessionActor : UntypedActor
 
     private void OnAttached(SessionAttached attached)
     {
-        if (_request.LastZxidSeen > attached.LastApplied)
-        {
-            Context.Parent.Tell(new ClientIsAhead(_opening.Remote, _request.LastZxidSeen, attached.LastApplied));
-            End(DisconnectReason.Behind);
-            return;
-        }
+        _channel.Period = attached.Period;
         _direct = attached.Direct;
         if (_direct is not null) _sink.Offer(_direct);
         switch (_opening.How)
@@ -244,7 +274,7 @@ internal sealed partial class SessionActor : UntypedActor
     private void Ask(WriteRequest opening)
     {
         Become(Opening);
-        _neighbours.Peer.Tell(new SubmitWrites(_sessionId, [new NumberedWrite(_queue.Add(0), opening)]));
+        _channel.Submit(new SubmitWrites(_sessionId, [new NumberedWrite(_queue.Add(0), opening)]));
     }
 
     /// <summary>The opening is answered: nothing else was asked for yet.</summary>
@@ -297,6 +327,38 @@ internal sealed partial class SessionActor : UntypedActor
         Context.Parent.Tell(new SessionTouched(_sessionId));
     }
 
+    private void Suspend()
+    {
+        if (!_channel.TrySuspend())
+        {
+            End(DisconnectReason.NotServing);
+            return;
+        }
+        var hold = TimeSpan.FromMilliseconds(_settings.HoldMsFor(_timeoutMs));
+        Context.System.Scheduler.ScheduleTellOnce(hold, Self, new HoldExpired(_channel.Period), Self);
+    }
+
+    private void Resume(SessionResumed resumed)
+    {
+        var isInOrder = _channel.TryResume(resumed);
+        Deliver();
+        if (!isInOrder)
+        {
+            Drop(DisconnectReason.NotServing);
+            return;
+        }
+        _direct?.Delivered();
+        _settings.Metrics.ClientsResumed.Add(1);
+        // The leader has not heard of this client while the server had no link to it.
+        Context.Parent.Tell(new SessionTouched(_sessionId));
+    }
+
+    private void Drop(DisconnectReason reason)
+    {
+        _settings.Metrics.ClientsDropped.Add(1);
+        End(reason);
+    }
+
     private void Close(DisconnectReason reason)
     {
         Become(message => Closing(message, reason));
@@ -305,7 +367,7 @@ internal sealed partial class SessionActor : UntypedActor
 
     private void EndIfAnswered(DisconnectReason reason)
     {
-        if (_queue.Count == 0) End(reason);
+        if (_queue.Count == 0 && !_channel.IsSuspended) End(reason);
     }
 
     /// <summary>What is done may still be on its way here. <see cref="ResultsTold"/> comes after it.</summary>

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using Akka.Zab.Client;
 using Akka.Zab.Replica;
 
@@ -95,6 +96,10 @@ internal sealed record ClientGone;
 
 /// <summary>Registry to its sessions: this server serves no longer; let the client go.</summary>
 internal sealed record ReleaseClient(DisconnectReason Reason);
+
+/// <summary>Session to itself: the connection has been held as long as it may be, unless it has resumed since.</summary>
+/// <param name="Period">The service period that ended with the hold.</param>
+internal sealed record HoldExpired(int Period) : IDeadLetterSuppression;
 
 /// <summary>Anyone to the registry: answered by <see cref="SessionsStatus"/>.</summary>
 internal sealed record GetSessionsStatus;

@@ -9,8 +9,8 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Sessions;
 
 /// <summary>
-/// <c>/system/zab/sessions</c>: makes a session actor for each client that connects, lets all of them go when this server
-/// stops serving, and tells the peer which sessions were heard from. The sessions that only this server knows are its own,
+/// <c>/system/zab/sessions</c>: makes a session actor for each client that connects, disconnects all of them when this
+/// server stops serving and cannot hold them, and tells the peer which sessions were heard from. The sessions that only this server knows are its own,
 /// and expire here; the leader expires all others.
 /// </summary>
 internal sealed class SessionRegistry : UntypedActor, IWithTimers
@@ -46,6 +46,7 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
     private Service _service;
     private int _epoch;
     private bool _leads;
+    private bool _holdsConnections;
 
     public SessionRegistry(SessionSettings settings, IActorRef replica)
     {
@@ -228,12 +229,16 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
     private void OnServing(ServingChanged changed)
     {
         var service = changed.Serving ? Service.Full : changed.ReadOnly ? Service.ReadOnly : Service.None;
-        // What was under way in another epoch is not answered in this one; and who was let in to read only is to come
-        // again, as one who may do everything.
-        if (_service != Service.None && (service != _service || changed.Epoch != _epoch))
+        // The replica suspends and resumes held connections. Read-only clients reconnect, to get full sessions.
+        var endsConnections = _holdsConnections
+            ? service != Service.None && changed.ResumesAt is null
+            : _service != Service.None && !changed.Holds && (service != _service || changed.Epoch != _epoch);
+        _holdsConnections = changed.Holds;
+        if (endsConnections)
         {
             var release = new ReleaseClient(DisconnectReason.NotServing);
-            _settings.Metrics.ClientsDropped.Add(_clients.Count);
+            // A held connection counts itself.
+            if (_service != Service.None) _settings.Metrics.ClientsDropped.Add(_clients.Count);
             foreach (var session in _clients.Keys) session.Tell(release);
         }
         if (_neighbours?.Peer.Equals(Sender) != true) _neighbours = new SessionNeighbours(Sender, _replica);

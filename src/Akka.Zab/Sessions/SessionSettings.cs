@@ -29,6 +29,7 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
         {
             LocalSessions = reader.Flag("sessions.local"),
             LocalSessionsUpgrade = reader.Flag("sessions.local-upgrade"),
+            HoldMs = reader.Is("sessions.hold", "off") ? 0 : reader.Milliseconds("sessions.hold", 1, 60_000),
             Digest = reader.Flag("acl.digest"),
             SuperDigest = ReadSuperDigest(reader),
             SuperCertificate = reader.Text("acl.super-certificate"),
@@ -50,6 +51,9 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
 
     /// <summary>Whether a local session becomes one of the ensemble's when it needs that; otherwise it is refused.</summary>
     public bool LocalSessionsUpgrade { get; init; }
+
+    /// <summary>The longest time that a connection is held while the server has no leader, in milliseconds; 0 for not at all.</summary>
+    public int HoldMs { get; init; }
 
     /// <summary>Whether clients may authenticate with the scheme <c>digest</c>.</summary>
     public bool Digest { get; init; } = true;
@@ -92,6 +96,12 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
 
     /// <summary>Milliseconds of a clock that only goes forward.</summary>
     public long MonotonicMs => (long)Time.GetElapsedTime(0).TotalMilliseconds;
+
+    /// <summary>
+    /// How long the connection of a session is held, in milliseconds. If the server is cut off, the client needs the rest of its
+    /// timeout to move to another one.
+    /// </summary>
+    public int HoldMsFor(int timeoutMs) => Math.Min(HoldMs, timeoutMs / 5);
 
     private static string ReadSuperDigest(SettingsReader reader)
     {

@@ -35,8 +35,8 @@ internal enum WriteOutcome
     Answered,
 
     /// <summary>
-    /// It became an answer, or a transaction where another timeout was agreed; and the session's expiry is to be tracked
-    /// again.
+    /// It became an answer, or a transaction that records the new connection or timeout; and the session's expiry is to be
+    /// tracked again.
     /// </summary>
     SessionAttached,
 
@@ -72,6 +72,9 @@ internal sealed class Proposer(
     private readonly SessionOwners owners = new();
     private readonly BatchEncoder encoder = new();
     private uint counter;
+
+    /// <summary>Whether every reattachment is a transaction, so that all servers learn which connection owns a session.</summary>
+    public bool RecordsOwners { get; init; }
 
     /// <summary>The last transaction that was made; answers are released after it.</summary>
     public long Last { get; private set; } = tree.LastZxid;
@@ -212,7 +215,7 @@ internal sealed class Proposer(
 
         owners.Attach(reattach.SessionId, write);
         // Another timeout goes into history: the next leader expires the session by what is there.
-        if (reattach.TimeoutMs != session.TimeoutMs)
+        if (RecordsOwners || reattach.TimeoutMs != session.TimeoutMs)
         {
             var renewed = new OpenSession(reattach.SessionId, session.Secret, reattach.TimeoutMs);
             return TryPropose(write with { Operation = renewed }, time, out answer)

@@ -29,7 +29,7 @@ internal sealed class WriteBatcher(Peer peer, LeaderTerm term, Broadcast broadca
     /// <summary>Adds writes of this server's clients.</summary>
     public void Add(SubmitWrites writes)
     {
-        if (!Peer.Serving)
+        if (!Peer.Accepts(writes))
             return;
         foreach (var write in writes.Writes)
             Pending.Add(new OriginWrite(Self, writes.SessionId, write.RequestId, write.Operation, writes.Who, writes.Local));

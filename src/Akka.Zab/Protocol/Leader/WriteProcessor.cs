@@ -21,7 +21,10 @@ internal sealed class WriteProcessor(
     public void Start(ZnodeTree tree)
     {
         Invariant.Holds(tree.LastZxid == History.LastZxid, "the speculative tree has the whole history", tree.LastZxid, History.LastZxid);
-        Proposer = new Proposer(tree, term.Epoch, Settings.Rules, Settings.MaxTransactionBytes);
+        Proposer = new Proposer(tree, term.Epoch, Settings.Rules, Settings.MaxTransactionBytes)
+        {
+            RecordsOwners = Settings.HoldsConnections,
+        };
         Peer.Timers.StartPeriodicTimer(PeerTimer.Reap, PeerTimer.Reap, Settings.ReapInterval);
         changes.RecordSettings(tree);
         foreach (var (id, session) in tree.Sessions)

@@ -18,7 +18,7 @@ internal sealed class WriteForwarder(Peer peer, LeaderLink link) : PeerComponent
 
     public void Add(SubmitWrites writes)
     {
-        if (!Peer.Serving)
+        if (!Peer.Accepts(writes))
             return;
         if (batch.Count == 0 || awaitsLeader)
             Peer.FlushSoon();

@@ -1,0 +1,87 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Zab.Client;
+using Akka.Zab.Client.Sasl;
+using Akka.Zab.Replica;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Sessions;
+
+/// <summary>
+/// Whom a connection is known as: its address and its certificate from the start, then whatever the client proves with
+/// <c>digest</c> or SASL.
+/// </summary>
+/// <param name="settings">Of this server.</param>
+/// <param name="replica">Is told of each new identity.</param>
+/// <param name="sessionId">The session, for the log.</param>
+/// <param name="connection">The connection's number.</param>
+/// <param name="log">Gets the session's logger, which few sessions need.</param>
+/// <param name="who">What the connection is known by before it has said anything.</param>
+internal sealed class ConnectionIdentity(
+    SessionSettings settings, IActorRef replica, long sessionId, int connection, Func<ILoggingAdapter> log, Identities who) : IDisposable
+{
+    private ISaslServer? _login;
+
+    public Identities Who { get; private set; } = settings.SkipAcl ? ClientIdentities.AsSuper(who) : who;
+
+    public void Dispose() => _login?.Dispose();
+
+    public bool IsKnownAsRequired()
+    {
+        if (settings.RequiredSchemes.Count == 0) return true;
+        foreach (var scheme in settings.RequiredSchemes)
+            if (Who.Has(scheme)) return true;
+        return false;
+    }
+
+    public Reply Authenticate(AddAuth auth)
+    {
+        if (auth.Scheme == Identities.Digest && settings.Digest)
+        {
+            Recognise(ClientIdentities.With(Who, auth.Credentials, settings.SuperDigest));
+            return DoneReply.Instance;
+        }
+        // A connection is known by its address from the start; to say so changes nothing, as with ZooKeeper.
+        if (auth.Scheme == Identities.Ip) return DoneReply.Instance;
+        // So is the owner of a certificate, who has proved it to the port.
+        if (auth.Scheme == Identities.X509 && Who.Has(Identities.X509)) return DoneReply.Instance;
+        settings.Metrics.LoginsRefused.Add(1);
+        return new ErrorReply(ZabError.AuthFailed);
+    }
+
+    public Reply Authenticate(SaslLogin request)
+    {
+        if (settings.Sasl is not { } sasl) return new SaslReply(null);
+        // The protocol does not name the mechanism, but the first token does.
+        _login ??= sasl.Kerberos is { } kerberos && request.Token is [KerberosServer.FirstByte, ..]
+            ? new KerberosServer(kerberos)
+            : new DigestMd5Server(sasl.HashOf, settings.FillRandom);
+        var step = _login.Take(request.Token);
+        if (step.State == SaslState.Failed) return Refuse(sasl, step.Text);
+        if (step.State == SaslState.Done)
+        {
+            var user = Who.With(new Identity(Identities.Sasl, step.Text));
+            Recognise(sasl.IsSuper(step.Text) ? ClientIdentities.AsSuper(user) : user);
+        }
+        return new SaslReply(step.Token);
+    }
+
+    private Reply Refuse(SaslSettings sasl, string why)
+    {
+        settings.Metrics.LoginsRefused.Add(1);
+        log().Info("The SASL login of session 0x{0:x} is refused: {1}.", sessionId, why);
+        var required = settings.RequiredSchemes.Contains(Identities.Sasl);
+        if (sasl.AllowFailed && !required) return new SaslReply(null);
+        return new ErrorReply(required ? ZabError.SessionClosedRequireAuth : ZabError.AuthFailed);
+    }
+
+    /// <summary>
+    /// The client has proved who it is. That counts from now on, and for writes before it in the same run, as with
+    /// ZooKeeper.
+    /// </summary>
+    private void Recognise(Identities proved)
+    {
+        if (!ReferenceEquals(proved, Who)) replica.Tell(new IdentitiesChanged(connection, proved));
+        Who = proved;
+    }
+}
