@@ -14,6 +14,8 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
     protected static readonly int Offset =
         int.TryParse(Environment.GetEnvironmentVariable("PORT_OFFSET"), CultureInfo.InvariantCulture, out var offset) ? offset : 0;
 
+    private const int RelayShift = 20;
+
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
@@ -32,7 +34,7 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
     /// <summary>Whether it was started, and not stopped since.</summary>
     public bool Runs => processes.Count > 0;
 
-    public string Hosts => string.Join(',', Shape.Ids.Select(id => $"127.0.0.1:{Port(id)}"));
+    public string Hosts => string.Join(',', Shape.Ids.Select(Host));
 
     public IReadOnlyList<int> Ports => [.. Shape.Ids.Select(Port)];
 
@@ -65,8 +67,7 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
 
         foreach (var id in shape.Ids)
             Launch(id);
-        foreach (var id in shape.Ids)
-            await ServesAsync(id);
+        await AllServeAsync();
     }
 
     /// <summary>Starts a server on its existing data.</summary>
@@ -102,6 +103,13 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
         return watch.Elapsed;
     }
 
+    /// <summary>Restarts a killed server; completes when every server serves.</summary>
+    public Task RejoinAsync(int id)
+    {
+        Launch(id);
+        return AllServeAsync();
+    }
+
     /// <summary>The server that leads.</summary>
     public async Task<int> LeaderAsync()
     {
@@ -119,6 +127,12 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
 
         throw new InvalidOperationException($"{Name} has no leader.");
     }
+
+    public string Host(int id) => $"127.0.0.1:{Port(id)}";
+
+    /// <summary>The ports that a <see cref="DelayRelay"/> must connect before a relayed ensemble starts.</summary>
+    public IEnumerable<(int Relay, int Server)> RelayedPorts(Shape shape) =>
+        shape.Ids.Select(id => (PeerPort(id) + RelayShift, PeerPort(id)));
 
     public int ProcessOf(int id) => processes[id].Id;
 
@@ -163,6 +177,12 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
 
     protected int Port(int id) => firstPort + Offset + id - 1;
 
+    /// <summary>The port on which a server listens for replication traffic.</summary>
+    protected virtual int PeerPort(int id) => throw new NotSupportedException($"{Name} cannot be relayed.");
+
+    /// <summary>The port that the other servers connect to.</summary>
+    protected int AdvertisedPort(int id) => PeerPort(id) + (Shape.IsRelayed ? RelayShift : 0);
+
     protected string Folder(int id) => Path.Combine(folder, $"{id}");
 
     /// <summary>Writes the settings of a server into its folder.</summary>
@@ -177,6 +197,12 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
         var answer = await FourLetterClient.TryAskAsync(Port(id), "srvr");
         var line = answer?.Split('\n').FirstOrDefault(line => line.StartsWith(mode, StringComparison.Ordinal));
         return line?[mode.Length..].Trim();
+    }
+
+    private async Task AllServeAsync()
+    {
+        foreach (var id in Shape.Ids)
+            await ServesAsync(id);
     }
 
     private string LogTail(int id) => string.Join('\n', Directory.EnumerateFiles(Folder(id))

@@ -5,7 +5,8 @@ namespace Akka.Zab.Benchmarks.Ensembles;
 
 /// <summary>
 /// The load generators in C, in the folder <c>Load</c>: <c>zkflood</c>, which speaks the protocol itself, <c>zkload</c>,
-/// on ZooKeeper's client library, and <c>zkgap</c>; and the servers of <see cref="FloorEnsemble"/>. They are compiled first.
+/// on ZooKeeper's client library, and <c>zkgap</c>; the servers of <see cref="FloorEnsemble"/>; and the
+/// <see cref="DelayRelay"/>. They are compiled first.
 /// </summary>
 internal sealed partial class LoadTools(string built)
 {
@@ -14,7 +15,10 @@ internal sealed partial class LoadTools(string built)
         var sources = Path.Combine(Repository.Root, "tests", "Akka.Zab.Benchmarks", "Load");
         Directory.CreateDirectory(into);
         foreach (var (name, libraries) in ((string, string[])[])
-            [("zkflood", ["-lm", "-lpthread"]), ("zkload", ["-lzookeeper_st", "-lm"]), ("zkgap", ["-lpthread"]), ("zkfloor", [])])
+            [
+                ("zkflood", ["-lm", "-lpthread"]), ("zkload", ["-lzookeeper_st", "-lm"]), ("zkgap", ["-lpthread"]), ("zkfloor", []),
+                ("zkdelay", ["-lpthread"]),
+            ])
         {
             await new Command(["gcc", "-O2", "-o", Path.Combine(into, name), Path.Combine(sources, name + ".c"), .. libraries]).OutputAsync();
         }
@@ -24,6 +28,9 @@ internal sealed partial class LoadTools(string built)
 
     /// <summary>The executable of <see cref="FloorEnsemble"/>.</summary>
     public string Floor => Path.Combine(built, "zkfloor");
+
+    /// <summary>The executable of <see cref="DelayRelay"/>.</summary>
+    public string Relay => Path.Combine(built, "zkdelay");
 
     /// <summary>Compiles <c>etcdflood</c>, the load generator on etcd's Go client.</summary>
     public Task CompileEtcdsAsync() =>

@@ -3,6 +3,9 @@ namespace Akka.Zab.Benchmarks.Ensembles;
 /// <summary>How many servers of which kind; the observers have the highest numbers.</summary>
 internal sealed record Shape(int Voters = 3, int Observers = 0)
 {
+    /// <summary>Whether the servers reach each other through a <see cref="DelayRelay"/>.</summary>
+    public bool IsRelayed { get; init; }
+
     public int Servers => Voters + Observers;
 
     public IEnumerable<int> Ids => Enumerable.Range(1, Servers);

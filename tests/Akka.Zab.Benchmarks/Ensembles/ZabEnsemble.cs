@@ -54,7 +54,7 @@ internal sealed class ZabEnsemble(string folder, string? otherBuild = null, int 
     {
         var members = string.Concat(Shape.Ids.Select(member =>
             $$"""
-            { id = {{member}}, address = "{{Protocol}}://zab@127.0.0.1:{{RemotePort(member)}}"
+            { id = {{member}}, address = "{{Protocol}}://zab@127.0.0.1:{{AdvertisedPort(member)}}"
               role = {{(Shape.Observes(member) ? "observer" : "participant")}}, client = "127.0.0.1:{{Port(member)}}" }
 
             """));
@@ -66,7 +66,7 @@ internal sealed class ZabEnsemble(string folder, string? otherBuild = null, int 
             {{members}}]
               client-port { host = "127.0.0.1", port = {{Port(id)}} }
             }
-            akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{RemotePort(id)}} }
+            akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{PeerPort(id)}}, public-port = {{AdvertisedPort(id)}} }
             {{Settings}}
             {{MoreSettings}}
             """);
@@ -78,7 +78,7 @@ internal sealed class ZabEnsemble(string folder, string? otherBuild = null, int 
             otherBuild ?? Repository.Server)
         .With(Variables);
 
-    private int RemotePort(int id) => FirstRemotePort + Offset + shift + id - 1;
+    protected override int PeerPort(int id) => FirstRemotePort + Offset + shift + id - 1;
 
     private string Config(int id) => Path.Combine(Folder(id), "zab.conf");
 }

@@ -22,7 +22,9 @@ internal static class ScalingRun
         string[] known = [.. dimensions.Select(dimension => dimension.Name), Children];
         if (names.FirstOrDefault(name => !known.Contains(name)) is { } unknown)
             throw new ArgumentException($"Unknown dimension {unknown}; choose from {string.Join(", ", known)}.");
-        var wanted = File.Exists(ZooKeeperProcess.Jar) ? Systems.Among("zab", "zookeeper") : Systems.Among("zab");
+        var wanted = ZooKeeperEnsemble.IsAvailable ? Systems.Among("zab", "zookeeper") : Systems.Among("zab");
+        if (wanted.Contains("zookeeper"))
+            Console.WriteLine(await ZooKeeperEnsemble.ReleaseAsync());
         var tools = await LoadTools.CompileAsync(Path.Combine(work, "tools"));
         await using var ours = new ZabEnsemble(Path.Combine(work, "zab"))
         {

@@ -29,6 +29,15 @@ internal sealed record Row(string Key, string What, bool HigherIsBetter, Part Pa
         Time("idle-new", "one idle server in its first minutes, % of a core", Part.Rounds),
         Time("watch", "5,000 watchers notified, ms", Part.Rounds),
         Time("sessions", "5,000 sessions opened, s", Part.Rounds),
+        Throughput("lock", "hand-offs of one lock among 9 clients"),
+        .. DelayedWrites.Cases.Select(static one => one.Row),
+        Time("p999-set", "one set at a time, p99.9 ms", Part.Tail),
+        Time("max-set", "one set at a time, maximum ms", Part.Tail),
+        Time("p999-after-kills", "one set at a time after three leader kills, p99.9 ms", Part.Tail),
+        Time("max-after-kills", "one set at a time after three leader kills, maximum ms", Part.Tail),
+        new("kept", "leader killed: connections to surviving servers that stay open without an error, %", true, Part.Connections),
+        new("disconnects", "leader killed: disconnects among the 8 clients of surviving servers, mean", false, Part.Connections),
+        new("errors", "leader killed: failed requests of those clients, mean", false, Part.Connections),
         Time("gap", "leader killed: longest time without an acknowledged write, ms", Part.Gap),
         Time("znode", "live heap for each of a million znodes with 131 bytes of data, bytes", Part.Million),
         Time("resident", "resident memory of a server with a million znodes, MiB", Part.Million),
@@ -37,6 +46,9 @@ internal sealed record Row(string Key, string What, bool HigherIsBetter, Part Pa
         Time("stall-server", "longest time without a reply from one server, ms", Part.Million),
         Time("stall-machine", "longest scheduling delay in the load generator meanwhile, ms", Part.Million),
     ];
+
+    /// <summary>The names that select this row on the command line.</summary>
+    public IEnumerable<string> Names => ["all", Part.ToString().ToLowerInvariant(), Key];
 
     /// <summary>Whether this build is worse than another one by more than a tenth.</summary>
     /// <param name="ratio">This one's result to the other's.</param>
@@ -47,11 +59,20 @@ internal sealed record Row(string Key, string What, bool HigherIsBetter, Part Pa
     private static Row Time(string key, string what, Part part) => new(key, what, false, part);
 }
 
-/// <summary>What is measured together.</summary>
+/// <summary>What is measured together. On the command line, the name of a part in lower case selects its rows.</summary>
 internal enum Part
 {
     /// <summary>Short measurements, in every round, the systems in turn.</summary>
     Rounds,
+
+    /// <summary>Writes with a delay between the servers.</summary>
+    Delay,
+
+    /// <summary>The slowest of many single writes.</summary>
+    Tail,
+
+    /// <summary>What clients notice of leader kills.</summary>
+    Connections,
 
     /// <summary>Many kills in one ensemble.</summary>
     Gap,

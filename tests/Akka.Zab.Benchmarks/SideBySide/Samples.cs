@@ -10,25 +10,33 @@ internal sealed class Samples(string? file)
 {
     private readonly List<(string System, string Key, double Value)> all = [];
 
+    /// <summary>The ZooKeeper releases that were measured.</summary>
+    public SortedSet<string> Releases { get; } = new(StringComparer.Ordinal);
+
     public void Add(string system, string key, double value)
     {
-        var text = FormattableString.Invariant($"{system}\t{key}\t{value:0.####}");
         // Idle servers are measured all at once.
         lock (all)
         {
             all.Add((system, key, value));
-            Console.Error.WriteLine(text);
-            if (file is not null)
-                File.AppendAllText(file, text + "\n");
+            Write(FormattableString.Invariant($"{system}\t{key}\t{value:0.####}"));
         }
+    }
+
+    public void AddRelease(string release)
+    {
+        Releases.Add(release);
+        Write($"release\t{release}");
     }
 
     public void Read(string from)
     {
-        foreach (var line in File.ReadLines(from))
+        foreach (var fields in File.ReadLines(from).Select(static line => line.Split('\t')))
         {
-            if (line.Split('\t') is [var system, var key, var value])
+            if (fields is [var system, var key, var value])
                 all.Add((system, key, double.Parse(value, CultureInfo.InvariantCulture)));
+            else if (fields is ["release", var release])
+                Releases.Add(release);
         }
     }
 
@@ -37,4 +45,11 @@ internal sealed class Samples(string? file)
 
     public static double Median(double[] sorted) =>
         (sorted[sorted.Length / 2] + sorted[(sorted.Length - 1) / 2]) / 2;
+
+    private void Write(string line)
+    {
+        Console.Error.WriteLine(line);
+        if (file is not null)
+            File.AppendAllText(file, line + "\n");
+    }
 }

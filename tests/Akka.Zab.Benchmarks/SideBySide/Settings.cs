@@ -17,6 +17,12 @@ internal sealed record Settings(int Rounds, double Seconds, IReadOnlyList<Row> R
     /// <summary>Leaders killed one after the other, of each system.</summary>
     public int Kills { get; } = (int)Number("KILLS", 10);
 
+    /// <summary>The share of refused writes among the requests during those kills.</summary>
+    public double RefusedPercent { get; } = Number("REFUSED_PERCENT", 1);
+
+    /// <summary>The duration of each measurement of the slowest single writes.</summary>
+    public double TailSeconds { get; } = Number("TAIL_SECS", 60);
+
     public int Znodes { get; } = (int)Number("ZNODES", 1_000_000);
 
     /// <summary>For how long the mixed load runs in which the longest stall is looked for.</summary>
@@ -39,6 +45,10 @@ internal sealed record Settings(int Rounds, double Seconds, IReadOnlyList<Row> R
 /// <summary>A system under measurement, and what measures it.</summary>
 internal sealed record Bench(Settings Settings, Ensemble Ensemble, LoadTools Tools, Samples Samples)
 {
+    /// <summary>True if a server or a load generator has caused the exception.</summary>
+    public static bool IsFailedLoad(Exception e) => e is InvalidOperationException or IOException or KeyNotFoundException
+        or InvalidDataException or OperationCanceledException or System.Net.Sockets.SocketException;
+
     public void Add(string key, double value) => Samples.Add(Ensemble.Name, key, value);
 
     public Task<IReadOnlyDictionary<string, double>> FloodAsync(FormattableString arguments) =>
@@ -54,8 +64,7 @@ internal sealed record Bench(Settings Settings, Ensemble Ensemble, LoadTools Too
         {
             await load();
         }
-        catch (Exception e) when (e is InvalidOperationException or IOException or KeyNotFoundException
-            or System.Net.Sockets.SocketException)
+        catch (Exception e) when (IsFailedLoad(e))
         {
             await Console.Error.WriteLineAsync($"{Ensemble.Name}, {what}: {e.Message}");
         }

@@ -32,6 +32,13 @@ internal static class ShortRows
             await bench.TryAnywayAsync("warm-up", () => bench.FloodAsync(load));
     }
 
+    /// <summary>Starts the ensemble, and warms it up with single writes through every server.</summary>
+    public static async Task StartForSingleWritesAsync(Bench bench, Shape shape)
+    {
+        await bench.Ensemble.StartAsync(shape);
+        await bench.FloodAsync($"-m set -c {shape.Servers} -w 1 -d {bench.Settings.WarmUpSeconds}");
+    }
+
     /// <summary>Measures ensembles that are started.</summary>
     public static async Task RunAsync(IReadOnlyList<Bench> benches, Settings settings)
     {
@@ -50,6 +57,9 @@ internal static class ShortRows
             await turns.TakeAsync($"p99-{mode}", bench => PacedAsync(bench, mode));
         await FloodAsync(turns, "watch", Watchers(settings), "mean_ms");
         await FloodAsync(turns, "sessions", Sessions(settings), "open_secs");
+        // The floor has no tree, and so no lock nodes.
+        await new Turns([.. benches.Where(static bench => bench.Ensemble is not FloorEnsemble)], settings).TakeAsync(
+            "lock", async bench => [("lock", await ContendedLock.RunAsync(bench.Ensemble.Ports, TimeSpan.FromSeconds(seconds)))]);
         // Last, because what the creates make stays.
         foreach (var mode in (string[])["ephemeral", "create"])
             await FloodAsync(turns, mode, $"-m {mode} -d {seconds}");
@@ -69,18 +79,19 @@ internal static class ShortRows
     /// </summary>
     private static async Task<(string, double)[]> OneAtATimeAsync(Bench bench, string mode)
     {
-        var hosts = bench.Ensemble.Hosts.Split(',');
-        var load = FormattableString.Invariant($"-m {mode} -c 1 -w 1 -k 1 -d {bench.Settings.Seconds / hosts.Length} -q");
         var before = bench.Ensemble.Cpu();
+        var (medianMs, requests) = await OneAtATimeAsync(bench, mode, bench.Ensemble.Hosts.Split(','));
+        return [($"{mode}-one", medianMs), ($"{mode}-cpu", (bench.Ensemble.Cpu() - before).TotalMilliseconds / requests)];
+    }
+
+    /// <summary>Sends single requests to one host after the other. The latency is the median of the hosts' medians.</summary>
+    public static async Task<(double MedianMs, double Requests)> OneAtATimeAsync(Bench bench, string mode, string[] hosts)
+    {
+        var load = FormattableString.Invariant($"-m {mode} -c 1 -w 1 -k 1 -d {bench.Settings.Seconds / hosts.Length} -q");
         List<IReadOnlyDictionary<string, double>> runs = [];
         foreach (var host in hosts)
             runs.Add(await bench.Tools.RunAsync("zkload", host, load));
-        var used = bench.Ensemble.Cpu() - before;
-        return
-        [
-            ($"{mode}-one", Samples.Median([.. runs.Select(static run => run["p50_ms"]).Order()])),
-            ($"{mode}-cpu", used.TotalMilliseconds / runs.Sum(static run => run["ops"])),
-        ];
+        return (Samples.Median([.. runs.Select(static run => run["p50_ms"]).Order()]), runs.Sum(static run => run["ops"]));
     }
 
     /// <summary>The mean of each system's servers, all in the same seconds, when what the loads have called for is done.</summary>

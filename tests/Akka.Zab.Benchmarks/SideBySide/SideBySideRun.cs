@@ -12,11 +12,10 @@ internal static class SideBySideRun
     /// <exception cref="ArgumentException">There is no such row.</exception>
     public static IReadOnlyList<Row> Select(IReadOnlyCollection<string> names)
     {
-        var unknown = names.FirstOrDefault(name => name is not ("all" or "rounds" or "million") && Row.All.All(row => row.Key != name));
-        if (unknown is not null)
-            throw new ArgumentException($"Unknown row {unknown}; choose from {string.Join(", ", Row.All.Select(row => row.Key))}.");
-        return [.. Row.All.Where(row => names.Count == 0 || names.Contains("all") || names.Contains(row.Key)
-            || (names.Contains("rounds") && row.Part == Part.Rounds) || (names.Contains("million") && row.Part == Part.Million))];
+        string[] known = [.. Row.All.SelectMany(static row => row.Names).Distinct()];
+        if (names.Except(known).FirstOrDefault() is { } unknown)
+            throw new ArgumentException($"Unknown row {unknown}; choose from {string.Join(", ", known)}.");
+        return [.. Row.All.Where(row => names.Count == 0 || row.Names.Any(names.Contains))];
     }
 
     public static async Task RunAsync(Settings settings, string work, string file, string command)
@@ -26,14 +25,14 @@ internal static class SideBySideRun
         var systems = otherBuild is null
             ? Systems.Among("zab", "zookeeper", FloorEnsemble.Floor, "etcd")
             : Systems.Among("zab", "zookeeper");
-        if (!File.Exists(ZooKeeperProcess.Jar) && otherBuild is null && systems.Contains("zookeeper"))
-            throw new ArgumentException($"{ZooKeeperProcess.Jar} is missing. Install Debian's zookeeper package.");
+        var samples = new Samples(file);
+        if (otherBuild is null && systems.Contains("zookeeper"))
+            samples.AddRelease(await ZooKeeperEnsemble.ReleaseAsync());
         var tools = await LoadTools.CompileAsync(Path.Combine(work, "tools"));
         await using var ours = new ZabEnsemble(Path.Combine(work, "zab"));
         await using Ensemble theirs = otherBuild is null
             ? new ZooKeeperEnsemble(Path.Combine(work, "zookeeper"))
             : new ZabEnsemble(Path.Combine(work, "other"), otherBuild, shift: 100);
-        var samples = new Samples(file);
         Bench[] Wanted(string name, Ensemble ensemble) => systems.Contains(name) ? [new(settings, ensemble, tools, samples)] : [];
         Bench[] both = [.. Wanted("zookeeper", theirs), .. Wanted("zab", ours)];
         await using var floor = new FloorEnsemble(Path.Combine(work, "floor"), tools.Floor);
@@ -43,6 +42,11 @@ internal static class SideBySideRun
         {
             for (var round = 1; settings.Wants(Part.Rounds) && round <= settings.Rounds; round++)
                 await RoundAsync(rounds, settings, $"round {round} of {settings.Rounds}", watch);
+            await DelayedWrites.RunAsync(both, settings, tools);
+            if (settings.Wants(Part.Tail))
+                await EachAsync(both, TailLatency.RunAsync, "slowest writes", watch);
+            if (settings.Wants(Part.Connections))
+                await EachAsync(both, KeptConnections.RunAsync, "connections through leader kills", watch);
             if (settings.Wants(Part.Gap))
                 await EachAsync(both, LeaderKills.RunAsync, "leaders killed", watch);
             if (settings.Wants(Part.Million))
@@ -53,7 +57,7 @@ internal static class SideBySideRun
         finally
         {
             Table.Print(samples, FormattableString.Invariant(
-                $"`{command}`, {settings.WarmUpSeconds} s of warm-up before each round and before the kills"));
+                $"`{command}`, {settings.WarmUpSeconds} s of warm-up"));
         }
     }
 
@@ -82,7 +86,7 @@ internal static class SideBySideRun
             {
                 await run(bench);
             }
-            catch (InvalidOperationException e)
+            catch (Exception e) when (Bench.IsFailedLoad(e))
             {
                 await Console.Error.WriteLineAsync($"{bench.Ensemble.Name}: {e.Message}");
                 await bench.Ensemble.StopAsync();

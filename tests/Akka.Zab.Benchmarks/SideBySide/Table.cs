@@ -18,7 +18,8 @@ internal static class Table
         var isBuild = Row.All.Any(row => samples.Of(ZabEnsemble.OtherBuild, row.Key).Length > 0);
         var beside = isBuild ? ZabEnsemble.OtherBuild : ZooKeeper;
         string[] more = [.. More.Where(system => Row.All.Any(row => samples.Of(system, row.Key).Length > 0))];
-        Console.WriteLine($"| | Akka.Zab | {beside} | ratio |{(isBuild ? " |" : "")}{string.Concat(more.Select(static system => $" {system} |"))}");
+        var heading = isBuild || samples.Releases.Count == 0 ? beside : string.Join(" and ", samples.Releases);
+        Console.WriteLine($"| | Akka.Zab | {heading} | ratio |{(isBuild ? " |" : "")}{string.Concat(more.Select(static system => $" {system} |"))}");
         Console.WriteLine($"|---|---:|---:|---:|{(isBuild ? "---|" : "")}{string.Concat(more.Select(static _ => "---:|"))}");
         foreach (var row in Row.All)
         {
@@ -42,7 +43,7 @@ internal static class Table
 
     private static string Number(double value) => value switch
     {
-        double.NaN => "",
+        double.NaN or double.PositiveInfinity => "",
         >= 10_000 => (Math.Round(value / 100) * 100).ToString("n0", CultureInfo.InvariantCulture),
         >= 100 => value.ToString("n0", CultureInfo.InvariantCulture),
         >= 10 => value.ToString("n1", CultureInfo.InvariantCulture),

@@ -1,7 +1,5 @@
-using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
-using System.Text;
 
 namespace Akka.Zab.Testing;
 
@@ -70,14 +68,7 @@ public sealed class RawClient(IReadOnlyList<int> ports) : IDisposable
     {
         var reply = await CallAsync(RequestType.GetChildren, frame => frame.String(path).Bool(false));
         if (reply is not { Error: 0 }) throw new InvalidDataException($"Listing {path} failed with {reply?.Error}.");
-        var names = new List<string>();
-        var at = 4;
-        for (var count = BinaryPrimitives.ReadInt32BigEndian(reply.Body); count > 0; count--)
-        {
-            var length = BinaryPrimitives.ReadInt32BigEndian(reply.Body.AsSpan(at));
-            names.Add(Encoding.UTF8.GetString(reply.Body, at + 4, length));
-            at += 4 + length;
-        }
+        var names = reply.Names();
         names.Sort(StringComparer.Ordinal);
         return names;
     }

@@ -6,7 +6,22 @@ using System.Text;
 namespace Akka.Zab.Testing;
 
 /// <summary>A reply or a watch event: its header, and its undecoded body.</summary>
-public sealed record RawReply(int Xid, long Zxid, int Error, byte[] Body);
+public sealed record RawReply(int Xid, long Zxid, int Error, byte[] Body)
+{
+    /// <summary>Decodes the body of a reply that lists children.</summary>
+    public List<string> Names()
+    {
+        var names = new List<string>();
+        var at = 4;
+        for (var count = BinaryPrimitives.ReadInt32BigEndian(Body); count > 0; count--)
+        {
+            var length = BinaryPrimitives.ReadInt32BigEndian(Body.AsSpan(at));
+            names.Add(Encoding.UTF8.GetString(Body, at + 4, length));
+            at += 4 + length;
+        }
+        return names;
+    }
+}
 
 /// <summary>A ZooKeeper session on one connection. It sends exactly what the test asks for: no pings and no retries.</summary>
 /// <param name="stream">The connection, plain or TLS.</param>

@@ -1,0 +1,61 @@
+using Akka.Zab.Benchmarks.Ensembles;
+
+namespace Akka.Zab.Benchmarks.SideBySide;
+
+/// <summary>One write at a time, with a delay between the servers and none between a client and its server.</summary>
+internal static class DelayedWrites
+{
+    public static IReadOnlyList<Case> Cases { get; } =
+    [
+        .. from servers in (int[])[3, 5]
+           from roundTripMs in (int[])[1, 10]
+           from atLeader in (bool[])[true, false]
+           select new Case(servers, roundTripMs, atLeader),
+    ];
+
+    public static async Task RunAsync(IReadOnlyList<Bench> benches, Settings settings, LoadTools tools)
+    {
+        foreach (var cases in Cases.Where(one => settings.Wants(one.Row.Key)).GroupBy(static one => one.Servers))
+        {
+            var shape = new Shape(cases.Key) { IsRelayed = true };
+            using var relay = new DelayRelay(tools, benches.SelectMany(bench => bench.Ensemble.RelayedPorts(shape)));
+            await relay.SetRoundTripAsync(0);
+            List<Bench> started = [];
+            foreach (var bench in benches)
+            {
+                await bench.TryAnywayAsync("start", async () =>
+                {
+                    await ShortRows.StartForSingleWritesAsync(bench, shape);
+                    started.Add(bench);
+                });
+            }
+
+            var turns = new Turns(started, settings);
+            foreach (var one in cases)
+            {
+                await relay.SetRoundTripAsync(one.RoundTripMs);
+                await turns.TakeAsync(one.Row.Key, async bench => [(one.Row.Key, await MedianMsAsync(bench, one.AtLeader))]);
+            }
+
+            foreach (var bench in benches)
+                await bench.Ensemble.StopAsync();
+        }
+    }
+
+    private static async Task<double> MedianMsAsync(Bench bench, bool atLeader)
+    {
+        var leader = await bench.Ensemble.LeaderAsync();
+        int[] servers = atLeader ? [leader] : [.. bench.Ensemble.Shape.Ids.Except([leader])];
+        return (await ShortRows.OneAtATimeAsync(bench, "set", [.. servers.Select(bench.Ensemble.Host)])).MedianMs;
+    }
+
+    /// <summary>The conditions of one row.</summary>
+    internal sealed record Case(int Servers, int RoundTripMs, bool AtLeader)
+    {
+        public Row Row => new(
+            $"{(AtLeader ? "leader" : "follower")}-{Servers}-{RoundTripMs}ms",
+            $"one set {(AtLeader ? "at the leader" : "through a follower")}, {Servers} servers, {RoundTripMs} ms round trip, p50 ms",
+            false,
+            Part.Delay);
+    }
+}
