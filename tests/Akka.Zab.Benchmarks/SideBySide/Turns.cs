@@ -9,8 +9,6 @@ namespace Akka.Zab.Benchmarks.SideBySide;
 /// </summary>
 internal sealed class Turns(IReadOnlyList<Bench> benches, Settings settings)
 {
-    private const int MostAttempts = 10;
-
     /// <summary>The cores that the JIT compilers of all servers may use during a measurement.</summary>
     private const double LittleCompiling = 0.05;
 
@@ -48,7 +46,7 @@ internal sealed class Turns(IReadOnlyList<Bench> benches, Settings settings)
             var compilers = new CompilerTime(bench.Ensemble.Processes);
             var results = await measure(bench);
             var cores = compilers.Cores();
-            if (cores > LittleCompiling && attempt < MostAttempts)
+            if (cores > LittleCompiling && attempt < settings.Attempts)
                 continue;
             if (attempt > 1)
                 await Console.Error.WriteLineAsync($"{bench.Ensemble.Name} {key}: attempt {attempt}, compilers at {cores:f2} cores");
