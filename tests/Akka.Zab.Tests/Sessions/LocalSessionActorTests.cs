@@ -181,6 +181,8 @@ public class LocalSessionActorTests : Akka.TestKit.Xunit2.TestKit
     public void A_client_that_has_seen_more_than_this_server_is_refused()
     {
         Attach(Admission.OpenLocal, zxid: 4, seen: 5);
+        _peer.ExpectMsg<GetPeerStatus>();
+        _peer.Reply(RegistryTestKit.StatusAt(committed: 4, proposed: 4));
         Assert.Equal(DisconnectReason.Behind, _client.ExpectMsg<ConnectRefused>().Reason);
         Assert.Equal((5, 4), (_registry.ExpectMsg<ClientIsAhead>() is var told ? (told.Seen, told.Applied) : default));
         Assert.False(_registry.HasMessages);

@@ -96,6 +96,10 @@ public abstract class RegistryTestKit : Akka.TestKit.Xunit2.TestKit
         return client.ExpectMsg<Disconnected>().Reason;
     }
 
+    /// <summary>The status of a serving follower.</summary>
+    internal static PeerStatus StatusAt(long committed, long proposed) =>
+        new(3, ServerRole.Following, 1, 1, proposed, committed, 0, 0, 0, 0, 0, 0, Serving: true);
+
     /// <summary>The one write that the peer is asked to propose next.</summary>
     private protected NumberedWrite Submitted() => Assert.Single(Peer.ExpectMsg<SubmitWrites>().Writes);
 }

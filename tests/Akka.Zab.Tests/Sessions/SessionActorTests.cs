@@ -62,6 +62,8 @@ public class SessionActorTests : Akka.TestKit.Xunit2.TestKit
         var session = Start(new Connect(0, [], 5000, 10));
         _replica.ExpectMsg<AttachSession>();
         session.Tell(new SessionAttached(9), _replica);
+        _peer.ExpectMsg<GetPeerStatus>();
+        _peer.Reply(RegistryTestKit.StatusAt(committed: 9, proposed: 9));
         Assert.Equal(DisconnectReason.Behind, _client.ExpectMsg<ConnectRefused>().Reason);
         _replica.ExpectMsg<DetachSession>();
     }

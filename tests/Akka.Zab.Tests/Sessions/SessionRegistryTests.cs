@@ -121,8 +121,25 @@ public class SessionRegistryTests : RegistryTestKit
             Registry.Tell(new AttachClient(
                 new Connect(0, [], 5000, LastZxidSeen: 17), new ActorSink(_client, TestActor), "1.2.3.4:5"));
             Replica.ExpectMsg<AttachSession>().Session.Tell(new SessionAttached(7), Replica);
+            Peer.ExpectMsg<GetPeerStatus>();
+            Peer.Reply(StatusAt(committed: 7, proposed: 16));
             Assert.Equal(DisconnectReason.Behind, _client.ExpectMsg<ConnectRefused>().Reason);
         });
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Held_clients_are_disconnected_only_if_the_server_serves_again_without_resuming_them(bool resumes)
+    {
+        Serve();
+        var session = Open().Session;
+        Registry.Tell(new ServingChanged(ServerRole.Looking, 0, 0, Serving: false) { Holds = true }, Peer);
+        Registry.Tell(new ServingChanged(ServerRole.Following, 2, 2, Serving: true) { ResumesAt = resumes ? 1 : null }, Peer);
+        Status();
+        AwaitHandled(session);
+
+        Assert.Equal(!resumes, Replica.HasMessages);
     }
 
     [Fact]
