@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Zab.Protocol;
 using Akka.Zab.Replica;
 using Akka.Zab.TestKit;
 
@@ -69,15 +68,8 @@ internal sealed class LocalEnsemble(string settings = "") : IDisposable
 
     public Task StopAsync(int id) => _systems.StopAsync(id);
 
-    /// <summary>Waits until these serve; one of them leads.</summary>
-    public async Task AllServeAsync(params int[] ids)
-    {
-        foreach (var id in ids) await Zab.Get(Servers[id]).WhenServingAsync().WaitAsync(Patience);
-        var leaders = 0;
-        foreach (var id in ids)
-            if ((await Zab.Get(Servers[id]).StatusAsync()).Role == ServerRole.Leading) leaders++;
-        Assert.Equal(1, leaders);
-    }
+    /// <summary>Waits until these servers serve in one epoch, with one of them as their leader.</summary>
+    public Task AllServeAsync(params int[] ids) => Convergence.WaitAsync([.. ids.Select(id => Servers[id])], Patience);
 
     public async Task<int> LeaderAsync() => (await Zab.Get(Servers.Values.First()).StatusAsync()).Leader;
 

@@ -12,7 +12,8 @@ public sealed class SecretTests : IDisposable
 
     private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly LocalEnsemble _ensemble = new(Secret);
+    /// <summary>The sync limit is as long as the tests' timeout, so that a pause of this process cannot cause an election.</summary>
+    private readonly LocalEnsemble _ensemble = new($"{Secret}, sync-limit = 150");
 
     public void Dispose() => _ensemble.Dispose();
 
@@ -52,6 +53,8 @@ public sealed class SecretTests : IDisposable
         await _ensemble.StartAllAsync();
         await _ensemble.StopAsync(3);
         await _ensemble.AllServeAsync(1, 2);
+        var leader = Zab.Get(_ensemble.Servers[await _ensemble.LeaderAsync()]);
+        var epoch = (await leader.StatusAsync()).Epoch;
         var (heard, said) = (Listen(_ensemble.Servers[1]), Listen(_ensemble.Servers[2]));
         _ensemble.Start(3, own);
         var outsider = Listen(_ensemble.Servers[3]);
@@ -59,7 +62,8 @@ public sealed class SecretTests : IDisposable
         Assert.Contains(here, await (await Task.WhenAny(heard(here), said(here))).WaitAsync(TestTimeout));
         Assert.Contains(there, await outsider(there).WaitAsync(TestTimeout));
         Assert.False(Zab.Get(_ensemble.Servers[3]).WhenServingAsync().IsCompleted);
-        Assert.Equal(1, (await Zab.Get(_ensemble.Servers[await _ensemble.LeaderAsync()]).StatusAsync()).SyncedFollowers);
+        var status = await leader.StatusAsync();
+        Assert.Equal((epoch, 1), (status.Epoch, status.SyncedFollowers));
     }
 
     private static Func<string, Task<string>> Listen(ActorSystem system)

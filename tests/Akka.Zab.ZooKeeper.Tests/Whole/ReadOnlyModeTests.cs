@@ -2,6 +2,7 @@ using System.Net;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Client;
+using Akka.Zab.Tests.Hosting;
 
 namespace Akka.Zab.ZooKeeper.Tests.Whole;
 
@@ -146,10 +147,7 @@ public sealed class ReadOnlyModeTests : IAsyncLifetime
 
     IPEndPoint Port(int id) => ZooKeeperPort.Get(_servers[id]).Endpoint;
 
-    async Task ServeAsync(params int[] ids)
-    {
-        foreach (var id in ids) await Zab.Get(_servers[id]).WhenServingAsync().WaitAsync(_patience);
-    }
+    Task ServeAsync(params int[] ids) => Convergence.WaitAsync([.. ids.Select(id => _servers[id])], _patience);
 
     async Task ReadOnlyAsync(int id)
     {
