@@ -38,7 +38,7 @@ internal sealed class ServerProcess(
     {
         _process?.Dispose();
         _process = ZabProcess.CommandFor(["server", "--config", Configuration(), "--data", Data, "--log", Log])
-            .Under(network.In(id)).Start();
+            .Under(network.In(id)).InOwnSession().Start();
         _process.ErrorDataReceived += (_, line) => _lastError = line.Data ?? _lastError;
         _process.OutputDataReceived += (_, _) => { };
         _process.BeginErrorReadLine();

@@ -28,7 +28,7 @@ internal sealed class LeaseOwner : IAsyncDisposable
             {{more}}
             """;
         var command = Command.For(typeof(LeaseOwner).Assembly, name, config) with { InheritsErrors = true };
-        var owner = new LeaseOwner(command.Start());
+        var owner = new LeaseOwner(command.InOwnSession().Start());
         try
         {
             await owner.ReadAsync("made");

@@ -52,7 +52,7 @@ public sealed class OneHolderTests(OneServer server) : IAsyncLifetime, IClassFix
 
     private void Start(string servers, int port, string seed)
     {
-        var process = Command.For(typeof(Node).Assembly, "node", servers, $"{port}", seed).Start();
+        var process = Command.For(typeof(Node).Assembly, "node", servers, $"{port}", seed).InOwnSession().Start();
         var node = _nodes.Count;
         _nodes.Add(process);
         _ = ListenAsync(node, process);

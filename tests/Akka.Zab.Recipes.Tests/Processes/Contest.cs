@@ -55,7 +55,7 @@ internal sealed class Contest : IAsyncDisposable
             server = $"127.0.0.1:{proxy.Port}";
         }
         var process = Command.For(
-            typeof(Contest).Assembly, "contend", _recipe, server + _root, $"{_sessionTimeout.TotalMilliseconds:F0}").Start();
+            typeof(Contest).Assembly, "contend", _recipe, server + _root, $"{_sessionTimeout.TotalMilliseconds:F0}").InOwnSession().Start();
         _processes.Add(process);
         var who = _processes.Count - 1;
         _ = ListenAsync(who, process);

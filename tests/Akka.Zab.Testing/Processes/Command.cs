@@ -41,6 +41,24 @@ public sealed record Command(params IReadOnlyList<string> Line)
     /// <summary>Puts a wrapper such as <c>unshare</c> or <c>bash -c</c> before the program.</summary>
     public Command Under(params IEnumerable<string> wrapper) => this with { Line = [.. wrapper, .. Line] };
 
+    /// <summary>
+    /// Runs the program in its own session, on Linux, so that a test can suspend it. When the shell that started the tests
+    /// exits, their process group is orphaned, and the kernel sends <c>SIGHUP</c> to it if a member is stopped.
+    /// The process id stays the program's. Ctrl+C does not reach it, so it should exit when its input ends.
+    /// </summary>
+    public Command InOwnSession() => OperatingSystem.IsLinux() ? Under("setsid") : this;
+
+    /// <summary>Runs the program under a shell that kills it when the shell's input ends, so that it cannot outlive this process.</summary>
+    /// <param name="log">The file that receives its standard output and error.</param>
+    public Command UntilInputEnds(string log = "/dev/null") => Under("/bin/sh", "-c", """
+        exec 3<&0
+        "$@" </dev/null >"$0" 2>&1 3<&- & program=$!
+        { read -r _ <&3; kill -9 $program; } >/dev/null 2>&1 & watchdog=$!
+        wait $program; code=$?
+        kill $watchdog 2>/dev/null
+        exit $code
+        """, log);
+
     /// <summary>Starts the process with its standard streams redirected. Its input ends when this process does.</summary>
     public Process Start()
     {

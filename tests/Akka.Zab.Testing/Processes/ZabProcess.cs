@@ -16,7 +16,8 @@ public sealed class ZabProcess : IAsyncDisposable
     private ZabProcess(Command command)
     {
         // With W^X the runtime maps its code from a file, to which a wrapper's file size limit would apply.
-        _process = (command.Line[0] == Command.DotNetHost ? command : command.With("DOTNET_EnableWriteXorExecute", "0")).Start();
+        if (command.Line[0] != Command.DotNetHost) command = command.With("DOTNET_EnableWriteXorExecute", "0");
+        _process = command.InOwnSession().Start();
         _process.OutputDataReceived += (_, line) => Received(line.Data);
         _process.ErrorDataReceived += (_, line) => Received(line.Data);
         _process.BeginOutputReadLine();

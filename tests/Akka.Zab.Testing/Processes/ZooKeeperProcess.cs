@@ -10,16 +10,6 @@ public sealed class ZooKeeperProcess : IDisposable
     /// <summary>Libraries that the TLS port needs and that the manifest of <see cref="Jar"/> does not list.</summary>
     public const string Codec = "/usr/share/java/netty-codec.jar", Resolver = "/usr/share/java/netty-resolver.jar";
 
-    /// <summary>Runs a program and kills it when the shell's input ends, so that it cannot outlive a test process.</summary>
-    private const string UntilInputEnds = """
-        exec 3<&0
-        "$@" </dev/null >/dev/null 2>&1 3<&- & program=$!
-        { read -r _ <&3; kill -9 $program; } >/dev/null 2>&1 & watchdog=$!
-        wait $program; code=$?
-        kill $watchdog 2>/dev/null
-        exit $code
-        """;
-
     private readonly Process _process;
 
     private ZooKeeperProcess(Process process) => _process = process;
@@ -76,7 +66,7 @@ public sealed class ZooKeeperProcess : IDisposable
 
     /// <summary>Starts a configured server without waiting for it to serve.</summary>
     public static ZooKeeperProcess Start(string folder, params IEnumerable<string> javaOptions) =>
-        new(CommandFor(folder, javaOptions).Under("/bin/sh", "-c", UntilInputEnds, "sh").Start());
+        new(CommandFor(folder, javaOptions).UntilInputEnds().Start());
 
     /// <summary>Kills the server.</summary>
     public void Dispose()
