@@ -1,0 +1,68 @@
+using System.Diagnostics;
+
+namespace Akka.Zab.Server.Tests.Dependents;
+
+/// <summary>A process of a system that depends on ZooKeeper, with a temporary folder and an HTTP port on loopback.</summary>
+internal sealed class DependentProcess(string name) : IDisposable
+{
+    static readonly TimeSpan _timeout = TimeSpan.FromMinutes(3);
+
+    readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = _timeout };
+    Process? _process;
+
+    public string Folder { get; } = Directory.CreateTempSubdirectory("zab-dependent-").FullName;
+
+    public int HttpPort { get; } = FreePorts.One();
+
+    string Log => Path.Combine(Folder, "output.log");
+
+    public void Start(Command command) => _process = (command with { Folder = Folder }).UntilInputEnds(Log).Start();
+
+    /// <summary>Sends a GET request, or a POST request if there is a body. Succeeded is false if the port is closed, too.</summary>
+    public async Task<(bool Succeeded, string Text)> RequestAsync(string path, string? body = null)
+    {
+        var url = new Uri($"http://127.0.0.1:{HttpPort}{path}");
+        try
+        {
+            using var content = body is null ? null : new StringContent(body);
+            using var response = await (content is null ? _http.GetAsync(url) : _http.PostAsync(url, content));
+            return (response.IsSuccessStatusCode, (await response.Content.ReadAsStringAsync()).Trim());
+        }
+        catch (HttpRequestException e)
+        {
+            return (false, e.Message);
+        }
+    }
+
+    /// <summary>Polls a condition. Fails with the end of the log if the process exits or the timeout passes first.</summary>
+    /// <param name="expectation">Completes the sentence "expected it to ...".</param>
+    /// <param name="condition">The condition.</param>
+    public async Task WaitUntilAsync(string expectation, Func<Task<bool>> condition)
+    {
+        var watch = Stopwatch.StartNew();
+        while (!await condition())
+        {
+            if (_process!.HasExited) Fail($"exited with {_process.ExitCode}");
+            if (watch.Elapsed > _timeout) Fail($"timed out after {_timeout}");
+            await Task.Delay(100);
+        }
+
+        void Fail(string cause) =>
+            Assert.Fail($"{name} {cause}; expected it to {expectation}. Its log ends:\n{string.Join('\n', File.ReadLines(Log).TakeLast(30))}");
+    }
+
+    /// <summary>Sends <c>SIGKILL</c>, so the session is not closed.</summary>
+    public void Kill()
+    {
+        _process?.StandardInput.Close();
+        _process?.WaitForExit();
+    }
+
+    public void Dispose()
+    {
+        Kill();
+        _process?.Dispose();
+        _http.Dispose();
+        Directory.Delete(Folder, recursive: true);
+    }
+}

@@ -1,0 +1,21 @@
+using Xunit.Abstractions;
+using Xunit.Sdk;
+
+namespace Akka.Zab.Server.Tests.Dependents;
+
+/// <summary>A test that exists only if an environment variable is set. Without it, the test does not count as skipped.</summary>
+[XunitTestCaseDiscoverer("Akka.Zab.Server.Tests.Dependents.OptInFactDiscoverer", "Akka.Zab.Server.Tests")]
+[AttributeUsage(AttributeTargets.Method)]
+public sealed class OptInFactAttribute(string variable) : FactAttribute
+{
+    public string Variable { get; } = variable;
+}
+
+internal sealed class OptInFactDiscoverer(IMessageSink diagnostics) : FactDiscoverer(diagnostics)
+{
+    public override IEnumerable<IXunitTestCase> Discover(
+        ITestFrameworkDiscoveryOptions discoveryOptions, ITestMethod testMethod, IAttributeInfo factAttribute) =>
+        Environment.GetEnvironmentVariable(factAttribute.GetNamedArgument<string>(nameof(OptInFactAttribute.Variable))) is { Length: > 0 }
+            ? base.Discover(discoveryOptions, testMethod, factAttribute)
+            : [];
+}
