@@ -28,7 +28,7 @@ public sealed class TestEnsemble : IAsyncDisposable
     {
         _network = new ClientNetwork(servers);
         _servers = new ServerGroup(servers, config, _network);
-        _clients = new TestClients(_network);
+        _clients = new TestClients(_network, _servers.Network);
         _disposed = new Lazy<Task>(async () =>
         {
             // A run restarts stopped servers when it ends, so it has to end first.
@@ -95,8 +95,8 @@ public sealed class TestEnsemble : IAsyncDisposable
     public ActorSystem SystemOf(int id) => _servers.SystemOf(Checked(id));
 
     /// <summary>
-    /// Returns the leader's id, once all servers that can reach it follow it and the clients of <see cref="ConnectAsync"/> have
-    /// reconnected.
+    /// Returns the leader's id, once all servers that can reach it follow it and the clients of <see cref="ConnectAsync"/> are
+    /// connected to those servers.
     /// </summary>
     /// <exception cref="InvalidOperationException">No majority of the servers is running and connected.</exception>
     public async Task<int> WaitForLeaderAsync(CancellationToken cancellationToken = default)
@@ -202,7 +202,8 @@ public sealed class TestEnsemble : IAsyncDisposable
 
     /// <summary>
     /// Cuts servers off from the others until <see cref="Heal"/>. They still reach each other, and clients still reach them. A
-    /// side without a majority stops serving. Use <see cref="WaitForLeaderAsync"/> to wait for the election.
+    /// side without a majority stops serving, and closes its connections after <c>akka.zab.sessions.hold</c>. Use
+    /// <see cref="WaitForLeaderAsync"/> to wait for the election.
     /// </summary>
     /// <param name="ids">The servers on one side: at least one, and not all.</param>
     /// <exception cref="ArgumentException">An id is unknown, or one side would be empty.</exception>

@@ -119,6 +119,19 @@ public class FaultTests
     }
 
     [Fact]
+    public async Task A_client_has_left_its_partitioned_server_when_the_leader_is_known()
+    {
+        await using var ensemble = await TestEnsemble.StartAsync(servers: 3, "akka.zab.sessions.hold = 60s");
+        var client = await ensemble.ConnectAsync(LongSession with { Shuffle = false });
+
+        ensemble.Partition(1);
+        await ensemble.WaitForLeaderAsync();
+
+        await client.CreateAsync("/a", []).WaitAsync(TimeSpan.FromSeconds(30));
+        Assert.NotNull(await client.ExistsAsync("/a"));
+    }
+
+    [Fact]
     public async Task A_partitioned_leader_stops_serving_and_catches_up_after_the_healing()
     {
         await using var ensemble = await TestEnsemble.StartAsync(servers: 3);

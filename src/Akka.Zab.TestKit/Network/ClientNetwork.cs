@@ -80,6 +80,12 @@ internal sealed class ClientNetwork : IDisposable
         }
     }
 
+    /// <summary>Cuts the connections of a session to all servers but these.</summary>
+    public void DisconnectUnlessAt(long session, int[] servers)
+    {
+        lock (_lock) Cut(connection => connection.Session == session && !servers.Contains(_connections[connection]));
+    }
+
     public void LoseNextReply(long session)
     {
         lock (_lock) _losingReply.Add(session);

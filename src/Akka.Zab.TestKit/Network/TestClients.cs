@@ -3,7 +3,7 @@ using Akka.Zab.Client;
 namespace Akka.Zab.TestKit;
 
 /// <summary>The clients that a test ensemble has opened. It waits for them after a fault, and ends them with the ensemble.</summary>
-internal sealed class TestClients(ClientNetwork network) : IDisposable
+internal sealed class TestClients(ClientNetwork network, PeerNetwork peers) : IDisposable
 {
     /// <summary>The longest pause between two connection attempts, so that a failover does not wait for a backoff.</summary>
     public static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(20);
@@ -38,6 +38,10 @@ internal sealed class TestClients(ClientNetwork network) : IDisposable
     {
         ZabClient[] clients;
         lock (_lock) clients = [.. _clients.Where(client => !HasEnded(client) && !network.IsIsolated(client.SessionId))];
+        // A server without a majority would hold its clients until a timeout.
+        var majority = peers.Majority;
+        foreach (var client in clients.Where(static client => client.State == ConnectionState.Connected))
+            network.DisconnectUnlessAt(client.SessionId, majority);
         // A client that fails here reports that itself, with the test's next call.
         await Task.WhenAll(clients.Select(client => client.SyncAsync(cancellationToken))).WaitAsync(ReactionTimeout, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
