@@ -22,7 +22,11 @@ internal sealed class RecordedClient(
     long _lastZxid;
     int _timeoutMs;
     int _xid;
+    int _epoch; // of the last reply on this connection; 0 before the first
     bool _isClosing;
+
+    /// <summary>How often a connection had replies from before and after an election. Read it after <see cref="RunAsync"/>.</summary>
+    public int ElectionsSurvived { get; private set; }
 
     /// <summary>Sends operations in order.</summary>
     /// <returns>False if the client is disconnected, closing its session, or has too many requests in flight.</returns>
@@ -123,6 +127,7 @@ internal sealed class RecordedClient(
                 return false;
             }
             var isNew = _session == 0;
+            _epoch = 0;
             (_session, _secret, _timeoutMs, _xid, _isClosing, _socket) = (number, secret, timeout, 0, false, socket);
             log.Add<ClientEvent>(at => isNew
                 ? new SessionOpened(at, id, number, 0, timeout) : new SessionReattached(at, id, number, 0, timeout));
@@ -148,6 +153,7 @@ internal sealed class RecordedClient(
                 throw new InvalidOperationException(
                     $"Client {id} got a reply to xid {header.Xid}, but expected {xid}.");
             _lastZxid = Math.Max(_lastZxid, header.Zxid);
+            NoteEpoch((int)(header.Zxid >> 32));
             if (operation is null) return true;
             var reply = WireReplies.Read(ref reader, request, header.Error);
             if (request is GetData && reply is ErrorReply { Error: ZabError.MarshallingError })
@@ -163,6 +169,13 @@ internal sealed class RecordedClient(
             Forget();
             return false;
         }
+    }
+
+    void NoteEpoch(int epoch)
+    {
+        if (epoch <= _epoch) return;
+        if (_epoch != 0) ElectionsSurvived++;
+        _epoch = epoch;
     }
 
     void SendPing()

@@ -72,7 +72,7 @@ internal sealed class Round(int seed, TimeSpan faultTime, string folder)
         foreach (var server in servers.Where(server => _violations.Count == 0 && !server.Journal.HasVote))
             Report("every server has its vote again", $"server {server.Id} has no vote after the recovery period:\n{server.Tail()}");
         if (_violations.Count == 0) Check(journals, large);
-        Count(tally);
+        Count(tally, clients);
         foreach (var server in servers)
             server.Disk.Remove(_violations.Count == 0 ? null : Path.Combine(folder, $"copy-{server.Id}"));
         return _violations;
@@ -119,7 +119,7 @@ internal sealed class Round(int seed, TimeSpan faultTime, string folder)
         }
     }
 
-    /// <summary>DisconnectFactor with a synced read, so that the client has received every watch event that is due.</summary>
+    /// <summary>Ends with a synced read, so that the client has received every watch event that is due.</summary>
     async Task ReadAllAsync(RecordedClient client)
     {
         var since = _log.Now;
@@ -163,12 +163,14 @@ internal sealed class Round(int seed, TimeSpan faultTime, string folder)
             Operations.Of(events, CommittedHistories.SeenBy(committed, events, _log.Now))));
     }
 
-    void Count(Tally tally)
+    void Count(Tally tally, RecordedClient[] clients)
     {
         var events = _log.Events;
         tally.AddWork("operations answered", events.OfType<Returned>().Count());
         tally.AddWork("operations with an unknown outcome", events.OfType<GaveUp>().Count());
         tally.AddWork("watch events", events.OfType<WatchFired>().Count());
+        tally.AddWork("connections lost or left", events.OfType<ConnectionLost>().Count());
+        tally.AddWork("connections that survived an election", clients.Sum(client => client.ElectionsSurvived));
         tally.AddWork("sessions expired", events.OfType<SessionExpired>().Count());
     }
 
