@@ -45,6 +45,12 @@ internal sealed partial class ExampleServers : IAsyncDisposable
         await _processes[server].ExitAsync();
         await _processes[server].DisposeAsync();
         await meanwhile();
+        return StartBuild(example, server, build);
+    }
+
+    /// <summary>Starts a server of another build of the program, given its <c>zab.dll</c>.</summary>
+    public ZabProcess StartBuild(string example, int server, string build)
+    {
         Environment["ZAB_ID"] = $"{server}";
         return _processes[server] = ZabProcess.StartBuild(build, Environment, "server", "--config", Write(example, server));
     }

@@ -43,7 +43,7 @@ internal sealed class NextVersion : IDisposable
         new(
             "Following.cs",
             "join.Complete();",
-            """join.Complete(); if (join.Version >= 6) link.Send(new Greeting(link.Id, link.Next(), "good day"));"""),
+            """join.Complete(); if (join.Version >= 7) link.Send(new Greeting(link.Id, link.Next(), "good day"));"""),
         new(
             "Leading.cs",
             "case PeerPong pong:",
