@@ -1,8 +1,5 @@
 using System.Net;
-using Akka.Actor;
-using Akka.Configuration;
 using Akka.Zab.Client;
-using Akka.Zab.Tests.Hosting;
 
 namespace Akka.Zab.ZooKeeper.Tests.Whole;
 
@@ -14,29 +11,23 @@ public sealed class ReadOnlyModeTests : IAsyncLifetime
     const int NotReadOnly = -119;
     static readonly TimeSpan _patience = TimeSpan.FromSeconds(60);
 
-    readonly string _folder = Directory.CreateTempSubdirectory("zab-port-").FullName;
-    readonly int[] _remotePorts = FreePorts.Of(3);
-    readonly Dictionary<int, ActorSystem> _servers = [];
+    readonly RemotingEnsemble _servers = new("akka.zab.read-only-mode = on");
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public async Task DisposeAsync()
-    {
-        foreach (var id in _servers.Keys.ToArray()) await StopAsync(id);
-        Directory.Delete(_folder, recursive: true);
-    }
+    public Task DisposeAsync() => _servers.DisposeAsync().AsTask();
 
     [Fact]
     public async Task A_server_whose_ensemble_is_gone_is_read_by_those_who_accept_it_until_there_is_a_leader()
     {
-        foreach (var id in (int[])[1, 2, 3]) Start(id);
-        await ServeAsync(1, 2, 3);
+        foreach (var id in (int[])[1, 2, 3]) _servers.Start(id);
+        await _servers.ServeAsync(1, 2, 3);
         using (var writer = await RawSession.OpenAsync(Port(1)))
         {
             Assert.Equal(0, await writer.CreateAsync("/a", "1"u8.ToArray()));
             Assert.Equal(0, await writer.CreateAsync("/a/b", "2"u8.ToArray()));
-            await StopAsync(2);
-            await StopAsync(3);
+            await _servers.StopAsync(2);
+            await _servers.StopAsync(3);
             await ReadOnlyAsync(1);
 
             // A session of the ensemble waits for it; so does who does not accept to read only.
@@ -72,9 +63,9 @@ public sealed class ReadOnlyModeTests : IAsyncLifetime
         Assert.Contains("\nzk_server_state\tread-only\n", mntr);
         Assert.Contains("\nzk_local_sessions\t1\n", mntr);
 
-        Start(2);
+        _servers.Start(2);
         Assert.Null(await reader.NextAsync());
-        await ServeAsync(1, 2);
+        await _servers.ServeAsync(1, 2);
         Assert.Equal("rw", await FourLetterClient.AskAsync(Port(1), "isro"));
         using var again = new RawSession(await RawSession.DialAsync(Port(1)));
         await again.ConnectAsync(session: reader.SessionId, password: reader.Password, readOnly: true);
@@ -86,19 +77,19 @@ public sealed class ReadOnlyModeTests : IAsyncLifetime
     [Fact]
     public async Task A_server_that_was_restarted_alone_shows_what_it_knows_and_a_client_goes_on_when_there_is_a_leader()
     {
-        foreach (var id in (int[])[1, 2, 3]) Start(id);
-        await ServeAsync(1, 2, 3);
-        await StopAsync(3);
-        await ServeAsync(1, 2);
+        foreach (var id in (int[])[1, 2, 3]) _servers.Start(id);
+        await _servers.ServeAsync(1, 2, 3);
+        await _servers.StopAsync(3);
+        await _servers.ServeAsync(1, 2);
         var options = new ZabClientOptions { AllowReadOnly = true, AttemptTimeout = TimeSpan.FromSeconds(1) };
         await using (var writer = await ZabClient.ConnectAsync($"{Port(1)}", options))
         {
             for (var i = 0; i < 3; i++) await writer.CreateAsync($"/{i}", []);
             await writer.SyncAsync();
         }
-        await StopAsync(1);
-        await StopAsync(2);
-        Start(1);
+        await _servers.StopAsync(1);
+        await _servers.StopAsync(2);
+        _servers.Start(1);
         await ReadOnlyAsync(1);
 
         await using var client = await ZabClient.ConnectAsync($"{Port(1)}", options);
@@ -111,7 +102,7 @@ public sealed class ReadOnlyModeTests : IAsyncLifetime
         {
             if (state == ConnectionState.Connected) connected.TrySetResult();
         });
-        Start(2);
+        _servers.Start(2);
         await connected.Task.WaitAsync(_patience);
         Assert.NotEqual(before, client.SessionId);
         await client.CreateAsync("/x", [], Client.CreateMode.Ephemeral);
@@ -124,42 +115,13 @@ public sealed class ReadOnlyModeTests : IAsyncLifetime
         }
     }
 
-    void Start(int id)
-    {
-        var members = string.Join(", ", _remotePorts.Select(
-            (port, i) => $"{{ id = {i + 1}, address = \"akka.tcp://zab@127.0.0.1:{port}\" }}"));
-        _servers[id] = ActorSystem.Create("zab", ConfigurationFactory.ParseString(
-            $$"""
-              akka.loglevel = WARNING
-              akka.actor.provider = remote
-              akka.remote.retry-gate-closed-for = 100ms
-              akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{_remotePorts[id - 1]}}, maximum-frame-size = 4MiB }
-              akka.extensions = ["Akka.Zab.ZabExtensionProvider, Akka.Zab"]
-              akka.zab {
-                server-id = {{id}}, members = [{{members}}], tick-time = 200ms, data-dir = "{{_folder}}/{{id}}"
-                client-port { host = "127.0.0.1", port = 0 }
-                session-timeout { min = 1s, max = 60s }
-                read-only-mode = on
-              }
-              """));
-        _ = ZooKeeperPort.Get(_servers[id]);
-    }
-
-    IPEndPoint Port(int id) => ZooKeeperPort.Get(_servers[id]).Endpoint;
-
-    Task ServeAsync(params int[] ids) => Convergence.WaitAsync([.. ids.Select(id => _servers[id])], _patience);
+    IPEndPoint Port(int id) => _servers.Port(id);
 
     async Task ReadOnlyAsync(int id)
     {
         using var patience = new CancellationTokenSource(_patience);
         while (await FourLetterClient.AskAsync(Port(id), "isro") != "ro") patience.Token.ThrowIfCancellationRequested();
-        var status = await Zab.Get(_servers[id]).StatusAsync();
+        var status = await Zab.Get(_servers.SystemOf(id)).StatusAsync();
         Assert.Equal((true, false), (status.ReadOnly, status.Serving));
-    }
-
-    async Task StopAsync(int id)
-    {
-        _servers.Remove(id, out var system);
-        await system!.Terminate().WaitAsync(_patience);
     }
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Zab.Tests.Hosting;
 
 namespace Akka.Zab.ZooKeeper.Tests.Whole;
 
@@ -46,10 +47,7 @@ internal sealed class RemotingEnsemble(string settings, int observers = 0) : IAs
         _ = ZooKeeperPort.Get(_servers[id]);
     }
 
-    public async Task ServeAsync(params int[] ids)
-    {
-        foreach (var id in ids) await Zab.Get(_servers[id]).WhenServingAsync().WaitAsync(_timeout);
-    }
+    public Task ServeAsync(params int[] ids) => Convergence.WaitAsync([.. ids.Select(SystemOf)], _timeout);
 
     /// <summary>Waits until all running servers serve under one leader, other than <paramref name="except"/>, and returns its id.</summary>
     public async Task<int> LeaderAsync(int except = 0)
@@ -57,8 +55,14 @@ internal sealed class RemotingEnsemble(string settings, int observers = 0) : IAs
         using var timeout = new CancellationTokenSource(_timeout);
         while (true)
         {
-            var all = await Task.WhenAll(_servers.Values.Select(system => Zab.Get(system).StatusAsync()));
-            if (all[0].Leader != except && all.All(status => status.Serving && status.Leader == all[0].Leader)) return all[0].Leader;
+            await ServeAsync([.. _servers.Keys]);
+            var status = await Zab.Get(_servers.Values.First()).StatusAsync();
+            if (status.Serving && status.Leader != except)
+            {
+                // The leader may have changed since the first wait.
+                await ServeAsync([.. _servers.Keys]);
+                return status.Leader;
+            }
             await Task.Delay(5, timeout.Token);
         }
     }
