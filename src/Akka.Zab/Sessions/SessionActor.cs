@@ -32,6 +32,7 @@ internal sealed partial class SessionActor : UntypedActor
     private readonly WriteChannel _channel;
     private long _touchedMs;
     private DirectReads? _direct;
+    private ICancelable? _holdTimer;
 
     // How the client is told that the connection is over; null when the client knows.
     private Action<DisconnectReason>? _tellEnd;
@@ -77,6 +78,7 @@ internal sealed partial class SessionActor : UntypedActor
     {
         _neighbours.Replica.Tell(new DetachSession(_connection));
         _identity.Dispose();
+        _holdTimer?.Cancel();
         _writesInFlight?.Close();
         AuditUnanswered();
         _tellEnd?.Invoke(DisconnectReason.NotServing);
@@ -335,7 +337,8 @@ internal sealed partial class SessionActor : UntypedActor
             return;
         }
         var hold = TimeSpan.FromMilliseconds(_settings.HoldMsFor(_timeoutMs));
-        Context.System.Scheduler.ScheduleTellOnce(hold, Self, new HoldExpired(_channel.Period), Self);
+        _holdTimer?.Cancel();
+        _holdTimer = Context.System.Scheduler.ScheduleTellOnceCancelable(hold, Self, new HoldExpired(_channel.Period), Self);
     }
 
     private void Resume(SessionResumed resumed)
