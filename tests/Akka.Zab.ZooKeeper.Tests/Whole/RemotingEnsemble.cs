@@ -55,14 +55,10 @@ internal sealed class RemotingEnsemble(string settings, int observers = 0) : IAs
         using var timeout = new CancellationTokenSource(_timeout);
         while (true)
         {
-            await ServeAsync([.. _servers.Keys]);
-            var status = await Zab.Get(_servers.Values.First()).StatusAsync();
-            if (status.Serving && status.Leader != except)
-            {
-                // The leader may have changed since the first wait.
-                await ServeAsync([.. _servers.Keys]);
-                return status.Leader;
-            }
+            // Convergence cannot be used here, because the leader does not count a removed server as synchronized.
+            var all = await Task.WhenAll(_servers.Values.Select(system => Zab.Get(system).StatusAsync()));
+            var (leader, epoch) = (all[0].Leader, all[0].Epoch);
+            if (leader != except && all.All(status => status.Serving && status.Leader == leader && status.Epoch == epoch)) return leader;
             await Task.Delay(5, timeout.Token);
         }
     }
