@@ -16,6 +16,8 @@ internal sealed class ClientLink(World world, SimulatedClient client, Server ser
     public const string ReadDirectly = "a connection reads the tree itself";
 
     private readonly int life = server.Life;
+    private readonly HoldMonitor monitor = new(world, server);
+    private List<NumberedRequest>? stranded;
     private IActorRef? session;
     private DirectReads? direct;
     private int owed;
@@ -24,6 +26,9 @@ internal sealed class ClientLink(World world, SimulatedClient client, Server ser
     private long lastBack;
 
     public Server Server => server;
+
+    /// <summary>The connection's number on its server.</summary>
+    public int Number => monitor.Connection;
 
     /// <summary>Whether the way is blocked, without either side being told.</summary>
     public bool IsBlocked { get; set; }
@@ -35,14 +40,54 @@ internal sealed class ClientLink(World world, SimulatedClient client, Server ser
         server.SessionsRef.Tell(new AttachClient(connect, this, $"127.0.0.1:{client.Id}"), ActorRefs.NoSender));
 
     /// <summary>Sends requests.</summary>
-    public void Send(NumberedRequest[] requests) => There(() =>
+    public void Send(NumberedRequest[] requests)
     {
-        client.WasHeard(server.Id);
-        var rest = requests.SkipWhile(TryAnswerDirectly).ToArray();
-        owed += rest.Length;
-        if (rest.Length > 0)
-            session?.Tell(new ClientRequests(rest), ActorRefs.NoSender);
+        if (stranded is not null)
+        {
+            stranded.AddRange(requests);
+            return;
+        }
+
+        There(() =>
+        {
+            client.WasHeard(server.Id);
+            var rest = requests.SkipWhile(TryAnswerDirectly).ToArray();
+            owed += rest.Length;
+            if (rest.Length > 0)
+                session?.Tell(new ClientRequests(rest), ActorRefs.NoSender);
+        });
+    }
+
+    /// <summary>Makes the connection half-open: further requests arrive late, and the server is not told when the client leaves.</summary>
+    public void Strand() => stranded = [];
+
+    /// <summary>Ends a half-open connection: its late requests arrive, and then its end.</summary>
+    public void EndHalfOpen() => server.Machine.WhenAwake(() =>
+    {
+        DeliverStranded();
+        if (IsThere)
+            session?.Tell(new Detach(), ActorRefs.NoSender);
     });
+
+    public object? Admit(object message, IActorRef sender)
+    {
+        if (message is not Tapped tapped)
+            return message;
+        var admitted = monitor.Handles(tapped);
+        // Late requests do the most harm now, because the next leader may not know that the client has moved.
+        if (monitor.IsHeld && isOver && DeliverStranded())
+            world.Coverage.Hit(HoldGoals.LateWrite);
+        return admitted;
+    }
+
+    private bool DeliverStranded()
+    {
+        if (stranded is not [_, ..] || !IsThere)
+            return false;
+        session?.Tell(new ClientRequests([.. stranded]), ActorRefs.NoSender);
+        stranded.Clear();
+        return true;
+    }
 
     /// <summary>As the port for ZooKeeper's clients does.</summary>
     private bool TryAnswerDirectly(NumberedRequest request)
@@ -62,6 +107,8 @@ internal sealed class ClientLink(World world, SimulatedClient client, Server ser
     public void Abandon()
     {
         isOver = true;
+        if (stranded is not null)
+            return;
         world.After(world.Chance.Next(100, 20_000), () => server.Machine.WhenAwake(() =>
         {
             if (IsThere)
@@ -88,6 +135,7 @@ internal sealed class ClientLink(World world, SimulatedClient client, Server ser
     public void Connected(Connected connected)
     {
         session = connected.Session;
+        monitor.Opened(connected.TimeoutMs);
         Back(() => client.Connected(this, connected));
     }
 
@@ -97,11 +145,16 @@ internal sealed class ClientLink(World world, SimulatedClient client, Server ser
 
     public void Deliver(ClientOutput[] outputs)
     {
+        monitor.Sends();
         owed -= outputs.Count(static output => output.Content is not WatchEvent);
         Back(() => client.Delivered(this, outputs));
     }
 
-    public void Disconnected(DisconnectReason reason) => Back(() => client.Disconnected(this, reason));
+    public void Disconnected(DisconnectReason reason)
+    {
+        monitor.Closed(reason);
+        Back(() => client.Disconnected(this, reason));
+    }
 
     /// <summary>The client asks no more of it.</summary>
     public void Close() => isOver = true;

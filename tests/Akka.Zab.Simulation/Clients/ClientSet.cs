@@ -7,6 +7,7 @@ internal sealed class ClientSet(World world)
 {
     private readonly List<SimulatedClient> all = [];
     private readonly HashSet<(int Client, int Server)> blocked = [];
+    private readonly List<ClientLink> halfOpen = [];
     private long operations;
     private long values;
 
@@ -14,6 +15,12 @@ internal sealed class ClientSet(World world)
 
     /// <summary>Told of every client that is made.</summary>
     public Action<SimulatedClient>? OnAdded { get; set; }
+
+    /// <summary>True while clients may leave half-open connections behind, which is a fault.</summary>
+    public bool LeavesHalfOpen { get; set; }
+
+    /// <summary>The epochs in which a client has asked for a leadership transfer.</summary>
+    public HashSet<int> TransferredEpochs { get; } = [];
 
     /// <summary>Makes a client; it does nothing before it is started.</summary>
     public SimulatedClient Add(int wantedTimeoutMs = 2000, bool administrator = false)
@@ -39,6 +46,26 @@ internal sealed class ClientSet(World world)
     public void Unblock() => blocked.Clear();
 
     public bool IsBlocked(SimulatedClient client, Server server) => blocked.Contains((client.Id, server.Id));
+
+    /// <summary>Makes a connection half-open for up to five seconds.</summary>
+    public void Strand(ClientLink link)
+    {
+        link.Strand();
+        halfOpen.Add(link);
+        world.After(world.Chance.Next(1_000, 5_000_000), () =>
+        {
+            if (halfOpen.Remove(link))
+                link.EndHalfOpen();
+        });
+    }
+
+    /// <summary>Ends all half-open connections, and allows no more.</summary>
+    public void EndHalfOpen()
+    {
+        LeavesHalfOpen = false;
+        halfOpen.ForEach(static link => link.EndHalfOpen());
+        halfOpen.Clear();
+    }
 
     /// <summary>A server's process is gone.</summary>
     public void Gone(Server server, bool noticed)

@@ -54,14 +54,7 @@ internal static class RequestMix
             case < 94:
                 return [(OperationKind.Write, new Multi([Set(path), Set($"/k{chance.Next(Paths)}")]))];
             case < 98:
-                return
-                [
-                    (OperationKind.Write, Make(path)),
-                    (OperationKind.Write, Set(path)),
-                    (OperationKind.Write, Set(path)),
-                    (OperationKind.Read, new GetData(path)),
-                    (OperationKind.Write, new Delete(path)),
-                ];
+                return Pipeline(chance, value);
             case 98:
                 return [];
             default:
@@ -71,5 +64,17 @@ internal static class RequestMix
         SetData Set(string at) => new(at, Values.Of(value()));
 
         Create Make(string at) => new(at, Values.Of(value()), Acl.Open);
+    }
+
+    /// <summary>Writes to one znode. The first is often refused, and would succeed if it were repeated after the others.</summary>
+    public static (OperationKind Kind, Request Request)[] Pipeline(Random chance, Func<long> value)
+    {
+        var path = $"/k{chance.Next(Paths)}";
+        var create = (OperationKind.Write, new Create(path, Values.Of(value()), Acl.Open));
+        return chance.Next(2) == 0
+            ? [Set(), create, Set()]
+            : [create, Set(), Set(), (OperationKind.Read, new GetData(path)), (OperationKind.Write, new Delete(path))];
+
+        (OperationKind, Request) Set() => (OperationKind.Write, new SetData(path, Values.Of(value())));
     }
 }

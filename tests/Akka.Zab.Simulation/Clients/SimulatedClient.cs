@@ -33,6 +33,7 @@ internal sealed class SimulatedClient(World world, int id)
 
     private readonly Queue<(int Xid, Operation? Operation)> underWay = new();
     private ClientLink? link;
+    private ClientLink? lastOpened;
     private byte[] secret = [];
     private long lastZxid;
     private long heardAt;
@@ -101,6 +102,8 @@ internal sealed class SimulatedClient(World world, int id)
                 world.ClientEvents.Add(new Invoked(world.Now, id, Session, operation.Number, kind, request));
             if (request is CloseSession)
                 IsClosing = true;
+            if (request is TransferLeadership && link!.Server.Serving is { } serving)
+                world.Clients.TransferredEpochs.Add(serving.Epoch);
         }
 
         sentAt = world.Now;
@@ -118,6 +121,14 @@ internal sealed class SimulatedClient(World world, int id)
     {
         if (link is { } left)
             Lost(left);
+    }
+
+    /// <summary>Sends operations and leaves at once. They arrive late, on a connection that the server takes for alive.</summary>
+    public void LeaveHalfOpen(params ReadOnlySpan<(OperationKind Kind, Request Request)> run)
+    {
+        world.Clients.Strand(link!);
+        Send(run);
+        Leave();
     }
 
     /// <summary>Sends nothing and connects no more; the session is left to expire.</summary>
@@ -147,6 +158,9 @@ internal sealed class SimulatedClient(World world, int id)
         var isNew = Session == 0;
         Session = connected.SessionId;
         secret = connected.Secret;
+        if (!isNew)
+            world.Writes.Supersede(Session, lastOpened!.Number);
+        lastOpened = from;
         world.ClientEvents.Add(
             isNew
                 ? new SessionOpened(world.Now, id, Session, from.Server.Id, timeoutMs)

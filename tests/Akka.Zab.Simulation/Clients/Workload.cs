@@ -38,6 +38,9 @@ internal sealed class Workload(World world, int clients, int thinkMs)
         {
             case null:
                 break;
+            case [] when world.Clients.LeavesHalfOpen && world.Chance.Next(3) > 0:
+                client.LeaveHalfOpen(RequestMix.Pipeline(world.Chance, world.Clients.NextValue));
+                break;
             case []:
                 client.Leave();
                 break;

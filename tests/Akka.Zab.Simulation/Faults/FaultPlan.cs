@@ -1,4 +1,5 @@
 using Akka.Zab.Client;
+using Akka.Zab.Simulation.Clients;
 using Akka.Zab.Simulation.Disks;
 using Akka.Zab.Simulation.Networks;
 using Akka.Zab.Simulation.Worlds;
@@ -16,7 +17,8 @@ internal sealed partial class FaultPlan
         "crash", "crash of the leader", "crash at a point", "crash at a point of the leader", "crash of all", "restart",
         "isolation", "one-way cut", "split", "heal", "weather", "broken connection", "slow disk", "stalled disk",
         "full disk", "pause", "clock jump", "wiped observer", "wiped voter", "client cut off", "silent client",
-        "stop in good order", "change of the ensemble", "hand-over",
+        "stop in good order", "change of the ensemble", "hand-over", "link breaks under load", "descheduled sessions",
+        "learner misses its own writes",
     ];
 
     private readonly World world;
@@ -46,6 +48,7 @@ internal sealed partial class FaultPlan
     public void Start()
     {
         isOn = true;
+        world.Clients.LeavesHalfOpen = true;
         Next();
     }
 
@@ -57,6 +60,7 @@ internal sealed partial class FaultPlan
         world.Network.Weather = Weather.Calm;
         world.Network.Heal();
         world.Clients.Unblock();
+        world.Clients.EndHalfOpen();
         foreach (var server in world.Servers)
         {
             server.Disk.Manners = DiskManners.Good;
@@ -140,6 +144,12 @@ internal sealed partial class FaultPlan
                 return Administer(() => Change(server));
             case "hand-over":
                 return Administer(() => new TransferLeadership(server.Id));
+            case "link breaks under load":
+                return BreakLinkUnderLoad();
+            case "learner misses its own writes":
+                return MissWrites();
+            case "descheduled sessions":
+                return DelayWrites();
             case "client cut off":
                 return CutClient(server);
             default:
@@ -271,6 +281,55 @@ internal sealed partial class FaultPlan
                 server.Resume();
         });
         return true;
+    }
+
+    /// <summary>A learner joins the same leader again while its writes are pending, or proposed and not committed.</summary>
+    private bool BreakLinkUnderLoad()
+    {
+        if (LoadLearner() is not { } learner)
+            return false;
+        foreach (var server in world.Servers.Where(server => server != learner && !server.Disk.IsHeld))
+        {
+            server.Disk.Hold();
+            Later(200, server.Disk.LetGo);
+        }
+
+        return true;
+    }
+
+    /// <summary>A learner's writes are committed while it hears nothing. It may need a snapshot before its holds expire.</summary>
+    private bool MissWrites()
+    {
+        if (LoadLearner() is not { } learner)
+            return false;
+        world.Network.Cut(world.Leader!, learner);
+        Later(100, world.Network.Heal);
+        return true;
+    }
+
+    /// <summary>A learner joins again before its sessions' writes have reached its peer.</summary>
+    private bool DelayWrites() =>
+        // A server that does not hold connections has no service periods.
+        LoadLearner() is { } learner && world.Options.HoldMsOf(learner.Id) > 0 && learner.Taps.DelayWrites(world.Chance.Next(100_000));
+
+    /// <summary>Has a client of a learner send two runs of writes, and breaks that learner's link soon after.</summary>
+    private Server? LoadLearner()
+    {
+        var leader = world.Leader;
+        var client = world.Clients.All.FirstOrDefault(client =>
+            client is { IsAdministrator: false, IsConnected: true, IsClosing: false, Server.Serves: true } && client.Server != leader);
+        if (leader is null || client?.Server is not { } learner)
+            return null;
+        Send();
+        world.After(1_000, Send);
+        world.After(world.Chance.Next(500, 4_000), () => world.Network.BreakConnection(learner, leader));
+        return learner;
+
+        void Send()
+        {
+            if (client is { IsConnected: true, IsClosing: false })
+                client.Send(RequestMix.Pipeline(world.Chance, world.Clients.NextValue));
+        }
     }
 
     private bool CutClient(Server server)

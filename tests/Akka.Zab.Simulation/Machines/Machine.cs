@@ -167,6 +167,9 @@ internal sealed class Machine
         });
     }
 
+    /// <summary>The message of a timer as a mutation changes it; null if it is dropped.</summary>
+    public object? Altered(object message) => world is null ? message : world.AlterLocal(Server!, message);
+
     /// <summary>At once, or when the pause is over.</summary>
     public void WhenAwake(Action action)
     {

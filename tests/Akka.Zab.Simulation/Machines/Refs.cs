@@ -8,6 +8,9 @@ namespace Akka.Zab.Simulation.Machines;
 /// </summary>
 internal sealed class WatchedRef(IInternalActorRef target, Func<object, object?> show) : MinimalActorRef
 {
+    /// <summary>Replaces the sender, so that the actor's answers can be watched too.</summary>
+    public Func<IActorRef>? Sender { get; init; }
+
     public override ActorPath Path => target.Path;
 
     public override IActorRefProvider Provider => target.Provider;
@@ -15,6 +18,6 @@ internal sealed class WatchedRef(IInternalActorRef target, Func<object, object?>
     protected override void TellInternal(object message, IActorRef? sender)
     {
         if (show(message) is { } shown)
-            target.Tell(shown, sender);
+            target.Tell(shown, Sender?.Invoke() ?? sender);
     }
 }

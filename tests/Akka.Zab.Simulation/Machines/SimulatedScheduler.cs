@@ -18,8 +18,11 @@ public sealed class SimulatedScheduler(Config config, ILoggingAdapter log) : Sch
     protected override DateTimeOffset TimeNow => Machine.WallClock;
 
     protected override void InternalScheduleTellOnce(
-        TimeSpan delay, ICanTell receiver, object message, IActorRef? sender, ICancelable? cancelable) =>
-        Machine.Schedule(delay, () => receiver.Tell(message, sender), cancelable);
+        TimeSpan delay, ICanTell receiver, object message, IActorRef? sender, ICancelable? cancelable)
+    {
+        if (Machine.Altered(message) is { } altered)
+            Machine.Schedule(delay, () => receiver.Tell(altered, sender), cancelable);
+    }
 
     protected override void InternalScheduleTellRepeatedly(
         TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef? sender,

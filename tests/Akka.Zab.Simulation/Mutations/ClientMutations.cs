@@ -9,12 +9,9 @@ internal sealed class ReadAheadOfOwnWrite : Mutation
 {
     public override string Name => "reads ahead of own writes";
 
-    public override WorldOptions Change(WorldOptions options) => options with
-    {
-        ToReplica = message => message is SubmitReads submitted
-            ? submitted with { Reads = [.. submitted.Reads.Select(read => read with { AfterWrite = 0 })] }
-            : message,
-    };
+    public override void Apply(World world) => world.AlterLocal = static (_, message) => message is SubmitReads submitted
+        ? submitted with { Reads = [.. submitted.Reads.Select(read => read with { AfterWrite = 0 })] }
+        : message;
 }
 
 /// <summary>An event goes out after the answer that shows what it is about.</summary>

@@ -26,6 +26,7 @@ internal abstract class Mutation
         new DiffWithHole(),
         new ReadAheadOfOwnWrite(),
         new EventAfterRead(),
+        .. HoldMutation.Kinds,
     ];
 
     public abstract string Name { get; }

@@ -55,6 +55,8 @@ internal static class CoverageGoals
                 yield return $"crash at: {point}";
             foreach (var fault in FaultPlan.Kinds)
                 yield return $"fault: {fault}";
+            foreach (var goal in Clients.HoldGoals.All)
+                yield return goal;
             yield return "crash: a write is lost";
             yield return "crash: a write is durable that was not acknowledged";
             yield return "crash: a write of several rows is torn, and dropped";

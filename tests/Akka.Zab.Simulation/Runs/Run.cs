@@ -43,7 +43,7 @@ internal sealed class Run : IDisposable
     {
         var chance = new Random(seed * 7919);
         var kind = chance.Next(10);
-        return new WorldOptions
+        var options = new WorldOptions
         {
             Seed = seed,
             Participants = kind switch { 0 or 8 => 5, 6 => 4, 7 => 2, _ => 3 },
@@ -69,10 +69,27 @@ internal sealed class Run : IDisposable
                 LastCounter = chance.Next(4) == 0 ? (uint)chance.Next(20, 300) : Zxid.LastCounter,
                 MaxBehind = chance.Next(2) == 0 ? 0 : chance.Next(200, 50_000),
             },
+            HoldMsOf = (seed % 7) switch
+            {
+                4 => static _ => 100,
+                5 => server => server == 1 + (seed % 3) ? 0 : WorldOptions.DefaultHoldMs,
+                6 => static _ => 0,
+                _ => static _ => WorldOptions.DefaultHoldMs,
+            },
             KeepJournalBytes = chance.Next(2) == 0 ? 0 : chance.Next(1_000, 100_000),
             WithoutEarlyCommit = chance.Next(4) == 0 ? chance.Next(1, 4) : 0,
         };
+        return seed % 7 == 3 ? WithShortHistory(options) : options;
     }
+
+    /// <summary>Keeps so little history that a learner needs a snapshot after missing a few writes.</summary>
+    public static WorldOptions WithShortHistory(WorldOptions options) => options with
+    {
+        SnapshotAfterTxns = 2,
+        KeepSnapshots = 1,
+        KeepJournalBytes = 0,
+        Peers = options.Peers with { HistoryInMemory = 1, MaxBehind = 0 },
+    };
 
     /// <summary>The whole of it.</summary>
     /// <exception cref="SimulationFailedException">Something is wrong.</exception>

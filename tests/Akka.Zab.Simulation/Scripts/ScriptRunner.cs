@@ -57,6 +57,7 @@ internal sealed class ScriptRunner : IDisposable
                 "spares" => options with { Spares = Number(value) },
                 "weights" => options with { Weights = Numbers(value) },
                 "groups" => options with { Groups = Numbers(value) },
+                "hold" => options with { HoldMs = value == "off" ? 0 : (int)Time(value).TotalMilliseconds },
                 "history-in-memory" =>
                     options with { Settings = options.Settings with { HistoryInMemory = Number(value), MaxBehind = 0 } },
                 "batches-in-flight" =>
@@ -203,6 +204,16 @@ internal sealed class ScriptRunner : IDisposable
         {
             case ["connects", "to", var server]:
                 client.Connect(Stage.Server(Number(server)));
+                break;
+            case ["connects", "to", var server, "with", "timeout", var timeout]:
+                client.TimeoutMs = (int)Time(timeout).TotalMilliseconds;
+                client.Connect(Stage.Server(Number(server)));
+                break;
+            case ["moves", "to", var server]:
+                client.MoveTo(Stage.Server(Number(server)));
+                break;
+            case ["asks", "on", "its", "old", "connection", .. var request]:
+                client.SendLate(Request(request));
                 break;
             case ["leaves"]:
                 client.Leave();

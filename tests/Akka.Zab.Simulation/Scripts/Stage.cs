@@ -324,6 +324,7 @@ internal sealed partial class Stage : IDisposable
             Time = time,
             FillRandom = random.NextBytes,
             SkipAcl = true,
+            HoldMs = options.HoldMs,
         };
     }
 
@@ -337,7 +338,7 @@ internal sealed partial class Stage : IDisposable
         Replica = replica,
         Sessions = sessions,
         DataFolder = $"/data/{server.Id}",
-        Settings = options.Settings,
+        Settings = options.Settings with { HoldsConnections = options.HoldMs > 0 },
         Random = new Random((server.Id * 1000) + server.Life),
         Time = time,
     };

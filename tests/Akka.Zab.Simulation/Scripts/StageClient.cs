@@ -8,6 +8,7 @@ namespace Akka.Zab.Simulation.Scripts;
 internal sealed class StageClient(Stage stage, string name)
 {
     private Connection? connection;
+    private Connection? halfOpen;
     private int lastXid;
 
     public string Name => name;
@@ -32,6 +33,20 @@ internal sealed class StageClient(Stage stage, string name)
         connection = new Connection(this);
         var request = new Connect(SessionId, Secret, TimeoutMs, LastZxid);
         server.Sessions.Tell(new AttachClient(request, connection, "127.0.0.1:1"), ActorRefs.NoSender);
+    }
+
+    /// <summary>Connects to another server, and leaves the old connection half-open: its server notices nothing.</summary>
+    public void MoveTo(StageServer server)
+    {
+        (halfOpen, connection) = (connection, null);
+        Connect(server);
+    }
+
+    /// <summary>Lets a request arrive on the half-open connection, as if it had been sent before the move.</summary>
+    public void SendLate(Request request)
+    {
+        var session = halfOpen?.Session ?? throw new FormatException($"client {name} has no old connection");
+        session.Tell(new ClientRequests([new NumberedRequest(++lastXid, request)]), ActorRefs.NoSender);
     }
 
     /// <summary>Returns the number that the reply will carry.</summary>
@@ -94,6 +109,8 @@ internal sealed class StageClient(Stage stage, string name)
 
         private void End(string what)
         {
+            if (client.halfOpen == this)
+                client.Note($"{what}, on its old connection");
             if (IsOver)
                 return;
             client.connection = null;

@@ -26,6 +26,9 @@ internal sealed record StageOptions
     /// <summary>How many snapshots are kept.</summary>
     public int KeepSnapshots { get; init; } = 3;
 
+    /// <summary>How long every server holds connections at most, in milliseconds; 0 for not at all.</summary>
+    public int HoldMs { get; init; } = Worlds.WorldOptions.DefaultHoldMs;
+
     /// <summary>The settings of every peer.</summary>
     public PeerSettings Settings { get; init; } = PeerSettings.Default;
 

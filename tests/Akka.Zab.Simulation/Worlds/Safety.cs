@@ -148,7 +148,10 @@ internal sealed class Safety(World world)
         if (Zxid.Counter(batch.LastZxid) == world.Options.Peers.LastCounter)
             world.Coverage.Hit("epoch is full");
         foreach (var txn in TxnCodec.Decode(batch))
+        {
+            world.Writes.Commits(txn);
             world.Committed.Add(new Committed(world.Now, txn) { ProposedAt = proposed.At });
+        }
     }
 
     /// <summary>A follower delivers a batch of its epoch that nobody has delivered.</summary>

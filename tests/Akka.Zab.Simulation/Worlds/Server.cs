@@ -26,6 +26,7 @@ internal sealed class Server
         Id = id;
         Machine = Machine.Take(world, this);
         Disk = new Disk(world, this);
+        Taps = new SessionTaps(world, this);
     }
 
     public int Id { get; }
@@ -50,6 +51,9 @@ internal sealed class Server
     public Machine Machine { get; }
 
     public Disk Disk { get; }
+
+    /// <summary>The taps of the present process.</summary>
+    public SessionTaps Taps { get; private set; }
 
     /// <summary>Counts the processes that this server has been.</summary>
     public int Life { get; private set; }
@@ -86,6 +90,7 @@ internal sealed class Server
         Assert.False(IsUp, $"server {Id} is up already");
         Life++;
         wires.Clear();
+        Taps = new SessionTaps(world, this);
         Position = 0;
         Leadership = null;
         Serving = null;
@@ -219,7 +224,7 @@ internal sealed class Server
                 break;
         }
 
-        return IsUp ? message : null;
+        return IsUp ? Taps.ToReplica(message) : null;
     }
 
     private object? ShowToSessions(object message)
@@ -271,6 +276,8 @@ internal sealed class Server
                 "history");
             var watchedReplica = Watched(replica, server.ShowToReplica);
             var tickMs = (int)options.Peers.Tick.TotalMilliseconds;
+            var holdMs = options.HoldMsOf(server.Id);
+            var taps = server.Taps;
             var random = new Random(world.Chance.Next());
             var sessions = Context.ActorOf(
                 SessionRegistry.Props(
@@ -279,7 +286,8 @@ internal sealed class Server
                         Time = new MachineTime(server.Machine),
                         FillRandom = random.NextBytes,
                         SuperDigest = DigestId.Of(SimulatedClient.AdministratorsPassword),
-                    }, Mutated(replica)),
+                        HoldMs = holdMs,
+                    }, Watched(replica, taps.ToReplica)),
                 "sessions");
             var context = new PeerContext
             {
@@ -289,8 +297,12 @@ internal sealed class Server
                 Directory = new Directory(server),
                 History = Watched(history, server.ShowToHistory),
                 Replica = watchedReplica,
-                Sessions = Watched(sessions, server.ShowToSessions),
-                Settings = server.Id == options.WithoutEarlyCommit ? options.Peers with { CommitsEarly = false } : options.Peers,
+                Sessions = new WatchedRef((IInternalActorRef)sessions, server.ShowToSessions) { Sender = () => taps.Peer },
+                Settings = options.Peers with
+                {
+                    CommitsEarly = options.Peers.CommitsEarly && server.Id != options.WithoutEarlyCommit,
+                    HoldsConnections = holdMs > 0,
+                },
                 Random = new Random(world.Chance.Next()),
             };
             server.PeerRef = Context.ActorOf(ActorMaker.Props(() => server.Peer = new Peer(context)), "peer");
@@ -303,11 +315,6 @@ internal sealed class Server
             if (message is HistoryFailed failed)
                 server.Failed(life, failed.Reason);
         }
-
-        // What sessions tell the replica goes past those who want to spoil it.
-        private IActorRef Mutated(IActorRef replica) => server.world.Options.ToReplica is { } alter
-            ? Watched(replica, alter)
-            : replica;
 
         private static WatchedRef Watched(IActorRef target, Func<object, object?> show) =>
             new((IInternalActorRef)target, show);

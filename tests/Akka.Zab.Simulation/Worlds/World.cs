@@ -38,6 +38,7 @@ internal sealed class World : IDisposable
         var servers = members.Length + options.Spares;
         Network = new Network(this, servers);
         Safety = new Safety(this);
+        Writes = new WriteOrder(this);
         Clients = new ClientSet(this);
         Servers = [.. Enumerable.Range(1, servers).Select(id => new Server(this, id))];
     }
@@ -78,6 +79,11 @@ internal sealed class World : IDisposable
     public Network Network { get; }
 
     public Safety Safety { get; }
+
+    public WriteOrder Writes { get; }
+
+    /// <summary>A mutation: may change a message between the actors of one server. Null drops it.</summary>
+    public Func<Server, object, object?> AlterLocal { get; set; } = static (_, message) => message;
 
     public ClientSet Clients { get; }
 

@@ -5,6 +5,9 @@ namespace Akka.Zab.Simulation.Worlds;
 /// <summary>What a world is made of.</summary>
 internal sealed record WorldOptions
 {
+    /// <summary>The default of <c>sessions.hold</c>, in milliseconds.</summary>
+    public const int DefaultHoldMs = 2_000;
+
     /// <summary>Chooses everything that is left to chance.</summary>
     public int Seed { get; init; } = 1;
 
@@ -32,6 +35,9 @@ internal sealed record WorldOptions
     /// <summary>The settings of every peer.</summary>
     public PeerSettings Peers { get; init; } = PeerSettings.Default with { Tick = TimeSpan.FromMilliseconds(200) };
 
+    /// <summary>How long a server holds connections at most, in milliseconds, by its id; 0 for not at all.</summary>
+    public Func<int, int> HoldMsOf { get; init; } = static _ => DefaultHoldMs;
+
     /// <summary>A snapshot is taken after so many transactions.</summary>
     public long SnapshotAfterTxns { get; init; } = 200;
 
@@ -40,9 +46,6 @@ internal sealed record WorldOptions
 
     /// <summary>How many snapshots are kept.</summary>
     public int KeepSnapshots { get; init; } = 2;
-
-    /// <summary>What sessions tell the replica, as a mutation changes it; null for as it is.</summary>
-    public Func<object, object?>? ToReplica { get; init; }
 
     /// <summary>Whether the whole trace is kept as text.</summary>
     public bool KeepTrace { get; init; }
