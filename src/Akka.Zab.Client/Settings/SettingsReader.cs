@@ -57,9 +57,15 @@ internal sealed class SettingsReader(Config config, string section)
     }
 
     /// <summary>A time in milliseconds.</summary>
-    public int Milliseconds(string key, int min, int max)
+    public int Milliseconds(string key, int min, int max) => Milliseconds(key, min, max, alternative: "");
+
+    /// <summary>A time in milliseconds, or null for <c>off</c> and the other words that turn a flag off.</summary>
+    public int? MillisecondsOrOff(string key, int min, int max) =>
+        Is(key, "off") || Is(key, "false") || Is(key, "no") ? null : Milliseconds(key, min, max, ", or off");
+
+    private int Milliseconds(string key, int min, int max, string alternative)
     {
-        var expected = $"a time from {Time(min)} to {Time(max)}";
+        var expected = $"a time from {Time(min)} to {Time(max)}{alternative}";
         string? hint = null;
         return Read(key, expected, v => v.GetString()) is { } text && Quantity.TryReadTime(text, out var value, out hint)
             && value >= min && value <= max ? (int)value : throw Wrong(key, expected, hint ?? WithoutUnit(key, "milliseconds"));

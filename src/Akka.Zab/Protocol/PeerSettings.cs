@@ -32,7 +32,7 @@ internal sealed record PeerSettings
         MaxNotificationInterval = TimeOf(reader, "election.longest-resend", 1, 60_000),
         ReadOnlyAfter = reader.Flag("read-only-mode") ? TimeSpan.FromMilliseconds(Math.Max(2000, tickMs)) : null,
         CommitsEarly = reader.Flag("early-commit"),
-        HoldsConnections = !reader.Is("sessions.hold", "off"),
+        HoldsConnections = ReadHoldMs(reader) is not null,
         MaxBatchBytes = (int)reader.Bytes("batch.max-bytes", 64 << 10, 16 << 20),
         MaxTransactionBytes = (int)Math.Clamp(4L * maxRequestBytes, 4 << 20, 512 << 20),
         MaxOutstandingBatches = reader.Int("batch.max-in-flight", 1, 64),
@@ -49,7 +49,7 @@ internal sealed record PeerSettings
             MaxBytes = reader.Is("memory.max-tree", "off") ? long.MaxValue : reader.Bytes("memory.max-tree", 64 << 10, 16L << 40),
             ChangeLogBytes = memory.ChangeLogBytes,
         },
-        DigestInterval = reader.Is("digest-interval", "off") ? null : TimeOf(reader, "digest-interval", 100, 86_400_000),
+        DigestInterval = reader.MillisecondsOrOff("digest-interval", 100, 86_400_000) is { } ms ? TimeSpan.FromMilliseconds(ms) : null,
         ReapInterval = TimeOf(reader, "container.check-interval", 100, 86_400_000),
         MaxNeverUsed = TimeOf(reader, "container.max-never-used", 1000, 86_400_000),
     };
@@ -145,6 +145,9 @@ internal sealed record PeerSettings
 
     /// <summary>The number of an epoch's last transaction. Less than the format allows only in tests.</summary>
     public uint LastCounter { get; init; } = Zxid.LastCounter;
+
+    /// <summary>Reads how long connections are held through an election, in milliseconds; null for not at all.</summary>
+    public static int? ReadHoldMs(SettingsReader reader) => reader.MillisecondsOrOff("sessions.hold", 1, 60_000);
 
     private static TimeSpan TimeOf(SettingsReader reader, string key, int minMs, int maxMs) =>
         TimeSpan.FromMilliseconds(reader.Milliseconds(key, minMs, maxMs));

@@ -10,7 +10,7 @@ internal sealed class ServicePeriods(bool isEnabled)
     // The epoch that was served last, if its connections may be held; otherwise 0.
     private int heldEpoch;
 
-    /// <summary>Counts the times that connections were suspended. Writes of an earlier period are not forwarded.</summary>
+    /// <summary>Counts the times that the server stopped serving. Writes of an earlier period are not forwarded.</summary>
     public int Current { get; private set; }
 
     /// <summary>True if connections are held while the server does not serve.</summary>
@@ -27,11 +27,7 @@ internal sealed class ServicePeriods(bool isEnabled)
     }
 
     /// <summary>Ends the period in which clients were served.</summary>
-    public void Stop()
-    {
-        if (isEnabled)
-            Current++;
-    }
+    public void Stop() => Current++;
 
     /// <summary>Gives up the held connections.</summary>
     public void Release() => heldEpoch = 0;

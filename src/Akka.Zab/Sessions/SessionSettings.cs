@@ -29,7 +29,7 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
         {
             LocalSessions = reader.Flag("sessions.local"),
             LocalSessionsUpgrade = reader.Flag("sessions.local-upgrade"),
-            HoldMs = reader.Is("sessions.hold", "off") ? 0 : reader.Milliseconds("sessions.hold", 1, 60_000),
+            HoldMs = PeerSettings.ReadHoldMs(reader) ?? 0,
             Digest = reader.Flag("acl.digest"),
             SuperDigest = ReadSuperDigest(reader),
             SuperCertificate = reader.Text("acl.super-certificate"),

@@ -1,4 +1,5 @@
 using System.Net;
+using Akka.Zab.Server.Tests.Dependents;
 using Akka.Zab.Server.Tests.Examples;
 
 namespace Akka.Zab.Server.Tests.Replacement;
@@ -7,11 +8,12 @@ namespace Akka.Zab.Server.Tests.Replacement;
 [Collection("processes")]
 public class EarlierReleaseTests
 {
+    const string Variable = "ZAB_EARLIER_PROGRAM";
     const string Example = "three-servers.conf";
 
-    static readonly string? _earlier = Environment.GetEnvironmentVariable("ZAB_EARLIER_PROGRAM");
+    static readonly string? _earlier = Environment.GetEnvironmentVariable(Variable);
 
-    [EarlierReleaseFact]
+    [OptInFact(Variable)]
     public async Task Connections_are_held_only_once_the_leader_is_upgraded_and_no_write_is_lost()
     {
         int[] ids = [1, 2, 3];
@@ -54,11 +56,5 @@ public class EarlierReleaseTests
             var answers = await Task.WhenAll(ids.Select(id => FourLetterClient.AskAsync(Endpoint(id), "srvr")));
             return ids.Single(id => answers[id - 1].Contains("Mode: leader", StringComparison.Ordinal));
         }
-    }
-
-    [AttributeUsage(AttributeTargets.Method)]
-    sealed class EarlierReleaseFactAttribute : FactAttribute
-    {
-        public EarlierReleaseFactAttribute() => Skip = _earlier is null ? "ZAB_EARLIER_PROGRAM is not set." : null;
     }
 }

@@ -309,8 +309,7 @@ internal sealed partial class FaultPlan
 
     /// <summary>A learner joins again before its sessions' writes have reached its peer.</summary>
     private bool DelayWrites() =>
-        // A server that does not hold connections has no service periods.
-        LoadLearner() is { } learner && world.Options.HoldMsOf(learner.Id) > 0 && learner.Taps.DelayWrites(world.Chance.Next(100_000));
+        LoadLearner() is { } learner && learner.Taps.DelayWrites(world.Chance.Next(100_000));
 
     /// <summary>Has a client of a learner send two runs of writes, and breaks that learner's link soon after.</summary>
     private Server? LoadLearner()

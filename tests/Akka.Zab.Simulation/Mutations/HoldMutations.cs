@@ -30,7 +30,7 @@ internal sealed class HoldMutation(string name, Func<Server, object, object?> al
                 ? tapped with { Message = new SessionResumed(server.Serving!.Period, IsGlobal: true) }
                 : message),
         new HoldMutation("answer while suspended", SkipSuspension),
-        new HoldMutation("hold without a limit", static (_, message) => IsHoldTimer(message) ? null : message),
+        new HoldMutation("hold without a limit", static (_, message) => message is HoldExpired ? null : message),
         new ResumeOverLostRefusal(),
         new ResumeAfterSnapshot(),
         new ResumeWithoutSettlement(),
@@ -40,10 +40,6 @@ internal sealed class HoldMutation(string name, Func<Server, object, object?> al
     public override string Name => name;
 
     public override void Apply(World world) => world.AlterLocal = alter;
-
-    // An actor's timer wraps its message in an internal type of Akka.NET, which names the timer's key.
-    private static bool IsHoldTimer(object message) =>
-        message is HoldExpired || message.GetType().GetProperty("Key")?.GetValue(message) is nameof(HoldExpired);
 
     // The connection is still closed within every limit, so that only its answers are wrong.
     private static object? SkipSuspension(Server server, object message)

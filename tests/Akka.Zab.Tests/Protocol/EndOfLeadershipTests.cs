@@ -44,8 +44,8 @@ public class EndOfLeadershipTests : LeaderTest
         MakeDurable();
 
         AssertLooking();
-        Assert.Equal(new ServingChanged(ServerRole.Looking, 0, 0, false), Sessions.ExpectMsg<ServingChanged>());
-        Assert.Equal(new ServingChanged(ServerRole.Looking, 0, 0, false), Replica.ExpectMsg<ServingChanged>());
+        Assert.Equal(new ServingChanged(ServerRole.Looking, 0, 0, false) { Period = 1 }, Sessions.ExpectMsg<ServingChanged>());
+        Assert.Equal(new ServingChanged(ServerRole.Looking, 0, 0, false) { Period = 1 }, Replica.ExpectMsg<ServingChanged>());
         ExpectNothing(Replica);
     }
 

@@ -55,7 +55,7 @@ public class EndOfLinkTests : FollowerTest
         Tell(new ServerUnreachable(Leader));
 
         AssertLooking();
-        Assert.Equal(new ServingChanged(ServerRole.Looking, 0, 0, false), Sessions.ExpectMsg<ServingChanged>());
+        Assert.Equal(new ServingChanged(ServerRole.Looking, 0, 0, false) { Period = 1 }, Sessions.ExpectMsg<ServingChanged>());
         Vote(2, new Vote(2, 0, 5), round: 2);
         Assert.Equal(2, Status().Leader);
     }
