@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Akka.Zab.Server.Cli.Dev;
 using Akka.Zab.Server.Cli.Locks;
+using Akka.Zab.Server.Cli.Subtrees;
 using Akka.Zab.Server.Cli.Znodes;
 
 namespace Akka.Zab.Server.Cli;
@@ -27,6 +28,8 @@ internal static class ZabCommand
             WriteCommands.Create(),
             WriteCommands.Set(),
             WriteCommands.Delete(),
+            ExportCommand.Create(),
+            ImportCommand.Create(),
             LockCommand.Create(),
             StoredDataCommands.Begin(),
             StoredDataCommands.Rejoin(),

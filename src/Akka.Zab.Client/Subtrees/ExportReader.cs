@@ -1,0 +1,169 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Akka.Zab.Client.Subtrees;
+
+/// <summary>Parses and validates an export file.</summary>
+internal static class ExportReader
+{
+    private const long MaxTimeToLiveMs = (1L << 40) - 1;
+
+    public static async Task<SubtreeExport> ReadAsync(Stream file, CancellationToken cancellationToken)
+    {
+        var pipe = PipeReader.Create(file, new StreamPipeReaderOptions(leaveOpen: true));
+        try
+        {
+            var head = (await pipe.ReadAtLeastAsync(4, cancellationToken).ConfigureAwait(false)).Buffer;
+            if (head.IsEmpty) throw new InvalidDataException("The file is empty.");
+            var encoding = EncodingOf(head.Slice(0, Math.Min(4, head.Length)).ToArray());
+            pipe.AdvanceTo(head.Start);
+            // A byte-order mark becomes that of UTF-8, which the parser skips.
+            using var utf8 = encoding is null ? pipe.AsStream() : Encoding.CreateTranscodingStream(pipe.AsStream(), encoding, Encoding.UTF8);
+            return Validate(await JsonSerializer.DeserializeAsync(utf8, ExportJson.Default.FileJson, cancellationToken).ConfigureAwait(false));
+        }
+        catch (JsonException e)
+        {
+            var cause = e.InnerException is InvalidOperationException { InnerException: DecoderFallbackException }
+                ? "The text is not valid UTF-8. Save the file as UTF-8 or UTF-16."
+                : e.Message.StartsWith("The JSON value could not be converted", StringComparison.Ordinal)
+                    ? "The value has the wrong type or form."
+                    : e.Message.Split([" Path: ", " LineNumber: "], StringSplitOptions.None)[0];
+            throw new InvalidDataException($"Invalid JSON in line {e.LineNumber + 1}, at {e.Path}: {cause}", e);
+        }
+        catch (DecoderFallbackException e)
+        {
+            throw new InvalidDataException("The file begins as UTF-16 or UTF-32, but is not valid in that encoding.", e);
+        }
+        finally
+        {
+            await pipe.CompleteAsync().ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Detects the encoding by its byte-order mark, or by the zeros of a first ASCII character; null for UTF-8.</summary>
+    private static Encoding? EncodingOf(byte[] head) => head switch
+    {
+        [0xFF, 0xFE, 0, 0] or [_, 0, 0, 0] => new UTF32Encoding(false, false, true),
+        [0, 0, _, _] => new UTF32Encoding(true, false, true),
+        [0xFF, 0xFE, ..] or [_, 0, ..] => new UnicodeEncoding(false, false, true),
+        [0xFE, 0xFF, ..] or [0, ..] => new UnicodeEncoding(true, false, true),
+        [(byte)'Z', (byte)'a', (byte)'b', _] =>
+            throw new InvalidDataException("The file looks like a backup, not an export. Convert it with \"zab export PATH --from FILE\"."),
+        _ => null,
+    };
+
+    private static SubtreeExport Validate(FileJson? file)
+    {
+        if (file is not { Format: ExportFormat.Name })
+            throw new InvalidDataException($"The file is not an export: it lacks \"format\": \"{ExportFormat.Name}\".");
+        if (file.Version != ExportFormat.Version)
+            throw new InvalidDataException($"The format's version is {file.Version}, and this program reads version {ExportFormat.Version}.");
+        if (UnknownField(file.Others) is { } unknown) throw new InvalidDataException(unknown);
+        if (file is not { Root: { } root, Znodes: { Count: > 0 } entries })
+            throw new InvalidDataException("The file needs a \"root\", and at least one entry in \"znodes\".");
+        if (PathSyntax.Describe(root) is { } fault) throw new InvalidDataException($"\"root\" is invalid: {fault}");
+
+        var znodes = new Dictionary<string, ExportedZnode>(entries.Count);
+        foreach (var entry in entries)
+        {
+            if ((entry?.Path is null ? "It has no \"path\"." : PathSyntax.Describe(entry.Path)) is { } invalid)
+                throw new InvalidDataException($"Entry {znodes.Count + 1} of \"znodes\": {invalid}");
+            var znode = ToZnode(entry!, entry!.Path!);
+            if (!SubtreePaths.IsWithin(znode.Path, root)) throw Invalid(znode.Path, $"The znode is outside the root, {root}.");
+            if (!znodes.TryAdd(znode.Path, znode)) throw Invalid(znode.Path, "The znode is listed twice.");
+        }
+        foreach (var path in znodes.Keys.Where(path => path != root))
+        {
+            if (!znodes.TryGetValue(SubtreePaths.Parent(path), out var parent)) throw Invalid(path, "Its parent is not in the file.");
+            if (parent.Type == ZnodeType.Ephemeral) throw Invalid(path, "Its parent is ephemeral, and cannot have children.");
+        }
+        return new SubtreeExport(root, [.. znodes.Values]);
+    }
+
+    private static ExportedZnode ToZnode(ZnodeJson json, string path)
+    {
+        if (UnknownField(json.Others) is { } unknown) throw Invalid(path, unknown);
+        var type = (ZnodeType)Array.IndexOf(ExportFormat.TypeNames, json.Type);
+        if (type < 0) throw Invalid(path, $"\"type\" must be one of {string.Join(", ", ExportFormat.TypeNames)}.");
+        if (type == ZnodeType.TimeToLive ? json.TtlMs is not (>= 1 and <= MaxTimeToLiveMs) : json.TtlMs is not null)
+            throw Invalid(path, $"The type ttl, and no other, needs \"ttlMs\" from 1 to {MaxTimeToLiveMs}.");
+        if (json.HasText == (json.Base64 is not null))
+            throw Invalid(path, "The znode needs either \"text\" or \"base64\". For null data, write \"text\": null.");
+        if (json.Acl is not { Count: > 0 }) throw Invalid(path, "\"acl\" needs at least one entry, such as \"world:anyone:rwcda\".");
+
+        var data = json.Text is null ? json.Base64 : Encoding.UTF8.GetBytes(json.Text);
+        return new ExportedZnode(path, data, [.. json.Acl.Select(entry => ToAcl(entry ?? "", path))], type, json.TtlMs ?? 0);
+    }
+
+    private static Acl ToAcl(string text, string path)
+    {
+        // An id may contain colons, but a scheme and the permissions cannot.
+        var (first, last) = (text.IndexOf(':', StringComparison.Ordinal), text.LastIndexOf(':'));
+        var bits = text[(last + 1)..].Select(letter => ExportFormat.PermissionLetters.IndexOf(letter, StringComparison.Ordinal)).ToArray();
+        if (first < 1 || last <= first + 1 || bits.Contains(-1))
+        {
+            throw Invalid(
+                path, $"The ACL entry \"{JsonEncodedText.Encode(text)}\" is not SCHEME:ID:PERMISSIONS, with letters from {ExportFormat.PermissionLetters}.");
+        }
+        return new Acl((Permissions)bits.Aggregate(0, static (all, bit) => all | (1 << bit)), text[..first], text[(first + 1)..last]);
+    }
+
+    private static string? UnknownField(Dictionary<string, JsonElement>? others) =>
+        others is { Count: > 0 } ? $"The field \"{JsonEncodedText.Encode(others.Keys.First())}\" is unknown." : null;
+
+    private static InvalidDataException Invalid(string path, string cause) => new($"{path}: {cause}");
+
+    internal sealed class FileJson
+    {
+        public string? Format { get; set; }
+
+        public int Version { get; set; }
+
+        public string? Root { get; set; }
+
+        public List<ZnodeJson?>? Znodes { get; set; }
+
+        [JsonExtensionData]
+        public Dictionary<string, JsonElement>? Others { get; set; }
+    }
+
+    internal sealed class ZnodeJson
+    {
+        public string? Path { get; set; }
+
+        public string? Type { get; set; }
+
+        public long? TtlMs { get; set; }
+
+        public string? Text
+        {
+            get;
+            set
+            {
+                field = value;
+                HasText = true;
+            }
+        }
+
+        public byte[]? Base64 { get; set; }
+
+        public List<string?>? Acl { get; set; }
+
+        [JsonExtensionData]
+        public Dictionary<string, JsonElement>? Others { get; set; }
+
+        /// <summary>True if the field is present, even if it is null.</summary>
+        internal bool HasText { get; private set; }
+    }
+}
+
+/// <summary>The generated parser of export files, which also works with Native AOT.</summary>
+[JsonSourceGenerationOptions(
+    GenerationMode = JsonSourceGenerationMode.Metadata, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    AllowDuplicateProperties = false, AllowTrailingCommas = true, ReadCommentHandling = JsonCommentHandling.Skip)]
+[JsonSerializable(typeof(ExportReader.FileJson))]
+[JsonSerializable(typeof(JsonElement))]
+internal sealed partial class ExportJson : JsonSerializerContext;

@@ -1,0 +1,132 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Akka.Zab.Client;
+using Akka.Zab.Client.Subtrees;
+using Akka.Zab.Server.Cli.Output;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Server.Cli.Subtrees;
+
+/// <summary><c>zab import</c>.</summary>
+internal static class ImportCommand
+{
+    const int SequenceDigits = 10;
+
+    public static Command Create()
+    {
+        var session = new EnsembleSession();
+        var file = new Argument<string>("file") { Description = "A file from \"zab export\", or - for standard input." };
+        var to = new Option<string?>("--to") { Description = "The new path of the subtree's root. Default: its original path.", HelpName = "path" };
+        var dryRun = new Option<bool>("--dry-run") { Description = "Show what would change, and change nothing." };
+        var overwrite = new Option<bool>("--overwrite") { Description = "Overwrite znodes whose data or ACL differs." };
+        var json = JsonOutput.Option();
+        var command = new Command(
+            "import",
+            "Writes an exported subtree into the ensemble. It never deletes, skips ephemeral znodes, does not copy sequence counters, "
+            + "and can be run again after an interruption. Example: zab import config.json --to /staging/config --dry-run")
+        {
+            file, to, dryRun, overwrite, json,
+        };
+        foreach (var option in session.Options) command.Options.Add(option);
+
+        command.SetAction(async (parsed, stop) =>
+        {
+            var export = await LoadAsync(parsed.GetRequiredValue(file), stop);
+            return await session.RunAsync(parsed, async client =>
+            {
+                SubtreeImport import;
+                bool applies;
+                using (var line = new ProgressLine())
+                {
+                    import = await SubtreeImport.PlanAsync(
+                        client, export, parsed.GetValue(to), parsed.GetValue(overwrite), new CountProgress(line, "Znodes compared"), stop);
+                    applies = !parsed.GetValue(dryRun) && Count(import, ImportAction.Conflict) == 0;
+                    if (applies) await ApplyAsync(import, line, stop);
+                }
+                if (parsed.GetValue(json)) PrintJson(import, applies);
+                else PrintText(import, applies);
+                Conclude(import, parsed.GetValue(overwrite));
+            }, stop, Timeout.InfiniteTimeSpan);
+        });
+        return command;
+    }
+
+    static async Task<SubtreeExport> LoadAsync(string file, CancellationToken stop)
+    {
+        if (file.Length == 0 || Directory.Exists(file)) throw new RefusedException($"\"{file}\" is not a file.");
+        try
+        {
+            await using var stream = file == "-" ? Console.OpenStandardInput() : File.OpenRead(file);
+            var export = await SubtreeExport.LoadAsync(stream, stop);
+            // The client library cannot check the syntax of addresses and principal names, but the server's rules can.
+            return export.Znodes.FirstOrDefault(znode => !AclRules.TryResolve(znode.Acl, Identities.None, out _)) is { } invalid
+                ? throw new InvalidDataException($"{invalid.Path}: An ACL entry has an unknown scheme, or an id that is invalid in its scheme.")
+                : export;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
+        {
+            throw new RefusedException($"{(file == "-" ? "Standard input" : file)}: {e.Message}");
+        }
+    }
+
+    static async Task ApplyAsync(SubtreeImport import, ProgressLine line, CancellationToken stop)
+    {
+        try
+        {
+            await import.ApplyAsync(new CountProgress(line, "Writes"), stop);
+        }
+        catch (ZabException e)
+        {
+            var hint = e.Error switch
+            {
+                ZabError.NoAuth => " Log in with --auth or --sasl.",
+                ZabError.Unimplemented => " TTL znodes need akka.zab.extended-types = on.",
+                ZabError.BadVersion or ZabError.NodeExists => " Another client wrote it during the import.",
+                _ => "",
+            };
+            throw new RefusedException($"{e.Message}{hint} The import is incomplete; run it again to continue.");
+        }
+    }
+
+    static void PrintText(SubtreeImport import, bool applied)
+    {
+        foreach (var step in Notable(import).Where(step => !applied || step.Action != ImportAction.Create))
+            Console.WriteLine($"{Name(step.Action),-10} {step.Path}{(step.Reason is null ? "" : $" ({step.Reason})")}");
+        var counts = import.Steps.CountBy(step => step.Action).OrderBy(count => count.Key).Select(count => $"{Name(count.Key)} {count.Value}");
+        Console.WriteLine($"{(applied ? "Done" : "Nothing was changed. Planned")}: {string.Join(", ", counts)}.");
+    }
+
+    static void PrintJson(SubtreeImport import, bool applied)
+    {
+        var counts = new JsonObject();
+        foreach (var action in Enum.GetValues<ImportAction>()) counts[Name(action)] = Count(import, action);
+        var steps = Notable(import).Select(step => new JsonObject { ["path"] = step.Path, ["action"] = Name(step.Action), ["reason"] = step.Reason });
+        JsonOutput.Print(new JsonObject { ["applied"] = applied, ["counts"] = counts, ["znodes"] = new JsonArray([.. steps]) });
+    }
+
+    /// <summary>Warns about sequential znodes, and fails unless the ensemble is known to match the file after the import.</summary>
+    static void Conclude(SubtreeImport import, bool overwrite)
+    {
+        if (Count(import, ImportAction.Conflict) is > 0 and var conflicts)
+        {
+            var hint = overwrite ? "Ephemeral znodes are never overwritten." : "Pass --overwrite to replace data and ACLs, or choose another path with --to.";
+            throw new RefusedException($"Nothing was imported, because of {conflicts} conflicting {(conflicts == 1 ? "znode" : "znodes")}. {hint}");
+        }
+        if (import.Steps.FirstOrDefault(step => step.Action == ImportAction.Create && LooksSequential(step.Path)) is { } sequential)
+        {
+            Console.Error.WriteLine(
+                $"zab: warning: Sequence counters are not imported, so new sequential znodes may collide with or sort before {sequential.Path}.");
+        }
+        if (Count(import, ImportAction.Unreadable) > 0)
+            throw new RefusedException("The unreadable znodes exist, but were neither compared nor changed. Log in with --auth or --sasl to check them.");
+    }
+
+    static bool LooksSequential(string path) =>
+        path.Length > SequenceDigits && !path.AsSpan(path.Length - SequenceDigits).ContainsAnyExceptInRange('0', '9');
+
+    static IEnumerable<ImportStep> Notable(SubtreeImport import) => import.Steps.Where(step => step.Action != ImportAction.Unchanged);
+
+    static int Count(SubtreeImport import, ImportAction action) => import.Steps.Count(step => step.Action == action);
+
+    static string Name(ImportAction action) => action.ToString().ToLowerInvariant();
+}
