@@ -12,7 +12,10 @@ internal static class ClientVersion
     /// </summary>
     public const int Numbered = 2;
 
-    public const int Newest = Numbered;
+    /// <summary>The first version with <see cref="ReadBackup"/>. An earlier server would drop the message.</summary>
+    public const int Backups = 3;
+
+    public const int Newest = Backups;
 
     /// <summary>The highest version that this server has in common with a client; 0 if there is none.</summary>
     public static int InCommon(Connect client) =>

@@ -29,6 +29,7 @@ internal static class OperationNames
         WhoAmI => "whoAmI",
         Reconfigure => "reconfig",
         TransferLeadership => "transferLeadership",
+        ReadBackup => "readBackup",
         CloseSession => "closeSession",
         _ => "other",
     };

@@ -40,6 +40,7 @@ internal enum OpCode
     GetChildrenPage = 1002,
     ResumeWatch = 1003,
     Confirm = 1004,
+    ReadBackup = 1005,
 }
 
 /// <summary>How client and server find out that they have more in common than ZooKeeper's protocol.</summary>

@@ -65,6 +65,8 @@ internal static class WireReplies
                 return new ChildrenPageReply(body.ReadStrings(), Stat(ref body), body.ReadBool());
             case GetAllChildrenNumber:
                 return new CountReply(body.ReadInt());
+            case ReadBackup:
+                return new BackupReply(body.ReadLong(), body.ReadBuffer() ?? []);
             case SaslLogin:
                 return new SaslReply(body.ReadBuffer());
             case WhoAmI:

@@ -68,6 +68,7 @@ internal static class WireRequests
         TransferLeadership => OpCode.TransferLeadership,
         GetChildrenPage => OpCode.GetChildrenPage,
         ResumeWatch => OpCode.ResumeWatch,
+        ReadBackup => OpCode.ReadBackup,
         _ => OpCode.Error,
     };
 
@@ -186,6 +187,10 @@ internal static class WireRequests
                 Optional(ref writer, reconfigure.NewMembers);
                 writer.Long(reconfigure.FromVersion);
                 break;
+            case ReadBackup read:
+                writer.Long(read.Backup);
+                writer.Int(read.Piece);
+                break;
             case TransferLeadership transfer:
                 writer.Int(transfer.To);
                 break;
@@ -252,6 +257,7 @@ internal static class WireRequests
         ReadRequest read => JuteWriter.MaxSize(read.Path) + 4,
         Reconfigure reconfigure => JuteWriter.MaxSize(reconfigure.Joining ?? "")
             + JuteWriter.MaxSize(reconfigure.Leaving ?? "") + JuteWriter.MaxSize(reconfigure.NewMembers ?? "") + 8,
+        ReadBackup => 12,
         TransferLeadership => 4,
         _ => 0,
     };

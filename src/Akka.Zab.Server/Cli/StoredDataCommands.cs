@@ -81,7 +81,7 @@ internal static class StoredDataCommands
 
     public static Command Restore()
     {
-        var file = new Argument<string>("SNAPSHOT") { Description = "Snapshot file, as downloaded from /commands/snapshot." };
+        var file = new Argument<string>("SNAPSHOT") { Description = "File from 'zab backup', or from /commands/snapshot." };
         var jump = new JumpOptions();
         var tree = ZnodeTree.Empty;
         var command = Create(

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Akka.Zab.Server.Cli.Backups;
 using Akka.Zab.Server.Cli.Dev;
 using Akka.Zab.Server.Cli.Locks;
 using Akka.Zab.Server.Cli.Subtrees;
@@ -31,6 +32,8 @@ internal static class ZabCommand
             ExportCommand.Create(),
             ImportCommand.Create(),
             LockCommand.Create(),
+            BackupCommands.Backup(),
+            BackupCommands.Verify(),
             StoredDataCommands.Begin(),
             StoredDataCommands.Rejoin(),
             StoredDataCommands.Restore(),

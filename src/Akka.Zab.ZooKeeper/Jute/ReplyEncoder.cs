@@ -176,6 +176,10 @@ internal sealed class ReplyEncoder(int maxReply = int.MaxValue, Connections.Refu
             case SyncReply sync when shape == ReplyShape.Path:
                 writer.String(sync.Path);
                 break;
+            case BackupReply backup when shape == ReplyShape.Backup:
+                writer.Long(backup.Zxid);
+                writer.Buffer(backup.Bytes);
+                break;
             case CountReply count when shape == ReplyShape.Count:
                 writer.Int(count.Count);
                 break;

@@ -36,6 +36,9 @@ internal enum ReplyShape : byte
     /// <summary>The names of some children, a Stat, and whether there are more.</summary>
     ChildrenPage,
 
+    /// <summary>A zxid, and a piece of a backup.</summary>
+    Backup,
+
     /// <summary>An ACL, and a Stat.</summary>
     Acl,
 
@@ -82,6 +85,7 @@ internal static class ReplyShapes
         OpCode.GetChildren => ReplyShape.Children,
         OpCode.GetChildren2 => ReplyShape.ChildrenAndStat,
         OpCode.GetChildrenPage => ReplyShape.ChildrenPage,
+        OpCode.ReadBackup => ReplyShape.Backup,
         OpCode.GetAcl => ReplyShape.Acl,
         OpCode.GetEphemerals => ReplyShape.Paths,
         OpCode.GetAllChildrenNumber => ReplyShape.Count,

@@ -27,6 +27,7 @@ internal static class ReplySize
         WhoAmIReply who => Of(who.Identities),
         SyncReply sync => JuteWriter.MaxSize(sync.Path),
         PathsReply paths => Of(paths.Paths),
+        BackupReply backup => sizeof(long) + JuteWriter.Size(backup.Bytes),
         CountReply => sizeof(int),
         DoneReply => sizeof(int),
         _ => 0,

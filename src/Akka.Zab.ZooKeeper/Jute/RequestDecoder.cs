@@ -102,6 +102,7 @@ internal static class RequestDecoder
         OpCode.ResumeWatch
             => new ResumeWatch(body.ReadRequiredString(), (AddWatchMode)body.ReadInt(), body.ReadLong()),
         OpCode.Confirm => new Sync(body.ReadRequiredString()) { Confirmed = true },
+        OpCode.ReadBackup => new ReadBackup(body.ReadLong(), body.ReadInt()),
         OpCode.Sasl => new SaslLogin(body.ReadBuffer() ?? []),
         // Also what only servers say to each other, and a check outside a multi.
         _ => _unknown,

@@ -19,6 +19,7 @@ internal sealed partial class SessionActor
     private readonly WriteBudget.Account? _writesInFlight;
     private readonly Dictionary<long, WriteRequest>? _audited;
     private long _lastWrite;
+    private BackupCursor? _backup;
 
     /// <summary>Accepts requests. Returns a reason if one of them ends the connection, otherwise null.</summary>
     private DisconnectReason? Submit(NumberedRequest[]? requests)
@@ -92,6 +93,10 @@ internal sealed partial class SessionActor
                 return _identity.Authenticate(login);
             case WhoAmI:
                 return new WhoAmIReply(DigestId.WithoutSecrets(_identity.Who, hideSuper: _settings.SkipAcl));
+            case ReadBackup backup:
+                if (!_identity.IsProvenSuperuser) return new ErrorReply(ZabError.NoAuth);
+                (_backup ??= new BackupCursor(_neighbours.Replica, _settings.Time)).Read(requestId, backup, Self);
+                return null;
             default:
                 return DoneReply.Instance;
         }
@@ -143,6 +148,12 @@ internal sealed partial class SessionActor
         _channel.Trim();
         Deliver();
         return end;
+    }
+
+    private void Answer(BackupPieceRead piece)
+    {
+        _queue.Complete(piece.RequestId, 0, piece.Reply);
+        Deliver();
     }
 
     private void Deliver()

@@ -186,6 +186,10 @@ internal sealed partial class SessionActor : UntypedActor
                 Resume(resumed);
                 EndIfAnswered(reason);
                 break;
+            case BackupPieceRead piece:
+                Answer(piece);
+                EndIfAnswered(reason);
+                break;
             case SessionEnded when reason == DisconnectReason.Closed:
                 // The reply to the close says so, and may still be on its way.
                 break;
@@ -222,6 +226,9 @@ internal sealed partial class SessionActor : UntypedActor
             case SessionEnded:
             case LocalSessionEnded when _local:
                 End(DisconnectReason.SessionExpired);
+                break;
+            case BackupPieceRead piece:
+                Answer(piece);
                 break;
             case SessionUpgraded:
                 _local = false;

@@ -13,10 +13,6 @@ internal sealed class SnapshotBuilder
     private readonly List<Step> way = [];
     private TreeState state;
 
-    public int SessionCount => state.Sessions.Count;
-
-    public long ZnodeCount => state.Count;
-
     public bool AddSession(long id, SessionRecord record) =>
         state.Sessions.Add(new Session(id, new SessionState(owner, record)), new SessionKey(id), owner);
 

@@ -6,17 +6,22 @@ namespace Akka.Zab.Tree;
 /// Puts a tree together from the chunks that <see cref="SnapshotCodec"/> made, or from the parts and the contents that
 /// <see cref="SnapshotParts"/> made. For one owner on one thread.
 /// </summary>
-internal sealed class SnapshotReader
+/// <param name="buildsTree">False to only check and count the records, which needs no memory for them.</param>
+internal sealed class SnapshotReader(bool buildsTree = true)
 {
     internal const string What = "snapshot";
 
-    private readonly SnapshotBuilder builder = new();
+    private readonly SnapshotBuilder? builder = buildsTree ? new() : null;
     private readonly List<IReadOnlyList<Acl>> acls = [];
     private readonly List<uint> parts = [];
     private byte[] pending = [];
     private byte version;
     private int chunks;
     private bool ended;
+    private long sessionCount;
+
+    /// <summary>The number of znodes read so far.</summary>
+    public long ZnodeCount { get; private set; }
 
     /// <summary>The zxid of the tree, known after the first chunk, or with the contents.</summary>
     public long Zxid { get; private set; }
@@ -67,14 +72,20 @@ internal sealed class SnapshotReader
     /// <exception cref="InvalidDataException">Chunks are missing.</exception>
     public ZnodeTree Finish()
     {
-        if (!IsComplete || !ended || pending.Length > 0)
-            throw new InvalidDataException($"The {What} cannot be read: it ends after chunk {chunks - 1}.");
-        var edit = builder.Finish(Zxid).Edit();
+        ThrowIfIncomplete();
+        var edit = builder!.Finish(Zxid).Edit();
         // The one ACL there was in version 1, by rule and not in the tree.
         if (version == SnapshotCodec.OldestVersion)
             edit.ApplyPart(default, new SetAclTxn(PathRules.Config, AclRules.ReadOnly, -1));
         edit.RestoreQuotas();
         return edit.Commit();
+    }
+
+    /// <exception cref="InvalidDataException">Chunks are missing.</exception>
+    public void ThrowIfIncomplete()
+    {
+        if (!IsComplete || !ended || pending.Length > 0)
+            throw new InvalidDataException($"The {What} cannot be read: it ends after chunk {chunks - 1}.");
     }
 
     private void AddPart(ReadOnlySpan<byte> part)
@@ -104,7 +115,7 @@ internal sealed class SnapshotReader
     private void End(ref ByteReader reader, ulong sessions, ulong znodes)
     {
         ended = true;
-        if (sessions != (ulong)builder.SessionCount || znodes != (ulong)builder.ZnodeCount || znodes == 0)
+        if (sessions != (ulong)sessionCount || znodes != (ulong)ZnodeCount || znodes == 0)
             throw reader.Fault("sessions or znodes are missing");
     }
 
@@ -170,7 +181,9 @@ internal sealed class SnapshotReader
         switch (kind)
         {
             case SnapshotCodec.SessionKind:
-                if (!builder.AddSession(reader.Int64(), new SessionRecord(reader.BytesNotNull(), reader.Int32())))
+                var (id, session) = (reader.Int64(), new SessionRecord(reader.BytesNotNull(), reader.Int32()));
+                sessionCount++;
+                if (builder?.AddSession(id, session) == false)
                     throw reader.Fault("a session appears twice");
                 break;
             case SnapshotCodec.LeafKind:
@@ -203,9 +216,13 @@ internal sealed class SnapshotReader
         var hasData = reader.Bytes(out var data);
         if (!ZnodeHead.TryParse(packed, hasData && !isParent, data, out var head))
             throw reader.Fault("a znode's header is invalid");
+        var (creations, childrenZxid, acl) = isParent ? (reader.Int32(), reader.Int64(), ReadAcl(ref reader)) : default;
+        ZnodeCount++;
+        if (builder is null)
+            return;
         var ownData = !hasData || head.HasData ? null : data.ToArray();
         var added = isParent
-            ? builder.AddParent(depth, head, ownData, reader.Int32(), reader.Int64(), ReadAcl(ref reader))
+            ? builder.AddParent(depth, head, ownData, creations, childrenZxid, acl)
             : builder.AddLeaf(depth, head, ownData, data.Length);
         if (!added)
             throw reader.Fault("a znode is out of place");

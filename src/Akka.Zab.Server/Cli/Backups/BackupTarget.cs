@@ -1,0 +1,39 @@
+namespace Akka.Zab.Server.Cli.Backups;
+
+/// <summary>A temporary file beside a backup's path, which either replaces that path or is deleted.</summary>
+internal sealed class BackupTarget : IDisposable
+{
+    readonly string _path;
+
+    /// <exception cref="RefusedException">The path cannot be a backup file.</exception>
+    public BackupTarget(string path)
+    {
+        if (path is "" or "-") throw new RefusedException("FILE must be the path of a file.", ExitCode.Usage);
+        if (Directory.Exists(path) || Path.EndsInDirectorySeparator(path))
+            throw new RefusedException($"{path} is a folder. Give the path of a file, such as {Path.Combine(path, "zab.backup")}.");
+        var file = new FileInfo(path);
+        // A symbolic link stays, and the file that it points to is replaced.
+        _path = file.LinkTarget is null ? file.FullName : file.ResolveLinkTarget(returnFinalTarget: true)!.FullName;
+        if (Path.GetDirectoryName(file.FullName) == "/dev" || Path.GetDirectoryName(_path) == "/dev")
+            throw new RefusedException($"{path} is a device. A backup needs a regular file, so that it can be verified.");
+        var folder = Path.GetDirectoryName(_path)!;
+        if (!Directory.Exists(folder)) throw new RefusedException($"The folder {folder} does not exist. Create it first.");
+        Temporary = OwnerOnly.Open(Path.Combine(folder, $"zab-backup-{Guid.NewGuid():N}.part"), FileMode.CreateNew);
+    }
+
+    /// <summary>The temporary file, without buffering.</summary>
+    public FileStream Temporary { get; }
+
+    /// <summary>Replaces the target atomically.</summary>
+    public void Commit()
+    {
+        Temporary.Dispose();
+        File.Move(Temporary.Name, _path, overwrite: true);
+    }
+
+    public void Dispose()
+    {
+        Temporary.Dispose();
+        File.Delete(Temporary.Name);
+    }
+}

@@ -1,0 +1,92 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text.Json.Nodes;
+using Akka.Zab.Client;
+
+namespace Akka.Zab.Server.Tests;
+
+/// <summary><c>zab backup</c>, <c>zab verify</c> and <c>zab restore</c>, as an operator runs them.</summary>
+[Collection("processes")]
+public sealed class BackupCommandTests : IDisposable
+{
+    static readonly ZabClientOptions _options = new() { ConnectTimeout = TimeSpan.FromSeconds(60) };
+
+    readonly string _folder = Directory.CreateTempSubdirectory("zab-test-").FullName;
+    readonly int _port = FreePorts.Of(1)[0];
+
+    public BackupCommandTests()
+    {
+        Directory.CreateDirectory(Backups);
+        File.WriteAllText(Target, "old");
+    }
+
+    string Backups => Path.Combine(_folder, "backups");
+
+    string Target => Path.Combine(Backups, "zab.backup");
+
+    string Servers => $"127.0.0.1:{_port}";
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public async Task A_backup_replaces_the_old_file_only_if_it_succeeds_and_can_be_restored()
+    {
+        await using (var server = ZabProcess.Start(Line("server", "data")))
+        {
+            await using var client = await ZabClient.ConnectAsync(Servers, _options);
+            await client.CreateAsync("/a", [1, 2, 3]);
+            var refused = await ZabProcess.RunAsync("backup", Target, "--servers", Servers);
+            Assert.Equal(1, refused.ExitCode);
+            Assert.Contains("akka.zab.acl.super-digest", refused.Output);
+            AssertUnchanged();
+
+            var saved = await ZabProcess.RunAsync("backup", Target, "--servers", Servers, "--auth", "super:secret", "--json");
+            Assert.True(saved.ExitCode == 0, saved.Output);
+            Assert.Equal(saved, await ZabProcess.RunAsync("verify", Target, "--json"));
+            var summary = JsonNode.Parse(saved.Output)!;
+            Assert.Equal((5, new FileInfo(Target).Length), ((int)summary["znodes"]!, (long)summary["bytes"]!));
+            Assert.Equal([Target], Directory.GetFiles(Backups));
+            if (!OperatingSystem.IsWindows()) Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Target));
+        }
+
+        var restored = await ZabProcess.RunAsync([.. Line("restore", "restored"), Target]);
+        Assert.True(restored.ExitCode == 0, restored.Output);
+        Assert.Contains("Restored 5 znodes", restored.Output);
+
+        File.WriteAllBytes(Target, File.ReadAllBytes(Target)[..100]);
+        var damaged = await ZabProcess.RunAsync("verify", Target);
+        Assert.Equal(1, damaged.ExitCode);
+        Assert.Contains("it ends at byte 100", damaged.Output);
+    }
+
+    [Fact]
+    public async Task A_signal_leaves_the_old_file_and_no_temporary_one()
+    {
+        using var silent = new TcpListener(IPAddress.Loopback, _port);
+        silent.Start();
+        await using var backup = ZabProcess.Start("backup", Target, "--servers", Servers);
+        using var connection = await silent.AcceptSocketAsync().WaitAsync(_options.ConnectTimeout);
+        Assert.Equal(2, Directory.GetFiles(Backups).Length);
+
+        backup.Terminate();
+
+        Assert.Equal(1, await backup.ExitAsync());
+        AssertUnchanged();
+    }
+
+    void AssertUnchanged()
+    {
+        Assert.Equal([Target], Directory.GetFiles(Backups));
+        Assert.Equal("old", File.ReadAllText(Target));
+    }
+
+    string[] Line(string command, string data)
+    {
+        var file = Path.Combine(_folder, "zab.conf");
+        // The digest is that of super:secret.
+        File.WriteAllText(file, $$"""
+            akka.zab { acl.super-digest = "super:lK75jTNcA+U9vtVEw5vB51mj/w4=", client-port { host = "127.0.0.1", port = {{_port}} } }
+            """);
+        return [command, "--config", file, "--data", Path.Combine(_folder, data)];
+    }
+}
