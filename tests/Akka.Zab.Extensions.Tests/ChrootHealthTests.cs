@@ -1,4 +1,6 @@
+using System.Text;
 using Akka.Zab.Client;
+using Akka.Zab.Recipes.Tests.Processes;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
@@ -28,6 +30,33 @@ public class ChrootHealthTests(OneServer server)
         Assert.Equal(HealthStatus.Healthy, (await CheckAsync()).Status);
         await zab.DeleteAsync("/app");
         await OneServer.UntilAsync(async () => (await CheckAsync()).Status == HealthStatus.Unhealthy);
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task A_check_ends_when_the_connection_is_lost_and_reports_the_loss()
+    {
+        var root = (await server.RootAsync())[server.Address.Length..];
+        await using var proxy = FaultyProxy.Start(server.Address);
+        var builder = OneServer.Builder();
+        builder.Services.AddZabClient(options =>
+        {
+            options.ConnectionString = $"127.0.0.1:{proxy.Port}{root}";
+            (options.StartTimeout, options.SessionTimeout, options.ExpireSessionLocally) = (OneServer.Patience, TimeSpan.FromHours(1), false);
+        });
+        builder.Services.AddHealthChecks().AddZab();
+        using var host = builder.Build();
+        await host.StartAsync();
+
+        var isProbing = proxy.StallAt(bytes => bytes.AsSpan().IndexOf(Encoding.UTF8.GetBytes(root)) >= 0);
+        var check = host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
+        await isProbing.WaitAsync(OneServer.Patience);
+        proxy.Become(Fault.Reset);
+
+        var health = (await check.WaitAsync(OneServer.Patience)).Entries["zab"];
+        Assert.Equal(HealthStatus.Degraded, health.Status);
+        Assert.Contains("The connection is lost", health.Description, StringComparison.Ordinal);
+        proxy.Become(Fault.None);
         await host.StopAsync();
     }
 }

@@ -25,14 +25,16 @@ internal sealed class ZabHealthCheck(ZabClientProvider clients, TimeSpan session
                     ? $"No connection to the ensemble: {failure}"
                     : "No connection to the ensemble yet.");
         }
+        var isChrootMissing = client.ChrootPath is not null && IsConnected(client.State)
+            && await IsChrootMissingAsync(client, cancellationToken).ConfigureAwait(false);
+        // The state is read after the probe, during which the connection may have been lost.
         var state = client.State;
         data["state"] = state.ToString();
         data["session"] = $"0x{client.SessionId:x}";
         data["zxid"] = $"0x{client.Hub.LastZxid:x}";
-        if (state is ConnectionState.Connected or ConnectionState.ConnectedReadOnly && client.ChrootPath is { } chroot)
+        if (IsConnected(state) && client.ChrootPath is { } chroot)
         {
-            if (await IsChrootMissingAsync(client, cancellationToken).ConfigureAwait(false))
-                return Result(context.Registration.FailureStatus, ErrorDetails.MissingChroot(chroot));
+            if (isChrootMissing) return Result(context.Registration.FailureStatus, ErrorDetails.MissingChroot(chroot));
             if (!client.IsChrootSeen)
                 return Result(HealthStatus.Degraded, $"The server has not confirmed that the chroot {chroot} exists.");
         }
@@ -55,12 +57,20 @@ internal sealed class ZabHealthCheck(ZabClientProvider clients, TimeSpan session
         HealthCheckResult Result(HealthStatus status, string description) => new(status, description, null, data);
     }
 
-    /// <summary>Returns false also if the server does not answer in time.</summary>
+    private static bool IsConnected(ConnectionState state) => state is ConnectionState.Connected or ConnectionState.ConnectedReadOnly;
+
+    /// <summary>Returns false also if the server does not answer in time, or the connection is lost.</summary>
     private async Task<bool> IsChrootMissingAsync(ZabClient client, CancellationToken cancellationToken)
     {
+        // The client keeps a read for its next connection, so the probe alone would wait for the whole outage.
+        var lost = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var subscription = client.Hub.OnState(state =>
+        {
+            if (!IsConnected(state)) lost.TrySetResult(false);
+        });
         try
         {
-            return await client.ProbeMissingChrootAsync(CancellationToken.None)
+            return await Task.WhenAny(client.ProbeMissingChrootAsync(CancellationToken.None), lost.Task).Unwrap()
                 .WaitAsync(client.IsChrootSeen ? RecheckTimeout : sessionTimeout / 2, cancellationToken).ConfigureAwait(false);
         }
         catch (TimeoutException)
