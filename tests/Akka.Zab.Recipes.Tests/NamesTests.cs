@@ -102,6 +102,8 @@ public class NamesTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeS
             for (var lives = 20; !enough.IsCancellationRequested; lives++)
             {
                 await Task.Delay(lives);
+                // Resetting every attempt to reconnect would let the session expire.
+                if (zab.State != ConnectionState.Connected) continue;
                 proxy.Become(Fault.Reset);
                 proxy.Become(Fault.None);
             }
