@@ -54,8 +54,8 @@ internal sealed record EstablishEpoch(
 
 /// <summary>A tree that came from a leader.</summary>
 /// <param name="Zxid">The last transaction in it.</param>
-/// <param name="Chunks">Its bytes, as <see cref="SnapshotCodec"/> made them.</param>
-internal sealed record InstalledSnapshot(long Zxid, byte[][] Chunks);
+/// <param name="Chunks">Its bytes, as <see cref="SnapshotCodec"/> made them. They may be encoded while they are written.</param>
+internal sealed record InstalledSnapshot(long Zxid, IEnumerable<byte[]> Chunks);
 
 /// <summary>
 /// Leader's peer to history: what does the journal have for a learner? Answered by <see cref="FoundInJournal"/>.

@@ -58,6 +58,9 @@ internal sealed class StoredData : IAsyncDisposable
     /// <summary>A sentence about rows that the journal has lost; null if it is intact.</summary>
     public string? Damage { get; private init; }
 
+    /// <summary>Receives the number of bytes of a snapshot that are written so far, on any thread.</summary>
+    public Action<long>? Progress { get; set; }
+
     /// <summary>True once a change was given to the journal.</summary>
     public bool IsChanged => lastCommand != 0;
 
@@ -194,12 +197,22 @@ internal sealed class StoredData : IAsyncDisposable
         {
             var snapshot = new InstalledSnapshot(
                 tree.LastZxid,
-                jump.SequenceNumbers == 0 ? [.. SnapshotCodec.Write(tree)] : ForcedRecovery.SkipSequenceNumbers(tree, jump.SequenceNumbers));
+                Reported(jump.SequenceNumbers == 0 ? SnapshotCodec.Write(tree) : ForcedRecovery.SkipSequenceNumbers(tree, jump.SequenceNumbers)));
             return WriteAsync(new EstablishEpoch(++lastCommand, epoch, snapshot, tree.LastZxid, [], VoteState.Lost), cancellation);
         }
         catch (OverflowException e)
         {
             throw new ConfigurationException(e.Message);
+        }
+    }
+
+    private IEnumerable<byte[]> Reported(IEnumerable<byte[]> chunks)
+    {
+        var written = 0L;
+        foreach (var chunk in chunks)
+        {
+            yield return chunk;
+            Progress?.Invoke(written += chunk.Length);
         }
     }
 

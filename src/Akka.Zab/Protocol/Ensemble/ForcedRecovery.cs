@@ -50,38 +50,41 @@ internal static class ForcedRecovery
     /// <paramref name="jump"/>. Znodes without children count too: they may have had some in the lost history.
     /// </summary>
     /// <exception cref="OverflowException">A sequence number would not fit in 31 bits; the message names the znode.</exception>
-    public static byte[][] SkipSequenceNumbers(ZnodeTree tree, int jump)
+    public static IEnumerable<byte[]> SkipSequenceNumbers(ZnodeTree tree, int jump)
     {
-        var builder = new SnapshotBuilder();
-        foreach (var (id, session) in tree.Sessions)
-            builder.AddSession(id, session);
         var path = new List<ZnodeHead>();
-        var walk = new ZnodeWalk(tree.State.Root);
-        while (walk.MoveNext())
+        for (var walk = new ZnodeWalk(tree.State.Root); walk.MoveNext();)
         {
-            var (znode, depth) = (walk.Current, (ulong)walk.Depth);
-            path.RemoveRange(walk.Depth, path.Count - walk.Depth);
-            path.Add(znode.Head);
-            var (head, parent) = (znode.Head.Unpack(), znode.Body as Parent);
-            var creations = parent?.Creations ?? 0;
-            // A container whose counter is not 0 counts as used, and would be deleted as soon as it is empty.
-            var skips = head.EphemeralOwner == 0 && (head.Lifetime != HeadStat.Container || creations != 0)
-                && !(depth > 0 && path[1].Name.SequenceEqual("zookeeper"u8));
-            if (skips && creations > int.MaxValue - jump)
+            if (Skips(path, walk.Depth, walk.Current) && walk.Current.Body is Parent { Creations: var creations } && creations > int.MaxValue - jump)
             {
                 throw new OverflowException(
                     $"The next sequence number below /{string.Join('/', path.Skip(1).Select(static step => step.NameString))} "
                     + $"is {creations}, so it can skip at most {int.MaxValue - creations}.");
             }
-
-            var added = skips || parent is not null
-                ? builder.AddParent(
-                    depth, ZnodeHead.Pack(znode.Head.Name, head), znode.Data, creations + (skips ? jump : 0),
-                    parent?.ChildrenZxid ?? head.CreatedZxid, znode.Acl)
-                : builder.AddLeaf(depth, znode.Head, (byte[]?)znode.Body, znode.DataInPlace.Length);
-            Invariant.Holds(added, "a tree is walked in the order of a snapshot");
         }
 
-        return [.. SnapshotCodec.Write(builder.Finish(tree.LastZxid))];
+        // The znodes are changed as they are encoded, because a changed copy of the tree would double the memory.
+        return SnapshotCodec.Write(tree, (depth, znode) =>
+        {
+            if (!Skips(path, depth, znode))
+                return znode;
+            var (head, parent) = (znode.Head.Unpack(), znode.Body as Parent);
+            return new Znode(ZnodeHead.Pack(znode.Head.Name, head), new Parent(path, znode.Data, parent?.ChildrenZxid ?? head.CreatedZxid)
+            {
+                Creations = (parent?.Creations ?? 0) + jump,
+                Acl = znode.Acl,
+            });
+        });
+    }
+
+    /// <summary>Moves the path to the next znode of a walk, and tells whether that znode's sequence number skips.</summary>
+    private static bool Skips(List<ZnodeHead> path, int depth, in Znode znode)
+    {
+        path.RemoveRange(depth, path.Count - depth);
+        path.Add(znode.Head);
+        var head = znode.Head.Unpack();
+        // A container whose counter is not 0 counts as used, and would be deleted as soon as it is empty.
+        return head.EphemeralOwner == 0 && (head.Lifetime != HeadStat.Container || znode.Body is Parent { Creations: not 0 })
+            && !(depth > 0 && path[1].Name.SequenceEqual("zookeeper"u8));
     }
 }

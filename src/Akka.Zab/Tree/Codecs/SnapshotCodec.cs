@@ -36,7 +36,9 @@ internal static class SnapshotCodec
     /// <summary>
     /// The chunks of the tree, made one at a time. They carry their number and a checksum; the last one says so.
     /// </summary>
-    public static IEnumerable<byte[]> Write(ZnodeTree tree)
+    /// <param name="tree">The tree.</param>
+    /// <param name="replace">Returns what to write for a znode at a depth. The children are always those of the original.</param>
+    public static IEnumerable<byte[]> Write(ZnodeTree tree, Func<int, Znode, Znode>? replace = null)
     {
         var chunks = new ChunkWriter(tree.LastZxid);
         var record = new ByteWriter();
@@ -57,7 +59,7 @@ internal static class SnapshotCodec
                     yield return chunks.Cut(last: false);
             }
 
-            WriteZnode(record, walk.Depth, walk.Current, aclNumber);
+            WriteZnode(record, walk.Depth, replace is null ? walk.Current : replace(walk.Depth, walk.Current), aclNumber);
             while (!chunks.TryAppend(record))
                 yield return chunks.Cut(last: false);
         }
