@@ -7,8 +7,9 @@ public static class BackupExtensions
 
     /// <summary>
     /// Writes one consistent state of the whole ensemble, in the format that <c>zab verify</c> and <c>zab restore</c> read.
-    /// It includes every write that was acknowledged before the call, and other clients are not paused. The client must be
-    /// logged in as the superuser, because the backup has all znodes, regardless of ACLs and chroot, and the session passwords.
+    /// It includes every write that was acknowledged before the call, and other clients are not paused. The backup has all
+    /// znodes, regardless of the chroot, and no session passwords. The client must be the superuser, or have READ permission on
+    /// every znode and ADMIN permission on those whose ACL has a password hash.
     /// </summary>
     /// <remarks>After an exception the written bytes are incomplete: discard them. A client takes one backup at a time.</remarks>
     /// <param name="client">The client.</param>
@@ -16,7 +17,8 @@ public static class BackupExtensions
     /// <param name="progress">Receives the number of bytes written so far.</param>
     /// <param name="cancellationToken">Cancels the backup.</param>
     /// <returns>The zxid of the last transaction in the backup.</returns>
-    /// <exception cref="NoAuthException">The client is not the superuser.</exception>
+    /// <exception cref="NoAuthException">The client may not read every znode and ACL.</exception>
+    /// <exception cref="ThrottledException">The server is already sending two backups. This limit does not apply to the superuser.</exception>
     /// <exception cref="UnimplementedException">The server is an Apache ZooKeeper, or an Akka.Zab without this operation.</exception>
     /// <exception cref="ConnectionLossException">
     /// The connection ended, or the client started another backup. It is safe to start again.
@@ -59,14 +61,17 @@ public static class BackupExtensions
     private static ZabException Failure(ErrorReply reply) => reply.Error switch
     {
         ZabError.NoAuth => new NoAuthException().Because(
-            "Only the superuser may take a backup. If there is none, set akka.zab.acl.super-digest = \"super:HASH\" on the servers, "
-            + "where 'printf super:PASSWORD | openssl sha1 -binary | base64' prints the hash."),
+            "This client may not read every znode and ACL, so the backup needs the superuser. If there is none, set "
+            + "akka.zab.acl.super-digest = \"super:HASH\" on the servers, where "
+            + "'printf super:PASSWORD | openssl sha1 -binary | base64' prints the hash."),
+        ZabError.ThrottledOp => new ThrottledException().Because(
+            "The server is busy with other backups or requests. Try again later, or log in as the superuser."),
         ZabError.Unimplemented => new UnimplementedException().Because(
             "The server cannot send a backup: it is an Apache ZooKeeper, or an earlier release of Akka.Zab. "
             + "Upgrade it, or download /commands/snapshot from its HTTP port."),
         ZabError.ConnectionLoss => new ConnectionLossException().Because("The connection was lost during the backup. Start it again."),
         ZabError.BadArguments => new ConnectionLossException().Because(
-            "The backup was interrupted, because the client reconnected or started another one. Start it again."),
+            "The backup was interrupted, because the client reconnected, stalled or started another one. Start it again."),
         _ => ZabException.For(reply.Error).Because(reply.Detail),
     };
 }

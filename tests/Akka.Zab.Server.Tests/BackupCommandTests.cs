@@ -35,6 +35,7 @@ public sealed class BackupCommandTests : IDisposable
         {
             await using var client = await ZabClient.ConnectAsync(Servers, _options);
             await client.CreateAsync("/a", [1, 2, 3]);
+            await client.SetAclAsync("/a", [new Acl(Permissions.Write, "world", "anyone")]);
             var refused = await ZabProcess.RunAsync("backup", Target, "--servers", Servers);
             Assert.Equal(1, refused.ExitCode);
             Assert.Contains("akka.zab.acl.super-digest", refused.Output);

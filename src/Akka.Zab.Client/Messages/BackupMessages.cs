@@ -1,7 +1,7 @@
 namespace Akka.Zab.Client;
 
 /// <summary>
-/// Reads the next piece of a backup file. Only for the superuser. Answered by <see cref="BackupReply"/>, or by
+/// Reads the next piece of a backup file. Needs permission to read every znode. Answered by <see cref="BackupReply"/>, or by
 /// <see cref="ZabError.BadArguments"/> if this is not the next piece of the connection's current backup.
 /// </summary>
 /// <param name="Backup">An id that the client chooses, so that pieces of two backups are never mixed.</param>

@@ -12,9 +12,9 @@ internal sealed record BackupPieceRead(long RequestId, Reply Reply);
 /// One connection's position in a backup. The cursor keeps the immutable tree until the backup or the connection ends, and
 /// encodes it on the thread pool, one request at a time.
 /// </summary>
-/// <param name="replica">Provides the tree.</param>
-/// <param name="time">The clock for the file's header.</param>
-internal sealed class BackupCursor(IActorRef replica, TimeProvider time)
+/// <param name="neighbours">Provides the tree, and limits the number of backups.</param>
+/// <param name="settings">The clock and the access rules.</param>
+internal sealed class BackupCursor(SessionNeighbours neighbours, SessionSettings settings)
 {
     /// <summary>The most that a reply carries, well below the size that clients accept by default.</summary>
     private const int PieceBytes = 256 * 1024;
@@ -22,46 +22,77 @@ internal sealed class BackupCursor(IActorRef replica, TimeProvider time)
     private static readonly TimeSpan ReplicaTimeout = TimeSpan.FromSeconds(30);
 
     private Task _previous = Task.CompletedTask;
-    private IEnumerator<byte[]>? _pieces;
+    private BackupStream? _stream;
     private ReadBackup? _expected;
-    private long _zxid;
 
     /// <summary>Answers a request after the previous one, with a <see cref="BackupPieceRead"/> to the session.</summary>
-    public void Read(long requestId, ReadBackup request, IActorRef session)
+    public void Read(long requestId, ReadBackup request, Identities who, IActorRef session) => Enqueue(async () =>
+        session.Tell(new BackupPieceRead(requestId, await AnswerAsync(request, who).ConfigureAwait(false)), ActorRefs.NoSender));
+
+    /// <summary>Releases the tree when the connection has ended.</summary>
+    public void Close() => Enqueue(() =>
+    {
+        _stream?.End();
+        return Task.CompletedTask;
+    });
+
+    private void Enqueue(Func<Task> work)
     {
         var previous = _previous;
         _previous = Task.Run(async () =>
         {
             await previous.ConfigureAwait(false);
-            session.Tell(new BackupPieceRead(requestId, await AnswerAsync(request).ConfigureAwait(false)), ActorRefs.NoSender);
+            await work().ConfigureAwait(false);
         });
     }
 
-    private async Task<Reply> AnswerAsync(ReadBackup request)
+    private async Task<Reply> AnswerAsync(ReadBackup request, Identities who)
     {
         try
         {
             if (request.Piece == 0)
             {
-                var tree = (await replica.Ask<TreeSnapshot>(new GetTree(), ReplicaTimeout).ConfigureAwait(false)).Tree;
-                _pieces = SnapshotFile.Compress(tree, time.GetUtcNow()).SelectMany(static bytes => bytes.Chunk(PieceBytes)).GetEnumerator();
-                (_expected, _zxid) = (request, tree.LastZxid);
+                _stream?.End();
+                var tree = (await neighbours.Replica.Ask<TreeSnapshot>(new GetTree(), ReplicaTimeout).ConfigureAwait(false)).Tree;
+                if (Start(tree, who) is { } refusal) return new ErrorReply(refusal);
+                _expected = request;
             }
-            if (_pieces is null || request.Backup != _expected!.Backup) return new ErrorReply(ZabError.BadArguments);
-            if (request.Piece != ReadBackup.Release && request != _expected) return new ErrorReply(ZabError.BadArguments);
-            if (request.Piece != ReadBackup.Release && _pieces.MoveNext())
+            if (_stream is null || request.Backup != _expected?.Backup) return new ErrorReply(ZabError.BadArguments);
+            if (request.Piece == ReadBackup.Release)
             {
-                _expected = request with { Piece = request.Piece + 1 };
-                return new BackupReply(_zxid, _pieces.Current);
+                _stream.End();
+                return new BackupReply(_stream.Zxid, []);
             }
-            _pieces = null;
-            return new BackupReply(_zxid, []);
+            if (request != _expected || _stream.Next(settings.MonotonicMs) is not { } piece) return new ErrorReply(ZabError.BadArguments);
+            _expected = request with { Piece = request.Piece + 1 };
+            return new BackupReply(_stream.Zxid, piece);
         }
         catch (Exception e)
         {
             // Every request needs a reply, or all later ones on the connection would wait forever.
-            _pieces = null;
+            _stream?.End();
             return new ErrorReply(e is AskTimeoutException ? ZabError.OperationTimeout : ZabError.RuntimeInconsistency);
+        }
+    }
+
+    private ZabError? Start(ZnodeTree tree, Identities who)
+    {
+        _stream = new BackupStream(tree.LastZxid, Pieces(tree).GetEnumerator(), settings.MonotonicMs);
+        // The limit comes first, because the permission check visits every znode.
+        ZabError? refusal = who.IsSuper ? null
+            : !neighbours.Backups.TryAdd(_stream, settings.MonotonicMs) ? ZabError.ThrottledOp
+            : !BackupRules.MayReadAll(tree, who, settings.DenyOpen) ? ZabError.NoAuth
+            : null;
+        if (refusal is not null) _stream.End();
+        return refusal;
+    }
+
+    private IEnumerable<byte[]> Pieces(ZnodeTree tree)
+    {
+        foreach (var part in SnapshotFile.Compress(BackupRules.WithoutSessionPasswords(tree), settings.Time.GetUtcNow()))
+        {
+            for (var at = 0; at < part.Length; at += PieceBytes)
+                yield return part[at..Math.Min(part.Length, at + PieceBytes)];
         }
     }
 }

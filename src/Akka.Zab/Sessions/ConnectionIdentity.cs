@@ -24,9 +24,6 @@ internal sealed class ConnectionIdentity(
 
     public Identities Who { get; private set; } = settings.SkipAcl ? ClientIdentities.AsSuper(who) : who;
 
-    /// <summary>True if the client has authenticated as the superuser. Disabling ACL checks does not count.</summary>
-    public bool IsProvenSuperuser { get; private set; } = who.IsSuper;
-
     public void Dispose() => _login?.Dispose();
 
     public bool IsKnownAsRequired()
@@ -41,7 +38,6 @@ internal sealed class ConnectionIdentity(
     {
         if (auth.Scheme == Identities.Digest && settings.Digest)
         {
-            IsProvenSuperuser |= ClientIdentities.With(Identities.None, auth.Credentials, settings.SuperDigest).IsSuper;
             Recognise(ClientIdentities.With(Who, auth.Credentials, settings.SuperDigest));
             return DoneReply.Instance;
         }
@@ -65,7 +61,6 @@ internal sealed class ConnectionIdentity(
         if (step.State == SaslState.Done)
         {
             var user = Who.With(new Identity(Identities.Sasl, step.Text));
-            IsProvenSuperuser |= sasl.IsSuper(step.Text);
             Recognise(sasl.IsSuper(step.Text) ? ClientIdentities.AsSuper(user) : user);
         }
         return new SaslReply(step.Token);

@@ -94,8 +94,7 @@ internal sealed partial class SessionActor
             case WhoAmI:
                 return new WhoAmIReply(DigestId.WithoutSecrets(_identity.Who, hideSuper: _settings.SkipAcl));
             case ReadBackup backup:
-                if (!_identity.IsProvenSuperuser) return new ErrorReply(ZabError.NoAuth);
-                (_backup ??= new BackupCursor(_neighbours.Replica, _settings.Time)).Read(requestId, backup, Self);
+                (_backup ??= new BackupCursor(_neighbours, _settings)).Read(requestId, backup, _identity.Who, Self);
                 return null;
             default:
                 return DoneReply.Instance;

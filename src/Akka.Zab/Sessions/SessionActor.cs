@@ -78,6 +78,7 @@ internal sealed partial class SessionActor : UntypedActor
     {
         _neighbours.Replica.Tell(new DetachSession(_connection));
         _identity.Dispose();
+        _backup?.Close();
         _holdTimer?.Cancel();
         _writesInFlight?.Close();
         AuditUnanswered();

@@ -34,6 +34,7 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
             SuperDigest = ReadSuperDigest(reader),
             SuperCertificate = reader.Text("acl.super-certificate"),
             SkipAcl = reader.Flag("acl.skip"),
+            DenyOpen = reader.Flag("acl.deny-open"),
             MaxOutstandingRequests = reader.Int("max-outstanding-requests", 1, 1_000_000),
         };
     }
@@ -75,6 +76,9 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
 
     /// <summary>Whether everybody may do everything, whatever the ACLs say.</summary>
     public bool SkipAcl { get; init; }
+
+    /// <summary>As in <see cref="Tree.TreeRules.DenyOpen"/>.</summary>
+    public bool DenyOpen { get; init; }
 
     /// <summary>A connection must be known by one of these schemes before it may do anything; empty for no rule.</summary>
     public IReadOnlyList<string> RequiredSchemes { get; init; } = [];
@@ -120,4 +124,8 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
 /// <summary>The actors that sessions speak with.</summary>
 /// <param name="Peer">Takes the writes.</param>
 /// <param name="Replica">Takes the reads, and releases every result.</param>
-internal sealed record SessionNeighbours(IActorRef Peer, IActorRef Replica);
+internal sealed record SessionNeighbours(IActorRef Peer, IActorRef Replica)
+{
+    /// <summary>The limit that the backups of all sessions share.</summary>
+    public BackupLimit Backups { get; } = new();
+}

@@ -1,5 +1,8 @@
 using System.Text;
+using Akka.Actor;
 using Akka.Zab.Client;
+using Akka.Zab.Replica;
+using Akka.Zab.Sessions;
 using Akka.Zab.TestKit;
 using Akka.Zab.Tree;
 
@@ -35,20 +38,73 @@ public class BackupTests
         Assert.Equal(value, Assert.IsType<DataReply>(tree.Read(new GetData("/c"))).Data);
         Assert.Equal(last.Stat, Assert.IsType<StatReply>(tree.Read(new Exists("/z"))).Stat);
         Assert.True((await writer.ExistsAsync("/z"))?.Version > 10);
+        Assert.Equal([0, 0], tree.Sessions.Select(session => session.Value.Secret.Length));
+        Assert.Equal(["/z"], tree.EphemeralsOf(writer.SessionId));
+        var live = await (await Zab.Get(ensemble.SystemOf(follower)).Actors).Replica.Ask<TreeSnapshot>(new GetTree());
+        Assert.Equal([16, 16], live.Tree.Sessions.Select(session => session.Value.Secret.Length));
     }
 
-    [Theory]
-    [InlineData("", "super:")]
-    [InlineData(WithSuperuser, "super:wrong")]
-    [InlineData("akka.zab.acl.skip = on", "super:secret")]
-    public async Task Only_the_superuser_gets_a_backup(string settings, string login)
+    [Fact]
+    public async Task A_backup_needs_permission_to_read_every_znode_and_acl()
     {
-        await using var ensemble = await TestEnsemble.StartAsync(1, settings);
-        await using var client = await LogInAsync(await ensemble.ConnectAsync(), login);
-        using var file = new MemoryStream();
+        await using var ensemble = await TestEnsemble.StartAsync(1, WithSuperuser);
+        await using var owner = await LogInAsync(await ensemble.ConnectAsync(), "alice:pw");
+        await using var other = await LogInAsync(await ensemble.ConnectAsync(), "super:wrong");
+        Acl[] ownersOnly = [new(Permissions.All, "auth", "")];
+        await owner.CreateAsync("/a", []);
+        await owner.CreateAsync("/a/b", []);
+        await other.BackupAsync(Stream.Null);
 
-        Assert.Contains("akka.zab.acl.super-digest", (await Assert.ThrowsAsync<NoAuthException>(() => client.BackupAsync(file))).Message);
-        Assert.Equal(0, file.Length);
+        // The second ACL lets everybody read the data, but not the owner's password hash.
+        foreach (var acl in new[] { ownersOnly, [.. ownersOnly, new Acl(Permissions.Read, "world", "anyone")] })
+        {
+            await owner.SetAclAsync("/a/b", acl);
+            using var file = new MemoryStream();
+            Assert.Contains("akka.zab.acl.super-digest", (await Assert.ThrowsAsync<NoAuthException>(() => other.BackupAsync(file))).Message);
+            Assert.Equal(0, file.Length);
+            await owner.BackupAsync(Stream.Null);
+        }
+
+        await (await LogInAsync(other)).BackupAsync(Stream.Null);
+    }
+
+    [Fact]
+    public async Task With_open_acls_denied_and_no_superuser_nobody_gets_a_backup()
+    {
+        await using var ensemble = await TestEnsemble.StartAsync(1, "akka.zab.acl.deny-open = on");
+        await using var client = await LogInAsync(await ensemble.ConnectAsync(), "super:");
+
+        await Assert.ThrowsAsync<NoAuthException>(() => client.BackupAsync(Stream.Null));
+    }
+
+    [Fact]
+    public async Task Ordinary_clients_get_two_backups_at_a_time()
+    {
+        await using var ensemble = await TestEnsemble.StartAsync(1, WithSuperuser);
+        await using var first = await ensemble.ConnectAsync();
+        await using var second = await ensemble.ConnectAsync();
+        await using var third = await ensemble.ConnectAsync();
+        await using var admin = await LogInAsync(await ensemble.ConnectAsync());
+        foreach (var client in new[] { first, second }) Assert.IsType<BackupReply>(await client.CallAsync(new ReadBackup(-1, 0), default));
+
+        await Assert.ThrowsAsync<ThrottledException>(() => third.BackupAsync(Stream.Null));
+        await admin.BackupAsync(Stream.Null);
+        await first.CallAsync(new ReadBackup(-1, ReadBackup.Release), default);
+        await third.BackupAsync(Stream.Null);
+    }
+
+    [Fact]
+    public void A_backup_that_is_not_read_gives_way_to_a_new_one()
+    {
+        var limit = new BackupLimit();
+        var streams = Enumerable.Range(0, 3).Select(_ => new BackupStream(1, Enumerable.Repeat(new byte[1], 9).GetEnumerator(), 0)).ToArray();
+        Assert.True(limit.TryAdd(streams[0], 0) && limit.TryAdd(streams[1], 0));
+        streams[0].Next(1);
+
+        Assert.False(limit.TryAdd(streams[2], BackupLimit.IdleMs - 1));
+        Assert.True(limit.TryAdd(streams[2], BackupLimit.IdleMs));
+        Assert.NotNull(streams[0].Next(BackupLimit.IdleMs));
+        Assert.Null(streams[1].Next(BackupLimit.IdleMs));
     }
 
     [Fact]
