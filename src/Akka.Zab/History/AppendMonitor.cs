@@ -29,7 +29,7 @@ internal sealed class AppendMonitor(HistorySettings settings, ILoggingAdapter lo
         {
             settings.Metrics.SlowFsyncs.Add(1);
             log.Warning(
-                "The journal took {0:0} ms to write {1} bytes, up to {2}", took.TotalMilliseconds, row.Bytes.Length,
+                "The journal took {0:0} ms to write {1} bytes, up to {2}", took.TotalMilliseconds, row.Size,
                 Zxid.Text(row.LastZxid));
         }
     }

@@ -25,7 +25,7 @@ internal sealed class EarlyBatches(JournalState state, long leave)
     /// <param name="row">The row that was read last.</param>
     public BatchAppended[] After(HistoryEvent row)
     {
-        bytes += (row as BatchAppended)?.Bytes.Length ?? 0;
+        bytes += (row as BatchAppended)?.Size ?? 0;
         if (bytes < partBytes || state.Committed <= last)
             return [];
         bytes = 0;

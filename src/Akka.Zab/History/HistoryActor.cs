@@ -78,7 +78,7 @@ internal sealed class HistoryActor : UntypedPersistentActor
     {
         if (message is HistoryEvent row)
         {
-            recoveredBytes += (row as BatchAppended)?.Bytes.Length ?? 0;
+            recoveredBytes += (row as BatchAppended)?.Size ?? 0;
             state.Apply(row, LastSequenceNr, keep: !IsTooLongToKeep);
             ApplyEarly(row);
         }

@@ -28,12 +28,18 @@ internal sealed record VoteChanged(VoteState Vote, long EnsembleId) : HistoryEve
 /// <param name="Committed">What was known to be committed.</param>
 internal sealed record BatchAppended(long FirstZxid, long LastZxid, ReadOnlyMemory<byte> Bytes, long Committed) : HistoryEvent
 {
+    /// <summary>The batch's <see cref="TxnBatch.Authors"/>; empty if it has none.</summary>
+    public ReadOnlyMemory<byte> Authors { get; init; }
+
+    /// <inheritdoc cref="TxnBatch.Size"/>
+    public int Size => Bytes.Length + Authors.Length;
+
     /// <summary>The row of a batch, which shares its bytes.</summary>
     public static BatchAppended Of(TxnBatch batch, long committed = 0) =>
-        new(batch.FirstZxid, batch.LastZxid, batch.Bytes, committed);
+        new(batch.FirstZxid, batch.LastZxid, batch.Bytes, committed) { Authors = batch.Authors };
 
     /// <summary>The batch, with bytes of its own.</summary>
-    public TxnBatch ToBatch() => new(FirstZxid, LastZxid, Bytes.ToArray());
+    public TxnBatch ToBatch() => new(FirstZxid, LastZxid, Bytes.ToArray()) { Authors = Authors.IsEmpty ? null : Authors.ToArray() };
 }
 
 /// <summary>What came after a transaction is no part of history any more.</summary>

@@ -20,12 +20,17 @@ internal sealed class HistorySerializer(ExtendedActorSystem system) : Serializer
     private const string AcceptedManifest = "epoch-accepted/1";
     private const string VoteManifest = "vote/1";
     private const string AppendedManifest = "appended/1";
+    private const string AuthoredManifest = "appended/2";
     private const string TruncatedManifest = "truncated/1";
     private const string EstablishedManifest = "epoch-established/1";
     private const string TakenManifest = "snapshot-taken/1";
     private const string ReplacedManifest = "replaced/1";
     private const string PartManifest = "snapshot-part/1";
     private const int RefLength = 16;
+
+    // The checksum and three zxids. In appended/2, the length of the authors and the authors come between them and the batch.
+    private const int BatchHeadLength = 28;
+    private const int AuthorsAt = BatchHeadLength + 4;
 
     /// <summary>Stored with every row; never changed.</summary>
     public const int Id = 0x5A4142;
@@ -34,7 +39,7 @@ internal sealed class HistorySerializer(ExtendedActorSystem system) : Serializer
 
     public override string Manifest(object o) => o switch
     {
-        BatchAppended => AppendedManifest,
+        BatchAppended batch => batch.Authors.IsEmpty ? AppendedManifest : AuthoredManifest,
         EpochAccepted => AcceptedManifest,
         VoteChanged => VoteManifest,
         HistoryTruncated => TruncatedManifest,
@@ -80,7 +85,8 @@ internal sealed class HistorySerializer(ExtendedActorSystem system) : Serializer
         return manifest switch
         {
             AppendedManifest => new BatchAppended(
-                Int64(body), Int64(body[8..]), bytes.AsMemory(28), Int64(body[16..])),
+                Int64(body), Int64(body[8..]), bytes.AsMemory(BatchHeadLength), Int64(body[16..])),
+            AuthoredManifest => ReadAuthored(bytes, body),
             PartManifest => new SnapshotPart(bytes.AsMemory(4)),
             AcceptedManifest => new EpochAccepted(Int32(body)),
             VoteManifest => new VoteChanged((VoteState)body[0], Int64(body[1..])),
@@ -103,13 +109,31 @@ internal sealed class HistorySerializer(ExtendedActorSystem system) : Serializer
             ? bytes[4..]
             : throw new UnreadableRowException($"A row of kind '{manifest}' is damaged: its checksum is wrong.");
 
+    private static BatchAppended ReadAuthored(byte[] bytes, ReadOnlySpan<byte> body)
+    {
+        var length = bytes.Length < AuthorsAt ? 0 : Int32(bytes.AsSpan(BatchHeadLength));
+        if (length <= 0 || length > bytes.Length - AuthorsAt)
+            throw new UnreadableRowException($"A row of kind '{AuthoredManifest}' is damaged: the length of its authors is wrong.");
+        return new BatchAppended(Int64(body), Int64(body[8..]), bytes.AsMemory(AuthorsAt + length), Int64(body[16..]))
+        {
+            Authors = bytes.AsMemory(AuthorsAt, length),
+        };
+    }
+
     private static byte[] Write(BatchAppended batch)
     {
-        var bytes = GC.AllocateUninitializedArray<byte>(4 + 24 + batch.Bytes.Length);
+        var batchAt = batch.Authors.IsEmpty ? BatchHeadLength : AuthorsAt + batch.Authors.Length;
+        var bytes = GC.AllocateUninitializedArray<byte>(batchAt + batch.Bytes.Length);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(4), batch.FirstZxid);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(12), batch.LastZxid);
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(20), batch.Committed);
-        batch.Bytes.Span.CopyTo(bytes.AsSpan(28));
+        if (!batch.Authors.IsEmpty)
+        {
+            BinaryPrimitives.WriteInt32LittleEndian(bytes.AsSpan(BatchHeadLength), batch.Authors.Length);
+            batch.Authors.Span.CopyTo(bytes.AsSpan(AuthorsAt));
+        }
+
+        batch.Bytes.Span.CopyTo(bytes.AsSpan(batchAt));
         return bytes;
     }
 

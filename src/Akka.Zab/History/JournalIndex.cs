@@ -39,9 +39,9 @@ internal sealed class JournalIndex
     public void Append(long row, BatchAppended batch, bool keep)
     {
         entries.Add(new Entry(
-            row, batch.FirstZxid, batch.LastZxid, batch.Bytes.Length, BatchChecksum.Of(batch.Bytes.Span), keep ? batch : null));
+            row, batch.FirstZxid, batch.LastZxid, batch.Size, BatchChecksum.Of(batch.Bytes.Span), keep ? batch : null));
         Txns += batch.LastZxid - batch.FirstZxid + 1;
-        Bytes += batch.Bytes.Length;
+        Bytes += batch.Size;
     }
 
     public void TruncateTo(long zxid)

@@ -32,6 +32,8 @@ internal sealed record PeerSettings
         MaxNotificationInterval = TimeOf(reader, "election.longest-resend", 1, 60_000),
         ReadOnlyAfter = reader.Flag("read-only-mode") ? TimeSpan.FromMilliseconds(Math.Max(2000, tickMs)) : null,
         CommitsEarly = reader.Flag("early-commit"),
+        StoresAuthors = reader.Flag("history.authors"),
+        SkipsAcls = reader.Flag("acl.skip"),
         HoldsConnections = ReadHoldMs(reader) is not null,
         MaxBatchBytes = (int)reader.Bytes("batch.max-bytes", 64 << 10, 16 << 20),
         MaxTransactionBytes = (int)Math.Clamp(4L * maxRequestBytes, 4 << 20, 512 << 20),
@@ -92,6 +94,12 @@ internal sealed record PeerSettings
 
     /// <summary>Whether followers commit their clients' writes as soon as they know that a quorum holds them.</summary>
     public required bool CommitsEarly { get; init; }
+
+    /// <summary>Whether batches have <see cref="TxnBatch.Authors"/> on this server.</summary>
+    public required bool StoresAuthors { get; init; }
+
+    /// <summary>Whether every client has the superuser's identity, which then says nothing about an author.</summary>
+    public required bool SkipsAcls { get; init; }
 
     /// <summary>Bytes after which a batch is closed. A single transaction may be longer.</summary>
     public required int MaxBatchBytes { get; init; }

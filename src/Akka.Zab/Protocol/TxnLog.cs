@@ -53,7 +53,7 @@ internal sealed class TxnLog(long keepBytes, int keepBatches = 0, long neededByt
         Invariant.Holds(
             Zxid.Follows(batch.FirstZxid, Last), "history has no gap", batch.FirstZxid, Last);
         batches.Add(KeptBatch.Of(batch));
-        Bytes += batch.Bytes.Length;
+        Bytes += batch.Size;
     }
 
     /// <summary>Forgets everything after <paramref name="zxid"/>, the end of a batch.</summary>

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Text;
 using Akka.Zab.Client;
 using Akka.Zab.Tree;
@@ -11,14 +10,9 @@ internal static class DigestId
     /// <summary><c>user:</c> and the base64 of the SHA-1 of the whole, as ZooKeeper computes it.</summary>
     public static string Of(ReadOnlySpan<byte> credentials)
     {
-        Span<byte> hash = stackalloc byte[SHA1.HashSizeInBytes];
-        // SHA-1 is what ZooKeeper's ACLs are written with; nothing here rests on its collision resistance.
-#pragma warning disable CA5350
-        SHA1.HashData(credentials, hash);
-#pragma warning restore CA5350
         var colon = credentials.IndexOf((byte)':');
         var user = Encoding.UTF8.GetString(colon < 0 ? credentials : credentials[..colon]);
-        return user + ":" + Convert.ToBase64String(hash);
+        return user + ":" + Secret.DigestOf(credentials);
     }
 
     /// <summary>As <c>whoAmI</c> shows them: of an id of this scheme only the user.</summary>
@@ -26,7 +20,7 @@ internal static class DigestId
     /// <param name="hideSuper">Whether everybody is the superuser, which says nothing then.</param>
     public static Identity[] WithoutSecrets(Identities who, bool hideSuper = false)
     {
-        var shown = who.All.ToArray();
+        var shown = Array.FindAll(who.All.ToArray(), static identity => identity.Scheme != Identities.ActorSystem);
         if (hideSuper) shown = Array.FindAll(shown, static identity => identity.Scheme != Identities.Super);
         foreach (ref var identity in shown.AsSpan())
         {

@@ -284,7 +284,7 @@ internal sealed partial class SessionActor : UntypedActor
     private void Ask(WriteRequest opening)
     {
         Become(Opening);
-        _channel.Submit(new SubmitWrites(_sessionId, [new NumberedWrite(_queue.Add(0), opening)]));
+        _channel.Submit(new SubmitWrites(_sessionId, [new NumberedWrite(_queue.Add(0), opening)], _identity.Who));
     }
 
     /// <summary>The opening is answered: nothing else was asked for yet.</summary>

@@ -14,6 +14,7 @@ public class HistorySerializerTests
             new SnapshotRef(3, 0x700000009, 12), 8, 7, [new SnapshotRef(2, 5, 1), new SnapshotRef(1, 4, 2)]),
         new HistoryReplaced(new SnapshotRef(3, 0x700000009, 12), 8, 7, []),
         new BatchAppended(0x700000001, 0x700000009, new byte[] { 1, 2, 3 }, 0x600000001),
+        new BatchAppended(0x700000001, 0x700000009, new byte[] { 1, 2, 3 }, 0x600000001) { Authors = new byte[] { 4, 5 } },
         new SnapshotPart(new byte[] { 9, 8, 7, 6 }));
 
     [Theory]
@@ -27,7 +28,12 @@ public class HistorySerializerTests
         Assert.Equivalent(row, back, strict: true);
         Assert.IsType(row.GetType(), back);
         if (row is BatchAppended batch)
+        {
             Assert.Equal(batch.Bytes.ToArray(), ((BatchAppended)back).Bytes.ToArray());
+            Assert.Equal(batch.Authors.ToArray(), ((BatchAppended)back).Authors.ToArray());
+            Assert.Equal(batch.Authors.IsEmpty ? "appended/1" : "appended/2", serializer.Manifest(row));
+        }
+
         if (row is SnapshotPart part)
             Assert.Equal(part.Bytes.ToArray(), ((SnapshotPart)back).Bytes.ToArray());
     }

@@ -168,7 +168,10 @@ internal sealed class Broadcast : PeerComponent
     {
         learner.SentUpTo = batch.LastZxid;
         var propose = new Propose(
-            learner.Link, learner.Next(), batch.FirstZxid, batch.LastZxid, batch.Bytes, Math.Min(batch.LastZxid, window.Committed));
+            learner.Link, learner.Next(), batch.FirstZxid, batch.LastZxid, batch.Bytes, Math.Min(batch.LastZxid, window.Committed))
+        {
+            Authors = batch.Authors,
+        };
         learner.Send(early.WithOrigins(propose, learner, origins));
     }
 
@@ -202,7 +205,7 @@ internal sealed class Broadcast : PeerComponent
         foreach (var batch in History.Log.Between(observer.SentUpTo, window.Committed))
         {
             observer.SentUpTo = batch.LastZxid;
-            observer.Send(new Inform(observer.Link, observer.Next(), batch.FirstZxid, batch.LastZxid, batch.Bytes));
+            observer.Send(new Inform(observer.Link, observer.Next(), batch.FirstZxid, batch.LastZxid, batch.Bytes) { Authors = batch.Authors });
         }
     }
 

@@ -15,8 +15,8 @@ internal sealed class JournalBacklog
 
     public void Add(TxnBatch batch)
     {
-        batches.Enqueue((batch.LastZxid, batch.Bytes.Length));
-        Bytes += batch.Bytes.Length;
+        batches.Enqueue((batch.LastZxid, batch.Size));
+        Bytes += batch.Size;
     }
 
     /// <summary>Notes that the journal holds everything up to this zxid.</summary>

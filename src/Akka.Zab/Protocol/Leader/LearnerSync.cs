@@ -252,8 +252,8 @@ internal sealed class LearnerSync(Peer peer, LeaderTerm term, Bootstrap bootstra
         Invariant.Holds(
             Zxid.Follows(batch.FirstZxid, learner.SentUpTo), "what a learner is sent has no gap", batch.FirstZxid, learner.SentUpTo);
         learner.SentUpTo = batch.LastZxid;
-        sync.Sent(batch.Bytes.Length);
-        learner.Send(new SyncBatch(learner.Link, learner.Next(), batch.FirstZxid, batch.LastZxid, batch.Bytes));
+        sync.Sent(batch);
+        learner.Send(new SyncBatch(learner.Link, learner.Next(), batch.FirstZxid, batch.LastZxid, batch.Bytes) { Authors = batch.Authors });
     }
 
     /// <summary>Ends the synchronisation. A voter is sent every proposal from here on.</summary>

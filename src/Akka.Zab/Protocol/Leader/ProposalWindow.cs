@@ -33,9 +33,9 @@ internal sealed class ProposalWindow(IQuorum quorum, long committed)
     /// <summary>A batch is proposed.</summary>
     public void Propose(TxnBatch batch)
     {
-        outstanding.Enqueue((batch.LastZxid, batch.Count, batch.Bytes.Length));
+        outstanding.Enqueue((batch.LastZxid, batch.Count, batch.Size));
         OutstandingTxns += batch.Count;
-        OutstandingBytes += batch.Bytes.Length;
+        OutstandingBytes += batch.Size;
     }
 
     /// <summary>

@@ -8,7 +8,7 @@ namespace Akka.Zab.Protocol;
 /// <param name="SessionId">The session.</param>
 /// <param name="RequestId">The request's number; 0 if the ensemble itself asks.</param>
 /// <param name="Operation">The request.</param>
-/// <param name="Who">The connection that asks; null for nobody in particular.</param>
+/// <param name="Who">The connection that asks; null if the ensemble itself asks.</param>
 /// <param name="Local">Whether the session is known to that server only, which guarantees that it is open.</param>
 internal readonly record struct OriginWrite(
     int Origin, long SessionId, long RequestId, WriteRequest Operation, Identities? Who = null, bool Local = false);
@@ -76,6 +76,9 @@ internal sealed class Proposer(
     /// <summary>Whether every reattachment is a transaction, so that all servers learn which connection owns a session.</summary>
     public bool RecordsOwners { get; init; }
 
+    /// <summary>Records who asked for each transaction; null if batches have no authors.</summary>
+    public AuthorRecorder? Authors { get; init; }
+
     /// <summary>The last transaction that was made; answers are released after it.</summary>
     public long Last { get; private set; } = tree.LastZxid;
 
@@ -88,14 +91,14 @@ internal sealed class Proposer(
     /// <summary>The estimated heap memory of the speculative tree, in bytes.</summary>
     public long Footprint => tree.Footprint;
 
-    /// <summary>Bytes of the batch so far.</summary>
-    public int BatchBytes => encoder.Count == 0 ? 0 : encoder.Length;
+    /// <summary>Bytes of the batch so far, with its authors.</summary>
+    public int BatchBytes => encoder.Count == 0 ? 0 : encoder.Length + (Authors?.Length ?? 0);
 
     /// <summary>Whether there is a batch to propose.</summary>
     public bool HasBatch => encoder.Count > 0;
 
     /// <summary>The batch of what was validated since the last one, and the transactions in it.</summary>
-    public TxnBatch TakeBatch(out LoggedTxn[] txns) => encoder.Finish(out txns);
+    public TxnBatch TakeBatch(out LoggedTxn[] txns) => encoder.Finish(out txns, Authors?.Finish());
 
     /// <summary>
     /// Replaces the speculative tree with an equal one that shares as much as possible with the committed tree.
@@ -188,11 +191,11 @@ internal sealed class Proposer(
 
     /// <summary>Makes a change of the ensemble the next transaction. It belongs in a batch by itself.</summary>
     public void Reconfigure(in OriginWrite write, long time, byte[] config) => Add(
-        new TxnHeader(NextZxid, time, write.SessionId, write.RequestId), new ReconfigTxn(config), int.MaxValue);
+        new TxnHeader(NextZxid, time, write.SessionId, write.RequestId), new ReconfigTxn(config), write.Who, int.MaxValue);
 
     /// <summary>Makes a <see cref="ReadmitTxn"/> the next transaction. It belongs in a batch by itself.</summary>
     public void Readmit(long time, long link, long ensembleId) =>
-        Add(new TxnHeader(NextZxid, time, 0, 0), new ReadmitTxn(link, ensembleId), int.MaxValue);
+        Add(new TxnHeader(NextZxid, time, 0, 0), new ReadmitTxn(link, ensembleId), who: null, int.MaxValue);
 
     private WriteOutcome Open(in OriginWrite write, OpenSession open, long time, out Reply? answer)
     {
@@ -256,7 +259,7 @@ internal sealed class Proposer(
         var parts = new Txn[Math.Max(1, some)];
         for (var i = 0; i < parts.Length; i++)
             parts[i] = new DeleteTxn(paths[i]);
-        return Add(new TxnHeader(NextZxid, time, write.SessionId, 0), new MultiTxn(parts), int.MaxValue);
+        return Add(new TxnHeader(NextZxid, time, write.SessionId, 0), new MultiTxn(parts), write.Who, int.MaxValue);
     }
 
     private bool TryPropose(in OriginWrite write, long time, out Reply? answer)
@@ -266,17 +269,18 @@ internal sealed class Proposer(
         answer = prepared.Answer;
         if (prepared.Txn is not { } body)
             return false;
-        if (Add(header, body, body is CloseSessionTxn ? int.MaxValue : maxBytes))
+        if (Add(header, body, write.Who, body is CloseSessionTxn ? int.MaxValue : maxBytes))
             return true;
         answer = new ErrorReply(ZabError.MarshallingError);
         return false;
     }
 
-    private bool Add(in TxnHeader header, Txn body, int maxBytes)
+    private bool Add(in TxnHeader header, Txn body, Identities? who, int maxBytes)
     {
         var txn = new LoggedTxn(header, body);
         if (!encoder.TryAdd(txn, maxBytes))
             return false;
+        Authors?.Add(who);
         tree.ApplyUnanswered(txn);
         counter++;
         Last = header.Zxid;

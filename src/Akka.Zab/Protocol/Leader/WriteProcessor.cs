@@ -24,6 +24,7 @@ internal sealed class WriteProcessor(
         Proposer = new Proposer(tree, term.Epoch, Settings.Rules, Settings.MaxTransactionBytes)
         {
             RecordsOwners = Settings.HoldsConnections,
+            Authors = Settings.StoresAuthors ? new AuthorRecorder(hidesSuper: Settings.SkipsAcls) : null,
         };
         Peer.Timers.StartPeriodicTimer(PeerTimer.Reap, PeerTimer.Reap, Settings.ReapInterval);
         changes.RecordSettings(tree);

@@ -150,7 +150,7 @@ internal sealed class Following : PeerRole
                 join.OnChunk(snapshot);
                 break;
             case SyncBatch batch when Phase == JoinPhase.CatchingUp:
-                join.OnBatch(Decode(batch.FirstZxid, batch.LastZxid, batch.Bytes, out _));
+                join.OnBatch(Decode(batch.FirstZxid, batch.LastZxid, batch.Bytes, batch.Authors, out _));
                 break;
             case NewLeader newLeader when Phase == JoinPhase.CatchingUp:
                 join.OnNewLeader(newLeader);
@@ -160,7 +160,7 @@ internal sealed class Following : PeerRole
                 OnUpToDate(upToDate);
                 break;
             case Propose propose when Phase >= JoinPhase.Establishing:
-                Append(propose.FirstZxid, propose.LastZxid, propose.Bytes);
+                Append(propose.FirstZxid, propose.LastZxid, propose.Bytes, propose.Authors);
                 Peer.Metrics.ProposalsReceived.Add(1);
                 early.OnProposal(propose);
                 peerAcks.OnProposal(propose);
@@ -175,7 +175,7 @@ internal sealed class Following : PeerRole
                 Commit(commit.Zxid);
                 break;
             case Inform inform when Phase >= JoinPhase.Establishing:
-                Append(inform.FirstZxid, inform.LastZxid, inform.Bytes);
+                Append(inform.FirstZxid, inform.LastZxid, inform.Bytes, inform.Authors);
                 Commit(inform.LastZxid);
                 break;
             case PeerPing ping when Phase > JoinPhase.Joining:
@@ -269,18 +269,20 @@ internal sealed class Following : PeerRole
     }
 
     /// <summary>Decodes a batch before it is journalled or acknowledged: an unreadable row would prevent the next start.</summary>
-    private static TxnBatch Decode(long firstZxid, long lastZxid, byte[] bytes, out LoggedTxn[] txns)
+    private TxnBatch Decode(long firstZxid, long lastZxid, byte[] bytes, byte[]? authors, out LoggedTxn[] txns)
     {
-        var batch = new TxnBatch(firstZxid, lastZxid, bytes);
+        // Authors that this release cannot read are dropped: replication does not depend on them.
+        var keepsAuthors = Settings.StoresAuthors && authors is not null && AuthorCodec.IsValid(authors, (int)(lastZxid - firstZxid) + 1);
+        var batch = new TxnBatch(firstZxid, lastZxid, bytes) { Authors = keepsAuthors ? authors : null };
         txns = TxnCodec.Decode(batch);
         if (TxnCodec.IsReconfig(batch) && Membership.Read(batch) is null)
             throw new InvalidDataException("the configuration of the ensemble cannot be parsed");
         return batch;
     }
 
-    private void Append(long firstZxid, long lastZxid, byte[] bytes)
+    private void Append(long firstZxid, long lastZxid, byte[] bytes, byte[]? authors)
     {
-        var batch = Decode(firstZxid, lastZxid, bytes, out var txns);
+        var batch = Decode(firstZxid, lastZxid, bytes, authors, out var txns);
         Claim.Holds(
             Zxid.Follows(batch.FirstZxid, History.LastZxid) && Zxid.Epoch(batch.FirstZxid) <= Epoch,
             "history has no gap", batch.FirstZxid, History.LastZxid);

@@ -27,8 +27,6 @@ internal enum JoinPhase
 /// <summary>A learner's side of ZAB's discovery and synchronisation phases: it accepts the leader's epoch, then its history.</summary>
 internal sealed class LeaderJoin(Peer peer, LeaderLink link, AfterDurable afterDurable) : PeerComponent(peer)
 {
-    private const int ReportAfterBytes = 64 * 1024;
-
     private TimeSpan lastProgress = peer.Now;
     private IncomingSync? sync;
     private long unreportedBytes;
@@ -113,7 +111,7 @@ internal sealed class LeaderJoin(Peer peer, LeaderLink link, AfterDurable afterD
         lastProgress = link.Heard;
         sync!.Batch(batch);
         unreportedBytes += batch.Bytes.Length;
-        if (unreportedBytes < ReportAfterBytes)
+        if (unreportedBytes < SyncBatchesTaken.AfterBytes)
             return;
         link.Send(new SyncBatchesTaken(link.Id, link.Next(), unreportedBytes));
         unreportedBytes = 0;

@@ -131,11 +131,19 @@ internal sealed record SyncSnapshotTaken(long Link, long Number) : LinkMessage(L
 
 /// <summary>Leader, between the above and <see cref="NewLeader"/>: a batch of history.</summary>
 internal sealed record SyncBatch(long Link, long Number, long FirstZxid, long LastZxid, byte[] Bytes)
-    : LinkMessage(Link, Number);
+    : LinkMessage(Link, Number)
+{
+    /// <inheritdoc cref="Tree.TxnBatch.Authors"/>
+    public byte[]? Authors { get; init; }
+}
 
 /// <summary>Learner: it has taken batches of history, so more may be sent.</summary>
-/// <param name="Bytes">How many bytes since it said so last.</param>
-internal sealed record SyncBatchesTaken(long Link, long Number, long Bytes) : LinkMessage(Link, Number);
+/// <param name="Bytes">How many bytes since it said so last, without authors.</param>
+internal sealed record SyncBatchesTaken(long Link, long Number, long Bytes) : LinkMessage(Link, Number)
+{
+    /// <summary>A learner of any release reports once it has taken so many bytes.</summary>
+    public const int AfterBytes = 64 * 1024;
+}
 
 /// <summary>Leader: that was the history with which the epoch begins, or what it has become since. NEWLEADER.</summary>
 /// <param name="Epoch">The epoch.</param>
@@ -170,6 +178,9 @@ internal sealed record Propose(
 
     /// <summary>A random number that identifies the leader's term in those acknowledgements; 0 if there are none.</summary>
     public long Token { get; init; }
+
+    /// <inheritdoc cref="Tree.TxnBatch.Authors"/>
+    public byte[]? Authors { get; init; }
 }
 
 /// <summary>Learner: its journal holds everything up to here. ACK.</summary>
@@ -182,7 +193,11 @@ internal sealed record Commit(long Link, long Number, long Zxid) : LinkMessage(L
 
 /// <summary>Leader, to an observer: a batch that is committed. INFORM.</summary>
 internal sealed record Inform(long Link, long Number, long FirstZxid, long LastZxid, byte[] Bytes)
-    : LinkMessage(Link, Number);
+    : LinkMessage(Link, Number)
+{
+    /// <inheritdoc cref="Tree.TxnBatch.Authors"/>
+    public byte[]? Authors { get; init; }
+}
 
 /// <summary>Leader: are you still there? PING.</summary>
 /// <param name="Question">Counts up; returned by <see cref="PeerPong"/>.</param>

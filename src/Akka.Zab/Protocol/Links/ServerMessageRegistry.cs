@@ -49,7 +49,8 @@ internal static class ServerMessageRegistry
             f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.Zxid), f.Flag(m.Last), f.Bytes(m.Chunk))),
         Of<SyncSnapshotTaken>("snap-taken/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number))),
         Of<SyncBatch>("sync/1", (f, m) => new(
-            f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.FirstZxid), f.Int64(m.LastZxid), f.Bytes(m.Bytes))),
+            f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.FirstZxid), f.Int64(m.LastZxid), f.Bytes(m.Bytes))
+            { Authors = f.BytesOrNull(m.Authors) }),
         Of<SyncBatchesTaken>("sync-taken/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.Bytes))),
         Of<NewLeader>("new-leader/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Int32(m.Epoch), f.Int64(m.LastZxid))),
         Of<AckNewLeader>("ack-new-leader/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.LastZxid))),
@@ -58,13 +59,14 @@ internal static class ServerMessageRegistry
 
         Of<Propose>("propose/1", (f, m) => new(
             f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.FirstZxid), f.Int64(m.LastZxid), f.Bytes(m.Bytes), f.Int64(m.Committed))
-            { Origins = f.BytesOrNull(m.Origins), Token = f.Int64(m.Token) }),
+            { Origins = f.BytesOrNull(m.Origins), Token = f.Int64(m.Token), Authors = f.BytesOrNull(m.Authors) }),
         Of<Ack>("ack/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.Zxid))),
         Of<Held>("held/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.Zxid), f.Flag(m.Suffices), f.Int64(m.QuorumHash))),
         Of<PeerAck>("peer-ack/1", (f, m) => new(f.Int64(m.Token), f.Int32(m.Server), f.Int64(m.Zxid))),
         Of<Commit>("commit/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.Zxid))),
         Of<Inform>("inform/1", (f, m) => new(
-            f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.FirstZxid), f.Int64(m.LastZxid), f.Bytes(m.Bytes))),
+            f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.FirstZxid), f.Int64(m.LastZxid), f.Bytes(m.Bytes))
+            { Authors = f.BytesOrNull(m.Authors) }),
         Of<PeerPing>("ping/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.Question))),
         Of<PeerPong>("pong/1", (f, m) => new(
             f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.Question), (long[])f.List(m.Touched, static (f, session) => f.Int64(session)))),

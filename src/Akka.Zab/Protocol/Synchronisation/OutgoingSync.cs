@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Zab.Tree;
 
 namespace Akka.Zab.Protocol;
 
@@ -9,7 +10,12 @@ namespace Akka.Zab.Protocol;
 /// <param name="limit">How many bytes may be sent and not taken.</param>
 internal sealed class OutgoingSync(long limit)
 {
-    private long untaken;
+    // A learner's reports leave out authors, because earlier releases do not see them. So each batch is noted with the total
+    // at which it is taken.
+    private readonly Queue<(long TakenAt, int Size)> batches = new();
+    private long sent;
+    private long taken;
+    private long untakenSize;
 
     /// <summary>Makes the chunks of the tree; null if none is being sent.</summary>
     public IActorRef? Source { get; set; }
@@ -23,14 +29,20 @@ internal sealed class OutgoingSync(long limit)
     /// <summary>Whether the journal holds nothing later yet, and is to be asked again.</summary>
     public bool Starved { get; set; }
 
-    /// <summary>Whether another batch may be sent.</summary>
-    public bool HasRoom => untaken < limit;
+    /// <summary>Whether another batch may be sent. Authors never close the window before the learner owes a report.</summary>
+    public bool HasRoom => untakenSize < limit || sent - taken < Math.Min(limit, SyncBatchesTaken.AfterBytes);
 
-    public void Sent(int bytes) => untaken += bytes;
+    public void Sent(TxnBatch batch)
+    {
+        batches.Enqueue((sent += batch.Bytes.Length, batch.Size));
+        untakenSize += batch.Size;
+    }
 
     public void Taken(long bytes)
     {
-        Claim.Holds(bytes >= 0 && bytes <= untaken, "a learner takes what it was sent", bytes, untaken);
-        untaken -= bytes;
+        Claim.Holds(bytes >= 0 && bytes <= sent - taken, "a learner takes what it was sent", bytes, sent - taken);
+        taken += bytes;
+        while (batches.TryPeek(out var oldest) && oldest.TakenAt <= taken)
+            untakenSize -= batches.Dequeue().Size;
     }
 }

@@ -15,17 +15,31 @@ internal sealed class Identities
     public const string Sasl = "sasl";
     public const string Super = "super";
 
+    /// <summary>
+    /// The address that a remote Akka client states for itself. It is unverified, so it is only recorded as the author of writes:
+    /// no ACL can name this scheme, in any release.
+    /// </summary>
+    public const string ActorSystem = "akka";
+
     private readonly Identity[] all;
+    private readonly int hash;
 
     private Identities(Identity[] all)
     {
         this.all = all;
         foreach (var identity in all)
+        {
             IsSuper |= identity.Scheme == Super;
+            hash = HashCode.Combine(hash, identity.Id);
+        }
     }
 
     /// <summary>Nobody in particular.</summary>
     public static Identities None { get; } = new([]);
+
+    /// <summary>Compares the identities in order, where the default comparison is by reference.</summary>
+    public static IEqualityComparer<Identities> ByValue { get; } = EqualityComparer<Identities>.Create(
+        static (one, other) => ReferenceEquals(one, other) || one!.All.SequenceEqual(other!.All), static who => who.hash);
 
     /// <summary>Whether it may do everything.</summary>
     public bool IsSuper { get; }

@@ -16,4 +16,15 @@ internal static class Secret
     /// <param name="set">The configured name; empty for none.</param>
     /// <param name="proved">The authenticated name.</param>
     public static bool IsNamed(string set, string proved) => set.Length > 0 && set == proved;
+
+    /// <summary>The hash in a digest id: the base64 of the SHA-1 of <c>user:password</c>, as ZooKeeper computes it.</summary>
+    public static string DigestOf(ReadOnlySpan<byte> credentials)
+    {
+        Span<byte> hash = stackalloc byte[SHA1.HashSizeInBytes];
+        // SHA-1 is what ZooKeeper's ACLs are written with; nothing here rests on its collision resistance.
+#pragma warning disable CA5350
+        SHA1.HashData(credentials, hash);
+#pragma warning restore CA5350
+        return Convert.ToBase64String(hash);
+    }
 }

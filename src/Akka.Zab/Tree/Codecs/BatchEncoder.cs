@@ -52,8 +52,8 @@ internal sealed class BatchEncoder
     /// <summary>The batch of what was added since the last one; there must be something.</summary>
     public TxnBatch Finish() => Finish(out _);
 
-    /// <summary>The same, with what it was made from.</summary>
-    public TxnBatch Finish(out LoggedTxn[] made)
+    /// <summary>The same, with what it was made from, and optionally with its <see cref="TxnBatch.Authors"/>.</summary>
+    public TxnBatch Finish(out LoggedTxn[] made, byte[]? authors = null)
     {
         if (Count == 0)
             throw new InvalidOperationException("A batch must contain a transaction.");
@@ -70,6 +70,6 @@ internal sealed class BatchEncoder
         made = [.. txns];
         txns.Clear();
         lastTime = 0;
-        return new TxnBatch(firstZxid, lastZxid, bytes);
+        return new TxnBatch(firstZxid, lastZxid, bytes) { Authors = authors };
     }
 }

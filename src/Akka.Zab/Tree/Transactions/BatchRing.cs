@@ -3,17 +3,19 @@ namespace Akka.Zab.Tree;
 /// <summary>A retained batch: either the batch itself, or its position in a <see cref="BatchRing"/>.</summary>
 /// <param name="FirstZxid">Zxid of its first transaction.</param>
 /// <param name="LastZxid">Zxid of its last transaction.</param>
-/// <param name="Length">Its size in bytes.</param>
+/// <param name="Length">Its size in bytes, with its authors.</param>
+/// <param name="AuthorsLength">How many of those bytes are authors; in the ring they follow the transactions.</param>
 /// <param name="Whole">The batch; null if its bytes are in the ring.</param>
 /// <param name="At">Its offset among all bytes ever added to the ring.</param>
 /// <param name="Checksum">Its <see cref="BatchChecksum"/>.</param>
-internal readonly record struct KeptBatch(long FirstZxid, long LastZxid, int Length, TxnBatch? Whole, long At, long Checksum)
+internal readonly record struct KeptBatch(
+    long FirstZxid, long LastZxid, int Length, int AuthorsLength, TxnBatch? Whole, long At, long Checksum)
 {
     /// <summary>How many transactions there are.</summary>
     public int Count => (int)(LastZxid - FirstZxid) + 1;
 
     public static KeptBatch Of(TxnBatch batch) =>
-        new(batch.FirstZxid, batch.LastZxid, batch.Bytes.Length, batch, 0, BatchChecksum.Of(batch.Bytes));
+        new(batch.FirstZxid, batch.LastZxid, batch.Size, batch.Size - batch.Bytes.Length, batch, 0, BatchChecksum.Of(batch.Bytes));
 }
 
 /// <summary>
@@ -36,19 +38,11 @@ internal sealed class BatchRing
     /// <summary>Appends a batch.</summary>
     public KeptBatch Add(TxnBatch batch)
     {
-        if (batch.Bytes.Length > Longest)
+        if (batch.Size > Longest)
             return KeptBatch.Of(batch);
         var at = end;
-        for (var rest = batch.Bytes.AsSpan(); !rest.IsEmpty;)
-        {
-            if (end % BlockBytes == 0)
-                blocks.Add(end / BlockBytes, free.TryPop(out var block) ? block : new byte[BlockBytes]);
-            var piece = Piece(end, rest.Length);
-            rest[..piece.Length].CopyTo(piece);
-            rest = rest[piece.Length..];
-            end += piece.Length;
-        }
-
+        Append(batch.Bytes);
+        Append(batch.Authors);
         return KeptBatch.Of(batch) with { Whole = null, At = at };
     }
 
@@ -57,15 +51,11 @@ internal sealed class BatchRing
     {
         if (kept.Whole is { } whole)
             return whole;
-        var bytes = GC.AllocateUninitializedArray<byte>(kept.Length);
-        for (var done = 0; done < bytes.Length;)
+        var length = kept.Length - kept.AuthorsLength;
+        return new TxnBatch(kept.FirstZxid, kept.LastZxid, Copy(kept.At, length))
         {
-            var piece = Piece(kept.At + done, bytes.Length - done);
-            piece.CopyTo(bytes.AsSpan(done));
-            done += piece.Length;
-        }
-
-        return new TxnBatch(kept.FirstZxid, kept.LastZxid, bytes);
+            Authors = kept.AuthorsLength == 0 ? null : Copy(kept.At + length, kept.AuthorsLength),
+        };
     }
 
     /// <summary>Forgets the oldest batch.</summary>
@@ -77,6 +67,32 @@ internal sealed class BatchRing
 
     /// <summary>Forgets all batches.</summary>
     public void Clear() => FreeBefore(end);
+
+    private void Append(ReadOnlySpan<byte> rest)
+    {
+        while (!rest.IsEmpty)
+        {
+            if (end % BlockBytes == 0)
+                blocks.Add(end / BlockBytes, free.TryPop(out var block) ? block : new byte[BlockBytes]);
+            var piece = Piece(end, rest.Length);
+            rest[..piece.Length].CopyTo(piece);
+            rest = rest[piece.Length..];
+            end += piece.Length;
+        }
+    }
+
+    private byte[] Copy(long at, int length)
+    {
+        var bytes = GC.AllocateUninitializedArray<byte>(length);
+        for (var done = 0; done < length;)
+        {
+            var piece = Piece(at + done, length - done);
+            piece.CopyTo(bytes.AsSpan(done));
+            done += piece.Length;
+        }
+
+        return bytes;
+    }
 
     private void FreeBefore(long at)
     {

@@ -50,7 +50,8 @@ internal sealed class ChangeLog(int capacity = ChangeLog.DefaultCapacity, long m
     /// <summary>Notes a batch that is being applied.</summary>
     public void Add(TxnBatch batch)
     {
-        batches.Enqueue(ring.Add(batch));
+        // Watch events have no use for authors, which would only shorten the log.
+        batches.Enqueue(ring.Add(batch.Authors is null ? batch : batch with { Authors = null }));
         txns += batch.Count;
         bytes += batch.Bytes.Length;
         while (batches.TryPeek(out var oldest)
