@@ -1,8 +1,11 @@
 using System.Buffers;
+using System.Collections;
+using System.Collections.ObjectModel;
 using System.IO.Pipelines;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 
 namespace Akka.Zab.Client.Subtrees;
 
@@ -13,6 +16,23 @@ internal static class ExportReader
 
     public static async Task<SubtreeExport> ReadAsync(Stream file, CancellationToken cancellationToken)
     {
+        var export = await SubtreeExport.FillAsync(znodes => ParseAsync(file, new EntrySink(znodes), cancellationToken)).ConfigureAwait(false);
+        if (FaultOfStructure(export) is not { } fault) return export;
+        export.Dispose();
+        throw fault;
+    }
+
+    /// <summary>Passes each entry to the sink as soon as it is parsed, and returns the root.</summary>
+    private static async Task<string> ParseAsync(Stream file, EntrySink entries, CancellationToken cancellationToken)
+    {
+        var options = new JsonSerializerOptions(ExportJson.Default.Options)
+        {
+            TypeInfoResolver = ExportJson.Default.WithAddedModifier(type =>
+            {
+                if (type.Type == typeof(EntrySink)) type.CreateObject = () => entries;
+            }),
+        };
+        var fileType = (JsonTypeInfo<FileJson>)options.GetTypeInfo(typeof(FileJson));
         var pipe = PipeReader.Create(file, new StreamPipeReaderOptions(leaveOpen: true));
         try
         {
@@ -22,7 +42,7 @@ internal static class ExportReader
             pipe.AdvanceTo(head.Start);
             // A byte-order mark becomes that of UTF-8, which the parser skips.
             using var utf8 = encoding is null ? pipe.AsStream() : Encoding.CreateTranscodingStream(pipe.AsStream(), encoding, Encoding.UTF8);
-            return Validate(await JsonSerializer.DeserializeAsync(utf8, ExportJson.Default.FileJson, cancellationToken).ConfigureAwait(false));
+            return Validate(await JsonSerializer.DeserializeAsync(utf8, fileType, cancellationToken).ConfigureAwait(false));
         }
         catch (JsonException e)
         {
@@ -55,32 +75,35 @@ internal static class ExportReader
         _ => null,
     };
 
-    private static SubtreeExport Validate(FileJson? file)
+    private static string Validate(FileJson? file)
     {
         if (file is not { Format: ExportFormat.Name })
             throw new InvalidDataException($"The file is not an export: it lacks \"format\": \"{ExportFormat.Name}\".");
         if (file.Version != ExportFormat.Version)
             throw new InvalidDataException($"The format's version is {file.Version}, and this program reads version {ExportFormat.Version}.");
         if (UnknownField(file.Others) is { } unknown) throw new InvalidDataException(unknown);
-        if (file is not { Root: { } root, Znodes: { Count: > 0 } entries })
+        if (file is not { Root: { } root, Znodes: { Parsed: > 0 } entries })
             throw new InvalidDataException("The file needs a \"root\", and at least one entry in \"znodes\".");
         if (PathSyntax.Describe(root) is { } fault) throw new InvalidDataException($"\"root\" is invalid: {fault}");
+        return entries.Fault is { } invalid ? throw invalid : root;
+    }
 
-        var znodes = new Dictionary<string, ExportedZnode>(entries.Count);
-        foreach (var entry in entries)
+    /// <summary>Checks that the sorted znodes form one tree below the root.</summary>
+    private static InvalidDataException? FaultOfStructure(SubtreeExport export)
+    {
+        var ancestors = new Stack<(string Path, ZnodeType Type)>();
+        foreach (var znode in export.Znodes)
         {
-            if ((entry?.Path is null ? "It has no \"path\"." : PathSyntax.Describe(entry.Path)) is { } invalid)
-                throw new InvalidDataException($"Entry {znodes.Count + 1} of \"znodes\": {invalid}");
-            var znode = ToZnode(entry!, entry!.Path!);
-            if (!SubtreePaths.IsWithin(znode.Path, root)) throw Invalid(znode.Path, $"The znode is outside the root, {root}.");
-            if (!znodes.TryAdd(znode.Path, znode)) throw Invalid(znode.Path, "The znode is listed twice.");
+            var path = znode.Path;
+            if (!SubtreePaths.IsWithin(path, export.Root)) return Invalid(path, $"The znode is outside the root, {export.Root}.");
+            (string Path, ZnodeType Type) parent;
+            while (ancestors.TryPeek(out parent) && !SubtreePaths.IsWithin(path, parent.Path)) ancestors.Pop();
+            if (parent.Path == path) return Invalid(path, "The znode is listed twice.");
+            if (path != export.Root && parent.Path != SubtreePaths.Parent(path)) return Invalid(path, "Its parent is not in the file.");
+            if (parent.Type == ZnodeType.Ephemeral) return Invalid(path, "Its parent is ephemeral, and cannot have children.");
+            ancestors.Push((path, znode.Type));
         }
-        foreach (var path in znodes.Keys.Where(path => path != root))
-        {
-            if (!znodes.TryGetValue(SubtreePaths.Parent(path), out var parent)) throw Invalid(path, "Its parent is not in the file.");
-            if (parent.Type == ZnodeType.Ephemeral) throw Invalid(path, "Its parent is ephemeral, and cannot have children.");
-        }
-        return new SubtreeExport(root, [.. znodes.Values]);
+        return null;
     }
 
     private static ExportedZnode ToZnode(ZnodeJson json, string path)
@@ -116,6 +139,34 @@ internal static class ExportReader
 
     private static InvalidDataException Invalid(string path, string cause) => new($"{path}: {cause}");
 
+    /// <summary>The collection that the parser fills. It moves each entry to the spool instead of keeping it.</summary>
+    internal sealed class EntrySink(ZnodeSpool znodes) : Collection<ZnodeJson?>, ICollection
+    {
+        public int Parsed { get; private set; }
+
+        /// <summary>The first invalid entry. It is reported only if the file has the right format and version.</summary>
+        public InvalidDataException? Fault { get; private set; }
+
+        // The parser takes the position in its error messages from this count.
+        int ICollection.Count => Parsed;
+
+        protected override void InsertItem(int index, ZnodeJson? item)
+        {
+            Parsed++;
+            if (Fault is not null) return;
+            try
+            {
+                if ((item?.Path is null ? "It has no \"path\"." : PathSyntax.Describe(item.Path)) is { } invalid)
+                    throw new InvalidDataException($"Entry {Parsed} of \"znodes\": {invalid}");
+                znodes.Add(ToZnode(item!, item!.Path!));
+            }
+            catch (InvalidDataException e)
+            {
+                Fault = e;
+            }
+        }
+    }
+
     internal sealed class FileJson
     {
         public string? Format { get; set; }
@@ -124,7 +175,7 @@ internal static class ExportReader
 
         public string? Root { get; set; }
 
-        public List<ZnodeJson?>? Znodes { get; set; }
+        public EntrySink? Znodes { get; set; }
 
         [JsonExtensionData]
         public Dictionary<string, JsonElement>? Others { get; set; }

@@ -28,35 +28,33 @@ public enum ImportAction
 /// <summary>The part of a <see cref="SubtreeImport"/> that concerns one znode.</summary>
 public sealed class ImportStep
 {
-    internal ImportStep(string path, ExportedZnode source, ImportAction action, string? reason = null)
-    {
-        Path = path;
-        Source = source;
-        Action = action;
-        Reason = reason;
-    }
+    internal ImportStep(string path, ExportedZnode source, ImportDecision decision) => (Path, Source, Decision) = (path, source, decision);
 
     /// <summary>The znode's path in the destination.</summary>
     public string Path { get; }
 
     /// <summary>What the import does with it.</summary>
-    public ImportAction Action { get; }
+    public ImportAction Action => Decision.Action;
 
     /// <summary>A few words for people, such as "data differs"; null if the action says everything.</summary>
-    public string? Reason { get; }
+    public string? Reason => Decision.Reason;
 
     internal ExportedZnode Source { get; }
 
-    /// <summary>The version that was compared, if the data must be set.</summary>
-    internal int? DataVersion { get; private init; }
+    internal ImportDecision Decision { get; }
+}
 
-    /// <summary>The ACL version that was compared, if the ACL must be set.</summary>
-    internal int? AclVersion { get; private init; }
-
+/// <summary>All that a plan keeps in memory for one znode.</summary>
+/// <param name="Action">What the import does.</param>
+/// <param name="Reason">A few words for people, or null.</param>
+/// <param name="DataVersion">The version that was compared, if the data must be set.</param>
+/// <param name="AclVersion">The ACL version that was compared, if the ACL must be set. For a new znode, 0 means an interim ACL.</param>
+internal readonly record struct ImportDecision(ImportAction Action, string? Reason = null, int? DataVersion = null, int? AclVersion = null)
+{
     /// <summary>Decides about a znode that exists and was read.</summary>
-    internal static ImportStep ForExisting(string path, ExportedZnode source, DataReply data, AclReply acl, bool overwrite)
+    public static ImportDecision ForExisting(ExportedZnode source, DataReply data, AclReply acl, bool overwrite)
     {
-        if (data.Stat.EphemeralOwner != 0) return new(path, source, ImportAction.Conflict, "an ephemeral znode has this path");
+        if (data.Stat.EphemeralOwner != 0) return new(ImportAction.Conflict, "an ephemeral znode has this path");
         var sameData = (data.Data is null) == (source.Data is null) && data.Data.AsSpan().SequenceEqual(source.Data);
         var sameAcl = ImportAcls.AreSame(acl.Acl, source.Acl);
         var difference = (sameData, sameAcl || ImportAcls.IsInterim(acl.Acl, source.Acl)) switch
@@ -69,10 +67,6 @@ public sealed class ImportStep
         var action = difference is not null ? (overwrite ? ImportAction.Overwrite : ImportAction.Conflict)
             : sameAcl ? ImportAction.Unchanged
             : ImportAction.Finish;
-        return new(path, source, action, difference)
-        {
-            DataVersion = sameData ? null : data.Stat.Version,
-            AclVersion = sameAcl ? null : acl.Stat.AclVersion,
-        };
+        return new(action, difference, sameData ? null : data.Stat.Version, sameAcl ? null : acl.Stat.AclVersion);
     }
 }

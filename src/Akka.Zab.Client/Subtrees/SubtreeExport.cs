@@ -1,25 +1,27 @@
-using System.Collections.Concurrent;
-
 namespace Akka.Zab.Client.Subtrees;
 
-/// <summary>A copy of a subtree in memory, which can be saved as JSON and written back with <see cref="SubtreeImport"/>.</summary>
-public sealed class SubtreeExport
+/// <summary>A copy of a subtree, which can be saved as JSON and written back with <see cref="SubtreeImport"/>.</summary>
+/// <remarks>Beyond 1 MiB, the copy is kept in a private temporary file until it is disposed.</remarks>
+public sealed class SubtreeExport : IDisposable
 {
     /// <summary>The number of znodes whose requests are in flight at a time.</summary>
     internal const int Window = 128;
 
+    /// <summary>Takes znodes in any order, and keeps them in memory.</summary>
     internal SubtreeExport(string root, List<ExportedZnode> znodes)
     {
         znodes.Sort(static (left, right) => SubtreePaths.Compare(left.Path, right.Path));
-        Root = root;
-        Znodes = znodes;
+        (Root, Znodes) = (root, znodes);
     }
+
+    /// <summary>Takes ownership of znodes in depth-first order.</summary>
+    private SubtreeExport(ZnodeSpool znodes, string root) => (Root, Znodes) = (root, znodes);
 
     /// <summary>The path of the subtree's root.</summary>
     public string Root { get; }
 
     /// <summary>The znodes in depth-first order, beginning with the root.</summary>
-    public IReadOnlyList<ExportedZnode> Znodes { get; }
+    public IReadOnlyCollection<ExportedZnode> Znodes { get; }
 
     /// <summary>Reads a subtree from a running ensemble, without <c>/zookeeper</c>.</summary>
     /// <remarks>
@@ -32,11 +34,12 @@ public sealed class SubtreeExport
     /// True to accept <c>digest</c> ids of the form <c>user:x</c>, which servers return to a client without ADMIN
     /// permission. Such an export can be read, but not imported.
     /// </param>
-    /// <param name="progress">Receives the number of znodes read so far, from any thread.</param>
+    /// <param name="progress">Receives the number of znodes read so far.</param>
     /// <param name="cancellationToken">Cancels the export.</param>
     /// <exception cref="NoNodeException">The root does not exist.</exception>
     /// <exception cref="NoAuthException">A znode cannot be read, or its ACL is masked.</exception>
     /// <exception cref="BadArgumentsException">The path is invalid, or within <c>/zookeeper</c>.</exception>
+    /// <exception cref="IOException">The temporary file cannot be written.</exception>
     /// <exception cref="ZabException">Another request failed.</exception>
     public static async Task<SubtreeExport> ReadAsync(
         ZabClient client, string path, bool allowMaskedAcls = false, IProgress<int>? progress = null,
@@ -48,41 +51,28 @@ public sealed class SubtreeExport
         if (SubtreePaths.IsReserved(path, client)) throw SubtreePaths.ReservedError(path);
         await client.SyncAsync(cancellationToken).ConfigureAwait(false);
 
-        var znodes = new ConcurrentQueue<ExportedZnode>();
-        var count = 0;
-        var options = new ParallelOptions { MaxDegreeOfParallelism = Window, CancellationToken = cancellationToken };
-        for (var level = new ConcurrentQueue<string>([path]); !level.IsEmpty;)
+        return await FillAsync(async znodes =>
         {
-            var next = new ConcurrentQueue<string>();
-            await Parallel.ForEachAsync(level, options, async (current, stop) =>
+            await foreach (var znode in new SubtreeReader(client, path).ReadAsync(cancellationToken).ConfigureAwait(false))
             {
-                try
+                if (!allowMaskedAcls && znode.Type != ZnodeType.Ephemeral && znode.Acl.Any(ImportAcls.IsMasked))
                 {
-                    var (znode, children) = await ReadZnodeAsync(client, current, stop).ConfigureAwait(false);
-                    if (!allowMaskedAcls && znode.Type != ZnodeType.Ephemeral && znode.Acl.Any(ImportAcls.IsMasked))
-                    {
-                        throw ZabException.For(ZabError.NoAuth, current)
-                            .Because("The digests in the ACL are masked for clients without ADMIN permission, so the export could not be imported.");
-                    }
-                    znodes.Enqueue(znode);
-                    foreach (var child in children) next.Enqueue(child);
-                    progress?.Report(Interlocked.Increment(ref count));
+                    throw ZabException.For(ZabError.NoAuth, znode.Path)
+                        .Because("The digests in the ACL are masked for clients without ADMIN permission, so the export could not be imported.");
                 }
-                catch (NoNodeException) when (current != path)
-                {
-                    // The znode was deleted after its parent was listed.
-                }
-            }).ConfigureAwait(false);
-            level = next;
-        }
-        return new SubtreeExport(path, [.. znodes]);
+                znodes.Add(znode);
+                progress?.Report(znodes.Count);
+            }
+            return path;
+        }).ConfigureAwait(false);
     }
 
     /// <summary>Reads and validates a whole export file, in UTF-8, UTF-16 or UTF-32.</summary>
+    /// <remarks>A file whose entries are not in the order of <see cref="SaveAsync"/> is sorted in memory.</remarks>
     /// <param name="file">The JSON. The stream stays open.</param>
     /// <param name="cancellationToken">Cancels the read.</param>
     /// <exception cref="InvalidDataException">The file is not a valid export; the message says where and why.</exception>
-    /// <exception cref="IOException">The stream cannot be read.</exception>
+    /// <exception cref="IOException">The stream cannot be read, or the temporary file cannot be written.</exception>
     public static Task<SubtreeExport> LoadAsync(Stream file, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(file);
@@ -99,21 +89,34 @@ public sealed class SubtreeExport
         return ExportFormat.WriteAsync(this, file, cancellationToken);
     }
 
-    private static async Task<(ExportedZnode Znode, List<string> Children)> ReadZnodeAsync(
-        ZabClient client, string path, CancellationToken cancellationToken)
+    /// <summary>Deletes the temporary file. An import that was planned from this export cannot be used afterwards.</summary>
+    public void Dispose() => (Znodes as IDisposable)?.Dispose();
+
+    /// <summary>Creates an export from a function that adds the znodes and returns the root.</summary>
+    internal static async Task<SubtreeExport> FillAsync(Func<ZnodeSpool, Task<string>> fill)
     {
-        var data = await client.GetDataAsync(path, false, cancellationToken).ConfigureAwait(false);
-        var acl = await client.GetAclAsync(path, cancellationToken).ConfigureAwait(false);
-        List<string> children = [];
-        if (data.Stat.ChildCount > 0)
+        var znodes = new ZnodeSpool();
+        try
         {
-            await foreach (var name in client.ReadChildrenAsync(path, 10_000, cancellationToken).ConfigureAwait(false))
-            {
-                var child = SubtreePaths.Child(path, name);
-                if (!SubtreePaths.IsReserved(child, client)) children.Add(child);
-            }
+            var root = await fill(znodes).ConfigureAwait(false);
+            if (IsSorted(znodes)) return new SubtreeExport(znodes, root);
+            using (znodes) return new SubtreeExport(root, [.. znodes]);
         }
-        var type = data.Stat.EphemeralOwner == 0 ? ZnodeType.Unknown : ZnodeType.Ephemeral;
-        return (new ExportedZnode(path, data.Data, acl.Acl, type), children);
+        catch
+        {
+            znodes.Dispose();
+            throw;
+        }
+    }
+
+    private static bool IsSorted(ZnodeSpool znodes)
+    {
+        var previous = "";
+        foreach (var znode in znodes)
+        {
+            if (SubtreePaths.Compare(previous, znode.Path) > 0) return false;
+            previous = znode.Path;
+        }
+        return true;
     }
 }

@@ -3,25 +3,26 @@ namespace Akka.Zab.Client.Subtrees;
 /// <summary>The plan for writing a <see cref="SubtreeExport"/> into an ensemble. An import never deletes a znode.</summary>
 public sealed class SubtreeImport
 {
-    private const int MaxBytesInFlight = 4 * 1024 * 1024;
-
     private readonly ZabClient _client;
+    private readonly SubtreeExport _export;
+    private readonly string _root;
+    private readonly ImportDecision[] _decisions;
+    private readonly Stack<ImportStep> _ancestors = new();
 
-    private SubtreeImport(ZabClient client, IReadOnlyList<ImportStep> steps)
-    {
-        _client = client;
-        Steps = steps;
-    }
+    private SubtreeImport(ZabClient client, SubtreeExport export, string root) =>
+        (_client, _export, _root, _decisions) = (client, export, root, new ImportDecision[export.Znodes.Count]);
 
     /// <summary>One step for each missing ancestor of the destination and for each exported znode, parents first.</summary>
-    public IReadOnlyList<ImportStep> Steps { get; }
+    /// <remarks>Each enumeration reads the export again.</remarks>
+    public IEnumerable<ImportStep> Steps =>
+        _ancestors.Concat(_export.Znodes.Select((znode, i) => new ImportStep(PathOf(znode), znode, _decisions[i])));
 
     /// <summary>Compares an export with the ensemble, and changes nothing.</summary>
     /// <param name="client">The client, which <see cref="ApplyAsync"/> uses too.</param>
-    /// <param name="export">The subtree to import.</param>
+    /// <param name="export">The subtree to import. Dispose it only after the import.</param>
     /// <param name="to">The new path of the subtree's root; null for its original path. Missing ancestors get the open ACL.</param>
     /// <param name="overwrite">True to overwrite znodes whose data or ACL differs; false to make them conflicts.</param>
-    /// <param name="progress">Receives the number of znodes compared so far, from any thread.</param>
+    /// <param name="progress">Receives the number of znodes compared so far.</param>
     /// <param name="cancellationToken">Cancels the comparison.</param>
     /// <exception cref="BadArgumentsException">The destination is invalid, or a znode would be within <c>/zookeeper</c>.</exception>
     /// <exception cref="InvalidAclException">An ACL of the export is invalid or masked.</exception>
@@ -34,33 +35,18 @@ public sealed class SubtreeImport
         ArgumentNullException.ThrowIfNull(export);
         var root = to ?? export.Root;
         SubtreePaths.Check(root);
-        var paths = export.Znodes.Select(znode => SubtreePaths.Move(znode.Path, export.Root, root)).ToArray();
-        if (paths.FirstOrDefault(path => SubtreePaths.IsReserved(path, client)) is { } reserved) throw SubtreePaths.ReservedError(reserved);
-        foreach (var znode in export.Znodes.Where(static znode => znode.Type != ZnodeType.Ephemeral))
-        {
-            if (znode.Acl.Select(ImportAcls.FaultOf).FirstOrDefault(static fault => fault is not null) is { } cause)
-                throw ZabException.For(ZabError.InvalidAcl, znode.Path).Because(cause);
-        }
-
+        var import = new SubtreeImport(client, export, root);
+        foreach (var znode in export.Znodes) import.Check(znode);
         await client.SyncAsync(cancellationToken).ConfigureAwait(false);
-        var steps = new ImportStep[paths.Length];
-        var count = 0;
-        var options = new ParallelOptions { MaxDegreeOfParallelism = SubtreeExport.Window, CancellationToken = cancellationToken };
-        await Parallel.ForAsync(0, paths.Length, options, async (i, stop) =>
-        {
-            steps[i] = await CompareAsync(client, paths[i], export.Znodes[i], overwrite, stop).ConfigureAwait(false);
-            progress?.Report(Interlocked.Increment(ref count));
-        }).ConfigureAwait(false);
-
-        var ancestors = new Stack<ImportStep>();
-        for (var path = SubtreePaths.Parent(root); steps[0].Action == ImportAction.Create && path != "/"; path = SubtreePaths.Parent(path))
-        {
-            var reply = await client.CallAsync(new Exists(path), cancellationToken).ConfigureAwait(false);
-            if (reply is not ErrorReply { Error: ZabError.NoNode }) break;
-            ancestors.Push(new(path, new ExportedZnode(path, [], Acl.Open, ZnodeType.Persistent), ImportAction.Create, "missing parent"));
-        }
-        return new SubtreeImport(client, [.. ancestors, .. steps]);
+        await import.CompareAllAsync(overwrite, progress, cancellationToken).ConfigureAwait(false);
+        if (import._decisions[0].Action == ImportAction.Create) await import.FindMissingAncestorsAsync(cancellationToken).ConfigureAwait(false);
+        return import;
     }
+
+    /// <summary>Returns the number of steps with an action.</summary>
+    /// <param name="action">The action to count.</param>
+    public int CountOf(ImportAction action) =>
+        _decisions.Count(decision => decision.Action == action) + _ancestors.Count(step => step.Action == action);
 
     /// <summary>Makes the planned changes. They are not atomic: after a failure, plan and apply again to complete them.</summary>
     /// <remarks>
@@ -78,37 +64,22 @@ public sealed class SubtreeImport
         if (Steps.FirstOrDefault(static step => step.Action == ImportAction.Conflict) is { } conflict)
             throw new InvalidOperationException($"Nothing was imported, because of a conflict at {conflict.Path}: {conflict.Reason}.");
 
-        var created = Steps.Where(static step => step.Action == ImportAction.Create).ToArray();
-        var parents = created.Select(static step => SubtreePaths.Parent(step.Path)).ToHashSet();
-        var restricted = created.Where(step => parents.Contains(step.Path) && !ImportAcls.LetsAnyoneCreate(step.Source.Acl)).ToHashSet();
-        var interim = restricted.Count == 0
-            ? []
-            : ImportAcls.InterimEntries(await _client.WhoAmIAsync(cancellationToken).ConfigureAwait(false), restricted.First().Path);
-
-        var creates = created.Select(step => Creation(step, restricted.Contains(step) ? [.. step.Source.Acl, .. interim] : step.Source.Acl));
-        var sets = Steps.Where(static step => step.DataVersion is not null)
-            .Select(static step => new SetData(step.Path, step.Source.Data, step.DataVersion!.Value));
-        var acls = Steps.Reverse().Where(step => step.AclVersion is not null || restricted.Contains(step))
-            .Select(static step => new SetAcl(step.Path, step.Source.Acl, step.AclVersion ?? 0));
+        var interim = Steps.FirstOrDefault(static step => step.Decision is { Action: ImportAction.Create, AclVersion: not null }) is { } restricted
+            ? ImportAcls.InterimEntries(await _client.WhoAmIAsync(cancellationToken).ConfigureAwait(false), restricted.Path)
+            : [];
+        var contents = Steps.Select(Request? (step) => step.Decision switch
+        {
+            { Action: ImportAction.Create, AclVersion: null } => Creation(step, step.Source.Acl),
+            { Action: ImportAction.Create } => Creation(step, [.. step.Source.Acl, .. interim]),
+            { DataVersion: { } version } => new SetData(step.Path, step.Source.Data, version),
+            _ => null,
+        });
+        var acls = Steps.Select(static step => step.Decision.AclVersion is { } version ? new SetAcl(step.Path, step.Source.Acl, version) : null);
 
         // No final ACL is sent before all other writes have succeeded, or it could lock out the import that repeats them.
-        var done = await SendAsync(creates.Concat<Request>(sets), 0, progress, cancellationToken).ConfigureAwait(false);
-        await SendAsync(acls, done, progress, cancellationToken).ConfigureAwait(false);
-    }
-
-    private static async Task<ImportStep> CompareAsync(
-        ZabClient client, string path, ExportedZnode source, bool overwrite, CancellationToken cancellationToken)
-    {
-        if (source.Type == ZnodeType.Ephemeral) return new(path, source, ImportAction.Skip, "ephemeral");
-        var data = await client.CallAsync(new GetData(path), cancellationToken).ConfigureAwait(false);
-        return data switch
-        {
-            ErrorReply { Error: ZabError.NoNode } => new(path, source, ImportAction.Create),
-            ErrorReply { Error: ZabError.NoAuth } => new(path, source, ImportAction.Unreadable),
-            _ => ImportStep.ForExisting(
-                path, source, ZabClient.Expect<DataReply>(data, path),
-                await client.GetAclAsync(path, cancellationToken).ConfigureAwait(false), overwrite),
-        };
+        var done = 0;
+        foreach (var writes in new[] { contents, acls })
+            await WritePipeline.SendAsync(_client, writes.OfType<Request>(), () => progress?.Report(++done), cancellationToken).ConfigureAwait(false);
     }
 
     internal static Create Creation(ImportStep step, IReadOnlyList<Acl> acl)
@@ -122,31 +93,62 @@ public sealed class SubtreeImport
         return new Create(step.Path, step.Source.Data, acl, mode) { TimeToLiveMs = step.Source.TimeToLiveMs };
     }
 
-    /// <summary>Pipelines writes, which a session executes in order, and stops at the first failure. Returns the new count.</summary>
-    private async Task<int> SendAsync(IEnumerable<Request> writes, int done, IProgress<int>? progress, CancellationToken cancellationToken)
+    private string PathOf(ExportedZnode znode) => SubtreePaths.Move(znode.Path, _export.Root, _root);
+
+    private void Check(ExportedZnode znode)
     {
-        var pending = new Queue<(Request Write, Task<Reply> Reply)>();
-        var bytes = 0L;
-        foreach (var write in writes)
+        if (SubtreePaths.IsReserved(PathOf(znode), _client)) throw SubtreePaths.ReservedError(PathOf(znode));
+        if (znode.Type != ZnodeType.Ephemeral && znode.Acl.Select(ImportAcls.FaultOf).FirstOrDefault(static fault => fault is not null) is { } cause)
+            throw ZabException.For(ZabError.InvalidAcl, znode.Path).Because(cause);
+    }
+
+    private async Task CompareAllAsync(bool overwrite, IProgress<int>? progress, CancellationToken cancellationToken)
+    {
+        var pending = new Queue<(ExportedZnode Znode, Task<ImportDecision> Decision)>();
+        ExportedZnode? previous = null;
+        var count = 0;
+        foreach (var znode in _export.Znodes)
         {
-            while (pending.Count >= SubtreeExport.Window || bytes > MaxBytesInFlight) await CompleteOldestAsync().ConfigureAwait(false);
-            cancellationToken.ThrowIfCancellationRequested();
-            pending.Enqueue((write, _client.CallAsync(write, cancellationToken)));
-            bytes += SizeOf(write);
+            if (pending.Count == SubtreeExport.Window) await CompleteOldestAsync().ConfigureAwait(false);
+            pending.Enqueue((znode, CompareAsync(znode, overwrite, cancellationToken)));
         }
         while (pending.Count > 0) await CompleteOldestAsync().ConfigureAwait(false);
-        return done;
 
         async Task CompleteOldestAsync()
         {
-            var (write, reply) = pending.Dequeue();
-            bytes -= SizeOf(write);
-            var answer = await reply.ConfigureAwait(false);
-            if (answer is ErrorReply) ZabClient.Expect<DoneReply>(answer, RequestValidation.PathOf(write));
-            done++;
-            progress?.Report(done);
+            var (znode, decision) = pending.Dequeue();
+            // In depth-first order, a parent is directly followed by its first child.
+            if (previous is not null && _decisions[count - 1].Action == ImportAction.Create
+                && SubtreePaths.IsWithin(znode.Path, previous.Path) && !ImportAcls.LetsAnyoneCreate(previous.Acl))
+            {
+                _decisions[count - 1] = new(ImportAction.Create, AclVersion: 0);
+            }
+            _decisions[count++] = await decision.ConfigureAwait(false);
+            previous = znode;
+            progress?.Report(count);
         }
+    }
 
-        static int SizeOf(Request write) => ((write as Create)?.Data ?? (write as SetData)?.Data)?.Length ?? 0;
+    private async Task<ImportDecision> CompareAsync(ExportedZnode source, bool overwrite, CancellationToken cancellationToken)
+    {
+        if (source.Type == ZnodeType.Ephemeral) return new(ImportAction.Skip, "ephemeral");
+        var path = PathOf(source);
+        var data = await _client.CallAsync(new GetData(path), cancellationToken).ConfigureAwait(false);
+        return data switch
+        {
+            ErrorReply { Error: ZabError.NoNode } => new(ImportAction.Create),
+            ErrorReply { Error: ZabError.NoAuth } => new(ImportAction.Unreadable),
+            _ => ImportDecision.ForExisting(
+                source, ZabClient.Expect<DataReply>(data, path), await _client.GetAclAsync(path, cancellationToken).ConfigureAwait(false), overwrite),
+        };
+    }
+
+    private async Task FindMissingAncestorsAsync(CancellationToken cancellationToken)
+    {
+        for (var path = SubtreePaths.Parent(_root); path != "/"; path = SubtreePaths.Parent(path))
+        {
+            if (await _client.CallAsync(new Exists(path), cancellationToken).ConfigureAwait(false) is not ErrorReply { Error: ZabError.NoNode }) return;
+            _ancestors.Push(new(path, new ExportedZnode(path, [], Acl.Open, ZnodeType.Persistent), new(ImportAction.Create, "missing parent")));
+        }
     }
 }

@@ -57,7 +57,7 @@ public sealed class ExportFileTests
             var export = await LoadAsync(Encoding.GetEncoding(name).GetBytes(mark + Version1.ReplaceLineEndings("\r\n")));
 
             Assert.Equal([null, "größe\r\n"u8.ToArray(), [0xFF, 0]], export.Znodes.Select(znode => znode.Data));
-            Assert.Equal([new(Permissions.All, "digest", "ops:a+b="), new(Permissions.Create | Permissions.Admin, "ip", "::1")], export.Znodes[1].Acl);
+            Assert.Equal([new(Permissions.All, "digest", "ops:a+b="), new(Permissions.Create | Permissions.Admin, "ip", "::1")], export.Znodes.ElementAt(1).Acl);
             using var saved = new MemoryStream();
             await export.SaveAsync(saved);
             Assert.Equal(Version1.ReplaceLineEndings("\n"), Encoding.UTF8.GetString(saved.ToArray()));
@@ -82,6 +82,16 @@ public sealed class ExportFileTests
     [InlineData(":ca", ":cx", "SCHEME:ID:PERMISSIONS")]
     public async Task An_invalid_file_is_refused_with_the_cause(string part, string replacement, string cause) =>
         Assert.Contains(cause, await RefusalAsync(Encoding.UTF8.GetBytes(Version1.Replace(part, replacement))));
+
+    [Fact]
+    public async Task Fields_and_entries_may_be_in_any_order()
+    {
+        string[] paths = ["/a-b", "/a/b", "/", "/a"];
+        var entries = paths.Select(path => $$"""{ "acl": ["world:anyone:r"], "text": "", "type": "unknown", "path": "{{path}}" }""");
+        using var export = await LoadAsync(Encoding.UTF8.GetBytes(
+            $$"""{ "znodes": [{{string.Join(',', entries)}}], "root": "/", "version": 1, "format": "zab-export" }"""));
+        Assert.Equal(["/", "/a", "/a/b", "/a-b"], export.Znodes.Select(znode => znode.Path));
+    }
 
     [Fact]
     public async Task Empty_truncated_and_Latin_1_files_are_refused()

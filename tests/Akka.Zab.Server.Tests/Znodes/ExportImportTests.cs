@@ -6,7 +6,7 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Server.Tests.Znodes;
 
 /// <summary>Exports and imports against a running server.</summary>
-public sealed class ExportImportTests(SingleServer server) : IClassFixture<SingleServer>
+public sealed class ExportImportTests(InProcessServer server) : IClassFixture<InProcessServer>
 {
     readonly string _root = $"/{Guid.NewGuid():N}";
 
@@ -42,13 +42,13 @@ public sealed class ExportImportTests(SingleServer server) : IClassFixture<Singl
         var folder = Directory.CreateTempSubdirectory("zab-test-");
         try
         {
-            await using (var backup = File.Create($"{folder}/backup")) await SnapshotFile.WriteAsync(tree.Commit(), backup, default);
+            await File.WriteAllBytesAsync($"{folder}/backup", [.. SnapshotFile.Compress(tree.Commit(), DateTimeOffset.UnixEpoch).SelectMany(part => part)]);
 
             var output = await server.RunAsync(
                 $"cd '{folder}' && $ZAB export / --from backup -o all.json >/dev/null && $ZAB import all.json --dry-run --json 2>errors");
 
             await using var file = File.OpenRead($"{folder}/all.json");
-            var export = await SubtreeExport.LoadAsync(file);
+            using var export = await SubtreeExport.LoadAsync(file);
             Assert.Equal(
                 [ZnodeType.Persistent, ZnodeType.Persistent, ZnodeType.Container, ZnodeType.Ephemeral, ZnodeType.TimeToLive],
                 export.Znodes.Select(znode => znode.Type));
@@ -65,6 +65,26 @@ public sealed class ExportImportTests(SingleServer server) : IClassFixture<Singl
         {
             folder.Delete(recursive: true);
         }
+    }
+
+    [Fact]
+    public async Task A_subtree_with_several_pages_of_children_and_data_is_copied_whole()
+    {
+        List<ExportedZnode> znodes = [Znode("", Acl.Open), Znode("/wide", Acl.Open), Znode("/wide-after", Acl.Open)];
+        znodes.AddRange(Enumerable.Range(0, 1100).Select(i => Znode($"/wide/{i}", Acl.Open)));
+        znodes.AddRange(Enumerable.Range(0, 8).Select(i => new ExportedZnode(
+            $"{_root}/wide/{i * 130}/large", [.. Enumerable.Repeat((byte)(250 - i), ZnodeSpool.PageBytes / 3)], Acl.Open, ZnodeType.Persistent)));
+        using var original = new SubtreeExport(_root, znodes);
+        await (await SubtreeImport.PlanAsync(Client, original)).ApplyAsync();
+
+        Assert.Equal(original.Znodes.Select(znode => znode.Path), await new SubtreeReader(Client, _root).ReadAsync(default).Select(znode => znode.Path).ToListAsync());
+        using var file = new MemoryStream();
+        using (var read = await SubtreeExport.ReadAsync(Client, _root)) await read.SaveAsync(file);
+        file.Position = 0;
+        using var loaded = await SubtreeExport.LoadAsync(file);
+
+        Assert.IsType<ZnodeSpool>(loaded.Znodes);
+        Assert.Equal(znodes.Count, (await SubtreeImport.PlanAsync(Client, loaded)).CountOf(ImportAction.Unchanged));
     }
 
     [Fact]

@@ -1,21 +1,21 @@
 namespace Akka.Zab.Server.Cli.Backups;
 
-/// <summary>A temporary file beside a backup's path, which either replaces that path or is deleted.</summary>
+/// <summary>A temporary file beside the path of a backup or an export, which either replaces that path or is deleted.</summary>
 internal sealed class BackupTarget : IDisposable
 {
     readonly string _path;
 
-    /// <exception cref="RefusedException">The path cannot be a backup file.</exception>
-    public BackupTarget(string path)
+    /// <exception cref="RefusedException">The path cannot be a regular file.</exception>
+    public BackupTarget(string path, string example = "zab.backup")
     {
         if (path is "" or "-") throw new RefusedException("FILE must be the path of a file.", ExitCode.Usage);
         if (Directory.Exists(path) || Path.EndsInDirectorySeparator(path))
-            throw new RefusedException($"{path} is a folder. Give the path of a file, such as {Path.Combine(path, "zab.backup")}.");
+            throw new RefusedException($"{path} is a folder. Give the path of a file, such as {Path.Combine(path, example)}.");
         var file = new FileInfo(path);
         // A symbolic link stays, and the file that it points to is replaced.
         _path = file.LinkTarget is null ? file.FullName : file.ResolveLinkTarget(returnFinalTarget: true)!.FullName;
         if (Path.GetDirectoryName(file.FullName) == "/dev" || Path.GetDirectoryName(_path) == "/dev")
-            throw new RefusedException($"{path} is a device. A backup needs a regular file, so that it can be verified.");
+            throw new RefusedException($"{path} is a device. Give the path of a regular file.");
         var folder = Path.GetDirectoryName(_path)!;
         if (!Directory.Exists(folder)) throw new RefusedException($"The folder {folder} does not exist. Create it first.");
         Temporary = OwnerOnly.Open(Path.Combine(folder, $"zab-backup-{Guid.NewGuid():N}.part"), FileMode.CreateNew);

@@ -34,6 +34,14 @@ internal sealed class ProgressLine : IDisposable
         }
     }
 
+    /// <summary>Shows a text with the elapsed time until the result is disposed, for work that reports no progress itself.</summary>
+    public IDisposable Keep(string text)
+    {
+        var began = Stopwatch.GetTimestamp();
+        var second = TimeSpan.FromSeconds(1);
+        return new Timer(_ => Report($"{text}: {Stopwatch.GetElapsedTime(began).TotalSeconds:F0} s"), null, second, second);
+    }
+
     /// <summary>Erases the line.</summary>
     public void Dispose()
     {

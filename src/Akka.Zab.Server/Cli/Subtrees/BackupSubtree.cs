@@ -1,5 +1,7 @@
 using Akka.Zab.Client;
 using Akka.Zab.Client.Subtrees;
+using Akka.Zab.Server.Cli.Backups;
+using Akka.Zab.Server.Cli.Output;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Server.Cli.Subtrees;
@@ -7,16 +9,34 @@ namespace Akka.Zab.Server.Cli.Subtrees;
 /// <summary>Exports a subtree from a backup file, which unlike a running ensemble tells every znode's type.</summary>
 internal static class BackupSubtree
 {
-    public static SubtreeExport Read(string backup, string root, IProgress<int> progress)
+    public static Task<SubtreeExport> ReadAsync(string backup, string root, ProgressLine line)
     {
         if (PathSyntax.Describe(root) is { } fault) throw new RefusedException($"{root}: {fault}");
         if (SubtreePaths.IsWithin(root, SubtreePaths.Reserved)) throw new RefusedException(SubtreePaths.ReservedError(root).Message);
-        var tree = ReadTree(backup);
-        List<ExportedZnode> znodes = [];
-        for (var pending = new Stack<string>([root]); pending.TryPop(out var path);)
+        var tree = BackupFile.Read(backup).Tree;
+        if (!tree.TryGet(root, out var top)) throw new RefusedException($"{root}: The znode is not in {backup}.");
+        var progress = new CountProgress(line, "Znodes read");
+        return SubtreeExport.FillAsync(znodes =>
         {
-            if (path == SubtreePaths.Reserved) continue;
-            if (!tree.TryGet(path, out var znode)) throw new RefusedException($"{path}: The znode is not in {backup}.");
+            foreach (var znode in Walk(root, top))
+            {
+                znodes.Add(znode);
+                progress.Report(znodes.Count);
+            }
+            return Task.FromResult(root);
+        });
+    }
+
+    static IEnumerable<ExportedZnode> Walk(string root, Znode top)
+    {
+        List<string> paths = [];
+        for (var walk = new ZnodeWalk(top); walk.MoveNext();)
+        {
+            var znode = walk.Current;
+            paths.RemoveRange(walk.Depth, paths.Count - walk.Depth);
+            var path = walk.Depth == 0 ? root : SubtreePaths.Child(paths[^1], znode.Head.NameString);
+            paths.Add(path);
+            if (SubtreePaths.IsWithin(path, SubtreePaths.Reserved)) continue;
             var head = znode.Head.Unpack();
             var type = head switch
             {
@@ -25,24 +45,7 @@ internal static class BackupSubtree
                 { Lifetime: > 0 } => ZnodeType.TimeToLive,
                 _ => ZnodeType.Persistent,
             };
-            znodes.Add(new ExportedZnode(path, znode.Data, znode.Acl ?? Acl.Open, type, Math.Max(0, head.Lifetime)));
-            foreach (var name in ZnodeTree.NamesOfChildren(znode)) pending.Push(SubtreePaths.Child(path, name));
-            progress.Report(znodes.Count);
-        }
-        return new SubtreeExport(root, znodes);
-    }
-
-    static ZnodeTree ReadTree(string backup)
-    {
-        if (backup.Length == 0 || Directory.Exists(backup)) throw new RefusedException($"--from needs a backup file, and \"{backup}\" is not a file.");
-        try
-        {
-            using var file = File.OpenRead(backup);
-            return SnapshotFile.Read(file);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
-        {
-            throw new RefusedException($"{backup}: {e.Message}");
+            yield return new ExportedZnode(path, znode.Data, znode.Acl ?? Acl.Open, type, Math.Max(0, head.Lifetime));
         }
     }
 }

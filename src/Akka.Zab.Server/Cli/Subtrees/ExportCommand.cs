@@ -1,7 +1,10 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using Akka.Zab.Client.Subtrees;
+using Akka.Zab.Server.Cli.Backups;
 using Akka.Zab.Server.Cli.Output;
+using Akka.Zab.Server.Host;
+using Akka.Zab.Tree;
 
 namespace Akka.Zab.Server.Cli.Subtrees;
 
@@ -28,20 +31,19 @@ internal static class ExportCommand
         command.SetAction(async (parsed, stop) =>
         {
             var (root, file, backup) = (parsed.GetRequiredValue(path), parsed.GetValue(output), parsed.GetValue(from));
-            if (file is not null && (file.Length == 0 || Directory.Exists(file)))
-                throw new RefusedException($"--output needs a file name, and \"{file}\" is not one.");
-            if (file is not null && backup is { Length: > 0 } && Path.GetFullPath(file) == Path.GetFullPath(backup))
-                throw new RefusedException("--output would replace the backup. Choose another file.", ExitCode.Usage);
+            // A wrong file name is reported before the long read.
+            if (file is not null) await WriteAsync(file, static _ => Task.CompletedTask);
 
             SubtreeExport export = null!;
             using (var line = new ProgressLine())
             {
                 var progress = new CountProgress(line, "Znodes read");
-                if (backup is not null) export = BackupSubtree.Read(backup, root, progress);
+                if (backup is not null) export = await BackupSubtree.ReadAsync(backup, root, line);
                 else await session.RunAsync(
                     parsed, async client => export = await SubtreeExport.ReadAsync(client, root, parsed.GetValue(masked), progress, stop),
                     stop, Timeout.InfiniteTimeSpan);
             }
+            using var _ = export;
             if (file is null)
             {
                 await using var standardOutput = Console.OpenStandardOutput();
@@ -49,7 +51,16 @@ internal static class ExportCommand
                 return ExitCode.Ok;
             }
 
-            await SaveAsync(export, file, stop);
+            await WriteAsync(file, async target =>
+            {
+                // A signal cancels the write instead of ending the process, so that the temporary file is deleted.
+                using var signal = new StopSignal();
+                using var line = new ProgressLine();
+                using var ticks = line.Keep("Writing the file");
+                await export.SaveAsync(target.Temporary, signal.Token);
+                target.Temporary.Flush(flushToDisk: true);
+                target.Commit();
+            });
             var count = export.Znodes.Count;
             if (parsed.GetValue(json))
             {
@@ -64,32 +75,30 @@ internal static class ExportCommand
         return command;
     }
 
-    /// <summary>Replaces the file only by a complete one. Only its owner may read it, because it bypasses the ACLs.</summary>
-    static async Task SaveAsync(SubtreeExport export, string file, CancellationToken stop)
+    static async Task WriteAsync(string file, Func<BackupTarget, Task> write)
     {
-        // A rename would replace a device, such as /dev/stdout, instead of writing to it.
-        if (Path.GetFullPath(file).StartsWith("/dev/", StringComparison.Ordinal) && !Path.GetFullPath(file).StartsWith("/dev/shm/", StringComparison.Ordinal))
-            throw new RefusedException($"--output needs a regular file, not {file}. Omit it to write to standard output.");
-        var partial = $"{file}.{Guid.NewGuid():N}.part";
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         try
         {
-            await using (var stream = new FileStream(partial, options))
-            {
-                await export.SaveAsync(stream, stop);
-                stream.Flush(flushToDisk: true);
-            }
-            File.Move(partial, file, overwrite: true);
+            using var target = new BackupTarget(file, "export.json");
+            if (IsBackup(file)) throw new RefusedException($"{file} is a backup, and --output would replace it. Choose another file.");
+            await write(target);
+        }
+        catch (OperationCanceledException)
+        {
+            throw new RefusedException($"The export was interrupted. {file} was not changed.");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            var cause = e is DirectoryNotFoundException ? "Its folder does not exist." : e.Message;
-            throw new RefusedException($"{file} cannot be written: {cause}");
+            throw new RefusedException($"{file} cannot be written: {e.Message}");
         }
-        finally
-        {
-            if (File.Exists(partial)) File.Delete(partial);
-        }
+    }
+
+    static bool IsBackup(string file)
+    {
+        // A named pipe has no length, and opening it would block.
+        if (new FileInfo(file) is not { Exists: true, Length: > 0 }) return false;
+        using var stream = File.OpenRead(file);
+        Span<byte> head = stackalloc byte[SnapshotFile.Magic.Length];
+        return head[..stream.Read(head)].SequenceEqual(SnapshotFile.Magic);
     }
 }

@@ -1,8 +1,8 @@
 using System.CommandLine;
-using System.Text.Json.Nodes;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Subtrees;
 using Akka.Zab.Server.Cli.Output;
+using Akka.Zab.Server.Cli.Znodes;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Server.Cli.Subtrees;
@@ -31,7 +31,7 @@ internal static class ImportCommand
 
         command.SetAction(async (parsed, stop) =>
         {
-            var export = await LoadAsync(parsed.GetRequiredValue(file), stop);
+            using var export = await LoadAsync(parsed.GetRequiredValue(file), stop);
             return await session.RunAsync(parsed, async client =>
             {
                 SubtreeImport import;
@@ -40,7 +40,7 @@ internal static class ImportCommand
                 {
                     import = await SubtreeImport.PlanAsync(
                         client, export, parsed.GetValue(to), parsed.GetValue(overwrite), new CountProgress(line, "Znodes compared"), stop);
-                    applies = !parsed.GetValue(dryRun) && Count(import, ImportAction.Conflict) == 0;
+                    applies = !parsed.GetValue(dryRun) && import.CountOf(ImportAction.Conflict) == 0;
                     if (applies) await ApplyAsync(import, line, stop);
                 }
                 if (parsed.GetValue(json)) PrintJson(import, applies);
@@ -57,11 +57,13 @@ internal static class ImportCommand
         try
         {
             await using var stream = file == "-" ? Console.OpenStandardInput() : File.OpenRead(file);
+            using var line = new ProgressLine();
+            using var ticks = line.Keep("Reading the file");
             var export = await SubtreeExport.LoadAsync(stream, stop);
             // The client library cannot check the syntax of addresses and principal names, but the server's rules can.
-            return export.Znodes.FirstOrDefault(znode => !AclRules.TryResolve(znode.Acl, Identities.None, out _)) is { } invalid
-                ? throw new InvalidDataException($"{invalid.Path}: An ACL entry has an unknown scheme, or an id that is invalid in its scheme.")
-                : export;
+            if (export.Znodes.FirstOrDefault(znode => !AclRules.TryResolve(znode.Acl, Identities.None, out _)) is not { } invalid) return export;
+            export.Dispose();
+            throw new InvalidDataException($"{invalid.Path}: An ACL entry has an unknown scheme, or an id that is invalid in its scheme.");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
         {
@@ -92,22 +94,35 @@ internal static class ImportCommand
     {
         foreach (var step in Notable(import).Where(step => !applied || step.Action != ImportAction.Create))
             Console.WriteLine($"{Name(step.Action),-10} {step.Path}{(step.Reason is null ? "" : $" ({step.Reason})")}");
-        var counts = import.Steps.CountBy(step => step.Action).OrderBy(count => count.Key).Select(count => $"{Name(count.Key)} {count.Value}");
+        var counts = Enum.GetValues<ImportAction>().Where(action => import.CountOf(action) > 0).Select(action => $"{Name(action)} {import.CountOf(action)}");
         Console.WriteLine($"{(applied ? "Done" : "Nothing was changed. Planned")}: {string.Join(", ", counts)}.");
     }
 
-    static void PrintJson(SubtreeImport import, bool applied)
+    static void PrintJson(SubtreeImport import, bool applied) => ZnodePrint.Print(json =>
     {
-        var counts = new JsonObject();
-        foreach (var action in Enum.GetValues<ImportAction>()) counts[Name(action)] = Count(import, action);
-        var steps = Notable(import).Select(step => new JsonObject { ["path"] = step.Path, ["action"] = Name(step.Action), ["reason"] = step.Reason });
-        JsonOutput.Print(new JsonObject { ["applied"] = applied, ["counts"] = counts, ["znodes"] = new JsonArray([.. steps]) });
-    }
+        json.WriteStartObject();
+        json.WriteBoolean("applied", applied);
+        json.WriteStartObject("counts");
+        foreach (var action in Enum.GetValues<ImportAction>()) json.WriteNumber(Name(action), import.CountOf(action));
+        json.WriteEndObject();
+        json.WriteStartArray("znodes");
+        foreach (var step in Notable(import))
+        {
+            json.WriteStartObject();
+            json.WriteString("path", step.Path);
+            json.WriteString("action", Name(step.Action));
+            json.WriteString("reason", step.Reason);
+            json.WriteEndObject();
+            if (json.BytesPending > ushort.MaxValue) json.Flush();
+        }
+        json.WriteEndArray();
+        json.WriteEndObject();
+    });
 
     /// <summary>Warns about sequential znodes, and fails unless the ensemble is known to match the file after the import.</summary>
     static void Conclude(SubtreeImport import, bool overwrite)
     {
-        if (Count(import, ImportAction.Conflict) is > 0 and var conflicts)
+        if (import.CountOf(ImportAction.Conflict) is > 0 and var conflicts)
         {
             var hint = overwrite ? "Ephemeral znodes are never overwritten." : "Pass --overwrite to replace data and ACLs, or choose another path with --to.";
             throw new RefusedException($"Nothing was imported, because of {conflicts} conflicting {(conflicts == 1 ? "znode" : "znodes")}. {hint}");
@@ -117,7 +132,7 @@ internal static class ImportCommand
             Console.Error.WriteLine(
                 $"zab: warning: Sequence counters are not imported, so new sequential znodes may collide with or sort before {sequential.Path}.");
         }
-        if (Count(import, ImportAction.Unreadable) > 0)
+        if (import.CountOf(ImportAction.Unreadable) > 0)
             throw new RefusedException("The unreadable znodes exist, but were neither compared nor changed. Log in with --auth or --sasl to check them.");
     }
 
@@ -125,8 +140,6 @@ internal static class ImportCommand
         path.Length > SequenceDigits && !path.AsSpan(path.Length - SequenceDigits).ContainsAnyExceptInRange('0', '9');
 
     static IEnumerable<ImportStep> Notable(SubtreeImport import) => import.Steps.Where(step => step.Action != ImportAction.Unchanged);
-
-    static int Count(SubtreeImport import, ImportAction action) => import.Steps.Count(step => step.Action == action);
 
     static string Name(ImportAction action) => action.ToString().ToLowerInvariant();
 }

@@ -1,0 +1,37 @@
+using Akka.Zab.Client;
+using Akka.Zab.Server.Tests.Admin;
+
+namespace Akka.Zab.Server.Tests.Znodes;
+
+/// <summary>One server in this process and a client of it, which the tests of a class share.</summary>
+public sealed class InProcessServer : IAsyncLifetime
+{
+    AdminServer _server = null!;
+
+    public string Address => _server.Clients;
+
+    public string Folder { get; } = Directory.CreateTempSubdirectory("zab-test-").FullName;
+
+    public ZabClient Client { get; private set; } = null!;
+
+    public async Task InitializeAsync()
+    {
+        _server = await AdminServer.StartAsync($"akka.zab {{ data-dir = \"{Folder}\", extended-types = on }}");
+        Client = await ZabClient.ConnectAsync(Address);
+    }
+
+    public async Task DisposeAsync()
+    {
+        await Client.DisposeAsync();
+        await _server.DisposeAsync();
+        Directory.Delete(Folder, recursive: true);
+    }
+
+    /// <summary>Runs a bash script, in which <c>$ZAB</c> is the program, and returns what it prints.</summary>
+    public async Task<string> RunAsync(string script, int exitCode = 0)
+    {
+        await using var zab = ZabProcess.StartScript(Address, script);
+        Assert.True(await zab.ExitAsync() == exitCode, $"Exit code {await zab.ExitAsync()}: {zab.Output}");
+        return zab.Output.TrimEnd();
+    }
+}
