@@ -58,6 +58,7 @@ internal sealed class MemberGauges
         Gauge("zab.sessions.connected", static s => s.Sessions.Connected, "Clients of every kind that are connected to this server.");
         Gauge("zab.tree.bytes", static s => s.Replica.TreeBytes, "The estimated memory of the tree.");
         Gauge("zab.tree.limit_bytes", static s => s.Peer.MaxTreeBytes, "The memory limit of the tree; on the leader, the lowest limit of all servers.");
+        Gauge("zab.sequence.near_overflow", static s => s.Replica.SequencesNearOverflow, "Znodes whose sequence counter has used 80% of its range.");
         Gauge("zab.serving", static s => s.Peer.Serving ? 1 : 0, "1 while this server serves clients, otherwise 0.");
         Gauge("zab.leading", static s => s.Peer.Role == ServerRole.Leading ? 1 : 0, "1 while this server leads, otherwise 0.");
         Gauge("zab.epoch", static s => s.Peer.Epoch, "The epoch of the leader, which each election raises.");

@@ -51,6 +51,7 @@ internal sealed partial class ReplicaActor
     private void WarnOfSize()
     {
         if (_sizeWarning.For(_tree.Footprint) is { } warning) _log.Warning("{0}", warning);
+        if (_sequenceWarning.For(_tree) is { } overflow) _log.Warning("{0}", overflow);
     }
 
     private void WarnOfQuotas()

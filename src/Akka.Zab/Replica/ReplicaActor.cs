@@ -23,6 +23,7 @@ internal sealed partial class ReplicaActor : UntypedActor
 
     private readonly ChangeLog _changes;
     private readonly TreeSizeWarning _sizeWarning;
+    private readonly SequenceWarning _sequenceWarning = new(static () => Environment.TickCount64);
     private readonly List<PastEvent> _past = [];
     private readonly bool _denyOpen;
 
@@ -111,7 +112,7 @@ internal sealed partial class ReplicaActor : UntypedActor
                 Sender.Tell(new ReplicaStatus(
                     _tree.LastZxid, _tree.Count, _tree.EphemeralCount, _tree.DataBytes, _watches.Count,
                     _watches.PathCount, _tree.SessionCount, _attachments.Count)
-                { TreeBytes = _tree.Footprint });
+                { TreeBytes = _tree.Footprint, SequencesNearOverflow = _tree.State.NearOverflow.Count });
                 break;
             default:
                 Unhandled(message);

@@ -169,4 +169,7 @@ internal sealed record ReplicaStatus(
 {
     /// <summary>The estimated heap memory of the tree, in bytes.</summary>
     public long TreeBytes { get; init; }
+
+    /// <summary>How many znodes have a sequence counter that is close to overflowing: see <see cref="SequenceWarning"/>.</summary>
+    public int SequencesNearOverflow { get; init; }
 }

@@ -31,6 +31,8 @@ internal sealed class SnapshotBuilder
         var parent = new Parent(owner, data, childrenZxid) { Creations = creations, Acl = acl };
         if (!Add(depth, head, parent, data?.Length ?? 0))
             return false;
+        if (SequenceCounter.IsNearOverflow(creations))
+            state.NearOverflow.Add(PathOf(head), PathOf(head), owner);
         way.Add(new Step(head, parent, new SortedPages<Znode, ZnodeHead>(owner)));
         return true;
     }

@@ -183,6 +183,8 @@ internal sealed partial class TreeEdit
                 EphemeralOwner = create.EphemeralOwner,
                 Lifetime = create.Lifetime,
             };
+            if (SequenceCounter.IsNearOverflow(create.ParentCreations) != SequenceCounter.IsNearOverflow(parent.Creations))
+                IndexCounter(create);
             parent.Creations = create.ParentCreations;
             parent.ChildrenZxid = header.Zxid;
             var znode = AclRules.IsOpen(create.Acl)
@@ -210,6 +212,15 @@ internal sealed partial class TreeEdit
         return new CreatedReply(create.Path, new Stat(
             header.Zxid, header.Zxid, header.Time, header.Time, 0, 0, 0, create.EphemeralOwner,
             create.Data?.Length ?? 0, 0, header.Zxid));
+    }
+
+    private void IndexCounter(CreateTxn create)
+    {
+        var parent = new EphemeralPath(PathRules.ParentOf(create.Path) is { IsEmpty: false } path ? path.ToString() : "/");
+        if (SequenceCounter.IsNearOverflow(create.ParentCreations))
+            state.NearOverflow.Add(parent, parent, token);
+        else
+            state.NearOverflow.Remove(parent, token);
     }
 
     private Reply? SetData(in TxnHeader header, SetDataTxn set, bool answered)
@@ -332,6 +343,8 @@ internal sealed partial class TreeEdit
                 state.Quotas.Remove(new PathProbe(limited), token);
         }
 
+        if (state.NearOverflow.Count > 0)
+            state.NearOverflow.Remove(new EphemeralPath(path), token);
         if (mortal)
             state.WithLifetime.Remove(new EphemeralPath(path), token);
         if (owner != 0)

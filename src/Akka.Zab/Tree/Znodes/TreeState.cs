@@ -18,6 +18,9 @@ internal struct TreeState
     /// <summary>The quotas that have limits, by whose they are.</summary>
     public OrderedMap<Quota, EphemeralPath> Quotas;
 
+    /// <summary>The znodes whose <see cref="SequenceCounter"/> is near its overflow.</summary>
+    public OrderedMap<EphemeralPath, EphemeralPath> NearOverflow;
+
     public long LastZxid;
     public long Count;
     public long EphemeralCount;

@@ -1,0 +1,30 @@
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Replica;
+
+/// <summary>Decides when to warn that a sequence counter will overflow.</summary>
+/// <param name="clock">Returns a monotonic time in milliseconds. It is read only while a counter is near its overflow.</param>
+internal sealed class SequenceWarning(Func<long> clock)
+{
+    public const long IntervalMs = 10 * 60_000;
+
+    private long? _warnedAt;
+
+    /// <summary>The warning that is due for a new version of the tree, or null.</summary>
+    public string? For(ZnodeTree tree)
+    {
+        if (tree.State.NearOverflow.Count == 0 || clock() - _warnedAt < IntervalMs) return null;
+        _warnedAt = clock();
+        var (path, counter) = ("", 0u);
+        foreach (ref readonly var candidate in tree.State.NearOverflow)
+        {
+            if (tree.TryGet(candidate.Path, out var znode) && znode.Body is Parent parent && (uint)parent.Creations > counter)
+                (path, counter) = (candidate.Path, (uint)parent.Creations);
+        }
+        var state = counter > int.MaxValue
+            ? "has overflowed: sequential znodes below it get negative numbers"
+            : $"is {counter}, and overflows after {int.MaxValue}: sequential znodes below it will then get negative numbers";
+        return $"The sequence counter of {path} {state}, which breaks the order of locks and queues. Delete the znode and create it again "
+            + $"while no client uses it. Znodes with such a counter: {tree.State.NearOverflow.Count}.";
+    }
+}
