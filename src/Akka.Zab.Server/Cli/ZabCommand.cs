@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Akka.Zab.Server.Cli.Backups;
 using Akka.Zab.Server.Cli.Dev;
+using Akka.Zab.Server.Cli.Inspection;
 using Akka.Zab.Server.Cli.Locks;
 using Akka.Zab.Server.Cli.Subtrees;
 using Akka.Zab.Server.Cli.Znodes;
@@ -26,6 +27,8 @@ internal static class ZabCommand
             ReadCommands.List(),
             ReadCommands.Stat(),
             ReadCommands.Watch(),
+            DuCommand.Create(),
+            InspectCommand.Create(),
             WriteCommands.Create(),
             WriteCommands.Set(),
             WriteCommands.Delete(),

@@ -50,7 +50,7 @@ internal sealed class EarlyTree
                 var snapshot = FindNewest(persistenceId, find);
                 newest.SetResult(snapshot);
                 if (snapshot.Number > 0)
-                    result?.SetResult(Read(SnapshotNames.For(persistenceId, snapshot.Number), snapshot, find));
+                    result?.SetResult(Read(SnapshotNames.For(persistenceId, snapshot.Number), snapshot, find, () => tree is not null));
             });
         }
         catch (Exception)
@@ -64,7 +64,8 @@ internal sealed class EarlyTree
         }
     }
 
-    private static SnapshotRef FindNewest(string persistenceId, FindRow find)
+    /// <summary>The newest snapshot of a store; its number is 0 if there is none.</summary>
+    public static SnapshotRef FindNewest(string persistenceId, FindRow find)
     {
         SnapshotTaken? taken = null;
         find(SnapshotNames.Newest(persistenceId), SnapshotNames.Row(1), (bytes, manifest) =>
@@ -72,7 +73,8 @@ internal sealed class EarlyTree
         return taken?.Snapshot ?? default;
     }
 
-    private ZnodeTree? Read(string name, SnapshotRef snapshot, FindRow find)
+    /// <summary>Reads a snapshot; null if a row is missing, or if <paramref name="isWanted"/> returns false before a row.</summary>
+    public static ZnodeTree? Read(string name, SnapshotRef snapshot, FindRow find, Func<bool> isWanted)
     {
         var reader = new SnapshotReader();
         int[]? rows = null;
@@ -80,7 +82,7 @@ internal sealed class EarlyTree
             rows = SnapshotParts.RowsOf(HistorySerializer.ReadPart(bytes, manifest), snapshot.Chunks));
         foreach (var row in rows ?? [])
         {
-            if (tree is null || !find(name, SnapshotNames.Row(row), Add))
+            if (!isWanted() || !find(name, SnapshotNames.Row(row), Add))
                 return null;
         }
 

@@ -60,6 +60,11 @@ internal static class DataOwner
             $"The file {connection.DataSource} holds the data of server {owner}, but akka.zab.server-id is {serverId}.");
     }
 
+    /// <summary>The server whose rows an open file holds; null if it has none.</summary>
+    public static int? Find(SqliteConnection connection) => Query(connection, PersistenceTables)
+        .SelectMany(table => Query(connection, $"SELECT persistence_id FROM [{table}] LIMIT 1"))
+        .Select(ServerOf).FirstOrDefault(static server => server is not null);
+
     /// <summary>True if a file has tables or rows that are not this server's. A missing or unreadable file shows none.</summary>
     public static bool IsShared(string path, int serverId)
     {

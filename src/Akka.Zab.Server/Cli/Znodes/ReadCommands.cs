@@ -88,7 +88,8 @@ internal static class ReadCommands
         }
     }
 
-    static void Print(byte[] data)
+    /// <summary>Prints a znode's data as it is.</summary>
+    public static void Print(byte[] data)
     {
         using var output = Console.OpenStandardOutput();
         output.Write(data);
@@ -106,6 +107,7 @@ internal static class ReadCommands
         ephemeral of   {(stat.EphemeralOwner == 0 ? "nobody" : $"session 0x{stat.EphemeralOwner:x}")}
         """;
 
-    static string Time(long milliseconds) => DateTimeOffset.FromUnixTimeMilliseconds(milliseconds)
+    /// <summary>Formats Unix milliseconds.</summary>
+    public static string Time(long milliseconds) => DateTimeOffset.FromUnixTimeMilliseconds(milliseconds)
         .ToString("yyyy-MM-dd HH:mm:ss.fff 'UTC'", CultureInfo.InvariantCulture);
 }

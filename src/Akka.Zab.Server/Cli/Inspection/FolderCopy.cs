@@ -1,0 +1,147 @@
+using Akka.Zab.History;
+using Akka.Zab.Hosting;
+using Akka.Zab.Journal;
+using Microsoft.Data.Sqlite;
+
+namespace Akka.Zab.Server.Cli.Inspection;
+
+/// <summary>
+/// A private, temporary copy of a stopped server's databases. Even a read-only SQLite connection creates and rewrites the
+/// index of a write-ahead log, so the originals are never opened as databases.
+/// </summary>
+internal sealed class FolderCopy : IDisposable
+{
+    const string Journal = "journal.db";
+    const string Snapshots = "snapshots.db";
+    const string MarkFile = "high-water-mark";
+
+    static readonly string[] _names = [Journal, Journal + "-wal", Journal + "-shm", Snapshots, Snapshots + "-wal", Snapshots + "-shm"];
+
+    readonly string _source;
+    readonly string _folder = CreateFolder();
+
+    FolderCopy(string source)
+    {
+        _source = source;
+        // A signal ends the process without unwinding if its output is blocked.
+        AppDomain.CurrentDomain.ProcessExit += OnExit;
+    }
+
+    public DatabaseFiles Files => new(Path.Combine(_folder, Journal), Path.Combine(_folder, Snapshots));
+
+    /// <summary>The server whose data this is; null if no readable file says so.</summary>
+    public int? ServerId { get; private set; }
+
+    /// <summary>True if the journal's file has rows of a server, in whichever table.</summary>
+    public bool HasJournalRows { get; private set; }
+
+    public MarkValue? Mark { get; private set; }
+
+    /// <exception cref="RefusedException">The server is running, or the folder has no SQLite data of a server.</exception>
+    public static FolderCopy Of(string source, Action<string> progress)
+    {
+        // Listing the folder reports a missing permission, which File.Exists hides.
+        var entries = Directory.GetFileSystemEntries(source).Select(static entry => Path.GetFileName(entry)).ToHashSet();
+        if (!entries.Overlaps(_names)) throw new RefusedException($"{source} {WhyNoData(entries)}");
+        using var held = entries.Contains(DataFolder.LockFile) ? Lock(source) : null;
+        var copy = new FolderCopy(source);
+        try
+        {
+            copy.Fill(entries, progress);
+            return copy;
+        }
+        catch
+        {
+            copy.Dispose();
+            throw;
+        }
+    }
+
+    public void Dispose()
+    {
+        AppDomain.CurrentDomain.ProcessExit -= OnExit;
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    static string CreateFolder()
+    {
+        try
+        {
+            return Directory.CreateTempSubdirectory("zab-inspect-").FullName;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new RefusedException($"The databases are read from a copy, but {Path.GetTempPath()} cannot be written. Set TMPDIR to another folder.");
+        }
+    }
+
+    static string WhyNoData(HashSet<string> entries) =>
+        entries.Contains("version-2") || entries.Any(IsZooKeeperFile) ? "holds data of Apache ZooKeeper, which this command cannot read."
+        : entries.Contains("PG_VERSION") ? "is a data folder of PostgreSQL. Only SQLite data and backups can be inspected."
+        : entries.Contains(DataFolder.LockFile) || entries.Contains(MarkFile)
+            ? $"is a server's folder without {Journal}: the server keeps its data in PostgreSQL or another database, or the files are lost. "
+                + "Only SQLite data in the folder and backups can be inspected."
+        : $"is not a server's data folder: it has no {Journal}."
+            + (entries.Contains("1") ? " The folder of 'zab dev' has a subfolder for each server." : "");
+
+    static bool IsZooKeeperFile(string name) => name.Split('.') is ["log" or "snapshot", var zxid] && zxid.All(char.IsAsciiHexDigit);
+
+    /// <summary>Takes a shared lock, which keeps a server from starting during the copy.</summary>
+    static FileStream Lock(string source)
+    {
+        try
+        {
+            return new FileStream(Path.Combine(source, DataFolder.LockFile), FileMode.Open, FileAccess.Read, FileShare.Read);
+        }
+        catch (IOException)
+        {
+            throw new RefusedException($"{source} is in use by a running server. Stop the server, or inspect a backup.");
+        }
+    }
+
+    static int? OwnerOf(string file)
+    {
+        try
+        {
+            using var database = ReadOnlyDatabase.Open(file);
+            return database is null ? null : DataOwner.Find(database.Connection) is { } id and >= 1 and <= byte.MaxValue ? id : null;
+        }
+        catch (SqliteException e) when (ReadOnlyDatabase.MeansDamage(e))
+        {
+            return null;
+        }
+    }
+
+    void OnExit(object? sender, EventArgs e) => Dispose();
+
+    void Fill(HashSet<string> entries, Action<string> progress)
+    {
+        foreach (var name in _names.Where(entries.Contains)) Copy(name, progress);
+        var mark = Path.Combine(_source, MarkFile);
+        var inJournal = OwnerOf(Files.Journal);
+        HasJournalRows = inJournal is not null;
+        ServerId = inJournal ?? OwnerOf(Files.Snapshots)
+            ?? Enumerable.Range(1, byte.MaxValue).Where(id => HighWaterMark.Read(mark, id) is not null).Cast<int?>().FirstOrDefault();
+        Mark = ServerId is { } server ? HighWaterMark.Read(mark, server) : null;
+
+        // Reading has created logs and rebuilt their indexes, which would hide a deleted log from the storage check.
+        foreach (var name in _names)
+        {
+            if (!entries.Contains(name)) File.Delete(Path.Combine(_folder, name));
+            else if (name.EndsWith("-shm", StringComparison.Ordinal)) Copy(name, progress);
+        }
+    }
+
+    /// <summary>Copies the content only: <see cref="File.Copy(string, string)"/> would keep a read-only mode.</summary>
+    void Copy(string name, Action<string> progress)
+    {
+        using var from = File.OpenRead(Path.Combine(_source, name));
+        using var to = File.Create(Path.Combine(_folder, name));
+        var buffer = new byte[1 << 20];
+        while (from.Read(buffer) is > 0 and var count)
+        {
+            to.Write(buffer, 0, count);
+            progress($"Copying {name}: {to.Position >> 20} MiB");
+        }
+    }
+}

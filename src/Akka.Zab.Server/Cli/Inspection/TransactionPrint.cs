@@ -1,0 +1,143 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using System.Text.Unicode;
+using Akka.Zab.Admin.Znodes;
+using Akka.Zab.Client;
+using Akka.Zab.Server.Cli.Znodes;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Server.Cli.Inspection;
+
+/// <summary>Formats transactions as text and as JSON. Session passwords and the password hashes of ACLs are left out.</summary>
+internal static class TransactionPrint
+{
+    const int PreviewLength = 60;
+
+    /// <summary>One line. The mark precedes everything that a client has chosen, so that no path or value can imitate it.</summary>
+    public static string Text(LoggedTxn txn, TxnAuthor? author, bool isCommitted) =>
+        $"{Zxid.Text(txn.Header.Zxid)} {ReadCommands.Time(txn.Header.Time)} session 0x{txn.Header.SessionId:x} "
+        + (isCommitted ? "" : "UNCOMMITTED ") + Text(author) + Text(txn.Body);
+
+    public static void Write(Utf8JsonWriter writer, LoggedTxn txn, TxnAuthor? author, bool isCommitted)
+    {
+        writer.WriteStartObject();
+        writer.WriteString("zxid", Zxid.Text(txn.Header.Zxid));
+        writer.WriteString("time", DateTimeOffset.FromUnixTimeMilliseconds(txn.Header.Time));
+        writer.WriteString("session", $"0x{txn.Header.SessionId:x}");
+        writer.WriteString("address", author?.Address);
+        Add(writer, "identities", author?.Identities ?? []);
+        writer.WriteBoolean("committed", isCommitted);
+        Add(writer, txn.Body);
+        writer.WriteEndObject();
+    }
+
+    /// <summary>Escapes the characters that a terminal would interpret or hide.</summary>
+    public static string Escape(string text) => text.Any(NeedsEscape)
+        ? string.Concat(text.Select(static c => c is '\\' or '"' ? $"\\{c}" : NeedsEscape(c) ? $"\\u{(int)c:x4}" : $"{c}"))
+        : text;
+
+    static bool NeedsEscape(char c) => c is '\\' or '"' || char.GetUnicodeCategory(c)
+        is UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator;
+
+    static string Operation(Txn txn) => txn switch
+    {
+        CreateTxn => "create",
+        DeleteTxn => "delete",
+        SetDataTxn => "setData",
+        SetAclTxn => "setAcl",
+        CheckTxn => "check",
+        MultiTxn => "multi",
+        OpenSessionTxn => "createSession",
+        CloseSessionTxn => "closeSession",
+        ReconfigTxn => "reconfig",
+        ReadmitTxn => "readmit",
+        _ => txn.GetType().Name,
+    };
+
+    // Identities are quoted, because a client chooses them and they may contain spaces.
+    static string Text(TxnAuthor? author) =>
+        (author?.Address is { } address ? $"from {Escape(address)} " : "")
+        + (author is { Identities.Count: > 0 } ? $"as {string.Join(',', author.Identities.Select(static name => $"\"{Escape(name)}\""))} " : "");
+
+    static string Text(Txn txn) => Operation(txn) + txn switch
+    {
+        CreateTxn create => $" {Escape(create.Path)} {Preview(create.Data)}" + (create.EphemeralOwner == 0 ? "" : " ephemeral")
+            + (AclRules.IsOpen(create.Acl) ? "" : $" acl {Text(create.Acl)}"),
+        DeleteTxn delete => $" {Escape(delete.Path)}",
+        SetDataTxn set => $" {Escape(set.Path)} {Preview(set.Data)} version {set.Version}",
+        SetAclTxn set => $" {Escape(set.Path)} {Text(set.Acl)}",
+        MultiTxn multi => $" {string.Join("; ", multi.Parts.Select(Text))}",
+        OpenSessionTxn open => $" timeout {open.TimeoutMs} ms",
+        CloseSessionTxn { Ephemerals.Length: > 0 } close => $" deletes {string.Join(", ", close.Ephemerals.Select(Escape))}",
+        ReconfigTxn reconfig => $" \"{Escape(Encoding.UTF8.GetString(reconfig.Config))}\"",
+        _ => "",
+    };
+
+    static string Text(IReadOnlyList<Acl> acl) => string.Join(", ", acl.Select(static entry => Escape(Entry(entry))));
+
+    static string Entry(Acl entry) =>
+        $"{entry.Scheme}:{(entry.Scheme == "digest" ? entry.Id.Split(':')[0] + ":x" : entry.Id)}:"
+        + string.Concat("rwcda".Where((_, bit) => ((int)entry.Permissions & (1 << bit)) != 0));
+
+    static string Preview(byte[]? data)
+    {
+        if (data is null) return "null";
+        if (!Utf8.IsValid(data)) return $"({data.Length} bytes)";
+        var text = Encoding.UTF8.GetString(data, 0, Math.Min(data.Length, 4 * PreviewLength));
+        return text.Length <= PreviewLength && data.Length < 4 * PreviewLength
+            ? $"\"{Escape(text)}\""
+            : $"\"{Escape(string.Concat(text.EnumerateRunes().Take(PreviewLength)))}\"... ({data.Length} bytes)";
+    }
+
+    static void Add(Utf8JsonWriter writer, Txn txn)
+    {
+        writer.WriteString("operation", Operation(txn));
+        switch (txn)
+        {
+            case CreateTxn create:
+                writer.WriteString("path", create.Path);
+                ZnodeJson.Add(writer, create.Data);
+                writer.WriteBoolean("ephemeral", create.EphemeralOwner != 0);
+                Add(writer, "acl", create.Acl.Select(Entry));
+                break;
+            case DeleteTxn delete:
+                writer.WriteString("path", delete.Path);
+                break;
+            case SetDataTxn set:
+                writer.WriteString("path", set.Path);
+                ZnodeJson.Add(writer, set.Data);
+                writer.WriteNumber("version", set.Version);
+                break;
+            case SetAclTxn set:
+                writer.WriteString("path", set.Path);
+                Add(writer, "acl", set.Acl.Select(Entry));
+                break;
+            case MultiTxn multi:
+                writer.WriteStartArray("operations");
+                foreach (var part in multi.Parts)
+                {
+                    writer.WriteStartObject();
+                    Add(writer, part);
+                    writer.WriteEndObject();
+                }
+                writer.WriteEndArray();
+                break;
+            case OpenSessionTxn open:
+                writer.WriteNumber("timeoutMs", open.TimeoutMs);
+                break;
+            case CloseSessionTxn close:
+                Add(writer, "deleted", close.Ephemerals);
+                break;
+            case ReconfigTxn reconfig:
+                ZnodeJson.Add(writer, reconfig.Config);
+                break;
+        }
+    }
+
+    static void Add(Utf8JsonWriter writer, string name, IEnumerable<string> values)
+    {
+        writer.WritePropertyName(name);
+        ZnodeJson.Write(writer, values);
+    }
+}

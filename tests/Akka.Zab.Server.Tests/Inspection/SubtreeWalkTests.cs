@@ -1,0 +1,64 @@
+using Akka.Zab.Client;
+using Akka.Zab.Server.Cli.Inspection;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Server.Tests.Inspection;
+
+/// <summary>The walk of <c>zab du</c>, against a tree in memory.</summary>
+public sealed class SubtreeWalkTests
+{
+    const int Parents = 5000;
+
+    [Fact]
+    public async Task A_server_without_pages_is_asked_for_all_children()
+    {
+        var sizes = new List<SubtreeSize>();
+        await new SubtreeWalk(
+            request => Task.FromResult(request is GetChildrenPage ? new ErrorReply(ZabError.Unimplemented) : ZnodeTree.Empty.Read(request)),
+            sizes.Add).RunAsync("/");
+        Assert.Equal(["/", "/zookeeper", "/zookeeper/config", "/zookeeper/quota"], sizes.Select(size => size.Path).Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public async Task Reads_are_pipelined_and_paged_and_deleted_znodes_are_skipped()
+    {
+        var edit = ZnodeTree.Empty.Edit();
+        foreach (var path in Enumerable.Range(0, Parents).SelectMany(i => new[] { $"/a/{i}", $"/a/{i}/leaf" }).Prepend("/a"))
+            edit.ApplyUnanswered(new LoggedTxn(new TxnHeader(edit.LastZxid + 1, 0, 0, 0), new CreateTxn(path, [1, 2, 3], Acl.Open, 0, 1)));
+        var tree = edit.Commit();
+        var sent = new List<(ReadRequest Request, TaskCompletionSource<Reply> Reply)>();
+        var sizes = new List<SubtreeSize>();
+        var (roundTrips, listed, mostUnfinished) = (0, 0, 0);
+
+        // Without a synchronization context, the walk continues within SetResult.
+        await Task.Run(async () =>
+        {
+            var walk = new SubtreeWalk(Send, sizes.Add).RunAsync("/a");
+            for (; sent.Count > 0; roundTrips++)
+            {
+                Assert.InRange(sent.Count, 1, SubtreeWalk.MaxInFlight);
+                var round = sent.ToArray();
+                sent.Clear();
+                foreach (var (request, pending) in round)
+                {
+                    var reply = request.Path == "/a/7/leaf" ? new ErrorReply(ZabError.NoNode) : tree.Read(request);
+                    listed += (reply as ChildrenPageReply)?.Names.Count ?? 0;
+                    mostUnfinished = Math.Max(mostUnfinished, listed - sizes.Count);
+                    pending.SetResult(reply);
+                }
+            }
+            await walk;
+        });
+
+        Assert.Equal(new SubtreeSize("/a", 0, 2 * Parents, 6 * Parents, 0, IsDenied: false), sizes[^1]);
+        Assert.Equal(2 * Parents, sizes.Count);
+        Assert.InRange(roundTrips, 1, Parents / 20);
+        Assert.InRange(mostUnfinished, 1, Parents / 4);
+
+        Task<Reply> Send(ReadRequest request)
+        {
+            sent.Add((request, new TaskCompletionSource<Reply>()));
+            return sent[^1].Reply.Task;
+        }
+    }
+}
