@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
+using Akka.Zab.Archive;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Discovery;
 using Akka.Zab.Hosting;
@@ -34,6 +35,7 @@ public sealed class Zab : IExtension
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private readonly Lazy<Task> _leadIsLeft;
+    private readonly MemberArchives _archives;
 
     internal Zab(ExtendedActorSystem system)
     {
@@ -49,7 +51,8 @@ public sealed class Zab : IExtension
             ZabMessageSerializer.Register(system);
             system.ActorOf(PublicPaths.Props, ZabSupervisor.Name);
             Metrics = new MemberMetrics(Settings.ServerId);
-            system.SystemActorOf(ZabSupervisor.Props(Settings, Metrics, _state, _actors), ZabSupervisor.Name);
+            _archives = new MemberArchives(Settings, Metrics.Meter, Logging.GetLogger(system, typeof(Zab)));
+            system.SystemActorOf(ZabSupervisor.Props(Settings, Metrics, _archives, _state, _actors), ZabSupervisor.Name);
         }
         catch
         {
@@ -65,7 +68,10 @@ public sealed class Zab : IExtension
                 + "sessions. Restrict it: chmod 700 {0}", folder.Path);
         }
         // Before the termination is complete: whoever waits for that may start the next member on the same folder.
-        system.RegisterOnTermination(folder.Dispose);
+        system.RegisterOnTermination(() =>
+        {
+            using (folder) _archives.Dispose();
+        });
         // After the phase in which an application takes itself off its lists, and while it can still do everything else.
         CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseServiceUnbind, "zab-leave-lead", async () =>
         {
@@ -99,6 +105,9 @@ public sealed class Zab : IExtension
 
     /// <summary>What the member tells of itself, before its actors are there.</summary>
     internal MemberMetrics Metrics { get; }
+
+    /// <summary>The member's history; null if it is off.</summary>
+    internal HistoryArchive? Archive => _archives.History;
 
     /// <summary>The actors, as soon as they are started.</summary>
     internal Task<MemberActors> Actors => _actors.Task;

@@ -3,6 +3,7 @@ using System.Net;
 using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Zab.Archive;
 using Akka.Zab.Client;
 using Akka.Zab.History;
 using Akka.Zab.Protocol;
@@ -76,6 +77,12 @@ internal sealed record ZabSettings
 
     /// <summary>Of the journal and its snapshots.</summary>
     public required HistorySettings History { get; init; }
+
+    /// <summary>Of the history that can be queried; null if it is off.</summary>
+    public required ArchiveSettings? HistoryArchive { get; init; }
+
+    /// <summary>Of the scheduled backups; null if there are none.</summary>
+    public required ArchiveSettings? Backups { get; init; }
 
     /// <summary>Of the clients' sessions.</summary>
     public required SessionSettings Sessions { get; init; }
@@ -167,6 +174,7 @@ internal sealed record ZabSettings
         var tickMs = reader.Milliseconds("tick-time", 10, 60_000);
         var sessions = SessionSettings.Read(reader, serverId, tickMs);
         if (reader.Text("data-dir").Length == 0) throw reader.Wrong("data-dir", "a folder");
+        var dataFolder = System.IO.Path.GetFullPath(reader.Text("data-dir"));
         var sasl = SaslSettings.Read(given, reader);
         var log = LogSettings.Read(reader);
         var maxRequestBytes = (int)reader.Bytes("client-port.max-request", 1 << 10, 256 << 20);
@@ -191,7 +199,9 @@ internal sealed record ZabSettings
                 AkkaWrites = new WriteBudget(memory.MaxAkkaWrites),
                 AkkaWindow = memory.AkkaWindow,
             },
-            DataFolder = System.IO.Path.GetFullPath(reader.Text("data-dir")),
+            HistoryArchive = ArchiveSettings.ReadHistory(reader, dataFolder),
+            Backups = ArchiveSettings.ReadBackups(reader, serverId),
+            DataFolder = dataFolder,
             ClientHost = reader.Host("client-port.host"),
             ClientPort = reader.Int("client-port.port", 0, 65535),
             MaxConnectionsPerAddress = reader.Int("client-port.max-connections-per-address", 0, 1_000_000),

@@ -7,12 +7,13 @@ public partial class FoldersTests
 {
     private static readonly Dictionary<string, string[]> MayUse = new()
     {
-        ["Hosting"] = ["Sessions", "Remoting", "Protocol", "History", "Replica", "Tree", "Journal", "Metrics"],
+        ["Hosting"] = ["Sessions", "Remoting", "Protocol", "History", "Replica", "Archive", "Tree", "Journal", "Metrics"],
         ["Remoting"] = ["Protocol"],
-        ["Sessions"] = ["Protocol", "Replica", "Tree", "Metrics"],
+        ["Sessions"] = ["Protocol", "Replica", "Archive", "Tree", "Metrics"],
         ["Protocol"] = ["History", "Replica", "Tree", "Metrics"],
         ["History"] = ["Replica", "Tree", "Metrics"],
-        ["Replica"] = ["Tree", "Metrics"],
+        ["Replica"] = ["Archive", "Tree", "Metrics"],
+        ["Archive"] = ["Tree"],
         ["Tree"] = [],
         ["Journal"] = [],
         ["Metrics"] = [],

@@ -75,6 +75,31 @@ internal sealed class SettingsReader(Config config, string section)
     public int? MillisecondsOrAuto(string key, int min, int max) =>
         Is(key, "auto") ? null : Milliseconds(key, min, max);
 
+    /// <summary>A time that may be too long for <see cref="Milliseconds(string, int, int)"/>.</summary>
+    public TimeSpan Duration(string key, TimeSpan min, TimeSpan max) => Duration(key, min, max, alternative: "");
+
+    /// <summary>A <see cref="Duration(string, TimeSpan, TimeSpan)"/>, or null for zero and for the words that turn a flag off.</summary>
+    public TimeSpan? DurationOrOff(string key, TimeSpan min, TimeSpan max) =>
+        IsOff(key, Quantity.TryReadTime) ? null : Duration(key, min, max, ", or off");
+
+    /// <summary>A size in bytes, or null for zero and for the words that turn a flag off.</summary>
+    public long? BytesOrOff(string key, long min, long max) => IsOff(key, Quantity.TryReadSize) ? null : Bytes(key, min, max);
+
+    private delegate bool QuantityParser(string text, out double value, out string? hint);
+
+    private bool IsOff(string key, QuantityParser parse) =>
+        config.GetValue(key) is { } value && value.IsString() && value.GetString() is { } text
+        && (text is "off" or "false" or "no" || (parse(text, out var number, out _) && number == 0));
+
+    private TimeSpan Duration(string key, TimeSpan min, TimeSpan max, string alternative)
+    {
+        var expected = $"a time from {(long)min.TotalSeconds}s to {(long)max.TotalDays}d{alternative}";
+        string? hint = null;
+        return Read(key, expected, v => v.GetString()) is { } text && Quantity.TryReadTime(text, out var value, out hint)
+            && value >= min.TotalMilliseconds && value <= max.TotalMilliseconds && WithoutUnit(key, "") is null
+            ? TimeSpan.FromMilliseconds(value) : throw Wrong(key, expected, hint ?? (WithoutUnit(key, "") is null ? null : "add a unit, such as h or d"));
+    }
+
     /// <summary>The name or the address of a host.</summary>
     public string Host(string key) =>
         Text(key) is var host && IsHost(host) ? host : throw Wrong(key, "the name or the address of a host, without a port");

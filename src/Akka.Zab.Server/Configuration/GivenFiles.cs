@@ -14,7 +14,7 @@ internal static partial class GivenFiles
     const string Principal = "akka.zab.sasl.kerberos.principal";
 
     // The server creates these itself.
-    static readonly string[] _created = ["akka.zab.data-dir", "akka.zab.log.file"];
+    static readonly string[] _created = ["akka.zab.data-dir", "akka.zab.log.file", "akka.zab.backup.folder"];
 
     static readonly string[] _all =
         [.. _created, .. Unread, "akka.zab.sasl.users-file", "akka.zab.sasl.kerberos.keytab"];

@@ -160,6 +160,7 @@ internal sealed class HistoryActor : UntypedPersistentActor
                 Sender.Tell(new HistoryStatus(LastSequenceNr, state.Snapshot.Zxid, count, state.Txns, state.Bytes)
                 {
                     SnapshotAt = snapshots.LastWrittenAt,
+                    EnsembleId = vote?.EnsembleId ?? 0,
                 });
                 break;
             case DeleteMessagesFailure failure:

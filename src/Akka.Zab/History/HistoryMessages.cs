@@ -110,4 +110,7 @@ internal sealed record HistoryStatus(
 {
     /// <summary>When that snapshot was written; null if this process has written none.</summary>
     public DateTimeOffset? SnapshotAt { get; init; }
+
+    /// <summary>The ensemble that the history is of; 0 if that is not known yet.</summary>
+    public long EnsembleId { get; init; }
 }

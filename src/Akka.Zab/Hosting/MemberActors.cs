@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Zab.Archive;
 using Akka.Zab.Metrics;
 using Akka.Zab.Protocol;
 
@@ -11,6 +12,9 @@ internal sealed record MemberActors(
 {
     /// <summary>What the member tells of itself.</summary>
     public MemberMetrics Metrics { get; init; } = MemberMetrics.None;
+
+    /// <summary>The member's history; null if it is off.</summary>
+    public HistoryArchive? Archive { get; init; }
 }
 
 /// <summary>

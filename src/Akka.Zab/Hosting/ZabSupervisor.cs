@@ -32,23 +32,25 @@ internal sealed class ZabSupervisor : UntypedActor
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly PeerDirectory _directory;
     private readonly MemberMetrics _metrics;
+    private readonly MemberArchives _archives;
     private IActorRef _reconnector = ActorRefs.Nobody;
     private IActorRef _healthProbe = ActorRefs.Nobody;
     private string? _failure;
 
     public ZabSupervisor(
-        ZabSettings settings, MemberMetrics metrics, MemberState state, TaskCompletionSource<MemberActors> started)
+        ZabSettings settings, MemberMetrics metrics, MemberArchives archives, MemberState state, TaskCompletionSource<MemberActors> started)
     {
         _settings = settings;
         _state = state;
         _started = started;
         _metrics = metrics;
+        _archives = archives;
         _directory = new PeerDirectory((ExtendedActorSystem)Context.System, settings);
     }
 
     public static Props Props(
-        ZabSettings settings, MemberMetrics metrics, MemberState state, TaskCompletionSource<MemberActors> started) =>
-        Actor.Props.Create(() => new ZabSupervisor(settings, metrics, state, started));
+        ZabSettings settings, MemberMetrics metrics, MemberArchives archives, MemberState state, TaskCompletionSource<MemberActors> started) =>
+        Actor.Props.Create(() => new ZabSupervisor(settings, metrics, archives, state, started));
 
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(failure =>
     {
@@ -74,10 +76,11 @@ internal sealed class ZabSupervisor : UntypedActor
 
         var audit = _settings.Log.HasAudit ? new AuditLog(Logging.GetLogger(Context.System, "audit")) : null;
         var replica = Start(
-            ReplicaActor.Props(_settings.Peer.Rules, _metrics, audit is null ? null : audit.TellEnd), "replica");
+            ReplicaActor.Props(_settings.Peer.Rules, _metrics, audit is null ? null : audit.TellEnd, _archives.Feeds), "replica");
         var history = Start(HistoryActor.Props(_settings.History with { Metrics = _metrics }, replica), "history");
+        _archives.Start(history);
         var sessions = Start(
-            SessionRegistry.Props(_settings.Sessions with { Metrics = _metrics, Audit = audit }, replica), "sessions");
+            SessionRegistry.Props(_settings.Sessions with { Metrics = _metrics, Audit = audit, Archive = _archives.History }, replica), "sessions");
         var world = Wiring.Peer(
             _settings, _directory, history, replica, sessions, FrameSize.Of(Context.System), _metrics);
         var peer = Start(Peer.Props(world), PublicPaths.Peer);
@@ -86,7 +89,7 @@ internal sealed class ZabSupervisor : UntypedActor
         _healthProbe = Start(HealthProbeActor.Props, PublicPaths.HealthProbe);
         _reconnector = Start(
             Reconnector.Props(peer, () => _directory.Others, new ConnectionReset(Context.System).Reset), "reconnector");
-        var actors = new MemberActors(peer, history, replica, sessions, clients, _healthProbe) { Metrics = _metrics };
+        var actors = new MemberActors(peer, history, replica, sessions, clients, _healthProbe) { Metrics = _metrics, Archive = _archives.History };
         _ = new MemberGauges(_metrics, actors);
         _started.SetResult(actors);
     }

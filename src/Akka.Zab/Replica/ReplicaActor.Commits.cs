@@ -44,6 +44,8 @@ internal sealed partial class ReplicaActor
             }
         }
         _tree = edit.Commit();
+        // Before any reply, so that a history query after a write finds that write.
+        foreach (var archive in _archives) archive.Committed(batches, _tree);
         WarnOfSize();
         ReleaseAnswers();
         _metrics.Applying.End(began);

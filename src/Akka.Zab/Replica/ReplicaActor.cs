@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Zab.Archive;
 using Akka.Zab.Client;
 using Akka.Zab.Metrics;
 using Akka.Zab.Tree;
@@ -34,10 +35,11 @@ internal sealed partial class ReplicaActor : UntypedActor
     private int _readsToMeasure = 1;
 
     private readonly Action<long, string[]>? _whenSessionEnds;
+    private readonly ArchiveFeed[] _archives;
 
-    public ReplicaActor(TreeRules rules, MemberMetrics metrics, Action<long, string[]>? whenSessionEnds)
+    public ReplicaActor(TreeRules rules, MemberMetrics metrics, Action<long, string[]>? whenSessionEnds, ArchiveFeed[] archives)
     {
-        (_denyOpen, _metrics, _whenSessionEnds) = (rules.DenyOpen, metrics, whenSessionEnds);
+        (_denyOpen, _metrics, _whenSessionEnds, _archives) = (rules.DenyOpen, metrics, whenSessionEnds, archives);
         _published = new PublishedTree(_denyOpen, metrics.BytesRead);
         _suspensions = new Suspensions(_attachments, Self);
         _changes = new ChangeLog(maxBytes: rules.ChangeLogBytes);
@@ -50,13 +52,15 @@ internal sealed partial class ReplicaActor : UntypedActor
     /// What is told of each session that ends, and of the ephemeral znodes that go with it; not of those in the journal with
     /// which the server starts. Null for nobody.
     /// </param>
+    /// <param name="archives">The queues that get every committed batch; null for none.</param>
     public static Props Props(
-        TreeRules? rules = null, MemberMetrics? metrics = null, Action<long, string[]>? whenSessionEnds = null)
+        TreeRules? rules = null, MemberMetrics? metrics = null, Action<long, string[]>? whenSessionEnds = null, ArchiveFeed[]? archives = null)
     {
         // Akka.NET reads variables out of this expression, and would compile code for anything else.
         rules ??= TreeRules.Default;
         metrics ??= MemberMetrics.None;
-        return Actor.Props.Create(() => new ReplicaActor(rules, metrics, whenSessionEnds));
+        archives ??= [];
+        return Actor.Props.Create(() => new ReplicaActor(rules, metrics, whenSessionEnds, archives));
     }
 
     protected override void PostStop() => _published.Tree = null;
@@ -92,6 +96,7 @@ internal sealed partial class ReplicaActor : UntypedActor
                 break;
             case ClientsServed clients:
                 _isRecovered = true;
+                foreach (var archive in _archives) archive.ServingChanged(clients.Serving);
                 // These may wait for a zxid that is about to be truncated.
                 if (!clients.Serving) ClearWaiting();
                 if (!_suspensions.Change(clients)) Forget();
@@ -99,6 +104,7 @@ internal sealed partial class ReplicaActor : UntypedActor
             case ResetReplica reset:
                 Forget();
                 _tree = reset.Tree;
+                foreach (var archive in _archives) archive.Reset(_tree);
                 _changes.Reset(_tree.LastZxid);
                 WarnOfSize();
                 break;

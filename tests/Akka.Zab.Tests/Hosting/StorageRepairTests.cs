@@ -28,7 +28,7 @@ public sealed class StorageRepairTests(CrashImage image) : IClassFixture<CrashIm
         await AssertHasEverythingAsync(repaired);
         await ensemble.StopAsync(2);
 
-        var aside = Assert.Single(Directory.GetDirectories(ensemble.DataOf(2)));
+        var aside = Assert.Single(Directory.GetDirectories(ensemble.DataOf(2), "damaged-*"));
         Assert.Equal(damaged, File.ReadAllBytes(Path.Combine(aside, "journal.db")));
         Assert.Contains(aside, Assert.Single(KeptLog.Of(repaired), static warning => warning.Contains("is damaged")));
 
@@ -113,7 +113,7 @@ public sealed class StorageRepairTests(CrashImage image) : IClassFixture<CrashIm
         await ensemble.StopAsync(2);
 
         Assert.Single(KeptLog.Of(alone), static warning => warning.Contains("is damaged: the journal ends at row"));
-        Assert.Empty(Directory.GetDirectories(ensemble.DataOf(2)));
+        Assert.Empty(Directory.GetDirectories(ensemble.DataOf(2), "damaged-*"));
         await using (var stored = await StoredData.OpenAsync(config))
             Assert.Equal(VoteState.Lost, stored.History.Vote);
         ensemble.Start(1);
@@ -138,7 +138,7 @@ public sealed class StorageRepairTests(CrashImage image) : IClassFixture<CrashIm
         }
 
         Assert.Equal(before, File.ReadAllBytes(log));
-        Assert.Empty(Directory.GetDirectories(folder));
+        Assert.Empty(Directory.GetDirectories(folder, "damaged-*"));
     }
 
     [Fact]

@@ -20,6 +20,12 @@ internal sealed class SnapshotReader(bool buildsTree = true)
     private bool ended;
     private long sessionCount;
 
+    // The level of the last znode that the filter excluded; deeper znodes are its descendants.
+    private ulong excludedDepth = ulong.MaxValue;
+
+    /// <summary>Limits the tree that is built; null for the whole tree.</summary>
+    public SubtreeFilter? Filter { get; init; }
+
     /// <summary>The number of znodes read so far.</summary>
     public long ZnodeCount { get; private set; }
 
@@ -183,7 +189,7 @@ internal sealed class SnapshotReader(bool buildsTree = true)
             case SnapshotCodec.SessionKind:
                 var (id, session) = (reader.Int64(), new SessionRecord(reader.BytesNotNull(), reader.Int32()));
                 sessionCount++;
-                if (builder?.AddSession(id, session) == false)
+                if (Filter is null && builder?.AddSession(id, session) == false)
                     throw reader.Fault("a session appears twice");
                 break;
             case SnapshotCodec.LeafKind:
@@ -212,13 +218,21 @@ internal sealed class SnapshotReader(bool buildsTree = true)
     private void ReadZnode(ref ByteReader reader, bool isParent)
     {
         var depth = reader.UCount();
+        if (depth > excludedDepth)
+        {
+            reader.Take(reader.Remaining);
+            ZnodeCount++;
+            return;
+        }
+
         var packed = reader.Take(reader.Count());
         var hasData = reader.Bytes(out var data);
         if (!ZnodeHead.TryParse(packed, hasData && !isParent, data, out var head))
             throw reader.Fault("a znode's header is invalid");
         var (creations, childrenZxid, acl) = isParent ? (reader.Int32(), reader.Int64(), ReadAcl(ref reader)) : default;
         ZnodeCount++;
-        if (builder is null)
+        excludedDepth = Filter?.IncludesChild(depth, head.Name) == false ? depth : ulong.MaxValue;
+        if (builder is null || excludedDepth == depth)
             return;
         var ownData = !hasData || head.HasData ? null : data.ToArray();
         var added = isParent

@@ -1,0 +1,110 @@
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Archive;
+
+/// <summary>What the replica has committed since the writer's last step.</summary>
+/// <param name="Start">The tree before the batches.</param>
+/// <param name="Batches">The batches, without a gap.</param>
+/// <param name="Tree">The tree after them.</param>
+/// <param name="WasReset">True if <paramref name="Start"/> came from a recovery or a snapshot, and may be of another history.</param>
+/// <param name="Flushed">Completed by the writer once all this is readable; null if nobody waits.</param>
+internal sealed record ArchiveWork(ZnodeTree Start, List<TxnBatch> Batches, ZnodeTree Tree, bool WasReset, TaskCompletionSource? Flushed);
+
+/// <summary>
+/// The bounded queue from the replica to the writer of an archive. The replica only passes references, and never waits for I/O.
+/// </summary>
+/// <param name="maxBytes">The size above which the queued batches are dropped.</param>
+/// <param name="wakeAfter">Asks the writer for a step within the given time.</param>
+internal sealed class ArchiveFeed(long maxBytes, Action<TimeSpan> wakeAfter)
+{
+    /// <summary>The longest time for which a batch waits for the writer.</summary>
+    public static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(1);
+
+    // About what a batch takes in memory beside its bytes.
+    private const int BatchOverhead = 96;
+
+    private readonly Lock gate = new();
+    private readonly long wakeBytes = Math.Min(2 << 20, maxBytes / 4);
+    private List<TxnBatch> batches = [];
+    private ZnodeTree start = ZnodeTree.Empty, tree = ZnodeTree.Empty;
+    private long bytes;
+    private bool wasReset;
+    private TaskCompletionSource? flushed;
+
+    // Until the server has served since its last reset, its tree may lack committed transactions that the archive has.
+    private bool isCurrent;
+
+    /// <summary>The replica has replaced its tree.</summary>
+    public void Reset(ZnodeTree replacement)
+    {
+        lock (gate)
+        {
+            (start, tree, batches, bytes) = (replacement, replacement, [], 0);
+            (wasReset, isCurrent) = (true, false);
+        }
+    }
+
+    /// <summary>The server has started or stopped serving as a member of a quorum.</summary>
+    public void ServingChanged(bool isServing)
+    {
+        lock (gate)
+            isCurrent |= isServing;
+        wakeAfter(TimeSpan.Zero);
+    }
+
+    /// <summary>The replica has applied batches, of which those that it already had are ignored.</summary>
+    public void Committed(TxnBatch[] committed, ZnodeTree result)
+    {
+        long before, after;
+        lock (gate)
+        {
+            before = bytes;
+            foreach (var batch in committed)
+            {
+                if (batch.LastZxid <= tree.LastZxid)
+                    continue;
+                batches.Add(batch);
+                bytes += batch.Size + BatchOverhead;
+            }
+
+            (tree, after) = (result, bytes);
+            if (bytes > maxBytes)
+                (start, batches, bytes) = (result, [], 0);
+        }
+
+        if (before < wakeBytes && after >= wakeBytes)
+            wakeAfter(TimeSpan.Zero);
+        else if (before == 0 && after > 0)
+            wakeAfter(MaxDelay);
+    }
+
+    /// <summary>Completes when everything that was committed before the call is readable.</summary>
+    /// <exception cref="NotArchivedException">The server has not caught up since it started, or the writer fails.</exception>
+    public Task FlushAsync()
+    {
+        Task task;
+        lock (gate)
+        {
+            task = isCurrent
+                ? (flushed ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).Task
+                : Task.FromException(new NotArchivedException(
+                    NotArchivedReason.Unavailable, "The history is unavailable until this server has joined a quorum."));
+        }
+
+        wakeAfter(TimeSpan.Zero);
+        return task;
+    }
+
+    /// <summary>Empties the queue; returns null while the server has not caught up.</summary>
+    public ArchiveWork? Take()
+    {
+        lock (gate)
+        {
+            if (!isCurrent)
+                return null;
+            var work = new ArchiveWork(start, batches, tree, wasReset, flushed);
+            (start, batches, bytes, wasReset, flushed) = (tree, [], 0, false, null);
+            return work;
+        }
+    }
+}

@@ -1,0 +1,232 @@
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Archive;
+
+/// <summary>Appends to the newest run of an archive, or starts the next one. For one thread.</summary>
+/// <param name="folder">The archive's folder.</param>
+/// <param name="segmentBytes">The size at which a segment is closed.</param>
+internal sealed class ArchiveFolderWriter(string folder, long segmentBytes = ArchiveSettings.MaxSegmentBytes) : IDisposable
+{
+    private const int BufferBytes = 256 << 10;
+
+    // Operating systems write modified data to disk well within this time.
+    private static readonly TimeSpan Writeback = TimeSpan.FromMinutes(1);
+
+    private readonly HashSet<string> unsynced = [];
+    private ByteWriter buffer = new();
+    private FileStream? segment;
+    private long segmentStart;
+    private long segmentLength;
+    private string run = "";
+    private TxnBatch? lastBatch;
+    private DateTimeOffset startTime;
+
+    /// <summary>The end of the newest run; null until one is opened or started.</summary>
+    public ArchivePoint? End { get; private set; }
+
+    /// <summary>The size of the segments after the newest base.</summary>
+    public long BytesSinceBase { get; set; }
+
+    /// <summary>True if data was written since the last <see cref="TakeUnsynced"/>.</summary>
+    public bool HasUnsynced => unsynced.Count > 0;
+
+    /// <summary>Flushes files to disk. A file that retention has deleted is skipped.</summary>
+    public static void Sync(IEnumerable<string> paths)
+    {
+        foreach (var path in paths)
+        {
+            try
+            {
+                using var file = new FileStream(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
+                file.Flush(flushToDisk: true);
+            }
+            catch (IOException e) when (e is FileNotFoundException or DirectoryNotFoundException)
+            {
+            }
+        }
+    }
+
+    /// <summary>Removes what a crash has left incomplete, and continues after the last intact batch.</summary>
+    /// <param name="onDamage">Receives the description of damage that was cut off.</param>
+    /// <returns>The newest base; null if the archive is empty.</returns>
+    public ArchiveFile? Open(Action<string>? onDamage = null)
+    {
+        Dispose();
+        var runs = ArchiveRun.List(folder);
+        foreach (var partial in runs.SelectMany(static run => Directory.GetFiles(run.Path, $"*{ArchiveFile.PartialExtension}")))
+            File.Delete(partial);
+        foreach (var useless in runs.Where(static run => run.Bases.Length == 0))
+            ArchiveRetention.Delete(useless.Segments, useless.Path);
+        if (runs.FindLast(static run => run.Bases.Length > 0) is not { } newest)
+            return null;
+
+        var from = newest.Bases[^1];
+        run = newest.Path;
+        var recent = newest.Segments.Where(file => file.Zxid >= from.Zxid).ToArray();
+        var (last, contents) = FindIntactEnd(recent, from.Zxid, onDamage);
+        for (var i = recent.Length - 1; i > last; i--)
+            File.Delete(recent[i].Path);
+        if (contents is null)
+        {
+            (End, startTime, BytesSinceBase) = (new ArchivePoint(from.Zxid, BatchChecksum.Unknown, 0), from.Time, 0);
+            return from;
+        }
+
+        (End, startTime) = (contents.End, contents.LastTime);
+        segment = OwnerOnly.Open(recent[last].Path, FileMode.OpenOrCreate);
+        if (!contents.IsWhole)
+            segment.SetLength(contents.IntactBytes);
+        (segment.Position, segmentLength, segmentStart) = (contents.IntactBytes, contents.IntactBytes, recent[last].Zxid);
+        BytesSinceBase = recent[..last].Sum(static file => file.Bytes) + segmentLength;
+        unsynced.UnionWith(recent[..(last + 1)].Select(static file => file.Path));
+        return from;
+    }
+
+    /// <summary>Starts a run, which becomes readable with its first base.</summary>
+    /// <param name="start">The point at which it starts.</param>
+    /// <param name="time">A time at which that point was current.</param>
+    /// <param name="isNewTimeline">True if the point is not of the same history as the previous run.</param>
+    public void StartRun(ArchivePoint start, DateTimeOffset time, bool isNewTimeline)
+    {
+        Dispose();
+        var previous = ArchiveRun.List(folder).LastOrDefault();
+        var timeline = previous is null ? 1 : previous.Timeline + (isNewTimeline ? 1 : 0);
+        run = Path.Combine(folder, ArchiveRun.NameOf(timeline, (previous?.Number ?? 0) + 1));
+        OwnerOnly.CreateFolder(folder);
+        OwnerOnly.CreateFolder(run);
+        (End, startTime, BytesSinceBase) = (start, time, 0);
+        StartSegment();
+    }
+
+    /// <summary>Starts a run, and writes its first base before it returns.</summary>
+    public void StartRun(ZnodeTree tree, DateTimeOffset time)
+    {
+        StartRun(new ArchivePoint(tree.LastZxid, BatchChecksum.Unknown, 0), time, isNewTimeline: false);
+        AddBase(tree, time);
+    }
+
+    /// <summary>Records the ensemble to which later batches belong.</summary>
+    public void SetEnsemble(long ensembleId)
+    {
+        if (ensembleId == 0 || ensembleId == End!.Value.EnsembleId)
+            return;
+        End = End.Value with { EnsembleId = ensembleId };
+        StartSegment();
+    }
+
+    /// <summary>Buffers the next batch.</summary>
+    public void Append(TxnBatch batch)
+    {
+        var end = End!.Value;
+        Invariant.Holds(Zxid.Follows(batch.FirstZxid, end.Zxid), "the archive has no gap within a run", batch.FirstZxid, end.Zxid);
+        if (segment is null || segmentLength >= segmentBytes)
+            StartSegment();
+        var before = buffer.Length;
+        Segment.WriteRecord(buffer, batch);
+        segmentLength += buffer.Length - before;
+        BytesSinceBase += buffer.Length - before;
+        (End, lastBatch) = (new ArchivePoint(batch.LastZxid, BatchChecksum.Of(batch.Bytes), end.EnsembleId), batch);
+        if (buffer.Length >= BufferBytes)
+            Write();
+    }
+
+    /// <summary>Makes the buffered batches visible to readers.</summary>
+    /// <exception cref="IOException">The write failed, or the file was deleted.</exception>
+    public void Flush()
+    {
+        Write();
+        // Writes to a deleted file succeed on Unix.
+        if (segment is not null && !File.Exists(segment.Name))
+            throw new IOException($"The file {segment.Name} has disappeared.");
+    }
+
+    /// <summary>Returns the files that were written since the last call, for <see cref="Sync"/>.</summary>
+    public string[] TakeUnsynced()
+    {
+        string[] paths = [.. unsynced];
+        unsynced.Clear();
+        return paths;
+    }
+
+    /// <summary>Starts a segment at the tree's zxid, which must be the end of the run, and returns the work of storing the tree.</summary>
+    public PendingBase PrepareBase(ZnodeTree tree, DateTimeOffset time)
+    {
+        Invariant.Holds(tree.LastZxid == End!.Value.Zxid, "a base is taken at the end of the archive", tree.LastZxid, End.Value.Zxid);
+        if (segment is null || segmentStart != tree.LastZxid)
+            StartSegment();
+        BytesSinceBase = 0;
+        return new PendingBase(tree, time, Path.Combine(run, ArchiveFile.NameOfBase(tree.LastZxid, time)), TakeUnsynced());
+    }
+
+    /// <summary>Writes a base before it returns.</summary>
+    public void AddBase(ZnodeTree tree, DateTimeOffset time) => PrepareBase(tree, time).Write(verifies: false, static () => { });
+
+    /// <summary>Closes the segment, and discards buffered batches.</summary>
+    public void Dispose()
+    {
+        buffer.Clear();
+        var open = segment;
+        (segment, End, lastBatch) = (null, null, null);
+        open?.Dispose();
+    }
+
+    /// <summary>
+    /// Finds the segment in which the intact data ends. Only the latest segments can have been lost in a power failure, so earlier
+    /// ones are not read.
+    /// </summary>
+    private static (int Index, Segment? Contents) FindIntactEnd(ArchiveFile[] segments, long baseZxid, Action<string>? onDamage)
+    {
+        (int Index, Segment? Contents) end = (-1, null);
+        if (segments.Length == 0 || segments[0].Zxid != baseZxid)
+            return end;
+        var settled = File.GetLastWriteTimeUtc(segments[^1].Path) - Writeback;
+        for (var i = Math.Max(0, Array.FindLastIndex(segments, file => File.GetLastWriteTimeUtc(file.Path) < settled)); i < segments.Length; i++)
+        {
+            var contents = Segment.Read(segments[i]);
+            if (contents.Damage is not null)
+                onDamage?.Invoke(contents.Damage);
+            if (contents.Start is null)
+                return end.Contents is null && i > 0 ? FindIntactEnd(segments[..i], baseZxid, onDamage) : end;
+            end = (i, contents);
+            if (!contents.IsWhole || (i + 1 < segments.Length && segments[i + 1].Zxid != contents.LastZxid))
+                break;
+        }
+
+        return end;
+    }
+
+    private void StartSegment()
+    {
+        Write();
+        var end = End!.Value;
+        if (lastBatch is not null)
+            (startTime, lastBatch) = (Segment.TimeOf(TxnCodec.Decode(lastBatch)[^1]), null);
+        // An empty segment only gets a new header.
+        if (segment is not null && segmentStart == end.Zxid)
+        {
+            segment.Position = 0;
+        }
+        else
+        {
+            segment?.Dispose();
+            segment = null;
+            segment = OwnerOnly.Open(Path.Combine(run, ArchiveFile.NameOfSegment(end.Zxid, startTime)), FileMode.CreateNew);
+        }
+
+        Segment.WriteHeader(buffer, end);
+        (segmentStart, segmentLength) = (end.Zxid, Segment.HeaderBytes);
+        Write();
+    }
+
+    private void Write()
+    {
+        if (buffer.Length == 0)
+            return;
+        segment!.Write(buffer.Written);
+        unsynced.Add(segment.Name);
+        // One large batch must not keep its buffer alive.
+        if (buffer.Length > 4 * BufferBytes)
+            buffer = new ByteWriter();
+        buffer.Clear();
+    }
+}

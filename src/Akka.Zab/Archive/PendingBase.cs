@@ -1,0 +1,75 @@
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Archive;
+
+/// <summary>A base that is to be written, on any thread, while later batches are appended.</summary>
+/// <param name="Tree">The tree.</param>
+/// <param name="Time">A time at which the tree was current.</param>
+/// <param name="Path">The file.</param>
+/// <param name="Unsynced">The segments to flush first, so that a power failure can only damage segments after the newest base.</param>
+internal sealed record PendingBase(ZnodeTree Tree, DateTimeOffset Time, string Path, string[] Unsynced)
+{
+    /// <summary>True if a base holds exactly this tree.</summary>
+    public static bool Holds(ArchiveFile file, ZnodeTree tree)
+    {
+        using var stream = new FileStream(file.Path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        foreach (var part in SnapshotFile.Compress(tree, file.Time))
+        {
+            var stored = new byte[part.Length];
+            if (stream.ReadAtLeast(stored, stored.Length, throwOnEndOfStream: false) < stored.Length || !part.AsSpan().SequenceEqual(stored))
+                return false;
+        }
+
+        return true;
+    }
+
+    /// <summary>Writes the file, which gets its name only when it is complete and on disk.</summary>
+    /// <param name="verifies">True to read the file back and check it first.</param>
+    /// <param name="onProgress">Called between the steps; an exception abandons the file.</param>
+    public ArchiveFile Write(bool verifies, Action onProgress)
+    {
+        foreach (var segment in Unsynced)
+        {
+            onProgress();
+            ArchiveFolderWriter.Sync([segment]);
+        }
+
+        var partial = Path + ArchiveFile.PartialExtension;
+        try
+        {
+            long bytes;
+            using (var file = OwnerOnly.Open(partial, FileMode.Create))
+            {
+                foreach (var part in SnapshotFile.Compress(Tree, Time))
+                {
+                    onProgress();
+                    file.Write(part);
+                }
+
+                file.Flush(flushToDisk: true);
+                bytes = file.Length;
+            }
+
+            if (verifies)
+                Verify(partial, onProgress);
+            onProgress();
+            File.Move(partial, Path, overwrite: true);
+            // On journaling file systems this also makes the new name durable, before older bases are deleted.
+            ArchiveFolderWriter.Sync([Path]);
+            return new ArchiveFile(Tree.LastZxid, Time, Path, bytes);
+        }
+        finally
+        {
+            if (File.Exists(partial))
+                File.Delete(partial);
+        }
+    }
+
+    private void Verify(string path, Action onProgress)
+    {
+        using var file = File.OpenRead(path);
+        var summary = SnapshotFile.Verify(file, _ => onProgress());
+        if (summary.Zxid != Tree.LastZxid || summary.Znodes != Tree.Count)
+            throw new InvalidDataException($"The file {path} does not hold the tree that was written to it.");
+    }
+}

@@ -1,0 +1,89 @@
+using System.Diagnostics.Metrics;
+using Akka.Actor;
+using Akka.Event;
+using Akka.Zab.Archive;
+using Akka.Zab.History;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Hosting;
+
+/// <summary>A member's history and scheduled backups, with their metrics.</summary>
+internal sealed class MemberArchives : IDisposable
+{
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly ArchiveWorker[] _workers;
+
+    public MemberArchives(ZabSettings settings, Meter meter, ILoggingAdapter log)
+    {
+        var history = Create(settings.HistoryArchive);
+        var backups = Create(settings.Backups);
+        _workers = [.. new[] { history, backups }.OfType<ArchiveWorker>()];
+        Feeds = [.. _workers.Select(static worker => worker.Feed)];
+        History = history is null ? null : new HistoryArchive(history.Settings.Folder, history.Feed);
+        Measure(meter, history, backups);
+
+        ArchiveWorker? Create(ArchiveSettings? archive) =>
+            archive is null ? null : new ArchiveWorker(archive, (level, message) => log.Log(level, cause: null, "{0}", message));
+    }
+
+    /// <summary>The queues that the replica fills.</summary>
+    public ArchiveFeed[] Feeds { get; }
+
+    /// <summary>Null if the history is off.</summary>
+    public HistoryArchive? History { get; }
+
+    /// <summary>Starts the writers.</summary>
+    /// <param name="journal">The <see cref="HistoryActor"/>.</param>
+    public void Start(IActorRef journal)
+    {
+        foreach (var worker in _workers)
+            worker.Start(new JournalAccess(journal, _stopping.Token));
+    }
+
+    /// <summary>Stops the writers, after the member's actors have stopped.</summary>
+    public void Dispose()
+    {
+        _stopping.Cancel();
+        foreach (var worker in _workers)
+            worker.Dispose();
+    }
+
+    private static void Measure(Meter meter, ArchiveWorker? history, ArchiveWorker? backups)
+    {
+        // Without any backup the age counts from the start, so that an alert on it still fires.
+        var started = backups?.Settings.Time.GetUtcNow();
+        meter.CreateObservableGauge(
+            "zab.backup.age", () => Age(backups, backups?.Health.Newest ?? started), "s", "The age of the newest verified scheduled backup.");
+        meter.CreateObservableCounter(
+            "zab.backup.failures", () => Value(backups?.Health.Failures), description: "Failed or stalled attempts to write scheduled backups.");
+        meter.CreateObservableGauge("zab.backup.bytes", () => Value(backups?.Health.Bytes), description: "The size of this server's scheduled backups.");
+        meter.CreateObservableGauge(
+            "zab.history.age", () => Age(history, history?.Health.Oldest), "s", "How far back the history goes.");
+        meter.CreateObservableCounter(
+            "zab.history.failures", () => Value(history?.Health.Failures), description: "Failed or stalled attempts to write the history.");
+        meter.CreateObservableGauge("zab.history.bytes", () => Value(history?.Health.Bytes), description: "The size of the history.");
+
+        static Measurement<long>[] Value(long? value) => value is { } known ? [new(known)] : [];
+
+        static Measurement<long>[] Age(ArchiveWorker? worker, DateTimeOffset? time) =>
+            Value((long?)(worker?.Settings.Time.GetUtcNow() - time)?.Duration().TotalSeconds);
+    }
+
+    private sealed class JournalAccess(IActorRef journal, CancellationToken stopping) : IArchiveJournal
+    {
+        private const int PartBytes = 1 << 20;
+        private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(30);
+
+        public long EnsembleId() => Ask<HistoryStatus>(new GetHistoryStatus()).EnsembleId;
+
+        public (long Zxid, long Checksum) Find(long zxid)
+        {
+            var found = Ask<FoundInJournal>(new FindInJournal(0, zxid));
+            return (found.Extent.Floor, found.Checksum);
+        }
+
+        public TxnBatch[] Read(long afterZxid) => Ask<JournalPart>(new ReadJournal(0, afterZxid, PartBytes)).Batches;
+
+        private T Ask<T>(object request) => journal.Ask<T>(request, AskTimeout, stopping).GetAwaiter().GetResult();
+    }
+}

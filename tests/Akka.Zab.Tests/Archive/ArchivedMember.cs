@@ -1,0 +1,159 @@
+using Akka.Event;
+using Akka.Zab.Archive;
+using Akka.Zab.Client;
+using Akka.Zab.Tree;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Akka.Zab.Tests.Archive;
+
+/// <summary>A tree and a journal in memory, with an archive whose writer is stepped by the test.</summary>
+internal sealed class ArchivedMember : IArchiveJournal, IDisposable
+{
+    private readonly string root = Directory.CreateTempSubdirectory("zab-archive-").FullName;
+    private readonly List<TxnBatch> journal = [];
+    private long journalStart;
+    private long nextZxid = Zxid.Of(1, 1);
+    private ArchiveWriter writer = null!;
+
+    public ArchivedMember(Func<ArchiveSettings, ArchiveSettings>? change = null)
+    {
+        var settings = new ArchiveSettings(Path.Combine(root, "archive"), TimeSpan.FromHours(1), TimeSpan.FromHours(4))
+        {
+            Time = Clock,
+            FreeBytes = _ => FreeBytes(),
+        };
+        Settings = change?.Invoke(settings) ?? settings;
+        Reader = new ArchiveReader(Settings.Folder);
+        Start();
+    }
+
+    public FakeTimeProvider Clock { get; } = new(new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero));
+
+    public ArchiveSettings Settings { get; }
+
+    public ArchiveReader Reader { get; }
+
+    public ArchiveFeed Feed { get; private set; } = null!;
+
+    public ArchiveHealth Health { get; private set; } = null!;
+
+    public ZnodeTree Tree { get; private set; } = ZnodeTree.Empty;
+
+    /// <summary>The tree after every transaction.</summary>
+    public Dictionary<long, ZnodeTree> Trees { get; } = [];
+
+    public List<string> Warnings { get; } = [];
+
+    public Func<long> FreeBytes { get; set; } = static () => long.MaxValue;
+
+    public long Ensemble { get; set; } = 7;
+
+    /// <summary>The difference between the leader's clock and this member's.</summary>
+    public TimeSpan Skew { get; set; }
+
+    public ArchiveFile[] Bases => [.. ArchiveRun.List(Settings.Folder).SelectMany(static run => run.Bases)];
+
+    public ArchiveFile[] Segments => [.. ArchiveRun.List(Settings.Folder).SelectMany(static run => run.Segments)];
+
+    /// <summary>Commits the requests that succeed as one batch, and returns the last zxid.</summary>
+    public long Commit(params (WriteRequest Request, long Session)[] requests)
+    {
+        var (edit, encoder) = (Tree.Edit(), new BatchEncoder());
+        foreach (var (request, session) in requests)
+        {
+            var header = new TxnHeader(
+                nextZxid, (Clock.GetUtcNow() + Skew).ToUnixTimeMilliseconds(), (request as OpenSession)?.SessionId ?? session, 0);
+            if (Preparation.Prepare(edit, request, header, Identities.None).Txn is not { } body)
+                continue;
+            encoder.Add(new LoggedTxn(header, body));
+            edit.ApplyUnanswered(new LoggedTxn(header, body));
+            Tree = Trees[nextZxid++] = edit.Commit();
+        }
+
+        if (encoder.Count > 0)
+        {
+            journal.Add(encoder.Finish() with { Authors = BitConverter.GetBytes(Tree.LastZxid) });
+            Feed.Committed([journal[^1]], Tree);
+        }
+
+        return Tree.LastZxid;
+    }
+
+    /// <summary>Commits one change of the root's data, without a step.</summary>
+    public long Write(int bytes = 10)
+    {
+        const long session = 1;
+        var data = new byte[bytes];
+        new Random((int)nextZxid).NextBytes(data);
+        return Commit((new OpenSession(session, [1], 4000), session), (new SetData("/", data, -1), session));
+    }
+
+    /// <summary>Advances the clock, and lets the writer finish what is due. A base takes two steps.</summary>
+    public TimeSpan Step(TimeSpan after = default)
+    {
+        Clock.Advance(after);
+        writer.Step();
+        return writer.Step();
+    }
+
+    public void Elect() => nextZxid = Zxid.Of(Zxid.Epoch(nextZxid) + 1, 1);
+
+    /// <summary>Ends the process without writing the queue.</summary>
+    public void Kill() => writer.Dispose();
+
+    /// <summary>Starts a process that has recovered the tree at a zxid, and commits the rest of its journal again.</summary>
+    public void Start(long? recovered = null)
+    {
+        Feed = new ArchiveFeed(Settings.MaxQueueBytes, static _ => { });
+        Health = new ArchiveHealth(Settings, (level, message) => Warnings.AddRange(level == LogLevel.WarningLevel ? [message] : []));
+        writer = new ArchiveWriter(Settings, Feed, this, Health, RunNow);
+        Feed.Reset(recovered is { } zxid ? Trees[zxid] : Tree);
+        Feed.Committed([.. journal], Tree);
+        Feed.ServingChanged(isServing: true);
+    }
+
+    /// <summary>Replaces the member's data by a snapshot, as a leader or a restore does.</summary>
+    public void Install(ZnodeTree tree)
+    {
+        journal.Clear();
+        (Tree, journalStart) = (tree, tree.LastZxid);
+        Feed.Reset(tree);
+        Feed.ServingChanged(isServing: true);
+    }
+
+    /// <summary>Loses the transactions after a zxid, so that different ones get the same zxids.</summary>
+    public void RollBack(long zxid)
+    {
+        journal.RemoveAll(batch => batch.LastZxid > zxid);
+        (Tree, nextZxid) = (Trees[zxid], zxid + 1);
+    }
+
+    public void AssertHasEveryTree(long from = 0)
+    {
+        Assert.Single(Reader.Extent().Ranges, range => range.LastZxid >= from);
+        foreach (var (zxid, tree) in Trees.Where(entry => entry.Key >= from && entry.Key <= Tree.LastZxid))
+            Assert.Equal(tree.Digest(), Reader.TreeAt(zxid).Digest());
+    }
+
+    public long EnsembleId() => Ensemble;
+
+    public (long Zxid, long Checksum) Find(long zxid) => journal.FindLast(batch => batch.LastZxid <= zxid) is { } found
+        ? (found.LastZxid, BatchChecksum.Of(found.Bytes))
+        : (zxid >= journalStart ? journalStart : -1, BatchChecksum.Unknown);
+
+    public TxnBatch[] Read(long afterZxid) =>
+        Find(afterZxid).Zxid == afterZxid ? [.. journal.Where(batch => batch.LastZxid > afterZxid).Take(3)] : [];
+
+    public void Dispose()
+    {
+        writer.Dispose();
+        Directory.Delete(root, recursive: true);
+    }
+
+    private static Task<BaseSchedule> RunNow(Func<BaseSchedule> write)
+    {
+        var task = new Task<BaseSchedule>(write);
+        task.RunSynchronously();
+        return task;
+    }
+}

@@ -1,0 +1,78 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Zab.Archive;
+using Akka.Zab.Client;
+using Akka.Zab.Replica;
+using Akka.Zab.TestKit;
+
+namespace Akka.Zab.Tests.Archive;
+
+/// <summary>The archives of a real member, and their settings.</summary>
+public sealed class MemberArchiveTests : IDisposable
+{
+    private readonly string backups = Directory.CreateTempSubdirectory("zab-backups-").FullName.Replace('\\', '/');
+
+    public void Dispose() => Directory.Delete(backups, recursive: true);
+
+    [Fact]
+    public async Task A_member_archives_every_write_and_fills_a_lost_tail_from_its_journal()
+    {
+        using var timeout = new CancellationTokenSource(ServerSystems.Timeout);
+        await using var ensemble = await TestEnsemble.StartAsync(settings: $"akka.zab {{ backup.folder = \"{backups}\", snapshot.every-transactions = 100 }}");
+        var member = Zab.Get(ensemble.SystemOf(1));
+        await using (var client = await ensemble.ConnectAsync())
+        {
+            await client.CreateAsync("/a", "first"u8.ToArray());
+            var written = await client.SetDataAsync("/a", "second"u8.ToArray());
+            await member.Archive!.FlushAsync(timeout.Token);
+            Assert.True(member.Archive.Reader.SubtreeAt(written.ModifiedZxid - 1, "/a").TryGet("/a", out var before));
+            Assert.Equal("first"u8.ToArray(), before.Data);
+            for (var i = 0; i < 3; i++)
+                await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => client.SetDataAsync("/a", [1])));
+        }
+
+        await ensemble.StopAsync(1);
+        var backedUp = new ArchiveReader(Path.Combine(backups, "server-1"));
+        var last = member.Archive.Reader.Extent().LastZxid;
+        Assert.Equal(member.Archive.Reader.TreeAt(last).Digest(), backedUp.TreeAt(last).Digest());
+        using (var file = File.OpenWrite(ArchiveRun.List(member.Settings.HistoryArchive!.Folder)[0].Segments[^1].Path))
+            file.SetLength(file.Length / 5);
+
+        await ensemble.RestartAsync(1);
+        member = Zab.Get(ensemble.SystemOf(1));
+        var tree = (await (await member.Actors).Replica.Ask<TreeSnapshot>(new GetTree(), timeout.Token)).Tree;
+        await member.Archive!.FlushAsync(timeout.Token);
+
+        Assert.Equal(0, Assert.Single(Assert.Single(member.Archive.Reader.Extent().Ranges).Bases).Zxid);
+        Assert.Equal(tree.Digest(), member.Archive.Reader.TreeAt(tree.LastZxid).Digest());
+    }
+
+    [Theory]
+    [InlineData("history.retention = 0")]
+    [InlineData("history.retention = 0s")]
+    [InlineData("history.retention = off")]
+    [InlineData("history.max-size = 0")]
+    [InlineData("history.max-size = off")]
+    public void The_history_can_be_turned_off(string setting) => Assert.Null(Read(setting).HistoryArchive);
+
+    [Fact]
+    public void Backups_need_a_folder_and_get_a_subfolder_per_server()
+    {
+        Assert.Null(Read("").Backups);
+        var settings = Read($"server-id = 3, backup {{ folder = \"{backups}\", every = 1d, keep-for = 90d }}").Backups!;
+        Assert.Equal((Path.GetFullPath($"{backups}/server-3"), 1, 90), (settings.Folder, settings.Every.Days, settings.KeepFor.Days));
+    }
+
+    [Theory]
+    [InlineData("history.retention = 24", "history.retention must be a time from 1s to 3650d, or off, not 24: add a unit")]
+    [InlineData("history.retention = 86400", "add a unit")]
+    [InlineData("history.max-size = 1KiB", "history.max-size must be a size from 1MiB to 1024GiB")]
+    [InlineData("backup.every = daily", "backup.every must be a time from 1s to 3650d, not daily")]
+    [InlineData("backup.keep = 0", "backup.keep must be a whole number from 1")]
+    [InlineData("backup.folder = off", "backup.folder must be a folder on a mounted file system")]
+    [InlineData("backup.folder = \"s3://bucket\"", "backup.folder must be a folder on a mounted file system")]
+    public void A_wrong_setting_is_refused(string setting, string message) =>
+        Assert.Contains(message, Assert.Throws<ConfigurationException>(() => Read(setting)).Message);
+
+    private static ZabSettings Read(string settings) => ZabSettings.Read(ConfigurationFactory.ParseString($"akka.zab {{ {settings} }}"));
+}
