@@ -37,12 +37,12 @@ public sealed class AuthorsTests
             await remote.CreateAsync("/remote", []);
         }
 
-        // The server then lacks more than memory holds, and less than the tree: the leader reads its journal.
+        // The server then lacks more bytes and batches than memory holds, and less than the tree: the leader reads its journal.
         for (var i = 0; i < 8; i++) await local.CreateAsync($"/large-{i}", new byte[500_000]);
         await JournalOfAsync(ensemble.Servers[away]);
         await ensemble.StopAsync(away);
         await local.CreateAsync("/from-journal", []);
-        for (var i = 0; i < 3; i++) await local.SetDataAsync("/large-0", new byte[500_000]);
+        for (var i = 0; i < 12; i++) await local.SetDataAsync("/large-0", new byte[125_000]);
         await local.CreateAsync("/from-memory", []);
         ensemble.Start(away, settings);
         await ensemble.AllServeAsync(1, 2, 3, Observer);
