@@ -7,9 +7,10 @@ public partial class FoldersTests
 {
     private static readonly Dictionary<string, string[]> MayUse = new()
     {
-        ["Hosting"] = ["Sessions", "Remoting", "Protocol", "History", "Replica", "Archive", "Tree", "Journal", "Metrics"],
+        ["Hosting"] = ["Sessions", "Queries", "Remoting", "Protocol", "History", "Replica", "Archive", "Tree", "Journal", "Metrics"],
         ["Remoting"] = ["Protocol"],
-        ["Sessions"] = ["Protocol", "Replica", "Archive", "Tree", "Metrics"],
+        ["Sessions"] = ["Queries", "Protocol", "Replica", "Tree", "Metrics"],
+        ["Queries"] = ["Replica", "Archive", "Tree"],
         ["Protocol"] = ["History", "Replica", "Tree", "Metrics"],
         ["History"] = ["Replica", "Tree", "Metrics"],
         ["Replica"] = ["Archive", "Tree", "Metrics"],

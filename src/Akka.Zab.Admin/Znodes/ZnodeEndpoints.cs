@@ -15,6 +15,7 @@ internal sealed class ZnodeEndpoints(CallerSessions sessions)
     const int MaxWaitSeconds = 600, DefaultWaitSeconds = 60;
 
     static readonly TimeSpan _timeout = TimeSpan.FromSeconds(10);
+    static readonly TimeSpan _historyTimeout = TimeSpan.FromMinutes(1);
     static readonly JsonWriterOptions _options = new() { Indented = true, Encoder = ZnodeJson.Encoder };
 
     /// <summary>A response: its status, and a function that writes the properties of its JSON object.</summary>
@@ -24,10 +25,11 @@ internal sealed class ZnodeEndpoints(CallerSessions sessions)
     delegate Task<Answer> Operation(HttpRequest request, Caller caller, string path, CancellationTokenSource limit);
 
     public Task GetAsync(HttpContext http) => RunAsync(http, (request, caller, path, limit) =>
-        request.Query.ContainsKey("acl") ? GetAclAsync(caller, path, limit.Token)
+        PastReads.For(request.Query, path) is { } past ? GetPastAsync(past, caller, limit)
+        : request.Query.ContainsKey("acl") ? GetAclAsync(caller, path, limit.Token)
         : request.Query.ContainsKey("children")
-            ? GetChildrenAsync(new ZnodeQuery(request.Query, "children", "after", "limit", "since", "wait"), caller, path, limit)
-            : GetDataAsync(new ZnodeQuery(request.Query, "since", "wait"), caller, path, limit));
+            ? GetChildrenAsync(new ZnodeQuery(request.Query, "children", "after", "limit", "since", "wait", "at"), caller, path, limit)
+            : GetDataAsync(new ZnodeQuery(request.Query, "since", "wait", "at"), caller, path, limit));
 
     public Task PostAsync(HttpContext http) => RunAsync(http, (request, caller, path, limit) =>
         CreateAsync(request, new ZnodeQuery(request.Query, "sequential"), caller, path, limit.Token));
@@ -68,6 +70,10 @@ internal sealed class ZnodeEndpoints(CallerSessions sessions)
         {
             return Error(StatusCodes.Status400BadRequest, e.Message);
         }
+        catch (HistoryUnavailableException e)
+        {
+            return Error(PastReads.StatusOf(e.Reason), e.Message);
+        }
         catch (ZabException e)
         {
             return Error(StatusOf(e.Error), e.Message);
@@ -76,6 +82,12 @@ internal sealed class ZnodeEndpoints(CallerSessions sessions)
         {
             return Error(StatusCodes.Status503ServiceUnavailable, "The request timed out. A write may still have been applied.");
         }
+    }
+
+    Task<Answer> GetPastAsync(PastReads.Read read, Caller caller, CancellationTokenSource limit)
+    {
+        limit.CancelAfter(_historyTimeout);
+        return sessions.UseAsync(caller, async zab => new Answer(StatusCodes.Status200OK, await read(zab, limit.Token).ConfigureAwait(false)));
     }
 
     Task<Answer> GetDataAsync(ZnodeQuery query, Caller caller, string path, CancellationTokenSource limit)

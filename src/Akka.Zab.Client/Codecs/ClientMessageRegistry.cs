@@ -65,6 +65,7 @@ internal static class ClientMessageRegistry
             new(f.TextOrNull(m.Joining), f.TextOrNull(m.Leaving), f.TextOrNull(m.NewMembers), f.Int64(m.FromVersion))),
         Of<TransferLeadership>("transfer-leadership/1", (f, m) => new(f.Int32(m.To))),
         Of<ReadBackup>("read-backup/1", (f, m) => new(f.Int64(m.Backup), f.Int32(m.Piece))),
+        Of<ReadHistory>("read-history/1", (f, m) => new(f.Int64(m.Query), f.Int32(m.Piece), f.Bytes(m.Arguments))),
 
         Of<ErrorReply>("error/1", (f, m) => new(f.Choice(m.Error))),
         Of<DoneReply>("done/1", (_, _) => DoneReply.Instance),
@@ -81,6 +82,7 @@ internal static class ClientMessageRegistry
         Of<SyncReply>("synced/1", (f, m) => new(f.Text(m.Path))),
         Of<MultiReply>("results/1", (f, m) => new(f.List(m.Results, Message), f.Choice(m.Error))),
         Of<BackupReply>("backup-piece/1", (f, m) => new(f.Int64(m.Zxid), f.Bytes(m.Bytes))),
+        Of<HistoryReply>("history-piece/1", (f, m) => new(f.Bytes(m.Bytes), f.Flag(m.More))),
         Of<WatchEvent>("event/1", (f, m) => new(f.Choice(m.Type), f.Text(m.Path), f.Int64(m.Zxid))),
     ];
 

@@ -12,7 +12,7 @@ internal static class ClientVersion
     /// </summary>
     public const int Numbered = 2;
 
-    /// <summary>The first version with <see cref="ReadBackup"/>. An earlier server would drop the message.</summary>
+    /// <summary>The first version with <see cref="ReadBackup"/> and <see cref="ReadHistory"/>. An earlier server would drop them.</summary>
     public const int Backups = 3;
 
     public const int Newest = Backups;

@@ -55,15 +55,16 @@ internal sealed class Chroot
     /// <summary>The event as the caller gets it.</summary>
     public WatchEvent OutOf(WatchEvent fired) => fired with { Path = OutOf(fired.Path) };
 
-    // What is no absolute path goes as it is, for the server to refuse.
-    private string Into(string path) => path switch
+    /// <summary>Adds the prefix. A path that is not absolute stays as it is, for the server to refuse.</summary>
+    public string Into(string path) => path switch
     {
         "/" => _prefix,
         ['/', ..] => _prefix + path,
         _ => path,
     };
 
-    private string OutOf(string path) =>
+    /// <summary>Removes the prefix.</summary>
+    public string OutOf(string path) =>
         path.Length == _prefix.Length ? "/"
         : path.StartsWith(_prefix, StringComparison.Ordinal) ? path[_prefix.Length..]
         : path;

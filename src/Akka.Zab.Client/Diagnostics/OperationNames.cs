@@ -30,6 +30,7 @@ internal static class OperationNames
         Reconfigure => "reconfig",
         TransferLeadership => "transferLeadership",
         ReadBackup => "readBackup",
+        ReadHistory => "readHistory",
         CloseSession => "closeSession",
         _ => "other",
     };

@@ -41,6 +41,7 @@ internal enum OpCode
     ResumeWatch = 1003,
     Confirm = 1004,
     ReadBackup = 1005,
+    ReadHistory = 1006,
 }
 
 /// <summary>How client and server find out that they have more in common than ZooKeeper's protocol.</summary>

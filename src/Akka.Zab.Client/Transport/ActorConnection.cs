@@ -43,7 +43,8 @@ internal sealed class ActorConnection(IActorContext context, Connected connected
     public ErrorReply? TryAdd(NumberedRequest request, out long bytes)
     {
         bytes = 0;
-        if (request.Operation is ReadBackup && connected.Version < ClientVersion.Backups) return new ErrorReply(ZabError.Unimplemented);
+        if (request.Operation is ReadBackup or ReadHistory && connected.Version < ClientVersion.Backups)
+            return new ErrorReply(ZabError.Unimplemented);
         try
         {
             bytes = _link?.Measure(request.Operation) ?? 0;

@@ -67,6 +67,8 @@ internal static class WireReplies
                 return new CountReply(body.ReadInt());
             case ReadBackup:
                 return new BackupReply(body.ReadLong(), body.ReadBuffer() ?? []);
+            case ReadHistory:
+                return new HistoryReply(body.ReadBuffer() ?? [], body.ReadBool());
             case SaslLogin:
                 return new SaslReply(body.ReadBuffer());
             case WhoAmI:
@@ -134,7 +136,7 @@ internal static class WireReplies
     }
 
     // The order of evaluation of the arguments is the order of the fields.
-    private static Stat Stat(ref JuteReader body) => new(
+    public static Stat Stat(ref JuteReader body) => new(
         CreatedZxid: body.ReadLong(), ModifiedZxid: body.ReadLong(),
         CreatedTime: body.ReadLong(), ModifiedTime: body.ReadLong(),
         Version: body.ReadInt(), ChildrenVersion: body.ReadInt(), AclVersion: body.ReadInt(),

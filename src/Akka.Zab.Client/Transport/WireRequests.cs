@@ -69,6 +69,7 @@ internal static class WireRequests
         GetChildrenPage => OpCode.GetChildrenPage,
         ResumeWatch => OpCode.ResumeWatch,
         ReadBackup => OpCode.ReadBackup,
+        ReadHistory => OpCode.ReadHistory,
         _ => OpCode.Error,
     };
 
@@ -191,6 +192,11 @@ internal static class WireRequests
                 writer.Long(read.Backup);
                 writer.Int(read.Piece);
                 break;
+            case ReadHistory read:
+                writer.Long(read.Query);
+                writer.Int(read.Piece);
+                writer.Buffer(read.Arguments);
+                break;
             case TransferLeadership transfer:
                 writer.Int(transfer.To);
                 break;
@@ -258,6 +264,7 @@ internal static class WireRequests
         Reconfigure reconfigure => JuteWriter.MaxSize(reconfigure.Joining ?? "")
             + JuteWriter.MaxSize(reconfigure.Leaving ?? "") + JuteWriter.MaxSize(reconfigure.NewMembers ?? "") + 8,
         ReadBackup => 12,
+        ReadHistory read => 12 + JuteWriter.Size(read.Arguments),
         TransferLeadership => 4,
         _ => 0,
     };

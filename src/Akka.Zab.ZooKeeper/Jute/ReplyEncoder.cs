@@ -180,6 +180,10 @@ internal sealed class ReplyEncoder(int maxReply = int.MaxValue, Connections.Refu
                 writer.Long(backup.Zxid);
                 writer.Buffer(backup.Bytes);
                 break;
+            case HistoryReply history when shape == ReplyShape.History:
+                writer.Buffer(history.Bytes);
+                writer.Bool(history.More);
+                break;
             case CountReply count when shape == ReplyShape.Count:
                 writer.Int(count.Count);
                 break;

@@ -39,6 +39,9 @@ internal enum ReplyShape : byte
     /// <summary>A zxid, and a piece of a backup.</summary>
     Backup,
 
+    /// <summary>A piece of a history query's result, and whether more follow.</summary>
+    History,
+
     /// <summary>An ACL, and a Stat.</summary>
     Acl,
 
@@ -86,6 +89,7 @@ internal static class ReplyShapes
         OpCode.GetChildren2 => ReplyShape.ChildrenAndStat,
         OpCode.GetChildrenPage => ReplyShape.ChildrenPage,
         OpCode.ReadBackup => ReplyShape.Backup,
+        OpCode.ReadHistory => ReplyShape.History,
         OpCode.GetAcl => ReplyShape.Acl,
         OpCode.GetEphemerals => ReplyShape.Paths,
         OpCode.GetAllChildrenNumber => ReplyShape.Count,

@@ -103,6 +103,7 @@ internal static class RequestDecoder
             => new ResumeWatch(body.ReadRequiredString(), (AddWatchMode)body.ReadInt(), body.ReadLong()),
         OpCode.Confirm => new Sync(body.ReadRequiredString()) { Confirmed = true },
         OpCode.ReadBackup => new ReadBackup(body.ReadLong(), body.ReadInt()),
+        OpCode.ReadHistory => new ReadHistory(body.ReadLong(), body.ReadInt(), body.ReadBuffer() ?? []),
         OpCode.Sasl => new SaslLogin(body.ReadBuffer() ?? []),
         // Also what only servers say to each other, and a check outside a multi.
         _ => _unknown,

@@ -6,6 +6,7 @@ using Akka.Zab.Client.Remoting;
 using Akka.Zab.History;
 using Akka.Zab.Metrics;
 using Akka.Zab.Protocol;
+using Akka.Zab.Queries;
 using Akka.Zab.Remoting;
 using Akka.Zab.Replica;
 using Akka.Zab.Sessions;
@@ -79,8 +80,9 @@ internal sealed class ZabSupervisor : UntypedActor
             ReplicaActor.Props(_settings.Peer.Rules, _metrics, audit is null ? null : audit.TellEnd, _archives.Feeds), "replica");
         var history = Start(HistoryActor.Props(_settings.History with { Metrics = _metrics }, replica), "history");
         _archives.Start(history);
+        var queries = new HistoryQueries(_archives.History, replica, _settings.Peer.Rules.DenyOpen, _settings.Memory.MaxTree, _log);
         var sessions = Start(
-            SessionRegistry.Props(_settings.Sessions with { Metrics = _metrics, Audit = audit, Archive = _archives.History }, replica), "sessions");
+            SessionRegistry.Props(_settings.Sessions with { Metrics = _metrics, Audit = audit, Queries = queries }, replica), "sessions");
         var world = Wiring.Peer(
             _settings, _directory, history, replica, sessions, FrameSize.Of(Context.System), _metrics);
         var peer = Start(Peer.Props(world), PublicPaths.Peer);

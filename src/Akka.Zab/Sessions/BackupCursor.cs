@@ -5,8 +5,8 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Sessions;
 
-/// <summary>The result of a <see cref="ReadBackup"/>, for the session that received the request.</summary>
-internal sealed record BackupPieceRead(long RequestId, Reply Reply);
+/// <summary>The result of a <see cref="ReadBackup"/> or a <see cref="ReadHistory"/>, for the session that received the request.</summary>
+internal sealed record PieceRead(long RequestId, Reply Reply);
 
 /// <summary>
 /// One connection's position in a backup. The cursor keeps the immutable tree until the backup or the connection ends, and
@@ -25,9 +25,9 @@ internal sealed class BackupCursor(SessionNeighbours neighbours, SessionSettings
     private BackupStream? _stream;
     private ReadBackup? _expected;
 
-    /// <summary>Answers a request after the previous one, with a <see cref="BackupPieceRead"/> to the session.</summary>
+    /// <summary>Answers a request after the previous one, with a <see cref="PieceRead"/> to the session.</summary>
     public void Read(long requestId, ReadBackup request, Identities who, IActorRef session) => Enqueue(async () =>
-        session.Tell(new BackupPieceRead(requestId, await AnswerAsync(request, who).ConfigureAwait(false)), ActorRefs.NoSender));
+        session.Tell(new PieceRead(requestId, await AnswerAsync(request, who).ConfigureAwait(false)), ActorRefs.NoSender));
 
     /// <summary>Releases the tree when the connection has ended.</summary>
     public void Close() => Enqueue(() =>

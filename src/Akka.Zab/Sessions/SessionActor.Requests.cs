@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Zab.Client;
 using Akka.Zab.Protocol;
+using Akka.Zab.Queries;
 using Akka.Zab.Replica;
 using Akka.Zab.Tree;
 
@@ -20,6 +21,7 @@ internal sealed partial class SessionActor
     private readonly Dictionary<long, WriteRequest>? _audited;
     private long _lastWrite;
     private BackupCursor? _backup;
+    private ConnectionQueries? _queries;
 
     /// <summary>Accepts requests. Returns a reason if one of them ends the connection, otherwise null.</summary>
     private DisconnectReason? Submit(NumberedRequest[]? requests)
@@ -96,6 +98,11 @@ internal sealed partial class SessionActor
             case ReadBackup backup:
                 (_backup ??= new BackupCursor(_neighbours, _settings)).Read(requestId, backup, _identity.Who, Self);
                 return null;
+            case ReadHistory history:
+                if (_settings.Queries is not { } server) return new ErrorReply(ZabError.Unimplemented);
+                _queries ??= new ConnectionQueries(server, _sessionId, _settings.Time);
+                _ = _queries.ReadAsync(history, _identity.Who).PipeTo(Self, success: piece => new PieceRead(requestId, piece));
+                return null;
             default:
                 return DoneReply.Instance;
         }
@@ -149,7 +156,7 @@ internal sealed partial class SessionActor
         return end;
     }
 
-    private void Answer(BackupPieceRead piece)
+    private void Answer(PieceRead piece)
     {
         _queue.Complete(piece.RequestId, 0, piece.Reply);
         Deliver();

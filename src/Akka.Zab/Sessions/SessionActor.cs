@@ -78,6 +78,7 @@ internal sealed partial class SessionActor : UntypedActor
     {
         _neighbours.Replica.Tell(new DetachSession(_connection));
         _identity.Dispose();
+        _queries?.Dispose();
         _backup?.Close();
         _holdTimer?.Cancel();
         _writesInFlight?.Close();
@@ -187,7 +188,7 @@ internal sealed partial class SessionActor : UntypedActor
                 Resume(resumed);
                 EndIfAnswered(reason);
                 break;
-            case BackupPieceRead piece:
+            case PieceRead piece:
                 Answer(piece);
                 EndIfAnswered(reason);
                 break;
@@ -228,7 +229,7 @@ internal sealed partial class SessionActor : UntypedActor
             case LocalSessionEnded when _local:
                 End(DisconnectReason.SessionExpired);
                 break;
-            case BackupPieceRead piece:
+            case PieceRead piece:
                 Answer(piece);
                 break;
             case SessionUpgraded:

@@ -2,10 +2,10 @@ using System.Security.Cryptography;
 using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Zab.Archive;
 using Akka.Zab.Client;
 using Akka.Zab.Metrics;
 using Akka.Zab.Protocol;
+using Akka.Zab.Queries;
 
 namespace Akka.Zab.Sessions;
 
@@ -72,8 +72,8 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
     /// <summary>The subject of the certificate whose owner may do everything; empty for none.</summary>
     public string SuperCertificate { get; init; } = "";
 
-    /// <summary>The member's history; null if it is off.</summary>
-    public HistoryArchive? Archive { get; init; }
+    /// <summary>Answers history queries; null in the simulation.</summary>
+    public HistoryQueries? Queries { get; init; }
 
     /// <summary>Who may log in with SASL; null if nobody may.</summary>
     public SaslSettings? Sasl { get; init; }
