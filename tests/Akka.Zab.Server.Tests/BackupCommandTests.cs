@@ -1,7 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
+using Akka.Zab.Archive;
 using Akka.Zab.Client;
+using Akka.Zab.Tree;
 
 namespace Akka.Zab.Server.Tests;
 
@@ -58,6 +60,43 @@ public sealed class BackupCommandTests : IDisposable
         var damaged = await ZabProcess.RunAsync("verify", Target);
         Assert.Equal(1, damaged.ExitCode);
         Assert.Contains("it ends at byte 100", damaged.Output);
+    }
+
+    [Fact]
+    public async Task A_folder_is_restored_at_a_local_time_and_its_damage_fails_the_verification()
+    {
+        var noon = new DateTimeOffset(2026, 7, 1, 12, 0, 0, TimeSpan.Zero);
+        var server = Path.Combine(Backups, "server-2");
+        using (var writer = new ArchiveFolderWriter(server))
+        {
+            writer.StartRun(ZnodeTree.Empty, noon);
+            for (var i = 1; i <= 3; i++)
+            {
+                var batch = new BatchEncoder();
+                batch.Add(new LoggedTxn(
+                    new TxnHeader(Zxid.Of(1, (uint)i), noon.AddMinutes(i).ToUnixTimeMilliseconds(), 0, 0), new CreateTxn($"/{i}", [], Acl.Open, 0, i)));
+                writer.Append(batch.Finish());
+            }
+            writer.Flush();
+        }
+
+        var (exitCode, output) = await ZabProcess.CommandFor([.. Line("restore", "restored"), Backups, "--at", "2026-07-01 14:02:30", "--json"])
+            .With("TZ", "Etc/GMT-2").RunAsync();
+
+        Assert.True(exitCode == 0, output);
+        var result = JsonNode.Parse(output)!;
+        Assert.Equal(
+            (server, "0x100000002", "2026-07-01T14:02:00.000+02:00", "Etc/GMT-2 (UTC+02:00)"),
+            ((string?)result["source"], (string?)result["zxid"], (string?)result["time"], (string?)result["zone"]));
+
+        var segment = Directory.GetFiles(server, "*.segment", SearchOption.AllDirectories).Single();
+        var bytes = File.ReadAllBytes(segment);
+        bytes[^1] ^= 1;
+        File.WriteAllBytes(segment, bytes);
+        (exitCode, output) = await ZabProcess.RunAsync("verify", Backups);
+        Assert.Equal(1, exitCode);
+        Assert.Contains($"0x0 to 0x100000002  {server}", output);
+        Assert.Contains($"{segment} is damaged", output);
     }
 
     [Fact]

@@ -71,7 +71,7 @@ public sealed class RestoreCommandTests : IDisposable
 
     [Theory]
     [InlineData("missing", "missing")]
-    [InlineData(".", "is a folder, not a snapshot file")]
+    [InlineData(".", "has no backups")]
     [InlineData("backup", "The snapshot is empty", 0)]
     [InlineData("backup", "does not fit in the memory", 56)]
     [InlineData("backup", "does not fit in the memory", 80)]

@@ -22,27 +22,26 @@ internal sealed class JumpOptions
 
     public Jump Read(ParseResult parsed) => new(parsed.GetValue(_epochs), parsed.GetValue(_sequenceNumbers) ?? 0);
 
-    /// <summary>Prints what the jump protects and what it does not.</summary>
+    /// <summary>Says what the jump protects and what it does not.</summary>
     /// <param name="parsed">The command line.</param>
     /// <param name="skipped">The last epoch that is skipped.</param>
-    public void Report(ParseResult parsed, int skipped)
+    public IEnumerable<string> Notes(ParseResult parsed, int skipped)
     {
         var jump = Read(parsed);
         var start = $"{Zxid.Text(Zxid.Of(skipped + 1, 0))} (epoch {skipped + 1})";
-        Console.WriteLine(jump.Epochs == 0
+        yield return jump.Epochs == 0
             ? $"warning: no epochs were skipped. Zxids, and so fencing tokens and ZabIds, start at {start}, and may repeat those of the lost history."
-            : $"Zxids, and so fencing tokens and ZabIds, continue above {start}.");
+            : $"Zxids, and so fencing tokens and ZabIds, continue above {start}.";
         if (jump.Epochs > 0)
-            Console.WriteLine($"They exceed those of the lost history only if it has used at most {jump.Epochs} more epochs than this data.");
+            yield return $"They exceed those of the lost history only if it has used at most {jump.Epochs} more epochs than this data.";
         if (jump.Epochs is null && skipped > EpochClock.At(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()))
         {
-            Console.WriteLine(
-                $"warning: the data is ahead of this machine's clock, so {EpochClock.FallbackJump} epochs were skipped. "
-                + "If this backup was restored before, start over with a larger --epoch-jump than the last time.");
+            yield return $"warning: the data is ahead of this machine's clock, so {EpochClock.FallbackJump} epochs were skipped. "
+                + "If this backup was restored before, start over with a larger --epoch-jump than the last time.";
         }
-        Console.WriteLine(jump.SequenceNumbers == 0
+        yield return jump.SequenceNumbers == 0
             ? "Sequential znodes may repeat numbers of the lost history; --sequence-jump prevents that."
-            : $"Sequence numbers skip {jump.SequenceNumbers} below every znode.");
+            : $"Sequence numbers skip {jump.SequenceNumbers} below every znode.";
     }
 
     static Option<int?> Count(string name, string description)

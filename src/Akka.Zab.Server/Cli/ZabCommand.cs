@@ -35,11 +35,11 @@ internal static class ZabCommand
             ExportCommand.Create(),
             ImportCommand.Create(),
             LockCommand.Create(),
-            BackupCommands.Backup(),
-            BackupCommands.Verify(),
+            BackupCommand.Create(),
+            VerifyCommand.Create(),
             StoredDataCommands.Begin(),
             StoredDataCommands.Rejoin(),
-            StoredDataCommands.Restore(),
+            RestoreCommand.Create(),
         };
         root.Options.OfType<VersionOption>().Single().Action = new VersionAction();
         return root;

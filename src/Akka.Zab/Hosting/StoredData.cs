@@ -61,9 +61,6 @@ internal sealed class StoredData : IAsyncDisposable
     /// <summary>Receives the number of bytes of a snapshot that are written so far, on any thread.</summary>
     public Action<long>? Progress { get; set; }
 
-    /// <summary>True once a change was given to the journal.</summary>
-    public bool IsChanged => lastCommand != 0;
-
     /// <summary>Locks the data folder of a server, and reads its journal.</summary>
     /// <param name="config">The configuration of the server's actor system.</param>
     /// <param name="salvages">True to fall back to files that were moved aside as damaged, if there is no other history.</param>

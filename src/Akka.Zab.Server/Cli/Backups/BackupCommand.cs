@@ -1,0 +1,82 @@
+using System.CommandLine;
+using Akka.Zab.Client;
+using Akka.Zab.Server.Cli.Output;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Server.Cli.Backups;
+
+/// <summary><c>zab backup</c>.</summary>
+internal static class BackupCommand
+{
+    public static Command Create()
+    {
+        var session = new EnsembleSession();
+        var file = new Argument<string>("FILE") { Description = "File to write. An existing one is replaced only by a complete, verified backup." };
+        var json = JsonOutput.Option();
+        var command = new Command(
+            "backup",
+            "Saves one consistent state of a running ensemble to a file. Needs permission to read every znode, which the superuser has.\n"
+            + "Example: zab backup zab.backup --servers zab1:2181,zab2:2181") { file, json };
+        foreach (var option in session.Options) command.Options.Add(option);
+        command.SetAction(async (parsed, _) =>
+        {
+            var path = parsed.GetRequiredValue(file);
+            VerifyCommand.Print(path, "Saved and verified", await SaveAsync(session, parsed, path), parsed.GetValue(json));
+        });
+        return command;
+    }
+
+    static async Task<BackupSummary> SaveAsync(EnsembleSession session, ParseResult parsed, string path)
+    {
+        using var stop = new StopSignals();
+        try
+        {
+            using var target = new BackupTarget(path);
+            await session.RunAsync(parsed, client => DownloadAsync(client, target.Temporary, stop.Token), stop.Token, Timeout.InfiniteTimeSpan);
+            target.Temporary.Flush(flushToDisk: true);
+            target.Temporary.Position = 0;
+            var summary = VerifyCommand.Check(progress => SnapshotFile.Verify(target.Temporary, progress), stop.Token);
+            target.Commit();
+            return summary;
+        }
+        catch (OperationCanceledException)
+        {
+            throw new RefusedException($"The backup was interrupted. {path} was not changed.");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
+        {
+            throw new RefusedException($"The backup failed, and {path} was not changed. {Refusals.Sentence(e)}");
+        }
+    }
+
+    static async Task DownloadAsync(ZabClient client, Stream file, CancellationToken stop)
+    {
+        using var line = new ProgressLine();
+        // The timeout applies to each piece, because a large backup may take any time.
+        using var stalled = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        stalled.CancelAfter(EnsembleSession.DefaultTimeout);
+        var progress = new InlineProgress(bytes =>
+        {
+            stalled.CancelAfter(EnsembleSession.DefaultTimeout);
+            line.Report($"Downloading: {bytes >> 20} MiB");
+        });
+        try
+        {
+            await client.BackupAsync(file, progress, stalled.Token);
+        }
+        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+        {
+            throw new TimeoutException();
+        }
+        catch (NoAuthException e)
+        {
+            throw new RefusedException($"{e.Message} Log in with --auth super:PASSWORD, or with --sasl, and check the password.");
+        }
+    }
+
+    /// <summary>Reports on the caller's thread; <see cref="Progress{T}"/> could report after the download has ended.</summary>
+    sealed class InlineProgress(Action<long> report) : IProgress<long>
+    {
+        public void Report(long value) => report(value);
+    }
+}

@@ -1,0 +1,143 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Akka.Zab.Client;
+using Akka.Zab.Hosting;
+using Akka.Zab.Server.Cli.Output;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Server.Cli.Backups;
+
+/// <summary><c>zab restore</c>.</summary>
+internal sealed class RestoreCommand
+{
+    public const string SourceDescription =
+        "File from 'zab backup' or /commands/snapshot, folder of scheduled backups, or a stopped server's history folder.";
+
+    /// <summary>The memory that the actor system and the database need in addition to the tree.</summary>
+    const long WorkingBytes = 24 << 20;
+
+    readonly Argument<string> _source = new("SOURCE") { Description = SourceDescription };
+
+    readonly Option<string?> _at = new("--at")
+    {
+        Description = "The point to restore from a folder: a time such as 10m, 14:05 or 2026-12-27T14:05:00Z, or a zxid. "
+            + "Times without an offset are local. Default: the latest point.",
+        HelpName = "TIME|ZXID",
+    };
+
+    readonly Option<bool> _json = JsonOutput.Option();
+    readonly JumpOptions _jump = new();
+    readonly StoppedServer _server = new();
+
+    public static Command Create()
+    {
+        var restore = new RestoreCommand();
+        var command = restore._server.Command(
+            "restore",
+            $"Restores an ensemble from a backup, into the empty data folder of one of its servers. {StoppedServer.Effects} {StoppedServer.Precondition}\n"
+            + "Example: zab restore --at 10m /var/backups/zab --config zab.conf",
+            [restore._at, .. restore._jump.Options, restore._json]);
+        command.Arguments.Add(restore._source);
+        command.SetAction((parsed, _) => restore.RunAsync(parsed));
+        return command;
+    }
+
+    async Task RunAsync(ParseResult parsed)
+    {
+        var (path, at, asJson) = (parsed.GetRequiredValue(_source), Point(parsed.GetValue(_at)), parsed.GetValue(_json));
+        using var signals = new StopSignals();
+        LoadedBackup backup = null!;
+        var skipped = 0;
+        try
+        {
+            await _server.ChangeAsync(
+                parsed,
+                _ => backup = Load(path, at, signals.Token),
+                async (stored, settings) =>
+                {
+                    if (!asJson) StoppedServer.Describe(stored, settings);
+                    using var line = new ProgressLine();
+                    stored.Progress = bytes => line.Report($"Writing: {bytes >> 20} MiB");
+                    skipped = await stored.RestoreAsync(backup.Tree, _jump.Read(parsed), signals.Token);
+                });
+        }
+        catch (OperationCanceledException)
+        {
+            throw new RefusedException("The restore was interrupted. Run it again, on an empty data folder.");
+        }
+
+        foreach (var warning in backup.Warnings) Console.Error.WriteLine($"warning: {warning} Other files were used instead.");
+        // Times are shown with the offset in which the point was given.
+        var offset = at?.Time?.Offset ?? TimeZoneInfo.Local.GetUtcOffset(backup.Time ?? DateTimeOffset.UtcNow);
+        if (asJson) PrintJson(backup, at, offset, skipped, _jump.Notes(parsed, skipped));
+        else Print(backup, at, offset, _jump.Notes(parsed, skipped));
+    }
+
+    static HistoryPoint? Point(string? text) =>
+        text is null ? null
+        : HistoryPoint.TryParse(text, DateTimeOffset.UtcNow, TimeZoneInfo.Local, out var point, out var error) ? point
+        : throw new RefusedException($"--at: {error}", ExitCode.Usage);
+
+    static LoadedBackup Load(string path, HistoryPoint? at, CancellationToken stop)
+    {
+        // The history is written in the background, so after a crash the journal may have later writes.
+        if (at is null && File.Exists(Path.Combine(path, "journal.db")))
+        {
+            throw new RefusedException(
+                $"{path} is a data folder. To continue with all its data, put it in place and run 'zab begin'. "
+                + "To restore an earlier point of its history, add --at.");
+        }
+        using var line = new ProgressLine();
+        try
+        {
+            var backup = BackupSource.Load(path, at, bytes => line.Report($"Reading: {bytes >> 20} MiB"), stop);
+            // If memory ran out inside the actor system, the command would hang. The GC runs only if the garbage matters.
+            return Fits(collects: false) || Fits(collects: true) ? backup : throw StoppedServer.TooLarge();
+        }
+        catch (BackupException e)
+        {
+            throw new RefusedException(e.Message);
+        }
+
+        static bool Fits(bool collects) => GC.GetTotalMemory(collects) + WorkingBytes <= StoppedServer.HeapLimit;
+    }
+
+    static void Print(LoadedBackup backup, HistoryPoint? at, TimeSpan offset, IEnumerable<string> notes)
+    {
+        var tree = backup.Tree;
+        Console.WriteLine(
+            $"Restored {tree.Count} znodes, as of transaction {Zxid.Text(tree.LastZxid)}. The snapshot's {tree.SessionCount} sessions "
+            + $"end when the ensemble starts, and its {tree.EphemeralCount} ephemeral znodes are deleted.");
+        Console.WriteLine($"source   {backup.Source}");
+        if (at?.Time is { } asked) Console.WriteLine($"asked    {BackupFolder.Text(asked, offset)}");
+        if (backup.Time is { } time) Console.WriteLine($"reached  {BackupFolder.Text(time, offset)}\nzone     {Zone(time, offset)}");
+        foreach (var note in notes) Console.WriteLine(note);
+        Console.WriteLine("Now start all servers, the others with empty data folders.");
+    }
+
+    static void PrintJson(LoadedBackup backup, HistoryPoint? at, TimeSpan offset, int skipped, IEnumerable<string> notes)
+    {
+        const string prefix = "warning: ";
+        var warnings = notes.Where(note => note.StartsWith(prefix, StringComparison.Ordinal)).Select(note => note[prefix.Length..]);
+        JsonOutput.Print(new JsonObject
+        {
+            ["source"] = backup.Source,
+            ["at"] = at?.ToString(),
+            ["zxid"] = Zxid.Text(backup.Tree.LastZxid),
+            ["time"] = backup.Time is { } time ? BackupFolder.Text(time, offset) : null,
+            ["zone"] = backup.Time is { } reached ? Zone(reached, offset) : null,
+            ["znodes"] = backup.Tree.Count,
+            ["ephemerals"] = backup.Tree.EphemeralCount,
+            ["sessions"] = backup.Tree.SessionCount,
+            ["firstEpoch"] = skipped + 1,
+            ["warnings"] = new JsonArray([.. backup.Warnings.Concat(warnings).Select(warning => JsonValue.Create(warning))]),
+        });
+    }
+
+    /// <summary>Names the local zone if it has this offset, and otherwise only the offset.</summary>
+    static string Zone(DateTimeOffset time, TimeSpan offset)
+    {
+        var utc = $"UTC{(offset < TimeSpan.Zero ? '-' : '+')}{offset:hh\\:mm}";
+        return TimeZoneInfo.Local.GetUtcOffset(time) == offset ? $"{TimeZoneInfo.Local.Id} ({utc})" : utc;
+    }
+}

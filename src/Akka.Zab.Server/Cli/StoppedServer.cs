@@ -1,0 +1,78 @@
+using System.CommandLine;
+using Akka.Configuration;
+using Akka.Zab.History;
+using Akka.Zab.Hosting;
+using Akka.Zab.Server.Configuration;
+
+namespace Akka.Zab.Server.Cli;
+
+/// <summary>The settings options of a command that changes a stopped server's data, and the access to that data.</summary>
+internal sealed class StoppedServer
+{
+    public const string Precondition = "The server must be stopped.";
+
+    public const string Effects = "All sessions end, fencing tokens skip ahead, and the members are taken from this server's settings.";
+
+    readonly Option<string> _config = ServerCommand.ConfigOption();
+    readonly Option<string?> _data = ServerCommand.DataOption();
+    readonly Option<string[]> _sets = ServerCommand.SetOption();
+
+    public static long HeapLimit => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+
+    public static RefusedException TooLarge() => new(
+        $"The data does not fit in the memory of this process, whose heap is limited to {HeapLimit >> 20} MB. "
+        + "Raise the container's memory limit or DOTNET_GCHeapHardLimit, for the servers too, and run the command again.");
+
+    /// <summary>Prints which server this is, and what its journal has.</summary>
+    public static void Describe(StoredData stored, ZabSettings settings)
+    {
+        Console.WriteLine(
+            $"{ServerSummary.Name(settings)}, data in {settings.DataFolder}: " + (stored.History.LastZxid == 0
+                ? "no history"
+                : $"the history ends with transaction 0x{stored.History.LastZxid:x}"
+                    + (stored.History.Vote.HasVote() ? "" : ", and the server cannot vote")));
+        if (stored.Damage is { } damage) Console.WriteLine(damage);
+    }
+
+    /// <summary>Creates a command with the settings options, followed by its own.</summary>
+    public Command Command(string name, string description, params Option[] options)
+    {
+        var command = new Command(name, description) { _config, _data, _sets };
+        foreach (var option in options) command.Options.Add(option);
+        return command;
+    }
+
+    /// <summary>Changes the server's data. After a failure, a folder that was empty or missing is so again.</summary>
+    /// <param name="parsed">The command line.</param>
+    /// <param name="prepare">Runs before the data folder is touched.</param>
+    /// <param name="change">The change.</param>
+    /// <param name="salvages">As in <see cref="StoredData.OpenAsync"/>.</param>
+    public async Task ChangeAsync(ParseResult parsed, Action<UnusedFolder?> prepare, Func<StoredData, ZabSettings, Task> change, bool salvages = false)
+    {
+        var plan = ServerPlan.Read(new ServerOptions(
+            parsed.GetRequiredValue(_config), parsed.GetValue(_data), parsed.GetValue(_sets) ?? [], Log: null, UntilInputEnds: false));
+        var unused = UnusedFolder.Find(plan.Settings.DataFolder);
+        var isIncomplete = false;
+        try
+        {
+            prepare(unused);
+            await using var stored = await StoredData.OpenAsync(plan.Config, salvages);
+            // A server may have used the folder while the command prepared, and its files must stay.
+            isIncomplete = stored.History.LastZxid == 0 || !File.Exists(Path.Combine(plan.Settings.DataFolder, "journal.db"));
+            await change(stored, plan.Settings);
+            isIncomplete = false;
+        }
+        catch (ConfigurationException e)
+        {
+            throw new RefusedException(plan.Given.WithLocation(Refusals.Sentence(e)));
+        }
+        catch (OutOfMemoryException)
+        {
+            throw TooLarge();
+        }
+        finally
+        {
+            if (isIncomplete) unused?.Reset();
+        }
+    }
+}

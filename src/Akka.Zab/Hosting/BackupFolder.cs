@@ -1,0 +1,100 @@
+using System.Globalization;
+using Akka.Zab.Archive;
+using Akka.Zab.Client;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Hosting;
+
+/// <summary>One timeline of one server's archive. Its extent is not empty.</summary>
+internal sealed record BackupTimeline(string Folder, ArchiveReader Reader, ArchiveExtent Extent)
+{
+    /// <summary>Describes the damage at which a range ends, since the extent covers only the intact part; null if there is none.</summary>
+    public string? DamageAfter(ArchiveRange range)
+    {
+        try
+        {
+            _ = Reader.Forwards(range.LastZxid).Any();
+            return null;
+        }
+        catch (Exception e) when (BackupFolder.IsFault(e))
+        {
+            return e is NotArchivedException ? null : e.Message;
+        }
+    }
+}
+
+/// <summary>The archives in a folder that an operator names: one server's, or one for each server in subfolders.</summary>
+/// <param name="Path">The folder.</param>
+/// <param name="Timelines">The timelines by server, and for each server oldest first.</param>
+/// <param name="Damage">Why the other timelines cannot be listed.</param>
+internal sealed record BackupFolder(string Path, IReadOnlyList<BackupTimeline> Timelines, IReadOnlyList<string> Damage)
+{
+    /// <summary>True for the exceptions that a missing, unreadable or damaged file causes.</summary>
+    public static bool IsFault(Exception e) => e is IOException or UnauthorizedAccessException or InvalidDataException or NotArchivedException;
+
+    /// <summary>Lists the archives of a folder. A data folder stands for its history.</summary>
+    /// <exception cref="BackupException">The folder is missing or unreadable, or has no backups.</exception>
+    public static BackupFolder Open(string path)
+    {
+        if (!Directory.Exists(path)) throw new BackupException($"The folder {path} does not exist.");
+        var (timelines, damage) = (new List<BackupTimeline>(), new List<string>());
+        foreach (var folder in Archives(path))
+        {
+            Try(folder, () =>
+            {
+                foreach (var reader in ArchiveReader.Timelines(folder))
+                {
+                    Try(folder, () =>
+                    {
+                        if (reader.Extent() is { IsEmpty: false } extent) timelines.Add(new BackupTimeline(folder, reader, extent));
+                    });
+                }
+            });
+        }
+
+        if (timelines.Count > 0 || damage.Count > 0) return new BackupFolder(path, timelines, damage);
+        throw new BackupException(
+            $"The folder {path} has no backups. Give a backup file, the folder of akka.zab.backup.folder, or a server's history folder.");
+
+        void Try(string folder, Action list)
+        {
+            try
+            {
+                list();
+            }
+            catch (Exception e) when (IsFault(e))
+            {
+                damage.Add($"{folder}: {e.Message}");
+            }
+        }
+    }
+
+    /// <summary>Formats a time so that <see cref="HistoryPoint.Parse"/> reads it back exactly.</summary>
+    public static string Text(DateTimeOffset time, TimeSpan offset) => time.ToOffset(offset)
+        .ToString(offset == TimeSpan.Zero ? "yyyy-MM-dd'T'HH:mm:ss.fff'Z'" : "yyyy-MM-dd'T'HH:mm:ss.fffzzz", CultureInfo.InvariantCulture);
+
+    /// <summary>Lists ranges for an error message, one on each line.</summary>
+    public static string Describe(IEnumerable<RestorableRange> ranges, TimeSpan offset) => string.Concat(ranges.Select(range =>
+        $"\n  {Text(range.FirstTime, offset)} to {Text(range.LastTime, offset)}"
+        + $"  {Zxid.Text(range.FirstZxid)} to {Zxid.Text(range.LastZxid)}  {range.Folder}"));
+
+    /// <summary>The ranges as the file names and headers state them, without a check of the contents.</summary>
+    public IEnumerable<RestorableRange> Ranges() =>
+        from timeline in Timelines
+        from range in timeline.Extent.Ranges
+        select new RestorableRange(timeline.Folder, range.FirstZxid, range.FirstTime, range.LastZxid, range.LastTime);
+
+    private static string[] Archives(string path)
+    {
+        try
+        {
+            var history = System.IO.Path.Combine(path, HistoryArchive.FolderName);
+            var servers = Directory.GetDirectories(path, "server-*").OrderBy(static name => name.Length).ThenBy(static name => name, StringComparer.Ordinal);
+            return [path, .. servers, .. Directory.Exists(history) && !servers.Any() ? [history] : Array.Empty<string>()];
+        }
+        catch (Exception e) when (IsFault(e))
+        {
+            throw new BackupException($"The folder {path} cannot be read: {e.Message}", e);
+        }
+    }
+}
