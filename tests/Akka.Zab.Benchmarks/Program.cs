@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 using Akka.Zab.Benchmarks;
+using Akka.Zab.Benchmarks.Backups;
 using Akka.Zab.Benchmarks.Ensembles;
 using Akka.Zab.Benchmarks.HttpPort;
 using Akka.Zab.Benchmarks.Parts;
@@ -22,6 +23,9 @@ const string usage = """
       runtime [ROUNDS=4] [PART...]               the defaults, and each runtime part switched back to Akka.NET's own: transport,
                                                  dispatch, journal-thread, scheduler, journal, snapshots
       snapshots [ZNODES=1000000] [BYTES=128]     request latency during a snapshot, and the restart time afterwards
+      backup [ZNODES...]                         time and memory of zab restore, backup and verify; a million znodes by default
+      history [TRANSACTIONS=1000000]             the time to the first row of a history query
+      history-cost [ROUNDS=10] [SECS=3]          writes with the history on and off
       testkit [ROUNDS=20]                        the start of a TestEnsemble, a test of a lock under expiry, and a failover
       waiters [COUNT...]                         client allocations for that many waiters on one lock
     Needs gcc and libzookeeper-st-dev for the load generators in Load. Data goes to a folder in WORK_DIR, by default /tmp.
@@ -44,6 +48,15 @@ static async Task<int> RunAsync(string[] args)
     {
         case ["snapshots", .. var rest] when rest.Length <= 2:
             await SnapshotBenchmark.RunAsync(Number(rest, 0, 1_000_000), Number(rest, 1, 128));
+            return 0;
+        case ["backup", .. var rest]:
+            await InFolderAsync(work => BackupRun.RunAsync(rest.Length > 0 ? [.. rest.Select(count => Number([count], 0, 0))] : [1_000_000], work));
+            return 0;
+        case ["history", .. var rest] when rest.Length <= 1:
+            await InFolderAsync(work => HistoryQueryRun.RunAsync(Number(rest, 0, 1_000_000), work));
+            return 0;
+        case ["history-cost", .. var rest] when rest.Length <= 2:
+            await InFolderAsync(work => HistoryCostRun.RunAsync(Number(rest, 0, 10), Number(rest, 1, 3), work));
             return 0;
         case ["testkit", .. var rest] when rest.Length <= 1:
             await TestKitBenchmark.RunAsync(Number(rest, 0, 20));

@@ -149,6 +149,21 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
     /// <summary>The CPU time of all servers.</summary>
     public TimeSpan Cpu() => Shape.Ids.Aggregate(TimeSpan.Zero, (sum, id) => sum + Cpu(id));
 
+    /// <summary>Waits until the servers use less than a tenth of a core, so their snapshots, GCs and compilations are done.</summary>
+    public async Task WhenIdleAsync()
+    {
+        var interval = TimeSpan.FromMilliseconds(300);
+        for (var watch = Stopwatch.StartNew(); watch.Elapsed < Timeout;)
+        {
+            var before = Cpu();
+            await Task.Delay(interval);
+            if (Cpu() - before < interval / 10)
+                return;
+        }
+
+        throw new InvalidOperationException($"{Name} is still busy after {Timeout.TotalSeconds} s without load.");
+    }
+
     /// <summary>A full garbage collection, then the bytes on the heap of a server.</summary>
     public abstract Task<long> LiveHeapAsync(int id);
 
