@@ -5,6 +5,7 @@ using Akka.Zab.Client.Recipes;
 using Akka.Zab.Queries;
 using Akka.Zab.TestKit;
 using Akka.Zab.Tree;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Tests.Queries;
 
@@ -146,6 +147,24 @@ public sealed class HistoryClientTests(HistoryClientTests.Server server) : IClas
         Assert.All(replies[..^1], static reply => Assert.True(reply is HistoryReply { Bytes: [], More: true }));
         Assert.Equal(new ErrorReply(ZabError.ThrottledOp), replies[^1]);
         for (var i = 0; i < places; i++) Assert.True(await queries.Open.WaitAsync(TimeSpan.FromSeconds(20)));
+    }
+
+    [Fact]
+    public async Task A_result_that_is_not_read_for_a_minute_ends_its_query()
+    {
+        var clock = new FakeTimeProvider();
+        using var cursor = new QueryCursor(clock);
+        var query = Task.Run(() => cursor.Write(new string('x', 2 << 20)));
+
+        clock.Advance(TimeSpan.FromSeconds(59));
+        Assert.NotNull(await cursor.ReadAsync(0));
+        Assert.Null(await cursor.ReadAsync(0));
+        clock.Advance(TimeSpan.FromSeconds(59));
+        Assert.False(query.IsCompleted);
+        clock.Advance(TimeSpan.FromSeconds(2));
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => query);
+        Assert.Null(await cursor.ReadAsync(1));
     }
 
     [Fact]
