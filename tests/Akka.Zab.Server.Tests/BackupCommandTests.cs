@@ -41,6 +41,7 @@ public sealed class BackupCommandTests : IDisposable
             var refused = await ZabProcess.RunAsync("backup", Target, "--servers", Servers);
             Assert.Equal(1, refused.ExitCode);
             Assert.Contains("akka.zab.acl.super-digest", refused.Output);
+            Assert.Contains($"{Target} was not changed", refused.Output);
             AssertUnchanged();
 
             var saved = await ZabProcess.RunAsync("backup", Target, "--servers", Servers, "--auth", "super:secret", "--json");
