@@ -52,6 +52,9 @@ internal sealed record MemoryBudget(long Available, int Members)
     /// <summary>How much of its journal a starting server holds in memory, beside the tree.</summary>
     public long MaxReplay => Available / 8;
 
+    /// <summary>Committed batches that wait for the writer of the history, or for that of the backups.</summary>
+    public long ArchiveQueue => Share(32, 64 * MiB);
+
     public long HistoryOnDisk => Share(16, 64 * MiB);
 
     public long SnapshotEvery => Share(8, 256 * MiB);

@@ -35,7 +35,6 @@ public sealed class Zab : IExtension
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private readonly Lazy<Task> _leadIsLeft;
-    private readonly MemberArchives _archives;
 
     internal Zab(ExtendedActorSystem system)
     {
@@ -51,8 +50,8 @@ public sealed class Zab : IExtension
             ZabMessageSerializer.Register(system);
             system.ActorOf(PublicPaths.Props, ZabSupervisor.Name);
             Metrics = new MemberMetrics(Settings.ServerId);
-            _archives = new MemberArchives(Settings, Metrics.Meter, Logging.GetLogger(system, typeof(Zab)));
-            system.SystemActorOf(ZabSupervisor.Props(Settings, Metrics, _archives, _state, _actors), ZabSupervisor.Name);
+            Archives = new MemberArchives(Settings, Metrics.Meter, Logging.GetLogger(system, typeof(Zab)));
+            system.SystemActorOf(ZabSupervisor.Props(Settings, Metrics, Archives, _state, _actors), ZabSupervisor.Name);
         }
         catch
         {
@@ -70,7 +69,7 @@ public sealed class Zab : IExtension
         // Before the termination is complete: whoever waits for that may start the next member on the same folder.
         system.RegisterOnTermination(() =>
         {
-            using (folder) _archives.Dispose();
+            using (folder) Archives.Dispose();
         });
         // After the phase in which an application takes itself off its lists, and while it can still do everything else.
         CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseServiceUnbind, "zab-leave-lead", async () =>
@@ -106,8 +105,10 @@ public sealed class Zab : IExtension
     /// <summary>What the member tells of itself, before its actors are there.</summary>
     internal MemberMetrics Metrics { get; }
 
+    internal MemberArchives Archives { get; }
+
     /// <summary>The member's history; null if it is off.</summary>
-    internal HistoryArchive? Archive => _archives.History;
+    internal HistoryArchive? Archive => Archives.History;
 
     /// <summary>The actors, as soon as they are started.</summary>
     internal Task<MemberActors> Actors => _actors.Task;

@@ -46,6 +46,8 @@ internal static class ServerSummary
         if (settings.Admin is { } admin && running?.Http != "")
             yield return Line("HTTP", running?.Http ?? $"{admin.Host}:{admin.Port}");
         yield return Line("data", $"{settings.DataFolder}{(settings.Journal.ConnectionString.Length == 0 ? "" : $", and {Secrets.Shown(settings.Journal.ConnectionString)}")}");
+        if (settings.Backups is { } backups)
+            yield return Line("backups", backups.Folder);
         if (settings.Sessions.RequiredSchemes.Count > 0)
             yield return Line("login required", string.Join(" or ", settings.Sessions.RequiredSchemes));
         if (settings.Peer.Rules.MaxBytes is var limit and < long.MaxValue)

@@ -41,17 +41,21 @@ internal sealed record ArchiveSettings(string Folder, TimeSpan Every, TimeSpan K
 
     /// <summary>Reads <c>akka.zab.history</c>; returns null if the history is off.</summary>
     /// <exception cref="Configuration.ConfigurationException">A setting is wrong; the message names it.</exception>
-    public static ArchiveSettings? ReadHistory(SettingsReader reader, string dataFolder)
+    public static ArchiveSettings? ReadHistory(SettingsReader reader, string dataFolder, long maxQueueBytes)
     {
         var maxBytes = reader.BytesOrOff("history.max-size", 1 << 20, 1L << 40) ?? 0;
         return reader.DurationOrOff("history.retention", Shortest, Longest) is { } retention && maxBytes > 0
-            ? new ArchiveSettings(Path.Combine(dataFolder, HistoryArchive.FolderName), retention / BasesPerRetention, retention) { MaxBytes = maxBytes }
+            ? new ArchiveSettings(Path.Combine(dataFolder, HistoryArchive.FolderName), retention / BasesPerRetention, retention)
+            {
+                MaxBytes = maxBytes,
+                MaxQueueBytes = maxQueueBytes,
+            }
             : null;
     }
 
     /// <summary>Reads <c>akka.zab.backup</c>; returns null if it has no folder.</summary>
     /// <exception cref="Configuration.ConfigurationException">A setting is wrong; the message names it.</exception>
-    public static ArchiveSettings? ReadBackups(SettingsReader reader, int serverId)
+    public static ArchiveSettings? ReadBackups(SettingsReader reader, int serverId, long maxQueueBytes)
     {
         var every = reader.Duration("backup.every", Shortest, Longest);
         var keep = reader.Int("backup.keep", 1, 10_000);
@@ -63,7 +67,7 @@ internal sealed record ArchiveSettings(string Folder, TimeSpan Every, TimeSpan K
         if (folder is "off" or "false" or "no" or "on" or "true" or "yes" || folder.Contains('\0') || folder.Contains("://", StringComparison.Ordinal))
             throw reader.Wrong("backup.folder", "a folder on a mounted file system, or \"\" for no scheduled backups");
         var own = Path.Combine(Path.GetFullPath(folder), string.Create(CultureInfo.InvariantCulture, $"server-{serverId}"));
-        return new ArchiveSettings(own, every, keepFor) { IsBackup = true, Keep = keep };
+        return new ArchiveSettings(own, every, keepFor) { IsBackup = true, Keep = keep, MaxQueueBytes = maxQueueBytes };
     }
 
     private static long MeasureFreeBytes(string folder)

@@ -50,6 +50,17 @@ public sealed class CheckWarningsTests : IDisposable
         Assert.Contains("on or off", Assert.Single(check.Problems));
     }
 
+    [Fact]
+    public void A_backup_folder_that_does_not_exist_yet_is_no_warning_and_is_shown()
+    {
+        var folder = Path.Combine(_files.Folder, "backups");
+        var text = $"akka.zab.backup.folder = \"{folder.Replace('\\', '/')}\"";
+
+        Assert.Empty(Check("zab.conf", text).Warnings);
+        var plan = ServerPlan.Read(new ServerOptions(_files.Write("zab.conf", text), null, [], null, false));
+        Assert.Contains(ServerSummary.Of(plan), line => line.EndsWith(Path.Combine(folder, "server-1"), StringComparison.Ordinal));
+    }
+
     ServerCheck Check(string name, string text) =>
         ServerCheck.Of(GivenSettings.Read(new ServerOptions(_files.Write(name, text), null, [], null, false)));
 }

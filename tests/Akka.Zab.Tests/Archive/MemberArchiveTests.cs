@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Archive;
@@ -31,10 +32,16 @@ public sealed class MemberArchiveTests : IDisposable
                 await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => client.SetDataAsync("/a", [1])));
         }
 
-        await ensemble.StopAsync(1);
+        await Task.WhenAll(member.Archives.Feeds.Select(static feed => feed.FlushAsync())).WaitAsync(timeout.Token);
         var backedUp = new ArchiveReader(Path.Combine(backups, "server-1"));
         var last = member.Archive.Reader.Extent().LastZxid;
         Assert.Equal(member.Archive.Reader.TreeAt(last).Digest(), backedUp.TreeAt(last).Digest());
+        var metrics = Metrics(member);
+        Assert.Equal((backedUp.Extent().Bytes, member.Archive.Reader.Extent().Bytes), (metrics["zab.backup.bytes"], metrics["zab.history.bytes"]));
+        Assert.Equal((0, 0), (metrics["zab.backup.failures"], metrics["zab.history.failures"]));
+        Assert.All(["zab.backup.age", "zab.history.age"], name => Assert.InRange(metrics[name], 0, 600));
+
+        await ensemble.StopAsync(1);
         using (var file = File.OpenWrite(ArchiveRun.List(member.Settings.HistoryArchive!.Folder)[0].Segments[^1].Path))
             file.SetLength(file.Length / 5);
 
@@ -73,6 +80,21 @@ public sealed class MemberArchiveTests : IDisposable
     [InlineData("backup.folder = \"s3://bucket\"", "backup.folder must be a folder on a mounted file system")]
     public void A_wrong_setting_is_refused(string setting, string message) =>
         Assert.Contains(message, Assert.Throws<ConfigurationException>(() => Read(setting)).Message);
+
+    private static Dictionary<string, long> Metrics(Zab member)
+    {
+        var values = new Dictionary<string, long>();
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Meter == member.Metrics.Meter && instrument.Name.Split('.') is ["zab", "backup" or "history", _])
+                listener.EnableMeasurementEvents(instrument);
+        };
+        listener.SetMeasurementEventCallback<long>((instrument, value, _, _) => values[instrument.Name] = value);
+        listener.Start();
+        listener.RecordObservableInstruments();
+        return values;
+    }
 
     private static ZabSettings Read(string settings) => ZabSettings.Read(ConfigurationFactory.ParseString($"akka.zab {{ {settings} }}"));
 }
