@@ -1,0 +1,29 @@
+namespace Akka.Zab.Client;
+
+/// <summary>What an undo of a subtree does with znodes that were created after the point that it returns to.</summary>
+public enum NewZnodes
+{
+    /// <summary>They are conflicts.</summary>
+    Refuse = 0,
+
+    /// <summary>They stay.</summary>
+    Keep = 1,
+
+    /// <summary>They are deleted, except ephemeral znodes and their ancestors.</summary>
+    Delete = 2,
+}
+
+/// <summary>The options for planning an undo.</summary>
+public sealed record UndoOptions
+{
+    internal const int MinRequestBytes = 1024;
+
+    /// <summary>False to restore a path without its descendants. An undo of a transaction ignores this.</summary>
+    public bool Recursive { get; init; } = true;
+
+    /// <summary>What happens to znodes that were created since. An undo of a transaction deletes exactly those that it created.</summary>
+    public NewZnodes NewZnodes { get; init; }
+
+    /// <summary>The servers' <c>akka.zab.client-port.max-request</c> in bytes, at least 1024. A larger undo takes several transactions.</summary>
+    public int MaxRequestBytes { get; init; } = 1_048_575;
+}

@@ -1,0 +1,167 @@
+using Akka.Zab.Client.Subtrees;
+
+namespace Akka.Zab.Client;
+
+/// <summary>Decides what an undo does with each znode. It performs no I/O.</summary>
+internal sealed class UndoPlanner
+{
+    private readonly UndoInput _input;
+    private readonly List<UndoStep> _steps = [];
+    private readonly List<UndoNote> _conflicts = [];
+    private readonly List<UndoNote> _skipped = [];
+    private readonly List<UndoNote> _warnings = [];
+    private readonly Dictionary<string, int> _deletedChildren = [];
+    private readonly HashSet<string> _parentsOfCreated = [];
+
+    private UndoPlanner(UndoInput input) => _input = input;
+
+    public static UndoPlan Plan(UndoInput input)
+    {
+        var planner = new UndoPlanner(input);
+        if (input.IsTransactionHidden)
+            planner._conflicts.Add(new("/", UndoReason.Hidden, "The transaction changed znodes that ACLs or the chroot hide.") { Zxid = input.Transaction });
+
+        // Children come first, because a znode can be deleted only if all of them are.
+        foreach (var row in input.Differences.OrderByDescending(static row => row.Path, TreeOrder)) planner.Decide(row);
+        foreach (var row in input.Ancestors.OrderByDescending(static row => row.Path, TreeOrder)) planner.DecideAncestor(row);
+
+        UndoStep[] steps =
+        [
+            .. SequenceCounters.Advance(planner._steps, [.. input.Ancestors, .. input.Differences], planner._warnings)
+                .OrderBy(static step => step.Path, TreeOrder),
+        ];
+        return new UndoPlan
+        {
+            To = input.To,
+            PlannedAt = input.Now,
+            Steps = steps,
+            Conflicts = Sorted(planner._conflicts),
+            Skipped = Sorted(planner._skipped),
+            Warnings = Sorted(planner._warnings),
+            Transactions = planner._conflicts.Count == 0 ? UndoTransactions.Of(steps, input) : [],
+        };
+
+        static UndoNote[] Sorted(List<UndoNote> notes) => [.. notes.OrderBy(static note => note.Path, TreeOrder)];
+    }
+
+    /// <summary>Says what a change did and who made it.</summary>
+    public static string Describe(HistoryChange change)
+    {
+        var what = change.Operation switch
+        {
+            HistoryOperation.Create => "It was created",
+            HistoryOperation.SetAcl => "Its ACL was set",
+            _ => change.IsDeletion ? "It was deleted" : "Its data was set",
+        };
+        return $"{what} by zxid 0x{change.Zxid:x}{(change.Identities.Count > 0 ? $" ({string.Join(", ", change.Identities)})" : "")}.";
+    }
+
+    private static Comparer<string> TreeOrder { get; } = Comparer<string>.Create(SubtreePaths.Compare);
+
+    private void Decide(ZnodeDifference row)
+    {
+        var (path, kind, then, now) = row;
+        var isKept = then is null && _input is { Transaction: null, Options.NewZnodes: NewZnodes.Keep };
+        if (_input.Chroot is null && SubtreePaths.IsWithin(path, SubtreePaths.Reserved))
+            _skipped.Add(new(path, UndoReason.Reserved, "It belongs to the ensemble."));
+        else if (now is { Stat.EphemeralOwner: not 0 } && then is null or { Stat.EphemeralOwner: not 0 })
+            _skipped.Add(new(path, UndoReason.Ephemeral, $"It is an ephemeral znode of session 0x{now.Stat.EphemeralOwner:x}."));
+        else if (then is { Stat.EphemeralOwner: not 0 } && now is null)
+            _skipped.Add(new(path, UndoReason.Ephemeral, $"It was an ephemeral znode of session 0x{then.Stat.EphemeralOwner:x}."));
+        else if (kind.HasFlag(ZnodeDifferences.Hidden) && !isKept)
+            _conflicts.Add(Hidden(path));
+        else if (now is { Stat.EphemeralOwner: not 0 })
+            _conflicts.Add(Occupied(now));
+        else if (then is null or { Stat.EphemeralOwner: not 0 })
+            DecideNew(now!);
+        else
+            Add(new UndoStep(path, now is null ? UndoActions.Create : Overwrite(kind, then, now), now, then));
+    }
+
+    private void DecideNew(PastZnode now)
+    {
+        var created = now.IsHidden
+            ? new UndoNote(now.Path, UndoReason.CreatedSince, "It was created later.")
+            : new UndoNote(now.Path, UndoReason.CreatedSince, $"It was created later, by zxid 0x{now.Stat.CreatedZxid:x}.") { Zxid = now.Stat.CreatedZxid };
+        var policy = _input.Transaction is null ? _input.Options.NewZnodes : NewZnodes.Delete;
+        if (policy == NewZnodes.Keep)
+        {
+            _skipped.Add(created);
+        }
+        else if (now.Stat.ChildCount > _deletedChildren.GetValueOrDefault(now.Path))
+        {
+            if (_input is { Transaction: null, Options.Recursive: true })
+                _skipped.Add(new(now.Path, UndoReason.HasChildren, "It was created later, but znodes below it stay."));
+            else
+                _conflicts.Add(HasChildren(now));
+        }
+        else
+        {
+            var parent = SubtreePaths.Parent(now.Path);
+            _deletedChildren[parent] = _deletedChildren.GetValueOrDefault(parent) + 1;
+            if (policy == NewZnodes.Refuse) _conflicts.Add(created);
+            else Add(new UndoStep(now.Path, UndoActions.Delete, now, null));
+        }
+    }
+
+    private UndoActions Overwrite(ZnodeDifferences kind, PastZnode then, PastZnode now)
+    {
+        if ((then.Mode, then.TimeToLive) != (now.Mode, now.TimeToLive))
+        {
+            if (now.Stat.ChildCount == 0) return UndoActions.Delete | UndoActions.Create;
+            _warnings.Add(new(now.Path, UndoReason.HasChildren, "It was recreated with another type, which it keeps because it has children."));
+        }
+        return (kind.HasFlag(ZnodeDifferences.Data) ? UndoActions.SetData : 0) | (kind.HasFlag(ZnodeDifferences.Acl) ? UndoActions.SetAcl : 0);
+    }
+
+    private void DecideAncestor(ZnodeDifference row)
+    {
+        var (path, kind, then, now) = row;
+        var isNeeded = _parentsOfCreated.Contains(path);
+        if (kind.HasFlag(ZnodeDifferences.Hidden))
+            _conflicts.Add(Hidden(path));
+        else if (then is not null && now is not null && ImportAcls.IsInterim(now.Acl, then.Acl))
+            Add(new UndoStep(path, UndoActions.SetAcl, now, then));
+        else if (isNeeded && now is { Stat.EphemeralOwner: not 0 })
+            _conflicts.Add(Occupied(now));
+        else if (isNeeded && now is null && _input.Transaction is not null)
+            _conflicts.Add(LaterChange(path) ?? new(path, UndoReason.Changed, "It was deleted later."));
+        else if (isNeeded && now is null)
+            Add(new UndoStep(path, UndoActions.Create, null, then));
+    }
+
+    private void Add(UndoStep step)
+    {
+        if (step.Actions == UndoActions.None) return;
+        if (step.Actions.HasFlag(UndoActions.Create)) _parentsOfCreated.Add(SubtreePaths.Parent(step.Path));
+        if (_input.Transaction is { } zxid && !FinishesAcl(step, zxid) && (LaterChange(step.Path) ?? ModifiedAfter(step.Current, zxid)) is { } later)
+            _conflicts.Add(later);
+        else if ((step.Actions & (UndoActions.Create | UndoActions.SetAcl)) != 0 && step.Restored is { IsAclRedacted: true } then && then.Acl.Any(ImportAcls.IsMasked))
+            _conflicts.Add(new(step.Path, UndoReason.Hidden, "Restoring its ACL needs the ADMIN permission, both then and now."));
+        else
+            _steps.Add(step);
+    }
+
+    /// <summary>True if all that remains is the ACL that an interrupted undo had yet to set. Its own writes are no conflict.</summary>
+    private static bool FinishesAcl(UndoStep step, long zxid) =>
+        step is { Actions: UndoActions.SetAcl, Current: { } now, Restored: { } then }
+        && (ImportAcls.IsInterim(now.Acl, then.Acl) || (now.Stat.CreatedZxid == zxid && now.Stat.AclVersion == 0));
+
+    private UndoNote? LaterChange(string path) => _input.LaterChanges.TryGetValue(path, out var change)
+        ? new(path, UndoReason.Changed, Describe(change)) { Zxid = change.Zxid }
+        : null;
+
+    // The history omits changes that were made while an ACL hid the znode, but its stat shows them.
+    private static UndoNote? ModifiedAfter(PastZnode? now, long zxid) => now is { Stat.ModifiedZxid: var modified } && modified > zxid
+        ? new(now.Path, UndoReason.Changed, $"It was changed by zxid 0x{modified:x}.") { Zxid = modified }
+        : null;
+
+    private static UndoNote Hidden(string path) =>
+        new(path, UndoReason.Hidden, "Comparing and restoring it needs the READ permission, both then and now.");
+
+    private static UndoNote Occupied(PastZnode now) =>
+        new(now.Path, UndoReason.Ephemeral, $"An ephemeral znode has had this path since zxid 0x{now.Stat.CreatedZxid:x}.") { Zxid = now.Stat.CreatedZxid };
+
+    private static UndoNote HasChildren(PastZnode now) =>
+        new(now.Path, UndoReason.HasChildren, $"It has children, last changed by zxid 0x{now.Stat.ChildrenZxid:x}.") { Zxid = now.Stat.ChildrenZxid };
+}

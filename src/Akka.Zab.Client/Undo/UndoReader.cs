@@ -1,0 +1,155 @@
+using Akka.Zab.Client.Subtrees;
+
+namespace Akka.Zab.Client;
+
+/// <summary>Reads the history that the plan of an undo is made from.</summary>
+internal sealed class UndoReader(ZabClient client, UndoOptions options, CancellationToken cancellationToken)
+{
+    /// <summary>Each comparison reads a subtree from disk, so more separate subtrees are compared through their common ancestor.</summary>
+    private const int MaxRoots = 8;
+
+    private const ZnodeDifferences Replaced = ZnodeDifferences.Deleted | ZnodeDifferences.Recreated | ZnodeDifferences.Hidden;
+
+    public async Task<UndoInput> ReadPathAsync(string path, HistoryPoint point)
+    {
+        SubtreePaths.Check(path);
+        await client.SyncAsync(cancellationToken).ConfigureAwait(false);
+        var input = await StartAsync(point).ConfigureAwait(false);
+        var rows = await DiffAsync(path, options.Recursive, input, static _ => true).ConfigureAwait(false);
+
+        // An empty plan would tell someone who mistyped the path that there is nothing to undo.
+        if (rows.Count == 0 && await client.CallAsync(new Exists(path), cancellationToken).ConfigureAwait(false) is ErrorReply { Error: ZabError.NoNode })
+            throw ZabException.For(ZabError.NoNode, path).Because($"The znode does not exist, and did not exist at zxid 0x{input.To.Zxid:x} either.");
+        return input with { Differences = rows, Ancestors = rows.Count == 0 ? [] : await AncestorsAsync(path, input).ConfigureAwait(false) };
+    }
+
+    public async Task<UndoInput> ReadTransactionAsync(long zxid)
+    {
+        await client.SyncAsync(cancellationToken).ConfigureAwait(false);
+        var transaction = await client.GetTransactionAsync(zxid, cancellationToken).ConfigureAwait(false);
+        var input = await StartAsync(HistoryPoint.FromZxid(zxid - 1)).ConfigureAwait(false) with { Transaction = zxid };
+        if (!transaction.IsComplete) return input with { IsTransactionHidden = true };
+
+        var affected = transaction.Changes.Select(static change => change.Path).ToHashSet();
+        var above = affected.SelectMany(AncestorsOf).ToHashSet();
+        var rows = new List<ZnodeDifference>();
+        var ancestors = new Dictionary<string, ZnodeDifference>();
+        var later = new Dictionary<string, HistoryChange>();
+        foreach (var root in RootsOf(affected))
+        {
+            foreach (var row in await DiffAsync(root, above.Contains(root), input, IsRelevant).ConfigureAwait(false))
+            {
+                if (affected.Contains(row.Path)) rows.Add(row);
+                else ancestors[row.Path] = row;
+            }
+
+            var outside = await AncestorsAsync(root, input).ConfigureAwait(false);
+            foreach (var row in outside) ancestors[row.Path] = row;
+            var since = new HistoryOptions
+            {
+                Recursive = above.Contains(root) || outside.Count > 0,
+                Since = HistoryPoint.FromZxid(zxid),
+                Until = HistoryPoint.FromZxid(input.Now.Zxid),
+            };
+            await foreach (var change in client.ReadHistoryAsync(outside is [.., var top] ? top.Path : root, since, cancellationToken).ConfigureAwait(false))
+            {
+                if (affected.Contains(change.Path) || (above.Contains(change.Path) && change.IsDeletion)) later[change.Path] = change;
+            }
+        }
+        return input with { Differences = rows, Ancestors = [.. ancestors.Values], LaterChanges = later };
+
+        bool IsRelevant(ZnodeDifference row) => affected.Contains(row.Path) || (above.Contains(row.Path) && (row.Kind & Replaced) != 0);
+    }
+
+    private async Task<UndoInput> StartAsync(HistoryPoint point)
+    {
+        var to = await client.ResolvePointAsync(point, cancellationToken).ConfigureAwait(false);
+        var range = await client.GetHistoryRangeAsync(cancellationToken).ConfigureAwait(false);
+        return new UndoInput(to, range.Newest, [], options)
+        {
+            Identities = await client.WhoAmIAsync(cancellationToken).ConfigureAwait(false),
+            Chroot = client.ChrootPath,
+        };
+    }
+
+    private async Task<List<ZnodeDifference>> DiffAsync(string path, bool recursive, UndoInput input, Func<ZnodeDifference, bool> isRelevant)
+    {
+        try
+        {
+            if (recursive)
+            {
+                return await client.DiffAsync(path, HistoryPoint.FromZxid(input.To.Zxid), HistoryPoint.FromZxid(input.Now.Zxid), cancellationToken)
+                    .Where(isRelevant).ToListAsync(cancellationToken).ConfigureAwait(false);
+            }
+
+            // A diff would load the whole subtree.
+            var (then, now) = (await FindAsync(path, input.To).ConfigureAwait(false), await FindAsync(path, input.Now).ConfigureAwait(false));
+            return Compare(then, now) is var kind and not ZnodeDifferences.None ? [new(path, kind, then, now)] : [];
+        }
+        catch (NoAuthException)
+        {
+            return [new(path, ZnodeDifferences.Hidden, new PastZnode(path, input.To) { IsHidden = true }, null)];
+        }
+    }
+
+    private static ZnodeDifferences Compare(PastZnode? then, PastZnode? now)
+    {
+        if (then is null) return now is null ? ZnodeDifferences.None : ZnodeDifferences.Created;
+        if (now is null) return ZnodeDifferences.Deleted;
+        var isRecreated = then.Stat.CreatedZxid != now.Stat.CreatedZxid;
+        var isSameData = (then.Data is null) == (now.Data is null) && then.Data.AsSpan().SequenceEqual(now.Data);
+
+        // Masked digests cannot be compared, so only the version shows that such an ACL is the same.
+        var isSameAcl = then.IsAclRedacted && then.Acl.Any(ImportAcls.IsMasked)
+            ? !isRecreated && then.Stat.AclVersion == now.Stat.AclVersion
+            : then.Acl.SequenceEqual(now.Acl);
+        return (isRecreated ? ZnodeDifferences.Recreated : 0) | (isSameData ? 0 : ZnodeDifferences.Data) | (isSameAcl ? 0 : ZnodeDifferences.Acl);
+    }
+
+    private async Task<PastZnode?> FindAsync(string path, HistoryPosition at)
+    {
+        try
+        {
+            return await client.GetDataAtAsync(path, HistoryPoint.FromZxid(at.Zxid), cancellationToken).ConfigureAwait(false);
+        }
+        catch (NoNodeException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns the ancestors that were deleted or recreated since, nearest first.</summary>
+    private async Task<List<ZnodeDifference>> AncestorsAsync(string root, UndoInput input)
+    {
+        var rows = new List<ZnodeDifference>();
+        foreach (var path in AncestorsOf(root))
+        {
+            var reply = await client.CallAsync(new GetAcl(path), cancellationToken).ConfigureAwait(false);
+            if (reply is ErrorReply { Error: ZabError.NoAuth }) break;
+            var found = reply is ErrorReply { Error: ZabError.NoNode } ? null : ZabClient.Expect<AclReply>(reply, path);
+            if (found?.Stat.CreatedZxid <= input.To.Zxid) break;
+            var now = found is null ? null : new PastZnode(path, input.Now) { Acl = found.Acl, Stat = found.Stat };
+            try
+            {
+                if (await FindAsync(path, input.To).ConfigureAwait(false) is { } then)
+                    rows.Add(new(path, now is null ? ZnodeDifferences.Deleted : ZnodeDifferences.Recreated, then, now));
+            }
+            catch (NoAuthException)
+            {
+                if (now is null) rows.Add(new(path, ZnodeDifferences.Deleted | ZnodeDifferences.Hidden, null, null));
+            }
+        }
+        return rows;
+    }
+
+    private static List<string> RootsOf(HashSet<string> paths)
+    {
+        var roots = paths.Where(path => !AncestorsOf(path).Any(paths.Contains)).ToList();
+        return roots.Count <= MaxRoots ? roots : [AncestorsOf(roots[0]).First(ancestor => roots.All(root => SubtreePaths.IsWithin(root, ancestor)))];
+    }
+
+    private static IEnumerable<string> AncestorsOf(string path)
+    {
+        while (path != "/") yield return path = SubtreePaths.Parent(path);
+    }
+}

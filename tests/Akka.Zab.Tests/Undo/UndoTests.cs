@@ -1,0 +1,310 @@
+using System.Security.Cryptography;
+using System.Text;
+using Akka.Zab.Client;
+using Akka.Zab.TestKit;
+
+namespace Akka.Zab.Tests.Undo;
+
+/// <summary>Undo through the client, against one server. Each test has its own subtree.</summary>
+public sealed class UndoTests(UndoTests.Server server) : IClassFixture<UndoTests.Server>
+{
+    private static readonly UndoOptions Small = new() { MaxRequestBytes = 1024 };
+
+    private readonly ZabClient _zab = server.Alice;
+    private readonly string _root = $"/{Guid.NewGuid():N}";
+
+    [Fact]
+    public async Task A_deleted_subtree_returns_in_one_transaction_without_its_ephemeral_znodes()
+    {
+        await _zab.CreateAsync(_root, null, acl: Acl.Creator);
+        await _zab.CreateAsync($"{_root}/container", [], CreateMode.Container);
+        await _zab.CreateAsync($"{_root}/container/a", [1], acl: [Digest("bob", Permissions.Read), .. Acl.Creator]);
+        await _zab.CreateAsync($"{_root}/ttl", [2], new CreateOptions { Mode = CreateMode.PersistentWithTtl, TimeToLive = TimeSpan.FromHours(1) });
+        var expected = await DumpAsync();
+        await _zab.CreateAsync($"{_root}/lock", [], CreateMode.Ephemeral);
+        var then = await NowAsync();
+        await _zab.DeleteAsync(_root, recursive: true);
+
+        var plan = await _zab.PlanUndoAsync(_root, then);
+        Assert.Null(await _zab.ExistsAsync(_root));
+        await _zab.ApplyUndoAsync(plan);
+
+        Assert.Equal(expected, await DumpAsync());
+        Assert.Equal(1, plan.TransactionCount);
+        Assert.Equal([($"{_root}/lock", UndoReason.Ephemeral)], Notes(plan.Skipped));
+        Assert.Equal(0, (await _zab.PlanUndoAsync(_root, then)).TransactionCount);
+    }
+
+    [Fact]
+    public async Task Deleted_ancestors_return_without_their_other_children()
+    {
+        await CreateAsync("", "/a", "/a/b");
+        var expected = await DumpAsync();
+        await CreateAsync("/c");
+        var then = await NowAsync();
+        await _zab.DeleteAsync(_root, recursive: true);
+
+        await _zab.ApplyUndoAsync(await _zab.PlanUndoAsync($"{_root}/a/b", then));
+
+        Assert.Equal(expected, await DumpAsync());
+        await Assert.ThrowsAsync<NoNodeException>(() => _zab.PlanUndoAsync($"{_root}/typo", then));
+    }
+
+    [Fact]
+    public async Task Data_acls_and_types_return_even_if_either_acl_forbids_the_write()
+    {
+        Acl[] frozen = [new(Permissions.Read | Permissions.Admin, "world", "anyone")];
+        await CreateAsync("", "/frozen");
+        await _zab.CreateAsync($"{_root}/thawed", [], acl: frozen);
+        await _zab.CreateAsync($"{_root}/type", [], CreateMode.Container);
+        var (expected, then) = (await DumpAsync(), await NowAsync());
+        await _zab.SetDataAsync($"{_root}/frozen", [9]);
+        await _zab.SetAclAsync($"{_root}/frozen", frozen);
+        await _zab.SetAclAsync($"{_root}/thawed", Acl.Open);
+        await _zab.SetDataAsync($"{_root}/thawed", null);
+        await _zab.DeleteAsync($"{_root}/type");
+        await _zab.CreateAsync($"{_root}/type", []);
+
+        Assert.Empty((await _zab.PlanUndoAsync(_root, then, new() { Recursive = false })).Steps);
+        await _zab.ApplyUndoAsync(await _zab.PlanUndoAsync(_root, then));
+
+        Assert.Equal(expected, await DumpAsync());
+    }
+
+    [Fact]
+    public async Task Newer_znodes_are_deleted_only_on_request_and_locks_never()
+    {
+        await CreateAsync("");
+        var then = await NowAsync();
+        await CreateAsync("/new", "/new/child", "/locks");
+        await _zab.CreateAsync($"{_root}/locks/held", [], CreateMode.Ephemeral);
+        await _zab.SetDataAsync(_root, [9]);
+
+        var refused = await _zab.PlanUndoAsync(_root, then);
+        Assert.Equal([($"{_root}/new", UndoReason.CreatedSince), ($"{_root}/new/child", UndoReason.CreatedSince)], Notes(refused.Conflicts));
+        Assert.EndsWith("Nothing was changed.", (await Assert.ThrowsAsync<UndoFailedException>(() => _zab.ApplyUndoAsync(refused))).Message);
+        Assert.Equal([_root], (await _zab.PlanUndoAsync(_root, then, new() { NewZnodes = NewZnodes.Keep })).Steps.Select(step => step.Path));
+
+        var plan = await _zab.PlanUndoAsync(_root, then, new() { NewZnodes = NewZnodes.Delete });
+        await _zab.ApplyUndoAsync(plan);
+        Assert.Equal([($"{_root}/locks", UndoReason.HasChildren), ($"{_root}/locks/held", UndoReason.Ephemeral)], Notes(plan.Skipped));
+        Assert.Equal(["locks"], (await _zab.GetChildrenAsync(_root)).Names);
+        Assert.NotNull(await _zab.ExistsAsync($"{_root}/locks/held"));
+    }
+
+    [Fact]
+    public async Task An_ephemeral_znode_is_not_replaced()
+    {
+        await CreateAsync("");
+        var then = await NowAsync();
+        await _zab.DeleteAsync(_root);
+        await _zab.CreateAsync(_root, [], CreateMode.Ephemeral);
+
+        Assert.Equal([(_root, UndoReason.Ephemeral)], Notes((await _zab.PlanUndoAsync(_root, then, new() { NewZnodes = NewZnodes.Delete })).Conflicts));
+    }
+
+    [Fact]
+    public async Task A_transaction_is_reversed_and_later_changes_to_other_znodes_stay()
+    {
+        var gone = Enumerable.Range(0, 10).Select(i => $"/{i}").ToArray();
+        await CreateAsync(["", "/set", .. gone]);
+        await _zab.SetDataAsync(_root, [9]);
+        var expected = await DumpAsync();
+        await _zab.SetDataAsync(_root, [8]);
+        await _zab.MultiAsync([new SetData($"{_root}/set", [9]), new Create($"{_root}/new", [], Acl.Open), .. gone.Select(name => new Delete(_root + name))]);
+        var zxid = await LastZxidAsync();
+        await _zab.SetDataAsync(_root, [9]);
+
+        await _zab.ApplyUndoAsync(await _zab.PlanUndoAsync(zxid));
+
+        Assert.Equal(expected, await DumpAsync());
+        var again = await _zab.PlanUndoAsync(zxid);
+        Assert.Equal((0, 0), (again.TransactionCount, again.Conflicts.Count));
+    }
+
+    [Theory]
+    [InlineData("set", "data", "/a")]
+    [InlineData("set", "acl", "/a")]
+    [InlineData("set", "delete", "/a")]
+    [InlineData("create", "child", "/a")]
+    [InlineData("delete", "create", "/a")]
+    [InlineData("delete", "parent", "")]
+    public async Task A_transaction_is_not_reversed_after_a_later_change(string undone, string later, string conflict)
+    {
+        await CreateAsync("", "/a");
+        if (undone != "create") await ChangeAsync(undone);
+        var zxid = await LastZxidAsync();
+        var changed = await ChangeAsync(later);
+
+        var plan = await _zab.PlanUndoAsync(zxid);
+
+        var note = Assert.Single(plan.Conflicts);
+        Assert.Equal((_root + conflict, changed, 0), (note.Path, note.Zxid, plan.TransactionCount));
+        Assert.Contains($"0x{changed:x}", note.Message);
+    }
+
+    [Theory]
+    [InlineData("set", "data")]
+    [InlineData("set", "acl")]
+    [InlineData("set", "delete")]
+    [InlineData("set", "delete create set")]
+    [InlineData("create", "child")]
+    [InlineData("delete", "create")]
+    [InlineData("delete", "parent root")]
+    public async Task A_change_after_the_preview_is_not_overwritten(string undone, string later)
+    {
+        await CreateAsync("", "/a");
+        if (undone != "create") await ChangeAsync(undone);
+        var plan = await _zab.PlanUndoAsync(await LastZxidAsync());
+        var changed = 0L;
+        foreach (var change in later.Split(' ')) changed = await ChangeAsync(change);
+
+        var refused = await Assert.ThrowsAsync<UndoFailedException>(() => _zab.ApplyUndoAsync(plan));
+
+        Assert.Contains($"0x{changed:x}", refused.Message);
+        Assert.Equal((0, changed), (refused.AppliedTransactions, await LastZxidAsync()));
+    }
+
+    [Theory]
+    [InlineData(Permissions.None)]
+    [InlineData(Permissions.Read)]
+    public async Task What_acls_hide_is_not_restored(Permissions ofBob)
+    {
+        await CreateAsync("", "/open");
+        await _zab.CreateAsync($"{_root}/secret", [1], acl: [Digest("bob", ofBob), .. Acl.Creator]);
+        var then = await NowAsync();
+        await _zab.MultiAsync([new Delete($"{_root}/open"), new Delete($"{_root}/secret")]);
+
+        foreach (var plan in new[] { await server.Bob.PlanUndoAsync(_root, then), await server.Bob.PlanUndoAsync(await LastZxidAsync()) })
+            Assert.Equal((UndoReason.Hidden, 0), (Assert.Single(plan.Conflicts).Reason, plan.TransactionCount));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task An_undo_that_is_interrupted_after_each_transaction_is_finished_by_repeating_it(bool byZxid)
+    {
+        await CreateAsync("");
+        await _zab.CreateAsync($"{_root}/queue", []);
+        var items = new List<string>();
+        for (var i = 0; i < 12; i++) items.Add((await _zab.CreateAsync($"{_root}/queue/item-", new byte[400], CreateMode.PersistentSequential)).Path);
+        foreach (var item in items[..9]) await _zab.DeleteAsync(item);
+        await _zab.SetAclAsync($"{_root}/queue", [Digest("alice", Permissions.Read | Permissions.Delete | Permissions.Admin)]);
+        var (expected, then) = (await DumpAsync(), await NowAsync());
+        await _zab.MultiAsync([.. items[9..].Select(item => new Delete(item)), new Delete($"{_root}/queue")]);
+        var zxid = await LastZxidAsync();
+
+        var runs = 0;
+        while (await (byZxid ? _zab.PlanUndoAsync(zxid, Small) : _zab.PlanUndoAsync(_root, then, Small)) is { TransactionCount: > 0 } plan)
+        {
+            using var interrupt = new CancellationTokenSource();
+            var failure = await Record.ExceptionAsync(() => _zab.ApplyUndoAsync(plan, new Interrupter(interrupt), interrupt.Token));
+            Assert.Equal(plan.TransactionCount > 1, failure is OperationCanceledException);
+            Assert.InRange(++runs, 1, 20);
+        }
+
+        Assert.InRange(runs, 4, 20);
+        Assert.Equal(expected, await DumpAsync());
+        await _zab.SetAclAsync($"{_root}/queue", Acl.Open);
+        Assert.EndsWith("item-0000000012", (await _zab.CreateAsync($"{_root}/queue/item-", [], CreateMode.PersistentSequential)).Path);
+    }
+
+    [Fact]
+    public async Task More_than_a_request_holds_is_restored_in_several_transactions()
+    {
+        await CreateAsync("");
+        await _zab.CreateAsync($"{_root}/largest", new byte[1_048_575 - 47 - _root.Length - "/largest".Length]);
+        foreach (var chunk in Enumerable.Range(0, 3000).Chunk(1000))
+            await _zab.MultiAsync([.. chunk.Select(i => new Create($"{_root}/{i}", new byte[300], Acl.Open))]);
+        var (expected, then) = (await DumpAsync(), await NowAsync());
+        await _zab.MultiAsync([.. (await _zab.GetChildrenAsync(_root)).Names.Select(name => new Delete($"{_root}/{name}"))]);
+
+        var plan = await _zab.PlanUndoAsync(_root, then);
+        await _zab.ApplyUndoAsync(plan);
+
+        Assert.Equal(3, plan.TransactionCount);
+        Assert.Equal(expected, await DumpAsync());
+    }
+
+    [Theory]
+    [InlineData("item-0000000000", 0, false)]
+    [InlineData("item-0000100000", 100_000, false)]
+    [InlineData("item-0000100001", 0, true)]
+    [InlineData("time-1798345000", 0, false)]
+    public void A_sequence_counter_is_advanced_up_to_a_limit(string child, int advance, bool warns)
+    {
+        ZnodeDifference Deleted(string path, Stat stat) =>
+            new(path, ZnodeDifferences.Deleted, new PastZnode(path, default) { Acl = Acl.Open, Stat = stat }, null);
+        ZnodeDifference[] rows = [Deleted("/q", new Stat { ChildrenVersion = 399_999, ChildCount = 1 }), Deleted($"/q/{child}", default)];
+
+        var plan = UndoPlanner.Plan(new UndoInput(default, default, rows, new UndoOptions()));
+
+        Assert.Equal((advance, warns), (plan.Steps[0].CounterAdvance, plan.Warnings is [{ Reason: UndoReason.CounterBehind }]));
+    }
+
+    private static Acl Digest(string user, Permissions permissions) =>
+        new(permissions, "digest", $"{user}:{Convert.ToBase64String(SHA1.HashData(Encoding.UTF8.GetBytes($"{user}:secret")))}");
+
+    private static IEnumerable<(string, UndoReason)> Notes(IEnumerable<UndoNote> notes) => notes.Select(note => (note.Path, note.Reason));
+
+    private async Task CreateAsync(params string[] paths)
+    {
+        foreach (var path in paths) await _zab.CreateAsync(_root + path, Encoding.UTF8.GetBytes(path));
+    }
+
+    private async Task<long> ChangeAsync(string change)
+    {
+        var path = $"{_root}/a";
+        await (change switch
+        {
+            "set" => _zab.SetDataAsync(path, [1]),
+            "data" => _zab.SetDataAsync(path, [2]),
+            "acl" => _zab.SetAclAsync(path, Acl.Creator),
+            "create" => _zab.CreateAsync(path, [3]),
+            "delete" => _zab.DeleteAsync(path),
+            "child" => CreateAsync("/a/child"),
+            "parent" => _zab.DeleteAsync(_root),
+            _ => CreateAsync(""),
+        });
+        return await LastZxidAsync();
+    }
+
+    private async Task<long> LastZxidAsync() => (await _zab.GetHistoryRangeAsync()).Newest.Zxid;
+
+    private async Task<HistoryPoint> NowAsync() => HistoryPoint.FromZxid(await LastZxidAsync());
+
+    /// <summary>Reads through the history, because no other request shows the type of a znode.</summary>
+    private async Task<List<string>> DumpAsync() => await _zab.ReadTreeAtAsync(_root, await NowAsync())
+        .Select(znode => $"{znode.Path} {(znode.Data is null ? "null" : Convert.ToBase64String(znode.Data))} {string.Join(',', znode.Acl)} {znode.Mode} {znode.TimeToLive}")
+        .ToListAsync();
+
+    private sealed class Interrupter(CancellationTokenSource source) : IProgress<int>
+    {
+        public void Report(int value) => source.Cancel();
+    }
+
+    public sealed class Server : IAsyncLifetime
+    {
+        private TestEnsemble _ensemble = null!;
+
+        public ZabClient Alice { get; private set; } = null!;
+
+        public ZabClient Bob { get; private set; } = null!;
+
+        public async Task InitializeAsync()
+        {
+            // The ensemble's own deletes would come between the zxids that the tests compare.
+            _ensemble = await TestEnsemble.StartAsync(1, "akka.zab { extended-types = on, container.check-interval = 1h }");
+            Alice = await ConnectAsync("alice");
+            Bob = await ConnectAsync("bob");
+        }
+
+        public async Task DisposeAsync() => await _ensemble.DisposeAsync();
+
+        private Task<ZabClient> ConnectAsync(string user) => _ensemble.ConnectAsync(new ZabClientOptions
+        {
+            SessionTimeout = TimeSpan.FromMinutes(5),
+            Credentials = [new AddAuth("digest", Encoding.UTF8.GetBytes($"{user}:secret"))],
+        });
+    }
+}
