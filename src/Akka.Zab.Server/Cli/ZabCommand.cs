@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Akka.Zab.Server.Cli.Backups;
 using Akka.Zab.Server.Cli.Dev;
+using Akka.Zab.Server.Cli.History;
 using Akka.Zab.Server.Cli.Inspection;
 using Akka.Zab.Server.Cli.Locks;
 using Akka.Zab.Server.Cli.Subtrees;
@@ -32,6 +33,9 @@ internal static class ZabCommand
             WriteCommands.Create(),
             WriteCommands.Set(),
             WriteCommands.Delete(),
+            HistoryCommand.Create(),
+            DiffCommand.Create(),
+            UndoCommand.Create(),
             ExportCommand.Create(),
             ImportCommand.Create(),
             LockCommand.Create(),

@@ -41,7 +41,7 @@ internal static class InspectCommand
         if (new[] { request.Transactions, request.List is not null, request.Get is not null }.Count(static given => given) > 1)
             throw new RefusedException("Give only one of --transactions, --ls and --get.", ExitCode.Usage);
         if ((request.List ?? request.Get) is { } path && !PathRules.IsValid(path))
-            throw new RefusedException($"'{TransactionPrint.Escape(path)}' is not an absolute znode path, such as /config.", ExitCode.Usage);
+            throw new RefusedException($"'{TerminalText.Escape(path)}' is not an absolute znode path, such as /config.", ExitCode.Usage);
         try
         {
             if (Directory.Exists(request.Source)) InspectFolder(request);

@@ -1,9 +1,8 @@
-using System.Globalization;
 using System.Text;
 using System.Text.Json;
-using System.Text.Unicode;
 using Akka.Zab.Admin.Znodes;
 using Akka.Zab.Client;
+using Akka.Zab.Server.Cli.Output;
 using Akka.Zab.Server.Cli.Znodes;
 using Akka.Zab.Tree;
 
@@ -12,8 +11,6 @@ namespace Akka.Zab.Server.Cli.Inspection;
 /// <summary>Formats transactions as text and as JSON. Session passwords and the password hashes of ACLs are left out.</summary>
 internal static class TransactionPrint
 {
-    const int PreviewLength = 60;
-
     /// <summary>One line. The mark precedes everything that a client has chosen, so that no path or value can imitate it.</summary>
     public static string Text(LoggedTxn txn, TxnAuthor? author, bool isCommitted) =>
         $"{Zxid.Text(txn.Header.Zxid)} {ReadCommands.Time(txn.Header.Time)} session 0x{txn.Header.SessionId:x} "
@@ -26,19 +23,11 @@ internal static class TransactionPrint
         writer.WriteString("time", DateTimeOffset.FromUnixTimeMilliseconds(txn.Header.Time));
         writer.WriteString("session", $"0x{txn.Header.SessionId:x}");
         writer.WriteString("address", author?.Address);
-        Add(writer, "identities", author?.Identities ?? []);
+        ZnodePrint.Write(writer, "identities", author?.Identities ?? []);
         writer.WriteBoolean("committed", isCommitted);
         Add(writer, txn.Body);
         writer.WriteEndObject();
     }
-
-    /// <summary>Escapes the characters that a terminal would interpret or hide.</summary>
-    public static string Escape(string text) => text.Any(NeedsEscape)
-        ? string.Concat(text.Select(static c => c is '\\' or '"' ? $"\\{c}" : NeedsEscape(c) ? $"\\u{(int)c:x4}" : $"{c}"))
-        : text;
-
-    static bool NeedsEscape(char c) => c is '\\' or '"' || char.GetUnicodeCategory(c)
-        is UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator;
 
     static string Operation(Txn txn) => txn switch
     {
@@ -57,38 +46,24 @@ internal static class TransactionPrint
 
     // Identities are quoted, because a client chooses them and they may contain spaces.
     static string Text(TxnAuthor? author) =>
-        (author?.Address is { } address ? $"from {Escape(address)} " : "")
-        + (author is { Identities.Count: > 0 } ? $"as {string.Join(',', author.Identities.Select(static name => $"\"{Escape(name)}\""))} " : "");
+        (author?.Address is { } address ? $"from {TerminalText.Escape(address)} " : "")
+        + (author is { Identities.Count: > 0 } ? $"as {string.Join(',', author.Identities.Select(static name => $"\"{TerminalText.Escape(name)}\""))} " : "");
 
     static string Text(Txn txn) => Operation(txn) + txn switch
     {
-        CreateTxn create => $" {Escape(create.Path)} {Preview(create.Data)}" + (create.EphemeralOwner == 0 ? "" : " ephemeral")
+        CreateTxn create => $" {TerminalText.Escape(create.Path)} {TerminalText.Preview(create.Data)}" + (create.EphemeralOwner == 0 ? "" : " ephemeral")
             + (AclRules.IsOpen(create.Acl) ? "" : $" acl {Text(create.Acl)}"),
-        DeleteTxn delete => $" {Escape(delete.Path)}",
-        SetDataTxn set => $" {Escape(set.Path)} {Preview(set.Data)} version {set.Version}",
-        SetAclTxn set => $" {Escape(set.Path)} {Text(set.Acl)}",
+        DeleteTxn delete => $" {TerminalText.Escape(delete.Path)}",
+        SetDataTxn set => $" {TerminalText.Escape(set.Path)} {TerminalText.Preview(set.Data)} version {set.Version}",
+        SetAclTxn set => $" {TerminalText.Escape(set.Path)} {Text(set.Acl)}",
         MultiTxn multi => $" {string.Join("; ", multi.Parts.Select(Text))}",
         OpenSessionTxn open => $" timeout {open.TimeoutMs} ms",
-        CloseSessionTxn { Ephemerals.Length: > 0 } close => $" deletes {string.Join(", ", close.Ephemerals.Select(Escape))}",
-        ReconfigTxn reconfig => $" \"{Escape(Encoding.UTF8.GetString(reconfig.Config))}\"",
+        CloseSessionTxn { Ephemerals.Length: > 0 } close => $" deletes {string.Join(", ", close.Ephemerals.Select(TerminalText.Escape))}",
+        ReconfigTxn reconfig => $" {TerminalText.Quote(Encoding.UTF8.GetString(reconfig.Config))}",
         _ => "",
     };
 
-    static string Text(IReadOnlyList<Acl> acl) => string.Join(", ", acl.Select(static entry => Escape(Entry(entry))));
-
-    static string Entry(Acl entry) =>
-        $"{entry.Scheme}:{(entry.Scheme == "digest" ? entry.Id.Split(':')[0] + ":x" : entry.Id)}:"
-        + string.Concat("rwcda".Where((_, bit) => ((int)entry.Permissions & (1 << bit)) != 0));
-
-    static string Preview(byte[]? data)
-    {
-        if (data is null) return "null";
-        if (!Utf8.IsValid(data)) return $"({data.Length} bytes)";
-        var text = Encoding.UTF8.GetString(data, 0, Math.Min(data.Length, 4 * PreviewLength));
-        return text.Length <= PreviewLength && data.Length < 4 * PreviewLength
-            ? $"\"{Escape(text)}\""
-            : $"\"{Escape(string.Concat(text.EnumerateRunes().Take(PreviewLength)))}\"... ({data.Length} bytes)";
-    }
+    static string Text(IReadOnlyList<Acl> acl) => string.Join(", ", acl.Select(static entry => TerminalText.Escape(ZnodePrint.Entry(entry))));
 
     static void Add(Utf8JsonWriter writer, Txn txn)
     {
@@ -99,7 +74,7 @@ internal static class TransactionPrint
                 writer.WriteString("path", create.Path);
                 ZnodeJson.Add(writer, create.Data);
                 writer.WriteBoolean("ephemeral", create.EphemeralOwner != 0);
-                Add(writer, "acl", create.Acl.Select(Entry));
+                ZnodePrint.Write(writer, "acl", create.Acl.Select(ZnodePrint.Entry));
                 break;
             case DeleteTxn delete:
                 writer.WriteString("path", delete.Path);
@@ -111,7 +86,7 @@ internal static class TransactionPrint
                 break;
             case SetAclTxn set:
                 writer.WriteString("path", set.Path);
-                Add(writer, "acl", set.Acl.Select(Entry));
+                ZnodePrint.Write(writer, "acl", set.Acl.Select(ZnodePrint.Entry));
                 break;
             case MultiTxn multi:
                 writer.WriteStartArray("operations");
@@ -127,17 +102,11 @@ internal static class TransactionPrint
                 writer.WriteNumber("timeoutMs", open.TimeoutMs);
                 break;
             case CloseSessionTxn close:
-                Add(writer, "deleted", close.Ephemerals);
+                ZnodePrint.Write(writer, "deleted", close.Ephemerals);
                 break;
             case ReconfigTxn reconfig:
                 ZnodeJson.Add(writer, reconfig.Config);
                 break;
         }
-    }
-
-    static void Add(Utf8JsonWriter writer, string name, IEnumerable<string> values)
-    {
-        writer.WritePropertyName(name);
-        ZnodeJson.Write(writer, values);
     }
 }

@@ -4,19 +4,27 @@ using System.Runtime.CompilerServices;
 using Akka.Zab.Admin.Znodes;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
+using Akka.Zab.Server.Cli.History;
 
 namespace Akka.Zab.Server.Cli.Znodes;
 
 /// <summary><c>zab get</c>, <c>ls</c>, <c>stat</c> and <c>watch</c>.</summary>
 internal static class ReadCommands
 {
-    public static Command Get() => new ZnodeCommand("get", "Prints the data of a znode.", "zab get /config")
-        .Reads(async (client, request, stop) =>
+    public static Command Get()
+    {
+        var at = AtOption.Create();
+        var command = new ZnodeCommand("get", "Prints the data of a znode.", "zab get /config");
+        command.Command.Options.Add(at);
+        return command.Reads(async (client, request, stop) =>
         {
-            var reply = await client.GetDataAsync(request.Path, ReadConsistency.Linearizable, cancellation: stop);
+            var reply = request.Line.GetValue(at) is { } point
+                ? await AtOption.GetAsync(client, request.Path, point, stop)
+                : await client.GetDataAsync(request.Path, ReadConsistency.Linearizable, cancellation: stop);
             if (request.Json) ZnodePrint.Print(writer => ZnodeJson.Write(writer, request.Path, reply.Data, reply.Stat));
             else Print(reply.Data ?? []);
         });
+    }
 
     public static Command Stat() => new ZnodeCommand("stat", "Prints the versions, times and sizes of a znode.", "zab stat /config")
         .Reads(async (client, request, stop) =>
@@ -30,13 +38,15 @@ internal static class ReadCommands
     public static Command List()
     {
         var recursive = new Option<bool>("--recursive", "-R") { Description = "List all descendants, with their full paths." };
+        var at = AtOption.Create();
         var command = new ZnodeCommand("ls", "Lists the children of a znode.", "zab ls -R /services");
         command.Command.Options.Add(recursive);
+        command.Command.Options.Add(at);
         return command.Reads(async (client, request, stop) =>
         {
             await client.SyncAsync(stop);
-            var names = request.Line.GetValue(recursive)
-                ? BelowAsync(client, request.Path, stop)
+            var names = request.Line.GetValue(at) is { } point ? await AtOption.ListAsync(client, request.Path, point, request.Line.GetValue(recursive), stop)
+                : request.Line.GetValue(recursive) ? BelowAsync(client, request.Path, stop)
                 : (await client.GetChildrenAsync(request.Path, cancellation: stop)).Names.Order(StringComparer.Ordinal).ToAsyncEnumerable();
             if (request.Json)
             {

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Akka.Zab.Admin.Znodes;
+using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
 
 namespace Akka.Zab.Server.Cli.Znodes;
@@ -28,4 +29,15 @@ internal static class ZnodePrint
         }
         writer.WriteEndObject();
     }
+
+    public static void Write(Utf8JsonWriter writer, string name, IEnumerable<string> values)
+    {
+        writer.WritePropertyName(name);
+        ZnodeJson.Write(writer, values);
+    }
+
+    /// <summary>Formats an ACL entry as ZooKeeper's CLI does, but without a password hash.</summary>
+    public static string Entry(Acl entry) =>
+        $"{entry.Scheme}:{(entry.Scheme == "digest" ? entry.Id.Split(':')[0] + ":x" : entry.Id)}:"
+        + string.Concat("rwcda".Where((_, bit) => ((int)entry.Permissions & (1 << bit)) != 0));
 }

@@ -1,0 +1,85 @@
+using System.CommandLine;
+using Akka.Zab.Client;
+using Akka.Zab.Server.Cli.Output;
+using Akka.Zab.Server.Cli.Znodes;
+
+namespace Akka.Zab.Server.Cli.History;
+
+/// <summary><c>zab diff</c>.</summary>
+internal static class DiffCommand
+{
+    public static Command Create()
+    {
+        var from = PointOptions.Argument("from", $"The first point. {PointOptions.Forms}");
+        var to = PointOptions.Argument("to", "The second point, or \"now\".", isEnd: true);
+        var path = new Argument<string>("path") { Description = "The root of the subtree to compare.", DefaultValueFactory = _ => "/" };
+        var json = JsonOutput.Option();
+        var session = new EnsembleSession();
+        var command = new Command("diff", "Lists the znodes that differ between two points in history. Example: zab diff 1h now /config") { from, to, path, json };
+        foreach (var option in session.Options) command.Options.Add(option);
+        command.SetAction((parsed, stop) => session.RunAsync(
+            parsed,
+            client => CompareAsync(client, parsed.GetRequiredValue(path), parsed.GetValue(from)!.Value, PointOptions.End(parsed, to.Name), parsed.GetValue(json), stop),
+            stop,
+            Timeout.InfiniteTimeSpan));
+        return command;
+    }
+
+    static async Task CompareAsync(ZabClient client, string path, HistoryPoint from, HistoryPoint? to, bool json, CancellationToken stop)
+    {
+        await client.SyncAsync(stop);
+        var first = await client.ResolvePointAsync(from, stop);
+        var second = to is { } end ? await client.ResolvePointAsync(end, stop) : (await client.GetHistoryRangeAsync(stop)).Newest;
+        var rows = HistoryPrint.WithProgressAsync(client.DiffAsync(path, HistoryPoint.FromZxid(first.Zxid), HistoryPoint.FromZxid(second.Zxid), stop));
+        if (json)
+        {
+            var all = await rows.ToListAsync(stop);
+            ZnodePrint.Print(writer =>
+            {
+                writer.WriteStartObject();
+                writer.WriteString("zone", TimeZoneInfo.Local.Id);
+                HistoryPrint.Write(writer, "from", first);
+                HistoryPrint.Write(writer, "to", second);
+                HistoryPrint.Write(writer, "differences", all, row =>
+                {
+                    writer.WriteString("path", row.Path);
+                    ZnodePrint.Write(writer, "kinds", HistoryPrint.Names(row.Kind));
+                    HistoryPrint.Write(writer, "before", row.Before);
+                    HistoryPrint.Write(writer, "after", row.After);
+                });
+                writer.WriteEndObject();
+            });
+            return;
+        }
+
+        Console.Error.WriteLine($"From {HistoryPrint.Point(from, first)}");
+        Console.Error.WriteLine($"to   {HistoryPrint.Point(to, second)}");
+        var isSame = true;
+        await foreach (var row in rows)
+        {
+            isSame = false;
+            Console.WriteLine(Row(row));
+        }
+        if (isSame) Console.Error.WriteLine("No differences were found.");
+    }
+
+    static string Row(ZnodeDifference row)
+    {
+        var verb = row switch
+        {
+            { Before: null } => "created",
+            { After: null } => "deleted",
+            _ when row.Kind.HasFlag(ZnodeDifferences.Recreated) => "recreated",
+            { Kind: ZnodeDifferences.Hidden } => "unknown",
+            _ => "changed",
+        };
+        var detail = row switch
+        {
+            _ when row.Kind.HasFlag(ZnodeDifferences.Hidden) => "(hidden by its ACL)",
+            { Before: { } before, After: { } after } =>
+                HistoryPrint.Change(before, after, row.Kind.HasFlag(ZnodeDifferences.Data), row.Kind.HasFlag(ZnodeDifferences.Acl)),
+            _ => TerminalText.Preview((row.Before ?? row.After)!.Data),
+        };
+        return $"{verb,-9}  {TerminalText.Escape(row.Path)}  {detail}".TrimEnd();
+    }
+}

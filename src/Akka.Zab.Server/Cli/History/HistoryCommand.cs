@@ -1,0 +1,111 @@
+using System.CommandLine;
+using System.Text.Json;
+using Akka.Zab.Client;
+using Akka.Zab.Server.Cli.Output;
+using Akka.Zab.Server.Cli.Znodes;
+
+namespace Akka.Zab.Server.Cli.History;
+
+/// <summary><c>zab history</c>. The table goes to standard output, and the remarks on it to standard error.</summary>
+internal static class HistoryCommand
+{
+    const int DefaultLimit = 100;
+
+    public static Command Create()
+    {
+        var recursive = new Option<bool>("--recursive", "-R") { Description = "Include the changes of all descendants." };
+        var since = PointOptions.Option("--since", "Only changes after this point.");
+        var until = PointOptions.Option("--until", "Only changes up to this point.", isEnd: true);
+        var limit = new Option<int>("--limit") { Description = "The most changes to list; 0 for all.", HelpName = "N", DefaultValueFactory = _ => DefaultLimit };
+        limit.Validators.Add(result =>
+        {
+            if (result.Tokens is [{ Value: ['-', ..] }]) result.AddError("--limit must be 0 or more.");
+        });
+        var command = new ZnodeCommand(
+            "history", "Lists who changed or deleted a znode, newest first, and says how to bring back what was deleted.", "zab history -R /config --since 1h");
+        foreach (var option in new Option[] { recursive, since, until, limit }) command.Command.Options.Add(option);
+        return command.Reads((client, request, stop) => ListAsync(
+            client,
+            request,
+            new HistoryOptions { Recursive = request.Line.GetValue(recursive), Since = request.Line.GetValue(since), Until = PointOptions.End(request.Line, until.Name) },
+            request.Line.GetValue(limit) is > 0 and < int.MaxValue and var most ? most : null,
+            stop));
+    }
+
+    static async Task ListAsync(ZabClient client, ZnodeRequest request, HistoryOptions options, int? limit, CancellationToken stop)
+    {
+        await client.SyncAsync(stop);
+        var range = await client.GetHistoryRangeAsync(stop);
+        var roots = new DeletedRoots(request.Path);
+        var changes = new List<HistoryChange>();
+        var (count, hasMore) = (0, false);
+        await foreach (var change in HistoryPrint.WithProgressAsync(client.ReadHistoryAsync(request.Path, options with { Limit = limit + 1 }, stop)))
+        {
+            if (hasMore = count == limit) break;
+            if (count++ == 0 && !request.Json) Console.WriteLine(Row("TIME", "ZXID", "OPERATION", "SESSION", "CLIENT", "IDENTITY", "PATH"));
+            if (request.Json) changes.Add(change);
+            else Console.WriteLine(Row(change));
+            roots.Add(change);
+        }
+
+        var deletions = new List<SubtreeDeletion>();
+        foreach (var root in roots.Largest)
+            if (await SubtreeDeletion.FindAsync(client, root.Path, root.Zxid, stop) is { } deletion) deletions.Add(deletion);
+        if (request.Json)
+        {
+            ZnodePrint.Print(writer => Write(writer, changes, hasMore, range.Oldest, deletions));
+            return;
+        }
+
+        if (count == 0) Console.Error.WriteLine($"No changes were found.{(options.Recursive ? "" : " -R includes those of descendants.")}");
+        Console.Error.WriteLine($"Times are in {HistoryPrint.Zone(range.Newest.Time)}.");
+        if (hasMore) Console.Error.WriteLine($"These are the newest {count} changes; --limit 0 lists all.");
+        else if (options.Since is null) Console.Error.WriteLine($"This server's history reaches back to {HistoryPrint.Point(null, range.Oldest)}.");
+        foreach (var deletion in deletions) Console.Error.WriteLine($"{deletion} To bring it back:{Environment.NewLine}  {deletion.UndoCommand}");
+    }
+
+    /// <summary>Formats a change. The columns have fixed widths, so that each row can be printed as it arrives.</summary>
+    public static string Row(HistoryChange change) => Row(
+        HistoryPrint.Time(change.Time),
+        HistoryPrint.Zxid(change.Zxid),
+        Name(change.Operation),
+        change.SessionId == 0 ? "-" : $"0x{change.SessionId:x}",
+        change.IsAuthorHidden ? "(hidden)" : TerminalText.Escape(change.Address ?? "-"),
+        HistoryPrint.Identities(change),
+        TerminalText.Escape(change.Path));
+
+    static string Row(string time, string zxid, string operation, string session, string address, string identity, string path) =>
+        $"{time,-23}  {zxid,-12}  {operation,-14}  {session,-18}  {address,-15}  {identity,-16}  {path}";
+
+    static string Name(HistoryOperation operation) => HistoryPrint.Names(operation).Single();
+
+    static void Write(Utf8JsonWriter writer, List<HistoryChange> changes, bool hasMore, HistoryPosition oldest, List<SubtreeDeletion> deletions)
+    {
+        writer.WriteStartObject();
+        writer.WriteString("zone", TimeZoneInfo.Local.Id);
+        HistoryPrint.Write(writer, "oldest", oldest);
+        HistoryPrint.Write(writer, "changes", changes, change => Add(writer, change));
+        writer.WriteBoolean("more", hasMore);
+        HistoryPrint.Write(writer, "deletions", deletions, deletion =>
+        {
+            Add(writer, deletion.Last);
+            writer.WriteNumber("znodes", deletion.Count);
+            writer.WriteString("undoTo", HistoryPrint.Zxid(deletion.First.Zxid - 1));
+        });
+        writer.WriteEndObject();
+    }
+
+    static void Add(Utf8JsonWriter writer, HistoryChange change)
+    {
+        writer.WriteString("time", change.Time.ToLocalTime());
+        writer.WriteString("zxid", HistoryPrint.Zxid(change.Zxid));
+        writer.WriteString("operation", Name(change.Operation));
+        writer.WriteString("path", change.Path);
+        writer.WriteString("session", change.SessionId == 0 ? null : $"0x{change.SessionId:x}");
+        writer.WriteString("address", change.Address);
+        ZnodePrint.Write(writer, "identities", change.Identities);
+        if (change.IsAuthorHidden) writer.WriteBoolean("authorHidden", true);
+        if (change.Version is { } version) writer.WriteNumber("version", version);
+        if (change.DataLength is { } bytes) writer.WriteNumber("bytes", bytes);
+    }
+}

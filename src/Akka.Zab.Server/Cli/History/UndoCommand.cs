@@ -1,0 +1,146 @@
+using System.CommandLine;
+using Akka.Zab.Client;
+using Akka.Zab.Server.Cli.Output;
+using Akka.Zab.Server.Cli.Znodes;
+
+namespace Akka.Zab.Server.Cli.History;
+
+/// <summary><c>zab undo</c>: plans, shows the plan, asks, and applies it.</summary>
+internal sealed class UndoCommand
+{
+    readonly Argument<string> _target = new("target") { Description = "The zxid of one transaction to reverse, or the path of a subtree to restore." };
+    readonly Option<HistoryPoint?> _to = PointOptions.Option("--to", "With a path: the point to return to.");
+    readonly Option<bool> _keepNew = new("--keep-new") { Description = "With a path: keep the znodes that were created after the point." };
+    readonly Option<bool> _deleteNew = new("--delete-new") { Description = "With a path: delete the znodes that were created after the point." };
+    readonly Option<bool> _dryRun = new("--dry-run") { Description = "Show the preview, and change nothing." };
+    readonly Option<bool> _yes = new("--yes") { Description = "Do not ask for confirmation." };
+    readonly Option<bool> _json = JsonOutput.Option();
+    readonly EnsembleSession _session = new();
+
+    readonly Option<int> _maxRequest = new("--max-request")
+    {
+        Description = "The servers' akka.zab.client-port.max-request. A larger undo takes several transactions.",
+        HelpName = "BYTES",
+        DefaultValueFactory = _ => new UndoOptions().MaxRequestBytes,
+    };
+
+    public static Command Create()
+    {
+        var undo = new UndoCommand();
+        var command = new Command(
+            "undo",
+            "Reverses a transaction, or restores a deleted or overwritten subtree, after a preview. "
+            + "Example: zab undo 0x10000002a, or zab undo /config --to 10m")
+        {
+            undo._target, undo._to, undo._keepNew, undo._deleteNew, undo._dryRun, undo._yes, undo._maxRequest, undo._json,
+        };
+        foreach (var option in undo._session.Options) command.Options.Add(option);
+        command.SetAction((parsed, stop) =>
+        {
+            var request = undo.Read(parsed);
+            return undo._session.RunAsync(parsed, client => undo.RunAsync(client, request, parsed, stop), stop, Timeout.InfiniteTimeSpan);
+        });
+        return command;
+    }
+
+    /// <exception cref="RefusedException">The command line is invalid.</exception>
+    Request Read(ParseResult parsed)
+    {
+        var (target, to, keep, delete) = (parsed.GetRequiredValue(_target), parsed.GetValue(_to), parsed.GetValue(_keepNew), parsed.GetValue(_deleteNew));
+        var options = new UndoOptions
+        {
+            NewZnodes = keep ? NewZnodes.Keep : delete ? NewZnodes.Delete : NewZnodes.Refuse,
+            MaxRequestBytes = parsed.GetValue(_maxRequest),
+        };
+        var isPath = target.StartsWith('/');
+        var zxid = HistoryPoint.TryParse(target, DateTimeOffset.Now, TimeZoneInfo.Local, out var point, out _) ? point.Zxid : null;
+        var error = (isPath, to) switch
+        {
+            _ when options.MaxRequestBytes < UndoOptions.MinRequestBytes => $"--max-request must be at least {UndoOptions.MinRequestBytes}.",
+            _ when keep && delete => "--keep-new and --delete-new exclude each other.",
+            (true, null) => $"A path needs --to TIME|ZXID. To find the point: zab history -R {TerminalText.ShellWord(target)}",
+            (false, _) when zxid is null or 0 =>
+                $"{TerminalText.Quote(target)} is neither a zxid nor an absolute path. Write zab undo 0x10000002a, or zab undo /config --to 10m.",
+            (false, _) when to is not null || keep || delete => "--to, --keep-new and --delete-new need a path instead of a zxid.",
+            _ => null,
+        };
+        return error is null ? new Request(target, zxid, to, options) : throw new RefusedException(error, ExitCode.Usage);
+    }
+
+    async Task RunAsync(ZabClient client, Request request, ParseResult parsed, CancellationToken stop)
+    {
+        var plan = await HistoryPrint.WithProgressAsync(request.Zxid is { } zxid
+            ? client.PlanUndoAsync(zxid, request.Options, stop)
+            : client.PlanUndoAsync(request.Target, request.To!.Value, request.Options, stop));
+        var json = parsed.GetValue(_json);
+        var applies = plan.TransactionCount > 0 && !parsed.GetValue(_dryRun);
+        var asks = applies && !parsed.GetValue(_yes);
+        if (!json || asks) await PreviewAsync(json ? Console.Error : Console.Out, client, request, plan, stop);
+
+        var isApplied = false;
+        try
+        {
+            if (plan.Conflicts.Count > 0) throw new RefusedException(UndoPrint.Refusal(plan));
+            if (!applies) return;
+            if (asks) Confirm();
+            await ApplyAsync(client, request, plan, stop);
+            isApplied = true;
+            if (!json) Console.WriteLine($"Changed {HistoryPrint.Count(plan.Steps.Count, "znode")}.");
+        }
+        finally
+        {
+            if (json) ZnodePrint.Print(writer => UndoPrint.Write(writer, plan, isApplied));
+        }
+    }
+
+    static async Task PreviewAsync(TextWriter output, ZabClient client, Request request, UndoPlan plan, CancellationToken stop)
+    {
+        output.WriteLine(request.Zxid is { } undone
+            ? $"Undo of transaction {HistoryPrint.Zxid(undone)}:"
+            : $"Undo of {TerminalText.Escape(request.Target)} to {HistoryPrint.Point(request.To, plan.To)}:");
+        foreach (var line in UndoPrint.Preview(plan)) output.WriteLine(line);
+        if (plan.TransactionCount > 1)
+            output.WriteLine($"This is not atomic: clients can see it partly done. If it is interrupted, finish it with: {request.Again(plan)}");
+
+        // Reversing only the last transaction of a recursive delete brings back an empty root.
+        if (request.Zxid is { } zxid && plan.Steps is [{ Current: null, Path: var path }]
+            && await SubtreeDeletion.FindAsync(client, path, zxid, stop) is { Count: > 1 } deletion)
+            output.WriteLine($"{deletion} To bring back all of them instead: {deletion.UndoCommand}");
+    }
+
+    static void Confirm()
+    {
+        if (Console.IsInputRedirected) throw new RefusedException("Nothing was changed, because there is no terminal to ask on. Add --yes to confirm.");
+        Console.Error.Write("Continue? Type yes: ");
+        if (Console.ReadLine()?.Trim().Equals("yes", StringComparison.OrdinalIgnoreCase) != true) throw new RefusedException("Nothing was changed.");
+    }
+
+    static async Task ApplyAsync(ZabClient client, Request request, UndoPlan plan, CancellationToken stop)
+    {
+        using var line = new ProgressLine();
+        try
+        {
+            await client.ApplyUndoAsync(plan, new Progress<int>(done => line.Report($"Applied {done} of {plan.TransactionCount} transactions")), stop);
+        }
+        catch (UndoFailedException e)
+        {
+            var advice = e.Error switch
+            {
+                ZabError.NoAuth => "Log in with --auth or --sasl, and run",
+                ZabError.MarshallingError => "Give that limit with --max-request to",
+                _ => "For a new preview, run",
+            };
+            throw new RefusedException($"{TerminalText.Escape(e.Message)} {advice}: {request.Again(plan)}");
+        }
+    }
+
+    /// <summary>Either a zxid, or a path and a point.</summary>
+    sealed record Request(string Target, long? Zxid, HistoryPoint? To, UndoOptions Options)
+    {
+        /// <summary>The same undo. It names its point by zxid, because a relative time would have moved.</summary>
+        public string Again(UndoPlan plan) => Zxid is { } zxid
+            ? $"zab undo {HistoryPrint.Zxid(zxid)}"
+            : $"zab undo {TerminalText.ShellWord(Target)} --to {HistoryPrint.Zxid(plan.To.Zxid)}"
+                + Options.NewZnodes switch { NewZnodes.Keep => " --keep-new", NewZnodes.Delete => " --delete-new", _ => "" };
+    }
+}
