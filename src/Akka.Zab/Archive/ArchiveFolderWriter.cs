@@ -180,7 +180,8 @@ internal sealed class ArchiveFolderWriter(string folder, long segmentBytes = Arc
         if (segments.Length == 0 || segments[0].Zxid != baseZxid)
             return end;
         var settled = File.GetLastWriteTimeUtc(segments[^1].Path) - Writeback;
-        for (var i = Math.Max(0, Array.FindLastIndex(segments, file => File.GetLastWriteTimeUtc(file.Path) < settled)); i < segments.Length; i++)
+        var first = Math.Max(0, Array.FindLastIndex(segments, file => File.GetLastWriteTimeUtc(file.Path) < settled));
+        for (var i = first; i < segments.Length; i++)
         {
             var contents = Segment.Read(segments[i]);
             if (contents.Damage is not null)

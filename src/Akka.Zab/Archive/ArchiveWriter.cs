@@ -175,8 +175,12 @@ internal sealed class ArchiveWriter(
 
         var continuity = ArchiveContinuity.Of(end, Find(work, end.Zxid), work.Tree.LastZxid, ensembleId);
         // No batch precedes a snapshot from the leader, so the trees are compared.
-        if (continuity == Continuity.Unproven && newest.Zxid == end.Zxid && work.Start.LastZxid == end.Zxid && PendingBase.Holds(newest, work.Start))
+        if (continuity == Continuity.Unproven && newest.Zxid == end.Zxid && work.Start.LastZxid == end.Zxid
+            && PendingBase.Holds(newest, work.Start))
+        {
             continuity = Continuity.Continues;
+        }
+
         if (continuity == Continuity.Continues && CatchUp(work.Start.LastZxid))
         {
             schedule = new BaseSchedule(newest, TimeSpan.Zero);
@@ -189,7 +193,9 @@ internal sealed class ArchiveWriter(
     }
 
     private (long Zxid, long Checksum) Find(ArchiveWork work, long zxid) =>
-        work.Batches.FindLast(batch => batch.LastZxid <= zxid) is { } queued ? (queued.LastZxid, BatchChecksum.Of(queued.Bytes)) : journal.Find(zxid);
+        work.Batches.FindLast(batch => batch.LastZxid <= zxid) is { } queued
+            ? (queued.LastZxid, BatchChecksum.Of(queued.Bytes))
+            : journal.Find(zxid);
 
     /// <summary>Appends the journal's batches up to a zxid; returns false if the journal lacks some.</summary>
     private bool CatchUp(long zxid)
@@ -219,8 +225,8 @@ internal sealed class ArchiveWriter(
         }
 
         var known = Find(work, tree.LastZxid);
-        files.StartRun(
-            new ArchivePoint(tree.LastZxid, known.Zxid == tree.LastZxid ? known.Checksum : BatchChecksum.Unknown, ensembleId), time, isNewTimeline);
+        var checksum = known.Zxid == tree.LastZxid ? known.Checksum : BatchChecksum.Unknown;
+        files.StartRun(new ArchivePoint(tree.LastZxid, checksum, ensembleId), time, isNewTimeline);
         schedule = null;
         BeginBase(tree, time);
     }
