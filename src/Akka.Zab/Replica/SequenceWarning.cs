@@ -24,7 +24,8 @@ internal sealed class SequenceWarning(Func<long> clock)
         var state = counter > int.MaxValue
             ? "has overflowed: sequential znodes below it get negative numbers"
             : $"is {counter}, and overflows after {int.MaxValue}: sequential znodes below it will then get negative numbers";
-        return $"The sequence counter of {path} {state}, which breaks the order of locks and queues. Delete the znode and create it again "
-            + $"while no client uses it. Znodes with such a counter: {tree.State.NearOverflow.Count}.";
+        var remedy = path == "/" ? "Create sequential znodes below another parent" : "Delete the znode and create it again while no client uses it";
+        return $"The sequence counter of {path} {state}, which breaks the order of locks and queues. {remedy}. "
+            + $"Znodes with such a counter: {tree.State.NearOverflow.Count}.";
     }
 }

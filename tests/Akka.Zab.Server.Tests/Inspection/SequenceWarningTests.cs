@@ -34,6 +34,10 @@ public sealed class SequenceWarningTests
     }
 
     [Fact]
+    public void The_warning_does_not_advise_deleting_the_root() =>
+        Assert.Matches("counter of / is .* below another parent", Commit(Create("/a", Threshold)));
+
+    [Fact]
     public void A_recreated_parent_no_longer_counts()
     {
         Commit(Create("/q/a", int.MaxValue));
