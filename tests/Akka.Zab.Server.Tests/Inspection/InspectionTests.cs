@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
+using Akka.Zab.Archive;
 using Akka.Zab.Client;
 using Akka.Zab.Server.Cli.Backups;
 using Akka.Zab.Server.Cli.Inspection;
@@ -90,9 +91,31 @@ public sealed class InspectionTests(InProcessServer server) : IClassFixture<InPr
         await File.WriteAllBytesAsync(compressed, [.. SnapshotFile.Compress(edit.Commit(), DateTimeOffset.UnixEpoch).SelectMany(part => part)]);
 
         Assert.Equal("value", await ZabAsync(0, "inspect", plain, "--get", "/a"));
-        var summary = InspectionSummary.OfBackup(BackupFile.Read(compressed));
-        Assert.Equal((2, 3, 5L), ((int)summary.Json["format"]!, (int)summary.Json["epoch"]!, (long)summary.Json["tree"]!["znodes"]!));
-        Assert.EndsWith("taken 1970-01-01 00:00:00.000 UTC", summary.Lines[0]);
+        var summary = InspectionSummary.OfBackup(BackupLoader.Load(compressed, null));
+        Assert.Equal((3, 5L), ((int)summary.Json["epoch"]!, (long)summary.Json["tree"]!["znodes"]!));
+        Assert.EndsWith("taken 1970-01-01T00:00:00.000Z", summary.Lines[0]);
+    }
+
+    [Fact]
+    public async Task Scheduled_backups_are_read_at_a_point_and_their_damage_is_found()
+    {
+        WriteArchive(Path.Combine(_folder, "server-1"));
+        var before = Hashes();
+
+        Assert.EndsWith("2", await ZabAsync(0, "inspect", _folder, "--get", "/a", "--at", "0x100000002"));
+        Assert.Contains("\"text\": \"2\"", await ZabAsync(0, "export", "/a", "--from", _folder, "--at", "1970-01-01T00:00:02.5Z"));
+        Assert.Equal([0x100000002, 0x100000003], InspectedArchive.Batches(_folder, Assert.Fail).Select(batch => batch.LastZxid));
+        Assert.Equal(before, Hashes());
+
+        Assert.True(InspectedArchive.IsAt(_folder));
+        var segment = Directory.GetFiles(_folder, "*.segment", SearchOption.AllDirectories).Single();
+        var bytes = await File.ReadAllBytesAsync(segment);
+        bytes[bytes.AsSpan().IndexOf("/a"u8)] ^= 1;
+        await File.WriteAllBytesAsync(segment, bytes);
+        Assert.Contains(segment, Assert.Throws<InvalidDataException>(() => InspectedArchive.Batches(_folder, Assert.Fail).Count()).Message);
+        var backup = Directory.GetFiles(_folder, "*.zab", SearchOption.AllDirectories).Single();
+        await File.WriteAllBytesAsync(backup, (await File.ReadAllBytesAsync(backup))[..^20]);
+        Assert.Contains(backup, (string?)InspectionSummary.OfArchive(InspectedArchive.Check(_folder, default)).Json["damage"]);
     }
 
     [Fact]
@@ -100,11 +123,13 @@ public sealed class InspectionTests(InProcessServer server) : IClassFixture<InPr
     {
         await ReleasedData.UnpackAsync("2e507a0-single.tar.br", _folder);
         Execute("journal.db", "UPDATE journal SET message = x'00112233445566' WHERE sequence_number = (SELECT max(sequence_number) FROM journal)");
+        WriteArchive(Path.Combine(Data, HistoryArchive.FolderName));
 
         var output = await ZabAsync(1, "inspect", Data);
 
         Assert.Matches(@"server +1\n", output);
         Assert.Matches(@"tree +\d{3,} znodes", output);
+        Assert.Matches("history +0x100000001 to 0x100000003, 1970-01-01T00:00:01.000Z to ", output);
         Assert.Matches(@"damage +row \d+ of the journal has a wrong checksum", output);
     }
 
@@ -154,6 +179,22 @@ public sealed class InspectionTests(InProcessServer server) : IClassFixture<InPr
         var (exitCode, output) = await ZabProcess.RunAsync(arguments);
         Assert.True(exitCode == expected, output);
         return output.TrimEnd();
+    }
+
+    /// <summary>Writes an archive in which <c>/a</c> has the value n from second n and zxid 0x10000000n on, for n from 1 to 3.</summary>
+    static void WriteArchive(string folder)
+    {
+        var edit = ZnodeTree.Empty.Edit();
+        edit.ApplyUnanswered(new LoggedTxn(new TxnHeader(Zxid.Of(1, 1), 1000, 0, 0), new CreateTxn("/a", [(byte)'1'], Acl.Open, 0, 1)));
+        using var archive = new ArchiveFolderWriter(folder);
+        archive.StartRun(edit.Commit(), DateTimeOffset.FromUnixTimeSeconds(1));
+        for (var n = 2; n <= 3; n++)
+        {
+            var batch = new BatchEncoder();
+            batch.Add(new LoggedTxn(new TxnHeader(Zxid.Of(1, (uint)n), n * 1000, 0, 0), new SetDataTxn("/a", [(byte)('0' + n)], n - 1)));
+            archive.Append(batch.Finish());
+        }
+        archive.Flush();
     }
 
     void Execute(string file, string sql)

@@ -72,6 +72,15 @@ internal static class VerifyCommand
             """);
     }
 
+    public static JsonNode ToJson(RestorableRange range) => new JsonObject
+    {
+        ["folder"] = range.Folder,
+        ["firstZxid"] = Zxid.Text(range.FirstZxid),
+        ["firstTime"] = Utc(range.FirstTime),
+        ["lastZxid"] = Zxid.Text(range.LastZxid),
+        ["lastTime"] = Utc(range.LastTime),
+    };
+
     static void Print(string path, BackupFolderInfo folder, bool asJson)
     {
         if (asJson)
@@ -79,14 +88,7 @@ internal static class VerifyCommand
             JsonOutput.Print(new JsonObject
             {
                 ["folder"] = path,
-                ["ranges"] = new JsonArray([.. folder.Ranges.Select(range => new JsonObject
-                {
-                    ["folder"] = range.Folder,
-                    ["firstZxid"] = Zxid.Text(range.FirstZxid),
-                    ["firstTime"] = Utc(range.FirstTime),
-                    ["lastZxid"] = Zxid.Text(range.LastZxid),
-                    ["lastTime"] = Utc(range.LastTime),
-                })]),
+                ["ranges"] = new JsonArray([.. folder.Ranges.Select(ToJson)]),
                 ["damage"] = new JsonArray([.. folder.Damage.Select(fault => JsonValue.Create(fault))]),
             });
         }

@@ -20,12 +20,7 @@ internal sealed class FolderCopy : IDisposable
     readonly string _source;
     readonly string _folder = CreateFolder();
 
-    FolderCopy(string source)
-    {
-        _source = source;
-        // A signal ends the process without unwinding if its output is blocked.
-        AppDomain.CurrentDomain.ProcessExit += OnExit;
-    }
+    FolderCopy(string source) => _source = source;
 
     public DatabaseFiles Files => new(Path.Combine(_folder, Journal), Path.Combine(_folder, Snapshots));
 
@@ -57,11 +52,7 @@ internal sealed class FolderCopy : IDisposable
         }
     }
 
-    public void Dispose()
-    {
-        AppDomain.CurrentDomain.ProcessExit -= OnExit;
-        Directory.Delete(_folder, recursive: true);
-    }
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     static string CreateFolder()
     {
@@ -80,7 +71,7 @@ internal sealed class FolderCopy : IDisposable
         : entries.Contains("PG_VERSION") ? "is a data folder of PostgreSQL. Only SQLite data and backups can be inspected."
         : entries.Contains(DataFolder.LockFile) || entries.Contains(MarkFile)
             ? $"is a server's folder without {Journal}: the server keeps its data in PostgreSQL or another database, or the files are lost. "
-                + "Only SQLite data in the folder and backups can be inspected."
+                + "Only SQLite data in the folder, its history folder and backups can be inspected."
         : $"is not a server's data folder: it has no {Journal}."
             + (entries.Contains("1") ? " The folder of 'zab dev' has a subfolder for each server." : "");
 
@@ -95,7 +86,7 @@ internal sealed class FolderCopy : IDisposable
         }
         catch (IOException)
         {
-            throw new RefusedException($"{source} is in use by a running server. Stop the server, or inspect a backup.");
+            throw new RefusedException($"{source} is in use by a running server. Stop the server, or inspect a backup or the server's history folder.");
         }
     }
 
@@ -111,8 +102,6 @@ internal sealed class FolderCopy : IDisposable
             return null;
         }
     }
-
-    void OnExit(object? sender, EventArgs e) => Dispose();
 
     void Fill(HashSet<string> entries, Action<string> progress)
     {

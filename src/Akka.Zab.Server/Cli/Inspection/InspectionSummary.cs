@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Akka.Zab.History;
+using Akka.Zab.Hosting;
 using Akka.Zab.Server.Cli.Backups;
-using Akka.Zab.Server.Cli.Znodes;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Server.Cli.Inspection;
@@ -9,30 +9,30 @@ namespace Akka.Zab.Server.Cli.Inspection;
 /// <summary>What <c>zab inspect</c> prints without options, as lines of text and as JSON.</summary>
 internal sealed record InspectionSummary(string[] Lines, JsonObject Json)
 {
-    public static InspectionSummary OfBackup(BackupFile backup)
-    {
-        var (tree, file) = backup;
-        return new(
-            [
-                $"backup         format {file.Version}, {file.Bytes} bytes" + (file.Time is { } time ? $", taken {Text(time)}" : ""),
-                $"epoch          {Zxid.Epoch(tree.LastZxid)}",
-                Line(tree),
-                "damage         none",
-            ],
-            new JsonObject
-            {
-                ["kind"] = "backup",
-                ["format"] = file.Version,
-                ["bytes"] = file.Bytes,
-                ["time"] = file.Time,
-                ["epoch"] = Zxid.Epoch(tree.LastZxid),
-                ["lastZxid"] = Zxid.Text(tree.LastZxid),
-                ["tree"] = ToJson(tree),
-                ["damage"] = null,
-            });
-    }
+    public static InspectionSummary OfBackup(LoadedBackup backup) => new(
+        [
+            $"backup         {(backup.Time is { } time ? $"taken {Text(time)}" : "time not recorded")}",
+            $"epoch          {Zxid.Epoch(backup.Tree.LastZxid)}",
+            Line(backup.Tree),
+            "damage         none",
+        ],
+        new JsonObject
+        {
+            ["kind"] = "backup",
+            ["time"] = backup.Time is { } taken ? Text(taken) : null,
+            ["epoch"] = Zxid.Epoch(backup.Tree.LastZxid),
+            ["lastZxid"] = Zxid.Text(backup.Tree.LastZxid),
+            ["tree"] = ToJson(backup.Tree),
+            ["damage"] = null,
+        });
 
-    public static InspectionSummary OfFolder(int? serverId, InspectedFolder folder, ZnodeTree? tree)
+    public static InspectionSummary OfArchive(BackupFolderInfo archive) => new(
+        [.. RangeLines("range          ", archive), $"damage         {DamageOf(archive) ?? "none"}"],
+        new JsonObject { ["kind"] = "archive", ["ranges"] = ToJson(archive), ["damage"] = DamageOf(archive) });
+
+    public static string? DamageOf(BackupFolderInfo archive) => archive.Damage.Count == 0 ? null : string.Join(' ', archive.Damage);
+
+    public static InspectionSummary OfFolder(int? serverId, InspectedFolder folder, ZnodeTree? tree, BackupFolderInfo history)
     {
         var (state, snapshot) = (folder.State, folder.State.Snapshot);
         var first = folder.FirstZxid is { } zxid ? Zxid.Text(zxid) : null;
@@ -46,7 +46,8 @@ internal sealed record InspectionSummary(string[] Lines, JsonObject Json)
                 $"committed      up to {Zxid.Text(folder.Committed)}; not recorded as committed: {folder.UncommittedCount}",
                 "snapshot       " + (snapshot.Number == 0 ? "none" : $"number {snapshot.Number}, as of {Zxid.Text(snapshot.Zxid)}"),
                 Line(tree),
-                $"damage         {folder.Damage ?? "none"}",
+                .. RangeLines("history        ", history),
+                $"damage         {folder.Damage ?? (history.Damage.Count > 0 ? "only in the history" : "none")}",
             ],
             new JsonObject
             {
@@ -62,11 +63,19 @@ internal sealed record InspectionSummary(string[] Lines, JsonObject Json)
                 ["uncommitted"] = folder.UncommittedCount,
                 ["snapshot"] = snapshot.Number == 0 ? null : new JsonObject { ["number"] = snapshot.Number, ["zxid"] = Zxid.Text(snapshot.Zxid) },
                 ["tree"] = ToJson(tree),
+                ["history"] = new JsonObject { ["ranges"] = ToJson(history), ["damage"] = DamageOf(history) },
                 ["damage"] = folder.Damage,
             });
     }
 
-    static string Text(DateTimeOffset time) => ReadCommands.Time(time.ToUnixTimeMilliseconds());
+    static string Text(DateTimeOffset time) => BackupFolder.Text(time, TimeSpan.Zero);
+
+    static IEnumerable<string> RangeLines(string label, BackupFolderInfo archive) => archive.Ranges
+        .Select(static range =>
+            $"{Zxid.Text(range.FirstZxid)} to {Zxid.Text(range.LastZxid)}, {Text(range.FirstTime)} to {Text(range.LastTime)}, in {range.Folder}")
+        .DefaultIfEmpty("none").Select(line => label + line);
+
+    static JsonArray ToJson(BackupFolderInfo archive) => [.. archive.Ranges.Select(VerifyCommand.ToJson)];
 
     static string Line(ZnodeTree? tree) => "tree           " + (tree is null
         ? "cannot be read"

@@ -6,15 +6,18 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Server.Cli.Subtrees;
 
-/// <summary>Exports a subtree from a backup file, which unlike a running ensemble tells every znode's type.</summary>
+/// <summary>Exports a subtree from a backup, which unlike a running ensemble tells every znode's type.</summary>
 internal static class BackupSubtree
 {
-    public static Task<SubtreeExport> ReadAsync(string backup, string root, ProgressLine line)
+    public static Task<SubtreeExport> ReadAsync(string backup, HistoryPoint? at, string root, ProgressLine line)
     {
         if (PathSyntax.Describe(root) is { } fault) throw new RefusedException($"{root}: {fault}");
         if (SubtreePaths.IsWithin(root, SubtreePaths.Reserved)) throw new RefusedException(SubtreePaths.ReservedError(root).Message);
-        var tree = BackupFile.Read(backup).Tree;
-        if (!tree.TryGet(root, out var top)) throw new RefusedException($"{root}: The znode is not in {backup}.");
+        // The history is written in the background, so its end need not be the server's latest state.
+        if (at is null && File.Exists(Path.Combine(backup, "journal.db")))
+            throw new RefusedException($"{backup} is a data folder. To export from its history, add --at.");
+        var tree = BackupLoader.Load(backup, at).Tree;
+        if (!tree.TryGet(root, out var top)) throw new RefusedException($"{root}: The znode is not in {backup} as of {Zxid.Text(tree.LastZxid)}.");
         var progress = new CountProgress(line, "Znodes read");
         return SubtreeExport.FillAsync(znodes =>
         {

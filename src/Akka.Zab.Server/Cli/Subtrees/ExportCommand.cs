@@ -2,8 +2,8 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using Akka.Zab.Client.Subtrees;
 using Akka.Zab.Server.Cli.Backups;
+using Akka.Zab.Server.Cli.History;
 using Akka.Zab.Server.Cli.Output;
-using Akka.Zab.Server.Host;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Server.Cli.Subtrees;
@@ -16,7 +16,12 @@ internal static class ExportCommand
         var session = new EnsembleSession();
         var path = new Argument<string>("path") { Description = "The root of the subtree, such as /config." };
         var output = new Option<string?>("--output", "-o") { Description = "Write to this file instead of standard output.", HelpName = "file" };
-        var from = new Option<string?>("--from") { Description = "Read a backup file instead of a running ensemble.", HelpName = "backup" };
+        var from = new Option<string?>("--from")
+        {
+            Description = "Read a backup file, a folder of scheduled backups or a history folder instead of a running ensemble.",
+            HelpName = "backup",
+        };
+        var at = PointOptions.Option("--at", "With --from FOLDER, the point to export instead of the latest.");
         var masked = new Option<bool>("--allow-masked-acls")
         {
             Description = "Accept digest ids that are masked for lack of ADMIN permission. The result cannot be imported.",
@@ -25,12 +30,14 @@ internal static class ExportCommand
         var command = new Command(
             "export",
             "Writes a subtree as JSON, with its data and ACLs. From a running ensemble, this is not one consistent state. "
-            + "Example: zab export /config -o config.json") { path, output, from, masked, json };
+            + "Example: zab export /config -o config.json") { path, output, from, at, masked, json };
         foreach (var option in session.Options) command.Options.Add(option);
 
         command.SetAction(async (parsed, stop) =>
         {
             var (root, file, backup) = (parsed.GetRequiredValue(path), parsed.GetValue(output), parsed.GetValue(from));
+            if (backup is null && parsed.GetValue(at) is not null)
+                throw new RefusedException("--at needs --from, with a folder of scheduled backups or a server's history folder.", ExitCode.Usage);
             // A wrong file name is reported before the long read.
             if (file is not null) await WriteAsync(file, static _ => Task.CompletedTask);
 
@@ -38,7 +45,7 @@ internal static class ExportCommand
             using (var line = new ProgressLine())
             {
                 var progress = new CountProgress(line, "Znodes read");
-                if (backup is not null) export = await BackupSubtree.ReadAsync(backup, root, line);
+                if (backup is not null) export = await BackupSubtree.ReadAsync(backup, parsed.GetValue(at), root, line);
                 else await session.RunAsync(
                     parsed, async client => export = await SubtreeExport.ReadAsync(client, root, parsed.GetValue(masked), progress, stop),
                     stop, Timeout.InfiniteTimeSpan);
@@ -54,7 +61,7 @@ internal static class ExportCommand
             await WriteAsync(file, async target =>
             {
                 // A signal cancels the write instead of ending the process, so that the temporary file is deleted.
-                using var signal = new StopSignal();
+                using var signal = new StopSignals();
                 using var line = new ProgressLine();
                 using var ticks = line.Keep("Writing the file");
                 await export.SaveAsync(target.Temporary, signal.Token);

@@ -1,0 +1,43 @@
+using Akka.Zab.Archive;
+using Akka.Zab.Hosting;
+using Akka.Zab.Server.Cli.Backups;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Server.Cli.Inspection;
+
+/// <summary>Reads a folder of scheduled backups or a history folder. Its files are read in place, also while a server writes them.</summary>
+internal static class InspectedArchive
+{
+    /// <summary>True if the folder has the archive of one server, or a subfolder with one for each server.</summary>
+    public static bool IsAt(string folder) =>
+        Directory.EnumerateDirectories(folder, "server-*").Prepend(folder).Any(static candidate => ArchiveRun.List(candidate).Count > 0);
+
+    /// <summary>Reads every file, and returns the intact ranges and the damage.</summary>
+    public static BackupFolderInfo Check(string folder, CancellationToken stop) =>
+        VerifyCommand.Check(progress => BackupFolderCheck.Run(BackupFolder.Open(folder), progress), stop);
+
+    /// <summary>Like <see cref="Check"/>, for the history in a data folder, which may have none.</summary>
+    public static BackupFolderInfo CheckHistory(string dataFolder, CancellationToken stop)
+    {
+        var history = Path.Combine(dataFolder, HistoryArchive.FolderName);
+        return ArchiveReader.Timelines(history).Count > 0 ? Check(history, stop) : new BackupFolderInfo([], []);
+    }
+
+    /// <summary>The batches of the timeline with the latest point, oldest first.</summary>
+    /// <param name="path">The folder.</param>
+    /// <param name="note">Receives a sentence for each gap.</param>
+    public static IEnumerable<TxnBatch> Batches(string path, Action<string> note)
+    {
+        var folder = BackupFolder.Open(path);
+        if (folder.Damage.Count > 0) throw new InvalidDataException(string.Join(' ', folder.Damage));
+        var timeline = RestorePoint.Find(folder, null, [], CancellationToken.None)[0].Timeline;
+        if (folder.Timelines.Count > 1) note($"these are the transactions of the latest timeline in {timeline.Folder}.");
+        foreach (var (i, range) in timeline.Extent.Ranges.Index())
+        {
+            if (i > 0) note($"the transactions between {Zxid.Text(timeline.Extent.Ranges[i - 1].LastZxid)} and {Zxid.Text(range.FirstZxid)} were not recorded.");
+            foreach (var batch in BackupSource.BatchesBetween(timeline.Reader, range.FirstZxid, range.LastZxid, CancellationToken.None))
+                yield return batch;
+            if (timeline.DamageAfter(range) is { } damage) throw new InvalidDataException(damage);
+        }
+    }
+}
