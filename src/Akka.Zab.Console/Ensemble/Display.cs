@@ -49,6 +49,16 @@ internal static class Display
     /// <summary><c>14:23:07</c>, in UTC.</summary>
     public static string Clock(DateTimeOffset at) => at.UtcDateTime.ToString("HH:mm:ss", _english);
 
+    /// <summary><c>14:23:07</c> on the day of <paramref name="now"/>, and otherwise <c>10 Mar, 14:23:07</c>, in UTC.</summary>
+    public static string Time(DateTimeOffset at, DateTimeOffset now, bool withSeconds = true) => at.UtcDateTime.ToString(
+        (at.UtcDateTime.Date == now.UtcDateTime.Date ? "" : at.UtcDateTime.Year == now.UtcDateTime.Year ? "d MMM, " : "d MMM yyyy, ")
+        + (withSeconds ? "HH:mm:ss" : "HH:mm"),
+        _english);
+
+    /// <summary>Cuts text after <paramref name="length"/> characters, never within a surrogate pair.</summary>
+    public static string Shorten(string text, int length) =>
+        text.Length <= length ? text : $"{text.AsSpan(0, char.IsHighSurrogate(text[length - 1]) ? length - 1 : length)}…";
+
     /// <summary><c>1 server</c>, <c>3 servers</c>.</summary>
     public static string Count(long count, string one, string? many = null) =>
         $"{Number(count)} {(count == 1 ? one : many ?? one + "s")}";

@@ -12,7 +12,10 @@ internal sealed record Destination(string Name, string Kind, string Link)
     const int MaxPerKind = 5;
 
     static readonly Destination[] _pages =
-        [new("Ensemble", "page", "/"), new("Tree", "page", "/tree"), new("Sessions", "page", "/sessions"), new("Locks and leaders", "page", "/locks")];
+    [
+        new("Ensemble", "page", "/"), new("Tree", "page", "/tree"), new("Sessions", "page", "/sessions"),
+        new("Locks and leaders", "page", "/locks"), new("History", "page", "/history"),
+    ];
 
     /// <summary>Finds the pages, locks, lock clients and znodes whose names contain the text.</summary>
     public static IReadOnlyList<Destination> Find(string text, VisibleTree tree, LockBoard? locks)
@@ -27,7 +30,7 @@ internal sealed record Destination(string Name, string Kind, string Link)
                 .Select(static queue => new Destination(queue.Name, queue.Kind == RecipeKind.Election ? "election" : "lock", "/locks")),
             .. queues.SelectMany(static queue => queue.Holders.Concat(queue.Waiting)).Select(static one => one.Client).Distinct().Where(fits).Take(MaxPerKind)
                 .Select(static client => new Destination(client, "client", $"/sessions?find={Uri.EscapeDataString(client)}")),
-            .. TreeRow.Find(tree, text, MaxPerKind).Select(static row => new Destination(row.Path, "znode", $"/tree?at={Uri.EscapeDataString(row.Path)}")),
+            .. TreeRow.Find(tree, text, MaxPerKind).Select(static row => new Destination(row.Path, "znode", Links.Tree(row.Path))),
         ];
     }
 }

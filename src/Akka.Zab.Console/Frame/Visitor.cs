@@ -4,6 +4,7 @@ using Akka.Event;
 using Akka.Zab.Admin;
 using Akka.Zab.Admin.Security;
 using Akka.Zab.Client;
+using Akka.Zab.Pages.Znodes;
 using Akka.Zab.Protocol;
 using Akka.Zab.Replica;
 using Akka.Zab.Sessions;
@@ -34,6 +35,9 @@ internal sealed class Visitor(PortContext context, AuthenticationStateProvider l
     /// <summary>True if the settings allow reconfiguration.</summary>
     public bool MayChangeMembers => context.Member.Settings.Reconfigurable;
 
+    /// <summary>True if the server answers reads without a quorum.</summary>
+    public bool HasReadOnlyMode => context.Member.Settings.Peer.ReadOnlyAfter is not null;
+
     /// <summary>Returns this server's current tree, as far as the user may read it.</summary>
     /// <exception cref="AskTimeoutException">The member did not respond.</exception>
     public async Task<VisibleTree> ReadAsync()
@@ -52,12 +56,17 @@ internal sealed class Visitor(PortContext context, AuthenticationStateProvider l
     }
 
     /// <summary>Runs an operation in the user's own session.</summary>
+    /// <exception cref="ZabException">The operation failed.</exception>
+    public async Task<T> UseAsync<T>(Func<ZabClient, Task<T>> use) =>
+        await context.Sessions.UseAsync(await CallerAsync().ConfigureAwait(false), use).ConfigureAwait(false);
+
+    /// <summary>Runs a write in the user's own session.</summary>
     /// <returns>The error message; null on success.</returns>
     public async Task<string?> TryAsync(Func<ZabClient, Task> act)
     {
         try
         {
-            return await context.Sessions.UseAsync(await CallerAsync().ConfigureAwait(false), async zab =>
+            return await UseAsync(async zab =>
             {
                 await act(zab).WaitAsync(_operationTimeout).ConfigureAwait(false);
                 return (string?)null;
@@ -85,7 +94,7 @@ internal sealed class Visitor(PortContext context, AuthenticationStateProvider l
             return "To close this session you must be the superuser, or have DELETE permission on all its ephemeral znodes.";
         context.Log.Info("Session 0x{0:x} is closed from the console by {1}", session, await UserAsync().ConfigureAwait(false) ?? _caller!.Remote);
         var actors = await context.Member.Actors.ConfigureAwait(false);
-        actors.Peer.Tell(new SubmitWrites(session, [new NumberedWrite(0, new CloseSession())]));
+        actors.Peer.Tell(new SubmitWrites(session, [new NumberedWrite(0, new CloseSession())], _who));
         for (var began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < _operationTimeout; await Task.Delay(_shortWait).ConfigureAwait(false))
             if (!(await ReadAsync().ConfigureAwait(false)).Has(session)) return null;
         return TimedOut;
@@ -106,7 +115,7 @@ internal sealed class Visitor(PortContext context, AuthenticationStateProvider l
 }
 
 /// <summary>A snapshot of the tree, read with one user's permissions.</summary>
-internal sealed class VisibleTree(ZnodeTree tree, Identities who, bool denyOpen)
+internal sealed class VisibleTree(ZnodeTree tree, Identities who, bool denyOpen) : ITreeListing
 {
     /// <summary>The last transaction in the snapshot.</summary>
     public long Zxid => tree.LastZxid;
@@ -133,10 +142,8 @@ internal sealed class VisibleTree(ZnodeTree tree, Identities who, bool denyOpen)
     /// <summary>Executes a read. A failure is returned as an <see cref="ErrorReply"/>.</summary>
     public Reply Read(ReadRequest request) => tree.Read(request, who, denyOpen);
 
-    /// <summary>Returns the stat; null if the znode is missing or not readable.</summary>
     public Stat? StatOf(string path) => Read(new Exists(path)) is StatReply reply ? reply.Stat : null;
 
-    /// <summary>Returns the sorted names of the children; empty if the znode is missing or not readable.</summary>
     public IReadOnlyList<string> NamesIn(string path) => Read(new GetChildren(path)) is ChildrenReply reply ? reply.Names : [];
 
     /// <summary>Returns the data and the stat; null if the znode is missing or not readable.</summary>

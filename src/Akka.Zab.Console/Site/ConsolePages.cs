@@ -28,7 +28,7 @@ internal sealed class ConsolePages : IPages
     public void Map(IEndpointRouteBuilder routes)
     {
         var console = routes.MapGroup("").RequireAuthorization(Policies.Read).WithMetadata(new LinkTarget());
-        foreach (var path in (string[])["/", "/tree", "/sessions", "/locks", "/_blazor/{**path}"]) console.Map(path, ForwardAsync);
+        foreach (var path in (string[])["/", "/tree", "/sessions", "/locks", "/history", "/_blazor/{**path}"]) console.Map(path, ForwardAsync);
         console.Map("/console/{**name:required}", Assets.AnswerAsync);
         console.Map("/login", LogInAsync);
     }

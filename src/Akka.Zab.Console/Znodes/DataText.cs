@@ -73,8 +73,9 @@ internal static class DataText
             using var json = JsonDocument.Parse(text);
             return JsonSerializer.Serialize(json.RootElement, _indented);
         }
-        catch (JsonException)
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
+            // The parser accepts an escaped lone surrogate, which then cannot be written.
             return null;
         }
     }

@@ -10,17 +10,24 @@ internal readonly record struct TreeRow(string Parent, string Name, int Depth)
 {
     public string Path => Parent.Length == 0 ? "/" : Parent == "/" ? $"/{Name}" : $"{Parent}/{Name}";
 
+    /// <summary>Returns the unindented row of a znode other than the root.</summary>
+    public static TreeRow Of(string path) => new(path[..Math.Max(1, path.LastIndexOf('/'))], path[(path.LastIndexOf('/') + 1)..], 0);
+
+    /// <summary>True if the name contains the text, or if the text starts with a slash and the path starts with it.</summary>
+    public bool Matches(string text) =>
+        text[0] == '/' ? Path.StartsWith(text, StringComparison.OrdinalIgnoreCase) : Name.Contains(text, StringComparison.OrdinalIgnoreCase);
+
     /// <summary>Lists the visible rows.</summary>
     /// <param name="tree">The tree.</param>
     /// <param name="open">The paths of the expanded znodes.</param>
-    public static List<TreeRow> All(VisibleTree tree, IReadOnlySet<string> open)
+    public static List<TreeRow> All(ITreeListing tree, IReadOnlySet<string> open)
     {
         var rows = new List<TreeRow> { new("", "/", 0) };
         if (open.Contains("/")) AddChildren(tree, open, "/", 1, rows);
         return rows;
     }
 
-    static void AddChildren(VisibleTree tree, IReadOnlySet<string> open, string parent, int depth, List<TreeRow> rows)
+    static void AddChildren(ITreeListing tree, IReadOnlySet<string> open, string parent, int depth, List<TreeRow> rows)
     {
         // Comparing names avoids building a path for each of many collapsed children.
         var within = parent == "/" ? "/" : $"{parent}/";
@@ -34,7 +41,7 @@ internal readonly record struct TreeRow(string Parent, string Name, int Depth)
         }
     }
 
-    /// <summary>Finds znodes whose name contains the text, or whose path starts with it if the text starts with a slash.</summary>
+    /// <summary>Finds the znodes that match the text.</summary>
     /// <param name="tree">The tree.</param>
     /// <param name="text">The search text, compared without regard to case.</param>
     /// <param name="limit">The maximum number of results.</param>
@@ -47,10 +54,7 @@ internal readonly record struct TreeRow(string Parent, string Name, int Depth)
             foreach (var name in tree.NamesIn(parent))
             {
                 var row = new TreeRow(parent, name, 0);
-                var isIt = text[0] == '/'
-                    ? row.Path.StartsWith(text, StringComparison.OrdinalIgnoreCase)
-                    : name.Contains(text, StringComparison.OrdinalIgnoreCase);
-                if (isIt) found.Add(row);
+                if (row.Matches(text)) found.Add(row);
                 if (found.Count == limit) break;
                 if (tree.StatOf(row.Path) is { ChildCount: > 0 }) waiting.Enqueue(row.Path);
             }

@@ -11,13 +11,16 @@ public sealed partial class ConsoleTests
 {
     static readonly LocatorAssertionsToHaveTextOptions _soon = new() { Timeout = 15_000 };
 
+    /// <summary>One test, because starting an ensemble and a browser costs more than all of its steps.</summary>
     [ToolFact]
-    public async Task An_open_page_shows_a_leader_change()
+    public async Task The_console_shows_a_leader_change_and_the_history()
     {
+        SetDefaultExpectTimeout(30_000);
         var chromium = FindBrowser();
         await using var ensemble = await DevFixture.StartWithHttpAsync("--no-restart");
         var leader = await ensemble.LeaderAsync();
-        var address = new Uri($"http://127.0.0.1:{ensemble.HttpPort + (leader % 3)}/");
+        var follower = (leader % 3) + 1;
+        var address = new Uri($"http://127.0.0.1:{ensemble.HttpPort + follower - 1}/");
 
         using var playwright = await Playwright.CreateAsync();
         await using var browser = await playwright.Chromium.LaunchAsync(new() { ExecutablePath = chromium, Args = ["--no-sandbox"] });
@@ -46,6 +49,16 @@ public sealed partial class ConsoleTests
         await Expect(page.Locator("h2.path")).ToContainTextAsync(Name);
         await Expect(page.Locator("pre.code")).ToHaveTextAsync("<b>bold</b>");
         await Expect(page.Locator("[role=treeitem][aria-selected=true]")).ToHaveTextAsync(Name, _soon);
+
+        var history = new HistoryPageChecks(page, address);
+        await history.FindAndUndoAsync($"127.0.0.1:{ensemble.Ports[follower - 1]}");
+
+        ensemble.Kill((follower % 3) + 1);
+        await Expect(page.Locator(".health")).ToContainTextAsync("no writes");
+        await history.ExpectUnavailableAsync("no quorum");
+
+        await using var withoutHistory = await AdminServer.StartAsync("akka.zab.history.retention = 0", hasPages: true);
+        await new HistoryPageChecks(page, withoutHistory.Address).ExpectUnavailableAsync("akka.zab.history.retention");
         Assert.Empty(complaints);
     }
 

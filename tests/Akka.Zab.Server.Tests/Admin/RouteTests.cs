@@ -60,7 +60,7 @@ public sealed class RouteTests
         Assert.Equal(
             [
                 "GET /znodes/{**path}", "POST /znodes/{**path}", "PUT /znodes/{**path}", "DELETE /znodes/{**path}", "* /znodes/{**path}",
-                "* /", "* /tree", "* /sessions", "* /locks", "* /_blazor/{**path}", "* /console/{**name:required}", "* /login",
+                "* /", "* /tree", "* /sessions", "* /locks", "* /history", "* /_blazor/{**path}", "* /console/{**name:required}", "* /login",
             ],
             byPolicy[Policies.Read]);
         Assert.All(probe.Endpoints, static endpoint => Assert.NotNull(endpoint.Metadata.GetMetadata<EnableRateLimitingAttribute>()));

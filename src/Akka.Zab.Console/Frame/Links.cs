@@ -1,0 +1,18 @@
+using Akka.Zab.Client;
+
+namespace Akka.Zab.Pages.Frame;
+
+/// <summary>The URLs of the pages that take parameters.</summary>
+internal static class Links
+{
+    /// <summary>The tree page with a znode selected: now, or as it was at a point.</summary>
+    public static string Tree(string path, HistoryPoint? then = null) => Of("/tree", ("at", path), ("then", then?.ToString()));
+
+    /// <summary>The history page, comparing a subtree at a point with the present.</summary>
+    public static string History(string path, HistoryPoint? since) =>
+        Of("/history", ("since", since?.ToString()), ("path", path == "/" ? null : path));
+
+    static string Of(string page, params (string Name, string? Value)[] parameters) =>
+        $"{page}?{string.Join('&', parameters.Where(static one => one.Value is not null).Select(static one => $"{one.Name}={Uri.EscapeDataString(one.Value!)}"))}"
+            .TrimEnd('?');
+}

@@ -1,0 +1,56 @@
+using Akka.Zab.Client;
+using Akka.Zab.Pages.Ensemble;
+
+namespace Akka.Zab.Pages.History;
+
+/// <summary>What an undo would do, or why it cannot be done.</summary>
+/// <param name="IsPossible">True if the plan can be applied.</param>
+/// <param name="Effects">The effects or the reasons, one sentence each.</param>
+/// <param name="Deletions">The number of znodes that it deletes.</param>
+internal sealed record UndoPreview(bool IsPossible, IReadOnlyList<string> Effects, int Deletions = 0)
+{
+    const int MaxListed = 5;
+
+    /// <summary>Describes the plan for the znode at <paramref name="path"/>.</summary>
+    public static UndoPreview Of(string path, UndoPlan plan)
+    {
+        IEnumerable<string> notes(IReadOnlyList<UndoNote> all, string rest) =>
+            First(all, note => note.Path == path ? note.Message : $"{note.Path}: {note.Message}", rest);
+
+        if (plan.Conflicts.Count > 0) return new UndoPreview(false, [.. notes(plan.Conflicts, "in conflict")]);
+        if (plan.TransactionCount == 0)
+            return new UndoPreview(false, plan.Skipped.Count > 0 ? [.. notes(plan.Skipped, "left out")] : ["It is already as it was then."]);
+        return new UndoPreview(
+            true,
+            [
+                .. First(plan.Steps, step => Describe(step, step.Path == path ? "the znode" : step.Path), "changed"),
+                .. notes(plan.Skipped, "left out"),
+                .. notes(plan.Warnings, "with warnings"),
+                "Notifies the clients that watch it.",
+                plan.TransactionCount == 1
+                    ? "Does nothing if someone changes it first."
+                    : $"Takes {plan.TransactionCount} transactions, and stops if someone changes one of the znodes first.",
+            ],
+            plan.Steps.Count(static step => step.Actions.HasFlag(UndoActions.Delete)));
+    }
+
+    static IEnumerable<string> First<T>(IReadOnlyList<T> all, Func<T, string> describe, string rest) =>
+        all.Take(MaxListed).Select(describe).Concat(all.Count > MaxListed ? [$"{Display.Count(all.Count - MaxListed, "more znode is", "more znodes are")} {rest}."] : []);
+
+    static string Describe(UndoStep step, string name)
+    {
+        bool has(UndoActions action) => step.Actions.HasFlag(action);
+        if (has(UndoActions.Delete)) return has(UndoActions.Create) ? $"Deletes {name}, and creates it again as it was." : $"Deletes {name}.";
+        if (has(UndoActions.Create)) return $"Creates {name} again with the same data and permissions. Its version starts at 0.";
+        var permissions = has(UndoActions.SetAcl) ? $"Restores the permissions of {name}." : "";
+        if (!has(UndoActions.SetData) || step is not { Current: { } current, Restored: { } restored })
+            return permissions.Length > 0 ? permissions : $"Advances the sequence counter of {name}.";
+        var what = ValueChange.Of(restored.Data ?? [], current.Data ?? []) switch
+        {
+            { Key.Length: > 0, Others: 0, Before: { } value } change => $"Sets {change.Key} back to {value}",
+            { Key.Length: > 0, Others: 0 } change => $"Removes {change.Key}",
+            _ => $"Restores the data of {name}",
+        };
+        return $"{what}, as version {current.Stat.Version + 1}. {permissions}".TrimEnd();
+    }
+}

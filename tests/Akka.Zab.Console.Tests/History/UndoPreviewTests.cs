@@ -1,0 +1,32 @@
+using Akka.Zab.Client;
+using Akka.Zab.Pages.History;
+
+namespace Akka.Zab.Pages.Tests.History;
+
+public class UndoPreviewTests
+{
+    [Fact]
+    public void A_long_plan_lists_its_first_steps_and_counts_the_rest()
+    {
+        var preview = UndoPreview.Of("/n0", new UndoPlan
+        {
+            Steps = [.. Enumerable.Range(0, 1000).Select(static n => new UndoStep($"/n{n}", UndoActions.Delete, null, null))],
+            Transactions = [new Multi([]), new Multi([])],
+        });
+
+        Assert.Equal((true, 1000), (preview.IsPossible, preview.Deletions));
+        Assert.Equal(["Deletes the znode.", "Deletes /n1."], preview.Effects.Take(2));
+        Assert.Equal("995 more znodes are changed.", preview.Effects[5]);
+        Assert.StartsWith("Takes 2 transactions", preview.Effects[^1]);
+    }
+
+    [Fact]
+    public void A_refused_or_empty_plan_says_why()
+    {
+        var refused = UndoPreview.Of("/a", new UndoPlan { Conflicts = [new UndoNote("/a/b", UndoReason.Hidden, "It is hidden.")] });
+        var empty = UndoPreview.Of("/a", new UndoPlan());
+
+        Assert.Equal((false, "/a/b: It is hidden."), (refused.IsPossible, refused.Effects.Single()));
+        Assert.Equal((false, "It is already as it was then."), (empty.IsPossible, empty.Effects.Single()));
+    }
+}
