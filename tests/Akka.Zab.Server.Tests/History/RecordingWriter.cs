@@ -30,7 +30,7 @@ internal sealed class RecordingWriter(ZabClient client, string parent, int seed)
             _seen.Add((stat.ModifiedTime, parent, new SeenZnode(data, Acl.Open, stat)));
 
             // The pause leaves processor time for the commands under test.
-            await Task.Delay(5);
+            await Task.Delay(20);
         }
     }
 

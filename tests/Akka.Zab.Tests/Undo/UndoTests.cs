@@ -93,6 +93,21 @@ public sealed class UndoTests(UndoTests.Server server) : IClassFixture<UndoTests
     }
 
     [Fact]
+    public async Task A_chroot_restores_its_own_paths_and_no_part_of_a_wider_transaction()
+    {
+        await CreateAsync("", "/outside", "/jail", "/jail/zookeeper");
+        var (expected, then) = (await DumpAsync(), await NowAsync());
+        await _zab.MultiAsync([new Delete($"{_root}/jail/zookeeper"), new SetData($"{_root}/outside", "/outside"u8.ToArray())]);
+        var zxid = await LastZxidAsync();
+        var jailed = await server.ConnectAsync("alice", $"{_root}/jail");
+
+        Assert.Equal(UndoReason.Hidden, Assert.Single((await jailed.PlanUndoAsync(zxid)).Conflicts).Reason);
+        await jailed.ApplyUndoAsync(await jailed.PlanUndoAsync("/", then));
+
+        Assert.Equal(expected, await DumpAsync());
+    }
+
+    [Fact]
     public async Task An_ephemeral_znode_is_not_replaced()
     {
         await CreateAsync("");
@@ -301,8 +316,9 @@ public sealed class UndoTests(UndoTests.Server server) : IClassFixture<UndoTests
 
         public async Task DisposeAsync() => await _ensemble.DisposeAsync();
 
-        private Task<ZabClient> ConnectAsync(string user) => _ensemble.ConnectAsync(new ZabClientOptions
+        public Task<ZabClient> ConnectAsync(string user, string chroot = "") => _ensemble.ConnectAsync(new ZabClientOptions
         {
+            Chroot = chroot,
             SessionTimeout = TimeSpan.FromMinutes(5),
             Credentials = [new AddAuth("digest", Encoding.UTF8.GetBytes($"{user}:secret"))],
         });
