@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Akka.Zab.Client.Subtrees;
 
 /// <summary>A copy of a subtree, which can be saved as JSON and written back with <see cref="SubtreeImport"/>.</summary>
@@ -23,10 +25,14 @@ public sealed class SubtreeExport : IDisposable
     /// <summary>The znodes in depth-first order, beginning with the root.</summary>
     public IReadOnlyCollection<ExportedZnode> Znodes { get; }
 
+    /// <summary>True if <see cref="ReadAsync"/> had to read znode by znode, so that the export is neither consistent nor typed.</summary>
+    internal bool IsWalked { get; private set; }
+
     /// <summary>Reads a subtree from a running ensemble, without <c>/zookeeper</c>.</summary>
     /// <remarks>
-    /// The result is not one consistent state: it has every write that was committed before the call, and any part of
-    /// those made during it. Its types are <see cref="ZnodeType.Ephemeral"/> or <see cref="ZnodeType.Unknown"/>.
+    /// The result is one consistent state, with every write that was committed before the call. From a server without a
+    /// history, such as Apache ZooKeeper, it may also have any part of the writes made during the call, and its types are
+    /// <see cref="ZnodeType.Ephemeral"/> or <see cref="ZnodeType.Unknown"/>.
     /// </remarks>
     /// <param name="client">The client, which needs READ permission on every znode of the subtree.</param>
     /// <param name="path">The absolute path of the subtree's root.</param>
@@ -51,9 +57,20 @@ public sealed class SubtreeExport : IDisposable
         if (SubtreePaths.IsReserved(path, client)) throw SubtreePaths.ReservedError(path);
         await client.SyncAsync(cancellationToken).ConfigureAwait(false);
 
-        return await FillAsync(async znodes =>
+        try
         {
-            await foreach (var znode in new SubtreeReader(client, path).ReadAsync(cancellationToken).ConfigureAwait(false))
+            return await CollectAsync(ReadCurrentStateAsync(client, path, cancellationToken)).ConfigureAwait(false);
+        }
+        catch (HistoryUnavailableException)
+        {
+            var walked = await CollectAsync(new SubtreeReader(client, path).ReadAsync(cancellationToken)).ConfigureAwait(false);
+            walked.IsWalked = true;
+            return walked;
+        }
+
+        Task<SubtreeExport> CollectAsync(IAsyncEnumerable<ExportedZnode> source) => FillAsync(async znodes =>
+        {
+            await foreach (var znode in source.ConfigureAwait(false))
             {
                 if (!allowMaskedAcls && znode.Type != ZnodeType.Ephemeral && znode.Acl.Any(ImportAcls.IsMasked))
                 {
@@ -64,7 +81,7 @@ public sealed class SubtreeExport : IDisposable
                 progress?.Report(znodes.Count);
             }
             return path;
-        }).ConfigureAwait(false);
+        });
     }
 
     /// <summary>Reads and validates a whole export file, in UTF-8, UTF-16 or UTF-32.</summary>
@@ -106,6 +123,26 @@ public sealed class SubtreeExport : IDisposable
         {
             znodes.Dispose();
             throw;
+        }
+    }
+
+    /// <summary>Reads the present through the history, because only that shows one state, and the types of its znodes.</summary>
+    private static async IAsyncEnumerable<ExportedZnode> ReadCurrentStateAsync(
+        ZabClient client, string path, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var query = new HistoryQuery(HistoryQueryKind.Tree, path, [null]);
+        await foreach (var znode in HistoryStream.ReadAsync(client, query, cancellationToken).Cast<PastZnode>().ConfigureAwait(false))
+        {
+            if (SubtreePaths.IsReserved(znode.Path, client)) continue;
+            if (znode.IsHidden) throw ZabException.For(ZabError.NoAuth, znode.Path);
+            var type = znode.Mode switch
+            {
+                CreateMode.Ephemeral => ZnodeType.Ephemeral,
+                CreateMode.Container => ZnodeType.Container,
+                CreateMode.PersistentWithTtl => ZnodeType.TimeToLive,
+                _ => ZnodeType.Persistent,
+            };
+            yield return new ExportedZnode(znode.Path, znode.Data, znode.Acl, type, (long)(znode.TimeToLive?.TotalMilliseconds ?? 0));
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Subtrees;
+using Akka.Zab.Server.Tests.Admin;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Server.Tests.Znodes;
@@ -24,6 +25,33 @@ public sealed class ExportImportTests(InProcessServer server) : IClassFixture<In
         Assert.EndsWith("Done: create 5, skip 1.", output);
         foreach (var (name, data) in znodes) Assert.Equal(data, (await Client.GetDataAsync($"{_root}-new/copy{name}")).Data);
         Assert.Null(await Client.ExistsAsync($"{_root}-new/copy/session"));
+    }
+
+    [Fact]
+    public async Task A_running_server_is_exported_with_its_types()
+    {
+        await Client.CreateAsync(_root, []);
+        await Client.CreateAsync($"{_root}/container", [], CreateMode.Container);
+        await Client.CreateWithTimeToLiveAsync($"{_root}/ttl", [], TimeSpan.FromDays(1));
+
+        using var export = await SubtreeExport.ReadAsync(Client, _root);
+
+        Assert.Equal(
+            [(ZnodeType.Persistent, 0L), (ZnodeType.Container, 0L), (ZnodeType.TimeToLive, 86_400_000L)],
+            export.Znodes.Select(znode => (znode.Type, znode.TimeToLiveMs)));
+    }
+
+    [Fact]
+    public async Task A_server_without_a_history_is_exported_without_types()
+    {
+        await using var other = await AdminServer.StartAsync("akka.zab.history.retention = 0");
+        await using var client = await ZabClient.ConnectAsync(other.Clients);
+        await client.CreateAsync(_root, [7], CreateMode.Container);
+
+        using var export = await SubtreeExport.ReadAsync(client, _root);
+
+        Assert.True(export.IsWalked);
+        Assert.Equal((ZnodeType.Unknown, 7), export.Znodes.Select(znode => (znode.Type, (int)znode.Data![0])).Single());
     }
 
     [Fact]

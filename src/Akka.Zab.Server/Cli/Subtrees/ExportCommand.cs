@@ -29,8 +29,7 @@ internal static class ExportCommand
         var json = JsonOutput.Option();
         var command = new Command(
             "export",
-            "Writes a subtree as JSON, with its data and ACLs. From a running ensemble, this is not one consistent state. "
-            + "Example: zab export /config -o config.json") { path, output, from, at, masked, json };
+            "Writes a subtree as JSON, with its data, ACLs and znode types. Example: zab export /config -o config.json") { path, output, from, at, masked, json };
         foreach (var option in session.Options) command.Options.Add(option);
 
         command.SetAction(async (parsed, stop) =>
@@ -51,6 +50,11 @@ internal static class ExportCommand
                     stop, Timeout.InfiniteTimeSpan);
             }
             using var _ = export;
+            if (export.IsWalked)
+            {
+                await Console.Error.WriteLineAsync(
+                    "The server has no history, so writes during the export may be partly included, and container and TTL types are unknown.");
+            }
             if (file is null)
             {
                 await using var standardOutput = Console.OpenStandardOutput();
@@ -71,12 +75,10 @@ internal static class ExportCommand
             var count = export.Znodes.Count;
             if (parsed.GetValue(json))
             {
-                JsonOutput.Print(new JsonObject { ["file"] = file, ["root"] = root, ["znodes"] = count, ["consistent"] = backup is not null });
+                JsonOutput.Print(new JsonObject { ["file"] = file, ["root"] = root, ["znodes"] = count, ["consistent"] = !export.IsWalked });
                 return ExitCode.Ok;
             }
             Console.WriteLine($"Exported {count} {(count == 1 ? "znode" : "znodes")} to {file}.");
-            if (backup is null)
-                Console.WriteLine("Writes during the export may be partly included, and container and TTL types are unknown. Use --from BACKUP for an exact copy.");
             return ExitCode.Ok;
         });
         return command;
