@@ -32,12 +32,16 @@ internal sealed class StoredData : IAsyncDisposable
 
     private static readonly TimeSpan JournalTimeout = TimeSpan.FromMinutes(5);
 
+    /// <summary>The stores retry a failed write forever, as a running server needs, so a command fails when nothing is written.</summary>
+    private static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(30);
+
     private readonly ZabSettings settings;
     private readonly DataFolder folder;
     private readonly ActorSystem system;
     private readonly IActorRef history;
     private readonly Recovered recovered;
     private long lastCommand;
+    private long written;
 
     private StoredData(ZabSettings settings, DataFolder folder, ActorSystem system, IActorRef history, Recovered recovered)
     {
@@ -80,7 +84,7 @@ internal sealed class StoredData : IAsyncDisposable
             system = ActorSystem.Create("zab-vote", ConfigurationFactory.ParseString(OfflineConfig)
                 .WithFallback(config).WithFallback(MemberSystem.Configuration(settings, folder)));
             var history = system.ActorOf(Reader.Props(settings));
-            var recovered = await AskAsync<Recovered>(history, new OpenHistory(), cancellation).ConfigureAwait(false);
+            var recovered = await AskAsync<Recovered>(history, new OpenHistory(), JournalTimeout, cancellation).ConfigureAwait(false);
             return new StoredData(settings, folder, system, history, recovered) { Damage = damage };
         }
         catch
@@ -156,14 +160,33 @@ internal sealed class StoredData : IAsyncDisposable
         folder.Dispose();
     }
 
-    private static async Task<T> AskAsync<T>(IActorRef history, object request, CancellationToken cancellation)
+    private static async Task<T> AskAsync<T>(IActorRef history, object request, TimeSpan timeout, CancellationToken cancellation)
     {
-        var answer = await history.Ask<object>(request, JournalTimeout, cancellation).ConfigureAwait(false);
+        var answer = await history.Ask<object>(request, timeout, cancellation).ConfigureAwait(false);
         return answer is HistoryFailed failed ? throw new ConfigurationException(failed.Reason) : (T)answer;
     }
 
-    private Task<Durable> WriteAsync(HistoryCommand command, CancellationToken cancellation) =>
-        AskAsync<Durable>(history, command, cancellation);
+    private async Task<Durable> WriteAsync(HistoryCommand command, CancellationToken cancellation)
+    {
+        var write = AskAsync<Durable>(history, command, Timeout.InfiniteTimeSpan, cancellation);
+        while (true)
+        {
+            var before = Volatile.Read(ref written);
+            try
+            {
+                return await write.WaitAsync(StallTimeout, cancellation).ConfigureAwait(false);
+            }
+            catch (TimeoutException)
+            {
+                if (Volatile.Read(ref written) == before)
+                {
+                    throw new ConfigurationException(
+                        $"Nothing could be written to the database of {folder.Path} for {StallTimeout.TotalSeconds} s. "
+                        + "Check that its disk has room and that it is reachable, and run the command again.");
+                }
+            }
+        }
+    }
 
     /// <summary>The others would elect a leader without a server that cannot lead, and so without its history.</summary>
     private void RequireLeader(Ensemble members)
@@ -205,11 +228,11 @@ internal sealed class StoredData : IAsyncDisposable
 
     private IEnumerable<byte[]> Reported(IEnumerable<byte[]> chunks)
     {
-        var written = 0L;
         foreach (var chunk in chunks)
         {
             yield return chunk;
-            Progress?.Invoke(written += chunk.Length);
+            var total = Interlocked.Add(ref written, chunk.Length);
+            Progress?.Invoke(total);
         }
     }
 
