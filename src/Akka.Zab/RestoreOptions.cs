@@ -49,6 +49,6 @@ public sealed class RestoreResult
     /// <summary>The lowest epoch that the restored ensemble can use.</summary>
     public int FirstEpoch { get; }
 
-    /// <summary>One message for each damaged file that the restore did without.</summary>
+    /// <summary>One message for each damaged file that the restore did without, and for a time after the last recorded write.</summary>
     public IReadOnlyList<string> Warnings { get; }
 }

@@ -8,7 +8,7 @@ namespace Akka.Zab.Hosting;
 /// <param name="Tree">The state.</param>
 /// <param name="Time">The time of its last transaction, or of the backup file if none was replayed; null if the file has none.</param>
 /// <param name="Source">The file, or the folder of the server whose backups were used.</param>
-/// <param name="Warnings">The damage that the read did without.</param>
+/// <param name="Warnings">The damage that the read did without, and whether the point lay after the last recorded write.</param>
 internal sealed record LoadedBackup(ZnodeTree Tree, DateTimeOffset? Time, string Source, IReadOnlyList<string> Warnings);
 
 /// <summary>Reads a state from a backup file, or from a folder of backups and the transactions between them.</summary>
@@ -38,6 +38,17 @@ internal static class BackupSource
         var folder = BackupFolder.Open(path);
         var offset = at?.Time?.Offset ?? TimeSpan.Zero;
         List<string> faults = [.. folder.Damage];
+        List<string> warnings = [];
+        // An idle ensemble records nothing, so a past time after the end is the latest point, unless writes were lost.
+        if (at?.Time is { } asked && asked <= DateTimeOffset.UtcNow
+            && folder.Ranges().Max(static range => (DateTimeOffset?)range.LastTime) is { } end && asked > end)
+        {
+            at = null;
+            warnings.Add(
+                $"The folder has no write after {BackupFolder.Text(end, offset)}, so its latest point is used. "
+                + "That is the requested state only if the ensemble was idle since then.");
+        }
+
         // The timeline that cannot be listed may be the latest one.
         var points = at is null && faults.Count > 0 ? [] : RestorePoint.Find(folder, at, faults, cancellation);
         if (points.Length == 0)
@@ -55,7 +66,8 @@ internal static class BackupSource
                 try
                 {
                     var (tree, time) = Replay(point, start, Report, cancellation);
-                    return new LoadedBackup(tree, time, point.Timeline.Folder, faults);
+                    return new LoadedBackup(
+                        tree, time, point.Timeline.Folder, [.. faults.Select(static fault => $"{fault} Other files were used instead."), .. warnings]);
                 }
                 catch (BackupException e)
                 {

@@ -24,7 +24,7 @@ internal static class HistoryCostRun
     {
         var tools = await LoadTools.CompileAsync(Path.Combine(work, "tools"));
         await using var on = new ZabEnsemble(Path.Combine(work, "on"));
-        await using var off = new ZabEnsemble(Path.Combine(work, "off"), shift: 10) { MoreSettings = "akka.zab.history.retention = 0" };
+        await using var off = new ZabEnsemble(Path.Combine(work, "off"), shift: 10) { MoreSettings = "akka.zab.history { retention = 0, authors = off }" };
         await on.StartAsync(new Shape());
         await off.StartAsync(new Shape());
         Console.WriteLine("| | off | on | on / off, median (range) | on / off, all rounds |\n|---|---:|---:|---:|---:|");

@@ -46,9 +46,21 @@ public sealed class BackupFolderTests : IDisposable
         Assert.Contains("is in a gap", Refusal(ZxidPoint(5)));
         Assert.Contains("is before the oldest", Refusal(Minute(1)));
         Assert.Contains("is after the latest", Refusal(ZxidPoint(13)));
-        var late = Refusal(HistoryPoint.FromTime(Start.AddMinutes(13).ToOffset(TimeSpan.FromHours(2))));
-        Assert.StartsWith("2026-07-01T14:13:00.000+02:00 is after the latest", late);
+        var late = Refusal(HistoryPoint.FromTime(Start.AddYears(100).ToOffset(TimeSpan.FromHours(2))));
+        Assert.StartsWith("2126-07-01T14:00:00.000+02:00 is after the latest", late);
         Assert.Contains($"2026-07-01T14:08:00.000+02:00 to 2026-07-01T14:12:00.000+02:00  0x100000008 to 0x10000000c  {Server(2)}", late);
+    }
+
+    [Fact]
+    public void A_time_at_which_the_ensemble_was_idle_gives_the_latest_point_with_a_warning()
+    {
+        Record(1, from: 2, to: 4);
+        Record(2, from: 2, to: 6);
+
+        var backup = Load(Minute(30));
+
+        Assert.Equal((ZxidOf(6), Server(2)), (backup.Tree.LastZxid, backup.Source));
+        Assert.Contains("no write after 2026-07-01T12:06:00.000Z", Assert.Single(backup.Warnings));
     }
 
     [Fact]
@@ -114,7 +126,7 @@ public sealed class BackupFolderTests : IDisposable
         var verified = await ZabBackups.VerifyFileAsync(file);
         Assert.Equal((ZxidOf(2), Start.AddMinutes(2), TreeAt(2).Count), (verified.Zxid, verified.Time, verified.Znodes));
         foreach (var path in new[] { Folder, file, _root, Path.Combine(_root, "missing") })
-            await Assert.ThrowsAsync<BackupException>(() => ZabBackups.RestoreAsync(config, path, new RestoreOptions { At = Minute(11) }));
+            await Assert.ThrowsAsync<BackupException>(() => ZabBackups.RestoreAsync(config, path, new RestoreOptions { At = Minute(1) }));
         Assert.False(Directory.Exists(data));
 
         var result = await ZabBackups.RestoreAsync(config, Folder, new RestoreOptions { At = Minute(3.5), EpochJump = 5, SequenceJump = 100 });

@@ -23,7 +23,7 @@ internal static class BackupLoader
             throw new RefusedException(e.Message);
         }
 
-        foreach (var warning in backup.Warnings) Console.Error.WriteLine($"warning: {warning} Other files were used instead.");
+        foreach (var warning in backup.Warnings) Console.Error.WriteLine($"warning: {warning}");
         if (Directory.Exists(path))
         {
             var asked = at?.Time is { } time ? $" for {BackupFolder.Text(time, time.Offset)}" : "";

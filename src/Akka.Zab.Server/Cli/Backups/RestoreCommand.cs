@@ -66,7 +66,7 @@ internal sealed class RestoreCommand
             throw new RefusedException("The restore was interrupted. Run it again, on an empty data folder.");
         }
 
-        foreach (var warning in backup.Warnings) Console.Error.WriteLine($"warning: {warning} Other files were used instead.");
+        foreach (var warning in backup.Warnings) Console.Error.WriteLine($"warning: {warning}");
         // Times are shown with the offset in which the point was given.
         var offset = at?.Time?.Offset ?? TimeZoneInfo.Local.GetUtcOffset(backup.Time ?? DateTimeOffset.UtcNow);
         if (asJson) PrintJson(backup, at, offset, skipped, _jump.Notes(parsed, skipped));
