@@ -178,7 +178,9 @@ internal sealed record ZabSettings
         var sasl = SaslSettings.Read(given, reader);
         var log = LogSettings.Read(reader);
         var maxRequestBytes = (int)reader.Bytes("client-port.max-request", 1 << 10, 256 << 20);
-        var peer = PeerSettings.Read(reader, tickMs, maxRequestBytes, memory);
+        var historyArchive = ArchiveSettings.ReadHistory(reader, dataFolder, memory.ArchiveQueue);
+        var backups = ArchiveSettings.ReadBackups(reader, serverId, memory.ArchiveQueue);
+        var peer = PeerSettings.Read(reader, tickMs, maxRequestBytes, memory) with { IsArchived = (historyArchive ?? backups) is not null };
 
         return new ZabSettings
         {
@@ -199,8 +201,8 @@ internal sealed record ZabSettings
                 AkkaWrites = new WriteBudget(memory.MaxAkkaWrites),
                 AkkaWindow = memory.AkkaWindow,
             },
-            HistoryArchive = ArchiveSettings.ReadHistory(reader, dataFolder, memory.ArchiveQueue),
-            Backups = ArchiveSettings.ReadBackups(reader, serverId, memory.ArchiveQueue),
+            HistoryArchive = historyArchive,
+            Backups = backups,
             DataFolder = dataFolder,
             ClientHost = reader.Host("client-port.host"),
             ClientPort = reader.Int("client-port.port", 0, 65535),

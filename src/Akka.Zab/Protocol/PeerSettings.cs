@@ -6,13 +6,14 @@ namespace Akka.Zab.Protocol;
 /// <summary>What can be set about the protocol. Every server of an ensemble should have the same.</summary>
 internal sealed record PeerSettings
 {
-    /// <summary>What reference.conf says for a server with plenty of memory, without a tree limit, digest checks and held connections.</summary>
+    /// <summary>What reference.conf says for a server with plenty of memory, without a tree limit, digest checks, held connections and archives.</summary>
     public static PeerSettings Default { get; } = ZabSettings.Read(
         Configuration.ConfigurationFactory.ParseString("akka.zab.memory.available = 16GiB")).Peer with
     {
         Rules = TreeRules.Default,
         ReportsLimits = false,
         HoldsConnections = false,
+        IsArchived = false,
         DigestInterval = null,
     };
 
@@ -55,6 +56,9 @@ internal sealed record PeerSettings
         ReapInterval = TimeOf(reader, "container.check-interval", 100, 86_400_000),
         MaxNeverUsed = TimeOf(reader, "container.max-never-used", 1000, 86_400_000),
     };
+
+    /// <summary>True if the server keeps a history or scheduled backups, which need every transaction.</summary>
+    public bool IsArchived { get; init; }
 
     /// <summary>The unit of time: leader and learners exchange a ping twice in it.</summary>
     public required TimeSpan Tick { get; init; }

@@ -73,6 +73,11 @@ public class SyncPlanTests
             new SyncPlan(expected, expected == SyncKind.Snap ? 0 : Learner), SyncPlan.Choose(Learner, history, tree));
     }
 
+    [Theory, InlineData(40 * MiB, SyncKind.Diff), InlineData(80 * MiB, SyncKind.Snap)]
+    internal void A_gap_in_the_archive_is_avoided_up_to_a_limit(long historyBytes, SyncKind expected) => Assert.Equal(
+        expected,
+        SyncPlan.Choose(Learner, new HistoryExtent(Learner, 1000, historyBytes), new SnapshotExtent(Zxid.Of(9, 9), MiB), avoidsGaps: true).Kind);
+
     [Fact]
     public void A_history_that_does_not_go_back_so_far_leaves_only_the_tree() =>
         Assert.Equal(

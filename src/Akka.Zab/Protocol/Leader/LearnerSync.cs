@@ -173,7 +173,7 @@ internal sealed class LearnerSync(Peer peer, LeaderTerm term, Bootstrap bootstra
         // A snapshot might hide a conflict that the checksums show.
         var plan = history.Exists && BatchChecksum.Differ(checksum, learner.Checksums.OfLast)
             ? SyncPlan.Along(learner.LastZxid, history)
-            : SyncPlan.Choose(learner.LastZxid, history, SnapshotExtent.Of(resumed ?? tree, held));
+            : SyncPlan.Choose(learner.LastZxid, history, SnapshotExtent.Of(resumed ?? tree, held), Settings.IsArchived);
         learner.ChunksHeld = held;
         Execute(learner, plan, resumed ?? tree, checksum);
     });

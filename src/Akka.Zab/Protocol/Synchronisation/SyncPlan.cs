@@ -48,6 +48,9 @@ internal readonly record struct SyncPlan(SyncKind Kind, long After)
     // What a snapshot costs beside its bytes: both stores are cleared of what was there before.
     private const int BytesOfSnapshot = 256 * 1024;
 
+    // A gap in an archive is worth avoiding for about as many transactions as the journal keeps after a snapshot.
+    private const int CostOfGap = WeightOfHistory * 64 * 1024 * 1024;
+
     /// <summary>
     /// The choice without looking at the journal or the tree, if memory has what the learner lacks and that is little.
     /// </summary>
@@ -62,13 +65,14 @@ internal readonly record struct SyncPlan(SyncKind Kind, long After)
     /// <param name="learnerLast">The learner's last transaction.</param>
     /// <param name="history">What memory and journal have for it.</param>
     /// <param name="snapshot">What sending the tree would take.</param>
-    public static SyncPlan Choose(long learnerLast, in HistoryExtent history, in SnapshotExtent snapshot)
+    /// <param name="avoidsGaps">True if servers archive their transactions: a snapshot leaves a gap in the learner's archive.</param>
+    public static SyncPlan Choose(long learnerLast, in HistoryExtent history, in SnapshotExtent snapshot, bool avoidsGaps = false)
     {
         if (!history.Exists)
             return new SyncPlan(SyncKind.Snap, 0);
         // What the learner knows to be committed is never cut off, and may be more than the tree has. A learner that has
         // too much is always told where to cut, so that it can refuse; a snapshot would hide that.
-        return history.Floor == learnerLast && snapshot.Zxid > history.Floor && CostOf(snapshot) < CostOf(history)
+        return history.Floor == learnerLast && snapshot.Zxid > history.Floor && CostOf(snapshot) + (avoidsGaps ? CostOfGap : 0) < CostOf(history)
             ? new SyncPlan(SyncKind.Snap, 0)
             : Along(learnerLast, history);
     }
