@@ -63,15 +63,15 @@ internal static class BackupSource
 
             foreach (var start in point.Timeline.Extent.RangeOf(point.Zxid)!.Bases.Where(file => file.Zxid <= point.Zxid).Reverse())
             {
+                (ZnodeTree Tree, DateTimeOffset Time) state;
                 try
                 {
-                    var (tree, time) = Replay(point, start, Report, cancellation);
-                    return new LoadedBackup(
-                        tree, time, point.Timeline.Folder, [.. faults.Select(static fault => $"{fault} Other files were used instead."), .. warnings]);
+                    state = Replay(point, start, Report, cancellation);
                 }
                 catch (BackupException e)
                 {
                     faults.Add(e.Message);
+                    continue;
                 }
                 catch (Exception e) when (BackupFolder.IsFault(e))
                 {
@@ -79,6 +79,11 @@ internal static class BackupSource
                     faults.Add(e.Message);
                     break;
                 }
+
+                if (!Zxid.Names(point.Zxid, state.Tree.LastZxid))
+                    throw new BackupException(Zxid.NoTransaction(point.Zxid));
+                warnings.InsertRange(0, faults.Select(static fault => $"{fault} Other files were used instead."));
+                return new LoadedBackup(state.Tree, state.Time, point.Timeline.Folder, warnings);
             }
         }
 

@@ -39,7 +39,9 @@ internal sealed class PointResolver(ArchiveReader archive, long present, Cancell
         if (zxid > Extent.LastZxid) throw Behind();
         if (zxid < Extent.FirstZxid) throw NotRetained();
         var range = Extent.RangeOf(zxid) ?? throw GapBefore(Extent.Ranges.First(range => range.FirstZxid > zxid));
-        if (archive.Backwards(zxid, cancellationToken).FirstOrDefault() is not { } batch) return FirstOf(range);
+        var batch = archive.Backwards(zxid, cancellationToken).FirstOrDefault();
+        if (!Zxid.Names(zxid, Math.Min(zxid, batch?.LastZxid ?? range.FirstZxid))) throw NoTransaction(zxid);
+        if (batch is null) return FirstOf(range);
         var header = TxnCodec.Decode(batch)[Math.Min(zxid, batch.LastZxid) - batch.FirstZxid].Header;
         return new HistoryPosition(header.Zxid, HistoryCodec.TimeOf(header.Time));
     }
@@ -52,8 +54,7 @@ internal sealed class PointResolver(ArchiveReader archive, long present, Cancell
     /// <exception cref="HistoryUnavailableException">The archive does not have the transaction, or there was none.</exception>
     public TxnBatch BatchOf(long zxid)
     {
-        if (zxid == 0 || Resolve(HistoryPoint.FromZxid(zxid)).Zxid != zxid)
-            throw new HistoryUnavailableException(HistoryUnavailableReason.NoSuchTransaction, $"No transaction has the zxid 0x{zxid:x}.");
+        if (zxid == 0 || Resolve(HistoryPoint.FromZxid(zxid)).Zxid != zxid) throw NoTransaction(zxid);
         return Backwards(zxid, zxid - 1).First();
     }
 
@@ -79,6 +80,8 @@ internal sealed class PointResolver(ArchiveReader archive, long present, Cancell
             HistoryUnavailableReason.Gap,
             $"The server's history has a gap from {Describe(LastOf(previous))} to {Describe(FirstOf(range))}, for example because it "
             + "caught up from a snapshot. Ask another server, or for a period before or after the gap.");
+
+    private static HistoryUnavailableException NoTransaction(long zxid) => new(HistoryUnavailableReason.NoSuchTransaction, Zxid.NoTransaction(zxid));
 
     private static HistoryPosition FirstOf(ArchiveRange range) => new(range.FirstZxid, range.FirstTime);
 

@@ -64,6 +64,14 @@ public sealed class BackupFolderTests : IDisposable
     }
 
     [Fact]
+    public void A_mistyped_zxid_is_not_taken_for_the_empty_tree()
+    {
+        Record(1, from: 0, to: 4);
+
+        Assert.Contains("No transaction has the zxid 0x57d", Refusal(HistoryPoint.FromZxid(1405)));
+    }
+
+    [Fact]
     public void A_later_timeline_wins_although_its_zxids_are_lower()
     {
         Record(1, from: 2, to: 10);
@@ -169,7 +177,7 @@ public sealed class BackupFolderTests : IDisposable
     {
         using var writer = new ArchiveFolderWriter(Server(server));
         var time = Start.AddMinutes(from + minutesLater);
-        writer.StartRun(new ArchivePoint(ZxidOf(from), BatchChecksum.Unknown, 0), time, isNewTimeline: true);
+        writer.StartRun(new ArchivePoint(TreeAt(from).LastZxid, BatchChecksum.Unknown, 0), time, isNewTimeline: true);
         writer.AddBase(TreeAt(from), time);
         for (var n = from + 2; n <= to; n += 2)
         {

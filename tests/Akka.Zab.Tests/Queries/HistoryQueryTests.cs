@@ -22,6 +22,8 @@ public sealed class HistoryQueryTests
         Assert.Equal(second, history.Resolve(HistoryPoint.FromTime(DateTimeOffset.MaxValue)).Zxid);
         Refused(HistoryUnavailableReason.Future, () => history.Resolve(HistoryPoint.FromZxid(second + 1)));
         Refused(HistoryUnavailableReason.NoSuchTransaction, () => history.Run(new(HistoryQueryKind.Transaction, "/", [HistoryPoint.FromZxid(first + 1)])).ToList());
+        Refused(HistoryUnavailableReason.NoSuchTransaction, () => history.Resolve(HistoryPoint.FromZxid(first + 1)));
+        Assert.Contains("14:05", Refused(HistoryUnavailableReason.NoSuchTransaction, () => history.Resolve(HistoryPoint.FromZxid(1405))));
         Assert.Equal(2, history.Changes("/a", since: HistoryPoint.FromTime(Start.AddDays(-1))).Count());
         Assert.Equal(second, history.Changes("/a", since: HistoryPoint.FromZxid(first)).Single().Zxid);
         Assert.Equal(first, history.Changes("/a", until: HistoryPoint.FromZxid(first)).Single().Zxid);

@@ -28,4 +28,16 @@ internal static class Zxid
 
     /// <summary>As ZooKeeper's tools write it.</summary>
     public static string Text(long zxid) => $"0x{zxid:x}";
+
+    /// <summary>
+    /// True if a zxid that a user gave names a state: that after its transaction, or that at the start of its epoch. Any other is a
+    /// typing error, which must not select an earlier state.
+    /// </summary>
+    /// <param name="zxid">The given zxid.</param>
+    /// <param name="found">The last transaction at or before it.</param>
+    public static bool Names(long zxid, long found) => zxid == found || (uint)zxid == 0;
+
+    /// <summary>The error message for a zxid that names no state.</summary>
+    public static string NoTransaction(long zxid) =>
+        $"No transaction has the zxid {Text(zxid)}.{(Epoch(zxid) == 0 ? " If you meant a time, write it like 10m or 14:05." : "")}";
 }
