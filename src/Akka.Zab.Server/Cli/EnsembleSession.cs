@@ -1,6 +1,8 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Text;
 using Akka.Zab.Client;
+using Akka.Zab.Server.Cli.History;
 
 namespace Akka.Zab.Server.Cli;
 
@@ -35,6 +37,9 @@ internal sealed class EnsembleSession
         ? servers
         : "127.0.0.1:2181,127.0.0.1:2182,127.0.0.1:2183";
 
+    /// <summary>True if the command always reads the history. Others do when they are given a point in it.</summary>
+    public bool ReadsHistory { get; init; }
+
     public IEnumerable<Option> Options => [_servers, _auth, _sasl];
 
     /// <summary>Runs an action in a new session, and turns its errors into a <see cref="RefusedException"/>.</summary>
@@ -51,8 +56,13 @@ internal sealed class EnsembleSession
         options = (options ?? new() { ConnectTimeout = DefaultTimeout }) with { Sasl = Login(parsed.GetValue(_sasl)) };
         try
         {
-            await using var client = await ZabClient.ConnectAsync(servers, options, stop);
-            if (parsed.GetValue(_auth) is { } auth) await client.AddAuthAsync("digest", Encoding.UTF8.GetBytes(auth), stop);
+            var hasPoint = parsed.CommandResult.Children.Any(static given => given is OptionResult { Option: Option<HistoryPoint?>, Implicit: false });
+            if (ReadsHistory || hasPoint)
+            {
+                options = options with { Shuffle = false };
+                servers = await HistoryServer.SortAsync(servers, ConnectAsync, HistoryServer.DefaultTimeout, stop);
+            }
+            await using var client = await ConnectAsync(servers, stop);
             await ask(client).WaitAsync(timeout ?? DefaultTimeout, stop);
             return ExitCode.Ok;
         }
@@ -77,6 +87,21 @@ internal sealed class EnsembleSession
         catch (TimeoutException)
         {
             throw new RefusedException("The servers did not answer in time.");
+        }
+
+        async Task<ZabClient> ConnectAsync(string to, CancellationToken cancellation)
+        {
+            var client = await ZabClient.ConnectAsync(to, options, cancellation);
+            try
+            {
+                if (parsed.GetValue(_auth) is { } auth) await client.AddAuthAsync("digest", Encoding.UTF8.GetBytes(auth), cancellation);
+                return client;
+            }
+            catch
+            {
+                await client.DisposeAsync();
+                throw;
+            }
         }
     }
 

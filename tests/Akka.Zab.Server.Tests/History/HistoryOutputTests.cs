@@ -38,7 +38,7 @@ public sealed class HistoryOutputTests
         Assert.EndsWith("""  "digest:\u001b[2J\u000a","sasl:a  /b"  /it's\u202e $(x)""", HistoryCommand.Row(change));
         var deletion = new SubtreeDeletion(change, change, 1);
         Assert.DoesNotContain(deletion.ToString(), char.IsControl);
-        Assert.Equal("""zab undo '/it'\''s\u202e $(x)' --to 0x4""", deletion.UndoCommand);
+        Assert.Equal("""zab undo '/it'\''s'$'\xe2\x80\xae'' $(x)' --to 0x4""", deletion.UndoCommand);
     }
 
     [Theory]

@@ -101,6 +101,7 @@ public sealed class RecoveryTests : IAsyncLifetime
 
         var applied = JsonNode.Parse(await RunAsync($"$ZAB {command} --yes --json $LOGIN"))!;
         Assert.Equal((true, "/app/lock"), ((bool)applied["applied"]!, (string?)applied["skipped"]![0]!["path"]));
+        Assert.DoesNotContain("To bring it back", await RunAsync("$ZAB history /app $LOGIN"));
     }
 
     async Task<string> RunAsync(string script, int exitCode = 0)

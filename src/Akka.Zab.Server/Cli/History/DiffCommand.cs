@@ -14,7 +14,7 @@ internal static class DiffCommand
         var to = PointOptions.Argument("to", "The second point, or \"now\".", isEnd: true);
         var path = new Argument<string>("path") { Description = "The root of the subtree to compare.", DefaultValueFactory = _ => "/" };
         var json = JsonOutput.Option();
-        var session = new EnsembleSession();
+        var session = new EnsembleSession { ReadsHistory = true };
         var command = new Command("diff", "Lists the znodes that differ between two points in history. Example: zab diff 1h now /config") { from, to, path, json };
         foreach (var option in session.Options) command.Options.Add(option);
         command.SetAction((parsed, stop) => session.RunAsync(
@@ -60,7 +60,11 @@ internal static class DiffCommand
             isSame = false;
             Console.WriteLine(Row(row));
         }
-        if (isSame) Console.Error.WriteLine("No differences were found.");
+        if (isSame)
+        {
+            var exists = await client.ExistsAsync(path, cancellation: stop) is not null;
+            Console.Error.WriteLine($"No differences were found.{(exists ? "" : $" {TerminalText.Escape(path)} does not exist now.")}");
+        }
     }
 
     static string Row(ZnodeDifference row)

@@ -22,7 +22,8 @@ internal static class HistoryCommand
             if (result.Tokens is [{ Value: ['-', ..] }]) result.AddError("--limit must be 0 or more.");
         });
         var command = new ZnodeCommand(
-            "history", "Lists who changed or deleted a znode, newest first, and says how to bring back what was deleted.", "zab history -R /config --since 1h");
+            "history", "Lists who changed or deleted a znode, newest first, and says how to bring back what was deleted.",
+            "zab history -R /config --since 1h", readsHistory: true);
         foreach (var option in new Option[] { recursive, since, until, limit }) command.Command.Options.Add(option);
         return command.Reads((client, request, stop) => ListAsync(
             client,
@@ -34,6 +35,8 @@ internal static class HistoryCommand
 
     static async Task ListAsync(ZabClient client, ZnodeRequest request, HistoryOptions options, int? limit, CancellationToken stop)
     {
+        if (options.Since?.Time > options.Until?.Time || options.Since?.Zxid > options.Until?.Zxid)
+            throw new RefusedException("--since is later than --until. Swap them.", ExitCode.Usage);
         await client.SyncAsync(stop);
         var range = await client.GetHistoryRangeAsync(stop);
         var roots = new DeletedRoots(request.Path);
@@ -50,7 +53,12 @@ internal static class HistoryCommand
 
         var deletions = new List<SubtreeDeletion>();
         foreach (var root in roots.Largest)
+        {
+            // An undo would overwrite a znode that exists again.
+            if (await client.ExistsAsync(root.Path, cancellation: stop) is not null) continue;
             if (await SubtreeDeletion.FindAsync(client, root.Path, root.Zxid, stop) is { } deletion) deletions.Add(deletion);
+        }
+
         if (request.Json)
         {
             ZnodePrint.Print(writer => Write(writer, changes, hasMore, range.Oldest, deletions));

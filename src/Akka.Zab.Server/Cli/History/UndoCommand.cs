@@ -15,7 +15,7 @@ internal sealed class UndoCommand
     readonly Option<bool> _dryRun = new("--dry-run") { Description = "Show the preview, and change nothing." };
     readonly Option<bool> _yes = new("--yes") { Description = "Do not ask for confirmation." };
     readonly Option<bool> _json = JsonOutput.Option();
-    readonly EnsembleSession _session = new();
+    readonly EnsembleSession _session = new() { ReadsHistory = true };
 
     readonly Option<int> _maxRequest = new("--max-request")
     {

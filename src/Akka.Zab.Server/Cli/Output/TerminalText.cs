@@ -20,7 +20,7 @@ internal static class TerminalText
     /// <summary>Returns one word for a POSIX shell, for a command that people will paste.</summary>
     public static string ShellWord(string text) => text.All(static c => char.IsAsciiLetterOrDigit(c) || c is '/' or '-' or '_' or '.' or ':')
         ? text
-        : $"'{Escape(text).Replace("'", "'\\''", StringComparison.Ordinal)}'";
+        : $"'{string.Concat(text.Select(static c => c == '\'' ? "'\\''" : NeedsEscape(c) ? $"'$'{Bytes(c)}''" : $"{c}"))}'";
 
     /// <summary>Returns the start of a znode's data if it is text, and otherwise its size.</summary>
     public static string Preview(byte[]? data)
@@ -32,6 +32,9 @@ internal static class TerminalText
             ? Quote(text)
             : $"{Quote(string.Concat(text.EnumerateRunes().Take(PreviewLength)))}... ({data.Length} bytes)";
     }
+
+    // A shell reads byte escapes in every locale.
+    static string Bytes(char c) => string.Concat(Encoding.UTF8.GetBytes([c]).Select(static part => $"\\x{part:x2}"));
 
     static bool NeedsEscape(char c) => char.GetUnicodeCategory(c)
         is UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator;

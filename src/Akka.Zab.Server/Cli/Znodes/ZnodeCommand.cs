@@ -7,7 +7,7 @@ namespace Akka.Zab.Server.Cli.Znodes;
 /// <summary>The shared arguments and session handling of the znode commands.</summary>
 internal sealed class ZnodeCommand
 {
-    readonly EnsembleSession _session = new();
+    readonly EnsembleSession _session;
     readonly Argument<string> _path = new("path") { Description = "The znode's absolute path, such as /config." };
     readonly Option<bool> _json = new("--json") { Description = "Print JSON." };
 
@@ -15,8 +15,10 @@ internal sealed class ZnodeCommand
     /// <param name="name">Its name.</param>
     /// <param name="description">What it does.</param>
     /// <param name="example">An example command line.</param>
-    public ZnodeCommand(string name, string description, string example)
+    /// <param name="readsHistory">As <see cref="EnsembleSession.ReadsHistory"/>.</param>
+    public ZnodeCommand(string name, string description, string example, bool readsHistory = false)
     {
+        _session = new EnsembleSession { ReadsHistory = readsHistory };
         Command = new Command(name, $"{description} Example: {example}") { _path, _json };
         foreach (var option in _session.Options) Command.Options.Add(option);
     }
