@@ -99,7 +99,10 @@ public static class HistoryExtensions
             .SingleAsync(cancellationToken).ConfigureAwait(false);
 
     /// <summary>Returns the names of a znode's children at a point.</summary>
-    /// <inheritdoc cref="GetDataAtAsync"/>
+    /// <inheritdoc cref="GetDataAtAsync" path="/param"/>
+    /// <exception cref="NoNodeException">The znode did not exist then.</exception>
+    /// <exception cref="NoAuthException">The caller could not read the znode then, or cannot now.</exception>
+    /// <exception cref="HistoryUnavailableException">The server does not have the point.</exception>
     public static async Task<PastChildren> GetChildrenAtAsync(
         this ZabClient client, string path, HistoryPoint at, CancellationToken cancellationToken = default)
     {
@@ -110,7 +113,10 @@ public static class HistoryExtensions
     }
 
     /// <summary>Returns a znode's children at a point, with their contents, in ordinal order.</summary>
-    /// <inheritdoc cref="GetDataAtAsync"/>
+    /// <inheritdoc cref="GetDataAtAsync" path="/param"/>
+    /// <exception cref="NoNodeException">The znode did not exist then.</exception>
+    /// <exception cref="NoAuthException">The caller could not read the znode then, or cannot now.</exception>
+    /// <exception cref="HistoryUnavailableException">The server does not have the point.</exception>
     public static IAsyncEnumerable<PastZnode> ReadChildrenAtAsync(
         this ZabClient client, string path, HistoryPoint at, CancellationToken cancellationToken = default) =>
         Read<PastZnode>(client, new(HistoryQueryKind.Tree, path, [at], Depth: 1), cancellationToken).Skip(1);
@@ -119,7 +125,10 @@ public static class HistoryExtensions
     /// Returns a znode and all its descendants at a point: parents before their children, and siblings in ordinal order.
     /// The result is complete unless a znode has <see cref="PastZnode.IsHidden"/>.
     /// </summary>
-    /// <inheritdoc cref="GetDataAtAsync"/>
+    /// <inheritdoc cref="GetDataAtAsync" path="/param"/>
+    /// <exception cref="NoNodeException">The znode did not exist then.</exception>
+    /// <exception cref="NoAuthException">The caller could not read the znode then, or cannot now.</exception>
+    /// <exception cref="HistoryUnavailableException">The server does not have the point.</exception>
     public static IAsyncEnumerable<PastZnode> ReadTreeAtAsync(
         this ZabClient client, string path, HistoryPoint at, CancellationToken cancellationToken = default) =>
         Read<PastZnode>(client, new(HistoryQueryKind.Tree, path, [at]), cancellationToken);
