@@ -23,8 +23,11 @@ internal sealed class ArchiveFeed(long maxBytes, Action<TimeSpan> wakeAfter)
     // About what a batch takes in memory beside its bytes.
     private const int BatchOverhead = 96;
 
+    // Queued batches survive garbage collections, so a longer queue makes the collector copy them and fault in new pages.
+    private const int WakeBytes = 512 << 10;
+
     private readonly Lock gate = new();
-    private readonly long wakeBytes = Math.Min(2 << 20, maxBytes / 4);
+    private readonly long wakeBytes = Math.Min(WakeBytes, maxBytes / 4);
     private List<TxnBatch> batches = [];
     private ZnodeTree start = ZnodeTree.Empty, tree = ZnodeTree.Empty;
     private long bytes;

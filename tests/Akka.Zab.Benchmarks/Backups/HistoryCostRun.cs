@@ -12,13 +12,14 @@ internal static class HistoryCostRun
     /// <summary>Rounds that are not counted, because the JIT compilers are still busy.</summary>
     private const int WarmUpRounds = 3;
 
-    private static readonly (string Title, string Load)[] Loads =
+    // A turn has a fixed number of writes, so that both ensembles take their snapshots in the same rounds.
+    private static readonly (string Title, string Load, int PerSecond)[] Loads =
     [
-        ("pipelined", "-m set"), ("256 clients that each wait", "-m set -c 256 -w 1"), ("one at a time", "-m set -c 1 -w 1"),
+        ("pipelined", "-m set", 50_000), ("256 clients that each wait", "-m set -c 256 -w 1", 10_000), ("one at a time", "-m set -c 1 -w 1", 500),
     ];
 
     /// <param name="rounds">How often each load is measured.</param>
-    /// <param name="seconds">The duration of each measurement.</param>
+    /// <param name="seconds">The approximate duration of each measurement.</param>
     /// <param name="work">A folder for the servers' data.</param>
     public static async Task RunAsync(int rounds, int seconds, string work)
     {
@@ -28,14 +29,15 @@ internal static class HistoryCostRun
         await on.StartAsync(new Shape());
         await off.StartAsync(new Shape());
         Console.WriteLine("| | off | on | on / off, median (range) | on / off, all rounds |\n|---|---:|---:|---:|---:|");
-        foreach (var (title, load) in Loads)
+        foreach (var (title, mode, perSecond) in Loads)
         {
+            var load = $"{mode} -n {perSecond * seconds} -d 3600";
             List<(Turn On, Turn Off)> pairs = [];
             for (var round = -Math.Min(WarmUpRounds, rounds); round < rounds; round++)
             {
                 var isOnFirst = round % 2 == 0;
-                var first = await TakeAsync(isOnFirst ? on : off, tools, $"{load} -d {seconds}");
-                var second = await TakeAsync(isOnFirst ? off : on, tools, $"{load} -d {seconds}");
+                var first = await TakeAsync(isOnFirst ? on : off, tools, load);
+                var second = await TakeAsync(isOnFirst ? off : on, tools, load);
                 if (round >= 0)
                     pairs.Add(isOnFirst ? (first, second) : (second, first));
             }
@@ -44,7 +46,7 @@ internal static class HistoryCostRun
             Print("CPU of all servers per set, µs", "f1", [.. pairs.Select(pair => (pair.On.CpuMicroseconds, pair.Off.CpuMicroseconds))]);
         }
 
-        Console.WriteLine($"\n{rounds} rounds of {seconds} s. CPU includes the background work after each load.");
+        Console.WriteLine($"\n{rounds} rounds of about {seconds} s. CPU includes the background work after each load.");
     }
 
     private static async Task<Turn> TakeAsync(Ensemble servers, LoadTools tools, string load)
