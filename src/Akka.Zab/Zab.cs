@@ -67,10 +67,7 @@ public sealed class Zab : IExtension
                 + "sessions. Restrict it: chmod 700 {0}", folder.Path);
         }
         // Before the termination is complete: whoever waits for that may start the next member on the same folder.
-        system.RegisterOnTermination(() =>
-        {
-            using (folder) Archives.Dispose();
-        });
+        system.RegisterOnTermination(folder.Dispose);
         // After the phase in which an application takes itself off its lists, and while it can still do everything else.
         CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseServiceUnbind, "zab-leave-lead", async () =>
         {

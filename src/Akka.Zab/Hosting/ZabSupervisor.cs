@@ -99,6 +99,8 @@ internal sealed class ZabSupervisor : UntypedActor
     protected override void PostStop()
     {
         _started.TrySetCanceled();
+        // A termination callback would be too late: the system counts as terminated after the first of its callbacks.
+        _archives.Dispose();
         _metrics.Dispose();
         _state.Stop(_failure);
     }

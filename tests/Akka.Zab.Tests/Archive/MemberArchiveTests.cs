@@ -54,6 +54,21 @@ public sealed class MemberArchiveTests : IDisposable
         Assert.Equal(tree.Digest(), member.Archive.Reader.TreeAt(tree.LastZxid).Digest());
     }
 
+    [Fact]
+    public async Task The_archive_is_closed_before_the_first_termination_callback()
+    {
+        await using var ensemble = await TestEnsemble.StartAsync();
+        var member = Zab.Get(ensemble.SystemOf(1));
+        await member.Archive!.FlushAsync(CancellationToken.None).WaitAsync(ServerSystems.Timeout);
+        var segment = ArchiveRun.List(member.Settings.HistoryArchive!.Folder)[0].Segments[^1].Path;
+        Exception? failure = new InvalidOperationException("The callback has not run.");
+        ensemble.SystemOf(1).RegisterOnTermination(() => failure = Record.Exception(() => File.OpenWrite(segment).Dispose()));
+
+        await ensemble.StopAsync(1);
+
+        Assert.Null(failure);
+    }
+
     [Theory]
     [InlineData("history.retention = 0")]
     [InlineData("history.retention = 0s")]
