@@ -20,12 +20,13 @@ public sealed class CatchUpTests(ITestOutputHelper output)
 
     /// <summary>Sets on many znodes: the tree is larger than what the server lacks, or smaller.</summary>
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_server_that_was_away_catches_up_while_writes_go_on(bool largeTree)
+    [InlineData(true, "off", 0)]
+    [InlineData(false, "off", 1)]
+    [InlineData(false, "24h", 0)]
+    public async Task A_server_that_was_away_catches_up_while_writes_go_on(bool largeTree, string retention, int snapshots)
     {
         // Memory goes back for a small part of it.
-        using var ensemble = new LocalEnsemble("history-in-memory = 1MiB, init-limit = 100, sync-limit = 50");
+        using var ensemble = new LocalEnsemble($"history-in-memory = 1MiB, history.retention = {retention}, init-limit = 100, sync-limit = 50");
         await ensemble.StartAllAsync();
         var leader = await ensemble.LeaderAsync();
         var away = leader == 1 ? 2 : 1;
@@ -48,10 +49,10 @@ public sealed class CatchUpTests(ITestOutputHelper output)
         output.WriteLine(
             $"{Txns:n0} transactions behind: served after {served.TotalSeconds:f1} s, {await writing:n0} more meanwhile");
 
-        // The rest of history, from the journal, or the tree: whichever was less work.
+        // The rest of history, from the journal, or the tree: whichever was less work, unless the tree would leave a gap.
         var history = (await Zab.Get(ensemble.Servers[away]).Actors).History;
         var status = await history.Ask<HistoryStatus>(new GetHistoryStatus(), Patience);
-        if (Txns < SnapshotAfter) Assert.Equal(largeTree ? 0 : 1, status.Snapshots);
+        if (Txns < SnapshotAfter) Assert.Equal(snapshots, status.Snapshots);
         await using var there = await ZabClient.ConnectAsync(ensemble.Servers[away], []);
         await there.SyncAsync();
         Assert.Equal(await ensemble.DigestAsync(leader), await ensemble.DigestAsync(away));
