@@ -41,6 +41,9 @@ internal sealed class SaslSettings
     /// <summary>Whether this id may do everything.</summary>
     public bool IsSuper(string id) => id.Length > 0 && _superUsers.Contains(id);
 
+    /// <summary>True if any id is that of a superuser.</summary>
+    public bool HasSuperUsers => _superUsers.Count > 0;
+
     /// <summary>Null if nobody may.</summary>
     /// <param name="given">What the user has set.</param>
     /// <param name="reader">The same, with the defaults.</param>

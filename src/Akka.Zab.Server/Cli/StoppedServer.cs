@@ -13,11 +13,25 @@ internal sealed class StoppedServer
 
     public const string Effects = "All sessions end, fencing tokens skip ahead, and the members are taken from this server's settings.";
 
+    /// <summary>The memory that the actor system and the database need in addition to the tree.</summary>
+    const long WorkingBytes = 24 << 20;
+
     readonly Option<string> _config = ServerCommand.ConfigOption();
     readonly Option<string?> _data = ServerCommand.DataOption();
     readonly Option<string[]> _sets = ServerCommand.SetOption();
 
     public static long HeapLimit => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+
+    /// <summary>
+    /// Refuses to go on if the loaded tree leaves too little memory: running out of it inside the actor system would hang the command.
+    /// </summary>
+    public static void RequireWorkingMemory()
+    {
+        // The GC runs only if the garbage matters.
+        if (!Fits(collects: false) && !Fits(collects: true)) throw TooLarge();
+
+        static bool Fits(bool collects) => GC.GetTotalMemory(collects) + WorkingBytes <= HeapLimit;
+    }
 
     public static RefusedException TooLarge() => new(
         $"The data does not fit in the memory of this process, whose heap is limited to {HeapLimit >> 20} MB. "
@@ -42,15 +56,23 @@ internal sealed class StoppedServer
         return command;
     }
 
-    /// <summary>Changes the server's data. After a failure, a folder that was empty or missing is so again.</summary>
-    /// <param name="parsed">The command line.</param>
+    public string ConfigFile(ParseResult parsed) => parsed.GetRequiredValue(_config);
+
+    /// <summary>Reads the settings that the command line names.</summary>
+    public ServerPlan Plan(ParseResult parsed) => ServerPlan.Read(new ServerOptions(
+        ConfigFile(parsed), parsed.GetValue(_data), parsed.GetValue(_sets) ?? [], Log: null, UntilInputEnds: false));
+
+    /// <summary>Changes the data of the server that the command line names.</summary>
+    public Task ChangeAsync(ParseResult parsed, Action<UnusedFolder?> prepare, Func<StoredData, ZabSettings, Task> change, bool salvages = false) =>
+        ChangeAsync(Plan(parsed), prepare, change, salvages);
+
+    /// <summary>Changes a server's data. After a failure, a folder that was empty or missing is so again.</summary>
+    /// <param name="plan">The server's settings.</param>
     /// <param name="prepare">Runs before the data folder is touched.</param>
     /// <param name="change">The change.</param>
     /// <param name="salvages">As in <see cref="StoredData.OpenAsync"/>.</param>
-    public async Task ChangeAsync(ParseResult parsed, Action<UnusedFolder?> prepare, Func<StoredData, ZabSettings, Task> change, bool salvages = false)
+    public static async Task ChangeAsync(ServerPlan plan, Action<UnusedFolder?> prepare, Func<StoredData, ZabSettings, Task> change, bool salvages = false)
     {
-        var plan = ServerPlan.Read(new ServerOptions(
-            parsed.GetRequiredValue(_config), parsed.GetValue(_data), parsed.GetValue(_sets) ?? [], Log: null, UntilInputEnds: false));
         var unused = UnusedFolder.Find(plan.Settings.DataFolder);
         var isIncomplete = false;
         try

@@ -4,6 +4,7 @@ using Akka.Zab.Server.Cli.Dev;
 using Akka.Zab.Server.Cli.History;
 using Akka.Zab.Server.Cli.Inspection;
 using Akka.Zab.Server.Cli.Locks;
+using Akka.Zab.Server.Cli.Migration;
 using Akka.Zab.Server.Cli.Subtrees;
 using Akka.Zab.Server.Cli.Znodes;
 
@@ -44,6 +45,7 @@ internal static class ZabCommand
             StoredDataCommands.Begin(),
             StoredDataCommands.Rejoin(),
             RestoreCommand.Create(),
+            MigrateCommand.Create(),
         };
         root.Options.OfType<VersionOption>().Single().Action = new VersionAction();
         return root;

@@ -22,7 +22,8 @@ internal sealed record StoredHistory(long LastZxid, VoteState Vote, bool IsAlone
 internal sealed record Jump(int? Epochs = null, int SequenceNumbers = 0);
 
 /// <summary>
-/// Offline access to the data of a stopped server, in any database, for <c>zab begin</c>, <c>zab rejoin</c> and <c>zab restore</c>.
+/// Offline access to the data of a stopped server, in any database, for <c>zab begin</c>, <c>zab rejoin</c>, <c>zab restore</c> and
+/// <c>zab migrate from-files</c>.
 /// </summary>
 internal sealed class StoredData : IAsyncDisposable
 {
@@ -141,16 +142,47 @@ internal sealed class StoredData : IAsyncDisposable
     /// </exception>
     public async Task<int> RestoreAsync(ZnodeTree tree, Jump jump, CancellationToken cancellation = default)
     {
-        if (History.LastZxid != 0)
-            throw new ConfigurationException(
-                $"The folder {folder.Path} has data already, which the snapshot would replace. Move the data away first.");
-        if (tree.LastZxid == 0)
-            throw new ConfigurationException("The snapshot is empty: nothing was ever written to its ensemble.");
+        RequireInstallable(tree);
         RequireLeader(Wiring.Ensemble(settings));
         var current = Math.Max(Zxid.Epoch(tree.LastZxid), recovered.CurrentEpoch);
         var epoch = Skip(Math.Max(current, recovered.AcceptedEpoch), jump);
         await InstallAsync(tree, current, jump, cancellation).ConfigureAwait(false);
         return await ForceAsync(epoch, cancellation).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Installs the tree of a stopped ZooKeeper server, with its sessions, in a server without a history. The server keeps its vote
+    /// and ZooKeeper's current epoch, so an ordinary election among a quorum of such servers picks the latest history. Returns the
+    /// last epoch that is skipped.
+    /// </summary>
+    /// <param name="tree">The tree.</param>
+    /// <param name="currentEpoch">The last epoch in which that server synchronised with a leader.</param>
+    /// <param name="highestEpoch">The highest epoch in ZooKeeper's files.</param>
+    /// <param name="cancellation">Cancels the wait.</param>
+    /// <exception cref="ConfigurationException">The server has a history or no members, or the tree is empty; nothing was changed.</exception>
+    public async Task<int> ImportAsync(ZnodeTree tree, int currentEpoch, int highestEpoch, CancellationToken cancellation = default)
+    {
+        RequireInstallable(tree);
+        var members = Wiring.Ensemble(settings);
+        RequireMembers(members);
+        var current = Math.Max(Math.Max(currentEpoch, Zxid.Epoch(tree.LastZxid)), recovered.CurrentEpoch);
+        // The clock's epoch is also above those of the ZooKeeper servers whose files were not read.
+        var epoch = Skip(Math.Max(Math.Max(current, highestEpoch), recovered.AcceptedEpoch), new Jump());
+
+        // ZooKeeper's clients see the zxid 0 of an epoch without writes, and are refused by a server that is behind it. The time is 0,
+        // because servers that import the same history must get the same tree.
+        var header = new TxnHeader(Math.Max(tree.LastZxid, Zxid.Of(current, 0)), 0, 0, 0);
+        var edit = tree.Edit();
+        if (header.Zxid > tree.LastZxid)
+            edit.ApplyUnanswered(new LoggedTxn(header, CheckTxn.Instance));
+        // Without recorded members, the server would take itself for a standalone one that grows, and let empty servers vote.
+        ForcedRecovery.ReplaceMembers(edit, header, tree, members, settings.Reconfigurable);
+
+        await InstallAsync(edit.Commit(), current, new Jump(), cancellation).ConfigureAwait(false);
+        await WriteAsync(new AcceptEpoch(++lastCommand, epoch), cancellation).ConfigureAwait(false);
+        // The first leader chooses the ensemble's id.
+        await FinishAsync(VoteState.Held, 0, cancellation).ConfigureAwait(false);
+        return epoch;
     }
 
     /// <summary>Closes the database, and unlocks the data folder.</summary>
@@ -164,6 +196,21 @@ internal sealed class StoredData : IAsyncDisposable
     {
         var answer = await history.Ask<object>(request, timeout, cancellation).ConfigureAwait(false);
         return answer is HistoryFailed failed ? throw new ConfigurationException(failed.Reason) : (T)answer;
+    }
+
+    private static void RequireMembers(Ensemble members)
+    {
+        if (members == Ensemble.Unknown)
+            throw new ConfigurationException("The settings name no members for the new ensemble. Set akka.zab.members instead of akka.zab.join.");
+    }
+
+    private void RequireInstallable(ZnodeTree tree)
+    {
+        if (History.LastZxid != 0)
+            throw new ConfigurationException(
+                $"The folder {folder.Path} has data already, which the snapshot would replace. Move the data away first.");
+        if (tree.LastZxid == 0)
+            throw new ConfigurationException("The snapshot is empty: nothing was ever written to its ensemble.");
     }
 
     private async Task<Durable> WriteAsync(HistoryCommand command, CancellationToken cancellation)
@@ -191,8 +238,7 @@ internal sealed class StoredData : IAsyncDisposable
     /// <summary>The others would elect a leader without a server that cannot lead, and so without its history.</summary>
     private void RequireLeader(Ensemble members)
     {
-        if (members == Ensemble.Unknown)
-            throw new ConfigurationException("The settings name no members for the new ensemble. Set akka.zab.members instead of akka.zab.join.");
+        RequireMembers(members);
         if (!members.Quorum.CanLead(settings.ServerId))
             throw new ConfigurationException($"Server {settings.ServerId} has no vote, so it cannot start an ensemble. Use a server that votes.");
     }

@@ -176,6 +176,7 @@ public sealed class ZooKeeperFileTests : IDisposable
         var refusal = FolderOfFiles.Refusal(file);
         Assert.Contains("zoo.cfg, line 2", refusal);
         Assert.Contains("which Akka.Zab cannot use. Nothing was changed there", refusal);
+        Assert.Contains("zab migrate from-files", refusal);
         Assert.Equal([$"{_files.Folder}/data/version-2"], Directory.GetFileSystemEntries(Path.Combine(_files.Folder, "data")));
         Assert.Equal($"{_files.Folder}/other", FolderOfFiles.Read(file, $"akka.zab.data-dir={_files.Folder}/other").Settings.DataFolder);
     }

@@ -13,9 +13,6 @@ internal sealed class RestoreCommand
     public const string SourceDescription =
         "File from 'zab backup' or /commands/snapshot, folder of scheduled backups, or a stopped server's history folder.";
 
-    /// <summary>The memory that the actor system and the database need in addition to the tree.</summary>
-    const long WorkingBytes = 24 << 20;
-
     readonly Argument<string> _source = new("SOURCE") { Description = SourceDescription };
 
     readonly Option<string?> _at = new("--at")
@@ -91,15 +88,13 @@ internal sealed class RestoreCommand
         try
         {
             var backup = BackupSource.Load(path, at, bytes => line.Report($"Reading: {bytes >> 20} MiB"), stop);
-            // If memory ran out inside the actor system, the command would hang. The GC runs only if the garbage matters.
-            return Fits(collects: false) || Fits(collects: true) ? backup : throw StoppedServer.TooLarge();
+            StoppedServer.RequireWorkingMemory();
+            return backup;
         }
         catch (BackupException e)
         {
             throw new RefusedException(e.Message);
         }
-
-        static bool Fits(bool collects) => GC.GetTotalMemory(collects) + WorkingBytes <= StoppedServer.HeapLimit;
     }
 
     static void Print(LoadedBackup backup, HistoryPoint? at, TimeSpan offset, IEnumerable<string> notes)

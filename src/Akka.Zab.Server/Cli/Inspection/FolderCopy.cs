@@ -67,7 +67,7 @@ internal sealed class FolderCopy : IDisposable
     }
 
     static string WhyNoData(HashSet<string> entries) =>
-        entries.Contains("version-2") || entries.Any(IsZooKeeperFile) ? "holds data of Apache ZooKeeper, which this command cannot read."
+        entries.Contains("version-2") || entries.Any(IsZooKeeperFile) ? "holds data of Apache ZooKeeper, which this command cannot read. 'zab migrate check' reads it."
         : entries.Contains("PG_VERSION") ? "is a data folder of PostgreSQL. Only SQLite data and backups can be inspected."
         : entries.Contains(DataFolder.LockFile) || entries.Contains(MarkFile)
             ? $"is a server's folder without {Journal}: the server keeps its data in PostgreSQL or another database, or the files are lost. "

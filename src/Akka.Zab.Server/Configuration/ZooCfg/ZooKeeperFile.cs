@@ -35,6 +35,14 @@ internal sealed partial class ZooKeeperFile
         return new SettingsFile(file, read._members, read._notes) { ForServer = id => Read(text, file, id) };
     }
 
+    /// <summary>Returns <c>dataDir</c> and <c>dataLogDir</c>, also of a zoo.cfg whose other values cannot be converted.</summary>
+    /// <exception cref="HoconException">A line is not of the form key=value.</exception>
+    public static (string? Data, string? Logs) Folders(string text, string file)
+    {
+        var read = new ZooKeeperFile(file, Lines(text, file));
+        return (read.Find("dataDir")?.Value, read.Find("dataLogDir")?.Value);
+    }
+
     void Add(Line line)
     {
         if (line.Key.Split('.') is ["server" or "group" or "weight", _]) return;

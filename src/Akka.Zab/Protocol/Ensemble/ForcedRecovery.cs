@@ -36,13 +36,18 @@ internal static class ForcedRecovery
         edit.ApplyUnanswered(new LoggedTxn(header, CheckTxn.Instance));
         foreach (var (session, _) in tree.Sessions)
             edit.ApplyPart(header with { SessionId = session }, new CloseSessionTxn([.. tree.EphemeralsOf(session)]));
-        if (configured is null)
-            return edit.Commit();
+        if (configured is not null)
+            ReplaceMembers(edit, header, tree, configured, reconfigurable);
+        return edit.Commit();
+    }
+
+    /// <summary>Records the configured members in an edit of the tree, in place of those that the tree has.</summary>
+    public static void ReplaceMembers(TreeEdit edit, in TxnHeader header, ZnodeTree tree, Ensemble configured, bool reconfigurable)
+    {
         if (Reconfiguration.ToRecord(configured, null, reconfigurable) is { } members)
             edit.ApplyPart(header, new ReconfigTxn(Encoding.UTF8.GetBytes(EnsembleText.Of(members, header.Zxid))));
         else if (Membership.Recorded(tree) is not null)
             edit.ApplyPart(header, new ReconfigTxn([]));
-        return edit.Commit();
     }
 
     /// <summary>

@@ -1,0 +1,117 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Akka.Zab.Migration;
+using Akka.Zab.Server.Cli.Backups;
+using Akka.Zab.Server.Cli.Output;
+using Akka.Zab.Server.Configuration;
+
+namespace Akka.Zab.Server.Cli.Migration;
+
+/// <summary><c>zab migrate from-files</c>.</summary>
+internal sealed class FromFilesCommand
+{
+    readonly SourceOptions _sources = new();
+    readonly StoppedServer _server = new();
+    readonly Option<bool> _json = JsonOutput.Option();
+
+    public static Command Create()
+    {
+        var import = new FromFilesCommand();
+        var command = import._sources.AddTo(import._server.Command(
+            "from-files",
+            "Imports the data of a stopped ZooKeeper, with its sessions, into the empty data folder of one server. "
+            + "Run it for every server, before any of them starts. ZooKeeper's files are not changed.\n"
+            + "Example: zab migrate from-files zoo.cfg --config zoo.cfg --data /var/lib/zab",
+            import._json));
+        command.SetAction((parsed, _) => import.RunAsync(parsed));
+        return command;
+    }
+
+    /// <summary>Imports the files, unless the report has errors. Returns the new ensemble's lowest possible epoch.</summary>
+    /// <param name="files">ZooKeeper's files.</param>
+    /// <param name="plan">The new server's settings.</param>
+    /// <param name="ofSettings">The findings about the settings files.</param>
+    /// <param name="reported">Receives the report before anything is written.</param>
+    /// <param name="stop">Cancels the import.</param>
+    /// <exception cref="RefusedException">The import failed, and the data folder is as it was.</exception>
+    internal static async Task<int> ImportAsync(
+        ZooKeeperFiles files, ServerPlan plan, IEnumerable<Finding> ofSettings, Action<MigrationReport> reported, CancellationToken stop)
+    {
+        files.RefuseAsTarget(plan.Settings.DataFolder);
+        ZooKeeperData data = null!;
+        var skipped = 0;
+        await StoppedServer.ChangeAsync(
+            plan,
+            _ =>
+            {
+                data = files.Read(stop);
+                var report = MigrationReport.Of(data, plan.Settings, ofSettings);
+                reported(report);
+                if (report.Errors > 0) throw new RefusedException("The errors in the report prevent an import. Nothing was written.");
+                if (data.Tree.LastZxid == 0) throw new RefusedException($"Nothing was ever written to the ZooKeeper of {data.Chosen.Name}.");
+                StoppedServer.RequireWorkingMemory();
+            },
+            async (stored, _) =>
+            {
+                using var line = new ProgressLine();
+                stored.Progress = bytes => line.Report($"Writing: {bytes >> 20} MiB");
+                var current = data.Histories.First(history => history.Source == data.Chosen).CurrentEpoch;
+                skipped = await stored.ImportAsync(data.Tree, (int)current, (int)data.HighestEpoch, stop);
+            });
+        return skipped + 1;
+    }
+
+    /// <summary>What the operator does next.</summary>
+    internal static IEnumerable<string> NextSteps(ZooKeeperData data, ZabSettings settings)
+    {
+        int[] others = [.. settings.Members.Select(member => member.Id).Where(id => id != settings.ServerId)];
+        yield return "Keep every ZooKeeper server stopped. If one has run since these files were read, import again into a new folder.";
+        if (others.Length > 0)
+        {
+            yield return $"Run this command for the other servers ({string.Join(", ", others)}), with the files of the ZooKeeper server that each "
+                + "replaces, or with the same SOURCE. The ensemble starts once a majority has imported data, and takes their latest history.";
+        }
+        yield return $"Start {(others.Length > 0 ? "each" : "the")} server with 'zab server' and the same --config, --data and --set.";
+        if (data.Tree.SessionCount > 0)
+        {
+            yield return "Clients that reconnect in time keep their sessions. These sessions keep ZooKeeper's passwords, which can be guessed "
+                + "from their ids: restart the clients when convenient.";
+        }
+    }
+
+    async Task RunAsync(ParseResult parsed)
+    {
+        var (files, plan, asJson) = (_sources.Resolve(parsed), _server.Plan(parsed), parsed.GetValue(_json));
+        using var signals = new StopSignals();
+        MigrationReport report = null!;
+        int epoch;
+        try
+        {
+            epoch = await ImportAsync(files, plan, SettingsFindings.Of(plan.Given, _server.ConfigFile(parsed), files.ZooCfg), Show, signals.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            throw new RefusedException("The import was interrupted. Run it again, on an empty data folder.");
+        }
+
+        var steps = NextSteps(report.Data, plan.Settings);
+        if (asJson)
+        {
+            var result = report.ToJson();
+            result["data"] = plan.Settings.DataFolder;
+            result["firstEpoch"] = epoch;
+            result["next"] = new JsonArray([.. steps.Select(step => JsonValue.Create(step))]);
+            JsonOutput.Print(result);
+            return;
+        }
+        Console.WriteLine($"Imported {report.Data.Tree.Count} znodes and {report.Data.Tree.SessionCount} sessions into {plan.Settings.DataFolder}. Next:");
+        foreach (var (index, step) in steps.Index()) Console.WriteLine($"{index + 1}. {step}");
+
+        void Show(MigrationReport made)
+        {
+            report = made;
+            if (!asJson) report.Print();
+            else if (report.Errors > 0) JsonOutput.Print(report.ToJson());
+        }
+    }
+}

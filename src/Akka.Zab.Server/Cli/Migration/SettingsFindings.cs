@@ -1,0 +1,38 @@
+using Akka.Zab.Server.Configuration;
+
+namespace Akka.Zab.Server.Cli.Migration;
+
+/// <summary>Finds what in a zoo.cfg has no counterpart, or is missing from the new server's settings.</summary>
+internal static class SettingsFindings
+{
+    public const string Topic = "settings";
+
+    /// <summary>The settings that describe a server's place and not its behaviour, and may well change in a move.</summary>
+    static readonly string[] _placement = ["akka.zab.data-dir", "akka.zab.server-id", "akka.zab.members"];
+
+    /// <summary>Returns the findings about the new settings and, if they are another file, about ZooKeeper's.</summary>
+    /// <param name="given">The new server's settings.</param>
+    /// <param name="file">The file that they come from.</param>
+    /// <param name="zooCfg">ZooKeeper's configuration file; null if it is unknown.</param>
+    public static IEnumerable<Finding> Of(GivenSettings given, string file, string? zooCfg)
+    {
+        var isSame = zooCfg is null || Path.GetFullPath(zooCfg) == Path.GetFullPath(file);
+        return given.Notes.Concat(isSame ? [] : Compare(zooCfg!, given, file)).Select(text => new Finding(Topic, text));
+    }
+
+    static IEnumerable<string> Compare(string zooCfg, GivenSettings given, string file)
+    {
+        try
+        {
+            var theirs = GivenSettings.Read(new ServerOptions(zooCfg, Data: null, Sets: [], Log: null, UntilInputEnds: false));
+            return theirs.Notes.Concat(
+                from setting in Differences.Of(theirs.Settings)
+                where !_placement.Contains(setting.Name) && given.Settings.Find(setting.Name.Split('.')) is null
+                select $"{setting.Location}: this corresponds to {setting.Name} = {setting.Value}, which {file} does not set.");
+        }
+        catch (RefusedException e)
+        {
+            return [$"The settings in {zooCfg} were not compared: {e.Message}"];
+        }
+    }
+}

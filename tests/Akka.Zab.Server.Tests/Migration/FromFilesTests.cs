@@ -1,0 +1,162 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Akka.Zab.Client;
+using Akka.Zab.Server.Cli.Migration;
+using Akka.Zab.Server.Host.ClusterMembership;
+using Akka.Zab.Server.Tests.Settings;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Server.Tests.Migration;
+
+/// <summary><c>zab migrate from-files</c>, on the folder of a standalone ZooKeeper, whose epoch is 0.</summary>
+[Collection("processes")]
+public sealed class FromFilesTests : IAsyncLifetime
+{
+    const long LastZxid = 0x1660;
+    const long Session = 0x10000149b1c0002;
+
+    static readonly byte[] _password = Convert.FromBase64String("gNf4Wvup3ZcKDrlP1W0Qrw==");
+    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(120);
+
+    readonly ZooKeeperSample _sample = new("plain");
+    readonly FolderOfFiles _files = new();
+    readonly int[] _ports = FreePorts.Of(6);
+    readonly List<ServerSystem> _servers = [];
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        await Task.WhenAll(_servers.Select(server => server.StopAsync()));
+        _sample.Dispose();
+        _files.Dispose();
+    }
+
+    [Fact]
+    public async Task A_client_resumes_its_session_on_a_server_that_was_imported_from_a_zoo_cfg()
+    {
+        const string ephemeral = "/quartz-app/locks/lock-0000000001";
+        var zooCfg = _files.Write("zoo.cfg", $"dataDir={_sample.Folder}\nclientPort={_ports[0]}\nclientPortAddress=127.0.0.1\nforceSync=no\n");
+        var before = Contents(_sample.Folder);
+
+        var (exitCode, output) = await ZabProcess.RunAsync("migrate", "from-files", zooCfg, "--config", zooCfg, "--data", Data(1), "--json");
+
+        Assert.True(exitCode == 0, output);
+        var result = JsonNode.Parse(output)!;
+        Assert.Equal("0x1660", (string?)result["zxid"]);
+        Assert.Contains("forceSync has no counterpart", result["findings"]!.ToJsonString());
+        Assert.Contains("can be guessed", result["next"]!.ToJsonString());
+        Assert.Equal(before, Contents(_sample.Folder));
+
+        await StartAsync(Plan(zooCfg, 1));
+        using var client = await ResumeAsync(_ports[0], LastZxid);
+        await using var other = await ZabClient.ConnectAsync($"127.0.0.1:{_ports[0]}");
+        Assert.Equal(Session, (await other.ExistsAsync(ephemeral))?.EphemeralOwner);
+        var created = await client.CallAsync(RequestType.Create, frame => frame.String("/quartz-app/queue/next-").Buffer([]).OpenAcl().Int(2));
+        Assert.EndsWith("/next-0000000041", Encoding.UTF8.GetString(created.Body));
+        Assert.Equal((int)result["firstEpoch"]!, Zxid.Epoch(created.Zxid));
+        await client.CallAsync(RequestType.CloseSession);
+        Assert.Null(await other.ExistsAsync(ephemeral));
+    }
+
+    [Fact]
+    public async Task Servers_with_the_latest_history_an_earlier_one_and_none_all_get_the_latest()
+    {
+        using var earlier = new ZooKeeperSample("plain");
+        File.Delete(Path.Combine(earlier.Folder, "version-2", "snapshot.1608"));
+        File.Delete(Path.Combine(earlier.Folder, "version-2", "log.160e"));
+        // ZooKeeper has elected a leader after the last write, and its clients have seen the first zxid of that epoch.
+        foreach (var name in (string[])["currentEpoch", "acceptedEpoch"]) File.WriteAllText(Path.Combine(_sample.Folder, "version-2", name), "7");
+        var members = string.Join(", ", Enumerable.Range(1, 3).Select(id => $"{{ id = {id}, address = \"127.0.0.1:{_ports[id + 2]}\" }}"));
+        var file = _files.Write("zab.conf", $"akka.loglevel = OFF\nakka.zab {{ members = [{members}], reconfig = on, client-port.host = \"127.0.0.1\" }}");
+        ServerPlan[] plans = [.. Enumerable.Range(1, 3).Select(id => Plan(file, id, $"akka.zab.server-id={id}", $"akka.zab.client-port.port={_ports[id - 1]}"))];
+
+        await ImportAsync(plans[0], earlier.Folder, _sample.Folder);
+        await ImportAsync(plans[1], earlier.Folder);
+        await StartAsync(plans);
+
+        foreach (var port in _ports[..3])
+        {
+            using var client = await ResumeAsync(port, Zxid.Of(7, 0));
+            // Only the last log creates this znode.
+            Assert.NotNull(await client.GetAsync("/quartz-app/ttl/late"));
+            Assert.Contains($"server.3=127.0.0.1:{_ports[5]}", await client.GetAsync("/zookeeper/config"));
+        }
+    }
+
+    [Fact]
+    public async Task A_standalone_server_accepts_a_client_that_saw_an_epoch_without_writes_and_refuses_a_second_import()
+    {
+        foreach (var name in (string[])["currentEpoch", "acceptedEpoch"]) File.WriteAllText(Path.Combine(_sample.Folder, "version-2", name), "7");
+        await ImportAsync(Standalone(), _sample.Folder);
+
+        Assert.Contains("has data already", await RefusalAsync(Standalone(), _sample.Folder));
+
+        await StartAsync(Standalone());
+        using var client = await ResumeAsync(_ports[0], Zxid.Of(7, 0));
+    }
+
+    [Fact]
+    public async Task A_missing_log_or_an_error_in_the_report_leaves_no_folder()
+    {
+        Assert.Contains("errors in the report", await RefusalAsync(Standalone("akka.zab.memory.max-tree=64KiB"), _sample.Folder));
+        File.Delete(Path.Combine(_sample.Folder, "version-2", "snapshot.1608"));
+        File.Delete(Path.Combine(_sample.Folder, "version-2", "log.1446"));
+        Assert.Contains("log.160e", await RefusalAsync(Standalone(), _sample.Folder));
+
+        Assert.False(Directory.Exists(Data(1)));
+    }
+
+    [Fact]
+    public void A_data_folder_in_the_source_is_refused_also_behind_a_link()
+    {
+        var link = Directory.CreateSymbolicLink(Path.Combine(_files.Folder, "link"), _sample.Folder).FullName;
+        var files = SourceOptions.Resolve([_sample.Folder + "/"], []);
+
+        foreach (var target in (string[])[_sample.Folder, Path.Combine(_sample.Folder, "version-2"), Path.Combine(link, "new", "data")])
+            Assert.Contains("with --data", Assert.Throws<RefusedException>(() => files.RefuseAsTarget(target)).Message);
+        files.RefuseAsTarget(_sample.Folder + "-zab");
+    }
+
+    [Fact]
+    public void A_zoo_cfg_names_both_folders_even_if_its_other_lines_cannot_be_converted()
+    {
+        using var sample = new ZooKeeperSample("gz");
+        var zooCfg = _files.Write("zoo.cfg", $"dataDir={sample.Folder}\ndataLogDir={sample.LogFolder}\nssl.keyStore.location=keys.jks\n");
+
+        Assert.Equal(sample.Source with { Name = zooCfg }, Assert.Single(SourceOptions.Resolve([zooCfg], []).Sources));
+        Assert.Equal(ExitCode.Usage, Assert.Throws<RefusedException>(() => SourceOptions.Resolve([zooCfg, zooCfg], [sample.LogFolder!])).Code);
+        _files.Write("zoo.cfg", $"dataDir={_files.Folder}/gone\n");
+        Assert.Contains("gone, does not exist", Assert.Throws<RefusedException>(() => SourceOptions.Resolve([zooCfg], [])).Message);
+    }
+
+    static string[] Contents(string folder) =>
+        [.. Directory.GetFileSystemEntries(folder, "*", SearchOption.AllDirectories).Order().Select(path => $"{path} {File.GetLastWriteTimeUtc(path):O}")];
+
+    static Task<int> ImportAsync(ServerPlan plan, params string[] sources) =>
+        FromFilesCommand.ImportAsync(SourceOptions.Resolve(sources, []), plan, [], _ => { }, default);
+
+    static async Task<string> RefusalAsync(ServerPlan plan, string source) =>
+        (await Assert.ThrowsAsync<RefusedException>(() => ImportAsync(plan, source))).Message;
+
+    static async Task<RawSession> ResumeAsync(int port, long lastZxid)
+    {
+        var client = new RawSession(await RawSession.DialAsync(new(System.Net.IPAddress.Loopback, port)));
+        await client.ConnectAsync(40_000, Session, _password, lastZxid: lastZxid);
+        Assert.Equal((Session, 40_000), (client.SessionId, client.TimeoutMs));
+        return client;
+    }
+
+    string Data(int id) => Path.Combine(_files.Folder, $"data-{id}");
+
+    ServerPlan Plan(string file, int id, params string[] sets) => ServerPlan.Read(new ServerOptions(file, Data(id), sets, null, false));
+
+    ServerPlan Standalone(params string[] sets) =>
+        Plan(_files.Write("zab.conf", $"akka.loglevel = OFF\nakka.zab.client-port {{ host = \"127.0.0.1\", port = {_ports[0]} }}"), 1, sets);
+
+    async Task StartAsync(params ServerPlan[] plans)
+    {
+        foreach (var plan in plans) _servers.Add(await ServerSystem.StartAsync(plan, ClusterPlan.Of(plan), new KnownNodes()));
+        await Task.WhenAll(_servers.Select(server => server.WhenServingAsync(default))).WaitAsync(_timeout);
+    }
+}
