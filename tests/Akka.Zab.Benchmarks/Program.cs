@@ -24,6 +24,7 @@ const string usage = """
                                                  dispatch, journal-thread, scheduler, journal, snapshots
       snapshots [ZNODES=1000000] [BYTES=128]     request latency during a snapshot, and the restart time afterwards
       backup [ZNODES...]                         time and memory of zab restore, backup and verify; a million znodes by default
+      migrate [ZNODES...]                        time and memory of zab migrate to-zookeeper and from-files; a million by default
       history [TRANSACTIONS=1000000]             the time to the first row of a history query
       history-cost [ROUNDS=10] [SECS=3]          writes with the history on and off
       testkit [ROUNDS=20]                        the start of a TestEnsemble, a test of a lock under expiry, and a failover
@@ -51,6 +52,9 @@ static async Task<int> RunAsync(string[] args)
             return 0;
         case ["backup", .. var rest]:
             await InFolderAsync(work => BackupRun.RunAsync(rest.Length > 0 ? [.. rest.Select(count => Number([count], 0, 0))] : [1_000_000], work));
+            return 0;
+        case ["migrate", .. var rest]:
+            await InFolderAsync(work => MigrateRun.RunAsync(rest.Length > 0 ? [.. rest.Select(count => Number([count], 0, 0))] : [1_000_000], work));
             return 0;
         case ["history", .. var rest] when rest.Length <= 1:
             await InFolderAsync(work => HistoryQueryRun.RunAsync(Number(rest, 0, 1_000_000), work));

@@ -44,7 +44,7 @@ internal sealed class JumpOptions
             : $"Sequence numbers skip {jump.SequenceNumbers} below every znode.";
     }
 
-    static Option<int?> Count(string name, string description)
+    public static Option<int?> Count(string name, string description)
     {
         var option = new Option<int?>(name) { Description = description, HelpName = "N" };
         option.Validators.Add(result =>

@@ -11,7 +11,9 @@ namespace Akka.Zab.Benchmarks.Backups;
 /// </summary>
 internal static class BackupRun
 {
-    private const int PerFolder = 1000, ValueBytes = 128;
+    public const int ValueBytes = 128;
+
+    private const int PerFolder = 1000;
 
     private static readonly TimeSpan SampleInterval = TimeSpan.FromMilliseconds(10);
 
@@ -72,7 +74,7 @@ internal static class BackupRun
             Console.WriteLine($"| {znodes:n0} | {command} | {result.Time.TotalSeconds:f2} | {result.Peak >> 20} | {notes} |");
     }
 
-    private static void Generate(int znodes, string path)
+    public static void Generate(int znodes, string path)
     {
         var (random, edit, now) = (new Random(1), ZnodeTree.Empty.Edit(), DateTimeOffset.UtcNow);
         var zxid = Zxid.Of(1, 0);
@@ -94,7 +96,7 @@ internal static class BackupRun
             new LoggedTxn(new TxnHeader(++zxid, now.ToUnixTimeMilliseconds(), 0, 0), new CreateTxn(znode, value, Acl.Open, 0, creations)));
     }
 
-    private static async Task<(TimeSpan Time, long Peak)> MeasureAsync(params string[] arguments)
+    public static async Task<(TimeSpan Time, long Peak)> MeasureAsync(params string[] arguments)
     {
         var watch = Stopwatch.StartNew();
         using var process = ZabProcess.CommandFor(arguments, Repository.Server).Start();

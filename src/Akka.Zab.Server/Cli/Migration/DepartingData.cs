@@ -1,0 +1,57 @@
+using Akka.Zab.Client;
+using Akka.Zab.History;
+using Akka.Zab.Hosting;
+using Akka.Zab.Protocol;
+using Akka.Zab.Server.Cli.Inspection;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Server.Cli.Migration;
+
+/// <summary>The state that <c>zab migrate to-zookeeper</c> writes. Reading it changes no file.</summary>
+/// <param name="Tree">The znodes and sessions.</param>
+/// <param name="Source">The folder or file that was read.</param>
+/// <param name="LastEpoch">The highest epoch that the source knows of.</param>
+/// <param name="Uncommitted">The transactions in the tree that the journal does not record as committed; null for a backup.</param>
+/// <param name="Warnings">Whole sentences.</param>
+internal sealed record DepartingData(ZnodeTree Tree, string Source, int LastEpoch, long? Uncommitted, IReadOnlyList<string> Warnings)
+{
+    /// <summary>Reads a stopped server's whole history: a write is acknowledged before the journal records its commit.</summary>
+    public static DepartingData OfServer(string path, Action<string> progress)
+    {
+        if (!Directory.Exists(path)) throw new RefusedException($"The data folder {path} does not exist.");
+        using var copy = FolderCopy.Of(path, progress);
+        var folder = new InspectedFolder(copy, progress);
+        var tree = folder.Damage is null ? folder.ReadTree() : null;
+        if (tree is null || folder.Damage is not null)
+            throw new RefusedException($"The data in {path} is damaged: {folder.Damage}. Use another server, or a backup with --from.");
+        if (tree.LastZxid == 0) throw new RefusedException($"{path} has no transactions. Use the server with the highest zxid.");
+        if (folder.State.Vote.With(tree.LastZxid) == VoteState.Lost)
+            throw new RefusedException($"The server of {path} has lost data and has not caught up, so it may lack acknowledged writes. Use another server.");
+        return new DepartingData(tree, path, Math.Max(folder.State.AcceptedEpoch, Zxid.Epoch(tree.LastZxid)), folder.UncommittedCount, []);
+    }
+
+    public static DepartingData OfBackup(string path, HistoryPoint? at, Action<string> progress)
+    {
+        // The history is written in the background, so its end need not be the server's latest state.
+        if (at is null && File.Exists(Path.Combine(path, "journal.db")))
+            throw new RefusedException($"{path} is a data folder. Give it with --data, or add --at for a point of its history.");
+        var backup = BackupSource.Load(path, at, bytes => progress($"Reading the backup: {bytes >> 20} MiB"), CancellationToken.None);
+        const string stale = "A backup lacks later writes, including the locks that were taken since. "
+            + "Unless nothing was written after it, stop every client before you start ZooKeeper.";
+        return new DepartingData(backup.Tree, backup.Source, Zxid.Epoch(backup.Tree.LastZxid), null, [.. backup.Warnings, stale]);
+    }
+
+    /// <summary>
+    /// The epoch in which ZooKeeper continues. It must be above every zxid that a client has seen, or ZooKeeper refuses that client.
+    /// A stopped server can have missed only a few elections, but a backup any number, and restores too.
+    /// </summary>
+    /// <param name="jump">How many epochs to skip; null for the default.</param>
+    /// <param name="now">The wall clock.</param>
+    public int NextEpoch(int? jump, DateTimeOffset now)
+    {
+        var epoch = 1 + EpochClock.Skip(LastEpoch, now.ToUnixTimeMilliseconds(), jump ?? (Uncommitted is null ? null : EpochClock.FallbackJump));
+        return epoch <= int.MaxValue - MessageCheck.MaxAhead
+            ? (int)epoch
+            : throw new RefusedException($"Epoch {epoch} would leave ZooKeeper too few epochs. Set a smaller --epoch-jump.");
+    }
+}
