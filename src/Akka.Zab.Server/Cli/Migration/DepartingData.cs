@@ -15,6 +15,9 @@ namespace Akka.Zab.Server.Cli.Migration;
 /// <param name="Warnings">Whole sentences.</param>
 internal sealed record DepartingData(ZnodeTree Tree, string Source, int LastEpoch, long? Uncommitted, IReadOnlyList<string> Warnings)
 {
+    const string Stale = "A backup lacks later writes, including the locks that were taken since. "
+        + "Unless nothing was written after it, stop every client before you start ZooKeeper.";
+
     /// <summary>Reads a stopped server's whole history: a write is acknowledged before the journal records its commit.</summary>
     public static DepartingData OfServer(string path, Action<string> progress)
     {
@@ -27,7 +30,9 @@ internal sealed record DepartingData(ZnodeTree Tree, string Source, int LastEpoc
         if (tree.LastZxid == 0) throw new RefusedException($"{path} has no transactions. Use the server with the highest zxid.");
         if (folder.State.Vote.With(tree.LastZxid) == VoteState.Lost)
             throw new RefusedException($"The server of {path} has lost data and has not caught up, so it may lack acknowledged writes. Use another server.");
-        return new DepartingData(tree, path, Math.Max(folder.State.AcceptedEpoch, Zxid.Epoch(tree.LastZxid)), folder.UncommittedCount, []);
+        // A server that was restored and has not run since still has the sessions of its backup.
+        string[] warnings = folder.State.Vote == VoteState.Begins ? [$"The server awaits a forced recovery, so treat its data as a backup. {Stale}"] : [];
+        return new DepartingData(tree, path, Math.Max(folder.State.AcceptedEpoch, Zxid.Epoch(tree.LastZxid)), folder.UncommittedCount, warnings);
     }
 
     public static DepartingData OfBackup(string path, HistoryPoint? at, Action<string> progress)
@@ -36,9 +41,7 @@ internal sealed record DepartingData(ZnodeTree Tree, string Source, int LastEpoc
         if (at is null && File.Exists(Path.Combine(path, "journal.db")))
             throw new RefusedException($"{path} is a data folder. Give it with --data, or add --at for a point of its history.");
         var backup = BackupSource.Load(path, at, bytes => progress($"Reading the backup: {bytes >> 20} MiB"), CancellationToken.None);
-        const string stale = "A backup lacks later writes, including the locks that were taken since. "
-            + "Unless nothing was written after it, stop every client before you start ZooKeeper.";
-        return new DepartingData(backup.Tree, backup.Source, Zxid.Epoch(backup.Tree.LastZxid), null, [.. backup.Warnings, stale]);
+        return new DepartingData(backup.Tree, backup.Source, Zxid.Epoch(backup.Tree.LastZxid), null, [.. backup.Warnings, Stale]);
     }
 
     /// <summary>
