@@ -95,7 +95,7 @@ public sealed class ToZooKeeperTests : IDisposable
 
         Assert.True(exitCode == 0, output);
         Assert.True(departing.Uncommitted > 0);
-        Assert.Contains($"{departing.Uncommitted} transactions are not recorded as committed", output);
+        Assert.Contains($"not recorded as committed: {departing.Uncommitted};", output);
         var read = ZooKeeperReader.Read([ZooKeeperSource.Resolve(Target)]);
         Assert.Equal(Describe(departing.Tree), Describe(read.Tree));
         var epoch = departing.LastEpoch + 10_001;

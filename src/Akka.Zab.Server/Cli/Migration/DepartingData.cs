@@ -41,6 +41,7 @@ internal sealed record DepartingData(ZnodeTree Tree, string Source, int LastEpoc
         if (at is null && File.Exists(Path.Combine(path, "journal.db")))
             throw new RefusedException($"{path} is a data folder. Give it with --data, or add --at for a point of its history.");
         var backup = BackupSource.Load(path, at, bytes => progress($"Reading the backup: {bytes >> 20} MiB"), CancellationToken.None);
+        if (backup.Tree.LastZxid == 0) throw new RefusedException($"The state in {path} is empty: it is from before the first transaction.");
         return new DepartingData(backup.Tree, backup.Source, Zxid.Epoch(backup.Tree.LastZxid), null, [.. backup.Warnings, Stale]);
     }
 

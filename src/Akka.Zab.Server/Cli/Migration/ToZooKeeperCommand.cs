@@ -116,7 +116,7 @@ internal sealed class ToZooKeeperCommand
         var (data, tree) = (result.Data, result.Data.Tree);
         Console.WriteLine($"Wrote {tree.Count} znodes, as of transaction {Zxid.Text(tree.LastZxid)}, to {result.Snapshot}.");
         Console.WriteLine($"source    {data.Source}" + (data.Uncommitted is null ? "" : "; it has all acknowledged writes if no other server has a higher zxid"));
-        if (data.Uncommitted > 0) Console.WriteLine($"tail      {data.Uncommitted} transactions are not recorded as committed. They are included, because they may have been acknowledged.");
+        if (data.Uncommitted > 0) Console.WriteLine($"tail      transactions not recorded as committed: {data.Uncommitted}; included, as they may have been acknowledged");
         Console.WriteLine($"zxids     continue above {Zxid.Text(Zxid.Of(result.Epoch, 0))} (epoch {result.Epoch})");
         Console.WriteLine(tree.SessionCount == 0
             ? "sessions  none"
