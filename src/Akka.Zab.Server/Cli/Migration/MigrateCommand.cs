@@ -9,5 +9,6 @@ internal static class MigrateCommand
     {
         MigrationCheckCommand.Create(),
         FromFilesCommand.Create(),
+        ToZooKeeperCommand.Create(),
     };
 }
