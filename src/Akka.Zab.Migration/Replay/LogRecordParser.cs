@@ -12,23 +12,9 @@ internal static class LogRecordParser
 
     private const int DigestBytes = 12;
 
-    private enum Kind
-    {
-        CloseSession = -11,
-        CreateSession = -10,
-        Error = -1,
-        Create = 1,
-        Delete = 2,
-        SetData = 5,
-        SetAcl = 7,
-        Check = 13,
-        Multi = 14,
-        Create2 = 15,
-        Reconfig = 16,
-        CreateContainer = 19,
-        DeleteContainer = 20,
-        CreateTtl = 21,
-    }
+    // Only servers issue these two operations.
+    private const OpCode CreateSession = (OpCode)(-10);
+    private const OpCode DeleteContainer = (OpCode)20;
 
     /// <summary>Returns the zxid of a payload that has at least <see cref="HeaderBytes"/>.</summary>
     public static long ZxidOf(ReadOnlySpan<byte> payload) => BinaryPrimitives.ReadInt64BigEndian(payload[12..]);
@@ -38,8 +24,8 @@ internal static class LogRecordParser
     {
         var reader = new JuteReader(payload);
         var (session, _, zxid, time) = (reader.ReadLong(), reader.ReadInt(), reader.ReadLong(), reader.ReadLong());
-        var kind = (Kind)reader.ReadInt();
-        LoggedChange[] changes = kind == Kind.Multi ? ReadMulti(ref reader, session)
+        var kind = (OpCode)reader.ReadInt();
+        LoggedChange[] changes = kind == OpCode.Multi ? ReadMulti(ref reader, session)
             : ReadChange(ref reader, kind, session) is { } change ? [change] : [];
         long? digest = null;
         if (reader.Remaining == DigestBytes)
@@ -58,39 +44,39 @@ internal static class LogRecordParser
         var failed = false;
         for (var count = reader.ReadCount(smallest: 8); count > 0 && !reader.Malformed; count--)
         {
-            var kind = (Kind)reader.ReadInt();
+            var kind = (OpCode)reader.ReadInt();
             var part = new JuteReader(reader.ReadBytes(out _));
             if (ReadChange(ref part, kind, session) is { } change)
                 changes.Add(change);
             ExpectEnd(part, kind);
-            failed |= kind == Kind.Error;
+            failed |= kind == OpCode.Error;
         }
 
         // A failed multi is logged with the parts before the failure intact.
         return failed ? [] : [.. changes];
     }
 
-    private static LoggedChange? ReadChange(ref JuteReader reader, Kind kind, long session)
+    private static LoggedChange? ReadChange(ref JuteReader reader, OpCode kind, long session)
     {
         switch (kind)
         {
-            case Kind.CreateSession:
+            case CreateSession:
                 return new LoggedChange.OpenSession(reader.ReadInt());
-            case Kind.CloseSession:
+            case OpCode.CloseSession:
                 return new LoggedChange.CloseSession(ReadEphemerals(ref reader));
-            case Kind.Create or Kind.Create2 or Kind.CreateContainer or Kind.CreateTtl:
+            case OpCode.Create or OpCode.Create2 or OpCode.CreateContainer or OpCode.CreateTtl:
                 return ReadCreate(ref reader, kind, session);
-            case Kind.Delete or Kind.DeleteContainer:
+            case OpCode.Delete or DeleteContainer:
                 return new LoggedChange.Delete(ReadPath(ref reader));
-            case Kind.SetData or Kind.Reconfig:
+            case OpCode.SetData or OpCode.Reconfig:
                 return new LoggedChange.SetData(ReadPath(ref reader), reader.ReadBuffer(), reader.ReadInt());
-            case Kind.SetAcl:
+            case OpCode.SetAcl:
                 return new LoggedChange.SetAcl(ReadPath(ref reader), ReadAcl(ref reader), reader.ReadInt());
-            case Kind.Check:
+            case OpCode.Check:
                 reader.ReadBytes(out _);
                 reader.ReadInt();
                 return null;
-            case Kind.Error:
+            case OpCode.Error:
                 reader.ReadInt();
                 return null;
             default:
@@ -98,20 +84,20 @@ internal static class LogRecordParser
         }
     }
 
-    private static LoggedChange.Create ReadCreate(ref JuteReader reader, Kind kind, long session)
+    private static LoggedChange.Create ReadCreate(ref JuteReader reader, OpCode kind, long session)
     {
         var (path, data, acl) = (ReadPath(ref reader), reader.ReadBuffer(), ReadAcl(ref reader));
         if (path.Length == 0)
             throw new InvalidDataException("the record creates the root");
         var owner = kind switch
         {
-            Kind.CreateContainer => StoredOwner.Container,
-            Kind.CreateTtl => 0,
+            OpCode.CreateContainer => StoredOwner.Container,
+            OpCode.CreateTtl => 0,
             _ => reader.ReadBool() ? session : 0,
         };
         // Records written by ZooKeeper 3.3 end here.
-        var creations = kind == Kind.Create && reader.Remaining == 0 ? -1 : reader.ReadInt();
-        if (kind == Kind.CreateTtl)
+        var creations = kind == OpCode.Create && reader.Remaining == 0 ? -1 : reader.ReadInt();
+        if (kind == OpCode.CreateTtl)
             owner = StoredOwner.OfTtl(reader.ReadLong());
         return new LoggedChange.Create(path, data, acl, owner, creations);
     }
@@ -149,7 +135,7 @@ internal static class LogRecordParser
         return StoredAcl.Of(entries);
     }
 
-    private static void ExpectEnd(in JuteReader reader, Kind kind)
+    private static void ExpectEnd(in JuteReader reader, OpCode kind)
     {
         if (reader.Malformed || reader.Remaining != 0)
             throw new InvalidDataException($"the record of type {(int)kind} is malformed");

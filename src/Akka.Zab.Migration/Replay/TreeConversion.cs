@@ -56,15 +56,31 @@ internal static class TreeConversion
             if (entry.Znode.Children is not { } children)
                 continue;
             entry.Znode.Children = null;
-            var sorted = children.ToArray();
-            Array.Sort(sorted, static (x, y) => y.Key.AsSpan().SequenceCompareTo(x.Key));
-            foreach (var (name, child) in sorted)
+            foreach (var (name, child) in SortDescending(children))
                 waiting.Push(new Entry(entry.Depth + 1, name, child));
         }
 
         var edit = builder.Finish(zxid).Edit();
         edit.RestoreQuotas();
         return edit.Commit();
+    }
+
+    // Sorting by the first eight bytes that differ avoids two cache misses for each comparison of names.
+    private static KeyValuePair<byte[], StoredZnode>[] SortDescending(Dictionary<byte[], StoredZnode> children)
+    {
+        var sorted = children.ToArray();
+        var common = sorted.Length == 0 ? 0 : sorted.Min(child => child.Key.AsSpan().CommonPrefixLength(sorted[0].Key));
+        var keys = Array.ConvertAll(
+            sorted, child => ~(((ulong)ZnodeHead.Hint(child.Key, common) << 32) | ZnodeHead.Hint(child.Key, common + sizeof(uint))));
+        Array.Sort(keys, sorted);
+        for (int start = 0, end = 1; start < keys.Length; start = end++)
+        {
+            while (end < keys.Length && keys[end] == keys[start])
+                end++;
+            sorted.AsSpan(start..end).Sort(static (x, y) => y.Key.AsSpan().SequenceCompareTo(x.Key));
+        }
+
+        return sorted;
     }
 
     private static bool TryAdd(SnapshotBuilder builder, in Entry entry, long lifetime)
