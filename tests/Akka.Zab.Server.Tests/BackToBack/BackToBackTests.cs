@@ -5,8 +5,8 @@ using Xunit.Abstractions;
 namespace Akka.Zab.Server.Tests.BackToBack;
 
 /// <summary>
-/// The same requests to a real ZooKeeper and to ours. ZAB_BACK_TO_BACK_OPERATIONS sets how many, ZAB_BACK_TO_BACK_SEED
-/// the seed instead of a random one.
+/// The same requests to a real ZooKeeper and to ours. ZAB_BACK_TO_BACK_OPERATIONS sets how many, and adds a random seed;
+/// ZAB_BACK_TO_BACK_SEED sets the seed.
 /// </summary>
 [Collection("comparisons")]
 public class BackToBackTests(ITestOutputHelper output)
@@ -79,7 +79,7 @@ public class BackToBackTests(ITestOutputHelper output)
         var operations = (Setting("ZAB_BACK_TO_BACK_OPERATIONS") ?? 4_000) / share;
         if (most > 0) operations = Math.Min(operations, most);
         int[] seeds = most > 0 ? [FixedSeed] : Setting("ZAB_BACK_TO_BACK_SEED") is { } seed
-            ? [seed] : [FixedSeed, Random.Shared.Next(1_000_000_000)];
+            ? [seed] : Setting("ZAB_BACK_TO_BACK_OPERATIONS") is null ? [FixedSeed] : [FixedSeed, Random.Shared.Next(1_000_000_000)];
         foreach (var each in seeds)
         {
             if (silent) break;

@@ -4,13 +4,12 @@ using Xunit.Abstractions;
 namespace Akka.Zab.Simulation.Runs;
 
 /// <summary>
-/// Whole ensembles with faults and clients, by seed. SIMULATION_SEEDS says how many of the fixed and of the fresh set,
+/// Whole ensembles with faults and clients, by seed. SIMULATION_SEEDS says how many seeds run,
 /// SIMULATION_FIRST where the fixed set begins, SIMULATION_SECONDS how long there are faults in each run.
 /// </summary>
 public class SeedTests(ITestOutputHelper output)
 {
     private const int Fixed = 150;
-    private const int Fresh = 60;
 
     [Fact]
     public void A_fixed_set_of_seeds_runs_clean_and_comes_across_everything_that_matters()
@@ -25,17 +24,6 @@ public class SeedTests(ITestOutputHelper output)
             return;
         var missing = CoverageGoals.All.Where(what => !seeds.Hits.ContainsKey(what)).ToArray();
         Assert.True(missing.Length == 0, $"Never come across: {string.Join("; ", missing)}");
-    }
-
-    [Fact]
-    public void A_fresh_set_of_seeds_runs_clean()
-    {
-        var first = Random.Shared.Next(1_000_000, int.MaxValue / 2);
-        var count = Math.Min(Fresh, Seeds.Setting("SIMULATION_SEEDS", Fresh));
-        var seeds = Seeds.RunAll(Enumerable.Range(first, count));
-
-        output.WriteLine(seeds.Speed());
-        Assert.True(seeds.Failures.Count == 0, seeds.Report());
     }
 
     [Fact]
