@@ -27,6 +27,12 @@ internal sealed class EarlyTree
     /// <summary>The snapshot's tree; null if it is unreadable, or after <see cref="Stop"/>.</summary>
     public Task<ZnodeTree?> Tree => tree?.Task ?? Task.FromResult<ZnodeTree?>(null);
 
+    /// <summary>A tree that this process has just journalled, so that no snapshot is read; null after <see cref="Stop"/>.</summary>
+    public ZnodeTree? Committed { get; private set; }
+
+    /// <summary>Wraps the tree that has exactly the journal's committed transactions.</summary>
+    public static EarlyTree Of(ZnodeTree committed) => new() { Committed = committed };
+
     /// <summary>Starts reading in the background.</summary>
     /// <param name="persistenceId">The persistence id of the server.</param>
     /// <param name="withRows">Opens the snapshot store, invokes the callback, and closes the store.</param>
@@ -38,7 +44,7 @@ internal sealed class EarlyTree
     }
 
     /// <summary>Stops reading, and releases the tree.</summary>
-    public void Stop() => tree = null;
+    public void Stop() => (tree, Committed) = (null, null);
 
     private void Read(string persistenceId, Action<Action<FindRow>> withRows)
     {

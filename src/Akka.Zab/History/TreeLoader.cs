@@ -66,6 +66,10 @@ internal sealed class TreeLoader(IActorRef store, string persistenceId, EarlyTre
                 foreach (var batch in apply.Batches)
                     committed.Enqueue(batch);
                 break;
+            case Want want when early?.Committed is { } inMemory:
+                committed.Clear();
+                (wanted, reading, tree) = (want.Snapshot, want.Snapshot, inMemory.Edit());
+                break;
             case Want want:
                 wanted = want.Snapshot;
                 if (reading == wanted || (early is not null && reading is null))

@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.History;
 using Akka.Zab.Protocol;
@@ -27,26 +26,13 @@ internal sealed record Jump(int? Epochs = null, int SequenceNumbers = 0);
 /// </summary>
 internal sealed class StoredData : IAsyncDisposable
 {
-    private const string OfflineConfig = """
-        akka { actor.provider = local, extensions = [], loglevel = WARNING, stdout-loglevel = OFF }
-        """;
-
-    private static readonly TimeSpan JournalTimeout = TimeSpan.FromMinutes(5);
-
-    /// <summary>The stores retry a failed write forever, as a running server needs, so a command fails when nothing is written.</summary>
-    private static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(30);
-
     private readonly ZabSettings settings;
-    private readonly DataFolder folder;
-    private readonly ActorSystem system;
-    private readonly IActorRef history;
+    private readonly OfflineJournal journal;
     private readonly Recovered recovered;
-    private long lastCommand;
-    private long written;
 
-    private StoredData(ZabSettings settings, DataFolder folder, ActorSystem system, IActorRef history, Recovered recovered)
+    private StoredData(ZabSettings settings, OfflineJournal journal, Recovered recovered)
     {
-        (this.settings, this.folder, this.system, this.history, this.recovered) = (settings, folder, system, history, recovered);
+        (this.settings, this.journal, this.recovered) = (settings, journal, recovered);
         var membership = new Membership(Wiring.Ensemble(settings), settings.Reconfigurable);
         membership.Reset(recovered.Tree);
         foreach (var batch in recovered.Batches)
@@ -61,10 +47,10 @@ internal sealed class StoredData : IAsyncDisposable
     public StoredHistory History { get; }
 
     /// <summary>A sentence about rows that the journal has lost; null if it is intact.</summary>
-    public string? Damage { get; private init; }
+    public string? Damage => journal.Damage;
 
     /// <summary>Receives the number of bytes of a snapshot that are written so far, on any thread.</summary>
-    public Action<long>? Progress { get; set; }
+    public Action<long>? Progress { get => journal.Progress; set => journal.Progress = value; }
 
     /// <summary>Locks the data folder of a server, and reads its journal.</summary>
     /// <param name="config">The configuration of the server's actor system.</param>
@@ -76,25 +62,8 @@ internal sealed class StoredData : IAsyncDisposable
     public static async Task<StoredData> OpenAsync(Config config, bool salvages = false, CancellationToken cancellation = default)
     {
         var settings = ZabSettings.Read(config);
-        var folder = DataFolder.Open(settings.DataFolder);
-        ActorSystem? system = null;
-        try
-        {
-            // Opening the database would checkpoint a damaged write-ahead log away.
-            var damage = StorageRepair.BeforeChange(settings, config, folder, salvages);
-            system = ActorSystem.Create("zab-vote", ConfigurationFactory.ParseString(OfflineConfig)
-                .WithFallback(config).WithFallback(MemberSystem.Configuration(settings, folder)));
-            var history = system.ActorOf(Reader.Props(settings));
-            var recovered = await AskAsync<Recovered>(history, new OpenHistory(), JournalTimeout, cancellation).ConfigureAwait(false);
-            return new StoredData(settings, folder, system, history, recovered) { Damage = damage };
-        }
-        catch
-        {
-            if (system is not null)
-                await system.Terminate().ConfigureAwait(false);
-            folder.Dispose();
-            throw;
-        }
+        var (journal, recovered) = await OfflineJournal.OpenAsync(settings, config, salvages, cancellation).ConfigureAwait(false);
+        return new StoredData(settings, journal, recovered);
     }
 
     /// <summary>Suspends the server's vote until a leader has brought it up to date.</summary>
@@ -117,12 +86,12 @@ internal sealed class StoredData : IAsyncDisposable
         if (jump.SequenceNumbers == 0)
         {
             // An interrupted command must not leave an empty or damaged journal that looks as if it had its vote.
-            await WriteAsync(new ChangeVote(++lastCommand, VoteState.Lost, recovered.EnsembleId), cancellation).ConfigureAwait(false);
+            await journal.WriteAsync(new ChangeVote(journal.Next(), VoteState.Lost, recovered.EnsembleId), cancellation).ConfigureAwait(false);
         }
         else if (History.LastZxid == 0)
         {
             throw new ConfigurationException(
-                $"The folder {folder.Path} has no znodes whose sequence numbers could be raised. Use the server with the latest history.");
+                $"The folder {journal.Folder.Path} has no znodes whose sequence numbers could be raised. Use the server with the latest history.");
         }
         else
         {
@@ -179,26 +148,17 @@ internal sealed class StoredData : IAsyncDisposable
         ForcedRecovery.ReplaceMembers(edit, header, tree, members, settings.Reconfigurable);
 
         await InstallAsync(edit.Commit(), current, new Jump(), cancellation).ConfigureAwait(false);
-        await WriteAsync(new AcceptEpoch(++lastCommand, epoch), cancellation).ConfigureAwait(false);
+        await journal.WriteAsync(new AcceptEpoch(journal.Next(), epoch), cancellation).ConfigureAwait(false);
         // The first leader chooses the ensemble's id.
         await FinishAsync(VoteState.Held, 0, cancellation).ConfigureAwait(false);
         return epoch;
     }
 
     /// <summary>Closes the database, and unlocks the data folder.</summary>
-    public async ValueTask DisposeAsync()
-    {
-        await system.Terminate().ConfigureAwait(false);
-        folder.Dispose();
-    }
+    public ValueTask DisposeAsync() => journal.DisposeAsync();
 
-    private static async Task<T> AskAsync<T>(IActorRef history, object request, TimeSpan timeout, CancellationToken cancellation)
-    {
-        var answer = await history.Ask<object>(request, timeout, cancellation).ConfigureAwait(false);
-        return answer is HistoryFailed failed ? throw new ConfigurationException(failed.Reason) : (T)answer;
-    }
-
-    private static void RequireMembers(Ensemble members)
+    /// <exception cref="ConfigurationException">The settings name no members.</exception>
+    public static void RequireMembers(Ensemble members)
     {
         if (members == Ensemble.Unknown)
             throw new ConfigurationException("The settings name no members for the new ensemble. Set akka.zab.members instead of akka.zab.join.");
@@ -208,31 +168,9 @@ internal sealed class StoredData : IAsyncDisposable
     {
         if (History.LastZxid != 0)
             throw new ConfigurationException(
-                $"The folder {folder.Path} has data already, which the snapshot would replace. Move the data away first.");
+                $"The folder {journal.Folder.Path} has data already, which the snapshot would replace. Move the data away first.");
         if (tree.LastZxid == 0)
             throw new ConfigurationException("The snapshot is empty: nothing was ever written to its ensemble.");
-    }
-
-    private async Task<Durable> WriteAsync(HistoryCommand command, CancellationToken cancellation)
-    {
-        var write = AskAsync<Durable>(history, command, Timeout.InfiniteTimeSpan, cancellation);
-        while (true)
-        {
-            var before = Volatile.Read(ref written);
-            try
-            {
-                return await write.WaitAsync(StallTimeout, cancellation).ConfigureAwait(false);
-            }
-            catch (TimeoutException)
-            {
-                if (Volatile.Read(ref written) == before)
-                {
-                    throw new ConfigurationException(
-                        $"Nothing could be written to the database of {folder.Path} for {StallTimeout.TotalSeconds} s. "
-                        + "Check that its disk has room and that it is reachable, and run the command again.");
-                }
-            }
-        }
     }
 
     /// <summary>The others would elect a leader without a server that cannot lead, and so without its history.</summary>
@@ -243,7 +181,9 @@ internal sealed class StoredData : IAsyncDisposable
             throw new ConfigurationException($"Server {settings.ServerId} has no vote, so it cannot start an ensemble. Use a server that votes.");
     }
 
-    private int Skip(int accepted, Jump jump)
+    /// <summary>Returns the last epoch that is skipped.</summary>
+    /// <exception cref="ConfigurationException">The jump is impossible.</exception>
+    public static int Skip(int accepted, Jump jump)
     {
         var now = DateTimeOffset.UtcNow;
         var epoch = EpochClock.Skip(accepted, now.ToUnixTimeMilliseconds(), jump.Epochs);
@@ -256,29 +196,16 @@ internal sealed class StoredData : IAsyncDisposable
                 $"Epoch {epoch} would leave too few epochs. Check this machine's clock, which says {now:yyyy-MM-dd}, or set a smaller --epoch-jump.");
     }
 
-    /// <summary>The server has no vote in between, so it cannot serve the tree if the command is interrupted.</summary>
-    private Task<Durable> InstallAsync(ZnodeTree tree, int epoch, Jump jump, CancellationToken cancellation)
+    private Task InstallAsync(ZnodeTree tree, int epoch, Jump jump, CancellationToken cancellation)
     {
         try
         {
-            var snapshot = new InstalledSnapshot(
-                tree.LastZxid,
-                Reported(jump.SequenceNumbers == 0 ? SnapshotCodec.Write(tree) : ForcedRecovery.SkipSequenceNumbers(tree, jump.SequenceNumbers)));
-            return WriteAsync(new EstablishEpoch(++lastCommand, epoch, snapshot, tree.LastZxid, [], VoteState.Lost), cancellation);
+            var chunks = jump.SequenceNumbers == 0 ? SnapshotCodec.Write(tree) : ForcedRecovery.SkipSequenceNumbers(tree, jump.SequenceNumbers);
+            return journal.InstallAsync(tree.LastZxid, chunks, epoch, cancellation);
         }
         catch (OverflowException e)
         {
             throw new ConfigurationException(e.Message);
-        }
-    }
-
-    private IEnumerable<byte[]> Reported(IEnumerable<byte[]> chunks)
-    {
-        foreach (var chunk in chunks)
-        {
-            yield return chunk;
-            var total = Interlocked.Add(ref written, chunk.Length);
-            Progress?.Invoke(total);
         }
     }
 
@@ -288,37 +215,14 @@ internal sealed class StoredData : IAsyncDisposable
     /// </summary>
     private async Task<int> ForceAsync(int epoch, CancellationToken cancellation)
     {
-        await WriteAsync(new AcceptEpoch(++lastCommand, epoch), cancellation).ConfigureAwait(false);
+        await journal.WriteAsync(new AcceptEpoch(journal.Next(), epoch), cancellation).ConfigureAwait(false);
         await FinishAsync(VoteState.Begins, 0, cancellation).ConfigureAwait(false);
         return epoch;
     }
 
     private async Task FinishAsync(VoteState vote, long ensembleId, CancellationToken cancellation)
     {
-        await WriteAsync(new ChangeVote(++lastCommand, vote, ensembleId), cancellation).ConfigureAwait(false);
-        StorageRepair.AfterChange(settings, folder);
-    }
-
-    /// <summary>Acts as the peer of the stopped server.</summary>
-    private sealed class Reader(ZabSettings settings) : UntypedActor
-    {
-        private readonly IActorRef history = Context.ActorOf(HistoryActor.Props(settings.History, ActorRefs.Nobody), "history");
-        private IActorRef asker = ActorRefs.Nobody;
-
-        public static Props Props(ZabSettings settings) => Actor.Props.Create(() => new Reader(settings));
-
-        protected override void OnReceive(object message)
-        {
-            switch (message)
-            {
-                case OpenHistory or HistoryCommand:
-                    asker = Sender;
-                    history.Tell(message);
-                    break;
-                case Recovered or Durable or HistoryFailed:
-                    asker.Tell(message);
-                    break;
-            }
-        }
+        await journal.WriteAsync(new ChangeVote(journal.Next(), vote, ensembleId), cancellation).ConfigureAwait(false);
+        StorageRepair.AfterChange(settings, journal.Folder);
     }
 }
