@@ -11,7 +11,7 @@ if (args is [Supervisor.Verb, .. var supervised]) return Supervisor.Run(supervis
 
 if (Console.IsOutputRedirected)
 {
-    if (args is ["server" or "dev", ..]) Console.SetOut(new LogWriter(Console.OpenStandardOutput()));
+    if (args is ["server" or "dev", ..] or ["migrate", "follow", ..]) Console.SetOut(new LogWriter(Console.OpenStandardOutput()));
 
     // Redirected output has no terminal width, and must not contain colour codes.
     AnsiConsole.Profile.Width = 200;

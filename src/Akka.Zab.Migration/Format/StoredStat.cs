@@ -5,7 +5,22 @@ namespace Akka.Zab.Migration;
 /// <summary>A znode's Stat as ZooKeeper stores it, in the order of a snapshot.</summary>
 /// <remarks><c>Creations</c> is the number of children ever created, not the cversion that clients see.</remarks>
 internal record struct StoredStat(
-    long Czxid, long Mzxid, long Ctime, long Mtime, int Version, int Creations, int Aversion, long Owner, long Pzxid);
+    long Czxid, long Mzxid, long Ctime, long Mtime, int Version, int Creations, int Aversion, long Owner, long Pzxid)
+{
+    public static StoredStat Of(in Znode znode)
+    {
+        var (head, parent) = (znode.Head.Unpack(), znode.Body as Parent);
+        var owner = head.Lifetime switch
+        {
+            0 => head.EphemeralOwner,
+            HeadStat.Container => StoredOwner.Container,
+            var milliseconds => StoredOwner.OfTtl(milliseconds),
+        };
+        return new StoredStat(
+            head.CreatedZxid, head.ModifiedZxid, head.CreatedTime, head.ModifiedTime, head.Version, parent?.Creations ?? 0,
+            head.AclVersion, owner, parent?.ChildrenZxid ?? head.CreatedZxid);
+    }
+}
 
 /// <summary>The stored owner of a znode: 0, a session, or the mark of a container or a TTL.</summary>
 internal static class StoredOwner

@@ -48,6 +48,22 @@ internal sealed class LogFileReader(NumberedFile log, ReadMonitor monitor) : IDi
         }
     }
 
+    /// <summary>Skips the first records, up to the last one below a zxid, without verifying them. That one is read next.</summary>
+    public void SkipToLastBelow(long zxid)
+    {
+        const int Least = PrefixBytes + LogRecordParser.HeaderBytes;
+        if (!TryReadHeader())
+            return;
+        for (var at = next; ReadAt(at, Least) is { Length: Least } head;)
+        {
+            var length = PrefixOf(head).Length;
+            if (length < LogRecordParser.HeaderBytes || LogRecordParser.ZxidOf(head[PrefixBytes..]) >= zxid)
+                return;
+            next = at;
+            at += PrefixBytes + 1L + length;
+        }
+    }
+
     public ZooKeeperDataException Fault(string problem) => new(log.Path, Offset, problem);
 
     public void Dispose() => file.Dispose();

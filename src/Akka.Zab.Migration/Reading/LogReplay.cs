@@ -38,7 +38,7 @@ internal sealed class LogReplay(StoredSnapshot? snapshot, ReadMonitor monitor)
         LastZxid = Math.Max(LastZxid, consistentFrom);
         if (snapshot?.Digest is { } digest)
         {
-            DigestChecked = Tree.HasDigest(digest.Value);
+            DigestChecked = Tree.Digest.Matches(digest.Value);
             if (!DigestChecked)
             {
                 throw new ZooKeeperDataException(
@@ -60,7 +60,7 @@ internal sealed class LogReplay(StoredSnapshot? snapshot, ReadMonitor monitor)
     public void Run(NumberedFile[] logs, NumberedFile? newestSnapshot, List<string> warnings)
     {
         if (snapshot?.Digest is { } old && old.Zxid < LastZxid)
-            DigestChecked = Tree.HasDigest(old.Value);
+            DigestChecked = Tree.Digest.Matches(old.Value);
         CheckSnapshotDigest();
         foreach (var log in logs[Math.Max(0, Array.FindLastIndex(logs, log => log.Zxid <= LastZxid))..])
             logEnd = ZooKeeperDataException.Guard(log.Path, () => Replay(log));
@@ -127,7 +127,7 @@ internal sealed class LogReplay(StoredSnapshot? snapshot, ReadMonitor monitor)
     {
         if (LastZxid < consistentFrom)
             return;
-        if (Tree.HasDigest(expected))
+        if (Tree.Digest.Matches(expected))
         {
             (DigestChecked, mismatch) = (true, null);
             return;

@@ -5,7 +5,7 @@ using Snappier;
 namespace Akka.Zab.Migration;
 
 /// <summary>The decompressed bytes of a snapshot, with their running checksum.</summary>
-internal sealed class SnapshotInput : IDisposable
+internal sealed class SnapshotInput : IJuteInput, IDisposable
 {
     /// <summary>A longer field or block is suspect until a checksum confirms it.</summary>
     public const int LargeBytes = 16 * 1024 * 1024;

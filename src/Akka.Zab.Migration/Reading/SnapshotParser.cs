@@ -1,5 +1,3 @@
-using Akka.Zab.Client;
-
 namespace Akka.Zab.Migration;
 
 /// <summary>The content of one of ZooKeeper's snapshots.</summary>
@@ -21,7 +19,6 @@ internal sealed class SnapshotParser
     private readonly SnapshotInput input;
     private readonly ReadMonitor monitor;
     private long? verifiedLength;
-    private long newestChange;
 
     private SnapshotParser(NumberedFile file, SnapshotInput input, ReadMonitor monitor) =>
         (this.file, this.input, this.monitor) = (file, input, monitor);
@@ -45,10 +42,8 @@ internal sealed class SnapshotParser
         if (input.ReadInt() != FileFormat.SnapshotMagic || input.ReadInt() != FileFormat.Version)
             throw new ZooKeeperDataException(file.Path, 0, "it is not a snapshot of ZooKeeper 3.4 to 3.9");
         input.ReadLong();
-        var sessions = new Dictionary<long, int>();
-        for (var count = input.ReadInt(); count > 0; count--)
-            sessions[input.ReadLong()] = input.ReadInt();
-        var tree = ReadZnodes(sessions, ReadAcls());
+        var content = new TreeParser(input, ReadLength);
+        var tree = content.Read();
         ReadSeal(input);
 
         // Either trailer can be switched off, so only the remaining length tells which ones follow.
@@ -62,48 +57,7 @@ internal sealed class SnapshotParser
 
         if (input.Available(1) > 0)
             throw new InvalidDataException("unknown data follows the end of the snapshot");
-        return new StoredSnapshot(file, tree, newestChange, endZxid, digest);
-    }
-
-    private Dictionary<long, IReadOnlyList<Acl>> ReadAcls()
-    {
-        var acls = new Dictionary<long, IReadOnlyList<Acl>> { [FileFormat.OpenAclKey] = Acl.Open };
-        for (var count = input.ReadInt(); count > 0; count--)
-        {
-            var (key, entries) = (input.ReadLong(), new List<Acl>());
-            for (var left = input.ReadInt(); left > 0; left--)
-                entries.Add(new Acl((Permissions)input.ReadInt(), StoredAcl.Text(ReadText()), StoredAcl.Text(ReadText())));
-            acls[key] = StoredAcl.Of([.. entries]);
-        }
-
-        return acls;
-    }
-
-    private StoredTree ReadZnodes(Dictionary<long, int> sessions, Dictionary<long, IReadOnlyList<Acl>> acls)
-    {
-        if (!ReadText().IsEmpty)
-            throw new InvalidDataException("the first znode is not the root");
-        var tree = new StoredTree(ReadZnode(acls), sessions);
-        while (ReadText().ToArray() is not [(byte)'/'] and var path)
-        {
-            if (path is not [(byte)'/', ..] || !tree.TryAdd(path, ReadZnode(acls)))
-                throw new InvalidDataException("a znode has no parent, or appears twice");
-        }
-
-        return tree;
-    }
-
-    private StoredZnode ReadZnode(Dictionary<long, IReadOnlyList<Acl>> acls)
-    {
-        var data = ReadLength() is >= 0 and var length ? input.Take(length).ToArray() : null;
-        var acl = acls.GetValueOrDefault(input.ReadLong());
-        var stat = new StoredStat(
-            input.ReadLong(), input.ReadLong(), input.ReadLong(), input.ReadLong(), input.ReadInt(), input.ReadInt(),
-            input.ReadInt(), input.ReadLong(), input.ReadLong());
-        // The mzxid of /zookeeper/config, whose version is -1, is set without a transaction.
-        if (stat is not { Czxid: 0, Version: -1 })
-            newestChange = Math.Max(newestChange, Math.Max(stat.Mzxid, stat.Pzxid));
-        return new StoredZnode(data, acl, stat);
+        return new StoredSnapshot(file, tree, content.NewestChange, endZxid, digest);
     }
 
     private SnapshotDigest? ReadDigest()
@@ -111,14 +65,12 @@ internal sealed class SnapshotParser
         var (offset, zxid, version) = (input.Offset, input.ReadLong(), input.ReadInt());
         var value = 0L;
         if (version < FileFormat.DigestVersion)
-            ReadText();
+            input.Take(Math.Max(0, ReadLength()));
         else
             value = input.ReadLong();
         ReadSeal(input);
         return zxid != 0 && version == FileFormat.DigestVersion ? new SnapshotDigest(zxid, value, offset) : null;
     }
-
-    private ReadOnlySpan<byte> ReadText() => input.Take(Math.Max(0, ReadLength()));
 
     /// <summary>Reads a length, or -1 for null. Verifies the whole file before a large one is allocated.</summary>
     private int ReadLength()

@@ -41,8 +41,8 @@ internal static class ZooKeeperReader
         }
     }
 
-    // A crash can leave the epoch files behind the log.
-    private static SourceHistory HistoryOf(ZooKeeperSource source, long lastZxid)
+    /// <summary>Reads the epochs of a source. A crash can leave their files behind the log.</summary>
+    public static SourceHistory HistoryOf(ZooKeeperSource source, long lastZxid)
     {
         var current = Math.Max(source.ReadEpoch(CurrentEpoch) ?? 0, Zxid.Epoch(lastZxid));
         return new SourceHistory(source, current, Math.Max(source.ReadEpoch("acceptedEpoch") ?? 0, current), lastZxid);
@@ -65,7 +65,8 @@ internal static class ZooKeeperReader
         return Math.Max(logged, snapshots.LastOrDefault()?.Zxid ?? 0);
     }
 
-    private static (NumberedFile[] Snapshots, NumberedFile[] Logs) ListFiles(ZooKeeperSource source)
+    /// <exception cref="ZooKeeperDataException">The logs are missing.</exception>
+    public static (NumberedFile[] Snapshots, NumberedFile[] Logs) ListFiles(ZooKeeperSource source)
     {
         var (snapshots, logs) = (source.ListSnapshots(), source.ListLogs());
         // A server that has taken writes has logs. Only a folder prepared from one snapshot is complete without them.

@@ -6,6 +6,9 @@ namespace Akka.Zab.Migration;
 /// <param name="Name">The path as the user gave it.</param>
 internal sealed record ZooKeeperSource(string Name, string? SnapshotFolder, string? LogFolder, string? SnapshotFile)
 {
+    /// <summary>True if a zoo.cfg names the folders, which are therefore the server's own and not a copy.</summary>
+    public bool IsInPlace { get; init; }
+
     /// <param name="path">A <c>dataDir</c>, its <c>version-2</c>, or a snapshot.</param>
     /// <param name="logPath">A <c>dataLogDir</c> or its <c>version-2</c>; null if the logs are beside the snapshots.</param>
     /// <exception cref="ZooKeeperDataException">A path does not exist, or has none of ZooKeeper's files.</exception>
@@ -39,6 +42,11 @@ internal sealed record ZooKeeperSource(string Name, string? SnapshotFolder, stri
             ? epoch
             : throw new ZooKeeperDataException(path, 0, $"it does not hold an epoch, a decimal number up to {int.MaxValue}");
     }
+
+    /// <summary>Reads the server's id from <c>myid</c> in its <c>dataDir</c>; null if there is none.</summary>
+    public long? ReadId() => SnapshotFolder is not null
+        && Array.Find([Path.Combine(SnapshotFolder, "myid"), Path.Combine(SnapshotFolder, "..", "myid")], File.Exists) is { } path
+        && long.TryParse(ZooKeeperDataException.Guard(path, () => File.ReadAllText(path)), CultureInfo.InvariantCulture, out var id) ? id : null;
 
     private static string ResolveFolder(string path)
     {

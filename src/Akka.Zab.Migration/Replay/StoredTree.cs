@@ -1,4 +1,3 @@
-using System.Text;
 using Akka.Zab.Client;
 
 namespace Akka.Zab.Migration;
@@ -26,9 +25,6 @@ internal sealed class StoredTree
 {
     private readonly Dictionary<long, HashSet<byte[]>> ephemerals = [];
 
-    // ZooKeeper hashes paths in the JVM's default charset, which is ASCII before Java 18 under a POSIX locale.
-    private (long Utf8, long Ascii) digest;
-
     public StoredTree(StoredZnode root, Dictionary<long, int> sessions)
     {
         (Root, Sessions) = (root, sessions);
@@ -39,6 +35,8 @@ internal sealed class StoredTree
 
     /// <summary>The timeouts of the open sessions in milliseconds, by id.</summary>
     public Dictionary<long, int> Sessions { get; }
+
+    public TreeDigest Digest { get; private set; }
 
     public long Count { get; private set; } = 1;
 
@@ -62,8 +60,6 @@ internal sealed class StoredTree
         TryAdd("/zookeeper/quota"u8, new StoredZnode([], Acl.Open, default));
         TryAdd("/zookeeper/config"u8, new StoredZnode([], Acl.ReadOnly, default));
     }
-
-    public bool HasDigest(long expected) => expected == digest.Utf8 || expected == digest.Ascii;
 
     /// <summary>Returns the lifetime of a container or TTL znode with this owner; 0 for any other znode.</summary>
     public long LifetimeOf(long owner) => owner == 0 || Sessions.ContainsKey(owner) ? 0 : StoredOwner.LifetimeOf(owner);
@@ -127,18 +123,11 @@ internal sealed class StoredTree
     }
 
     /// <summary>Updates the digest after a change of the znode's data or Stat.</summary>
-    public void Rehash(ReadOnlySpan<byte> path, StoredZnode znode)
-    {
-        var utf8 = ZooKeeperDigest.Of(path, znode.Data, znode.Stat);
-        var ascii = Ascii.IsValid(path)
-            ? utf8
-            : ZooKeeperDigest.Of(Encoding.ASCII.GetBytes(Encoding.UTF8.GetString(path)), znode.Data, znode.Stat);
-        SetDigest(znode, (utf8, ascii));
-    }
+    public void Rehash(ReadOnlySpan<byte> path, StoredZnode znode) => SetDigest(znode, TreeDigest.ShareOf(path, znode.Data, znode.Stat));
 
     private void SetDigest(StoredZnode znode, (uint Utf8, uint Ascii) value)
     {
-        digest = (digest.Utf8 - znode.Digest.Utf8 + value.Utf8, digest.Ascii - znode.Digest.Ascii + value.Ascii);
+        Digest = Digest.Replace(znode.Digest, value);
         znode.Digest = value;
     }
 

@@ -35,6 +35,12 @@ internal static class TreeConversion
         warnings.Add($"Ephemeral znodes without an open session were left out: {before - stored.Count}, such as {example}.");
     }
 
+    /// <summary>
+    /// Returns a znode's data, or a constant for the usage of a quota. ZooKeeper changes that without transactions, so servers that
+    /// copied it at different times would have different trees. Reads compute the usage.
+    /// </summary>
+    public static byte[]? DataToStore(string path, byte[]? data) => QuotaRules.IsStats(path, out _) ? "count=0,bytes=0"u8.ToArray() : data;
+
     /// <exception cref="InvalidDataException">The ACL of a znode is unknown.</exception>
     public static ZnodeTree Build(StoredTree stored, long zxid, ReadMonitor monitor)
     {
@@ -51,6 +57,8 @@ internal static class TreeConversion
             names.Add(entry.Name);
             if (entry.Znode.Acl is null)
                 throw new InvalidDataException($"the ACL of {PathOf(names)} is neither in the snapshot nor in a log");
+            if (entry.Name.AsSpan().SequenceEqual("zookeeper_stats"u8))
+                entry.Znode.Data = DataToStore(PathOf(names), entry.Znode.Data);
             if (!TryAdd(builder, entry, stored.LifetimeOf(entry.Znode.Stat.Owner)))
                 throw new InvalidDataException($"{PathOf(names)} is not a valid path");
             if (entry.Znode.Children is not { } children)

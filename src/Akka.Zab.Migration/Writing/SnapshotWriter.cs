@@ -70,7 +70,7 @@ internal static class SnapshotWriter
         for (var walk = new PathWalk(tree); walk.MoveNext();)
         {
             var znode = walk.Current;
-            var stat = StatOf(znode);
+            var stat = StoredStat.Of(znode);
             // A standalone ZooKeeper would go on showing our members, and Curator would connect to them.
             var data = walk.Path.SequenceEqual("/zookeeper/config"u8) ? [] : znode.DataInPlace;
             output.Bytes(walk.Path);
@@ -86,20 +86,6 @@ internal static class SnapshotWriter
         }
 
         return digest;
-    }
-
-    private static StoredStat StatOf(in Znode znode)
-    {
-        var (head, parent) = (znode.Head.Unpack(), znode.Body as Parent);
-        var owner = head.Lifetime switch
-        {
-            0 => head.EphemeralOwner,
-            HeadStat.Container => StoredOwner.Container,
-            var milliseconds => StoredOwner.OfTtl(milliseconds),
-        };
-        return new StoredStat(
-            head.CreatedZxid, head.ModifiedZxid, head.CreatedTime, head.ModifiedTime, head.Version, parent?.Creations ?? 0,
-            head.AclVersion, owner, parent?.ChildrenZxid ?? head.CreatedZxid);
     }
 
     private static void WriteStat(in StoredStat stat, SnapshotOutput output)

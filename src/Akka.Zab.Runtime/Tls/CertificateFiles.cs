@@ -82,7 +82,8 @@ internal static class CertificateFiles
         return reader.ReadToEnd();
     }
 
-    private static X509Certificate2Collection All(byte[] content, string? password, X509KeyStorageFlags flags)
+    /// <summary>Parses all certificates of a PKCS #12 or PEM file.</summary>
+    public static X509Certificate2Collection All(byte[] content, string? password, X509KeyStorageFlags flags)
     {
         if (IsBinary(content)) return X509CertificateLoader.LoadPkcs12Collection(content, password, flags);
         var text = Text(content);

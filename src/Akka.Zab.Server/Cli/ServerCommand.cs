@@ -9,22 +9,27 @@ internal static class ServerCommand
 {
     public static Command Create()
     {
+        var command = new Command("server", "Runs one server until Ctrl-C or SIGTERM.");
+        var options = AddOptions(command);
+        command.SetAction((parsed, _) => ServerHost.RunAsync(options(parsed)));
+        return command;
+    }
+
+    /// <summary>Adds the options of a command that runs a server, and returns the function that reads them.</summary>
+    public static Func<ParseResult, ServerOptions> AddOptions(Command command)
+    {
         var config = ConfigOption();
         var data = DataOption();
         var sets = SetOption();
         var log = new Option<string?>("--log") { Description = "Write the log to this file, not to standard output.", HelpName = "FILE" };
         var untilInputEnds = UntilInputEndsOption();
-        var command = new Command("server", "Runs one server until Ctrl-C or SIGTERM.")
-        {
-            config, data, sets, log, untilInputEnds,
-        };
-        command.SetAction((parsed, _) => ServerHost.RunAsync(new ServerOptions(
+        foreach (var option in (Option[])[config, data, sets, log, untilInputEnds]) command.Options.Add(option);
+        return parsed => new ServerOptions(
             parsed.GetRequiredValue(config),
             parsed.GetValue(data),
             parsed.GetValue(sets) ?? [],
             parsed.GetValue(log),
-            parsed.GetValue(untilInputEnds))));
-        return command;
+            parsed.GetValue(untilInputEnds));
     }
 
     /// <summary>Lets a parent process tie this program's lifetime to its own.</summary>

@@ -94,7 +94,8 @@ internal static class StoredDataCommands
         return command;
     }
 
-    static bool Confirms()
+    /// <summary>Asks the operator on the terminal. The end of the input means no.</summary>
+    public static bool Confirms()
     {
         Console.Write("Continue? Type yes: ");
         return Console.ReadLine()?.Trim().Equals("yes", StringComparison.OrdinalIgnoreCase) == true;

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Akka.Configuration;
+using Akka.Zab.History;
 using Akka.Zab.Hosting;
 using Akka.Zab.Journal;
 using Akka.Zab.Server.Configuration;
@@ -20,8 +21,10 @@ internal static class ServerHost
     static readonly TimeSpan _pause = TimeSpan.FromSeconds(5);
 
     /// <summary>Runs a server in a .NET host, which ends with it.</summary>
+    /// <param name="options">The command line.</param>
+    /// <param name="standby">The phase before the server starts; null for none.</param>
     /// <exception cref="RefusedException">The server cannot start, or has failed.</exception>
-    public static async Task<int> RunAsync(ServerOptions options)
+    public static async Task<int> RunAsync(ServerOptions options, IStandby? standby = null)
     {
         JournalLines.Begin();
         using var signal = new StopSignal();
@@ -37,7 +40,7 @@ internal static class ServerHost
         var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddSingleton<IHostLifetime>(all => new SignalLifetime(signal, all.GetRequiredService<IHostApplicationLifetime>()));
         builder.Services.AddSingleton(all => new ServerService(
-            stop => ServeAsync(plan, signal, hasLog: options.Log is not null || plan.Settings.Log.File.Length > 0, stop),
+            stop => ServeAsync(plan, standby, signal, hasLog: options.Log is not null || plan.Settings.Log.File.Length > 0, stop),
             all.GetRequiredService<IHostApplicationLifetime>()));
         builder.Services.AddHostedService(static all => all.GetRequiredService<ServerService>());
         // StopSignal ends the process before this timeout.
@@ -48,7 +51,7 @@ internal static class ServerHost
         return await server.Ended.ConfigureAwait(false);
     }
 
-    static async Task<int> ServeAsync(ServerPlan plan, StopSignal signal, bool hasLog, CancellationToken stop)
+    static async Task<int> ServeAsync(ServerPlan plan, IStandby? standby, StopSignal signal, bool hasLog, CancellationToken stop)
     {
         try
         {
@@ -57,7 +60,10 @@ internal static class ServerHost
             using var export = MetricsExport.Start(plan.Settings);
             var cluster = ClusterPlan.Of(plan);
             var knownNodes = new KnownNodes(plan.Settings.DataFolder);
-            var server = await StartAsync(plan, cluster, knownNodes, isFirst: true, stop).ConfigureAwait(false);
+            var inMemory = standby is null ? null : await standby.RunAsync(plan, stop).ConfigureAwait(false);
+            new MigrationMarker(plan.Settings.DataFolder).RefuseIncomplete();
+            var server = await StartAsync(plan, cluster, knownNodes, inMemory, isFirst: true, stop).ConfigureAwait(false);
+            standby?.OnStarted(server.WhenServingAsync(stop));
             PrintSummary(plan, server.Addresses);
 
             var stopRequested = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -75,7 +81,7 @@ internal static class ServerHost
                 cluster = cluster with { Config = server.Ports.WithFallback(cluster.Config) };
                 await server.StopAsync().ConfigureAwait(false);
                 if (Stopwatch.GetElapsedTime(began) < _stableUptime) await Task.Delay(_pause, stop).ConfigureAwait(false);
-                server = await StartAsync(plan, cluster, knownNodes, isFirst: false, stop).ConfigureAwait(false);
+                server = await StartAsync(plan, cluster, knownNodes, inMemory: null, isFirst: false, stop).ConfigureAwait(false);
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -96,13 +102,12 @@ internal static class ServerHost
     /// probably transient.
     /// </summary>
     static async Task<ServerSystem> StartAsync(
-        ServerPlan plan, ClusterPlan cluster, KnownNodes knownNodes, bool isFirst, CancellationToken stop)
+        ServerPlan plan, ClusterPlan cluster, KnownNodes knownNodes, EarlyTree? inMemory, bool isFirst, CancellationToken stop)
     {
-        while (true)
+        // A failed attempt releases the tree that was in memory.
+        for (; ; inMemory = null)
         {
-            var stores = await MemberSystem.WaitForStoresAsync(plan.Settings, cluster.Config, Console.WriteLine, stop).ConfigureAwait(false);
-            // The tree is read in parallel with the start of the actor system.
-            var tree = stores is null ? null : MemberSystem.ReadTree(plan.Settings, cluster.Config.WithFallback(stores));
+            var tree = inMemory ?? await ReadTreeAsync(plan, cluster, stop).ConfigureAwait(false);
             try
             {
                 var server = await ServerSystem.StartAsync(plan, cluster, knownNodes, tree).ConfigureAwait(false);
@@ -120,6 +125,12 @@ internal static class ServerHost
             }
         }
     }
+
+    /// <summary>Verifies the stores, and starts to read the tree in parallel with the start of the actor system.</summary>
+    static async Task<EarlyTree?> ReadTreeAsync(ServerPlan plan, ClusterPlan cluster, CancellationToken stop) =>
+        await MemberSystem.WaitForStoresAsync(plan.Settings, cluster.Config, Console.WriteLine, stop).ConfigureAwait(false) is { } stores
+            ? MemberSystem.ReadTree(plan.Settings, cluster.Config.WithFallback(stores))
+            : null;
 
     static async Task NotifyWhenServingAsync(ServerSystem server, CancellationToken stop)
     {

@@ -121,7 +121,7 @@ internal sealed class ServerSystem
     }
 
     /// <summary>Checks the ports before anything starts. A bind failure during startup would fill the log with Akka.NET's errors.</summary>
-    static void RefuseTakenPorts(ServerPlan plan, Config config)
+    public static void RefuseTakenPorts(ServerPlan plan, Config config)
     {
         if (plan.HasRemoting && IsTaken(config.GetString($"{Tcp}.hostname"), config.GetInt($"{Tcp}.port")))
             throw TakenRemotingPort(config);

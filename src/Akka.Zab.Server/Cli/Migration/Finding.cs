@@ -4,4 +4,7 @@ namespace Akka.Zab.Server.Cli.Migration;
 /// <param name="Topic">A fixed word for scripts, such as <c>ttl</c>.</param>
 /// <param name="Text">What was found, and what to do.</param>
 /// <param name="IsError">True if it prevents the import; false for a warning.</param>
-internal sealed record Finding(string Topic, string Text, bool IsError = false);
+internal sealed record Finding(string Topic, string Text, bool IsError = false)
+{
+    public override string ToString() => $"{(IsError ? "error" : "warning")}: {Text}";
+}

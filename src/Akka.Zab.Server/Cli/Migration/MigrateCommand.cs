@@ -8,6 +8,8 @@ internal static class MigrateCommand
     public static Command Create() => new("migrate", "Moves data between Apache ZooKeeper and Akka.Zab.")
     {
         MigrationCheckCommand.Create(),
+        FollowCommand.Create(),
+        CutOverCommand.Create(),
         FromFilesCommand.Create(),
         ToZooKeeperCommand.Create(),
     };

@@ -33,7 +33,7 @@ internal sealed record MigrationReport(ZooKeeperData Data, IReadOnlyList<Finding
         Console.WriteLine($"logs      {Data.Logs.Count}, with {Data.Transactions} transactions to replay");
         Console.WriteLine($"digest    {(Data.DigestChecked ? "matches ZooKeeper's" : "not checked")}");
         Console.WriteLine($"tree      {tree.Count} znodes, {tree.EphemeralCount} of them ephemeral; {tree.SessionCount} sessions; {tree.Footprint >> 10} KiB of memory");
-        foreach (var finding in Findings) Console.WriteLine($"{(finding.IsError ? "error" : "warning")}: {finding.Text}");
+        foreach (var finding in Findings) Console.WriteLine(finding);
     }
 
     public JsonObject ToJson() => new()

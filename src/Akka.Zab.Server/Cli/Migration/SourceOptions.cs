@@ -7,12 +7,14 @@ using Akka.Zab.Server.Configuration.ZooCfg;
 namespace Akka.Zab.Server.Cli.Migration;
 
 /// <summary>The argument and the option that name ZooKeeper's files.</summary>
-internal sealed class SourceOptions
+/// <param name="description">The help text of an optional SOURCE; null for a required one.</param>
+internal sealed class SourceOptions(string? description = null)
 {
     readonly Argument<string[]> _sources = new("SOURCE")
     {
-        Description = "A ZooKeeper server's zoo.cfg or data folder, or a snapshot file. Of several servers, the latest history is taken.",
-        Arity = ArgumentArity.OneOrMore,
+        Description = description
+            ?? "A ZooKeeper server's zoo.cfg or data folder, or a snapshot file. Of several servers, the latest history is taken.",
+        Arity = description is null ? ArgumentArity.OneOrMore : ArgumentArity.ZeroOrMore,
     };
 
     readonly Option<string[]> _logs = new("--log-dir")
@@ -31,7 +33,7 @@ internal sealed class SourceOptions
 
     /// <summary>Finds the files that the command line names.</summary>
     /// <exception cref="RefusedException">A source is missing, or is not ZooKeeper's.</exception>
-    public ZooKeeperFiles Resolve(ParseResult parsed) => Resolve(parsed.GetRequiredValue(_sources), parsed.GetValue(_logs) ?? []);
+    public ZooKeeperFiles Resolve(ParseResult parsed) => Resolve(parsed.GetValue(_sources) ?? [], parsed.GetValue(_logs) ?? []);
 
     /// <inheritdoc cref="Resolve(ParseResult)"/>
     public static ZooKeeperFiles Resolve(string[] paths, string[] logs)
@@ -56,7 +58,7 @@ internal sealed class SourceOptions
                     log ??= logsInFile;
                     zooCfg ??= path;
                 }
-                var source = ZooKeeperSource.Resolve(data, log) with { Name = path };
+                var source = ZooKeeperSource.Resolve(data, log) with { Name = path, IsInPlace = data != path };
                 sources.Add(source);
                 folders.AddRange(new[] { data, log, source.SnapshotFolder, source.LogFolder }.OfType<string>().Where(Directory.Exists));
             }
@@ -69,7 +71,7 @@ internal sealed class SourceOptions
     }
 
     /// <summary>Returns null for a folder, a snapshot and anything else that is not a zoo.cfg.</summary>
-    static string? ReadZooCfg(string path)
+    public static string? ReadZooCfg(string path)
     {
         if (!File.Exists(path)) return null;
         var isNamedSo = Path.GetExtension(path) == ".cfg";

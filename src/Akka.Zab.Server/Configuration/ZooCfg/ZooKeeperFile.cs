@@ -43,6 +43,15 @@ internal sealed partial class ZooKeeperFile
         return (read.Find("dataDir")?.Value, read.Find("dataLogDir")?.Value);
     }
 
+    /// <summary>Returns the unconverted values of a zoo.cfg and of its dynamic configuration file.</summary>
+    /// <exception cref="HoconException">A line is not of the form key=value.</exception>
+    public static IReadOnlyDictionary<string, string> Values(string text, string file)
+    {
+        var read = new ZooKeeperFile(file, Lines(text, file));
+        read.AddDynamicFile();
+        return read._lines.GroupBy(line => line.Key).ToDictionary(lines => lines.Key, lines => lines.Last().Value);
+    }
+
     void Add(Line line)
     {
         if (line.Key.Split('.') is ["server" or "group" or "weight", _]) return;

@@ -1,0 +1,126 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+
+namespace Akka.Zab.Migration;
+
+/// <param name="Servers">The quorum ports to try. Only the leader listens on its own.</param>
+/// <param name="ServerId">The id of the new server, which makes the observer's id unique.</param>
+/// <param name="Timeout">How long the leader may be silent.</param>
+/// <param name="Tls">Returns the TLS options for a host; null without TLS.</param>
+/// <param name="Ensemble">The voters in ZooKeeper's zoo.cfg, for a leader that does not name them.</param>
+internal sealed record ObserverSettings(
+    IReadOnlyList<DnsEndPoint> Servers, int ServerId, TimeSpan Timeout,
+    Func<string, SslClientAuthenticationOptions>? Tls = null, ZooKeeperEnsemble? Ensemble = null);
+
+/// <param name="Leader">The leader that it is connected to; null if there is none.</param>
+/// <param name="Problem">Why there is none.</param>
+internal sealed record ObserverStatus(DnsEndPoint? Leader, bool IsSynchronised = false, long LeaderZxid = 0, string? Problem = null);
+
+/// <summary>Observes a ZooKeeper ensemble through its leader changes, under an id that its configuration does not name.</summary>
+/// <param name="publish">Receives what is committed, and must not block.</param>
+/// <param name="isBackedUp">True while the receiver has too many events to work off.</param>
+internal sealed class ZooKeeperObserver(ObserverSettings settings, Action<ObserverEvent> publish, Func<bool> isBackedUp)
+{
+    // ZooKeeper counts acknowledgements by id, so this is far from any voter's.
+    private const long FirstId = 9_000_000_000_000;
+
+    private const string NoLeader = "no server listens on its quorum port, as only a leader does";
+
+    private static readonly TimeSpan ElectionPause = TimeSpan.FromMilliseconds(100);
+
+    // Each failed attempt leaves an error in ZooKeeper's log, and may cost its leader a snapshot.
+    private static readonly TimeSpan FailurePause = TimeSpan.FromSeconds(2);
+
+    private volatile ObserverStatus status = new(null);
+    private volatile ZooKeeperEnsemble? ensemble = settings.Ensemble;
+    private long resumeFrom = ObserverSession.NoHistory;
+    private bool hasJoined;
+
+    public ObserverStatus Status => status;
+
+    /// <summary>ZooKeeper's voters; null while they are unknown.</summary>
+    public ZooKeeperEnsemble? Ensemble => ensemble;
+
+    /// <summary>Blocks until the token is cancelled.</summary>
+    /// <exception cref="MigrationException">ZooKeeper requires SASL.</exception>
+    public void Run(CancellationToken cancellationToken)
+    {
+        while (!cancellationToken.IsCancellationRequested)
+        {
+            // A zoo.cfg may be the wrong one, so only the addresses from a leader are added to the given ones.
+            var servers = settings.Servers.Union(hasJoined ? ensemble?.Voters.SelectMany(static voter => voter.QuorumPorts) ?? [] : []);
+            string[] problems = isBackedUp()
+                ? ["this server writes more slowly than ZooKeeper, and reconnects when it has caught up"]
+                : [.. servers.Select(server => Follow(server, cancellationToken)).OfType<string>()];
+            status = new ObserverStatus(null, Problem: problems is [] ? NoLeader : string.Join("; ", problems));
+            cancellationToken.WaitHandle.WaitOne(problems is [] ? ElectionPause : FailurePause);
+        }
+    }
+
+    private static bool IsConnectionError(Exception e) =>
+        e is IOException or SocketException or InvalidDataException or AuthenticationException or ObjectDisposedException or OperationCanceledException;
+
+    /// <summary>Follows a server until the connection ends. Returns the problem, unless it only means that the server does not lead.</summary>
+    private string? Follow(DnsEndPoint server, CancellationToken cancellationToken)
+    {
+        ObserverSession? session = null;
+        try
+        {
+            using var connection = QuorumConnection.Open(server, settings, cancellationToken);
+            session = new ObserverSession(connection, resumeFrom, publish);
+            session.Join(FirstId + settings.ServerId);
+            hasJoined = true;
+            // A leader queues without limit for an observer that stops reading, so one that is backed up disconnects.
+            for (var configuration = ""; !isBackedUp(); session.Step())
+            {
+                if (configuration != session.Configuration)
+                    ensemble = ZooKeeperEnsemble.Parse(configuration = session.Configuration, server.Host);
+                status = new ObserverStatus(server, session.IsSynchronised, session.LeaderZxid);
+            }
+
+            return null;
+        }
+        catch (Exception e) when (IsConnectionError(e))
+        {
+            var problem = e switch
+            {
+                SocketException { SocketErrorCode: SocketError.ConnectionRefused } => null,
+                IOException when session is { IsSynchronised: true } => null,
+                AuthenticationException => $"the TLS handshake failed: {e.GetBaseException().Message}",
+                IOException or InvalidDataException when !hasJoined => WhyRejected(server, cancellationToken),
+                _ => e.GetBaseException().Message,
+            };
+            return problem is null ? null : $"{ZooKeeperVoter.Text(server)}: {problem.TrimEnd('.')}";
+        }
+        finally
+        {
+            resumeFrom = session?.ResumeFrom ?? resumeFrom;
+            if (status.Leader is not null)
+                status = new ObserverStatus(null);
+        }
+    }
+
+    private string WhyRejected(DnsEndPoint server, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var connection = QuorumConnection.Open(server, settings, cancellationToken);
+            if (connection.AnswersSasl())
+            {
+                throw new MigrationException(
+                    $"{ZooKeeperVoter.Text(server)} requires SASL between servers (quorum.auth.serverRequireSasl), which shuts this observer out. "
+                    + "Stop ZooKeeper and move its data with 'zab migrate from-files'.");
+            }
+        }
+        catch (Exception e) when (IsConnectionError(e))
+        {
+            // The server does not speak SASL either.
+        }
+
+        return "it did not accept an observer. Check that this is a quorum port (the first port in server.N), and " + (settings.Tls is null
+            ? "give --zoo-cfg if ZooKeeper uses TLS there (sslQuorum)"
+            : "that it uses TLS and trusts the certificate in ssl.quorum.keyStore.location for this host");
+    }
+}

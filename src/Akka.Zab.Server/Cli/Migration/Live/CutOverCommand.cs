@@ -1,0 +1,85 @@
+using System.CommandLine;
+using Akka.Zab.Server.Configuration;
+using Akka.Zab.Server.Host;
+
+namespace Akka.Zab.Server.Cli.Migration;
+
+/// <summary><c>zab migrate cut-over</c>: the operator's side of a <see cref="CutOver"/>.</summary>
+internal sealed class CutOverCommand
+{
+    const string NextSteps = """
+        Keep every ZooKeeper server stopped, and disable its service.
+        'zab migrate follow' now runs this server. Replace it by 'zab server' when convenient, one server at a time.
+        Imported sessions keep ZooKeeper's passwords, which can be guessed from their ids: restart the clients when convenient.
+        """;
+
+    readonly SourceOptions _sources = new("A ZooKeeper server's zoo.cfg or data folder, for its last transactions. Default: the zoo.cfg of 'zab migrate follow'.");
+    readonly Option<string?> _data = new("--data") { Description = "The data folder of 'zab migrate follow'.", HelpName = "DIR" };
+    readonly Option<string?> _config = new("--config") { Description = "Its settings file, if that names the data folder.", HelpName = "FILE" };
+    readonly Option<bool> _wait = new("--wait") { Description = "Wait until ZooKeeper is stopped, instead of refusing. This gives the shortest outage." };
+    readonly Option<bool> _yes = new("--yes") { Description = "Continue without asking if writes may be lost." };
+
+    readonly Option<long[]> _assumed = new("--assume-stopped")
+    {
+        Description = "Count this unreachable ZooKeeper server as stopped. May be repeated.",
+        HelpName = "ID",
+    };
+
+    public static Command Create()
+    {
+        var cutOver = new CutOverCommand();
+        var command = cutOver._sources.AddTo(new Command(
+            "cut-over",
+            "Makes the 'zab migrate follow' on this machine take over from ZooKeeper, once that can no longer commit. Run it for every new server.\n"
+            + "Example: zab migrate cut-over --data /var/lib/zab --wait")
+        {
+            cutOver._data, cutOver._config, cutOver._wait, cutOver._assumed, cutOver._yes,
+        });
+        command.SetAction(cutOver.Run);
+        return command;
+    }
+
+    void Run(ParseResult parsed)
+    {
+        var folder = parsed.GetValue(_data) ?? (parsed.GetValue(_config) is { } file
+            ? ServerPlan.Read(new ServerOptions(file, Data: null, Sets: [], Log: null, UntilInputEnds: false)).Settings.DataFolder
+            : throw new RefusedException("Give the --data or the --config of 'zab migrate follow'.", ExitCode.Usage));
+        if (new MigrationMarker(folder).IsComplete)
+        {
+            Console.WriteLine("This server has already been cut over. 'zab status' shows whether it serves.");
+            return;
+        }
+
+        var request = new CutOverRequest(_sources.Resolve(parsed).Sources, parsed.GetValue(_wait), parsed.GetValue(_assumed) ?? []);
+        try
+        {
+            using var channel = ControlPort.Connect(folder) ?? throw new RefusedException(
+                $"No 'zab migrate follow' is running on the folder {folder}. Start it while ZooKeeper runs, or use 'zab migrate from-files'.");
+            channel.Send(request);
+            Converse(channel, parsed.GetValue(_yes));
+            Console.WriteLine(NextSteps);
+        }
+        catch (UnauthorizedAccessException)
+        {
+            throw new RefusedException($"The folder {folder} cannot be read. Run this command as the user of 'zab migrate follow'.");
+        }
+        catch (IOException)
+        {
+            throw new RefusedException("'zab migrate follow' closed the connection; see its output. " + (new MigrationMarker(folder).IsComplete
+                ? "This server has been cut over: start it with 'zab server'."
+                : "Start it again if it has ended."));
+        }
+    }
+
+    static void Converse(ControlChannel channel, bool isConfirmed)
+    {
+        while (true)
+        {
+            var (kind, text) = channel.Receive<CutOverReply>();
+            if (kind == ReplyKind.Refusal) throw new RefusedException(text);
+            Console.WriteLine(text);
+            if (kind == ReplyKind.Success) return;
+            if (kind == ReplyKind.Question) channel.Send(isConfirmed || StoredDataCommands.Confirms());
+        }
+    }
+}

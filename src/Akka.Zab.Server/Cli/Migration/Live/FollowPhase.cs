@@ -1,0 +1,104 @@
+using System.Net;
+using Akka.Zab.History;
+using Akka.Zab.Hosting;
+using Akka.Zab.Migration;
+using Akka.Zab.Server.Configuration;
+using Akka.Zab.Server.Host;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Server.Cli.Migration;
+
+/// <summary>Runs the observer, the copy and the control port of <c>zab migrate follow</c> until the cut-over.</summary>
+/// <param name="servers">ZooKeeper's quorum ports.</param>
+/// <param name="configFile">The new server's settings file.</param>
+/// <param name="zooCfg">ZooKeeper's settings file; null to use <paramref name="configFile"/> if that is one.</param>
+internal sealed class FollowPhase(IReadOnlyList<DnsEndPoint> servers, string configFile, string? zooCfg) : IStandby
+{
+    static readonly TimeSpan _minTimeout = TimeSpan.FromSeconds(10);
+
+    readonly TaskCompletionSource<Task> _serving = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public async Task<EarlyTree?> RunAsync(ServerPlan plan, CancellationToken stop)
+    {
+        var (settings, marker) = (plan.Settings, new MigrationMarker(plan.Settings.DataFolder));
+        // A service manager restarts the same command line after the cut-over.
+        if (marker.IsComplete) return AlreadyCutOver();
+        zooCfg ??= SourceOptions.ReadZooCfg(configFile) is null ? null : configFile;
+        var quorum = zooCfg is null ? null : new QuorumSettings(zooCfg);
+        var timeout = TimeSpan.FromMilliseconds(Math.Max((double)settings.TickMs * settings.Peer.InitLimit, _minTimeout.TotalMilliseconds));
+        var observing = new ObserverSettings(servers, settings.ServerId, timeout, quorum?.ReadTls(), quorum?.Ensemble);
+        LocalFiles()?.RefuseAsTarget(settings.DataFolder);
+        foreach (var finding in SettingsFindings.Of(plan.Given, configFile, zooCfg)) Console.WriteLine(finding);
+
+        await using var journal = await CopyJournal.OpenAsync(settings, plan.Config, stop);
+        if ((journal.LastZxid != 0 || journal.IsMember) && !marker.IsFollowing)
+            throw new RefusedException($"The folder {settings.DataFolder} has data already, which the copy would replace. Give an empty one with --data.");
+        // The journal is ahead of the marker if the process died in the middle of the cut-over.
+        var tree = journal.IsMember ? AlreadyCutOver() : EarlyTree.Of(await FollowAsync(plan, journal, marker, observing, stop));
+        marker.Complete();
+        return tree;
+    }
+
+    public void OnStarted(Task serving) => _serving.SetResult(serving);
+
+    static EarlyTree? AlreadyCutOver()
+    {
+        Console.WriteLine("This server has been cut over, and starts as 'zab server' does.");
+        return null;
+    }
+
+    static void Report(ZnodeTree tree, IEnumerable<string> warnings, ZabSettings settings)
+    {
+        Console.WriteLine($"Received {tree.Count} znodes and {tree.SessionCount} sessions, at zxid {Zxid.Text(tree.LastZxid)}.");
+        Finding[] findings = [.. warnings.Select(warning => new Finding("source", warning)), .. TreeFindings.Of(tree, settings)];
+        foreach (var finding in findings) Console.WriteLine(finding);
+        if (findings.Any(finding => finding.IsError)) throw new RefusedException("The errors in the report prevent a move.");
+    }
+
+    /// <summary>Returns null if the zoo.cfg names no folder on this machine.</summary>
+    ZooKeeperFiles? LocalFiles()
+    {
+        try
+        {
+            return zooCfg is null ? null : SourceOptions.Resolve([zooCfg], []);
+        }
+        catch (RefusedException)
+        {
+            return null;
+        }
+    }
+
+    async Task<ZnodeTree> FollowAsync(ServerPlan plan, CopyJournal journal, MigrationMarker marker, ObserverSettings observing, CancellationToken stop)
+    {
+        var copy = new WarmCopy(journal, Wiring.Ensemble(plan.Settings), (tree, warnings) =>
+        {
+            Report(tree, warnings, plan.Settings);
+            marker.Begin();
+        });
+        var observer = new ZooKeeperObserver(observing, copy.Publish, () => copy.IsBackedUp);
+        var voters = new VoterWatch();
+        var cutOver = new CutOver(plan, observer, copy, voters, zooCfg, _serving.Task.Unwrap());
+        using var control = new ControlPort(plan.Settings.DataFolder, cutOver.Run);
+        using var following = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var token = following.Token;
+        Task[] background =
+        [
+            Task.Factory.StartNew(() => observer.Run(token), token, TaskCreationOptions.LongRunning, TaskScheduler.Default),
+            FollowStatus.RunAsync(observer, copy, voters, token),
+        ];
+        foreach (var task in background)
+            _ = task.ContinueWith(failed => copy.Fail(failed.Exception!.GetBaseException()), token, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+        try
+        {
+            return await copy.RunAsync(stop);
+        }
+        catch (OutOfMemoryException)
+        {
+            throw StoppedServer.TooLarge();
+        }
+        finally
+        {
+            await following.CancelAsync();
+        }
+    }
+}

@@ -1,0 +1,26 @@
+namespace Akka.Zab.Server.Host;
+
+/// <summary>The files that say whether a data folder holds a copy of ZooKeeper's data, and whether that has been cut over.</summary>
+internal sealed class MigrationMarker(string folder)
+{
+    readonly string _following = Path.Combine(folder, "migration-following");
+    readonly string _complete = Path.Combine(folder, "migration-complete");
+
+    public bool IsFollowing => File.Exists(_following);
+
+    public bool IsComplete => File.Exists(_complete) && !IsFollowing;
+
+    /// <summary>Marks the folder before the first write.</summary>
+    public void Begin() => OwnerOnly.CreateFile(_following);
+
+    public void Complete() => File.Move(_following, _complete, overwrite: true);
+
+    /// <summary>Refuses a copy that may lack ZooKeeper's last writes. Servers that all have one would elect a leader.</summary>
+    public void RefuseIncomplete()
+    {
+        if (!IsFollowing) return;
+        throw new RefusedException(
+            $"The folder {folder} holds a copy of ZooKeeper's data that has not been cut over. Run 'zab migrate follow' again. "
+            + "If a majority of the new servers already serves, empty the folder instead: this server then catches up from them.", ExitCode.DataError);
+    }
+}
