@@ -25,6 +25,7 @@ const string usage = """
       snapshots [ZNODES=1000000] [BYTES=128]     request latency during a snapshot, and the restart time afterwards
       backup [ZNODES...]                         time and memory of zab restore, backup and verify; a million znodes by default
       migrate [ZNODES...]                        time and memory of zab migrate to-zookeeper and from-files; a million by default
+      cut-over [ZNODES=1000000]                  the time without writes in a live migration from three ZooKeeper servers
       history [TRANSACTIONS=1000000]             the time to the first row of a history query
       history-cost [ROUNDS=10] [SECS=3]          writes with the history on and off
       testkit [ROUNDS=20]                        the start of a TestEnsemble, a test of a lock under expiry, and a failover
@@ -55,6 +56,9 @@ static async Task<int> RunAsync(string[] args)
             return 0;
         case ["migrate", .. var rest]:
             await InFolderAsync(work => MigrateRun.RunAsync(rest.Length > 0 ? [.. rest.Select(count => Number([count], 0, 0))] : [1_000_000], work));
+            return 0;
+        case ["cut-over", .. var rest] when rest.Length <= 1:
+            await InFolderAsync(work => CutOverRun.RunAsync(Number(rest, 0, 1_000_000), work));
             return 0;
         case ["history", .. var rest] when rest.Length <= 1:
             await InFolderAsync(work => HistoryQueryRun.RunAsync(Number(rest, 0, 1_000_000), work));

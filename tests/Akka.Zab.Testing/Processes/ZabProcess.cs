@@ -12,6 +12,7 @@ public sealed class ZabProcess : IAsyncDisposable
     private readonly Process _process;
     private readonly Channel<string> _lines = Channel.CreateUnbounded<string>();
     private readonly StringBuilder _output = new();
+    private int _openStreams = 2;
 
     private ZabProcess(Command command)
     {
@@ -96,7 +97,7 @@ public sealed class ZabProcess : IAsyncDisposable
                 if (line.Contains(text, StringComparison.Ordinal)) return line;
             }
         }
-        catch (OperationCanceledException e)
+        catch (Exception e) when (e is OperationCanceledException or ChannelClosedException)
         {
             throw new InvalidOperationException($"No line contains \"{text}\". The output was:\n{Output}", e);
         }
@@ -136,7 +137,11 @@ public sealed class ZabProcess : IAsyncDisposable
 
     private void Received(string? line)
     {
-        if (line is null) return;
+        if (line is null)
+        {
+            if (Interlocked.Decrement(ref _openStreams) == 0) _lines.Writer.Complete();
+            return;
+        }
         lock (_output) _output.AppendLine(line);
         _lines.Writer.TryWrite(line);
     }
