@@ -42,7 +42,7 @@ internal sealed class QuorumConnection : IJuteInput, IDisposable
     private readonly CancellationTokenRegistration abort;
     private readonly byte[] buffer = new byte[BufferBytes];
 
-    public QuorumConnection(Stream stream, CancellationToken cancellationToken) =>
+    private QuorumConnection(Stream stream, CancellationToken cancellationToken) =>
         (this.stream, input, abort) = (stream, new BufferedStream(stream, BufferBytes), cancellationToken.Register(stream.Dispose));
 
     /// <summary>Connects. The token also aborts later reads and writes.</summary>
@@ -54,15 +54,14 @@ internal sealed class QuorumConnection : IJuteInput, IDisposable
         if (settings.Tls is null)
             return new QuorumConnection(stream, cancellationToken);
         var secure = new SslStream(stream);
-        var connection = new QuorumConnection(secure, cancellationToken);
         try
         {
             secure.AuthenticateAsClient(settings.Tls(server.Host));
-            return connection;
+            return new QuorumConnection(secure, cancellationToken);
         }
         catch
         {
-            connection.Dispose();
+            secure.Dispose();
             throw;
         }
     }

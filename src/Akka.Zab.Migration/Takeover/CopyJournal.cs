@@ -79,6 +79,8 @@ internal sealed class CopyJournal(OfflineJournal journal, ZabSettings settings, 
             new EstablishEpoch(journal.Next(), plan.CurrentEpoch, null, lastZxid, plan.Tail, VoteState.Held),
         ];
         await journal.WriteAsync(commands, null, cancellationToken).ConfigureAwait(false);
+        // This process runs under the server's account, so it may create the high-water mark.
+        journal.Folder.OpenMark(settings.ServerId).Dispose();
         StorageRepair.AfterChange(settings, journal.Folder);
     }
 

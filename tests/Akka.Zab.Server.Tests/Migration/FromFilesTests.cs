@@ -124,7 +124,7 @@ public sealed class FromFilesTests : IAsyncLifetime
         using var sample = new ZooKeeperSample("gz");
         var zooCfg = _files.Write("zoo.cfg", $"dataDir={sample.Folder}\ndataLogDir={sample.LogFolder}\nssl.keyStore.location=keys.jks\n");
 
-        Assert.Equal(sample.Source with { Name = zooCfg }, Assert.Single(SourceOptions.Resolve([zooCfg], []).Sources));
+        Assert.Equal(sample.Source with { Name = zooCfg, IsInPlace = true }, Assert.Single(SourceOptions.Resolve([zooCfg], []).Sources));
         Assert.Equal(ExitCode.Usage, Assert.Throws<RefusedException>(() => SourceOptions.Resolve([zooCfg, zooCfg], [sample.LogFolder!])).Code);
         _files.Write("zoo.cfg", $"dataDir={_files.Folder}/gone\n");
         Assert.Contains("gone, does not exist", Assert.Throws<RefusedException>(() => SourceOptions.Resolve([zooCfg], [])).Message);

@@ -47,7 +47,7 @@ internal sealed class HandwrittenFiles : IDisposable
 
     public void Dispose() => Directory.Delete(Folder, recursive: true);
 
-    private static byte[] Encode(object[] fields)
+    public static byte[] Encode(object[] fields)
     {
         var bytes = new MemoryStream();
         foreach (var field in fields)

@@ -12,7 +12,7 @@ internal static class FollowCommand
 
     public static Command Create()
     {
-        var servers = new Argument<string>("HOST:PORT,...") { Description = "ZooKeeper's quorum ports: the first port of each server.N line." };
+        var servers = new Argument<string>("SERVERS") { Description = "ZooKeeper's quorum ports, as HOST:PORT,...: the first port of each server.N line." };
         var zooCfg = new Option<string?>("--zoo-cfg")
         {
             Description = "ZooKeeper's zoo.cfg, for its quorum TLS settings and its logs. Default: --config, if that is a zoo.cfg.",

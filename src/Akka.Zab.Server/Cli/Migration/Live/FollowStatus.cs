@@ -18,7 +18,7 @@ internal static class FollowStatus
         while (await timer.WaitForNextTickAsync(stop))
         {
             var (status, copy) = (observer.Status, warm.Copy);
-            var state = (status with { LeaderZxid = 0 }, copy?.Epoch, copy?.DigestsAgree);
+            var state = (status.Leader, status.Problem, status.IsSynchronised && copy is not null, copy?.Epoch, copy?.DigestsAgree);
             if (state.Equals(shown) && Stopwatch.GetElapsedTime(shownAt) < _repeatInterval) continue;
             // The operator may stop ZooKeeper as soon as the line appears, so its voters are looked for first.
             if (status.Leader is not null && observer.Ensemble is { } ensemble)
