@@ -88,7 +88,8 @@ internal sealed class ZooKeeperObserver(ObserverSettings settings, Action<Observ
             {
                 SocketException { SocketErrorCode: SocketError.ConnectionRefused } => null,
                 IOException when session is { IsSynchronised: true } => null,
-                AuthenticationException => $"the TLS handshake failed: {e.GetBaseException().Message}",
+                AuthenticationException => $"the TLS handshake failed: {e.GetBaseException().Message.TrimEnd('.')}. Check that "
+                    + "ssl.quorum.trustStore.location has ZooKeeper's CA, and that ZooKeeper trusts the certificate in ssl.quorum.keyStore.location",
                 IOException or InvalidDataException when !hasJoined => WhyRejected(server, cancellationToken),
                 _ => e.GetBaseException().Message,
             };

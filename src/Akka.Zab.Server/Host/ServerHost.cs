@@ -57,11 +57,11 @@ internal static class ServerHost
         {
             Console.WriteLine($"zab {ProgramVersion.Own}, {ServerSummary.Name(plan.Settings)}, on {ProgramVersion.Engine}");
             SocketThreads.Choose(plan.Settings);
-            using var export = MetricsExport.Start(plan.Settings);
             var cluster = ClusterPlan.Of(plan);
             var knownNodes = new KnownNodes(plan.Settings.DataFolder);
             var inMemory = standby is null ? null : await standby.RunAsync(plan, stop).ConfigureAwait(false);
             new MigrationMarker(plan.Settings.DataFolder).RefuseIncomplete();
+            using var export = MetricsExport.Start(plan.Settings);
             var server = await StartAsync(plan, cluster, knownNodes, inMemory, isFirst: true, stop).ConfigureAwait(false);
             standby?.OnStarted(server.WhenServingAsync(stop));
             PrintSummary(plan, server.Addresses);

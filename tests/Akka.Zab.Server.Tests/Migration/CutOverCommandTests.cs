@@ -29,6 +29,7 @@ public sealed class CutOverCommandTests
                 LeaderInfo(1), Snap(At(1, 1)), NewLeader(1, $"server.1={leader.Address}"), UpToDate, Ping(At(1, 2)), Inform(Create(1, 2)), Ping(At(1, 3)));
             await server.LineAsync("zxid 0x100000002, lag 1, no digests");
             Assert.Null(await FourLetterClient.TryAskAsync(port, "srvr"));
+            Assert.DoesNotContain("warm-up failed", server.Output);
             leader.Dispose();
 
             await using var withoutLogs = ZabProcess.Start("migrate", "cut-over", "--data", data, "--wait");

@@ -1,4 +1,5 @@
 using System.Net;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.History;
 using Akka.Zab.Hosting;
 using Akka.Zab.Migration;
@@ -27,6 +28,7 @@ internal sealed class FollowPhase(IReadOnlyList<DnsEndPoint> servers, string con
         var quorum = zooCfg is null ? null : new QuorumSettings(zooCfg);
         var timeout = TimeSpan.FromMilliseconds(Math.Max((double)settings.TickMs * settings.Peer.InitLimit, _minTimeout.TotalMilliseconds));
         var observing = new ObserverSettings(servers, settings.ServerId, timeout, quorum?.ReadTls(), quorum?.Ensemble);
+        RefuseUnusableFiles(plan);
         LocalFiles()?.RefuseAsTarget(settings.DataFolder);
         foreach (var finding in SettingsFindings.Of(plan.Given, configFile, zooCfg)) Console.WriteLine(finding);
 
@@ -45,6 +47,17 @@ internal sealed class FollowPhase(IReadOnlyList<DnsEndPoint> servers, string con
     {
         Console.WriteLine("This server has been cut over, and starts as 'zab server' does.");
         return null;
+    }
+
+    /// <summary>The server reads these files only when it starts, which is after ZooKeeper has stopped.</summary>
+    static void RefuseUnusableFiles(ServerPlan plan)
+    {
+        const string certificate = "akka.remote.dot-netty.tcp.ssl.certificate";
+        if (!plan.IsEncrypted && plan.Settings.TlsPort is null) return;
+        if (GivenFiles.Unread.FirstOrDefault(key => GivenFiles.IsMissing(plan.Given.Settings, key)) is { } missing)
+            throw new RefusedException($"{missing}: this file does not exist.");
+        if (plan.Config.GetString($"{certificate}.path") is { Length: > 0 } path)
+            CertificateFiles.Read($"{certificate}.path", path, content => CertificateFiles.Own(content, plan.Config.GetString($"{certificate}.password"), default))();
     }
 
     static void Report(ZnodeTree tree, IEnumerable<string> warnings, ZabSettings settings)
@@ -70,6 +83,7 @@ internal sealed class FollowPhase(IReadOnlyList<DnsEndPoint> servers, string con
 
     async Task<ZnodeTree> FollowAsync(ServerPlan plan, CopyJournal journal, MigrationMarker marker, ObserverSettings observing, CancellationToken stop)
     {
+        await WarmUp.RunAsync(plan, stop);
         var copy = new WarmCopy(journal, Wiring.Ensemble(plan.Settings), (tree, warnings) =>
         {
             Report(tree, warnings, plan.Settings);
