@@ -27,10 +27,11 @@ public sealed class SecuredQuorumTests : IDisposable
         await Task.WhenAll(
             FollowAsync("same", "", following),
             FollowAsync("formats", Store("key", pemKeys) + Store("trust", trusted.File(root, "trust.p12")), following),
-            RefusedAsync("leader", Store("trust", other.PemFile())),
-            RefusedAsync("learner", Store("key", other.File(untrusted))));
+            RefusedAsync("leader", Store("trust", other.PemFile()), "the TLS handshake failed: The remote certificate is invalid"),
+            RefusedAsync("learner", Store("key", other.File(untrusted)), "trusts the certificate in ssl.quorum.keyStore.location"));
 
-        async Task RefusedAsync(string name, string overrides) => Assert.DoesNotContain(following, await FollowAsync(name, overrides, "certificate"));
+        async Task RefusedAsync(string name, string overrides, string reason) =>
+            Assert.DoesNotContain(following, await FollowAsync(name, overrides, reason));
 
         async Task<string> FollowAsync(string name, string overrides, string expected)
         {
