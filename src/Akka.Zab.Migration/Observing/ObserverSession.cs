@@ -117,7 +117,7 @@ internal sealed class ObserverSession(QuorumConnection connection, long known, A
     private void Publish()
     {
         if (fuzzy is not null)
-            publish(new ObserverEvent.Snapshot(fuzzy, received, last));
+            publish(new ObserverEvent.Snapshot(fuzzy, received, last, Zxid.Epoch(epochStart)));
         unconfirmed.ForEach(publish);
         unconfirmed.Clear();
         if (!IsSynchronised)

@@ -26,8 +26,6 @@ internal sealed class ZooKeeperObserver(ObserverSettings settings, Action<Observ
     // ZooKeeper counts acknowledgements by id, so this is far from any voter's.
     private const long FirstId = 9_000_000_000_000;
 
-    private const string NoLeader = "no server listens on its quorum port, as only a leader does";
-
     private static readonly TimeSpan ElectionPause = TimeSpan.FromMilliseconds(100);
 
     // Each failed attempt leaves an error in ZooKeeper's log, and may cost its leader a snapshot.
@@ -54,10 +52,13 @@ internal sealed class ZooKeeperObserver(ObserverSettings settings, Action<Observ
             string[] problems = isBackedUp()
                 ? ["this server writes more slowly than ZooKeeper, and reconnects when it has caught up"]
                 : [.. servers.Select(server => Follow(server, cancellationToken)).OfType<string>()];
-            status = new ObserverStatus(null, Problem: problems is [] ? NoLeader : string.Join("; ", problems));
+            status = new ObserverStatus(null, Problem: problems is [] ? NoLeader(servers) : string.Join("; ", problems));
             cancellationToken.WaitHandle.WaitOne(problems is [] ? ElectionPause : FailurePause);
         }
     }
+
+    private static string NoLeader(IEnumerable<DnsEndPoint> servers) =>
+        $"nothing listens at {string.Join(", ", servers.Select(ZooKeeperVoter.Text))}. If ZooKeeper has a leader, give the quorum ports of all its servers";
 
     private static bool IsConnectionError(Exception e) =>
         e is IOException or SocketException or InvalidDataException or AuthenticationException or ObjectDisposedException or OperationCanceledException;

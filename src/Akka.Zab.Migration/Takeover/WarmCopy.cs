@@ -94,7 +94,8 @@ internal sealed class WarmCopy(CopyJournal journal, Ensemble members, Action<Zno
 
     private async Task InstallAsync(ObserverEvent.Snapshot snapshot, CancellationToken cancellationToken)
     {
-        if (snapshot.Zxid < journal.LastZxid)
+        // Leaders that have not written yet label the same tree with the start of an epoch, or with its last transaction.
+        if (Zxid.Counter(journal.LastZxid) == 0 ? snapshot.LeaderEpoch < Zxid.Epoch(journal.LastZxid) : snapshot.Zxid < journal.LastZxid)
         {
             throw new MigrationException(
                 $"ZooKeeper is at zxid {Zxid.Text(snapshot.Zxid)}, but the copy in the data folder is at {Zxid.Text(journal.LastZxid)}. "

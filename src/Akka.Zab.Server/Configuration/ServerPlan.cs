@@ -148,7 +148,8 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
         {
             throw new ConfigurationException(
                 $"The folder {folder} of akka.zab.data-dir holds data of Apache ZooKeeper ({log}), which Akka.Zab cannot use. "
-                + "Nothing was changed there. Choose another folder, for example with --data, and import the data into it with "
+                + "Nothing was changed there. Choose another folder, for example with --data. 'zab migrate follow' moves the data there while "
+                + "ZooKeeper runs. Otherwise import it with "
                 + "'zab migrate from-files SOURCE --config FILE --data NEW-FOLDER', where SOURCE is ZooKeeper's zoo.cfg or data folder.");
         }
     }

@@ -74,6 +74,7 @@ internal sealed class JournalState(long keepBytes = 0)
                 break;
             case HistoryReplaced replaced:
                 index.Reset(replaced.Snapshot.Zxid);
+                Committed = replaced.Snapshot.Zxid;
                 Take(replaced.Snapshot, replaced.AcceptedEpoch, replaced.CurrentEpoch, replaced.Earlier);
                 break;
         }

@@ -41,7 +41,7 @@ internal sealed class MigrationCheckCommand
         else
         {
             report.Print();
-            if (report.Errors == 0) Console.WriteLine("Nothing prevents 'zab migrate from-files'.");
+            if (report.Errors == 0) Console.WriteLine("Nothing prevents 'zab migrate from-files'. For a running ensemble, see 'zab migrate follow --help'.");
         }
         return report.Errors == 0 ? ExitCode.Ok : throw new RefusedException("The errors in the report prevent an import.");
     }
