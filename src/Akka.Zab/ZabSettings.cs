@@ -66,6 +66,9 @@ internal sealed record ZabSettings
     /// <summary>What servers prove to each other that they know; empty for no proof.</summary>
     public required string Secret { get; init; }
 
+    /// <summary>The ensemble's name for display; empty if it has none.</summary>
+    public required string Name { get; init; }
+
     /// <summary>The ensemble's unit of time.</summary>
     public required int TickMs { get; init; }
 
@@ -190,6 +193,7 @@ internal sealed record ZabSettings
             Join = join,
             Reconfigurable = reconfigurable,
             Secret = ReadSecret(reader),
+            Name = reader.Text("name") is { Length: <= 64 } name ? name : throw reader.Wrong("name", "at most 64 characters"),
             TickMs = tickMs,
             Memory = memory,
             Peer = peer,
