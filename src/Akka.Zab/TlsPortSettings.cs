@@ -15,17 +15,25 @@ internal enum ClientCertificates
     Required,
 }
 
-/// <summary>The port with TLS for ZooKeeper clients. The certificate is that of remoting.</summary>
+/// <summary>The port with TLS for ZooKeeper clients.</summary>
 /// <param name="Host">The address to listen on.</param>
 /// <param name="Port">0 takes a free one.</param>
 /// <param name="ClientCertificates">Whether clients show one.</param>
 /// <param name="Authorities">
-/// A PEM file of the CAs that are trusted to sign client certificates; empty for those of the machine.
+/// A file of the CAs that are trusted to sign client certificates; empty for those of the machine.
 /// </param>
 /// <param name="Revoked">A file with lists of revoked certificates; empty for that of remoting.</param>
 internal sealed record TlsPortSettings(
     string Host, int Port, ClientCertificates ClientCertificates, string Authorities, string Revoked)
 {
+    /// <summary>The password of <see cref="Authorities"/>, if that is a PKCS #12 file.</summary>
+    public string AuthoritiesPassword { get; init; } = "";
+
+    /// <summary>The file with the port's own certificate and key; empty for the certificate of remoting.</summary>
+    public string Certificate { get; init; } = "";
+
+    public string CertificatePassword { get; init; } = "";
+
     /// <summary>Null if there is no such port.</summary>
     public static TlsPortSettings? Read(SettingsReader reader)
     {
@@ -43,6 +51,13 @@ internal sealed record TlsPortSettings(
                 },
                 reader.Text("client-port.tls.authorities"),
                 reader.Text("client-port.tls.revoked"))
+            {
+                AuthoritiesPassword = reader.Text("client-port.tls.authorities-password"),
+                Certificate = Optional("client-port.tls.certificate.path"),
+                CertificatePassword = Optional("client-port.tls.certificate.password"),
+            }
             : null;
+
+        string Optional(string key) => reader.Has(key) ? reader.Text(key) : "";
     }
 }

@@ -57,7 +57,7 @@ internal sealed class SocketTransport : Akka.Remote.Transport.Transport
     /// <inheritdoc/>
     public override async Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
     {
-        if (_tls is not null) await _tls.StartAsync(System.Scheduler).ConfigureAwait(false);
+        if (_tls is not null) await _tls.StartAsync(System).ConfigureAwait(false);
         try
         {
             var addresses = await Sockets.ResolveAsync(_settings.Hostname, _settings, _stopped.Token)
@@ -237,7 +237,7 @@ internal sealed class SocketTransport : Akka.Remote.Transport.Transport
         : e.GetBaseException().Message.TrimEnd('.');
 
     /// <summary>Formats a host for an address, with brackets around an IPv6 literal.</summary>
-    private static string HostOf(string host) =>
+    public static string HostOf(string host) =>
         IPAddress.TryParse(host, out var address) && address.AddressFamily == AddressFamily.InterNetworkV6
             ? $"[{address}]"
             : host;

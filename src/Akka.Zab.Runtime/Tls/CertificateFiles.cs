@@ -10,6 +10,9 @@ internal sealed record OwnCertificate(X509Certificate2 Certificate, X509Certific
 /// <summary>Reads certificates from PEM, DER and PKCS #12 files.</summary>
 internal static class CertificateFiles
 {
+    // A trust store that began as a copy of Java's cacerts can exceed the default limit of 200 certificates.
+    private static readonly Pkcs12LoaderLimits TrustStoreLimits = new() { MaxCertificates = null, IgnorePrivateKeys = true };
+
     /// <summary>Returns a function that reads a file on every call, and parses it only if its content has changed.</summary>
     /// <param name="key">The setting that names the file, for messages.</param>
     /// <param name="path">The file.</param>
@@ -23,6 +26,7 @@ internal static class CertificateFiles
             try
             {
                 var content = File.ReadAllBytes(path);
+                if (JavaKeyStore.FormatOf(content) is { } format) throw new FormatException(JavaKeyStore.Remedy(path, format));
                 if (known.Content is null || !content.AsSpan().SequenceEqual(known.Content))
                     known = (content, parse(content));
                 return known.Value;
@@ -46,11 +50,15 @@ internal static class CertificateFiles
     }
 
     /// <summary>Parses CA certificates: any number in PEM, or one in DER.</summary>
-    public static X509Certificate2Collection Authorities(byte[] content)
+    public static X509Certificate2Collection Authorities(byte[] content) => Authorities(content, null);
+
+    /// <summary>Parses CA certificates from PEM, DER, or a PKCS #12 trust store with this password.</summary>
+    public static X509Certificate2Collection Authorities(byte[] content, string? password)
     {
         var authorities = new X509Certificate2Collection();
-        if (IsBinary(content)) authorities.Add(X509CertificateLoader.LoadCertificate(content));
-        else authorities.ImportFromPem(Text(content));
+        if (!IsBinary(content)) authorities.ImportFromPem(Text(content));
+        else if (X509Certificate2.GetCertContentType(content) != X509ContentType.Pkcs12) authorities.Add(X509CertificateLoader.LoadCertificate(content));
+        else authorities = X509CertificateLoader.LoadPkcs12Collection(content, password, loaderLimits: TrustStoreLimits);
         return authorities.Count > 0 ? authorities : throw new CryptographicException("it has no certificate");
     }
 

@@ -1,4 +1,6 @@
+using System.Net;
 using System.Net.Security;
+using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
@@ -27,12 +29,16 @@ internal sealed class Tls
         _log = log;
         _certificates = new Certificates(settings.Own, "remoting", settings.Mutual, log, TimeProvider.System);
         _trust = new Trust(
-            TlsSettings.Path, settings.Authorities, settings.Revoked, new LimitedLog(log, TimeProvider.System));
+            TlsSettings.Path, settings.Authorities, settings.Revoked, new LimitedLog(log, TimeProvider.System), settings.AuthoritiesPassword);
     }
 
     /// <summary>Reads the certificate.</summary>
     /// <exception cref="ConfigurationException">The certificate cannot be used.</exception>
-    public Task StartAsync(IScheduler scheduler) => _certificates.StartAsync(scheduler);
+    public async Task StartAsync(ActorSystem system)
+    {
+        await _certificates.StartAsync(system.Scheduler).ConfigureAwait(false);
+        TlsPorts.Of(system).Add("remoting", _certificates, _trust);
+    }
 
     /// <summary>Performs the handshake on an inbound connection.</summary>
     /// <exception cref="AuthenticationException">The handshake failed; the message says why.</exception>
@@ -55,7 +61,7 @@ internal sealed class Tls
         HandshakeAsync(stream, peer.ToString(), (tls, check) => tls.AuthenticateAsClientAsync(
             new SslClientAuthenticationOptions
             {
-                TargetHost = peer.Host,
+                TargetHost = peer.Host.Trim('[', ']'),
                 ClientCertificateContext = _settings.Mutual ? _certificates.Current() : null,
                 CertificateChainPolicy = _trust.Policy(_certificates.Others),
                 RemoteCertificateValidationCallback = check,
@@ -71,7 +77,8 @@ internal sealed class Tls
         try
         {
             await authenticate(tls, (_, certificate, chain, errors) =>
-                (refusal = Refuses(peer, (X509Certificate2?)certificate, chain, errors)) is null).ConfigureAwait(false);
+                (refusal = Refuses(peer, tls.IsServer ? null : tls.TargetHostName, (X509Certificate2?)certificate, chain, errors)) is null)
+                .ConfigureAwait(false);
             return tls;
         }
         catch (Exception e)
@@ -82,7 +89,7 @@ internal sealed class Tls
         }
     }
 
-    private string? Refuses(string peer, X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors)
+    private string? Refuses(string peer, string? dialled, X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
         if (_settings.Validator is { } validator)
         {
@@ -92,6 +99,27 @@ internal sealed class Tls
                 : $"{Certificates.Name(certificate)} was rejected by the application's validation callback";
         }
         if (certificate is null) return "it presented no certificate";
-        return _trust.Refuses(certificate, chain, _settings.RelevantErrors(errors));
+        errors = _settings.RelevantErrors(errors);
+        if (errors == SslPolicyErrors.RemoteCertificateNameMismatch && _settings.MatchResolvedNames && dialled is not null
+            && MatchesResolved(certificate, dialled))
+        {
+            errors = SslPolicyErrors.None;
+        }
+        return _trust.Refuses(certificate, chain, errors);
+    }
+
+    // The validation callback is synchronous, so DNS is asked only for a trusted certificate with another name.
+    private static bool MatchesResolved(X509Certificate2 certificate, string host)
+    {
+        try
+        {
+            return IPAddress.TryParse(host, out var literal)
+                ? certificate.MatchesHostname(Dns.GetHostEntry(literal).HostName)
+                : Dns.GetHostAddresses(host).Any(address => certificate.MatchesHostname($"{address}"));
+        }
+        catch (Exception e) when (e is SocketException or ArgumentException)
+        {
+            return false;
+        }
     }
 }

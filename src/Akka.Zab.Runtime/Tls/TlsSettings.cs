@@ -37,6 +37,12 @@ internal sealed record TlsSettings
     /// <summary>A file with the CAs that are trusted to sign certificates; empty for those of the machine.</summary>
     public required string Authorities { get; init; }
 
+    /// <summary>The password of <see cref="Authorities"/>, if that is a PKCS #12 file.</summary>
+    public required string AuthoritiesPassword { get; init; }
+
+    /// <summary>True if a certificate may also match what DNS returns for the dialled host, as in ZooKeeper.</summary>
+    public required bool MatchResolvedNames { get; init; }
+
     /// <summary>A file with certificate revocation lists; empty for none.</summary>
     public required string Revoked { get; init; }
 
@@ -64,6 +70,8 @@ internal sealed record TlsSettings
             ValidateHostname = ssl.GetBoolean("validate-certificate-hostname", false),
             Validator = null,
             Authorities = ssl.GetString("authorities", ""),
+            AuthoritiesPassword = ssl.GetString("authorities-password", ""),
+            MatchResolvedNames = ssl.GetBoolean("match-resolved-names", false),
             Revoked = ssl.GetString("revoked", ""),
         };
         var setup = system.Setup.Get<DotNettySslSetup>();

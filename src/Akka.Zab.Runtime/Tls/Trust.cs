@@ -15,18 +15,22 @@ internal sealed class Trust
     /// <param name="authorities">A file with the CAs to trust; empty for the machine's CAs.</param>
     /// <param name="revoked">A file with certificate revocation lists; empty for none.</param>
     /// <param name="log">Receives a warning when a changed file cannot be used. Its previous content stays in use.</param>
+    /// <param name="password">The password of the CA file, if it is PKCS #12.</param>
     /// <exception cref="ConfigurationException">A file cannot be used; the message is one sentence.</exception>
-    public Trust(string section, string authorities, string revoked, LimitedLog log)
+    public Trust(string section, string authorities, string revoked, LimitedLog log, string password = "")
     {
         if (authorities.Length > 0)
             _authorities = KeepLastValid(
-                CertificateFiles.Read($"{section}.authorities", authorities, CertificateFiles.Authorities), log);
+                CertificateFiles.Read($"{section}.authorities", authorities, content => CertificateFiles.Authorities(content, password)), log);
         if (revoked.Length > 0)
             _revoked = KeepLastValid(CertificateFiles.Read($"{section}.revoked", revoked, RevokedCertificates.Parse), log);
     }
 
     /// <summary>True if configured CAs replace the machine's.</summary>
     public bool HasAuthorities => _authorities is not null;
+
+    /// <summary>When the first of the configured CAs expires; null if there are none.</summary>
+    public DateTime? FirstExpiry => _authorities?.Invoke().Min(static authority => authority.NotAfter);
 
     /// <summary>Returns the policy for building certificate chains.</summary>
     /// <param name="known">Intermediate certificates that may complete a chain.</param>

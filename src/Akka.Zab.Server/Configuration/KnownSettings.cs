@@ -16,6 +16,8 @@ internal static class KnownSettings
     const string Transport = """
         akka.remote.dot-netty.tcp.ssl {
           authorities = ""
+          authorities-password = ""
+          match-resolved-names = off
           revoked = ""
           certificate { flags = [], thumpbrint = "", use-thumprint-over-file = false }
         }

@@ -7,7 +7,7 @@ using Akka.Zab.Client.Remoting;
 
 namespace Akka.Zab.ZooKeeper.Connections;
 
-/// <summary>How the port encrypts: with the certificate of remoting, in whichever form that is configured.</summary>
+/// <summary>How the port encrypts: with its own certificate, or else with that of remoting.</summary>
 /// <param name="certificates">The server's own.</param>
 /// <param name="trust">Whose certificates of clients are good.</param>
 /// <param name="clientCertificates">Whether clients show one.</param>
@@ -16,6 +16,9 @@ namespace Akka.Zab.ZooKeeper.Connections;
 internal sealed class TlsOptions(
     Certificates certificates, Trust trust, ClientCertificates clientCertificates, bool suppressValidation, LimitedLog log)
 {
+    const string Section = "akka.zab.client-port.tls";
+    const string ClientPortName = "the client port";
+
     /// <summary>Reads the settings of remoting, the certificate and the authorities.</summary>
     /// <param name="settings">Whom the port lets in.</param>
     /// <param name="system">Has the settings of remoting.</param>
@@ -23,19 +26,22 @@ internal sealed class TlsOptions(
     /// <param name="port">What the log calls it.</param>
     /// <exception cref="ConfigurationException">Something is wrong; the message is one sentence.</exception>
     public static async Task<TlsOptions> ReadAsync(
-        TlsPortSettings settings, ActorSystem system, ILoggingAdapter log, string port = "the client port")
+        TlsPortSettings settings, ActorSystem system, ILoggingAdapter log, string port = ClientPortName)
     {
         var ssl = TlsSettings.Read(
             system.Settings.Config.GetConfig(TlsSettings.Path), system.Settings, isForServingOnly: true);
-        if (ssl.Own is null)
+        var read = settings.Certificate.Length == 0 ? ssl.Own : CertificateFiles.Read(
+            $"{Section}.certificate.path", settings.Certificate, content => CertificateFiles.Own(content, settings.CertificatePassword, default));
+        if (read is null)
             throw new ConfigurationException(
                 $"akka.zab.client-port.tls is on, but {TlsSettings.Path}.certificate.path is empty.");
-        var certificates = new Certificates(ssl.Own, port, asClient: false, log, TimeProvider.System);
+        var certificates = new Certificates(read, port, asClient: false, log, TimeProvider.System);
         await certificates.StartAsync(system.Scheduler).ConfigureAwait(false);
         var limited = new LimitedLog(log, TimeProvider.System);
         var trust = new Trust(
-            "akka.zab.client-port.tls", settings.Authorities, settings.Revoked is { Length: > 0 } own ? own : ssl.Revoked,
-            limited);
+            Section, settings.Authorities, settings.Revoked is { Length: > 0 } own ? own : ssl.Revoked,
+            limited, settings.AuthoritiesPassword);
+        TlsPorts.Of(system).Add(port == ClientPortName ? "client" : "http", certificates, trust);
         return new TlsOptions(certificates, trust, settings.ClientCertificates, ssl.SuppressValidation, limited);
     }
 

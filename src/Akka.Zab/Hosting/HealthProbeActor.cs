@@ -55,7 +55,7 @@ internal sealed class HealthProbeActor : ReceiveActor
     public static Address AddressOf(Protocol.Member member, ActorSystem system)
     {
         var own = ((ExtendedActorSystem)system).Provider.DefaultAddress;
-        return new Address(own.Protocol, own.System, member.Host, member.Port);
+        return new Address(own.Protocol, own.System, Client.Remoting.SocketTransport.HostOf(member.Host), member.Port);
     }
 
     private HealthReport Describe(int node)

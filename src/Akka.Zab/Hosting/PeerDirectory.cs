@@ -46,10 +46,9 @@ internal sealed class PeerDirectory : IPeerDirectory
 
     public void Update(Ensemble ensemble)
     {
-        var own = _system.Provider.DefaultAddress;
         foreach (var member in ensemble.Members)
         {
-            var address = new Address(own.Protocol, own.System, member.Host, member.Port);
+            var address = HealthProbeActor.AddressOf(member, _system);
             // What is no news says nothing against where the server was found.
             if (member.Host.Length == 0 || (_inConfiguration.TryGetValue(member.Id, out var known) && known.Equals(address)))
                 continue;

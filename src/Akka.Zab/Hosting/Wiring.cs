@@ -16,7 +16,7 @@ internal static class Wiring
     public static Member[] Members(ZabSettings settings) => [.. settings.Members.Select(member =>
         new Member(member.Id, member.IsObserver ? MemberRole.Observer : MemberRole.Participant)
         {
-            Host = member.Address?.Host ?? "",
+            Host = member.Address?.Host?.Trim('[', ']') ?? "",
             Port = member.Address?.Port ?? 0,
             ElectionPort = member.Address?.Port is { } port ? port < 65535 ? port + 1 : port - 1 : 0,
             Client = member.Client,

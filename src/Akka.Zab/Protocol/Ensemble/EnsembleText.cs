@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
+using System.Net;
 using System.Text;
 
 namespace Akka.Zab.Protocol;
@@ -151,7 +152,11 @@ internal static class EnsembleText
     private static bool Clash(Member one, Member other) =>
         (one.Port != 0 && one.Port == other.Port && one.Host == other.Host)
         || (one.Client.Length > 0 && one.Client == other.Client
-            && !one.Client.StartsWith(AnyHost, StringComparison.Ordinal));
+            && !one.Client.StartsWith(AnyHost, StringComparison.Ordinal) && (one.Host == other.Host || !IsPerMachine(one.Client)));
+
+    /// <summary>True for an endpoint that every machine has, so that servers on different hosts can share it.</summary>
+    private static bool IsPerMachine(string endpoint) => endpoint.StartsWith("localhost:", StringComparison.OrdinalIgnoreCase)
+        || (IPEndPoint.TryParse(endpoint, out var parsed) && (IPAddress.IsLoopback(parsed.Address) || parsed.Address.Equals(IPAddress.IPv6Any)));
 
     private static bool TryParseSpec(int id, string spec, [NotNullWhen(true)] out Member? member)
     {
