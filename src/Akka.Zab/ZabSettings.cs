@@ -46,8 +46,6 @@ internal sealed record ZabSettings
     /// <summary>What the member's actors run on.</summary>
     public const string Dispatcher = Path + ".dispatcher";
 
-    private const int MinSecretLength = 16;
-
     public required int ServerId { get; init; }
     public required IReadOnlyList<MemberSettings> Members { get; init; }
 
@@ -63,8 +61,8 @@ internal sealed record ZabSettings
     /// <summary>Whether the ensemble may be changed while it runs; then its own record of it counts.</summary>
     public required bool Reconfigurable { get; init; }
 
-    /// <summary>What servers prove to each other that they know; empty for no proof.</summary>
-    public required string Secret { get; init; }
+    /// <summary>The secrets with which servers authenticate each other.</summary>
+    public required ServerSecrets Secrets { get; init; }
 
     /// <summary>The ensemble's name for display; empty if it has none.</summary>
     public required string Name { get; init; }
@@ -192,7 +190,7 @@ internal sealed record ZabSettings
             SystemName = systemName,
             Join = join,
             Reconfigurable = reconfigurable,
-            Secret = ReadSecret(reader),
+            Secrets = ServerSecrets.Read(reader),
             Name = reader.Text("name") is { Length: <= 64 } name ? name : throw reader.Wrong("name", "at most 64 characters"),
             TickMs = tickMs,
             Memory = memory,
@@ -280,15 +278,6 @@ internal sealed record ZabSettings
         return text.Length == 0 || (Uri.TryCreate(text, UriKind.Absolute, out var uri) && uri.Scheme is "http" or "https")
             ? text
             : throw reader.Wrong(key, "empty, or an address such as http://localhost:4317");
-    }
-
-    private static string ReadSecret(SettingsReader reader)
-    {
-        const string key = "secret";
-        var secret = reader.Text(key);
-        return secret.Length is 0 or >= MinSecretLength
-            ? secret
-            : throw SettingsReader.WrongSecret(Path, key, $"at least {MinSecretLength} characters");
     }
 
     private static Address[] ReadJoin(SettingsReader reader, MemberAddresses parser)

@@ -24,6 +24,12 @@ public sealed class ZabEnsembleOptions
     /// </summary>
     public string? Secret { get; set; }
 
+    /// <summary>
+    /// A second secret that this member accepts while <see cref="Secret"/> is being changed: at least 16 characters, or
+    /// <c>none</c> to accept members without a secret. Default null, which accepts no other.
+    /// </summary>
+    public string? AcceptedSecret { get; set; }
+
     internal string ToHocon()
     {
         var text = new StringBuilder("akka.zab {\n");
@@ -33,6 +39,7 @@ public sealed class ZabEnsembleOptions
         text.Append(CultureInfo.InvariantCulture, $"members = [{string.Join(", ", members)}]\n");
         if (DataFolder is not null) text.Append(CultureInfo.InvariantCulture, $"data-dir = {HoconText.Of(DataFolder)}\n");
         if (Secret is not null) text.Append(CultureInfo.InvariantCulture, $"secret = {HoconText.Of(Secret)}\n");
+        if (AcceptedSecret is not null) text.Append(CultureInfo.InvariantCulture, $"accepted-secret = {HoconText.Of(AcceptedSecret)}\n");
         return text.Append('}').ToString();
     }
 }

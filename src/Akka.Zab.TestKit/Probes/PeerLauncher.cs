@@ -49,7 +49,7 @@ internal sealed class PeerLauncher(ActorSystem system)
             Replica = replica,
             Sessions = sessions,
             Settings = Settings,
-            Secret = Secret,
+            Secrets = new ServerSecrets(Secret),
             Random = linkIds,
             Time = Time.Clock,
         }));

@@ -45,7 +45,7 @@ internal static class Wiring
             Frame = frame,
             Metrics = metrics ?? MemberMetrics.None,
             Random = new SecureRandom(),
-            Secret = settings.Secret,
+            Secrets = settings.Secrets,
             Settings = settings.Peer,
         };
     }

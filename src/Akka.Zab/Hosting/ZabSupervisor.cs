@@ -62,7 +62,14 @@ internal sealed class ZabSupervisor : UntypedActor
     protected override void PreStart()
     {
         ((ExtendedActorSystem)Context.System).SystemGuardian.Tell(RegisterTerminationHook.Instance, Self);
-        if (_settings.Secret.Length == 0 && (_settings.Members.Count > 1 || _settings.Reconfigurable))
+        if (_settings.Secrets.IsChanging)
+        {
+            _log.Warning(
+                "This server also accepts servers {0}. Remove akka.zab.accepted-secret when all servers use the new secret.",
+                _settings.Secrets.IsRequired ? "with a second secret" : "without a secret, so the ensemble is not protected");
+        }
+
+        if (_settings.Secrets.Accepted.Count == 0 && (_settings.Members.Count > 1 || _settings.Reconfigurable))
         {
             _log.Warning(
                 "This server has no akka.zab.secret, so any process that reaches its port for Akka can act as a server of the "

@@ -33,7 +33,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
         History = new PeerHistory(world.History, world.Replica, Membership, world.Settings, world.Metrics, Log);
         Election = new ElectionTally(world.Self, Membership);
         Digests = new DigestComparison(this);
-        Filter = new PeerFilter(this, world.Secret, UntypedActor.Context.System, Log);
+        Filter = new PeerFilter(this, world.Secrets, UntypedActor.Context.System, Log);
     }
 
     public static Props Props(PeerContext world) => Actor.Props.Create(() => new Peer(world));

@@ -63,8 +63,8 @@ internal sealed class PeerContext
     /// <summary>The largest frame that this actor system takes, in bytes.</summary>
     public int Frame { get; init; } = FrameSize.Least;
 
-    /// <summary>What the servers of the ensemble prove to each other that they know; empty for no proof.</summary>
-    public string Secret { get; init; } = "";
+    /// <summary>The secrets with which servers authenticate each other.</summary>
+    public ServerSecrets Secrets { get; init; } = ServerSecrets.None;
 
     public required PeerSettings Settings { get; init; }
 

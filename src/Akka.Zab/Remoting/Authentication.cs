@@ -43,7 +43,7 @@ internal sealed class Authentication
     public bool IsPending => IsBlocked || (_secretWantedAt is { } since && TimeProvider.System.GetElapsedTime(since) < SecretWait);
 
     /// <summary>The trust of a process that has proved its address.</summary>
-    private Trust Listener => _guard.MessageAuthenticator is null ? Trust.Server : Trust.Address;
+    private Trust Listener => _guard.RequiresSecret ? Trust.Address : Trust.Server;
 
     /// <summary>Starts to establish this level of trust, unless that is done or in progress.</summary>
     public void Require(Trust trust)
@@ -70,7 +70,7 @@ internal sealed class Authentication
         _trust = proved;
         if (_trust >= _wanted) Stop();
         // A server that is not in the configuration yet is sent the ensemble's data, too.
-        if (_trust == Trust.Server && _guard.MessageAuthenticator is not null) _guard.Protect([_peer]);
+        if (_trust == Trust.Server && _guard.RequiresSecret) _guard.Protect([_peer]);
         _connection.OnProved();
     }
 
@@ -132,7 +132,7 @@ internal sealed class Authentication
 
     private void Ask()
     {
-        _challenge ??= new Challenge(_guard.Self, _peer, _guard.MessageAuthenticator);
+        _challenge ??= new Challenge(_guard.Self, _peer, _guard.RequiresSecret ? _guard.MessageAuthenticator : null);
         if (_trust == Trust.None) _dialBack?.Send(_challenge.ForAddress.Write());
         if (_wanted < Trust.Server || _challenge.ForSecret is not { } question) return;
         if (_connection.IsDialled) _connection.Send(question);

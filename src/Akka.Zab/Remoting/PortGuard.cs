@@ -21,16 +21,17 @@ internal sealed class PortGuard
     /// <param name="system">The actor system.</param>
     /// <param name="transport">The transport below the adapter.</param>
     /// <param name="local">Where that listens, with its own scheme.</param>
-    /// <param name="secret">The ensemble's secret; empty if there is none.</param>
+    /// <param name="secrets">The secrets of this server.</param>
     /// <param name="filter">Filters incoming messages.</param>
-    public PortGuard(ActorSystem system, Transport transport, Address local, string secret, MessageFilter filter)
+    public PortGuard(ActorSystem system, Transport transport, Address local, ServerSecrets secrets, MessageFilter filter)
     {
         (Transport, Local, Filter, Self) = (transport, local, filter, Addresses.ForActors(local));
         Uid = AddressUidExtension.Uid(system);
         Log = Logging.GetLogger(system, typeof(PortGuard));
         Warnings = new LimitedLog(Log, TimeProvider.System);
         Timeout = system.Settings.Config.GetTimeSpan("akka.remote.handshake-timeout", TimeSpan.FromSeconds(15));
-        if (secret.Length > 0) MessageAuthenticator = new MessageAuthenticator(secret, Self);
+        if (secrets.Accepted.Count > 0) MessageAuthenticator = new MessageAuthenticator(secrets.Accepted, Self);
+        RequiresSecret = secrets.IsRequired;
         Redirection = MisdirectedRequests.Serialize(system);
         _servers[Addresses.Endpoint(local)] = true;
     }
@@ -55,6 +56,9 @@ internal sealed class PortGuard
 
     /// <summary>Null without a secret.</summary>
     public MessageAuthenticator? MessageAuthenticator { get; }
+
+    /// <summary>True if other servers must prove a secret. This one answers their challenges in any case.</summary>
+    public bool RequiresSecret { get; }
 
     /// <summary>How long a handshake, and then authentication, may take.</summary>
     public TimeSpan Timeout { get; }

@@ -45,6 +45,35 @@ public sealed class SecretTests : IDisposable
         }
     }
 
+    /// <summary>Only two servers run, so they serve only if those of two consecutive steps accept each other.</summary>
+    [Fact]
+    public async Task A_secret_is_introduced_and_then_changed_one_server_at_a_time()
+    {
+        const string first = "the first secret of all", second = "the secret that replaces it";
+        (string Own, string Accepted)[] steps = [("", ""), ("", first), (first, "none"), (first, ""), (first, second), (second, first), (second, "")];
+        await _ensemble.StartAllAsync();
+        for (var id = 1; id <= 3; id++) await _ensemble.StopAsync(id);
+
+        foreach (var (index, (own, accepted)) in steps.Index())
+        {
+            var id = (index % 2) + 1;
+            if (index > 1) await _ensemble.StopAsync(id);
+            var secrets = Configuration.ConfigurationFactory.ParseString($"akka.zab {{ secret = \"{own}\", accepted-secret = \"{accepted}\" }}");
+            _ensemble.Servers[id] = ActorSystem.Create("zab", secrets.WithFallback(_ensemble.ConfigOf(id)).WithFallback(MemberAdapter.Settings));
+            if (index == 0) continue;
+            await _ensemble.AllServeAsync(1, 2);
+            await using var client = await ZabClient.ConnectAsync(_ensemble.Servers[id], []);
+            await client.CreateAsync($"/{index}", []);
+        }
+    }
+
+    [Theory]
+    [InlineData("\"\"", true)]
+    [InlineData("\"a second secret of 16 characters\"", true)]
+    [InlineData("none", false)]
+    public void Only_the_word_none_admits_servers_without_a_secret(string accepted, bool isRequired) =>
+        Assert.Equal(isRequired, ZabSettings.Read($"akka.zab {{ {Secret}, accepted-secret = {accepted} }}").Secrets.IsRequired);
+
     [Theory]
     [InlineData("secret = \"another secret of 16 characters\"", "its akka.zab.secret differs from that of this server", "differs from that of this server")]
     [InlineData("", "it has no akka.zab.secret, and this one has one", "and this one has none")]

@@ -13,8 +13,8 @@ public class MessageAuthenticatorTests
     private static readonly Address Three = new("akka.tcp", "zab", "three", 3);
     private static readonly PeerPing Message = new(1, 2, 3);
 
-    private readonly MessageAuthenticator _one = new(Secret, One);
-    private readonly MessageAuthenticator _two = new(Secret, Two);
+    private readonly MessageAuthenticator _one = new([Secret], One);
+    private readonly MessageAuthenticator _two = new([Secret], Two);
 
     [Fact]
     public void The_first_message_to_a_process_is_answered_by_an_introduction_and_accepted_when_resent()
@@ -34,8 +34,8 @@ public class MessageAuthenticatorTests
         var said = _one.Sign(Message, Two);
         Assert.Equal(AuthResult.Valid, _two.Verify(said, One));
         Assert.Equal(AuthResult.Stale, _two.Verify(said, One));
-        Assert.Equal(AuthResult.Stale, new MessageAuthenticator(Secret, Two).Verify(said, One));
-        Assert.Equal(AuthResult.Invalid, new MessageAuthenticator(Secret, Three).Verify(said, One));
+        Assert.Equal(AuthResult.Stale, new MessageAuthenticator([Secret], Two).Verify(said, One));
+        Assert.Equal(AuthResult.Invalid, new MessageAuthenticator([Secret], Three).Verify(said, One));
         Assert.Equal(AuthResult.Invalid, _two.Verify(said, Three));
     }
 
@@ -44,7 +44,7 @@ public class MessageAuthenticatorTests
     {
         Acquaint(_one, _two, One, Two);
         for (var i = 0; i < 10; i++) Assert.Equal(AuthResult.Valid, _two.Verify(_one.Sign(Message, Two), One));
-        var later = new MessageAuthenticator(Secret, One);
+        var later = new MessageAuthenticator([Secret], One);
         Acquaint(later, _two, One, Two);
         Assert.Equal(AuthResult.Valid, _two.Verify(later.Sign(Message, Two), One));
     }
@@ -66,7 +66,7 @@ public class MessageAuthenticatorTests
     public void An_introduction_with_another_secret_or_for_another_message_is_ignored()
     {
         var said = _one.Sign(Message, Two);
-        Assert.Equal(AuthResult.Invalid, _one.Meet(new MessageAuthenticator("another one", Two).Introduce(said.Proof, One), Two, out _));
+        Assert.Equal(AuthResult.Invalid, _one.Meet(new MessageAuthenticator(["another one"], Two).Introduce(said.Proof, One), Two, out _));
         Assert.Equal(AuthResult.Stale, _one.Meet(_two.Introduce([1, 2, 3], One), Two, out var again));
         Assert.Null(again);
         Assert.Equal(AuthResult.Invalid, _one.Meet(_two.Introduce(said.Proof, One) with { Number = long.MaxValue }, Two, out _));

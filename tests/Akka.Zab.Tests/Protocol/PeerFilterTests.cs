@@ -33,7 +33,7 @@ public class PeerFilterTests : LeaderTest
     {
         EnsembleSecret = "a secret of the ensemble";
         Start(Self);
-        var other = new MessageAuthenticator(EnsembleSecret, Peer.Path.Address);
+        var other = new MessageAuthenticator([EnsembleSecret], Peer.Path.Address);
         var vote = other.Sign(new Notification(1, ServerRole.Looking, 1, new Vote(Self, 0, 0)), Peer.Path.Address);
         Told(1);
         From(1, vote);

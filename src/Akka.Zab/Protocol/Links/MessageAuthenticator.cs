@@ -41,13 +41,13 @@ internal enum AuthResult
 /// Creates and verifies HMACs with the shared secret. Each process has a random id that senders must include, so a recorded
 /// message cannot be replayed to a later process. This class does no I/O.
 /// </summary>
-/// <param name="secret">The ensemble's secret.</param>
+/// <param name="secrets">The accepted secrets, at least one. The first one signs.</param>
 /// <param name="self">This server's address.</param>
-internal sealed class MessageAuthenticator(string secret, Address self)
+internal sealed class MessageAuthenticator(IReadOnlyList<string> secrets, Address self)
 {
     private const int MaxRemembered = 4;
 
-    private readonly byte[] key = SHA256.HashData(Encoding.UTF8.GetBytes(secret));
+    private readonly byte[][] keys = [.. secrets.Select(static secret => SHA256.HashData(Encoding.UTF8.GetBytes(secret)))];
     private readonly byte[] processId = RandomNumberGenerator.GetBytes(16);
     private readonly Dictionary<string, RemoteServer> servers = [];
     private long number;
@@ -72,7 +72,7 @@ internal sealed class MessageAuthenticator(string secret, Address self)
     {
         var other = Know(to);
         var statement = ServerMessageRegistry.Messages.Write(message);
-        var proof = Prove(Kind.Authenticated, self, to, other.ProcessId, ++number, statement);
+        var proof = Prove(keys[0], Kind.Authenticated, self, to, other.ProcessId, ++number, statement);
         if (other.Sent.Count == MaxRemembered)
             other.Sent.Dequeue();
         other.Sent.Enqueue((proof, message));
@@ -81,7 +81,7 @@ internal sealed class MessageAuthenticator(string secret, Address self)
 
     public AuthResult Verify(Authenticated authenticated, Address from)
     {
-        if (!IsProven(authenticated.Proof, Prove(Kind.Authenticated, from, self, authenticated.ProcessId, authenticated.Number, authenticated.Statement)))
+        if (!IsProven(authenticated.Proof, Kind.Authenticated, from, authenticated.ProcessId, authenticated.Number, authenticated.Statement))
             return AuthResult.Invalid;
         var other = Know(from);
         if (!authenticated.ProcessId.AsSpan().SequenceEqual(processId) || authenticated.Number <= other.Heard)
@@ -94,19 +94,15 @@ internal sealed class MessageAuthenticator(string secret, Address self)
     public Introduction Introduce(byte[] about, Address to)
     {
         var heard = servers.TryGetValue(Name(to), out var other) ? other.Heard : 0;
-        return new Introduction(about, processId, heard, Prove(Kind.Introduction, self, to, processId, heard, about));
+        return new Introduction(about, processId, heard, Prove(keys[0], Kind.Introduction, self, to, processId, heard, about));
     }
 
     /// <summary>Records another process's id, and returns the message to resend, if any.</summary>
     public AuthResult Meet(Introduction introduction, Address from, out IServerMessage? again)
     {
         again = null;
-        if (!IsProven(
-            introduction.Proof,
-            Prove(Kind.Introduction, from, self, introduction.ProcessId, introduction.Number, introduction.About)))
-        {
+        if (!IsProven(introduction.Proof, Kind.Introduction, from, introduction.ProcessId, introduction.Number, introduction.About))
             return AuthResult.Invalid;
-        }
 
         var other = Know(from);
         again = other.Sent.FirstOrDefault(sent => sent.Proof.AsSpan().SequenceEqual(introduction.About)).Message;
@@ -125,20 +121,21 @@ internal sealed class MessageAuthenticator(string secret, Address self)
     public Authenticated Challenge(Address to)
     {
         var nonce = RandomNumberGenerator.GetBytes(16);
-        return new Authenticated(nonce, 0, [], Prove(Kind.Authenticated, self, to, nonce, 0, []));
+        return new Authenticated(nonce, 0, [], Prove(keys[0], Kind.Authenticated, self, to, nonce, 0, []));
     }
 
     /// <summary>The answer to a <see cref="Challenge"/>; null if that was made with another secret.</summary>
     public Introduction? Answer(Authenticated challenge, Address from) =>
-        IsProven(challenge.Proof, Prove(Kind.Authenticated, from, self, challenge.ProcessId, 0, []))
-            ? new Introduction(challenge.Proof, processId, 0, Prove(Kind.Introduction, self, from, processId, 0, challenge.Proof))
+        IsProven(challenge.Proof, Kind.Authenticated, from, challenge.ProcessId, 0, [])
+            ? new Introduction(challenge.Proof, processId, 0, Prove(keys[0], Kind.Introduction, self, from, processId, 0, challenge.Proof))
             : null;
 
     /// <summary>Whether a holder of the secret has answered this challenge.</summary>
     public bool IsAnswer(Introduction answer, Authenticated challenge, Address from) =>
-        IsProven(answer.Proof, Prove(Kind.Introduction, from, self, answer.ProcessId, answer.Number, challenge.Proof));
+        IsProven(answer.Proof, Kind.Introduction, from, answer.ProcessId, answer.Number, challenge.Proof);
 
-    private static bool IsProven(byte[]? proof, byte[] expected) => CryptographicOperations.FixedTimeEquals(proof, expected);
+    private bool IsProven(byte[]? proof, Kind kind, Address from, byte[]? processId, long number, byte[]? statement) =>
+        Array.Exists(keys, key => CryptographicOperations.FixedTimeEquals(proof, Prove(key, kind, from, self, processId, number, statement)));
 
     private static string Name(Address address) => $"{address.System}@{address.Host}:{address.Port}";
 
@@ -151,7 +148,7 @@ internal sealed class MessageAuthenticator(string secret, Address self)
     }
 
     // Each part is prefixed with its length, so that different inputs never hash the same bytes.
-    private byte[] Prove(Kind kind, Address from, Address to, byte[]? processId, long number, byte[]? statement)
+    private static byte[] Prove(byte[] key, Kind kind, Address from, Address to, byte[]? processId, long number, byte[]? statement)
     {
         using var hash = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, key);
         Add([(byte)kind]);

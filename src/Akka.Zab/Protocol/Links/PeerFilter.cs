@@ -16,20 +16,22 @@ internal sealed class PeerFilter
     public const int Envelope = FrameSize.Envelope + 1_024;
 
     private readonly Peer peer;
+    private readonly ServerSecrets secrets;
     private readonly MessageAuthenticator? authenticator;
     private readonly LimitedLog log;
 
-    public PeerFilter(Peer peer, string secret, ActorSystem system, ILoggingAdapter log)
+    public PeerFilter(Peer peer, ServerSecrets secrets, ActorSystem system, ILoggingAdapter log)
     {
         this.peer = peer;
+        this.secrets = secrets;
         this.log = new LimitedLog(log, TimeProvider.System);
-        if (secret.Length > 0)
-            authenticator = new MessageAuthenticator(secret, ((ExtendedActorSystem)system).Provider.DefaultAddress);
+        if (secrets.Accepted.Count > 0)
+            authenticator = new MessageAuthenticator(secrets.Accepted, ((ExtendedActorSystem)system).Provider.DefaultAddress);
     }
 
     /// <summary>Sends a message outside a link, authenticated if a secret is set.</summary>
     public void Tell(ICanTell to, IServerMessage message) => to.Tell(
-        authenticator is not null && message is Notification or FollowerInfo or LeaderInfo && to is IActorRef server
+        secrets.Signs && message is Notification or FollowerInfo or LeaderInfo && to is IActorRef server
             ? authenticator!.Sign(message, server.Path.Address)
             : message,
         peer.Me);
@@ -39,7 +41,7 @@ internal sealed class PeerFilter
     {
         Authenticated authenticated => Open(authenticated, sender),
         Introduction introduction => Meet(introduction, sender),
-        Notification or FollowerInfo or LeaderInfo when authenticator is not null => Refuse(sender),
+        Notification or FollowerInfo or LeaderInfo when secrets.IsRequired => Refuse(sender),
         IServerMessage plain => Validate(plain, sender),
         _ => message,
     };

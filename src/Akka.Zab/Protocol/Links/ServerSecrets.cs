@@ -1,0 +1,44 @@
+using Akka.Zab.Client;
+
+namespace Akka.Zab.Protocol;
+
+/// <summary>
+/// The secret that a server uses, and those that it accepts. Two servers work together if each accepts what the other uses, so a secret
+/// can be changed one server at a time without any negotiation. The empty string stands for no secret.
+/// </summary>
+/// <param name="own">The secret that this server uses.</param>
+/// <param name="other">A second one that it accepts; null if there is none.</param>
+internal sealed class ServerSecrets(string own, string? other = null)
+{
+    private const int MinLength = 16;
+
+    public static ServerSecrets None { get; } = new("");
+
+    /// <summary>The accepted secrets, this server's own first.</summary>
+    public IReadOnlyList<string> Accepted { get; } = [.. new[] { own, other ?? "" }.Where(static secret => secret.Length > 0)];
+
+    /// <summary>True if this server authenticates its own messages.</summary>
+    public bool Signs => own.Length > 0;
+
+    /// <summary>True if other servers must prove a secret.</summary>
+    public bool IsRequired => Signs && other != "";
+
+    /// <summary>True while the secret is being changed or introduced.</summary>
+    public bool IsChanging => other is not null && other != own;
+
+    public static ServerSecrets Read(SettingsReader reader)
+    {
+        const string accepted = "accepted-secret";
+        return new ServerSecrets(Checked("secret", ""), reader.Text(accepted) switch
+        {
+            // An unset variable must not open the ensemble, so that takes a word.
+            "" => null,
+            "none" => "",
+            _ => Checked(accepted, "none, or "),
+        });
+
+        string Checked(string key, string alternative) => reader.Text(key) is { Length: 0 or >= MinLength } secret
+            ? secret
+            : throw SettingsReader.WrongSecret(ZabSettings.Path, key, $"{alternative}at least {MinLength} characters");
+    }
+}
