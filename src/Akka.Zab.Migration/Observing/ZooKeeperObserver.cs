@@ -92,6 +92,7 @@ internal sealed class ZooKeeperObserver(ObserverSettings settings, Action<Observ
                 AuthenticationException => $"the TLS handshake failed: {e.GetBaseException().Message.TrimEnd('.')}. Check that "
                     + "ssl.quorum.trustStore.location has ZooKeeper's CA, and that ZooKeeper trusts the certificate in ssl.quorum.keyStore.location",
                 IOException or InvalidDataException when !hasJoined => WhyRejected(server, cancellationToken),
+                EndOfStreamException => "it closed the connection. If a new server has taken over there, run 'zab migrate cut-over' here too",
                 _ => e.GetBaseException().Message,
             };
             return problem is null ? null : $"{ZooKeeperVoter.Text(server)}: {problem.TrimEnd('.')}";

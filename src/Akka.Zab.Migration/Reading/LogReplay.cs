@@ -6,7 +6,7 @@ namespace Akka.Zab.Migration;
 /// <param name="snapshot">Null to begin with the empty tree.</param>
 internal sealed class LogReplay(StoredSnapshot? snapshot, ReadMonitor monitor)
 {
-    private const string WhereLogsAre = "If ZooKeeper has a dataLogDir, give that folder as well";
+    private const string WhereLogsAre = "If ZooKeeper has a dataLogDir, give that folder as well, with --log-dir";
 
     private readonly List<string> logsRead = [];
 

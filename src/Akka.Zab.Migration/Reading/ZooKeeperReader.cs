@@ -24,7 +24,7 @@ internal static class ZooKeeperReader
         if (sources.Count == 1 && chosen.ReadEpoch(CurrentEpoch) is not null)
         {
             warnings.Add("Only one server of the ensemble was read, and a follower may lack the last acknowledged writes. "
-                + "To be sure, stop all servers and give the folders of a majority.");
+                + "To be sure in a move from files, stop all servers and give the folders of a majority.");
         }
 
         var configuration = TreeConversion.ResetConfiguration(replay.Tree, warnings);

@@ -52,8 +52,10 @@ internal sealed record CutOverPlan(
         LogTail[] tails = [.. read.Where(tail => tail.ServerId is { } id && stopped.Contains(id))];
         if (coverage.Shortfall([.. tails.Select(static tail => tail.ServerId!.Value)]) is { } shortfall)
         {
-            return shortfall + string.Concat(read.Select(static tail => tail.ServerId).OfType<long>().Except(stopped)
-                .Select(static id => $" The logs of server {id} do not count, because it is not known to be a stopped voter (--assume-stopped)."));
+            long[] unproven = [.. read.Select(static tail => tail.ServerId).OfType<long>().Intersect(coverage.Old.Voters.Select(static voter => voter.Id)).Except(stopped)];
+            return unproven is [var id, ..]
+                ? $"The logs of server {id} do not count, because it may still run. If it is stopped, answer no and add --assume-stopped {id}."
+                : shortfall;
         }
 
         // One server may lag behind the leader, but files that were copied before it stopped look the same.

@@ -75,7 +75,7 @@ internal sealed class CutOver(ServerPlan server, ZooKeeperObserver observer, War
         if (coverage.Shortfall([.. request.Sources.Select(source => source.ReadId()).OfType<long>()]) is { } shortfall) Say(channel, $"warning: {shortfall}");
         if (copy.DigestsAgree == false) Say(channel, "warning: the copy does not match ZooKeeper's digest. Restart 'zab migrate follow' for a new one.");
         foreach (var voter in voters.FindUnseenAsync(coverage.Old, CancellationToken.None).GetAwaiter().GetResult().ExceptBy(request.AssumedStopped, voter => voter.Id))
-            Say(channel, $"warning: ZooKeeper's {voter} is down or behind a firewall. It counts as stopped only with --assume-stopped {voter.Id}.");
+            Say(channel, $"warning: ZooKeeper's {voter} is down or behind a firewall. If it is stopped, add --assume-stopped {voter.Id}, or its logs will not count.");
         if (request.Waits) Say(channel, "Stop all ZooKeeper servers now, if every new server has printed this line. Ctrl-C cancels the cut-over.");
         return request;
     }
