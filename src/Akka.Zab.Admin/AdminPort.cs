@@ -78,13 +78,13 @@ internal sealed class AdminPort : IAsyncDisposable
     {
         var admin = settings.Admin!;
         var addresses = await ListenAddresses.OfAsync(admin.Host).ConfigureAwait(false);
-        var isLocal = Array.TrueForAll(addresses, IPAddress.IsLoopback);
+        var isLocal = !admin.IsAlwaysSecure && Array.TrueForAll(addresses, IPAddress.IsLoopback);
         var tls = isLocal ? null : await ReadTlsAsync(settings, system, log).ConfigureAwait(false);
         var exposure = isLocal ? Exposure.Loopback : tls is null ? Exposure.PlainText : Exposure.Tls;
         if (exposure == Exposure.PlainText)
             log.Warning(
-                "akka.zab.admin.host is {0}, but {1}.certificate.path is empty. Without TLS, other machines only get /health.",
-                admin.Host, TlsSettings.Path);
+                "akka.zab.admin.{0}, but {1}.certificate.path is empty. Without TLS, the HTTP port serves only /health.",
+                admin.IsAlwaysSecure ? "secure is on" : $"host is {admin.Host}", TlsSettings.Path);
 
         // The empty builder reads no configuration from environment variables or the working directory.
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });

@@ -19,19 +19,33 @@ internal sealed record AdminSettings(
     /// <summary>The minimum interval between snapshot downloads.</summary>
     public TimeSpan SnapshotInterval { get; init; }
 
+    /// <summary>The roles of the logins.</summary>
+    public required AdminRoles Roles { get; init; }
+
+    /// <summary>True if the port requires HTTPS and a login even on a loopback address.</summary>
+    public bool IsAlwaysSecure { get; init; }
+
     /// <summary>Reads <c>akka.zab.admin</c>; null if the port is off.</summary>
     public static AdminSettings? Read(SettingsReader reader)
     {
         string[] names = [.. reader.Texts("admin.names")];
         if (!names.All(SettingsReader.IsHost)) throw reader.Wrong("admin.names", "a list of host names, without ports");
+        var users = ReadUsers(reader);
         var settings = new AdminSettings(
             reader.Host("admin.host"),
             reader.Is("admin.port", "off") ? -1 : reader.Int("admin.port", 0, 65535),
             names,
-            ReadUsers(reader),
+            users,
             (int)reader.Bytes("admin.max-request", 1 << 10, 256 << 20),
             reader.Int("admin.max-requests-per-second", 1, 1_000_000))
         {
+            Roles = AdminRoles.Read(reader, [.. users, reader.Text("acl.super-digest")]),
+            IsAlwaysSecure = reader.Text("admin.secure") switch
+            {
+                "auto" => false,
+                "on" or "true" or "yes" => true,
+                _ => throw reader.Wrong("admin.secure", "auto or on"),
+            },
             SnapshotInterval = TimeSpan.FromMilliseconds(reader.Milliseconds("admin.snapshot-interval", 0, 24 * 60 * 60 * 1000)),
         };
         return settings.Port < 0 ? null : settings;
