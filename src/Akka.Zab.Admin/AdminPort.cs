@@ -7,6 +7,7 @@ using Akka.Zab.Admin.Pipeline;
 using Akka.Zab.Admin.Security;
 using Akka.Zab.Admin.Znodes;
 using Akka.Zab.Client.Remoting;
+using Akka.Zab.Sessions;
 using Akka.Zab.ZooKeeper;
 using Akka.Zab.ZooKeeper.Connections;
 using Microsoft.AspNetCore.Builder;
@@ -23,10 +24,11 @@ internal sealed class AdminPort : IAsyncDisposable
     static readonly TimeSpan _timeout = TimeSpan.FromSeconds(10);
 
     readonly WebApplication _web;
-    readonly PortContext _context;
     readonly IPages? _pages;
 
-    AdminPort(WebApplication web, PortContext context, IPages? pages) => (_web, _context, _pages) = (web, context, pages);
+    AdminPort(WebApplication web, PortContext context, IPages? pages) => (_web, Context, _pages) = (web, context, pages);
+
+    public PortContext Context { get; }
 
     /// <summary>The listen address, such as <c>http://127.0.0.1:8080</c>.</summary>
     public string Address { get; private set; } = "";
@@ -44,11 +46,12 @@ internal sealed class AdminPort : IAsyncDisposable
         AdminPort? port = null;
         try
         {
-            var web = await BuildAsync(system, member.Settings, log).ConfigureAwait(false);
+            var (capacity, security) = (new PortCapacity(), new SecurityLog(log, AuditLog.Of(system, member.Settings)));
+            var web = await BuildAsync(system, member.Settings, capacity, security, log).ConfigureAwait(false);
             var sessions = new CallerSessions(system, await member.Actors.ConfigureAwait(false));
-            var context = new PortContext(system, member, ZooKeeperPort.Get(system), metrics, sessions, log);
+            var context = new PortContext(system, member, ZooKeeperPort.Get(system), metrics, sessions, log, security);
             port = new AdminPort(web, context, createPages?.Invoke(context));
-            var routes = RequestPipeline.Use(web, settings, log);
+            var routes = RequestPipeline.Use(web, settings, capacity, log);
             Routes.Map(routes, context);
             port._pages?.Map(routes);
             await web.StartAsync().ConfigureAwait(false);
@@ -70,11 +73,11 @@ internal sealed class AdminPort : IAsyncDisposable
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(1));
         await _web.StopAsync(limit.Token).ConfigureAwait(false);
         await _web.DisposeAsync().ConfigureAwait(false);
-        await _context.Sessions.DisposeAsync().ConfigureAwait(false);
-        _context.Metrics.Dispose();
+        await Context.Sessions.DisposeAsync().ConfigureAwait(false);
+        Context.Metrics.Dispose();
     }
 
-    static async Task<WebApplication> BuildAsync(ActorSystem system, ZabSettings settings, ILoggingAdapter log)
+    static async Task<WebApplication> BuildAsync(ActorSystem system, ZabSettings settings, PortCapacity capacity, SecurityLog security, ILoggingAdapter log)
     {
         var admin = settings.Admin!;
         var addresses = await ListenAddresses.OfAsync(admin.Host).ConfigureAwait(false);
@@ -93,10 +96,13 @@ internal sealed class AdminPort : IAsyncDisposable
             kestrel.AddServerHeader = false;
             kestrel.Limits.MaxRequestBodySize = admin.MaxRequestBytes;
             kestrel.Limits.RequestHeadersTimeout = _timeout;
-            kestrel.Limits.MaxConcurrentConnections = 1000;
-            Listen(kestrel, addresses, admin.Port, listen => Secure(listen, tls));
+            Listen(kestrel, addresses, admin.Port, listen =>
+            {
+                listen.Use(next => connection => capacity.ServeAsync(connection, next));
+                Secure(listen, tls);
+            });
         });
-        RequestPipeline.AddServices(builder.Services, settings, exposure);
+        RequestPipeline.AddServices(builder.Services, settings, exposure, security);
         return builder.Build();
     }
 
@@ -105,11 +111,21 @@ internal sealed class AdminPort : IAsyncDisposable
     {
         var ssl = TlsSettings.Read(system.Settings.Config.GetConfig(TlsSettings.Path), system.Settings);
         if (ssl.Own is null) return null;
-        var clients = settings.TlsPort;
+        var (admin, clients) = (settings.Admin!, settings.TlsPort);
+        // Anyone can get a certificate that the machine trusts, or that passes without validation, so those are no logins.
+        var hasLogins = clients is { Authorities.Length: > 0 } && !ssl.SuppressValidation;
+        if (!hasLogins && (settings.Sessions.SuperCertificate.Length > 0
+            || admin.Roles.Listed.Keys.Any(static login => login.StartsWith("x509:", StringComparison.Ordinal))))
+            log.Warning(
+                "The HTTP port accepts no client certificates. They need akka.zab.client-port.tls with enabled = on and authorities, "
+                + "and {0}.suppress-validation = off.", TlsSettings.Path);
         return await TlsOptions.ReadAsync(
             new TlsPortSettings(
-                settings.Admin!.Host, settings.Admin.Port, ClientCertificates.Optional, clients?.Authorities ?? "",
-                clients?.Revoked ?? ""),
+                admin.Host, admin.Port, hasLogins ? ClientCertificates.Optional : ClientCertificates.None, clients?.Authorities ?? "",
+                clients?.Revoked ?? "")
+            {
+                AuthoritiesPassword = clients?.AuthoritiesPassword ?? "",
+            },
             system, log, "the HTTP port").ConfigureAwait(false);
     }
 

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Zab.Admin.Metrics;
+using Akka.Zab.Admin.Security;
 using Akka.Zab.Admin.Znodes;
 using Akka.Zab.ZooKeeper;
 
@@ -13,5 +14,7 @@ namespace Akka.Zab.Admin;
 /// <param name="Metrics">The member's metrics.</param>
 /// <param name="Sessions">The sessions in which callers read and write under their own identity.</param>
 /// <param name="Log">The HTTP port's log.</param>
+/// <param name="Security">The log of failed logins and operator actions.</param>
 internal sealed record PortContext(
-    ActorSystem System, Zab Member, ZooKeeperPort Port, MetricsRegistry Metrics, CallerSessions Sessions, ILoggingAdapter Log);
+    ActorSystem System, Zab Member, ZooKeeperPort Port, MetricsRegistry Metrics, CallerSessions Sessions, ILoggingAdapter Log,
+    SecurityLog Security);

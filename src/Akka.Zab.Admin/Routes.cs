@@ -19,10 +19,10 @@ internal static class Routes
 
     public static void Map(IEndpointRouteBuilder routes, PortContext context)
     {
-        routes.Map("/health/live", http => LiveAsync(http, context.Member)).AllowAnonymous();
-        routes.Map("/health/ready", http => ReadyAsync(http, context.Member)).AllowAnonymous();
-        routes.MapMethods("/metrics", _get, http => http.WriteAsync(StatusCodes.Status200OK, MetricsRegistry.ContentType, context.Metrics.Write()))
-            .RequireAuthorization(Policies.Monitor);
+        var health = routes.MapGroup("/health").AllowAnonymous().DisableRateLimiting().WithMetadata(new HealthProbe());
+        health.Map("/live", http => LiveAsync(http, context.Member));
+        health.Map("/ready", http => ReadyAsync(http, context.Member));
+        routes.MapMethods("/metrics", _get, http => MetricsAsync(http, context)).RequireAuthorization(Policies.Monitor);
         MapCommands(routes, context);
         MapZnodes(routes, new ZnodeEndpoints(context.Sessions));
 
@@ -36,15 +36,19 @@ internal static class Routes
     static void MapCommands(IEndpointRouteBuilder routes, PortContext context)
     {
         var commands = new CommandEndpoints(context);
-        var snapshot = new SnapshotCommand(context.Member, context.Member.Settings.Admin!.SnapshotInterval, TimeProvider.System);
+        var snapshot = new SnapshotCommand(context.Member, context.Member.Settings.Admin!.SnapshotInterval, TimeProvider.System, context.Security);
         routes.MapMethods("/commands", _get, CommandEndpoints.ListAsync).RequireAuthorization(Policies.Monitor);
         foreach (var (name, command) in AdminCommands.ByName)
-            routes.MapMethods($"/commands/{name}", _get, http => commands.RunAsync(http, command)).RequireAuthorization(Policies.Monitor);
+        {
+            var route = routes.MapMethods($"/commands/{name}", _get, http => commands.RunAsync(http, command)).RequireAuthorization(command.Policy);
+            // ZooKeeper deployments use this command as their liveness probe.
+            if (name == "ruok") route.WithMetadata(new HealthProbe());
+        }
         routes.MapMethods("/commands/{**name}", _get, CommandEndpoints.UnknownAsync).RequireAuthorization(Policies.Monitor);
 
         foreach (var path in (string[])["/commands/shed_connections", "/commands/shed"])
         {
-            routes.MapPost(path, commands.ShedAsync).RequireAuthorization(Policies.Operate);
+            routes.MapPost(path, commands.ShedAsync).RequireAuthorization(Policies.Shed);
             routes.Map(path, static http => http.WriteMethodNotAllowedAsync(HttpMethods.Post)).RequireAuthorization(Policies.Monitor);
         }
         foreach (var path in (string[])["/commands/snapshot", "/commands/snap"])
@@ -62,6 +66,14 @@ internal static class Routes
         routes.MapPut(pattern, znodes.PutAsync).RequireAuthorization(Policies.Read);
         routes.MapDelete(pattern, znodes.DeleteAsync).RequireAuthorization(Policies.Read);
         routes.Map(pattern, ZnodeEndpoints.MethodNotAllowedAsync).RequireAuthorization(Policies.Read);
+    }
+
+    static async Task MetricsAsync(HttpContext http, PortContext context)
+    {
+        var showsNamespaces = await NamespaceMetrics.AreVisibleAsync(context.Member, CallerIdentity.Of(http.User)).ConfigureAwait(false);
+        var text = context.Metrics.Write();
+        await http.WriteAsync(StatusCodes.Status200OK, MetricsRegistry.ContentType, showsNamespaces ? text : NamespaceMetrics.RemoveFrom(text))
+            .ConfigureAwait(false);
     }
 
     /// <summary>Liveness does not need a leader, so that a probe restarts no server during an election.</summary>

@@ -111,7 +111,7 @@ public sealed class ZooKeeperPort : IExtension
         if (word is FourLetterWord.Wchs or FourLetterWord.Wchc or FourLetterWord.Wchp)
         {
             var watches = await member.Replica.Ask<WatchesOfSessions>(new GetWatches(), _patience).ConfigureAwait(false);
-            return server with { Watches = watches.Watches };
+            server = server with { Watches = watches.Watches };
         }
         if (word == FourLetterWord.Dirs)
         {
@@ -120,10 +120,10 @@ public sealed class ZooKeeperPort : IExtension
                 Stored = await member.History.Ask<HistoryStatus>(new GetHistoryStatus(), _patience).ConfigureAwait(false),
             };
         }
-        if (word is not (FourLetterWord.Dump or FourLetterWord.Hash)) return server;
+        if (word is not (FourLetterWord.Dump or FourLetterWord.Hash or FourLetterWord.Wchc or FourLetterWord.Wchp)) return server;
         var snapshot = await member.Replica.Ask<TreeSnapshot>(new GetTree(), _patience).ConfigureAwait(false);
         server = server with { Tree = snapshot.Tree };
-        if (word == FourLetterWord.Hash) return server;
+        if (word != FourLetterWord.Dump) return server;
         var expiry = await member.Peer.Ask<SessionExpiry>(new GetSessionExpiry(), _patience).ConfigureAwait(false);
         var local = await member.Sessions.Ask<SessionExpiry>(new GetSessionExpiry(), _patience).ConfigureAwait(false);
         return server with

@@ -26,7 +26,7 @@ internal sealed record AdminSettings(
     public bool IsAlwaysSecure { get; init; }
 
     /// <summary>Reads <c>akka.zab.admin</c>; null if the port is off.</summary>
-    public static AdminSettings? Read(SettingsReader reader)
+    public static AdminSettings? Read(SettingsReader reader, int maxClientRequestBytes)
     {
         string[] names = [.. reader.Texts("admin.names")];
         if (!names.All(SettingsReader.IsHost)) throw reader.Wrong("admin.names", "a list of host names, without ports");
@@ -36,7 +36,7 @@ internal sealed record AdminSettings(
             reader.Is("admin.port", "off") ? -1 : reader.Int("admin.port", 0, 65535),
             names,
             users,
-            (int)reader.Bytes("admin.max-request", 1 << 10, 256 << 20),
+            reader.Is("admin.max-request", "auto") ? Math.Max(2 << 20, 2 * maxClientRequestBytes) : (int)reader.Bytes("admin.max-request", 1 << 10, 256 << 20),
             reader.Int("admin.max-requests-per-second", 1, 1_000_000))
         {
             Roles = AdminRoles.Read(reader, [.. users, reader.Text("acl.super-digest")]),

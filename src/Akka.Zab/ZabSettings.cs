@@ -178,7 +178,7 @@ internal sealed record ZabSettings
         var dataFolder = System.IO.Path.GetFullPath(reader.Text("data-dir"));
         var sasl = SaslSettings.Read(given, reader);
         var log = LogSettings.Read(reader);
-        var maxRequestBytes = (int)reader.Bytes("client-port.max-request", 1 << 10, 256 << 20);
+        var maxRequestBytes = sessions.MaxRequestBytes;
         var historyArchive = ArchiveSettings.ReadHistory(reader, dataFolder, memory.ArchiveQueue);
         var backups = ArchiveSettings.ReadBackups(reader, serverId, memory.ArchiveQueue);
         var peer = PeerSettings.Read(reader, tickMs, maxRequestBytes, memory) with { IsArchived = (historyArchive ?? backups) is not null };
@@ -211,7 +211,7 @@ internal sealed record ZabSettings
             MaxConnectionsPerAddress = reader.Int("client-port.max-connections-per-address", 0, 1_000_000),
             ClientPortEnabled = reader.Flag("client-port.enabled"),
             TlsPort = TlsPortSettings.Read(reader),
-            Admin = AdminSettings.Read(reader),
+            Admin = AdminSettings.Read(reader, maxRequestBytes),
             MetricsCollector = ReadCollector(reader),
             Log = log,
             MaxConnections = reader.Int("client-port.max-connections", 0, 10_000_000),

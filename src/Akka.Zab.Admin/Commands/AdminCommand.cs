@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Akka.Zab.Admin.Security;
 using Akka.Zab.ZooKeeper.Words;
 
 namespace Akka.Zab.Admin.Commands;
@@ -14,4 +15,9 @@ internal sealed record AdminCommand(
 {
     /// <summary>True if the command resets statistics; otherwise it only reports.</summary>
     public bool Resets { get; init; }
+
+    /// <summary>The authorization policy: by whether the command changes something, lists paths, or only reports statistics.</summary>
+    public string Policy => Resets || Word == FourLetterWord.Stmk ? Policies.Operate
+        : Word is FourLetterWord.Dump or FourLetterWord.Wchc or FourLetterWord.Wchp ? Policies.Read
+        : Policies.Monitor;
 }

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Akka.Zab.Admin.Metrics;
+using Akka.Zab.Admin.Security;
 using Akka.Zab.Client;
 using Akka.Zab.Protocol;
 using Akka.Zab.ZooKeeper.Connections;
@@ -61,10 +61,11 @@ internal static class AdminCommands
     /// <summary>Runs a command.</summary>
     /// <param name="command">The command.</param>
     /// <param name="argument">Returns a query parameter's value; null if it is absent.</param>
-    /// <param name="port">Supplies the server's state.</param>
-    /// <param name="metrics">The server's metrics.</param>
-    public static async Task<CommandAnswer> RunAsync(AdminCommand command, Func<string, string?> argument, ClientPort port, MetricsRegistry metrics)
+    /// <param name="context">Supplies the server's state and metrics.</param>
+    /// <param name="caller">The caller, whose permissions decide which paths the answer lists.</param>
+    public static async Task<CommandAnswer> RunAsync(AdminCommand command, Func<string, string?> argument, PortContext context, Caller caller)
     {
+        var (port, metrics) = (context.Port.Clients, context.Metrics);
         if (command.Word is FourLetterWord.Gtmk or FourLetterWord.Stmk) return await TraceMaskAsync(command, argument, port).ConfigureAwait(false);
         var server = await port.DescribeAsync(command.Word).ConfigureAwait(false);
         if (server is null || (command.NeedsServing && !server.AnswersWords))
@@ -74,8 +75,15 @@ internal static class AdminCommands
         }
         var answer = CommandAnswer.Ok(command.Name);
         var json = answer.Json;
-        command.Write(server, json);
-        if (command.Word == FourLetterWord.Mntr) metrics.Report((metric, value) => json.TryAdd(metric, ServerAnswers.Number(value)));
+        command.Write(server with { Viewer = caller.AsViewer(context.Member.Settings) }, json);
+        if (command.Word == FourLetterWord.Mntr)
+        {
+            var showsNamespaces = await NamespaceMetrics.AreVisibleAsync(context.Member, caller).ConfigureAwait(false);
+            metrics.Report((metric, value) =>
+            {
+                if (showsNamespaces || !NamespaceMetrics.Include(metric)) json.TryAdd(metric, ServerAnswers.Number(value));
+            });
+        }
         if (command.Word is FourLetterWord.Srvr or FourLetterWord.Stat) ServerAnswers.AddMetrics(metrics, json);
         return answer;
     }

@@ -1,3 +1,4 @@
+using Akka.Zab.Admin.Security;
 using Microsoft.AspNetCore.Http;
 
 namespace Akka.Zab.Admin.Commands;
@@ -19,7 +20,9 @@ internal sealed class CommandEndpoints(PortContext context)
 
     public async Task RunAsync(HttpContext http, AdminCommand command)
     {
-        var answer = await AdminCommands.RunAsync(command, name => http.Request.Query[name], context.Port.Clients, context.Metrics).ConfigureAwait(false);
+        var caller = CallerIdentity.Of(http.User);
+        var answer = await AdminCommands.RunAsync(command, name => http.Request.Query[name], context, caller).ConfigureAwait(false);
+        if (command.Policy == Policies.Operate) context.Security.Action(caller, command.Name, answer.Status == StatusCodes.Status200OK);
         await answer.WriteAsync(http).ConfigureAwait(false);
     }
 
@@ -27,6 +30,9 @@ internal sealed class CommandEndpoints(PortContext context)
     {
         using var reader = new StreamReader(http.Request.Body);
         var body = await reader.ReadToEndAsync(http.RequestAborted).ConfigureAwait(false);
-        await AdminCommands.Shed(body, context.Port.Clients).WriteAsync(http).ConfigureAwait(false);
+        var answer = AdminCommands.Shed(body, context.Port.Clients);
+        var share = answer.Json["percentage_requested"] is { } percentage ? $" {percentage}%" : "";
+        context.Security.Action(CallerIdentity.Of(http.User), $"shed_connections{share}", answer.Status == StatusCodes.Status200OK);
+        await answer.WriteAsync(http).ConfigureAwait(false);
     }
 }

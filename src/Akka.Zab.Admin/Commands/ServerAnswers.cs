@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Akka.Zab.Admin.Metrics;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.Protocol;
 using Akka.Zab.ZooKeeper.Connections;
 using Akka.Zab.ZooKeeper.Words;
@@ -194,7 +195,7 @@ internal static class ServerAnswers
         };
     }
 
-    static string AddressOf(string host, int port) => string.Create(CultureInfo.InvariantCulture, $"{host}:{port}");
+    static string AddressOf(string host, int port) => string.Create(CultureInfo.InvariantCulture, $"{SocketTransport.HostOf(host)}:{port}");
 
     static JsonObject Of(in ConnectionSnapshot connection)
     {

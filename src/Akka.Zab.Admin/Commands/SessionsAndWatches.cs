@@ -19,10 +19,7 @@ internal static class SessionsAndWatches
         json["expiry_time_to_session_ids"] = expiry;
 
         var ephemerals = new JsonObject();
-        foreach (var (session, _) in server.Tree?.Sessions ?? [])
-        {
-            if (server.Tree!.EphemeralsOf(session) is { Count: > 0 } paths) ephemerals[IdOf(session)] = Texts(paths);
-        }
+        foreach (var (session, paths) in server.VisibleEphemerals()) ephemerals[IdOf(session)] = Texts(paths);
         json["session_id_to_ephemeral_paths"] = ephemerals;
     }
 
@@ -36,7 +33,7 @@ internal static class SessionsAndWatches
     public static void BySession(ServerSnapshot server, JsonObject json)
     {
         var paths = new JsonObject();
-        foreach (var session in server.Watches.GroupBy(static watch => watch.SessionId))
+        foreach (var session in server.VisibleWatches().GroupBy(static watch => watch.SessionId))
             paths[IdOf(session.Key)] = Texts(session.Select(static watch => watch.Path).Distinct());
         json["session_id_to_watched_paths"] = paths;
     }
@@ -44,7 +41,7 @@ internal static class SessionsAndWatches
     public static void ByPath(ServerSnapshot server, JsonObject json)
     {
         var sessions = new JsonObject();
-        foreach (var path in server.Watches.GroupBy(static watch => watch.Path))
+        foreach (var path in server.VisibleWatches().GroupBy(static watch => watch.Path))
             sessions[path.Key] = new JsonArray([.. path.Select(static watch => watch.SessionId).Distinct().Select(static id => (JsonNode)id)]);
         json["path_to_session_ids"] = sessions;
     }

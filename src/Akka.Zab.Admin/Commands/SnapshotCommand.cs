@@ -1,5 +1,6 @@
 using System.Globalization;
 using Akka.Actor;
+using Akka.Zab.Admin.Security;
 using Akka.Zab.History;
 using Akka.Zab.Replica;
 using Akka.Zab.Tree;
@@ -13,7 +14,8 @@ namespace Akka.Zab.Admin.Commands;
 /// <param name="member">The server.</param>
 /// <param name="interval">The minimum time between two snapshot requests.</param>
 /// <param name="time">The clock.</param>
-internal sealed class SnapshotCommand(Zab member, TimeSpan interval, TimeProvider time)
+/// <param name="log">Records who takes a snapshot.</param>
+internal sealed class SnapshotCommand(Zab member, TimeSpan interval, TimeProvider time, SecurityLog log)
 {
     static readonly TimeSpan _timeout = TimeSpan.FromSeconds(10), _pollInterval = TimeSpan.FromMilliseconds(200), _storeTimeout = TimeSpan.FromMinutes(5);
 
@@ -29,6 +31,15 @@ internal sealed class SnapshotCommand(Zab member, TimeSpan interval, TimeProvide
     /// <summary>Returns null if the file was sent; otherwise the status and the error of a JSON response.</summary>
     async Task<(int Status, string? Error)?> TrySendAsync(HttpContext http)
     {
+        bool streams;
+        try
+        {
+            streams = http.Request.Query.Flag("streaming") ?? true;
+        }
+        catch (FormatException e)
+        {
+            return (StatusCodes.Status400BadRequest, e.Message);
+        }
         if (member.WhenStopped.IsCompleted || !member.WhenServingAsync().IsCompletedSuccessfully)
             return (StatusCodes.Status503ServiceUnavailable, $"{AdminCommands.NotServing}: it has no leader. Try another server, or retry later.");
         if (!TryAdmit(out var wait))
@@ -38,12 +49,14 @@ internal sealed class SnapshotCommand(Zab member, TimeSpan interval, TimeProvide
                 $"Snapshot requests are limited to one every {interval.TotalSeconds:0} s. Retry later (akka.zab.admin.snapshot-interval).");
         }
 
+        // The entry comes first, because an interrupted download has disclosed data too.
+        log.Action(CallerIdentity.Of(http.User), "snapshot", succeeded: null);
         var actors = await member.Actors.ConfigureAwait(false);
         var tree = (await actors.Replica.Ask<TreeSnapshot>(new GetTree(), _timeout, http.RequestAborted).ConfigureAwait(false)).Tree;
         var length = SnapshotFile.LengthOf(tree);
         http.Response.Headers["last_zxid"] = $"0x{tree.LastZxid:x}";
         http.Response.Headers["snapshot_size"] = length.ToString(CultureInfo.InvariantCulture);
-        if (bool.TryParse(http.Request.Query["streaming"], out var streams) && !streams)
+        if (!streams)
         {
             return await IsStoredAsync(actors.History, tree, http.RequestAborted).ConfigureAwait(false)
                 ? (StatusCodes.Status200OK, null)

@@ -19,22 +19,22 @@ internal static class RequestPipeline
 {
     const string PerAddress = "per-address";
 
-    public static void AddServices(IServiceCollection services, ZabSettings settings, Exposure exposure)
+    public static void AddServices(IServiceCollection services, ZabSettings settings, Exposure exposure, SecurityLog security)
     {
         services.AddRoutingCore().AddSingleton<MatcherPolicy>(new CaseSensitiveRoutes());
         // AddAuthentication would also add Data Protection, which writes keys to the home folder at startup.
-        services.AddSingleton(new CallerResolver(settings)).AddAuthenticationCore(static options =>
+        services.AddSingleton(new CallerResolver(settings, exposure)).AddAuthenticationCore(static options =>
         {
             options.AddScheme<CallerAuthentication>(CallerAuthentication.Scheme, displayName: null);
             options.DefaultScheme = CallerAuthentication.Scheme;
         });
-        services.AddSingleton<IAuthorizationMiddlewareResultHandler>(new DenialWriter())
+        services.AddSingleton<IAuthorizationMiddlewareResultHandler>(new DenialWriter(security))
             .AddAuthorization(options => Policies.Configure(options, exposure));
         services.AddRateLimiter(options => ConfigureRateLimit(options, settings.Admin!.MaxRequestsPerSecond));
     }
 
     /// <summary>Adds the middleware, and returns the builder on which all routes must be mapped.</summary>
-    public static IEndpointRouteBuilder Use(WebApplication app, AdminSettings settings, ILoggingAdapter log)
+    public static IEndpointRouteBuilder Use(WebApplication app, AdminSettings settings, PortCapacity capacity, ILoggingAdapter log)
     {
         var sites = new SiteGuard([.. settings.Names, settings.Host, Dns.GetHostName()]);
         app.Use((http, next) => HandleErrorsAsync(http, next, log));
@@ -46,6 +46,8 @@ internal static class RequestPipeline
         app.Use(sites.InvokeAsync);
         app.UseAuthentication();
         app.UseAuthorization();
+        app.Use(Preconditions.InvokeAsync);
+        app.Use(capacity.InvokeAsync);
         // A global limiter would do the same, but adds a second timer that wakes an idle server ten times a second.
         return app.MapGroup("").RequireRateLimiting(PerAddress);
     }
@@ -53,7 +55,9 @@ internal static class RequestPipeline
     static void ConfigureRateLimit(RateLimiterOptions options, int perSecond)
     {
         var window = new FixedWindowRateLimiterOptions { PermitLimit = perSecond, Window = TimeSpan.FromSeconds(1), AutoReplenishment = false };
-        options.AddPolicy(PerAddress, http => RateLimitPartition.GetFixedWindowLimiter(http.Connection.RemoteIpAddress ?? IPAddress.None, _ => window));
+        // A probe that checks passwords cannot be unlimited, so it has a limit of its own.
+        options.AddPolicy(PerAddress, http => RateLimitPartition.GetFixedWindowLimiter(
+            (http.Connection.RemoteIpAddress ?? IPAddress.None, HealthProbe.Is(http)), _ => window));
         options.OnRejected = (rejected, _) =>
         {
             rejected.HttpContext.Response.Headers.RetryAfter = "1";

@@ -33,7 +33,8 @@ internal sealed class CallerAuthentication(CallerResolver callers) : IAuthentica
     {
         var connection = _http.Connection;
         var remote = new IPEndPoint(connection.RemoteIpAddress ?? IPAddress.None, connection.RemotePort);
-        var caller = callers.Resolve($"{ListenAddresses.Plain(remote)}", connection.ClientCertificate, _http.Request.Headers.Authorization);
+        var authorization = LogoutCookie.IsSet(_http) ? null : _http.Request.Headers.Authorization.ToString();
+        var caller = callers.Resolve($"{ListenAddresses.Plain(remote)}", connection.ClientCertificate, authorization);
         return Task.FromResult(AuthenticateResult.Success(new AuthenticationTicket(new ClaimsPrincipal(new CallerIdentity(caller)), Scheme)));
     }
 

@@ -29,15 +29,27 @@ internal sealed class CallerRequirement(Func<Caller, Denial?> check) : IAuthoriz
     }
 }
 
-/// <summary>Writes the denial of the first requirement that failed. ASP.NET Core's own handler sends no body.</summary>
-internal sealed class DenialWriter : IAuthorizationMiddlewareResultHandler
+/// <summary>Logs and writes the denial of the first requirement that failed. ASP.NET Core's own handler sends no body.</summary>
+internal sealed class DenialWriter(SecurityLog log) : IAuthorizationMiddlewareResultHandler
 {
     public Task HandleAsync(RequestDelegate next, HttpContext context, AuthorizationPolicy policy, PolicyAuthorizationResult authorizeResult)
     {
         if (authorizeResult.Succeeded) return next(context);
         var denial = authorizeResult.AuthorizationFailure?.FailureReasons.OfType<CallerRequirement.Failure>().FirstOrDefault()?.Denial
             ?? new Denial(StatusCodes.Status403Forbidden, "Your login does not permit this request.");
-        if (denial.Status == StatusCodes.Status401Unauthorized) CallerAuthentication.Challenge(context.Response);
+        var caller = CallerIdentity.Of(context.User);
+        if (denial.Status == StatusCodes.Status401Unauthorized)
+        {
+            // A challenge would ask a logged-out browser for a password that is then ignored.
+            if (LogoutCookie.IsSet(context))
+                return context.WriteAsync(StatusCodes.Status403Forbidden, "text/html; charset=utf-8", "You are logged out. <a href=\"/login\">Log in</a>\n");
+            if (caller.Credentials is not null) log.FailedLogin(caller);
+            CallerAuthentication.Challenge(context.Response);
+        }
+        else if (!caller.IsAnonymous)
+        {
+            log.Refused(caller, $"{context.Request.Method} {context.Request.Path}");
+        }
         return denial.Command is { } command
             ? CommandAnswer.Of(denial.Status, command, denial.Message).WriteAsync(context)
             : context.WriteTextAsync(denial.Status, denial.Message);

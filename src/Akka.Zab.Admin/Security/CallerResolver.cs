@@ -6,8 +6,13 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Admin.Security;
 
 /// <summary>Identifies the caller of a request by the rules for ZooKeeper clients: address, certificate and digest credentials.</summary>
-internal sealed class CallerResolver(ZabSettings settings)
+internal sealed class CallerResolver(ZabSettings settings, Exposure exposure)
 {
+    /// <summary>The user and password that replace a browser's cached ones at logout. They count as no credentials.</summary>
+    public const string Placeholder = "logged-out";
+
+    readonly string[] _accounts = [settings.Sessions.SuperDigest, .. settings.Admin!.Users];
+
     /// <summary>Returns the caller, whether or not its credentials are valid.</summary>
     /// <param name="remote">The client's address and port.</param>
     /// <param name="certificate">The client's verified certificate; null for none.</param>
@@ -15,15 +20,19 @@ internal sealed class CallerResolver(ZabSettings settings)
     public Caller Resolve(string remote, X509Certificate2? certificate, string? authorization)
     {
         var subject = certificate is null ? "" : SubjectName.Of(certificate.SubjectName);
-        var credentials = settings.Sessions.Digest ? CredentialsOf(authorization) : null;
-        return new Caller(
-            remote, subject.Length > 0 ? subject : null, credentials,
-            IsKnown: subject.Length > 0 || (credentials is not null && IsConfigured(DigestId.Of(credentials))))
+        var credentials = settings.Sessions.Digest && !IsPlaceholder(authorization) ? CredentialsOf(authorization) : null;
+        var id = credentials is null ? null : DigestId.Of(credentials);
+        var caller = new Caller(remote, subject.Length > 0 ? subject : null, credentials)
         {
-            IsSuper = Secret.IsNamed(settings.Sessions.SuperCertificate, subject)
-                || (credentials is not null && IsSuper(DigestId.Of(credentials))),
+            Password = id is null ? PasswordCheck.Unverified : Check(id),
+            IsSuper = Secret.IsNamed(settings.Sessions.SuperCertificate, subject) || (id is not null && Matches(settings.Sessions.SuperDigest, id)),
         };
+        return caller with { Role = RoleOf(caller, settings.Admin!.Roles) };
     }
+
+    /// <summary>True if an Authorization header has the <see cref="Placeholder"/>.</summary>
+    public static bool IsPlaceholder(string? authorization) =>
+        CredentialsOf(authorization) is { } credentials && Ascii.Equals(credentials, $"{Placeholder}:{Placeholder}");
 
     /// <summary>
     /// Parses <c>user:password</c> from an Authorization header: Base64 after <c>Basic</c>, or plain text after <c>digest</c> as for
@@ -40,13 +49,20 @@ internal sealed class CallerResolver(ZabSettings settings)
 
     static byte[]? HasUser(byte[] credentials) => credentials.Contains((byte)':') ? credentials : null;
 
-    bool IsSuper(string id) => Secret.IsShown(Encoding.UTF8.GetBytes(settings.Sessions.SuperDigest), Encoding.UTF8.GetBytes(id));
+    static bool Matches(string account, string id) => Secret.IsShown(Encoding.UTF8.GetBytes(account), Encoding.UTF8.GetBytes(id));
 
-    bool IsConfigured(string id)
+    PasswordCheck Check(string id) => Array.Exists(_accounts, account => Matches(account, id)) ? PasswordCheck.Correct
+        : Array.Exists(_accounts, account => DigestId.IsWrongPassword(account, id)) ? PasswordCheck.Wrong
+        : PasswordCheck.Unverified;
+
+    AdminRole RoleOf(Caller caller, AdminRoles roles) => caller switch
     {
-        var presented = Encoding.UTF8.GetBytes(id);
-        var isConfigured = IsSuper(id);
-        foreach (var user in settings.Admin?.Users ?? []) isConfigured |= Secret.IsShown(Encoding.UTF8.GetBytes(user), presented);
-        return isConfigured;
-    }
+        { Password: PasswordCheck.Wrong } => AdminRole.None,
+        { IsSuper: true } => AdminRole.Operate,
+        { IsKnown: true } => roles.Of(caller.Logins),
+        _ when exposure != Exposure.Loopback => AdminRole.None,
+        // Until roles are configured, a loopback port trusts the machine's users, as "zab dev" and ZooKeeper's scripts expect.
+        _ when roles.Default >= AdminRole.Read => roles.Listed.Count == 0 ? AdminRole.Operate : AdminRole.Read,
+        _ => roles.Default,
+    };
 }

@@ -6,9 +6,9 @@ internal enum Exposure
     /// <summary>Only this machine reaches the port, so most routes need no login.</summary>
     Loopback,
 
-    /// <summary>Other machines reach the port over TLS, and must log in.</summary>
+    /// <summary>The port has TLS, and every caller must log in.</summary>
     Tls,
 
-    /// <summary>Other machines reach the port without TLS. No login is accepted, because passwords would travel in clear text.</summary>
+    /// <summary>The port needs TLS, but has none. No login is accepted, because passwords would travel in clear text.</summary>
     PlainText,
 }

@@ -25,14 +25,17 @@ internal sealed class ZnodeEndpoints(CallerSessions sessions)
     delegate Task<Answer> Operation(HttpRequest request, Caller caller, string path, CancellationTokenSource limit);
 
     public Task GetAsync(HttpContext http) => RunAsync(http, (request, caller, path, limit) =>
-        PastReads.For(request.Query, path) is { } past ? GetPastAsync(past, caller, limit)
-        : request.Query.ContainsKey("acl") ? GetAclAsync(caller, path, limit.Token)
-        : request.Query.ContainsKey("children")
-            ? GetChildrenAsync(new ZnodeQuery(request.Query, "children", "after", "limit", "since", "wait", "at"), caller, path, limit)
-            : GetDataAsync(new ZnodeQuery(request.Query, "since", "wait", "at"), caller, path, limit));
+    {
+        var query = request.Query.WithoutFalse("acl", "children", "diff", "history", "recursive");
+        return PastReads.For(query, path) is { } past ? GetPastAsync(past, caller, limit)
+            : query.ContainsKey("acl") ? GetAclAsync(query, caller, path, limit.Token)
+            : query.ContainsKey("children")
+                ? GetChildrenAsync(new ZnodeQuery(query, "children", "after", "limit", "since", "wait", "at"), caller, path, limit)
+                : GetDataAsync(new ZnodeQuery(query, "since", "wait", "at"), caller, path, limit);
+    });
 
     public Task PostAsync(HttpContext http) => RunAsync(http, (request, caller, path, limit) =>
-        CreateAsync(request, new ZnodeQuery(request.Query, "sequential"), caller, path, limit.Token));
+        CreateAsync(request, new ZnodeQuery(request.Query.WithoutFalse("sequential"), "sequential"), caller, path, limit.Token));
 
     public Task PutAsync(HttpContext http) => RunAsync(http, (request, caller, path, limit) =>
         SetAsync(request, new ZnodeQuery(request.Query, "version"), caller, path, limit.Token));
@@ -128,8 +131,9 @@ internal sealed class ZnodeEndpoints(CallerSessions sessions)
         });
     }
 
-    Task<Answer> GetAclAsync(Caller caller, string path, CancellationToken cancellationToken) => sessions.UseAsync(caller, async zab =>
+    Task<Answer> GetAclAsync(IQueryCollection query, Caller caller, string path, CancellationToken cancellationToken) => sessions.UseAsync(caller, async zab =>
     {
+        ZnodeQuery.RefuseUnknown(query, "acl");
         var reply = await zab.GetAclAsync(path, cancellationToken).ConfigureAwait(false);
         return new Answer(StatusCodes.Status200OK, writer =>
         {

@@ -13,7 +13,13 @@ internal sealed class ZnodeQuery
     /// <exception cref="FormatException">The query has an unknown parameter.</exception>
     public ZnodeQuery(IQueryCollection query, params ReadOnlySpan<string> known)
     {
+        RefuseUnknown(query, known);
         _query = query;
+    }
+
+    /// <exception cref="FormatException">The query has an unknown parameter.</exception>
+    public static void RefuseUnknown(IQueryCollection query, params ReadOnlySpan<string> known)
+    {
         foreach (var name in query.Keys)
             if (!known.Contains(name)) throw new FormatException($"The parameter \"{name}\" is unknown here. Valid parameters: {string.Join(", ", known)}.");
     }

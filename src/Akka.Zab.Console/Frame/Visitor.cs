@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Akka.Actor;
-using Akka.Event;
 using Akka.Zab.Admin;
 using Akka.Zab.Admin.Security;
 using Akka.Zab.Client;
@@ -22,18 +21,27 @@ internal sealed class Visitor(PortContext context, AuthenticationStateProvider l
     static readonly TimeSpan _timeout = TimeSpan.FromSeconds(3);
     static readonly TimeSpan _operationTimeout = TimeSpan.FromSeconds(10);
 
-    Caller? _caller;
-    Identities? _who;
-
-    /// <summary>Returns the user name or certificate subject; null without a login.</summary>
-    public async Task<string?> UserAsync() => await CallerAsync().ConfigureAwait(false) switch
+    /// <summary>Says who the user is. Only a verified login is stated as a fact.</summary>
+    public string LoginStatus => Caller switch
     {
-        { Credentials: { } credentials } => DigestId.Of(credentials).Split(':')[0],
-        var caller => caller.Certificate,
+        { IsAnonymous: true } => "You are not logged in.",
+        { IsKnown: false, User: var user } => $"Unverified login: {user}. Only ACLs can check this password.",
+        var caller => $"You are {(caller.Password == PasswordCheck.Correct ? caller.User : caller.Certificate)}. Role: {AdminRoles.NameOf(caller.Role)}.",
     };
 
-    /// <summary>True if the settings allow reconfiguration.</summary>
-    public bool MayChangeMembers => context.Member.Settings.Reconfigurable;
+    /// <summary>True if the user has sent a password, and so can log out.</summary>
+    public bool HasPassword => Caller.Credentials is not null;
+
+    /// <summary>True if the user has the role operate. The ACLs apply in addition.</summary>
+    public bool MayOperate => Caller.Role >= AdminRole.Operate;
+
+    /// <summary>True if the settings and the user's role allow reconfiguration.</summary>
+    public bool MayChangeMembers => MayOperate && context.Member.Settings.Reconfigurable;
+
+    // The caller is not cached, because a page can reconnect with another login. Blazor supplies the state as a completed task.
+    Caller Caller => CallerIdentity.Of(login.GetAuthenticationStateAsync().GetAwaiter().GetResult().User);
+
+    Viewer Viewer => Caller.AsViewer(context.Member.Settings);
 
     /// <summary>True if the server answers reads without a quorum.</summary>
     public bool HasReadOnlyMode => context.Member.Settings.Peer.ReadOnlyAfter is not null;
@@ -42,23 +50,23 @@ internal sealed class Visitor(PortContext context, AuthenticationStateProvider l
     /// <exception cref="AskTimeoutException">The member did not respond.</exception>
     public async Task<VisibleTree> ReadAsync()
     {
-        var who = _who ??= Recognize(await CallerAsync().ConfigureAwait(false));
         var actors = await context.Member.Actors.ConfigureAwait(false);
         var now = await actors.Replica.Ask<TreeSnapshot>(new GetTree(), _timeout).ConfigureAwait(false);
-        return new VisibleTree(now.Tree, who, context.Member.Settings.Peer.Rules.DenyOpen);
+        return new VisibleTree(now.Tree, Viewer, MayOperate);
     }
 
-    /// <summary>Returns the watches of this server's clients.</summary>
+    /// <summary>Returns the watches of this server's clients whose paths the user may see.</summary>
     public async Task<IReadOnlyList<WatchOfSession>> WatchesAsync()
     {
         var actors = await context.Member.Actors.ConfigureAwait(false);
-        return (await actors.Replica.Ask<WatchesOfSessions>(new GetWatches(), _timeout).ConfigureAwait(false)).Watches;
+        var all = await actors.Replica.Ask<WatchesOfSessions>(new GetWatches(), _timeout).ConfigureAwait(false);
+        var tree = await ReadAsync().ConfigureAwait(false);
+        return [.. all.Watches.Where(watch => tree.MaySee(watch.Path))];
     }
 
     /// <summary>Runs an operation in the user's own session.</summary>
     /// <exception cref="ZabException">The operation failed.</exception>
-    public async Task<T> UseAsync<T>(Func<ZabClient, Task<T>> use) =>
-        await context.Sessions.UseAsync(await CallerAsync().ConfigureAwait(false), use).ConfigureAwait(false);
+    public Task<T> UseAsync<T>(Func<ZabClient, Task<T>> use) => context.Sessions.UseAsync(Caller, use);
 
     /// <summary>Runs a write in the user's own session.</summary>
     /// <returns>The error message; null on success.</returns>
@@ -72,7 +80,7 @@ internal sealed class Visitor(PortContext context, AuthenticationStateProvider l
                 return (string?)null;
             }).ConfigureAwait(false);
         }
-        catch (NoAuthException e) when (_caller is { IsAnonymous: true })
+        catch (NoAuthException e) when (Caller.IsAnonymous)
         {
             return $"{e.Message} You are not logged in.";
         }
@@ -86,61 +94,85 @@ internal sealed class Visitor(PortContext context, AuthenticationStateProvider l
         }
     }
 
+    /// <summary>Runs an operator action in the user's own session if their role allows it, and logs it.</summary>
+    /// <param name="action">The description for the log, such as "remove server 3".</param>
+    /// <param name="act">The action.</param>
+    /// <returns>The error message; null on success.</returns>
+    public Task<string?> TryOperateAsync(string action, Func<ZabClient, Task> act) => OperateAsync(action, () => TryAsync(act));
+
     /// <summary>Closes a client's session, with the same effect as its expiry.</summary>
     /// <returns>The error message; null on success.</returns>
-    public async Task<string?> TryEndAsync(long session)
+    public Task<string?> TryEndAsync(long session) => OperateAsync($"close session 0x{session:x}", async () =>
     {
         if (!(await ReadAsync().ConfigureAwait(false)).MayEnd(session))
             return "To close this session you must be the superuser, or have DELETE permission on all its ephemeral znodes.";
-        context.Log.Info("Session 0x{0:x} is closed from the console by {1}", session, await UserAsync().ConfigureAwait(false) ?? _caller!.Remote);
         var actors = await context.Member.Actors.ConfigureAwait(false);
-        actors.Peer.Tell(new SubmitWrites(session, [new NumberedWrite(0, new CloseSession())], _who));
+        actors.Peer.Tell(new SubmitWrites(session, [new NumberedWrite(0, new CloseSession())], Viewer.Who));
         for (var began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < _operationTimeout; await Task.Delay(_shortWait).ConfigureAwait(false))
             if (!(await ReadAsync().ConfigureAwait(false)).Has(session)) return null;
         return TimedOut;
-    }
+    });
 
-    async Task<Caller> CallerAsync() =>
-        _caller ??= CallerIdentity.Of((await login.GetAuthenticationStateAsync().ConfigureAwait(false)).User);
-
-    Identities Recognize(Caller caller)
+    async Task<string?> OperateAsync(string action, Func<Task<string?>> run)
     {
-        var settings = context.Member.Settings.Sessions;
-        var who = ClientIdentities.Of(caller.Remote, caller.Certificate, settings.SuperCertificate);
-        if (caller.Credentials is { } credentials) who = ClientIdentities.With(who, credentials, settings.SuperDigest);
-        // A user who lacks a required authentication scheme gets no identities.
-        if (settings.RequiredSchemes.Count > 0 && !settings.RequiredSchemes.Any(who.Has)) return Identities.None;
-        return settings.SkipAcl ? ClientIdentities.AsSuper(who) : who;
+        var caller = Caller;
+        if (Policies.CheckRole(caller, AdminRole.Operate) is { } denial)
+        {
+            context.Security.Refused(caller, action);
+            return denial.Message;
+        }
+        bool? succeeded = null;
+        try
+        {
+            var error = await run().ConfigureAwait(false);
+            if (error != TimedOut) succeeded = error is null;
+            return error;
+        }
+        finally
+        {
+            context.Security.Action(caller, action, succeeded);
+        }
     }
 }
 
 /// <summary>A snapshot of the tree, read with one user's permissions.</summary>
-internal sealed class VisibleTree(ZnodeTree tree, Identities who, bool denyOpen) : ITreeListing
+internal sealed class VisibleTree(ZnodeTree tree, Viewer viewer, bool mayOperate) : ITreeListing
 {
+    /// <summary>Creates the view of an operator, whom only the ACLs restrict.</summary>
+    public VisibleTree(ZnodeTree tree, Identities who, bool denyOpen) : this(tree, new Viewer(who, denyOpen), mayOperate: true)
+    {
+    }
+
     /// <summary>The last transaction in the snapshot.</summary>
     public long Zxid => tree.LastZxid;
 
     public long Count => tree.Count;
 
-    /// <summary>The open sessions and their ephemeral znodes, as the <c>dump</c> command lists them.</summary>
+    /// <summary>The open sessions and their visible ephemeral znodes, as the <c>dump</c> command lists them.</summary>
     public IEnumerable<(long Id, int TimeoutMs, IReadOnlyList<string> Owns)> Sessions =>
-        tree.Sessions.Select(session => (session.Key, session.Value.TimeoutMs, tree.EphemeralsOf(session.Key)));
+        tree.Sessions.Select(session => (session.Key, session.Value.TimeoutMs, viewer.EphemeralsOf(tree, session.Key)));
 
     public int SessionCount => tree.SessionCount;
+
+    /// <summary>Returns the number of a session's ephemeral znodes, including those whose names are hidden.</summary>
+    public int EphemeralCount(long session) => tree.EphemeralsOf(session).Count;
+
+    /// <summary>True if the user may list every existing ancestor of a path.</summary>
+    public bool MaySee(string path) => viewer.MaySee(tree, path);
 
     /// <summary>True if the session is open.</summary>
     public bool Has(long session) => tree.TryGetSession(session, out _);
 
     /// <summary>
-    /// True for the superuser, and for a user with DELETE permission on all of the session's ephemeral znodes. Only the superuser may
+    /// True for the superuser, and for an operator with DELETE permission on all of the session's ephemeral znodes. Only the superuser may
     /// close a session that has none, because no ACL applies to it.
     /// </summary>
-    public bool MayEnd(long session) => who.IsSuper || (tree.EphemeralsOf(session) is { Count: > 0 } owns && owns.All(
+    public bool MayEnd(long session) => mayOperate && (viewer.Who.IsSuper || (tree.EphemeralsOf(session) is { Count: > 0 } owns && owns.All(
         path => tree.TryGet(path[..Math.Max(1, path.LastIndexOf('/'))], out var parent)
-            && AclRules.Permits(parent.Acl, Permissions.Delete, who, denyOpen)));
+            && viewer.Has(Permissions.Delete, parent.Acl))));
 
     /// <summary>Executes a read. A failure is returned as an <see cref="ErrorReply"/>.</summary>
-    public Reply Read(ReadRequest request) => tree.Read(request, who, denyOpen);
+    public Reply Read(ReadRequest request) => viewer.IsAdmitted ? tree.Read(request, viewer.Who, viewer.DenyOpen) : new ErrorReply(ZabError.NoAuth);
 
     public Stat? StatOf(string path) => Read(new Exists(path)) is StatReply reply ? reply.Stat : null;
 

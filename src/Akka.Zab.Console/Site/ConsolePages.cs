@@ -1,7 +1,6 @@
 using Akka.Zab.Admin;
 using Akka.Zab.Admin.Security;
 using Akka.Zab.Pages.Ensemble;
-using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -30,21 +29,14 @@ internal sealed class ConsolePages : IPages
         var console = routes.MapGroup("").RequireAuthorization(Policies.Read).WithMetadata(new LinkTarget());
         foreach (var path in (string[])["/", "/tree", "/sessions", "/locks", "/history", "/_blazor/{**path}"]) console.Map(path, ForwardAsync);
         console.Map("/console/{**name:required}", Assets.AnswerAsync);
-        console.Map("/login", LogInAsync);
+        routes.Map("/login", LoginEndpoints.LogInAsync).RequireAuthorization(Policies.Login).WithMetadata(new LinkTarget());
+        routes.Map("/logout", LoginEndpoints.LogOutAsync).RequireAuthorization(Policies.Login);
     }
 
     async Task ForwardAsync(HttpContext http)
     {
         var server = await _server.Value.ConfigureAwait(false);
         await server.ForwardAsync(http).ConfigureAwait(false);
-    }
-
-    /// <summary>Makes the browser ask for a password even on a port that needs none, because ACLs may require one.</summary>
-    static Task LogInAsync(HttpContext http)
-    {
-        if (CallerIdentity.Of(http.User).Credentials is null) return http.ChallengeAsync();
-        http.Response.Redirect("/");
-        return Task.CompletedTask;
     }
 
     public async ValueTask DisposeAsync()

@@ -22,6 +22,7 @@ internal sealed class ClientPort : IAsyncDisposable
     readonly ConnectionLimits _limits;
     readonly HashSet<FourLetterWord> _words;
     readonly TakeSnapshot _takeSnapshot;
+    readonly Func<string, string?, Viewer> _viewerOf;
     readonly ConnectionTable _connections;
     readonly ILoggingAdapter _log;
     readonly OutstandingBudget _budget;
@@ -35,6 +36,7 @@ internal sealed class ClientPort : IAsyncDisposable
     {
         _registry = registry;
         _takeSnapshot = takeSnapshot;
+        _viewerOf = settings.ViewerOf;
         _log = log;
         _limits = settings.Limits;
         _words = [.. settings.Words];
@@ -199,7 +201,8 @@ internal sealed class ClientPort : IAsyncDisposable
         if (certificate is null) _limits.Metrics.ConnectedWithoutCertificate(remote.Address);
         var registry = await _registry.ConfigureAwait(false);
         var connection = new ClientConnection(
-            transport, remote.ToString(), registry, _limits, Answer, OnFault, _budget, certificate)
+            transport, remote.ToString(), registry, _limits, command => Answer(command, _viewerOf(remote.ToString(), certificate)),
+            OnFault, _budget, certificate)
         {
             IsSecure = transport is TlsTransport,
         };
@@ -215,24 +218,24 @@ internal sealed class ClientPort : IAsyncDisposable
     }
 
     // A word that is not on the list is refused before what belongs to it has come.
-    Task<string>? Answer(WordCommand command) => command.Word switch
+    Task<string>? Answer(WordCommand command, Viewer viewer) => command.Word switch
     {
         var word when !_words.Contains(word) => Task.FromResult(FourLetterWords.NotInWhitelist(word)),
         FourLetterWord.Ruok or FourLetterWord.Envi => Task.FromResult(WordAnswers.Answer(command.Word, null)),
         FourLetterWord.Gtmk => Task.FromResult(_traceMask.Show()),
         FourLetterWord.Stmk => command.Argument is { } mask ? Task.FromResult(_traceMask.Set(mask)) : null,
-        _ => AnswerAsync(command.Word),
+        _ => AnswerAsync(command.Word, viewer),
     };
 
-    async Task<string> AnswerAsync(FourLetterWord word) =>
-        WordAnswers.Answer(word, await DescribeAsync(word).ConfigureAwait(false));
+    async Task<string> AnswerAsync(FourLetterWord word, Viewer viewer) =>
+        WordAnswers.Answer(word, await DescribeAsync(word).ConfigureAwait(false) is { } server ? server with { Viewer = viewer } : null);
 
     /// <summary>The answer to a word, whether or not it is answered on the port.</summary>
     public Task<string> AskAsync(WordCommand command) => command switch
     {
         { Word: FourLetterWord.Gtmk } => Task.FromResult(_traceMask.Show()),
         { Word: FourLetterWord.Stmk, Argument: { } mask } => Task.FromResult(_traceMask.Set(mask)),
-        _ => AnswerAsync(command.Word),
+        _ => AnswerAsync(command.Word, Viewer.Anonymous),
     };
 
     /// <summary>Sends a part of the clients to other servers. Returns how many.</summary>

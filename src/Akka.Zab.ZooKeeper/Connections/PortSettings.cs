@@ -1,3 +1,4 @@
+using Akka.Zab.Sessions;
 using Akka.Zab.ZooKeeper.Words;
 
 namespace Akka.Zab.ZooKeeper.Connections;
@@ -28,6 +29,9 @@ internal sealed record PortSettings(
     /// <summary>The port with TLS; null if there is none.</summary>
     public (string Host, int Port, TlsOptions Options)? Tls { get; init; }
 
+    /// <summary>Identifies the sender of a four-letter word by its address and its certificate's subject.</summary>
+    public Func<string, string?, Viewer> ViewerOf { get; init; } = static (_, _) => Viewer.Anonymous;
+
     /// <summary>Of a member's settings.</summary>
     /// <param name="settings">The member's.</param>
     /// <param name="tls">If there is a port with TLS.</param>
@@ -45,6 +49,7 @@ internal sealed record PortSettings(
         settings.MaxConnections,
         settings.MaxOutstandingBytes)
     {
+        ViewerOf = (remote, certificate) => Viewer.Of(settings.Sessions, remote, certificate),
         Plain = settings.ClientPortEnabled,
         Tls = tls is null ? null : (settings.TlsPort!.Host, settings.TlsPort.Port, tls),
     };

@@ -52,6 +52,19 @@ internal sealed record ServerSnapshot(
     /// <summary>The watches on data; only for the words that tell of them.</summary>
     public IReadOnlyList<WatchOfSession> Watches { get; init; } = [];
 
+    /// <summary>The caller, whose permissions decide which paths an answer lists.</summary>
+    public Viewer Viewer { get; init; } = Viewer.Anonymous;
+
+    /// <summary>Returns the watches whose paths the caller may see.</summary>
+    public IReadOnlyList<WatchOfSession> VisibleWatches() => [.. Watches.Where(watch => Viewer.MaySee(Tree ?? ZnodeTree.Empty, watch.Path))];
+
+    /// <summary>Returns the ephemeral znodes whose paths the caller may see, by session.</summary>
+    public (long Session, IReadOnlyList<string> Paths)[] VisibleEphemerals() =>
+    [
+        .. (Tree?.Sessions ?? []).Select(session => (session.Key, Paths: Viewer.EphemeralsOf(Tree!, session.Key)))
+            .Where(static owner => owner.Paths.Count > 0),
+    ];
+
     /// <summary>When which session expires; only for <c>dump</c>, and none where another server leads.</summary>
     public IReadOnlyList<ExpiryBucket> Expiry { get; init; } = [];
 

@@ -17,7 +17,7 @@ internal static class SessionAnswers
             AddExpiry(text, server.LocalExpiry is null ? "" : "Global ", server.Expiry);
         else AddSessions(text, server.Tree);
         text.Add($"ephemeral nodes dump:");
-        AddEphemerals(text, server.Tree);
+        AddEphemerals(text, server.VisibleEphemerals());
         text.Add($"Connections dump:");
         text.Add($"Connections Sets (1)/({server.Connections.Count}):");
         foreach (var connection in server.Connections)
@@ -42,12 +42,8 @@ internal static class SessionAnswers
         foreach (var (id, session) in tree?.Sessions ?? []) text.Add($"0x{id:x}\t{session.TimeoutMs}ms");
     }
 
-    static void AddEphemerals(Lines text, ZnodeTree? tree)
+    static void AddEphemerals(Lines text, (long Session, IReadOnlyList<string> Paths)[] owners)
     {
-        var owners = (tree?.Sessions ?? [])
-            .Select(session => (session.Key, Paths: tree!.EphemeralsOf(session.Key)))
-            .Where(static owner => owner.Paths.Count > 0)
-            .ToArray();
         text.Add($"Sessions with Ephemerals ({owners.Length}):");
         foreach (var (id, paths) in owners)
         {

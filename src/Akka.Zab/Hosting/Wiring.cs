@@ -8,9 +8,10 @@ namespace Akka.Zab.Hosting;
 internal static class Wiring
 {
     /// <summary>
-    /// The longest request of an Akka client in bytes: room for a transaction that the leader is to judge, and what goes with it.
+    /// The longest message of an Akka client in bytes. Clients report half of it as the request limit. The minimum leaves room for
+    /// the watches that a client sends when it reconnects.
     /// </summary>
-    public static int LongestRequest(ZabSettings settings) => (int)Math.Min(2L * settings.Peer.MaxTransactionBytes, 512 << 20);
+    public static int LongestRequest(ZabSettings settings) => Math.Max(2 * settings.MaxRequestBytes, 512 << 10);
 
     /// <summary>The members in the settings, with their addresses if they have any.</summary>
     public static Member[] Members(ZabSettings settings) => [.. settings.Members.Select(member =>

@@ -82,7 +82,7 @@ internal sealed class ZabSupervisor : UntypedActor
                 + "that member's data. Add these settings: {0}", MemberAdapter.Settings.ReplaceLineEndings(", "));
         }
 
-        var audit = _settings.Log.HasAudit ? new AuditLog(Logging.GetLogger(Context.System, "audit")) : null;
+        var audit = AuditLog.Of(Context.System, _settings);
         var replica = Start(
             ReplicaActor.Props(_settings.Peer.Rules, _metrics, audit is null ? null : audit.TellEnd, _archives.Feeds), "replica");
         var history = Start(HistoryActor.Props(_settings.History with { Metrics = _metrics }, replica), "history");

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Akka.Actor;
 using Akka.Event;
 using Akka.Zab.Client;
 using Akka.Zab.Tree;
@@ -10,8 +11,39 @@ namespace Akka.Zab.Sessions;
 /// Logs who changed what and from where: one line per change, with the fields of ZooKeeper's audit log.
 /// </summary>
 /// <param name="log">The log to write to.</param>
-internal sealed class AuditLog(ILoggingAdapter log)
+/// <param name="superDigest">The superuser's digest id; empty for none.</param>
+internal sealed class AuditLog(ILoggingAdapter log, string superDigest = "")
 {
+    private readonly LogBudget _logins = new(TimeProvider.System);
+
+    /// <summary>Returns a server's audit log; null if it is off.</summary>
+    public static AuditLog? Of(ActorSystem system, ZabSettings settings) =>
+        settings.Log.HasAudit ? new AuditLog(Logging.GetLogger(system, "audit"), settings.Sessions.SuperDigest) : null;
+
+    /// <summary>Removes control characters and line separators, with which a client could forge a field or an entry.</summary>
+    public static string OneLine(string text) => string.Concat(text.Where(static c => !char.IsControl(c) && c is not ('\u2028' or '\u2029')));
+
+    /// <summary>Logs a failed login, with rate limiting.</summary>
+    /// <param name="user">The configured user whose password was wrong; otherwise empty.</param>
+    /// <param name="remote">The client's address and port, or the path of its actor.</param>
+    public void LogFailedLogin(string user, string remote)
+    {
+        if (!_logins.TryTake(out var suppressed)) return;
+        // The field "user" is left out, because it names who a client is, not who it claims to be.
+        var line = LineOf("", remote, "login", "failure");
+        Add(line, "login", user);
+        if (suppressed > 0) Add(line, "suppressed", suppressed.ToString(CultureInfo.InvariantCulture));
+        log.Info("{0}", line);
+    }
+
+    /// <summary>Logs an action on the HTTP port.</summary>
+    /// <param name="logins">The caller's verified logins, as <c>SCHEME:NAME</c>.</param>
+    /// <param name="remote">Its address and port.</param>
+    /// <param name="operation">The action.</param>
+    /// <param name="result">success, failure or invoked.</param>
+    public void LogAction(IEnumerable<string> logins, string remote, string operation, string result) =>
+        log.Info("{0}", LineOf(string.Join(',', logins.Select(static login => login.Split(':', 2)[1])), remote, operation, result));
+
     /// <summary>Logs a write request.</summary>
     /// <param name="request">The request.</param>
     /// <param name="reply">The reply; null if the client disconnected before it.</param>
@@ -31,8 +63,8 @@ internal sealed class AuditLog(ILoggingAdapter log)
             return;
         var line = new StringBuilder();
         Add(line, "session", string.Create(CultureInfo.InvariantCulture, $"0x{session:x}"));
-        Add(line, "user", string.Join(',', DigestId.WithoutSecrets(who).Select(static identity => identity.Id)));
-        Add(line, "ip", remote.Contains("://", StringComparison.Ordinal) ? remote : remote[..Math.Max(0, remote.LastIndexOf(':'))]);
+        Add(line, "user", string.Join(',', who.All.ToArray().Select(NameOf).Where(static name => name.Length > 0)));
+        Add(line, "ip", AddressOf(remote));
         Add(line, "operation", operation);
         Add(line, "znode", path);
         Add(line, "znode_type", kind);
@@ -79,14 +111,35 @@ internal sealed class AuditLog(ILoggingAdapter log)
             _ => null,
         };
 
-    // Control characters are removed, because a tab or line break would forge a field or an entry.
+    // Any password yields a digest identity, so a client must not appear as the superuser just by choosing a name.
+    private string NameOf(Identity identity) => identity.Scheme switch
+    {
+        Identities.ActorSystem => "",
+        Identities.Digest when OneLine(Secret.UserOf(identity.Id)) is var user =>
+            identity.Id != superDigest && user == Secret.UserOf(superDigest) ? "" : user.Replace(",", "%2C", StringComparison.Ordinal),
+        _ => identity.Id,
+    };
+
+    private static string AddressOf(string remote) =>
+        remote.Contains("://", StringComparison.Ordinal) ? remote : remote[..Math.Max(0, remote.LastIndexOf(':'))];
+
+    private static StringBuilder LineOf(string user, string remote, string operation, string result)
+    {
+        var line = new StringBuilder();
+        Add(line, "user", user);
+        Add(line, "ip", AddressOf(remote));
+        Add(line, "operation", operation);
+        Add(line, "result", result);
+        return line;
+    }
+
     private static void Add(StringBuilder line, string name, string value)
     {
         if (value.Length == 0)
             return;
         if (line.Length > 0)
             line.Append('\t');
-        line.Append(name).Append('=').Append(string.Concat(value.Where(static c => !char.IsControl(c))));
+        line.Append(name).Append('=').Append(OneLine(value));
     }
 
     private static string NameOf(CreateMode mode) => mode switch
@@ -103,7 +156,7 @@ internal sealed class AuditLog(ILoggingAdapter log)
     // A digest id contains a password hash, which must not be logged.
     private static string TextOf(Acl entry)
     {
-        var id = entry.Scheme == Identities.Digest ? entry.Id.Split(':')[0] : entry.Id;
+        var id = entry.Scheme == Identities.Digest ? Secret.UserOf(entry.Id) : entry.Id;
         var letters = string.Concat("cdrwa".Where(letter => entry.Permissions.HasFlag(letter switch
         {
             'c' => Permissions.Create,

@@ -13,12 +13,12 @@ namespace Akka.Zab.Sessions;
 /// </summary>
 /// <param name="settings">Of this server.</param>
 /// <param name="replica">Is told of each new identity.</param>
-/// <param name="sessionId">The session, for the log.</param>
+/// <param name="opening">The session and the client's address, for the log.</param>
 /// <param name="connection">The connection's number.</param>
 /// <param name="log">Gets the session's logger, which few sessions need.</param>
 /// <param name="who">What the connection is known by before it has said anything.</param>
 internal sealed class ConnectionIdentity(
-    SessionSettings settings, IActorRef replica, long sessionId, int connection, Func<ILoggingAdapter> log, Identities who) : IDisposable
+    SessionSettings settings, IActorRef replica, SessionOpening opening, int connection, Func<ILoggingAdapter> log, Identities who) : IDisposable
 {
     private ISaslServer? _login;
 
@@ -38,6 +38,9 @@ internal sealed class ConnectionIdentity(
     {
         if (auth.Scheme == Identities.Digest && settings.Digest)
         {
+            // The request still succeeds, as in ZooKeeper, because an ACL may name this user with this password.
+            if (DigestId.IsWrongPassword(settings.SuperDigest, DigestId.Of(auth.Credentials)))
+                settings.Audit?.LogFailedLogin(Secret.UserOf(settings.SuperDigest), opening.Remote);
             Recognise(ClientIdentities.With(Who, auth.Credentials, settings.SuperDigest));
             return DoneReply.Instance;
         }
@@ -45,7 +48,7 @@ internal sealed class ConnectionIdentity(
         if (auth.Scheme == Identities.Ip) return DoneReply.Instance;
         // So is the owner of a certificate, who has proved it to the port.
         if (auth.Scheme == Identities.X509 && Who.Has(Identities.X509)) return DoneReply.Instance;
-        settings.Metrics.LoginsRefused.Add(1);
+        RecordFailure();
         return new ErrorReply(ZabError.AuthFailed);
     }
 
@@ -66,10 +69,16 @@ internal sealed class ConnectionIdentity(
         return new SaslReply(step.Token);
     }
 
-    private Reply Refuse(SaslSettings sasl, string why)
+    private void RecordFailure()
     {
         settings.Metrics.LoginsRefused.Add(1);
-        log().Info("The SASL login of session 0x{0:x} is refused: {1}.", sessionId, why);
+        settings.Audit?.LogFailedLogin("", opening.Remote);
+    }
+
+    private Reply Refuse(SaslSettings sasl, string why)
+    {
+        RecordFailure();
+        log().Info("The SASL login of session 0x{0:x} is refused: {1}.", opening.SessionId, why);
         var required = settings.RequiredSchemes.Contains(Identities.Sasl);
         if (sasl.AllowFailed && !required) return new SaslReply(null);
         return new ErrorReply(required ? ZabError.SessionClosedRequireAuth : ZabError.AuthFailed);

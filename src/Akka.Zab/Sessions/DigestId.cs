@@ -15,6 +15,10 @@ internal static class DigestId
         return user + ":" + Secret.DigestOf(credentials);
     }
 
+    /// <summary>True if an id has the user of a configured id, but another password.</summary>
+    public static bool IsWrongPassword(string configured, string id) =>
+        configured != id && configured.AsSpan().StartsWith(id.AsSpan(0, id.IndexOf(':') + 1), StringComparison.Ordinal);
+
     /// <summary>As <c>whoAmI</c> shows them: of an id of this scheme only the user.</summary>
     /// <param name="who">The connection.</param>
     /// <param name="hideSuper">Whether everybody is the superuser, which says nothing then.</param>

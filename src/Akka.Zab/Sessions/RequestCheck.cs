@@ -1,4 +1,7 @@
+using System.Buffers;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Jute;
+using Akka.Zab.Client.Transport;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Sessions;
@@ -33,6 +36,19 @@ internal static class RequestCheck
         Refused refused => refused.Error,
         _ => ZabError.MarshallingError,
     };
+
+    /// <summary>Returns the error for a valid request that the client port would refuse for its size; otherwise null.</summary>
+    public static ErrorReply? Oversized(Request request, int limit)
+    {
+        if (request is SetWatches || WireRequests.MaxSize(request) <= limit) return null;
+        // The estimate counts three bytes for each character, so only the encoding gives the exact size.
+        var frame = new ArrayBufferWriter<byte>();
+        var writer = new JuteWriter(frame);
+        WireRequests.Write(ref writer, new NumberedRequest(0, request));
+        writer.Flush();
+        var bytes = frame.WrittenCount - sizeof(int);
+        return bytes > limit ? ErrorDetails.TooLarge(bytes, limit) : null;
+    }
 
     private static ZabError VerdictOnWrite(WriteRequest write) => write switch
     {

@@ -56,7 +56,7 @@ internal sealed partial class SessionActor
         var isWithinLimit = _queue.Count < (long)_maxInFlight * 2;
         var requestId = _queue.Add(request.Xid);
         var verdict = Validate(request.Operation);
-        var reply = verdict == ZabError.Ok ? Dispatch(requestId, request.Operation) : new ErrorReply(verdict);
+        var reply = verdict == ZabError.Ok ? CheckSize(request.Operation) ?? Dispatch(requestId, request.Operation) : new ErrorReply(verdict);
         if (reply is not null) _queue.Complete(requestId, 0, reply);
         if (reply is ErrorReply { Error: ZabError.AuthFailed or ZabError.SessionClosedRequireAuth })
             return DisconnectReason.ProtocolError;
@@ -73,6 +73,9 @@ internal sealed partial class SessionActor
             ? ZabError.ThrottledOp
             : verdict;
     }
+
+    // The client port has already checked the length of the frame.
+    private ErrorReply? CheckSize(Request operation) => _sink.HoldsBack ? null : RequestCheck.Oversized(operation, _settings.MaxRequestBytes);
 
     /// <summary>Forwards a request, or returns its reply if the session can answer it itself.</summary>
     private Reply? Dispatch(long requestId, Request operation)

@@ -58,7 +58,7 @@ internal sealed partial class SessionActor : UntypedActor
         _opening = opening;
         _sessionId = opening.SessionId;
         _local = opening.How is Admission.OpenLocal or Admission.ReattachLocal;
-        _identity = new ConnectionIdentity(settings, neighbours.Replica, _sessionId, connection, static () => Context.GetLogger(), who);
+        _identity = new ConnectionIdentity(settings, neighbours.Replica, opening, connection, static () => Context.GetLogger(), who);
         _channel = new WriteChannel(_sessionId, neighbours.Peer, settings.HoldMs > 0 ? new UnansweredWrites(_queue) : null);
         _maxInFlight = sink.HoldsBack ? int.MaxValue : settings.MaxOutstandingRequests;
         _writesInFlight = sink.HoldsBack || settings.AkkaWrites is null ? null : new WriteBudget.Account(settings.AkkaWrites);

@@ -36,6 +36,7 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
             SuperCertificate = reader.Text("acl.super-certificate"),
             SkipAcl = reader.Flag("acl.skip"),
             DenyOpen = reader.Flag("acl.deny-open"),
+            MaxRequestBytes = (int)reader.Bytes("client-port.max-request", 1 << 10, 256 << 20),
             MaxOutstandingRequests = reader.Int("max-outstanding-requests", 1, 1_000_000),
         };
     }
@@ -89,6 +90,9 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
 
     /// <summary>An Akka client's requests that may be under way; what it has beyond that is refused.</summary>
     public int MaxOutstandingRequests { get; init; } = int.MaxValue;
+
+    /// <summary>The size limit of a request, as ZooKeeper's protocol encodes it.</summary>
+    public int MaxRequestBytes { get; init; } = int.MaxValue;
 
     /// <summary>Bounds the writes in flight of all Akka clients; null for no bound.</summary>
     public WriteBudget? AkkaWrites { get; init; }

@@ -1,7 +1,6 @@
 using System.Net;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Event;
 using Akka.Zab.Admin;
 using Akka.Zab.Admin.Metrics;
 using Akka.Zab.Pages.Site;
@@ -31,9 +30,8 @@ internal sealed class AdminServer : IAsyncDisposable
     /// <summary>The address of the client port.</summary>
     public string Clients => $"{ZooKeeperPort.Get(_system).Endpoint}";
 
-    /// <summary>The context for console classes, without metrics and caller sessions.</summary>
-    public PortContext Pages => new(
-        _system, Zab.Get(_system), ZooKeeperPort.Get(_system), null!, null!, Logging.GetLogger(_system, typeof(AdminServer)));
+    /// <summary>The context for console classes.</summary>
+    public PortContext Pages => _port.Context;
 
     /// <summary>The loopback address of the HTTP port.</summary>
     public Uri Address => new($"{new Uri(_port.Address).Scheme}://127.0.0.1:{new Uri(_port.Address).Port}");

@@ -89,11 +89,13 @@ public class CommandTests
     public async Task Shedding_connections_needs_a_login_and_keeps_the_sessions()
     {
         // The id of ann:secret.
-        await using var server = await AdminServer.StartAsync($"akka.zab.admin.users = [\"{DigestId.Of("ann:secret"u8)}\"]");
+        await using var server = await AdminServer.StartAsync($$"""
+            akka.zab.admin { users = ["{{DigestId.Of("ann:secret"u8)}}"], roles.operate = ["digest:ann"] }
+            """);
         await using var zab = await ZabClient.ConnectAsync(server.Clients);
         await zab.CreateAsync("/mine", [], CreateMode.Ephemeral);
 
-        Assert.Equal(HttpStatusCode.Forbidden, (await ShedAsync("ann:guess", "{\"percentage\": 100}")).Status);
+        Assert.Equal(HttpStatusCode.Unauthorized, (await ShedAsync("ann:guess", "{\"percentage\": 100}")).Status);
         Assert.Equal(HttpStatusCode.BadRequest, (await ShedAsync("ann:secret", "{\"percentage\": 101}")).Status);
         Assert.Contains("from 0 to 100", (await ShedAsync("ann:secret", "{\"percentage\": 101}")).Text);
         Assert.Contains("from 0 to 100", (await ShedAsync("ann:secret", "all")).Text);

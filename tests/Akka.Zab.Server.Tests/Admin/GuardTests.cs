@@ -82,20 +82,23 @@ public class GuardTests
     }
 
     [Fact]
-    public async Task Too_many_requests_are_refused_at_once()
+    public async Task Too_many_requests_are_refused_at_once_but_health_probes_are_not()
     {
         await using var server = await AdminServer.StartAsync("akka.zab.admin.max-requests-per-second = 1");
 
-        Assert.Equal(HttpStatusCode.OK, (await server.AskAsync("/health/live")).Status);
+        Assert.Equal(HttpStatusCode.OK, (await server.AskAsync("/commands")).Status);
 
         // Sooner or later, two consecutive requests fall into the same one-second window.
         for (var i = 0; i < 1000; i++)
         {
-            using var response = await server.Http.GetAsync("/health/live");
+            using var response = await server.Http.GetAsync("/commands");
             if (response.IsSuccessStatusCode) continue;
             Assert.Equal(HttpStatusCode.TooManyRequests, response.StatusCode);
             Assert.Equal(TimeSpan.FromSeconds(1), response.Headers.RetryAfter?.Delta);
             Assert.Contains("akka.zab.admin.max-requests-per-second", await response.Content.ReadAsStringAsync());
+            Assert.Equal(HttpStatusCode.OK, (await server.AskAsync("/commands/ruok")).Status);
+            for (var probe = 0; probe < 20; probe++)
+                Assert.Equal(HttpStatusCode.OK, (await server.AskAsync(probe % 2 == 0 ? "/health/live" : "/health/ready")).Status);
             return;
         }
         Assert.Fail("No request was refused.");

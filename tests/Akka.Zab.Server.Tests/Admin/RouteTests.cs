@@ -53,14 +53,20 @@ public sealed class RouteTests
                 : Assert.Single(endpoint.Metadata.GetOrderedMetadata<IAuthorizeData>()).Policy,
             static endpoint => $"{MethodOf(endpoint) ?? "*"} {endpoint.RoutePattern.RawText}");
 
-        Assert.Equal(["anonymous", Policies.Monitor, Policies.Operate, Policies.Read, Policies.Snapshot], byPolicy.Select(static group => group.Key).Order());
+        Assert.Equal(
+            ["anonymous", Policies.Login, Policies.Monitor, Policies.Operate, Policies.Read, Policies.Shed, Policies.Snapshot],
+            byPolicy.Select(static group => group.Key).Order());
         Assert.Equal(["* /health/live", "* /health/ready"], byPolicy["anonymous"]);
-        Assert.Equal(["POST /commands/shed_connections", "POST /commands/shed"], byPolicy[Policies.Operate]);
+        Assert.Equal(["POST /commands/shed_connections", "POST /commands/shed"], byPolicy[Policies.Shed]);
+        Assert.Equal(["* /login", "* /logout"], byPolicy[Policies.Login]);
+        Assert.Equal(
+            Commands("crst connection_stat_reset orst observer_connection_stat_reset stmk set_trace_mask srst stat_reset"), byPolicy[Policies.Operate]);
         Assert.Equal(["GET /commands/snapshot", "GET /commands/snap"], byPolicy[Policies.Snapshot]);
         Assert.Equal(
             [
+                .. Commands("dump wchc watches wchp watches_by_path"),
                 "GET /znodes/{**path}", "POST /znodes/{**path}", "PUT /znodes/{**path}", "DELETE /znodes/{**path}", "* /znodes/{**path}",
-                "* /", "* /tree", "* /sessions", "* /locks", "* /history", "* /_blazor/{**path}", "* /console/{**name:required}", "* /login",
+                "* /", "* /tree", "* /sessions", "* /locks", "* /history", "* /_blazor/{**path}", "* /console/{**name:required}",
             ],
             byPolicy[Policies.Read]);
         Assert.All(probe.Endpoints, static endpoint => Assert.NotNull(endpoint.Metadata.GetMetadata<EnableRateLimitingAttribute>()));
@@ -73,6 +79,8 @@ public sealed class RouteTests
             var expected = path.StartsWith("/health/", StringComparison.Ordinal) ? HttpStatusCode.OK : HttpStatusCode.Forbidden;
             Assert.Equal((path, expected), (path, response.StatusCode));
         }
+
+        static IEnumerable<string> Commands(string names) => names.Split(' ').Select(static name => $"GET /commands/{name}");
 
         static string? MethodOf(Endpoint endpoint) => endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods[0];
     }

@@ -12,7 +12,7 @@ public class VisitorTests
     sealed class AnonymousUser : AuthenticationStateProvider
     {
         public override Task<AuthenticationState> GetAuthenticationStateAsync() => Task.FromResult(new AuthenticationState(
-            new ClaimsPrincipal(new CallerIdentity(new Caller("127.0.0.1:1", null, null, IsKnown: false)))));
+            new ClaimsPrincipal(new CallerIdentity(new Caller("127.0.0.1:1", null, null) { Role = AdminRole.Operate }))));
     }
 
     [Fact]

@@ -30,7 +30,8 @@ public sealed class AnySizeTests : IDisposable
     public async Task A_write_of_any_size_through_any_server_reaches_all_others(bool tls, bool ours)
     {
         // Long limits, so that a slow machine does not cause a disconnect. With a history, the leader would avoid the snapshot.
-        using var ensemble = new LocalEnsemble("tick-time = 2s, init-limit = 30, sync-limit = 30, history.retention = off")
+        using var ensemble = new LocalEnsemble(
+            $"client-port.max-request = {Longest}b, tick-time = 2s, init-limit = 30, sync-limit = 30, history.retention = off")
         {
             Frame = $"{Frame}b",
             Tls = tls,

@@ -22,7 +22,7 @@ public sealed class RemoteClientTests : IAsyncLifetime
     public RemoteClientTests() => _server = System("zab", $$"""
         akka.extensions = ["Akka.Zab.ZabExtensionProvider, Akka.Zab"]
         {{LossyTransport.Setting}}
-        akka.zab { tick-time = 200ms, data-dir = "{{_folder}}", session-timeout.max = 30s }
+        akka.zab { tick-time = 200ms, data-dir = "{{_folder}}", session-timeout.max = 30s, client-port.max-request = 4MiB }
         """);
 
     private string Server => ((ExtendedActorSystem)_server).Provider.DefaultAddress.ToString();
@@ -75,13 +75,16 @@ public sealed class RemoteClientTests : IAsyncLifetime
         }
     }
 
-    [Fact]
-    public async Task An_oversized_request_is_refused_and_the_connection_survives()
+    [Theory]
+    [InlineData(4 << 20)]
+    [InlineData(9 << 20)]
+    public async Task An_oversized_request_is_refused_and_the_connection_survives(int bytes)
     {
         var session = _zab.SessionId;
         var refusal = await Assert.ThrowsAnyAsync<ZabException>(
-            () => _zab.CreateAsync("/long", new byte[9 << 20]).WaitAsync(TestTimeout));
+            () => _zab.CreateAsync("/long", new byte[bytes]).WaitAsync(TestTimeout));
         Assert.Equal(ZabError.MarshallingError, refusal.Error);
+        Assert.Contains("at most 4,194,304", refusal.Message, StringComparison.Ordinal);
         await _zab.CreateAsync("/short", [1]).WaitAsync(TestTimeout);
         Assert.Equal(session, _zab.SessionId);
     }

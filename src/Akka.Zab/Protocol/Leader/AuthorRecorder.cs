@@ -1,4 +1,3 @@
-using System.Text;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Protocol;
@@ -37,17 +36,6 @@ internal sealed class AuthorRecorder(bool hidesSuper)
     /// <inheritdoc cref="AuthorTable.Finish"/>
     public byte[]? Finish() => table.Finish();
 
-    /// <summary>The user of a digest id, without the hash. Empty if the name may be a password.</summary>
-    private static string UserOf(string id)
-    {
-        var colon = id.IndexOf(':');
-        if (colon < 0)
-            return "";
-        // Credentials without a colon become the name as a whole. Then the name has the id's hash, unless it was invalid UTF-8.
-        var user = id[..colon];
-        return user.Contains('\uFFFD') || id[(colon + 1)..] == Secret.DigestOf(Encoding.UTF8.GetBytes(user)) ? "" : user;
-    }
-
     private AuthorTable.Entry EntryOf(Identities who)
     {
         if (cache.TryGetValue(who, out var entry))
@@ -78,7 +66,7 @@ internal sealed class AuthorRecorder(bool hidesSuper)
                     address = identity.Id;
                     break;
                 case Identities.Digest:
-                    names.Add($"{Identities.Digest}:{UserOf(identity.Id)}");
+                    names.Add($"{Identities.Digest}:{Secret.UserOf(identity.Id)}");
                     break;
                 case Identities.Sasl or Identities.X509:
                     names.Add($"{identity.Scheme}:{identity.Id}");

@@ -1,0 +1,54 @@
+using Akka.Zab.Admin;
+using Akka.Zab.Admin.Security;
+using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Http;
+
+namespace Akka.Zab.Pages.Site;
+
+/// <summary>Starts and ends a browser's password login, which uses HTTP Basic authentication.</summary>
+internal static class LoginEndpoints
+{
+    // The page is self-contained, because the console's assets need a login. Browsers have no API to forget a Basic password, so
+    // the script replaces it by logging in with a placeholder.
+    const string LoggedOut = $$"""
+        <!DOCTYPE html>
+        <html lang="en">
+        <meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1"><meta name="color-scheme" content="light dark">
+        <link rel="icon" href="data:,"><title>Logged out · Akka.Zab</title>
+        <body style="font:14px system-ui;text-align:center;margin-top:20vh">
+        <h1>You are logged out</h1>
+        <p><a href="/login">Log in</a></p>
+        <script>
+        new BroadcastChannel('logout').postMessage('');
+        const request = new XMLHttpRequest();
+        request.open('GET', '/logout?forget', true, '{{CallerResolver.Placeholder}}', '{{CallerResolver.Placeholder}}');
+        request.onload = () => document.body.dataset.forgotten = request.status === 204;
+        request.send();
+        </script>
+        </body>
+        </html>
+        """;
+
+    /// <summary>Makes the browser ask for a password even on a port that needs none, because ACLs may require one.</summary>
+    public static Task LogInAsync(HttpContext http)
+    {
+        if (LogoutCookie.IsSet(http)) LogoutCookie.Delete(http);
+        if (CallerIdentity.Of(http.User).Credentials is null) return http.ChallengeAsync();
+        http.Response.Redirect("/");
+        return Task.CompletedTask;
+    }
+
+    public static Task LogOutAsync(HttpContext http)
+    {
+        if (http.Request.QueryString.Value == "?forget") return AcceptPlaceholderAsync(http);
+        LogoutCookie.Set(http);
+        return http.WriteAsync(StatusCodes.Status200OK, "text/html; charset=utf-8", LoggedOut);
+    }
+
+    static Task AcceptPlaceholderAsync(HttpContext http)
+    {
+        if (!CallerResolver.IsPlaceholder(http.Request.Headers.Authorization)) return http.ChallengeAsync();
+        http.Response.StatusCode = StatusCodes.Status204NoContent;
+        return Task.CompletedTask;
+    }
+}
