@@ -22,14 +22,16 @@ internal sealed class PortMetrics
     public PortMetrics(Meter meter)
     {
         _meter = meter;
-        _reads = new Timing([meter.CreateHistogram<double>("readlatency")]);
-        _updates = new Timing([meter.CreateHistogram<double>("updatelatency")]);
-        _bytesSent = meter.CreateCounter<long>("response_bytes");
-        _handshakesExceeded = meter.CreateCounter<long>("tls_handshake_exceeded");
-        _handshakesFailed = meter.CreateCounter<long>("unsuccessful_handshake");
-        _localWithoutCertificate = meter.CreateCounter<long>("non_mtls_local_conn_count");
-        _remoteWithoutCertificate = meter.CreateCounter<long>("non_mtls_remote_conn_count");
-        BytesReceived = meter.CreateCounter<long>("bytes_received_count");
+        _reads = new Timing([meter.CreateHistogram<double>("readlatency", description: "Milliseconds to answer a read.")]);
+        _updates = new Timing([meter.CreateHistogram<double>("updatelatency", description: "Milliseconds to answer a write.")]);
+        _bytesSent = meter.CreateCounter<long>("response_bytes", description: "Bytes sent on the client port.");
+        _handshakesExceeded = meter.CreateCounter<long>("tls_handshake_exceeded", description: "TLS handshakes that timed out.");
+        _handshakesFailed = meter.CreateCounter<long>("unsuccessful_handshake", description: "TLS handshakes that failed.");
+        _localWithoutCertificate = meter.CreateCounter<long>(
+            "non_mtls_local_conn_count", description: "Loopback connections without a client certificate.");
+        _remoteWithoutCertificate = meter.CreateCounter<long>(
+            "non_mtls_remote_conn_count", description: "Remote connections without a client certificate.");
+        BytesReceived = meter.CreateCounter<long>("bytes_received_count", description: "Bytes received on the client port.");
     }
 
     /// <summary>Metrics that nothing collects, for connections without a member.</summary>
@@ -42,19 +44,28 @@ internal sealed class PortMetrics
     public void Watch(ConnectionTable connections, Refusals refusals)
     {
         if (ReferenceEquals(this, None)) return;
-        _meter.CreateObservableGauge("num_alive_connections", () => connections.Total().Connections);
-        _meter.CreateObservableGauge("outstanding_requests", () => connections.Total().Traffic.Outstanding);
-        _meter.CreateObservableGauge("packets_received", () => connections.Total().Traffic.Received);
-        _meter.CreateObservableGauge("packets_sent", () => connections.Total().Traffic.Sent);
-        _meter.CreateObservableGauge("min_latency", () => connections.Total().Traffic.LatencyMinMs);
-        _meter.CreateObservableGauge("avg_latency", () => connections.Total().Traffic.LatencyAverageMs);
-        _meter.CreateObservableGauge("max_latency", () => connections.Total().Traffic.LatencyMaxMs);
-        _meter.CreateObservableGauge("outstanding_tls_handshake", () => Volatile.Read(ref _handshakes));
-        _meter.CreateObservableCounter("connection_rejected", () => connections.Refused);
-        _meter.CreateObservableCounter("large_requests_rejected", () => Volatile.Read(ref refusals.LongRequests));
-        _meter.CreateObservableGauge("last_client_response_size", () => _sizes.Last);
-        _meter.CreateObservableGauge("min_client_response_size", () => _sizes.Min);
-        _meter.CreateObservableGauge("max_client_response_size", () => _sizes.Max);
+        _meter.CreateObservableGauge(
+            "num_alive_connections", () => connections.Total().Connections, description: "Open connections on the client port.");
+        _meter.CreateObservableGauge(
+            "outstanding_requests", () => connections.Total().Traffic.Outstanding, description: "Requests in flight on the client port.");
+        _meter.CreateObservableGauge(
+            "packets_received", () => connections.Total().Traffic.Received, description: "Packets received since the statistics were reset.");
+        _meter.CreateObservableGauge(
+            "packets_sent", () => connections.Total().Traffic.Sent, description: "Packets sent since the statistics were reset.");
+        _meter.CreateObservableGauge(
+            "min_latency", () => connections.Total().Traffic.LatencyMinMs, description: "The lowest request latency in milliseconds.");
+        _meter.CreateObservableGauge(
+            "avg_latency", () => connections.Total().Traffic.LatencyAverageMs, description: "The mean request latency in milliseconds.");
+        _meter.CreateObservableGauge(
+            "max_latency", () => connections.Total().Traffic.LatencyMaxMs, description: "The highest request latency in milliseconds.");
+        _meter.CreateObservableGauge(
+            "outstanding_tls_handshake", () => Volatile.Read(ref _handshakes), description: "TLS handshakes in progress.");
+        _meter.CreateObservableCounter("connection_rejected", () => connections.Refused, description: "Connections refused at a limit.");
+        _meter.CreateObservableCounter(
+            "large_requests_rejected", () => Volatile.Read(ref refusals.LongRequests), description: "Requests refused for their size.");
+        _meter.CreateObservableGauge("last_client_response_size", () => _sizes.Last, description: "Bytes of the latest reply.");
+        _meter.CreateObservableGauge("min_client_response_size", () => _sizes.Min, description: "Bytes of the smallest reply.");
+        _meter.CreateObservableGauge("max_client_response_size", () => _sizes.Max, description: "Bytes of the largest reply.");
     }
 
     /// <summary>Records a batch's latency as a read or an update, according to its last request.</summary>
