@@ -174,6 +174,12 @@ internal sealed class VisibleTree(ZnodeTree tree, Viewer viewer, bool mayOperate
     /// <summary>Executes a read. A failure is returned as an <see cref="ErrorReply"/>.</summary>
     public Reply Read(ReadRequest request) => viewer.IsAdmitted ? tree.Read(request, viewer.Who, viewer.DenyOpen) : new ErrorReply(ZabError.NoAuth);
 
+    /// <summary>True if the znode exists and the user has the permission on it.</summary>
+    public bool May(string path, Permissions needed) => tree.TryGet(path, out var znode) && viewer.Has(needed, znode.Acl);
+
+    /// <summary>The user's identities.</summary>
+    public Identities Who => viewer.Who;
+
     public Stat? StatOf(string path) => Read(new Exists(path)) is StatReply reply ? reply.Stat : null;
 
     public IReadOnlyList<string> NamesIn(string path) => Read(new GetChildren(path)) is ChildrenReply reply ? reply.Names : [];
