@@ -14,10 +14,11 @@ namespace Akka.Zab.Pages.Clients;
 /// <param name="Timeout">The session timeout.</param>
 /// <param name="Left">The time until the session expires; null if the leader does not report it.</param>
 /// <param name="Watches">The number of its data watches.</param>
-/// <param name="Owns">Its ephemeral znodes.</param>
+/// <param name="Owns">Its ephemeral znodes that the user may see.</param>
+/// <param name="Ephemerals">The number of all its ephemeral znodes.</param>
 internal sealed record ClientView(
     long Session, string Name, string Address, int Server, TimeSpan For, TimeSpan Timeout, TimeSpan? Left, int Watches,
-    IReadOnlyList<string> Owns)
+    IReadOnlyList<string> Owns, int Ephemerals)
 {
     /// <summary>True if a heartbeat is overdue. A client sends three per session timeout.</summary>
     public bool IsSilent => Left < Timeout / 2;
@@ -41,7 +42,7 @@ internal sealed record ClientView(
         var names = new Dictionary<long, string>();
         foreach (var one in (locks?.Queues ?? []).SelectMany(static queue => queue.Holders.Concat(queue.Waiting)))
             if (!one.Client.StartsWith("session ", StringComparison.Ordinal)) names.TryAdd(one.Session, one.Client);
-        var members = (locks?.Groups ?? []).SelectMany(static group => group.Members.Select(member => $"{group.Path}/{member.Name}")).ToHashSet(StringComparer.Ordinal);
+        foreach (var member in (locks?.Groups ?? []).SelectMany(static group => group.Members)) names.TryAdd(member.Session, member.Name);
         var connected = new Dictionary<long, (int Server, ConnectedClient Client)>();
         foreach (var server in told)
             foreach (var client in server.Clients) connected[client.Session] = (server.Server, client);
@@ -53,29 +54,12 @@ internal sealed record ClientView(
             {
                 var isKnown = connected.TryGetValue(session.Id, out var at);
                 var address = isKnown ? at.Client.Remote : "";
-                var name = names.GetValueOrDefault(session.Id) ?? session.Owns.FirstOrDefault(members.Contains)?.Split('/')[^1]
-                    ?? (isKnown ? address : $"session 0x{session.Id:x}");
+                var name = names.GetValueOrDefault(session.Id) ?? (isKnown ? address : $"session 0x{session.Id:x}");
                 return new ClientView(
                     session.Id, name, address, at.Server, TimeSpan.FromMilliseconds(at.Client.ForMs), TimeSpan.FromMilliseconds(session.TimeoutMs),
-                    due.TryGetValue(session.Id, out var left) ? TimeSpan.FromMilliseconds(Math.Min(left.TotalMilliseconds, session.TimeoutMs)) : null, at.Client.Watches, session.Owns);
+                    due.TryGetValue(session.Id, out var left) ? TimeSpan.FromMilliseconds(Math.Min(left.TotalMilliseconds, session.TimeoutMs)) : null,
+                    at.Client.Watches, session.Owns, tree.EphemeralCount(session.Id));
             }).OrderBy(static client => client.Name, StringComparer.OrdinalIgnoreCase).ThenBy(static client => client.Session),
         ];
-    }
-
-    /// <summary>Describes what happens to the client's locks and group memberships if its session expires now.</summary>
-    public IEnumerable<string> ExpiryEffects(LockBoard locks)
-    {
-        foreach (var queue in locks.Queues)
-        {
-            if (queue.Kind == RecipeKind.Semaphore || queue.Holders is not [var holder] || holder.Session != Session) continue;
-            var what = queue.Kind == RecipeKind.Election ? "Leadership of" : "The lock";
-            var successor = queue.Waiting.FirstOrDefault(one => one.Session != Session);
-            yield return successor is null ? $"{what} {queue.Name} is free." : $"{what} {queue.Name} goes to {successor.Client}.";
-        }
-        foreach (var group in locks.Groups)
-        {
-            var down = group.Members.Count(member => Owns.Contains($"{group.Path}/{member.Name}"));
-            if (down > 0) yield return $"The group {group.Name} keeps {group.Members.Length - down} of {group.Members.Length} members.";
-        }
     }
 }

@@ -1,49 +1,37 @@
+using Akka.Zab.Protocol;
+
 namespace Akka.Zab.Pages.Ensemble;
 
 /// <summary>An entry in the console's event list.</summary>
-/// <param name="At">The time at which the event was observed.</param>
+/// <param name="At">The time at which the event happened.</param>
 /// <param name="What">The main part of the sentence.</param>
 /// <param name="More">The rest of the sentence.</param>
 /// <param name="IsMajor">True if the leader changed, or writes stopped or resumed.</param>
 internal sealed record EnsembleEvent(DateTimeOffset At, string What, string More = "", bool IsMajor = false)
 {
-    /// <summary>Derives the events between two polls, oldest first.</summary>
-    /// <param name="before">The earlier state.</param>
-    /// <param name="now">The later state.</param>
-    /// <param name="lastLeader">The last known leader; 0 for none.</param>
-    /// <param name="election">The duration of the election in between; null if there was none.</param>
-    public static IEnumerable<EnsembleEvent> Between(EnsembleState before, EnsembleState now, int lastLeader, TimeSpan? election)
+    /// <summary>Describes why a server, <paramref name="self"/>, stopped serving under a leader.</summary>
+    public static EnsembleEvent OfEnd(PeerEvent end, int self) => end switch
     {
-        var lost = now.Down.Except(before.Down).Where(server => before.Servers.Any(known => known.Id == server)).ToList();
-        var back = before.Down.Except(now.Down).Where(server => now.Servers.Any(known => known.Id == server));
-        // A joining server learns of all members at once, which is not an event.
-        if (before.Servers.Length > 0)
-        {
-            foreach (var server in Ids(now).Except(Ids(before))) yield return new EnsembleEvent(now.At, $"Server {server} was added.");
-            foreach (var server in Ids(before).Except(Ids(now))) yield return new EnsembleEvent(now.At, $"Server {server} was removed.");
-        }
-        if (now.Leader != 0 && lastLeader != 0 && now.Leader != lastLeader)
-        {
-            var within = election is { } length ? $" after an election of {Display.Duration(length)}" : "";
-            var error = now.Down.Contains(lastLeader) ? $": server {lastLeader} was lost" : "";
-            lost.Remove(lastLeader);
-            yield return new EnsembleEvent(now.At, $"Server {now.Leader} became the leader{within}", $", epoch {now.Epoch}{error}.", IsMajor: true);
-        }
-        else if (now.Leader != 0 && before.HasNoQuorum)
-        {
-            yield return new EnsembleEvent(now.At, "Writes resumed", $", epoch {now.Epoch}: server {now.Leader} leads.", IsMajor: true);
-        }
-        foreach (var server in back) yield return new EnsembleEvent(now.At, $"Server {server} is back.");
-        foreach (var server in lost)
-        {
-            var isLeader = server == lastLeader;
-            // A lost leader is reported together with its successor.
-            if (isLeader && !now.HasNoQuorum) continue;
-            yield return new EnsembleEvent(now.At, isLeader ? $"Server {server}, the leader, was lost." : $"Server {server} was lost.");
-        }
-        if (now.HasNoQuorum && !before.HasNoQuorum)
-            yield return new EnsembleEvent(now.At, "Writes have stopped", $": {now.Up} of {now.Servers.Length} servers are left.", IsMajor: true);
-    }
+        { Successor: not 0 } => new(
+            end.At, $"Server {end.Server} handed the leadership over to server {end.Successor}",
+            end.Kind == PeerEventKind.LeaderStopping ? ", to shut down." : ".", IsMajor: true),
+        { Kind: PeerEventKind.LeaderLost } => new(end.At, $"Server {end.Server}, the leader, was lost", ": it crashed or is unreachable.", IsMajor: true),
+        { Kind: PeerEventKind.LeaderStopping } => new(end.At, $"Server {end.Server} stepped down", " without a successor, to shut down.", IsMajor: true),
+        _ when end.Server == self => new(end.At, $"Server {self} stepped down", $": {end.Reason.Split(": ", 2)[^1]}.", IsMajor: true),
+        _ => new(end.At, $"Server {self} stopped following server {end.Server}", $": {end.Reason}."),
+    };
 
-    static IEnumerable<int> Ids(EnsembleState state) => state.Servers.Select(static server => server.Id);
+    /// <summary>Describes that a server serves again.</summary>
+    /// <param name="start">The start of service.</param>
+    /// <param name="previous">The start before it.</param>
+    /// <param name="gap">The time without a leader; null if unknown.</param>
+    /// <param name="hadNoQuorum">True if the quorum was lost in between.</param>
+    /// <param name="self">The server.</param>
+    public static EnsembleEvent OfStart(PeerEvent start, PeerEvent previous, TimeSpan? gap, bool hadNoQuorum, int self)
+    {
+        if (hadNoQuorum) return new(start.At, "Writes resumed", $", epoch {start.Epoch}: server {start.Server} leads.", IsMajor: true);
+        if (start.Epoch == previous.Epoch) return new(start.At, $"Server {self} follows server {start.Server} again.");
+        var after = gap is { } length ? $" after {Display.Duration(length)} without one" : "";
+        return new(start.At, $"Server {start.Server} became the leader", $"{after}, epoch {start.Epoch}.", IsMajor: true);
+    }
 }

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Zab.Admin;
 using Akka.Zab.Admin.Metrics;
 using Akka.Zab.Protocol;
+using Akka.Zab.Replica;
 using Akka.Zab.ZooKeeper.Words;
 
 namespace Akka.Zab.Pages.Ensemble;
@@ -35,10 +36,6 @@ internal sealed class LocalStatistics(PortContext context)
         if (DateTimeOffset.UtcNow - _disk.At > _diskInterval) _disk = MeasureDisk(context.Member.Settings.DataFolder);
     }
 
-    /// <summary>Returns the longest election since the previous call; null if there was none.</summary>
-    public TimeSpan? TakeElection() =>
-        Quantiles.Read(context.Metrics.TakeLatest("election_time"), 1) is { } length ? TimeSpan.FromMilliseconds(length) : null;
-
     /// <summary>Returns the current statistics; null if the member does not respond.</summary>
     public async Task<(ServerStatistics Report, ServerSnapshot Server)?> ReportAsync()
     {
@@ -59,8 +56,23 @@ internal sealed class LocalStatistics(PortContext context)
         }, server);
     }
 
-    /// <summary>Returns the clients that are connected to this server; null if the member does not respond.</summary>
-    public async Task<ServerClients?> ReportClientsAsync()
+    /// <summary>Returns this server's clients, or the requested watches; null if the member does not respond.</summary>
+    public async Task<ServerClients?> AnswerAsync(GetClients request)
+    {
+        try
+        {
+            if (request is { WatchedPath: null, WatchingSession: 0 }) return await ReportClientsAsync().ConfigureAwait(false);
+            var actors = await context.Member.Actors.ConfigureAwait(false);
+            var found = await actors.Replica.Ask<FoundWatches>(new FindWatches(request.WatchedPath, request.WatchingSession), _timeout).ConfigureAwait(false);
+            return new ServerClients(context.Member.Settings.ServerId, [], []) { ListsWatches = true, Watches = found.Watches, OmittedWatches = found.Omitted };
+        }
+        catch (AskTimeoutException)
+        {
+            return null;
+        }
+    }
+
+    async Task<ServerClients?> ReportClientsAsync()
     {
         if (await context.Port.Clients.DescribeAsync(FourLetterWord.Wchs).ConfigureAwait(false) is not { } server) return null;
         var now = DateTimeOffset.UtcNow;

@@ -5,6 +5,7 @@ using Akka.Zab.Admin;
 using Akka.Zab.Admin.Metrics;
 using Akka.Zab.Hosting;
 using Akka.Zab.Protocol;
+using Akka.Zab.Replica;
 using Akka.Zab.ZooKeeper.Words;
 
 namespace Akka.Zab.Pages.Ensemble;
@@ -14,8 +15,6 @@ internal sealed class Recorder : IAsyncDisposable
 {
     /// <summary>The name of the actor that answers other servers. They address it by this name, so it must not change.</summary>
     const string Name = "zab-figures";
-
-    const int MaxEvents = 50;
 
     static readonly TimeSpan _livePollInterval = TimeSpan.FromSeconds(1);
     static readonly TimeSpan _timeout = TimeSpan.FromSeconds(2);
@@ -29,13 +28,12 @@ internal sealed class Recorder : IAsyncDisposable
     readonly Task _running;
 
     // Only the polling loop writes these fields.
-    readonly Dictionary<int, Task<ServerStatistics?>> _asked = [];
+    readonly Dictionary<int, (Task<ServerStatistics?> Answer, DateTimeOffset At)> _asked = [];
     readonly Dictionary<int, (ServerStatistics Report, DateTimeOffset At)> _heard = [];
     readonly Dictionary<int, long> _requests = [];
+    readonly EventLog _events = new();
     ImmutableHashSet<int> _silent = [];
     EnsembleState? _recorded;
-    int _lastLeader;
-    TimeSpan? _election;
 
     ImmutableList<Action> _subscribers = [];
 
@@ -57,7 +55,7 @@ internal sealed class Recorder : IAsyncDisposable
     public ImmutableList<Sample> Samples { get; private set; } = [];
 
     /// <summary>The latest events, newest first.</summary>
-    public ImmutableList<EnsembleEvent> Events { get; private set; } = [];
+    public ImmutableList<EnsembleEvent> Events => _events.Events;
 
     /// <summary>Polls every second and calls <paramref name="changed"/> after each poll, until the result is disposed.</summary>
     public IDisposable Subscribe(Action changed)
@@ -114,7 +112,7 @@ internal sealed class Recorder : IAsyncDisposable
         var ensemble = server.Peer.Ensemble;
         await AskOthersAsync(ensemble, self.Server).ConfigureAwait(false);
         var now = EnsembleState.Of(at, self, ensemble, _heard, _silent);
-        Note(now);
+        _events.Update(now, server.Peer.Events);
         if (isDue) Record(now);
         (Server, Now) = (server, now);
     }
@@ -125,15 +123,15 @@ internal sealed class Recorder : IAsyncDisposable
         foreach (var member in ensemble.Members)
         {
             if (member.Id == self || member.Host.Length == 0 || _asked.ContainsKey(member.Id)) continue;
-            _asked.Add(member.Id, AskAsync<ServerStatistics>(member, new GetStatistics(self)));
+            _asked.Add(member.Id, (AskAsync<ServerStatistics>(member, new GetStatistics(self)), DateTimeOffset.UtcNow));
         }
-        await Task.WhenAny(Task.WhenAll(_asked.Values), Task.Delay(_shortWait, _stop.Token)).ConfigureAwait(false);
-        foreach (var (server, answer) in _asked.Where(static asked => asked.Value.IsCompleted).ToArray())
+        await Task.WhenAny(Task.WhenAll(_asked.Values.Select(static asked => asked.Answer)), Task.Delay(_shortWait, _stop.Token)).ConfigureAwait(false);
+        foreach (var (server, (answer, askedAt)) in _asked.Where(static asked => asked.Value.Answer.IsCompleted).ToArray())
         {
             _asked.Remove(server);
             if (await answer.ConfigureAwait(false) is { } report && report.Server == server)
             {
-                _heard[server] = (report, DateTimeOffset.UtcNow);
+                _heard[server] = (report, askedAt);
                 _silent = _silent.Remove(server);
             }
             else
@@ -143,14 +141,14 @@ internal sealed class Recorder : IAsyncDisposable
         }
     }
 
-    /// <summary>Returns the clients of each server. Servers that do not respond are left out.</summary>
-    public async Task<IReadOnlyList<ServerClients>> ReadClientsAsync()
+    /// <summary>Asks each server for its clients, or for some watches. The reply is null if a server does not respond.</summary>
+    public async Task<IReadOnlyList<(int Server, ServerClients? Reply)>> ReadClientsAsync(FindWatches? watches = null)
     {
         if (Server is not { Peer: var peer }) return [];
-        var answers = await Task.WhenAll(peer.Ensemble.Members.Where(member => !_silent.Contains(member.Id)).Select(
-            member => member.Id == peer.ServerId ? _own.ReportClientsAsync() : AskAsync<ServerClients>(member, new GetClients(peer.ServerId))))
-            .ConfigureAwait(false);
-        return [.. answers.OfType<ServerClients>()];
+        var request = new GetClients(peer.ServerId, watches?.Path, watches?.Session ?? 0);
+        var others = Task.WhenAll(peer.Ensemble.Members.Where(member => member.Id != peer.ServerId).Select(async member =>
+            (member.Id, member.Host.Length == 0 || _silent.Contains(member.Id) ? null : await AskAsync<ServerClients>(member, request).ConfigureAwait(false))));
+        return [(peer.ServerId, await _own.AnswerAsync(request).ConfigureAwait(false)), .. await others.ConfigureAwait(false)];
     }
 
     async Task<T?> AskAsync<T>(Protocol.Member member, IServerMessage question) where T : class
@@ -164,20 +162,6 @@ internal sealed class Recorder : IAsyncDisposable
         {
             return null;
         }
-    }
-
-    void Note(EnsembleState now)
-    {
-        // No events are recorded before the first leader is known, so that startup reports no lost servers.
-        if (Now is { } before && _lastLeader != 0)
-        {
-            _election = _own.TakeElection() ?? _election;
-            foreach (var entry in EnsembleEvent.Between(before, now, _lastLeader, _election)) Events = Events.Insert(0, entry);
-            if (Events.Count > MaxEvents) Events = Events.RemoveRange(MaxEvents, Events.Count - MaxEvents);
-        }
-        if (now.Leader == 0) return;
-        _lastLeader = now.Leader;
-        _election = null;
     }
 
     void Record(EnsembleState now)
@@ -219,12 +203,12 @@ internal sealed class Recorder : IAsyncDisposable
         protected override void OnReceive(object message)
         {
             if (message is GetStatistics) _ = AnswerAsync(Sender);
-            if (message is GetClients) _ = AnswerClientsAsync(Sender);
+            if (message is GetClients request) _ = AnswerClientsAsync(request, Sender);
         }
 
-        async Task AnswerClientsAsync(IActorRef asker)
+        async Task AnswerClientsAsync(GetClients request, IActorRef asker)
         {
-            if (await own.ReportClientsAsync().ConfigureAwait(false) is { } clients) asker.Tell(clients, ActorRefs.NoSender);
+            if (await own.AnswerAsync(request).ConfigureAwait(false) is { } clients) asker.Tell(clients, ActorRefs.NoSender);
         }
 
         async Task AnswerAsync(IActorRef asker)

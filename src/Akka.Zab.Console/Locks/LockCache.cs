@@ -5,11 +5,11 @@ namespace Akka.Zab.Pages.Locks;
 
 /// <summary>
 /// Caches the locks that a user sees, for the menu and the locks page. They are read again when the tree has changed, using at most
-/// 1/500 of the elapsed time.
+/// 1/20 of the elapsed time.
 /// </summary>
 internal sealed class LockCache(Visitor visitor)
 {
-    const int PauseFactor = 500;
+    const int PauseFactor = 20;
 
     long _zxid = -1;
     long _dueAt;
@@ -17,10 +17,10 @@ internal sealed class LockCache(Visitor visitor)
     /// <summary>The cached locks; null before the first read.</summary>
     public LockBoard? Board { get; private set; }
 
-    /// <summary>Refreshes the cache if that is due.</summary>
-    public async Task ReadAsync()
+    /// <summary>Refreshes the cache if that is due, or at once if <paramref name="force"/> is set.</summary>
+    public async Task ReadAsync(bool force = false)
     {
-        if (Stopwatch.GetTimestamp() < _dueAt) return;
+        if (!force && Stopwatch.GetTimestamp() < _dueAt) return;
         var tree = await visitor.ReadAsync().ConfigureAwait(false);
         if (tree.Zxid == _zxid) return;
         var began = Stopwatch.GetTimestamp();

@@ -8,7 +8,12 @@ namespace Akka.Zab.Pages.Locks;
 /// <param name="Session">Its session id.</param>
 /// <param name="Client">Its display name.</param>
 /// <param name="Since">The creation time of its lock node.</param>
-internal sealed record Contender(WaitNode WaitNode, long Session, string Client, DateTimeOffset Since);
+/// <param name="Zxid">The transaction that created its lock node.</param>
+internal sealed record Contender(WaitNode WaitNode, long Session, string Client, DateTimeOffset Since, long Zxid = 0)
+{
+    /// <summary>Sorts the requests of different queues, oldest first.</summary>
+    public (long, DateTimeOffset) Order => (Zxid, Since);
+}
 
 /// <summary>The holders and waiters of a lock, an election or a semaphore at one moment.</summary>
 /// <param name="Path">The recipe's znode.</param>
@@ -17,6 +22,12 @@ internal sealed record Contender(WaitNode WaitNode, long Session, string Client,
 /// <param name="Waiting">The waiters, in order.</param>
 internal sealed record WaitQueue(string Path, RecipeKind Kind, ImmutableArray<Contender> Holders, ImmutableArray<Contender> Waiting)
 {
+    /// <summary>A semaphore's number of permits; null for other recipes, and if it is unknown.</summary>
+    public int? Permits { get; private init; }
+
+    /// <summary>The holders and waiters, in queue order.</summary>
+    public ImmutableArray<Contender> All { get; private init; }
+
     /// <summary>The last path segment, or the last two if the last one is generic, such as "lock".</summary>
     public string Name
     {
@@ -34,26 +45,43 @@ internal sealed record WaitQueue(string Path, RecipeKind Kind, ImmutableArray<Co
     public static WaitQueue Of(string path, RecipeKind kind, IEnumerable<Contender> all)
     {
         var queue = InOrder(all);
-        if (kind == RecipeKind.Semaphore) return new WaitQueue(path, kind, [.. queue], []);
-        var waitNodes = queue.ConvertAll(static one => one.WaitNode);
-        // If all contenders are exclusive, only the first can hold the lock. Checking each would be slow in a long queue.
-        var isPlain = waitNodes.TrueForAll(static waitNode => waitNode.Kind == LockRules.Exclusive);
-        var held = isPlain ? 1 : queue.Count;
-        var holders = queue.Take(held).Where(one => LockRules.SharedOrExclusive(waitNodes, one.WaitNode) is null).ToImmutableArray();
-        return new WaitQueue(path, kind, holders, [.. queue.Where(one => !holders.Contains(one))]);
+        var unsplit = new WaitQueue(path, kind, [], []) { All = [.. queue] };
+        // One node of each mode stands for all earlier ones, which keeps a long queue linear.
+        var earlier = new Dictionary<string, Contender>(StringComparer.Ordinal);
+        var (holders, waiting) = (new List<Contender>(), new List<Contender>());
+        foreach (var one in queue)
+        {
+            var waits = one.WaitNode.Kind == LockRules.Upgrading ? unsplit.BlockersOf(one).Any() : earlier.Values.Any(other => unsplit.Blocks(other, one));
+            (waits ? waiting : holders).Add(one);
+            earlier.TryAdd(one.WaitNode.Kind, one);
+        }
+        return unsplit with { Holders = [.. holders], Waiting = [.. waiting] };
     }
 
-    /// <summary>Lists the contenders that block a waiter, nearest first.</summary>
-    public IEnumerable<Contender> BlockersOf(Contender waiting)
+    /// <summary>Builds a semaphore's queue. If it does not state its number of permits, a waiter shows that all are taken.</summary>
+    public static WaitQueue OfSemaphore(string path, List<Contender> holders, List<Contender> waiters, int? permits)
     {
-        var queue = InOrder(Holders.Concat(Waiting));
-        while (LockRules.SharedOrExclusive(queue.ConvertAll(static one => one.WaitNode), waiting.WaitNode) is { } before)
-        {
-            var one = queue.Find(other => other.WaitNode == before)!;
-            queue.Remove(one);
-            yield return one;
-        }
+        permits ??= waiters.Count > 0 ? Math.Max(1, holders.Count) : null;
+        ImmutableArray<Contender> all = [.. holders, .. waiters];
+        var held = Math.Clamp(permits ?? 0, holders.Count, all.Length);
+        return new WaitQueue(path, RecipeKind.Semaphore, all[..held], all[held..]) { All = all, Permits = permits };
     }
+
+    /// <summary>Lists the contenders that block a waiter, in queue order.</summary>
+    public IEnumerable<Contender> BlockersOf(Contender waiting) => Before(waiting).Where(other => Blocks(other, waiting));
+
+    /// <summary>True if a contender is in the way of a later one.</summary>
+    public bool Blocks(Contender earlier, Contender later) => later.WaitNode switch
+    {
+        _ when Kind == RecipeKind.Semaphore => true,
+        // An upgrade passes the waiters, so the rule needs the nodes up to the earlier one.
+        { Kind: LockRules.Upgrading } upgrade =>
+            LockRules.SharedOrExclusive([.. Before(earlier).Select(static one => one.WaitNode), earlier.WaitNode], upgrade) == earlier.WaitNode,
+        { IsForeignReader: true } when earlier.WaitNode.Kind == LockRules.Upgradeable => true,
+        var node => LockRules.Blocks(earlier.WaitNode.Kind, node.Kind),
+    };
+
+    IEnumerable<Contender> Before(Contender one) => All.TakeWhile(other => !ReferenceEquals(other, one));
 
     static List<Contender> InOrder(IEnumerable<Contender> all)
     {

@@ -17,6 +17,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
     private readonly Queue<Action<ZnodeTree>> treeRequests = new();
     private readonly Dictionary<int, (FollowerInfo Info, IActorRef Sender)> joins = [];
     private readonly ServicePeriods periods;
+    private readonly PeerEvents events;
     private PeerRole? role;
     private ServerSet unreachable;
     private int highestEpochSeen;
@@ -28,6 +29,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
     {
         World = world;
         periods = new ServicePeriods(world.Settings.HoldsConnections);
+        events = new PeerEvents(() => WallClock);
         Membership = new Membership(world.Ensemble, world.Reconfigurable, world.Directory.Update);
         Log = UntypedActor.Context.GetLogger();
         History = new PeerHistory(world.History, world.Replica, Membership, world.Settings, world.Metrics, Log);
@@ -141,8 +143,11 @@ internal sealed class Peer : UntypedActor, IWithTimers
     /// <param name="preferred">
     /// The successor that the last leader named; it gets the first vote unless this server's history is better.
     /// </param>
-    public void Look(string reason, Vote preferred = default)
+    /// <param name="cause">Why, for the console.</param>
+    public void Look(string reason, Vote preferred = default, PeerEventKind cause = PeerEventKind.ServiceEnded)
     {
+        if (Serving)
+            events.Add(cause, role!.Leader, successor: preferred.Leader, reason: reason);
         Log.Info("Server {0}: looking for a leader: {1}", World.Self, reason);
         withoutLeader ??= (Now, reason);
         BeginRole(new Looking(this, preferred));
@@ -212,7 +217,12 @@ internal sealed class Peer : UntypedActor, IWithTimers
     }
 
     /// <summary>A server was heard from.</summary>
-    public void Reached(int server) => unreachable.Remove(server);
+    public void Reached(int server)
+    {
+        if (unreachable.Contains(server))
+            events.Add(PeerEventKind.Reconnected, server);
+        unreachable.Remove(server);
+    }
 
     /// <summary>A server has said how things stand with it, perhaps from where the settings have it.</summary>
     public void Reached(Notification notification)
@@ -344,6 +354,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
         if (!serving || withoutLeader is not (var at, var reason))
             return;
         withoutLeader = null;
+        events.Add(PeerEventKind.Serving, role.Leader, role.Epoch);
         Metrics.Unavailable.Record(Now - at);
         if (role.Name == ServerRole.Leading)
             Metrics.LeaderUnavailable.Record(Now - at);
@@ -411,6 +422,8 @@ internal sealed class Peer : UntypedActor, IWithTimers
                 treeRequests.Dequeue()(snapshot.Tree);
                 break;
             case ServerUnreachable { Server: var server }:
+                if (!unreachable.Contains(server))
+                    events.Add(PeerEventKind.Disconnected, server);
                 unreachable.Add(server);
                 break;
             case GetPeerStatus:
@@ -504,6 +517,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
             DigestMismatches = Digests.Mismatches,
             MaxTreeBytes = World.Settings.Rules.MaxBytes,
             ReadOnly = ReadOnly,
+            Events = events.Latest,
         };
         return role?.Describe(status) ?? status;
     }

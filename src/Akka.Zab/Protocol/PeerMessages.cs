@@ -118,6 +118,9 @@ internal sealed record PeerStatus(
 
     /// <summary>On the leader: for how long it has led.</summary>
     public TimeSpan LeadsFor { get; init; }
+
+    /// <summary>The latest changes of leader and of connections, oldest first.</summary>
+    public IReadOnlyList<PeerEvent> Events { get; init; } = [];
 }
 
 /// <summary>How many transactions a learner's journal is behind the leader's history.</summary>

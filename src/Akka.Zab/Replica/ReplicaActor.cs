@@ -114,6 +114,9 @@ internal sealed partial class ReplicaActor : UntypedActor
             case GetWatches:
                 Sender.Tell(new WatchesOfSessions(WatchesOnData()));
                 break;
+            case FindWatches query:
+                Sender.Tell(FoundWatches.Of(Find(query)));
+                break;
             case GetReplicaStatus:
                 Sender.Tell(new ReplicaStatus(
                     _tree.LastZxid, _tree.Count, _tree.EphemeralCount, _tree.DataBytes, _watches.Count,
@@ -262,6 +265,17 @@ internal sealed partial class ReplicaActor : UntypedActor
         foreach (var (kind, path) in _toRegister) _watches.Add(kind, path, attachment.Connection);
         _late.Clear();
         _toRegister.Clear();
+    }
+
+    private IEnumerable<SessionWatch> Find(FindWatches query)
+    {
+        var found = query.Path is not null ? _watches.Covering(query.Path)
+            : _attachments.OfSession(query.Session) is { } session ? _watches.OfWatcher(session.Connection) : [];
+        foreach (var (path, watcher, kinds) in found)
+        {
+            if (_attachments.TryGet((int)watcher, out var attachment))
+                yield return new SessionWatch(attachment.SessionId, path, kinds);
+        }
     }
 
     private WatchOfSession[] WatchesOnData()

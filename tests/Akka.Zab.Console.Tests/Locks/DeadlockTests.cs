@@ -8,7 +8,7 @@ namespace Akka.Zab.Pages.Tests.Locks;
 public sealed class DeadlockTests
 {
     static string[] Find(params WaitQueue[] queues) =>
-        [.. Deadlock.Find(queues).Select(static deadlock => string.Join(" ", deadlock.Edges.Select(static edge => $"{edge.Waiting.Client}>{edge.For.Name}")))];
+        [.. WaitForGraph.Analyze(queues).Deadlocks.Select(static deadlock => string.Join(" ", deadlock.Edges.Select(static edge => $"{edge.Waiting.Client}>{edge.For.Name}")))];
 
     [Fact]
     public void Three_clients_wait_for_each_other()
@@ -20,9 +20,9 @@ public sealed class DeadlockTests
         ];
 
         Assert.Equal(["billing>customer shipping>stock orders>invoice"], Find(queues));
-        var deadlock = Assert.Single(Deadlock.Find(queues));
+        var deadlock = Assert.Single(WaitForGraph.Analyze(queues).Deadlocks);
         Assert.Equal("shipping", deadlock.Last.Waiting.Client);
-        Assert.Equal(["invoice", "customer", "stock"], Enumerable.Range(0, 3).Select(index => deadlock.HeldBy(index).Name));
+        Assert.Equal(["invoice", "customer", "stock"], Enumerable.Range(0, 3).Select(index => deadlock.Into(index).For.Name));
         Assert.Equal(
             [
                 (States.Noon, "orders", " acquired stock"),

@@ -51,7 +51,7 @@ public sealed class WaitQueueTests
             [One("a", 1, LockRules.Shared), One("b", 2, LockRules.Shared), One("c", 3), One("d", 4, LockRules.Shared)]);
 
         Assert.Equal(["a", "b"], queue.Holders.Select(static one => one.Client));
-        Assert.Equal(["b", "a"], queue.BlockersOf(queue.Waiting[0]).Select(static one => one.Client));
+        Assert.Equal(["a", "b"], queue.BlockersOf(queue.Waiting[0]).Select(static one => one.Client));
         Assert.Equal(["c"], queue.BlockersOf(queue.Waiting[1]).Select(static one => one.Client));
     }
 

@@ -39,6 +39,7 @@ public sealed partial class ConsoleTests
 
         await Expect(heading).ToHaveTextAsync(new Regex($"Server [^{leader}] leads"), _soon);
         await Expect(page.Locator(".ev li").Filter(new() { HasTextRegex = TookOver() })).ToHaveCountAsync(1);
+        await Expect(page.Locator(".ev li")).ToContainTextAsync(["became the leader", $"Server {leader}, the leader, was lost"]);
 
         // Names and data are shown as text, never as HTML.
         const string Name = "<img src=x onerror=alert(1)>";
@@ -53,8 +54,13 @@ public sealed partial class ConsoleTests
         var history = new HistoryPageChecks(page, address);
         await history.FindAndUndoAsync($"127.0.0.1:{ensemble.Ports[follower - 1]}");
 
-        ensemble.Kill((follower % 3) + 1);
+        var (clients, other) = (new ClientPageChecks(page, address), (follower % 3) + 1);
+        await clients.FindWatcherAsync($"127.0.0.1:{ensemble.Ports[other - 1]}", other, down: leader);
+        await clients.BreakDeadlockAsync($"127.0.0.1:{ensemble.Ports[other - 1]}");
+
+        ensemble.Kill(other);
         await Expect(page.Locator(".health")).ToContainTextAsync("no writes");
+        await clients.ExpectNoQuorumAsync();
         await history.ExpectUnavailableAsync("no quorum");
 
         await using var withoutHistory = await AdminServer.StartAsync("akka.zab.history.retention = 0", hasPages: true);

@@ -47,7 +47,10 @@ internal static class ServerMessages
             LatencyP99 = 7, LatencyP50 = 8, Memory = 9, MemoryLimit = 10, Disk = 11, DiskSize = 12, LeadsForMs = 13,
             Lags = [new LearnerLag(14, 15)],
         },
-        new GetClients(1),
-        new ServerClients(1, [new ConnectedClient(2, "10.0.0.1:3", 4, 5)], [new SessionDue(6, 7)]),
+        new GetClients(1, "/a", 2),
+        new ServerClients(1, [new ConnectedClient(2, "10.0.0.1:3", 4, 5)], [new SessionDue(6, 7)])
+        {
+            ListsWatches = true, OmittedWatches = 8, Watches = [new(9, "/a", Akka.Zab.Tree.WatchKind.Recursive)],
+        },
     ];
 }

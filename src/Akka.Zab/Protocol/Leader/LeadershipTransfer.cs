@@ -102,7 +102,7 @@ internal sealed class LeadershipTransfer(
     /// <summary>Ends every link with the name of the successor, if there is one.</summary>
     public void AnnounceEnd()
     {
-        var reason = stopper is null ? "this server steps down" : "this server stops";
+        var reason = stopper is null ? "this server steps down" : LinkBroken.Stopping;
         foreach (var learner in learners.All)
             learner.Send(new LinkBroken(learner.Link, reason, successor));
         stopper?.Tell(new LeadIsLeft(successor), Peer.Me);

@@ -87,7 +87,7 @@ internal sealed class Following : PeerRole
                 Peer.Otherwise(unreachable);
                 peerAcks.OnUnreachable(unreachable.Server);
                 if (unreachable.Server == Leader)
-                    Peer.Look($"the leader, server {Leader}, cannot be reached");
+                    Peer.Look($"the leader, server {Leader}, cannot be reached", cause: PeerEventKind.LeaderLost);
                 break;
             case SubmitWrites writes:
                 forwarder.Add(writes);
@@ -238,7 +238,8 @@ internal sealed class Following : PeerRole
         var preferred = broken.Successor == 0 || Phase != JoinPhase.Serving
             ? default
             : new Vote(broken.Successor, History.LastZxid, History.CurrentEpoch);
-        Peer.Look($"server {Leader} ended the link: {broken.Reason}", preferred);
+        var cause = broken.Reason == LinkBroken.Stopping ? PeerEventKind.LeaderStopping : PeerEventKind.ServiceEnded;
+        Peer.Look($"server {Leader} ended the link: {broken.Reason}", preferred, cause);
     }
 
     private void OnUpToDate(UpToDate upToDate)
@@ -346,7 +347,7 @@ internal sealed class Following : PeerRole
     private void OnTick()
     {
         if (Phase > JoinPhase.Joining && Peer.Now - link.Heard > Settings.Tick * Settings.SyncLimit)
-            Peer.Look($"nothing was heard from server {Leader} for {Settings.SyncLimit} ticks");
+            Peer.Look($"nothing was heard from server {Leader} for {Settings.SyncLimit} ticks", cause: PeerEventKind.LeaderLost);
         else if (join.IsStuck)
             Peer.Look($"joining server {Leader} made no progress for {Settings.InitLimit} ticks");
     }

@@ -46,7 +46,11 @@ internal static partial class ProtocolVersion
 /// <param name="Link">The link that is over.</param>
 /// <param name="Reason">Why, for the log.</param>
 /// <param name="Successor">From a leader that hands over: the server to vote for; otherwise 0.</param>
-internal sealed record LinkBroken(long Link, string Reason, int Successor = 0) : IServerMessage;
+internal sealed record LinkBroken(long Link, string Reason, int Successor = 0) : IServerMessage
+{
+    /// <summary>The reason of a leader that shuts down. Other servers compare it, so it must not change.</summary>
+    public const string Stopping = "this server stops";
+}
 
 /// <summary>Learner, first: it wants to follow. FOLLOWERINFO and OBSERVERINFO.</summary>
 /// <param name="Version">The newest version of the protocol that the learner speaks.</param>

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Serialization;
 using Akka.Zab.Client.Codecs;
+using Akka.Zab.Replica;
 using static Akka.Zab.Client.Codecs.MessageFormat;
 
 namespace Akka.Zab.Protocol;
@@ -89,12 +90,17 @@ internal static class ServerMessageRegistry
                 LeadsForMs = f.Int64(m.LeadsForMs),
                 Lags = f.List(m.Lags, static (f, lag) => f.Group(lag, static (f, lag) => new LearnerLag(f.Int32(lag.Server), f.Int64(lag.Txns)))),
             }),
-        Of<GetClients>("tell-clients/1", (f, m) => new(f.Int32(m.Asker))),
+        Of<GetClients>("tell-clients/1", (f, m) => new(f.Int32(m.Asker), f.TextOrNull(m.WatchedPath), f.Int64(m.WatchingSession))),
         Of<ServerClients>("clients/1", (f, m) => new(
             f.Int32(m.Server),
             f.List(m.Clients, static (f, one) => f.Group(one, static (f, one) => new ConnectedClient(
                 f.Int64(one.Session), f.Text(one.Remote), f.Int64(one.ForMs), f.Int32(one.Watches)))),
-            f.List(m.Due, static (f, one) => f.Group(one, static (f, one) => new SessionDue(f.Int64(one.Session), f.Int64(one.InMs)))))),
+            f.List(m.Due, static (f, one) => f.Group(one, static (f, one) => new SessionDue(f.Int64(one.Session), f.Int64(one.InMs)))))
+            {
+                ListsWatches = f.Flag(m.ListsWatches), OmittedWatches = f.Int32(m.OmittedWatches),
+                Watches = f.List(m.Watches, static (f, one) => f.Group(one, static (f, one) => new SessionWatch(
+                    f.Int64(one.Session), f.Text(one.Path), (Tree.WatchKind)f.Int32((int)one.Kinds)))),
+            }),
     ]);
 
     private static Vote Vote(FieldCodec f, Vote m) => new(f.Int32(m.Leader), f.Int64(m.Zxid), f.Int32(m.Epoch));

@@ -44,6 +44,31 @@ internal sealed class WatchIndex
         }
     }
 
+    public IEnumerable<(string Path, long Watcher, WatchKind Kinds)> On(string path, WatchKind kinds)
+    {
+        for (var at = paths.GetValueOrDefault(path)?.First ?? None; at != None; at = entries[at].NextOfPath)
+        {
+            if ((entries[at].Kinds & kinds) != 0)
+                yield return (path, entries[at].Watcher.Id, entries[at].Kinds & kinds);
+        }
+    }
+
+    public IEnumerable<(string Path, long Watcher, WatchKind Kinds)> OfWatcher(long watcherId)
+    {
+        for (var at = watchers.GetValueOrDefault(watcherId)?.First ?? None; at != None; at = entries[at].NextOfWatcher)
+            yield return (entries[at].Path.Path, watcherId, entries[at].Kinds);
+    }
+
+    public IEnumerable<(string Path, long Watcher, WatchKind Kinds)> Above(string path)
+    {
+        while (recursive > 0 && path.Length > 1)
+        {
+            path = path[..Math.Max(1, path.LastIndexOf('/'))];
+            foreach (var watch in On(path, WatchKind.Recursive))
+                yield return watch;
+        }
+    }
+
     public void Add(WatchKind kinds, string path, long watcherId)
     {
         ref var watched = ref CollectionsMarshal.GetValueRefOrAddDefault(paths, path, out _);

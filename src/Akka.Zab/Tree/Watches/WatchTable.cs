@@ -47,6 +47,13 @@ internal sealed class WatchTable
     /// <summary>Paths and watchers of the watches of these kinds, path by path.</summary>
     public IEnumerable<(string Path, long Watcher)> Of(WatchKind kinds) => index.Of(kinds);
 
+    /// <summary>Lists the watches on a path, and the recursive ones on its ancestors.</summary>
+    public IEnumerable<(string Path, long Watcher, WatchKind Kinds)> Covering(string path) =>
+        index.On(path, WatchKind.All).Concat(index.Above(path));
+
+    /// <summary>Lists the watches of a connection.</summary>
+    public IEnumerable<(string Path, long Watcher, WatchKind Kinds)> OfWatcher(long watcher) => index.OfWatcher(watcher);
+
     /// <summary>Leaves a watch. To leave one that is there already changes nothing.</summary>
     public void Add(WatchKind kind, string path, long watcher) => index.Add(kind, path, watcher);
 

@@ -1,0 +1,100 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Akka.Zab.Client.Recipes;
+using Akka.Zab.Pages.Frame;
+
+namespace Akka.Zab.Pages.Locks;
+
+/// <summary>Recognizes our, Curator's and kazoo's recipes. Each recipe takes its znodes out of those that are left.</summary>
+/// <param name="tree">The tree.</param>
+/// <param name="left">The ephemeral znodes that no recipe has taken, by parent path.</param>
+internal sealed partial class RecipeReader(VisibleTree tree, Dictionary<string, List<Ephemeral>> left)
+{
+    const string KazooMutex = "-__lock__";
+
+    /// <summary>Takes all wait queues. Semaphores go first, because they contain locks.</summary>
+    public List<WaitQueue> TakeQueues() =>
+    [
+        .. left.Keys.Select(TakeSemaphore).Concat(left.Keys.Select(TakeKazooSemaphore)).Concat(left.Keys.Select(TakeLock)).OfType<WaitQueue>(),
+    ];
+
+    /// <summary>Our semaphore has <c>given</c> and <c>waiting</c>; Curator's, which ours also joins, has <c>leases</c> and <c>locks</c>.</summary>
+    WaitQueue? TakeSemaphore(string parent)
+    {
+        if (!parent.EndsWith("/given", StringComparison.Ordinal) && !parent.EndsWith("/leases", StringComparison.Ordinal)) return null;
+        var path = parent[..parent.LastIndexOf('/')];
+        var (given, leases) = (Take($"{path}/given", ParsePermit), Take($"{path}/leases", ParsePermit));
+        if (given.Count + leases.Count == 0) return null;
+        var permits = given.Concat(leases).Select(static one => NodeTags.PermitsOf(one.WaitNode)).FirstOrDefault(static count => count > 0);
+        var (forPermit, forLease) = (Take($"{path}/waiting", WaitNode.Parse), Take($"{path}/locks", WaitNode.Parse));
+        RemoveRequested(given, forPermit);
+        RemoveRequested(leases, forLease);
+        // Our permit is held only with its mirror among the leases, which must not count twice.
+        leases.RemoveAll(static one => NodeTags.PermitsOf(one.WaitNode) is not null);
+        foreach (var waiter in forLease)
+            if (given.FindLast(one => one.Session == waiter.Session) is { } unmirrored) given.Remove(unmirrored);
+        return WaitQueue.OfSemaphore(path, [.. given, .. leases], [.. forLease, .. forPermit], permits);
+    }
+
+    /// <summary>The first waiter creates its permit before it may use it.</summary>
+    static void RemoveRequested(List<Contender> permits, List<Contender> waiters)
+    {
+        if (waiters is [var first, ..] && permits.FindLast(one => one.Session == first.Session && one.Zxid > first.Zxid) is { } requested)
+            permits.Remove(requested);
+    }
+
+    static WaitNode? ParsePermit(string name) =>
+        WaitNode.ParseLease(name) is { Kind: LockRules.Shared } node && !name.Contains(NodeTags.Reader, StringComparison.Ordinal) ? node : null;
+
+    /// <summary>kazoo's leases have random names. Their parent usually stores their limit, and the waiters queue in a sibling lock.</summary>
+    WaitQueue? TakeKazooSemaphore(string parent)
+    {
+        var path = parent.EndsWith(KazooMutex, StringComparison.Ordinal) ? parent[..^KazooMutex.Length] : parent;
+        if (path.Length == 0 || tree.StatOf(path + KazooMutex) is null || tree.DataOf(path) is not { } pool) return null;
+        var leases = Take(path, static name => KazooLease().IsMatch(name) ? new WaitNode(name, LockRules.Shared, 0) : null);
+        var waiters = Take(path + KazooMutex, WaitNode.Parse);
+        int? permits = int.TryParse(pool.Data.AsSpan(), CultureInfo.InvariantCulture, out var stated) && stated > 0 ? stated : null;
+        return leases.Count + waiters.Count == 0 ? null : WaitQueue.OfSemaphore(path, leases, waiters, permits);
+    }
+
+    WaitQueue? TakeLock(string path)
+    {
+        var kinds = left[path].Select(KindOf).ToHashSet();
+        // kazoo's election and Curator's leader selector are plain locks, so only the path can tell.
+        var isElection = kinds.Contains(RecipeKind.Election) || (!kinds.Contains(RecipeKind.Lock) && ElectionPath().IsMatch(path));
+        var all = Take(path, WaitNode.Parse);
+        return all.Count == 0 ? null : WaitQueue.Of(path, isElection ? RecipeKind.Election : RecipeKind.Lock, all);
+    }
+
+    /// <summary>Returns the recipe that a znode proves; null if it fits both a lock and an election.</summary>
+    static RecipeKind? KindOf(Ephemeral znode) => LockNode.Parse(znode.Name) switch
+    {
+        null => null,
+        { Kind: RecipeKind.Election } => RecipeKind.Election,
+        { WaitNode.Kind: not LockRules.Exclusive } => RecipeKind.Lock,
+        _ when znode.Name.Contains(NodeTags.Writer, StringComparison.Ordinal) => RecipeKind.Lock,
+        // Our earlier releases do not tag their nodes, but only their candidates store a name.
+        _ when WaitNode.ParseOwn(znode.Name) is not null && znode.HasCustomData => RecipeKind.Election,
+        _ => null,
+    };
+
+    /// <summary>Takes the children that <paramref name="parse"/> recognizes, oldest first.</summary>
+    List<Contender> Take(string parent, Func<string, WaitNode?> parse)
+    {
+        var taken = new List<Contender>();
+        left.GetValueOrDefault(parent)?.RemoveAll(znode =>
+        {
+            if (parse(znode.Name) is not { } node) return false;
+            taken.Add(znode.As(node));
+            return true;
+        });
+        return [.. taken.OrderBy(static one => one.Zxid)];
+    }
+
+    [GeneratedRegex("^[0-9a-f]{32}$")]
+    private static partial Regex KazooLease();
+
+    // The words also count as parts of a name in camel case.
+    [GeneratedRegex("((?<![A-Za-z])|(?<=[a-z])(?=[A-Z]))(?i:elect(ion(s|path)?)?|leader(s|ship)?|latch)(?![a-z])|/(master|primary)$")]
+    private static partial Regex ElectionPath();
+}

@@ -1,0 +1,62 @@
+using Akka.Zab.Client;
+using Akka.Zab.Client.Recipes;
+using Microsoft.Playwright;
+using static Microsoft.Playwright.Assertions;
+
+namespace Akka.Zab.Server.Tests.Admin;
+
+/// <summary>The steps of <see cref="ConsoleTests"/> on watchers, sessions and locks.</summary>
+internal sealed class ClientPageChecks(IPage page, Uri address)
+{
+    static readonly ZabClientOptions _options = new() { SessionTimeout = TimeSpan.FromSeconds(40) };
+
+    /// <summary>Follows a watcher on another server to its session, while a third server is down.</summary>
+    public async Task FindWatcherAsync(string clientPort, int server, int down)
+    {
+        await using var zab = await ZabClient.ConnectAsync(clientPort, _options);
+        await zab.GetChildrenAsync("/zookeeper", watch: true);
+        await OpenAsync("tree?at=/zookeeper");
+        var watches = page.Locator("#watches");
+        await Expect(watches).ToContainTextAsync($"0x{zab.SessionId:x} children, on server {server}");
+        await Expect(watches).ToContainTextAsync($"No answer from server {down}.");
+        await watches.Locator("a").ClickAsync();
+        await Expect(watches.Locator("a")).ToHaveTextAsync("/zookeeper");
+    }
+
+    /// <summary>Deadlocks two clients on a lock and a semaphore, and expects the button to wake both.</summary>
+    public async Task BreakDeadlockAsync(string clientPort)
+    {
+        await using var first = await ZabClient.ConnectAsync(clientPort, _options);
+        await using var second = await ZabClient.ConnectAsync(clientPort, _options);
+        await new ZabMutex(first, "/stock").AcquireAsync();
+        await new ZabSemaphore(second, "/pool", 1).AcquireAsync();
+        var survivor = new ZabSemaphore(first, "/pool", 1).AcquireAsync();
+        await OpenAsync("locks");
+        await Expect(page.Locator("#locks .w")).ToHaveCountAsync(1);
+        var victim = new ZabMutex(second, "/stock").AcquireAsync();
+
+        await page.Locator(".dead button.main").ClickAsync();
+        await page.Locator(".mud-dialog button.risk").ClickAsync();
+
+        await survivor.WaitAsync(_options.SessionTimeout);
+        await Assert.ThrowsAsync<SessionExpiredException>(() => victim.WaitAsync(_options.SessionTimeout));
+        await Expect(page.Locator("h1")).ToContainTextAsync("No deadlock found");
+    }
+
+    public async Task ExpectNoQuorumAsync()
+    {
+        foreach (var name in (string[])["locks", "sessions", "tree"])
+        {
+            await page.Locator($"nav a[href={name}]").ClickAsync();
+            await Expect(page.Locator($"nav a.active[href={name}]")).ToHaveCountAsync(1);
+            await Expect(page.Locator(".stale")).ToContainTextAsync("No quorum");
+            await Expect(page.Locator("main .calm, main .ok")).ToHaveCountAsync(0);
+        }
+    }
+
+    async Task OpenAsync(string link)
+    {
+        await page.GotoAsync($"{address}{link}");
+        await Expect(page.Locator("[data-live]")).ToHaveCountAsync(1);
+    }
+}
