@@ -78,7 +78,7 @@ internal sealed class Scene
                 break;
             default:
                 Create(path, data: $"{permits}").Create($"{path}-__lock__");
-                if (ahead >= permits) Enqueue($"{path}-__lock__", session);
+                if (ahead >= permits) Create($"{path}-__lock__/{id}__lock__{_zxid:D10}", session, $"b'c{session}'");
                 else Create($"{path}/{id}", session, $"c{session}");
                 break;
         }
