@@ -1,17 +1,25 @@
 using System.Globalization;
 using Akka.Zab.Client.Transport;
+using Akka.Zab.Server.Cli.Connections;
 
 namespace Akka.Zab.Server.Cli;
 
 /// <summary>What a server says of itself in its answers to <c>srvr</c> and <c>mntr</c>.</summary>
 /// <param name="Address">Host and port that were asked.</param>
-/// <param name="Role">leader, follower or observer; <c>not serving</c>, <c>read-only</c>, or
+/// <param name="Role">leader, follower or observer; <c>not serving</c>, <c>read-only</c>, <c>TLS error</c> or
 /// <c>unreachable</c>.</param>
 internal sealed record ServerReport(string Address, string Role)
 {
     public const string NotServing = "not serving";
     public const string ReadOnly = "read-only";
     public const string Unreachable = "unreachable";
+    public const string TlsError = "TLS error";
+
+    /// <summary>Why the server did not answer; null if it did.</summary>
+    public string? Failure { get; init; }
+
+    /// <summary>The voters that are in sync with this leader; null if it does not say.</summary>
+    public long? SyncedFollowers { get; init; }
 
     public long Zxid { get; init; }
     public long Sessions { get; init; }
@@ -27,21 +35,34 @@ internal sealed record ServerReport(string Address, string Role)
     public long Epoch { get; init; }
 
     /// <summary>Whether it has a leader; one that lets clients only read has none.</summary>
-    public bool Serves => Role is not (NotServing or ReadOnly or Unreachable);
+    public bool Serves => Role is not (NotServing or ReadOnly or Unreachable or TlsError);
 
     public bool Leads => Role is "leader" or "standalone";
 
-    /// <summary>Asks the server at <paramref name="address"/>.</summary>
-    public static async Task<ServerReport> AskAsync(string address, TimeSpan timeout, CancellationToken stop)
+    /// <summary>Asks the server at <paramref name="address"/> over plaintext.</summary>
+    public static Task<ServerReport> AskAsync(string address, TimeSpan timeout, CancellationToken stop) => AskAsync(address, null, timeout, stop);
+
+    /// <summary>Asks the server at <paramref name="address"/>, with TLS if there are settings.</summary>
+    public static async Task<ServerReport> AskAsync(string address, ClientTls? tls, TimeSpan timeout, CancellationToken stop)
     {
         var server = ConnectString.ParseServer(address);
-        var srvr = await WordClient.AskAsync(server.Host, server.Port, "srvr", timeout, stop);
-        if (srvr is null) return new ServerReport(address, Unreachable);
-        var report = FromSrvr(address, srvr);
+        var srvr = await WordClient.AskAsync(server, "srvr", tls, timeout, stop);
+        if (srvr.Text is null) return Failed(address, srvr);
+        var report = FromSrvr(address, srvr.Text);
         if (!report.Serves) return report;
-        var mntr = await WordClient.AskAsync(server.Host, server.Port, "mntr", timeout, stop);
-        return mntr is null ? report : report.WithMntr(mntr);
+        var mntr = await WordClient.AskAsync(server, "mntr", tls, timeout, stop);
+        return mntr.Text is null ? report : report.WithMntr(mntr.Text);
     }
+
+    /// <summary>The report of a server that did not answer.</summary>
+    public static ServerReport Failed(string address, WordAnswer answer) =>
+        new(address, answer.IsTlsFailure ? TlsError : Unreachable) { Failure = answer.Failure };
+
+    /// <summary>Returns one sentence for each cause of failure, with the servers that have it.</summary>
+    public static string DescribeFailures(IEnumerable<ServerReport> reports) => string.Join(' ', reports
+        .Where(static report => report.Failure is not null)
+        .GroupBy(static report => report.Failure, static report => report.Address)
+        .Select(static cause => $"{string.Join(", ", cause)}: {cause.Key}."));
 
     /// <summary>Reads the answer to <c>srvr</c>.</summary>
     public static ServerReport FromSrvr(string address, string srvr)
@@ -83,6 +104,7 @@ internal sealed record ServerReport(string Address, string Role)
             Sessions = Number(values.GetValueOrDefault("zk_global_sessions"))
                 + Number(values.GetValueOrDefault("zk_local_sessions")),
             Epoch = values.TryGetValue("zk_peer_epoch", out var epoch) ? Number(epoch) : Epoch,
+            SyncedFollowers = values.TryGetValue("zk_synced_followers", out var synced) ? Number(synced) : null,
         };
     }
 

@@ -2,42 +2,70 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
 using Akka.Zab.Client.Transport;
+using Akka.Zab.Server.Cli.Connections;
+using Akka.Zab.Server.Cli.Status;
 using Spectre.Console;
 
 namespace Akka.Zab.Server.Cli;
 
-/// <summary><c>zab status</c>: prints the state of each server.</summary>
+/// <summary><c>zab status</c>: prints the state of each server, and whether one of them can stop.</summary>
 internal static class StatusCommand
 {
     static readonly TimeSpan _timeout = TimeSpan.FromSeconds(2);
 
+    // The first handshake of a process also loads the TLS library and the machine's CAs.
+    static readonly TimeSpan _tlsTimeout = TimeSpan.FromSeconds(5);
+
     public static Command Create()
     {
-        var servers = new Option<string>("--servers")
+        var connection = new ConnectionOptions();
+        var canStop = new Option<int?>("--can-stop")
         {
-            Description = "Client addresses of the servers, separated by commas.",
-            HelpName = "host:port,...",
-            DefaultValueFactory = _ => EnsembleSession.DefaultServers,
+            Description = "Exit with 0 only if the other servers keep a quorum without this one. List all members in --servers.",
+            HelpName = "ID",
         };
         var json = new Option<bool>("--json") { Description = "Print JSON." };
-        var command = new Command("status", "Shows role, epoch, zxid, sessions, znodes and latency of each server.")
+        var command = new Command("status", "Shows role, epoch, zxid, sessions, znodes and latency of each server.") { canStop, json };
+        foreach (var option in connection.All) command.Options.Add(option);
+        command.SetAction((parsed, stop) =>
         {
-            servers, json,
-        };
-        command.SetAction((parsed, stop) => RunAsync(parsed.GetRequiredValue(servers), parsed.GetValue(json), stop));
+            var tls = connection.Tls(parsed);
+            var survey = new EnsembleSurvey(Addresses(connection.Servers(parsed)), tls, tls is null ? _timeout : _tlsTimeout);
+            return parsed.GetValue(canStop) is { } id
+                ? CheckStopAsync(survey, id, parsed.GetValue(json), stop)
+                : ShowAsync(survey, parsed.GetValue(json), stop);
+        });
         return command;
     }
 
-    static async Task<int> RunAsync(string servers, bool json, CancellationToken stop)
+    static async Task<int> ShowAsync(EnsembleSurvey survey, bool json, CancellationToken stop)
     {
-        var addresses = Addresses(servers);
-        var reports = await Task.WhenAll(addresses.Select(address => ServerReport.AskAsync(address, _timeout, stop)));
-
-        if (json) WriteJson(reports);
+        var reports = await survey.ReportsAsync(stop);
+        if (json) WriteJson(writer => Write(writer, reports));
         else WriteTable(reports);
-        if (reports.All(report => report.Role == ServerReport.Unreachable))
-            throw new RefusedException($"No server answers at {string.Join(", ", addresses)}.");
+        ReportFailures(reports, json);
         return ExitCode.Ok;
+    }
+
+    static async Task<int> CheckStopAsync(EnsembleSurvey survey, int id, bool json, CancellationToken stop)
+    {
+        var members = await survey.MembersAsync(stop);
+        var reports = members.Select(static member => member.Report).ToArray();
+        var decision = StopDecision.Decide(id, members);
+        if (json) WriteJson(writer => Write(writer, decision, reports));
+        ReportFailures(reports, json);
+        if (!decision.CanStop) throw new RefusedException(decision.Reason);
+        if (!json) Console.WriteLine(decision.Reason);
+        return ExitCode.Ok;
+    }
+
+    /// <exception cref="RefusedException">No server answered.</exception>
+    static void ReportFailures(ServerReport[] reports, bool json)
+    {
+        var failures = ServerReport.DescribeFailures(reports);
+        if (reports.All(static report => report.Failure is not null))
+            throw new RefusedException($"No server answers at {string.Join(", ", reports.Select(static report => report.Address))}. {failures}");
+        if (!json && failures.Length > 0) Console.Error.WriteLine(failures);
     }
 
     static IReadOnlyList<string> Addresses(string servers)
@@ -79,16 +107,28 @@ internal static class StatusCommand
         CultureInfo.InvariantCulture,
         $"{report.LatencyMinMs:0}/{report.LatencyAverageMs:0.0##}/{report.LatencyMaxMs:0} ms");
 
-    static void WriteJson(ServerReport[] reports)
+    static void WriteJson(Action<Utf8JsonWriter> write)
     {
         using var output = Console.OpenStandardOutput();
-        using (var writer = new Utf8JsonWriter(output, new JsonWriterOptions { Indented = true }))
-        {
-            writer.WriteStartArray();
-            foreach (var report in reports) Write(writer, report);
-            writer.WriteEndArray();
-        }
+        using (var writer = new Utf8JsonWriter(output, new JsonWriterOptions { Indented = true })) write(writer);
         output.WriteByte((byte)'\n');
+    }
+
+    static void Write(Utf8JsonWriter writer, StopDecision decision, ServerReport[] reports)
+    {
+        writer.WriteStartObject();
+        writer.WriteBoolean("canStop", decision.CanStop);
+        writer.WriteString("reason", decision.Reason);
+        writer.WritePropertyName("servers");
+        Write(writer, reports);
+        writer.WriteEndObject();
+    }
+
+    static void Write(Utf8JsonWriter writer, ServerReport[] reports)
+    {
+        writer.WriteStartArray();
+        foreach (var report in reports) Write(writer, report);
+        writer.WriteEndArray();
     }
 
     static void Write(Utf8JsonWriter writer, ServerReport report)
@@ -97,6 +137,7 @@ internal static class StatusCommand
         writer.WriteString("server", report.Address);
         writer.WriteString("role", report.Role);
         writer.WriteBoolean("serving", report.Serves);
+        if (report.Failure is not null) writer.WriteString("error", report.Failure);
         if (report.Serves)
         {
             writer.WriteNumber("epoch", report.Epoch);

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Akka.Zab.Client;
 
 namespace Akka.Zab.Server.Cli;
@@ -10,11 +11,19 @@ internal static class UsageErrors
     public static IEnumerable<string> Of(ParseResult parsed)
     {
         var unknown = parsed.UnmatchedTokens;
+        // The parser reads a misspelt option as an argument. What is left over is then its value, which may be a password.
+        var misspelt = parsed.Tokens.TakeWhile(static token => token.Type != TokenType.DoubleDash).FirstOrDefault(token =>
+            token.Value is ['-', '-', _, ..] && parsed.CommandResult.Children.OfType<ArgumentResult>().Any(argument => argument.Tokens.Contains(token)));
+        if (misspelt is not null)
+        {
+            yield return Unknown(misspelt.Value, parsed.CommandResult.Command);
+            yield break;
+        }
         for (var i = 0; i < unknown.Count; i++)
         {
             // Tokens after an unknown option or command are its arguments, and not errors of their own.
             if (i == 0 || IsOption(unknown[i])
-                || (!IsOption(unknown[i - 1]) && parsed.CommandResult.Command.Subcommands.Count == 0)) yield return Unknown(unknown[i], parsed.CommandResult.Command);
+                || (!IsOption(unknown[i - 1]) && parsed.CommandResult.Command.Subcommands.Count == 0)) yield return Unexpected(unknown[i], parsed);
         }
         foreach (var error in parsed.Errors)
         {
@@ -23,6 +32,11 @@ internal static class UsageErrors
             if (!isReported) yield return error.Message;
         }
     }
+
+    static string Unexpected(string token, ParseResult parsed) =>
+        !IsOption(token) && parsed.Tokens.Any(static given => given is { Type: TokenType.Option, Value: "--auth" or "--sasl" })
+            ? "There is an extra argument, which may be part of a password. Write a login as one word: 'USER:PASSWORD'."
+            : Unknown(token, parsed.CommandResult.Command);
 
     static string Unknown(string token, Command command)
     {
@@ -34,7 +48,7 @@ internal static class UsageErrors
                 ? $"\"{token}\" is not expected here; did you mean --config {token}?"
                 : $"\"{token}\" is not expected here.";
         }
-        var name = token.Split('=')[0];
+        var name = token.Split('=', ':')[0];
         var options = command.Options.Where(option => !option.Hidden).Select(option => option.Name).ToArray();
         var suggestion = options.FirstOrDefault(option => option.EndsWith($"-{name.TrimStart('-')}", StringComparison.OrdinalIgnoreCase))
             ?? Suggestion.For(name, options);

@@ -1,34 +1,114 @@
+using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Akka.Zab.Server.Cli.Connections;
 
 namespace Akka.Zab.Server.Cli;
+
+/// <summary>A server's answer to a four-letter word, or the reason why there is none.</summary>
+/// <param name="Text">The answer.</param>
+/// <param name="Failure">The reason, as a clause about the server.</param>
+/// <param name="IsTlsFailure">True if the server is up, but its TLS settings and the client's do not match.</param>
+internal sealed record WordAnswer(string? Text, string? Failure = null, bool IsTlsFailure = false);
 
 /// <summary>Asks a server one of ZooKeeper's four-letter words.</summary>
 internal static class WordClient
 {
-    /// <summary>The answer, or null if there was none in time.</summary>
-    public static async Task<string?> AskAsync(
-        string host, int port, string word, TimeSpan timeout, CancellationToken stop)
+    const byte TlsAlert = 21;
+
+    static readonly WordAnswer _closed = new(null, "it closed the connection without an answer; it may be at its connection limit, or this is no client port");
+
+    /// <summary>The answer over plaintext, or null if there was none in time.</summary>
+    public static async Task<string?> AskAsync(string host, int port, string word, TimeSpan timeout, CancellationToken stop) =>
+        (await AskOnceAsync(new DnsEndPoint(host, port), word, null, timeout, stop)).Text;
+
+    /// <summary>
+    /// Asks, with TLS if there are settings. A port that just closes the connection is asked the other way too, without
+    /// credentials, and only to name the cause.
+    /// </summary>
+    public static async Task<WordAnswer> AskAsync(DnsEndPoint server, string word, ClientTls? tls, TimeSpan timeout, CancellationToken stop)
+    {
+        var answer = await AskOnceAsync(server, word, tls, timeout, stop);
+        if (answer != _closed) return answer;
+        var other = await AskOnceAsync(server, word, tls is null ? new ClientTls(Authorities: []) : null, timeout, stop);
+        return other is { Text: null, IsTlsFailure: false } ? answer
+            : tls is null ? TlsFailure("this port requires TLS; use --tls, or --ca and --cert")
+            : TlsFailure("this port does not use TLS; connect to the TLS port, or leave out the TLS options and variables");
+    }
+
+    static async Task<WordAnswer> AskOnceAsync(DnsEndPoint server, string word, ClientTls? tls, TimeSpan timeout, CancellationToken stop)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
         limit.CancelAfter(timeout);
         try
         {
             using var client = new TcpClient { NoDelay = true };
-            await client.ConnectAsync(host, port, limit.Token);
-            var stream = client.GetStream();
-            await stream.WriteAsync(Encoding.ASCII.GetBytes(word), limit.Token);
-            using var answer = new MemoryStream();
-            await stream.CopyToAsync(answer, limit.Token);
-            return answer.Length == 0 ? null : Encoding.UTF8.GetString(answer.GetBuffer(), 0, (int)answer.Length);
+            await client.ConnectAsync(server.Host, server.Port, limit.Token);
+            await using var stream = new NetworkStream(client.Client);
+            return tls is null
+                ? await ExchangeAsync(stream, word, limit.Token) ?? _closed
+                : await ExchangeOverTlsAsync(stream, server.Host, word, tls, limit.Token);
         }
-        catch (Exception e) when (e is SocketException or IOException)
+        catch (SocketException e)
         {
-            return null;
+            return new WordAnswer(null, e.Message.TrimEnd('.'));
+        }
+        catch (IOException)
+        {
+            return _closed;
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
-            return null;
+            return new WordAnswer(null, $"no answer within {timeout.TotalSeconds:0} s");
         }
     }
+
+    static async Task<WordAnswer> ExchangeOverTlsAsync(Stream stream, string host, string word, ClientTls tls, CancellationToken stop)
+    {
+        // The cause of a failure depends on how far the handshake gets.
+        var failure = _closed;
+        var options = tls.CreateOptions();
+        options.TargetHost ??= host;
+        options.RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
+        {
+            if (certificate is X509Certificate2 presented)
+                failure = TlsFailure(errors == SslPolicyErrors.None ? tls.ExplainRejection() : tls.ExplainServerCertificate(host, presented, chain));
+            return errors == SslPolicyErrors.None;
+        };
+        await using var encrypted = new SslStream(stream);
+        try
+        {
+            await encrypted.AuthenticateAsClientAsync(options, stop);
+            return await ExchangeAsync(encrypted, word, stop) ?? failure;
+        }
+        catch (AuthenticationException e) when (failure == _closed && e.InnerException is not null)
+        {
+            return TlsFailure($"the TLS handshake failed: {e.GetBaseException().Message.TrimEnd('.')}");
+        }
+        catch (Exception e) when (e is AuthenticationException or IOException)
+        {
+            return failure;
+        }
+    }
+
+    static async Task<WordAnswer?> ExchangeAsync(Stream stream, string word, CancellationToken stop)
+    {
+        // A TLS port waits for the five bytes of a record header before it rejects plaintext.
+        await stream.WriteAsync(Encoding.ASCII.GetBytes($"{word}\n"), stop);
+        using var answer = new MemoryStream();
+        try
+        {
+            await stream.CopyToAsync(answer, stop);
+        }
+        catch (IOException) when (answer.Length > 0)
+        {
+            // A server that leaves the line feed unread resets the connection after its answer.
+        }
+        return answer.ToArray() is [not TlsAlert, ..] bytes ? new WordAnswer(Encoding.UTF8.GetString(bytes)) : null;
+    }
+
+    static WordAnswer TlsFailure(string reason) => new(null, reason, IsTlsFailure: true);
 }

@@ -62,7 +62,7 @@ internal sealed class LockCommand
         var path = parsed.GetRequiredValue(_path);
         // The parser reads a misspelt option as an argument.
         if (new[] { path, parsed.GetRequiredValue(_program)[0] }.FirstOrDefault(static word => word is ['-', '-', _, ..]) is { } option)
-            throw new RefusedException($"{option} is not an option of zab lock. See zab lock --help.", ExitCode.Usage);
+            throw new RefusedException($"{option.Split('=', ':')[0]} is not an option of zab lock. See zab lock --help.", ExitCode.Usage);
         var wait = parsed.GetValue(_wait) ?? double.PositiveInfinity;
         var run = new LockedRun(path, parsed.GetRequiredValue(_program), TimeSpan.FromSeconds(parsed.GetValue(_killAfter) ?? 10));
         var options = new ZabClientOptions

@@ -1,0 +1,45 @@
+using Akka.Zab.Client;
+using Akka.Zab.Client.Transport;
+
+namespace Akka.Zab.Server.Cli.Connections;
+
+/// <summary>
+/// Opens a command's session, and explains TLS failures. To a session, most of them look like a server without a leader. The word
+/// <c>srvr</c> tells them apart, because every server answers it.
+/// </summary>
+internal static class SessionConnector
+{
+    /// <summary>Connects. Gives up before the timeout if TLS fails with every server, because a retry cannot help.</summary>
+    /// <exception cref="RefusedException">No server accepted the client, and TLS failed with at least one.</exception>
+    public static async Task<ZabClient> ConnectAsync(string servers, ZabClientOptions options, ClientTls? tls, CancellationToken stop)
+    {
+        var addresses = ConnectString.Parse(servers).Servers;
+        var allFailed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var reports = new ServerReport?[addresses.Count];
+        using var attempt = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var diagnosis = DiagnoseAsync();
+        try
+        {
+            return await ZabClient.ConnectAsync(servers, options with { OnUnreachable = _ => allFailed.TrySetResult() }, attempt.Token);
+        }
+        catch (Exception e) when (e is OperationTimeoutException or OperationCanceledException && !stop.IsCancellationRequested && reports.Any(IsTlsFailure))
+        {
+            throw new RefusedException($"No server accepts the connection. {ServerReport.DescribeFailures(reports.OfType<ServerReport>())}");
+        }
+        finally
+        {
+            await attempt.CancelAsync();
+            await diagnosis.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        async Task DiagnoseAsync()
+        {
+            await allFailed.Task.WaitAsync(attempt.Token);
+            await Task.WhenAll(addresses.Select(
+                async (address, i) => reports[i] = await ServerReport.AskAsync(address, tls, options.ConnectTimeout, attempt.Token)));
+            if (reports.All(IsTlsFailure)) await attempt.CancelAsync();
+        }
+    }
+
+    static bool IsTlsFailure(ServerReport? report) => report?.Role == ServerReport.TlsError;
+}

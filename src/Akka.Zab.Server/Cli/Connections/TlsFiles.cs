@@ -1,0 +1,66 @@
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Akka.Configuration;
+using Akka.Zab.Client.Remoting;
+
+namespace Akka.Zab.Server.Cli.Connections;
+
+/// <summary>Reads the files of the TLS options, and throws a <see cref="RefusedException"/> for one that cannot be used.</summary>
+internal static class TlsFiles
+{
+    const string PasswordAdvice = "Give the password with --cert-password-file or ZAB_CERT_PASSWORD.";
+
+    public static X509Certificate2Collection ReadAuthorities(string file) =>
+        Read("--ca or ZAB_CA", file, static content => CertificateFiles.Authorities(content));
+
+    /// <summary>Reads a client certificate with its chain. The key file is used only if the certificate's file has no key.</summary>
+    public static SslStreamCertificateContext ReadCertificate(string file, string? keyFile, string? password)
+    {
+        var content = Read("--cert or ZAB_CERT", file, static content => content);
+        var pem = CertificateFiles.IsBinary(content) ? null : WithKey(CertificateFiles.Text(content), file, keyFile);
+        try
+        {
+            var own = CertificateFiles.Own(pem is null ? content : Encoding.UTF8.GetBytes(pem), password, X509KeyStorageFlags.DefaultKeySet);
+            return SslStreamCertificateContext.Create(own.Certificate, own.Others, offline: true);
+        }
+        catch (Exception e) when (e is CryptographicException or ArgumentException or NotSupportedException)
+        {
+            throw new RefusedException(pem switch
+            {
+                null => $"{file} cannot be read as PKCS #12: {e.Message.TrimEnd('.')}. {PasswordAdvice}",
+                _ when pem.Contains("Proc-Type: 4,ENCRYPTED", StringComparison.Ordinal) =>
+                    $"The private key of {file} has OpenSSL's legacy encryption. Convert it with: openssl pkcs8 -topk8 -in KEY -out NEW-KEY",
+                _ when pem.Contains("ENCRYPTED PRIVATE KEY-----", StringComparison.Ordinal) =>
+                    $"The private key of {file} is encrypted, and the password is missing or wrong, or it is another certificate's key. {PasswordAdvice}",
+                _ => $"The private key does not belong to the first certificate in {file}, or one of them is damaged.",
+            });
+        }
+    }
+
+    static string WithKey(string pem, string file, string? keyFile)
+    {
+        if (!pem.Contains("BEGIN CERTIFICATE-----", StringComparison.Ordinal)) throw new RefusedException($"{file} has no certificate as PEM or PKCS #12.");
+        if (HasKey(pem)) return pem;
+        if (keyFile is null) throw new RefusedException($"{file} has no private key. Name the key's file with --key or ZAB_KEY.");
+        var key = Read("--key or ZAB_KEY", keyFile, CertificateFiles.Text);
+        return HasKey(key) ? $"{pem}\n{key}" : throw new RefusedException($"{keyFile} has no private key as PEM.");
+    }
+
+    static bool HasKey(string pem) => pem.Contains("PRIVATE KEY-----", StringComparison.Ordinal);
+
+    static T Read<T>(string source, string file, Func<byte[], T> parse)
+    {
+        // An error about the file would print the key as its name.
+        if (file.Contains("-----BEGIN", StringComparison.Ordinal)) throw new RefusedException($"{source} must be the name of a file, not its content.");
+        try
+        {
+            return CertificateFiles.Read(source, file, parse)();
+        }
+        catch (ConfigurationException e)
+        {
+            throw new RefusedException(Refusals.Sentence(e));
+        }
+    }
+}

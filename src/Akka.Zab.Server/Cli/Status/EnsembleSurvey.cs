@@ -1,0 +1,38 @@
+using Akka.Zab.Client.Transport;
+using Akka.Zab.Server.Cli.Connections;
+
+namespace Akka.Zab.Server.Cli.Status;
+
+/// <summary>Collects the reports of several servers.</summary>
+/// <param name="addresses">Their client addresses.</param>
+/// <param name="tls">The TLS settings; null for plaintext.</param>
+/// <param name="timeout">The timeout of each word.</param>
+internal sealed class EnsembleSurvey(IReadOnlyList<string> addresses, ClientTls? tls, TimeSpan timeout)
+{
+    const int CatchUpAttempts = 5;
+    static readonly TimeSpan _catchUpPause = TimeSpan.FromMilliseconds(200);
+
+    public Task<ServerReport[]> ReportsAsync(CancellationToken stop) =>
+        Task.WhenAll(addresses.Select(address => ServerReport.AskAsync(address, tls, timeout, stop)));
+
+    /// <summary>
+    /// Collects the input of a <see cref="StopDecision"/>. Under load every follower is slightly behind, so it gets a second to
+    /// reach the zxid that the leader had at the start.
+    /// </summary>
+    public async Task<MemberReport[]> MembersAsync(CancellationToken stop)
+    {
+        var reports = await ReportsAsync(stop);
+        var target = reports.FirstOrDefault(static report => report.Leads)?.Zxid;
+        return await Task.WhenAll(reports.Select(async report =>
+        {
+            for (var attempt = 0; attempt < CatchUpAttempts && report.Serves && report.Zxid < target; attempt++)
+            {
+                await Task.Delay(_catchUpPause, stop);
+                report = await ServerReport.AskAsync(report.Address, tls, timeout, stop);
+            }
+            if (!report.Serves) return new MemberReport(report);
+            var conf = await WordClient.AskAsync(ConnectString.ParseServer(report.Address), "conf", tls, timeout, stop);
+            return conf.Text is null ? new MemberReport(ServerReport.Failed(report.Address, conf)) : MemberReport.FromConf(report, conf.Text);
+        }));
+    }
+}
