@@ -53,11 +53,9 @@ internal sealed record TlsPortSettings(
                 reader.Text("client-port.tls.revoked"))
             {
                 AuthoritiesPassword = reader.Text("client-port.tls.authorities-password"),
-                Certificate = Optional("client-port.tls.certificate.path"),
-                CertificatePassword = Optional("client-port.tls.certificate.password"),
+                Certificate = reader.Text("client-port.tls.certificate.path"),
+                CertificatePassword = reader.Text("client-port.tls.certificate.password"),
             }
             : null;
-
-        string Optional(string key) => reader.Has(key) ? reader.Text(key) : "";
     }
 }

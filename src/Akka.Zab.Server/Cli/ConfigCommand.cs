@@ -12,27 +12,21 @@ internal static class ConfigCommand
     {
         var file = new Argument<string>("file") { Description = "Configuration file of a ZooKeeper server, zoo.cfg." };
         var command = new Command("config", "Converts a zoo.cfg to HOCON and prints it.") { file };
-        command.SetAction(parsed => Run(parsed.GetRequiredValue(file)));
+        command.SetAction(parsed => Console.Write(Convert(parsed.GetRequiredValue(file))));
         return command;
     }
 
-    static int Run(string file)
+    /// <summary>Returns HOCON that <c>zab check</c> accepts.</summary>
+    /// <exception cref="RefusedException">The file is not a zoo.cfg, or no server could use it.</exception>
+    public static string Convert(string file)
     {
         var text = TextFile.Read(file);
         if (!ZooKeeperFile.IsOne(text)) throw new RefusedException($"{file} is not a zoo.cfg.");
-        try
-        {
-            var settings = ZooKeeperFile.Read(text, file);
-            var resolver = new HoconResolver(_ => null, _ => null);
-            resolver.Add(settings.Members);
-            Console.WriteLine($"# Converted from {Path.GetFileName(file)}, for \"zab server --config\".");
-            foreach (var note in settings.Notes) Console.WriteLine($"# {note}");
-            Console.Write(HoconWriter.Write(resolver.Resolve()));
-            return ExitCode.Ok;
-        }
-        catch (HoconException e)
-        {
-            throw new RefusedException(e.Message);
-        }
+        var given = GivenSettings.Read(
+            () => ZooKeeperFile.Read(text, file, new ServerIdentity(AssumesFirst: true)) with { ForServer = null },
+            new ServerOptions(file, Data: null, Sets: [], Log: null, UntilInputEnds: false));
+        if (ServerCheck.Of(given).Problems is [var problem, ..]) throw new RefusedException(problem);
+        var comments = given.Notes.Prepend($"Converted from {Path.GetFileName(file)}, for \"zab server --config\".");
+        return string.Concat(comments.Select(comment => $"# {comment.ReplaceLineEndings(" ")}\n")) + HoconWriter.Write(given.Settings);
     }
 }

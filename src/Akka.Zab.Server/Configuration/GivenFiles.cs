@@ -9,7 +9,11 @@ internal static partial class GivenFiles
 {
     /// <summary>Files that are not read until the server has started.</summary>
     public static readonly string[] Unread =
-        ["akka.remote.dot-netty.tcp.ssl.certificate.path", "akka.zab.client-port.tls.authorities", "akka.zab.client-port.tls.revoked"];
+    [
+        .. from section in TlsFiles.Sections
+           from key in (string[])["certificate.path", "authorities", "revoked"]
+           select $"{section}.{key}",
+    ];
 
     const string Principal = "akka.zab.sasl.kerberos.principal";
 
@@ -50,7 +54,8 @@ internal static partial class GivenFiles
         _ => null,
     };
 
-    static string? Text(SectionSetting settings, string name) => (settings.Find(name.Split('.')) as TextSetting)?.Text;
+    /// <summary>Returns a setting's text; null if it is not set.</summary>
+    public static string? Text(SectionSetting settings, string name) => (settings.Find(name.Split('.')) as TextSetting)?.Text;
 
     [GeneratedRegex(@"\$\w+|\$\(.*|%\w+%")]
     private static partial Regex Variable();

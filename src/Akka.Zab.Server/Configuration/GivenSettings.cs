@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Akka.Configuration;
 using Akka.Zab.Server.Configuration.Hocon;
+using Akka.Zab.Server.Configuration.ZooCfg;
 
 namespace Akka.Zab.Server.Configuration;
 
@@ -22,8 +23,9 @@ internal sealed partial record GivenSettings(
         {
             var file = readFile();
             var given = Resolve(file, options);
-            // The command line may override the server id in the myid file.
-            return file.ForServer is { } reread && given.ServerId() is { } id ? Resolve(reread(id), options) : given;
+            // The command line may override the server id in the myid file, and name a server whose line says 0.0.0.0.
+            var host = (given.Settings.Find("akka", "remote", "dot-netty", "tcp", "public-hostname") as TextSetting)?.Text;
+            return file.ForServer is { } reread && given.ServerId() is { } id ? Resolve(reread(new ServerIdentity(id, host)), options) : given;
         }
         catch (HoconException e)
         {

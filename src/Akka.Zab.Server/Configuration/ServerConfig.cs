@@ -56,7 +56,7 @@ internal static class ServerConfig
             akka.cluster.seed-nodes = [{{seeds}}]
             """));
         // A server that binds all addresses advertises the one in the member list.
-        return complete.GetString("akka.remote.dot-netty.tcp.hostname") is "0.0.0.0" or "::"
+        return complete.GetString("akka.remote.dot-netty.tcp.hostname") is "0.0.0.0" or "::" or "[::]"
             ? complete.WithFallback(ConfigurationFactory.ParseString(
                 $"akka.remote.dot-netty.tcp.public-hostname = \"{self.Host}\""))
             : complete;

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.Hosting;
 using Akka.Zab.Server.Configuration.Hocon;
 using Akka.Zab.ZooKeeper.Connections;
@@ -18,6 +19,9 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
 
     readonly Config _whole = Config.WithFallback(KnownSettings.ToConfig());
 
+    /// <summary>All four-letter words.</summary>
+    public static IEnumerable<string> KnownWords => PortSettings.WordsOf(["*"]).Select(FourLetterWords.NameOf);
+
     /// <summary>The name of the actor system.</summary>
     public string SystemName => Settings.Self.Address?.System ?? Settings.SystemName ?? MemberAddresses.DefaultSystemName;
 
@@ -31,7 +35,7 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
     public Address Address => HasRemoting
         ? new Address(
             IsEncrypted ? "akka.ssl.tcp" : "akka.tcp", SystemName,
-            Text("public-hostname") ?? Text("hostname") ?? "0.0.0.0",
+            SocketTransport.HostOf(Text("public-hostname") ?? Text("hostname") ?? "0.0.0.0"),
             _whole.GetInt($"{Tcp}.public-port") is > 0 and var port ? port : _whole.GetInt($"{Tcp}.port"))
         : new Address("akka", SystemName);
 
@@ -55,7 +59,8 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
         if (given.Problems is [var problem, ..]) throw new RefusedException(problem);
         try
         {
-            return Of(given);
+            var plan = Of(given);
+            return plan.FindZooKeepersData() is { } refusal ? throw new RefusedException(refusal) : plan;
         }
         catch (ConfigurationException e)
         {
@@ -73,7 +78,6 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
         RefuseUnknownDatabase(settings.Journal);
         RefuseUnknownDatabase(settings.Snapshots);
         GivenFiles.RefuseLikelyMistakes(given.Settings);
-        RefuseZooKeepersData(settings.DataFolder);
         var plan = new ServerPlan(given, settings, ServerConfig.Complete(config, settings));
         MemberSystem.Check(plan.Address, plan.Config, settings);
         plan.RefuseMissingCertificate();
@@ -108,7 +112,7 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
 
     void RefuseMissingCertificate()
     {
-        var isPort = Settings.TlsPort is not null;
+        var isPort = Settings.TlsPort is { Certificate: "" };
         if (!isPort && !(HasRemoting && IsEncrypted)) return;
         if (((string[])["path", "thumbprint", "thumpbrint", "common-name"]).All(key => Text($"ssl.certificate.{key}") is null))
             throw new ConfigurationException(
@@ -120,7 +124,7 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
 
     static void RefuseUnknownWords(IReadOnlyList<string> words)
     {
-        var known = PortSettings.WordsOf(["*"]).Select(FourLetterWords.NameOf).ToArray();
+        var known = KnownWords.ToArray();
         foreach (var word in words)
         {
             if (word == "*" || known.Contains(word)) continue;
@@ -139,18 +143,18 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
     }
 
     /// <summary>
-    /// Rejects a folder with ZooKeeper's data. The operator expects that data, but the server would start with an empty tree.
+    /// Explains that the data folder holds ZooKeeper's data; null if it does not. The operator expects that data, but the server would
+    /// start with an empty tree.
     /// </summary>
-    static void RefuseZooKeepersData(string folder)
+    public string? FindZooKeepersData()
     {
         const string log = "version-2";
-        if (Directory.Exists(Path.Combine(folder, log)) && !File.Exists(Path.Combine(folder, "journal.db")))
-        {
-            throw new ConfigurationException(
-                $"The folder {folder} of akka.zab.data-dir holds data of Apache ZooKeeper ({log}), which Akka.Zab cannot use. "
-                + "Nothing was changed there. Choose another folder, for example with --data. 'zab migrate follow' moves the data there while "
-                + "ZooKeeper runs. Otherwise import it with "
-                + "'zab migrate from-files SOURCE --config FILE --data NEW-FOLDER', where SOURCE is ZooKeeper's zoo.cfg or data folder.");
-        }
+        var folder = Settings.DataFolder;
+        if (!Directory.Exists(Path.Combine(folder, log)) || File.Exists(Path.Combine(folder, "journal.db"))) return null;
+        return Given.WithLocation(
+            $"The folder {folder} of akka.zab.data-dir holds data of Apache ZooKeeper ({log}), which Akka.Zab cannot use. "
+            + "Nothing was changed there. Choose another folder, for example with --data. 'zab migrate follow' moves the data there while "
+            + "ZooKeeper runs. Otherwise import it with "
+            + "'zab migrate from-files SOURCE --config FILE --data NEW-FOLDER', where SOURCE is ZooKeeper's zoo.cfg or data folder.");
     }
 }

@@ -12,8 +12,8 @@ internal sealed record SettingsFile(string Name, IReadOnlyList<MemberSyntax> Mem
 {
     string Text { get; init; } = "";
 
-    /// <summary>Reads a zoo.cfg again for a server id, on which its ports depend; null for HOCON.</summary>
-    public Func<int, SettingsFile>? ForServer { get; init; }
+    /// <summary>Reads a zoo.cfg again for a server, on which its address and ports depend; null for HOCON.</summary>
+    public Func<ServerIdentity, SettingsFile>? ForServer { get; init; }
 
     /// <summary>True if the file has Akka.Zab settings for a server.</summary>
     public bool HasServerSettings => Own.Any() && !IsForClients;

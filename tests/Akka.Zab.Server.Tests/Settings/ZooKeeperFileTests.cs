@@ -160,7 +160,7 @@ public sealed class ZooKeeperFileTests : IDisposable
     [InlineData("dataDir=\"/var/lib/zookeeper\"", "remove the quotation marks")]
     [InlineData("dataDir=/var/lib/zookeeper # on its own disk", "a comment needs a line of its own")]
     [InlineData("ssl.keyStore.location=/etc/zk.jks", "a PKCS #12 file")]
-    [InlineData("ssl.trustStore.location=/etc/zk.jks", "a file with PEM certificates")]
+    [InlineData("ssl.trustStore.location=/etc/zk.jks", "keytool -importkeystore -srckeystore /etc/zk.jks")]
     public void An_unsupported_value_is_refused(string line, string cause)
     {
         var refusal = FolderOfFiles.Refusal(_files.Write("zoo.cfg", $"clientPort=2181\n{line}\n"));

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 
 namespace Akka.Zab.Server.Configuration.Hocon;
@@ -55,7 +56,8 @@ internal static class HoconWriter
     static bool IsPlain(string text) =>
         text.Length > 0 && text != "null" && text.All(c => char.IsAsciiLetterOrDigit(c) || c == '-') && text[0] != '-';
 
-    static string Quote(string text)
+    /// <summary>Writes a string in quotation marks, so that it is read back unchanged.</summary>
+    public static string Quote(string text)
     {
         var quoted = new StringBuilder("\"");
         foreach (var c in text)
@@ -67,7 +69,9 @@ internal static class HoconWriter
                 '\n' => "\\n",
                 '\r' => "\\r",
                 '\t' => "\\t",
-                _ when char.IsControl(c) => $"\\u{(int)c:x4}",
+                // The parser refuses a variable inside quotation marks.
+                '$' when text.Contains("${", StringComparison.Ordinal) => "\\u0024",
+                _ when char.IsControl(c) || (char.IsWhiteSpace(c) && c != ' ') || char.GetUnicodeCategory(c) == UnicodeCategory.Format => $"\\u{(int)c:x4}",
                 _ => $"{c}",
             });
         }

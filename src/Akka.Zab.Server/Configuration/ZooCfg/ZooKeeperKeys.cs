@@ -1,18 +1,28 @@
 using System.Globalization;
+using Akka.Zab.Protocol;
 
 namespace Akka.Zab.Server.Configuration.ZooCfg;
 
 /// <summary>Describes how a zoo.cfg key is converted.</summary>
 /// <param name="Expected">The valid values, for error messages.</param>
 /// <param name="Read">Returns the equivalent settings; null if the value is invalid.</param>
-internal sealed record ZooKeeperKey(string Expected, Func<string, IReadOnlyList<(string Path, object Value)>?> Read);
+internal sealed record ZooKeeperKey(string Expected, Func<string, IReadOnlyList<(string Path, object Value)>?> Read)
+{
+    /// <summary>Replaces a value that only ZooKeeper supports, and returns any other unchanged.</summary>
+    public Func<string, string> Nearest { get; init; } = value => value;
+
+    /// <summary>Limits a number to the range of its setting.</summary>
+    public ZooKeeperKey Within(long min, long max) => this with
+    {
+        Nearest = value => ZooKeeperKeys.ParseNumber(value) is { } number && (number < min || number > max) ? $"{Math.Clamp(number, min, max)}" : value,
+    };
+}
 
 /// <summary>Maps zoo.cfg keys to Akka.Zab settings.</summary>
 internal static class ZooKeeperKeys
 {
     const string Port = "akka.zab.client-port";
     const string Tls = $"{Port}.tls";
-    const string Certificate = "akka.remote.dot-netty.tcp.ssl.certificate";
 
     const string Metrics = "has no counterpart: the HTTP port (admin.serverPort) serves /metrics";
 
@@ -20,16 +30,17 @@ internal static class ZooKeeperKeys
     public static IReadOnlyDictionary<string, ZooKeeperKey> All { get; } = new Dictionary<string, ZooKeeperKey>
     {
         ["tickTime"] = Time("akka.zab.tick-time"),
-        ["initLimit"] = Number("akka.zab.init-limit"),
-        ["syncLimit"] = Number("akka.zab.sync-limit"),
+        ["initLimit"] = Number("akka.zab.init-limit").Within(1, 1000),
+        ["syncLimit"] = Number("akka.zab.sync-limit").Within(1, 1000),
         ["dataDir"] = Text("akka.zab.data-dir"),
         ["minSessionTimeout"] = Timeout("akka.zab.session-timeout.min"),
-        ["maxSessionTimeout"] = Timeout("akka.zab.session-timeout.max"),
-        ["maxClientCnxns"] = Number($"{Port}.max-connections-per-address"),
-        ["maxCnxns"] = Number($"{Port}.max-connections"),
-        ["snapCount"] = Number("akka.zab.snapshot.every-transactions"),
-        ["autopurge.snapRetainCount"] = Number("akka.zab.snapshot.keep"),
-        ["jute.maxbuffer"] = new("a number of bytes", value => Bytes(value) is { } bytes ? [($"{Port}.max-request", $"{bytes}b")] : null),
+        ["maxSessionTimeout"] = Timeout("akka.zab.session-timeout.max").Within(0, ExpiryQueue.LongestTimeoutMs),
+        ["maxClientCnxns"] = Number($"{Port}.max-connections-per-address").Within(0, 1_000_000),
+        ["maxCnxns"] = Number($"{Port}.max-connections").Within(0, 10_000_000),
+        ["snapCount"] = Number("akka.zab.snapshot.every-transactions").Within(100, 1_000_000_000),
+        ["autopurge.snapRetainCount"] = Number("akka.zab.snapshot.keep").Within(1, 100),
+        ["jute.maxbuffer"] = new ZooKeeperKey(
+            "a number of bytes", value => ParseNumber(value) is { } bytes ? [($"{Port}.max-request", $"{bytes}b")] : null).Within(1 << 10, 256 << 20),
         ["systemName"] = Text("akka.zab.system-name"),
         ["reconfigEnabled"] = Flag("akka.zab.reconfig"),
         ["localSessionsEnabled"] = Flag("akka.zab.sessions.local"),
@@ -38,9 +49,9 @@ internal static class ZooKeeperKeys
         ["extendedTypesEnabled"] = Flag("akka.zab.extended-types"),
         ["enforceQuota"] = Flag("akka.zab.enforce-quota"),
         ["skipACL"] = Flag("akka.zab.acl.skip"),
-        ["znode.container.checkIntervalMs"] = Time("akka.zab.container.check-interval"),
+        ["znode.container.checkIntervalMs"] = Time("akka.zab.container.check-interval").Within(100, 86_400_000),
         ["znode.container.maxNeverUsedIntervalMs"] = Time("akka.zab.container.max-never-used"),
-        ["4lw.commands.whitelist"] = Texts("akka.zab.four-letter-words"),
+        ["4lw.commands.whitelist"] = Words,
         ["DigestAuthenticationProvider.enabled"] = Flag("akka.zab.acl.digest"),
         ["DigestAuthenticationProvider.superDigest"] = Text("akka.zab.acl.super-digest"),
         ["X509AuthenticationProvider.superUser"] = Text("akka.zab.acl.super-certificate"),
@@ -54,13 +65,10 @@ internal static class ZooKeeperKeys
         ["kerberos.removeHostFromPrincipal"] = Flag("akka.zab.sasl.kerberos.remove-host"),
         ["kerberos.removeRealmFromPrincipal"] = Flag("akka.zab.sasl.kerberos.remove-realm"),
         ["sslQuorum"] = Flag("akka.remote.dot-netty.tcp.enable-ssl"),
-        ["ssl.keyStore.location"] = KeyStore,
-        ["ssl.keyStore.password"] = Text($"{Certificate}.password"),
-        ["ssl.quorum.keyStore.location"] = KeyStore,
-        ["ssl.quorum.keyStore.password"] = Text($"{Certificate}.password"),
-        ["ssl.trustStore.location"] = new(
-            "a file with PEM certificates, as \"keytool -exportcert -rfc\" writes them",
-            value => value.Length == 0 || Path.GetExtension(value).ToLowerInvariant() is ".jks" or ".p12" or ".pfx" ? null : [($"{Tls}.authorities", value)]),
+        ["publicHostname"] = Text("akka.remote.dot-netty.tcp.public-hostname"),
+        ["audit.enable"] = Flag("akka.zab.log.audit"),
+        ["fsync.warningthresholdms"] = Time("akka.zab.log.slow-fsync").Within(1, 3_600_000),
+        ["ssl.quorum.hostnameVerification"] = new("true or false", value => ParseFlag(value) is null ? null : []),
         ["ssl.clientAuth"] = new("need, want or none", value => value.ToLowerInvariant() switch
         {
             "need" => [($"{Tls}.client-certificates", "required")],
@@ -83,7 +91,7 @@ internal static class ZooKeeperKeys
         ["standaloneEnabled"] = new("true or false", value => ParseFlag(value) is null ? null : []),
         ["peerType"] = new("participant or observer", value => value is "participant" or "observer" ? [] : null),
         ["electionAlg"] = new("a number", value => IsNumber(value) ? [] : null),
-        ["ssl.trustStore.password"] = new("a password", _ => []),
+        ["serverCnxnFactory"] = new("a class name", _ => []),
     };
 
     /// <summary>The keys without a counterpart, each with the reason.</summary>
@@ -95,25 +103,33 @@ internal static class ZooKeeperKeys
         ["metricsProvider.className"] = Metrics,
         ["metricsProvider.httpHost"] = Metrics,
         ["metricsProvider.httpPort"] = Metrics,
+        ["quorum.auth.enableSasl"] = "has no counterpart: servers authenticate each other with akka.zab.secret",
+        ["ssl.quorum.clientAuth"] = "is not needed: with sslQuorum, both servers of a connection present certificates",
+        ["ssl.hostnameVerification"] = "has no counterpart: a client's certificate need not name its host",
         ["globalOutstandingLimit"] = "has no counterpart; akka.zab.max-outstanding-requests is the limit for one connection",
     };
 
     /// <summary>Returns a known key in ZooKeeper's capitalization, and any other key unchanged.</summary>
     public static string NameOf(string key) =>
-        All.Keys.Concat(Unsupported.Keys).FirstOrDefault(known => known.Equals(key, StringComparison.OrdinalIgnoreCase)) ?? key;
+        All.Keys.Concat(Unsupported.Keys).Concat(ZooKeeperStore.Keys).FirstOrDefault(known => known.Equals(key, StringComparison.OrdinalIgnoreCase)) ?? key;
 
     static ZooKeeperKey PortNumber => new("a whole number", value => IsNumber(value) ? [] : null);
 
     static ZooKeeperKey Address => new("a host name or an IP address", value => value.Length > 0 ? [] : null);
 
-    static ZooKeeperKey KeyStore => new(
-        "a PKCS #12 file, as \"keytool -importkeystore -deststoretype PKCS12\" makes from a JKS",
-        value => value.Length == 0 || value.EndsWith(".jks", StringComparison.OrdinalIgnoreCase) ? null : [($"{Certificate}.path", value)]);
+    // ZooKeeper ignores words that it does not know, and many files list some that it has dropped.
+    static ZooKeeperKey Words => new("a comma-separated list", value => [("akka.zab.four-letter-words", Split(value))])
+    {
+        Nearest = value => Split(value).All(IsWord) ? value : string.Join(',', Split(value).Where(IsWord)),
+    };
+
+    static bool IsWord(string word) => word == "*" || ServerPlan.KnownWords.Contains(word);
+
+    static string[] Split(string value) => value.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
     static ZooKeeperKey Text(string path) => new("a non-empty string", value => value.Length > 0 ? [(path, value)] : null);
 
-    static ZooKeeperKey Texts(string path) => new("a comma-separated list", value =>
-        value.Length > 0 ? [(path, value.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))] : null);
+    static ZooKeeperKey Texts(string path) => new("a comma-separated list", value => value.Length > 0 ? [(path, Split(value))] : null);
 
     static ZooKeeperKey Number(string path) => new("a whole number", value => IsNumber(value) ? [(path, value)] : null);
 
@@ -135,11 +151,12 @@ internal static class ZooKeeperKeys
         _ => null,
     };
 
-    static long? Bytes(string value)
+    /// <summary>Parses a decimal or hexadecimal number without a sign; returns null otherwise.</summary>
+    public static long? ParseNumber(string value)
     {
         var isHex = value.StartsWith("0x", StringComparison.OrdinalIgnoreCase);
         return long.TryParse(
             isHex ? value.AsSpan(2) : value, isHex ? NumberStyles.AllowHexSpecifier : NumberStyles.None,
-            CultureInfo.InvariantCulture, out var bytes) ? bytes : null;
+            CultureInfo.InvariantCulture, out var number) ? number : null;
     }
 }

@@ -4,3 +4,13 @@ namespace Akka.Zab.Server.Configuration.ZooCfg;
 
 /// <summary>One <c>key=value</c> of a zoo.cfg or of its dynamic configuration file.</summary>
 internal sealed record ZooKeeperLine(string Key, string Value, Location Location);
+
+/// <summary>Looks up the lines of a zoo.cfg.</summary>
+internal static class ZooKeeperLines
+{
+    /// <summary>Returns the last line with a key; null if there is none, or if a template has left its value empty.</summary>
+    public static ZooKeeperLine? Get(this IEnumerable<ZooKeeperLine> lines, string key) =>
+        lines.LastOrDefault(line => line.Key == key) is { Value.Length: > 0 } found ? found : null;
+
+    public static bool? Flag(this IEnumerable<ZooKeeperLine> lines, string key) => ZooKeeperKeys.ParseFlag(lines.Get(key)?.Value ?? "");
+}

@@ -25,10 +25,10 @@ internal sealed record ZooKeeperListener(ZooKeeperLine? Host, ZooKeeperLine Port
 
     static ZooKeeperListener? Merge(IReadOnlyList<ZooKeeperLine> lines, string key, ZooKeeperListener? inline)
     {
-        var port = lines.LastOrDefault(line => line.Key == key);
+        var port = lines.Get(key);
         // To ZooKeeper, 0 means that the port is not set. Here it would mean any free port.
         if (port is not null && Number(port) == "") port = null;
-        var host = lines.LastOrDefault(line => line.Key == $"{key}Address");
+        var host = lines.Get($"{key}Address");
         if (host is not null) host = host with { Value = host.Value.Trim('[', ']') };
         if (inline is null)
         {
@@ -58,8 +58,7 @@ internal sealed record ZooKeeperListener(ZooKeeperLine? Host, ZooKeeperLine Port
 
     static IPAddress? AddressOf(ZooKeeperLine? host) => IPAddress.TryParse(host?.Value, out var address) ? address : null;
 
-    static bool IsWildcard(ZooKeeperLine? host) =>
-        host is null || IPAddress.Any.Equals(AddressOf(host)) || IPAddress.IPv6Any.Equals(AddressOf(host));
+    static bool IsWildcard(ZooKeeperLine? host) => host is null || ZooKeeperServers.IsWildcard(host.Value);
 
     static HoconException Conflict(ZooKeeperLine line, ZooKeeperLine inline) => new(
         line.Location, $"{line.Key} is {line.Value}, but {inline.Key} ({inline.Location}) has {inline.Value} for the same listener: remove one of them.");

@@ -1,5 +1,4 @@
 using System.Net;
-using Akka.Zab.Client.Remoting;
 using Akka.Zab.History;
 using Akka.Zab.Hosting;
 using Akka.Zab.Migration;
@@ -52,12 +51,10 @@ internal sealed class FollowPhase(IReadOnlyList<DnsEndPoint> servers, string con
     /// <summary>The server reads these files only when it starts, which is after ZooKeeper has stopped.</summary>
     static void RefuseUnusableFiles(ServerPlan plan)
     {
-        const string certificate = "akka.remote.dot-netty.tcp.ssl.certificate";
         if (!plan.IsEncrypted && plan.Settings.TlsPort is null) return;
         if (GivenFiles.Unread.FirstOrDefault(key => GivenFiles.IsMissing(plan.Given.Settings, key)) is { } missing)
             throw new RefusedException($"{missing}: this file does not exist.");
-        if (plan.Config.GetString($"{certificate}.path") is { Length: > 0 } path)
-            CertificateFiles.Read($"{certificate}.path", path, content => CertificateFiles.Own(content, plan.Config.GetString($"{certificate}.password"), default))();
+        if (TlsFiles.Faults(plan.Given.Settings) is [var fault, ..]) throw new RefusedException(fault);
     }
 
     static void Report(ZnodeTree tree, IEnumerable<string> warnings, ZabSettings settings)
