@@ -1,10 +1,14 @@
-# Three servers in Kubernetes, as a StatefulSet. Build an image with "dotnet publish src/Akka.Zab.Server
-# /t:PublishContainer", and replace "registry.example.com/akka-zab:latest" with its name. Then:
+# Three servers in Kubernetes, as a StatefulSet, with TLS on every port. Build an image with
 #
-#   kubectl create secret generic zab --from-literal=secret="$(openssl rand -base64 24)"
-#   kubectl apply -f kubernetes.yaml
+#   dotnet publish src/Akka.Zab.Server --os linux --arch x64 -t:PublishContainer
 #
-# Clients inside the cluster connect to zab-client:2181. See src/docs/operate/deployment.md.
+# and replace "registry.example.com/akka-zab:latest" with its name. The pods need two secrets:
+#
+#   zab      secret: the servers' shared secret; monitor-hash: the digest of the user prometheus
+#   zab-tls  tls-combined.pem: a key and certificate for zab-0.zab, zab-1.zab, zab-2.zab and zab-client; ca.crt: its CA
+#
+# src/docs/operate/deployment.md has the commands that create them, and the scrape configuration. Clients connect to
+# zab-client:2281, with a certificate from that CA.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -17,18 +21,35 @@ data:
       secret = ${ZAB_SECRET}
       data-dir = "/data"
       members = [
-        { id = 1, address = "akka.tcp://zab@zab-0.zab:4051" }
-        { id = 2, address = "akka.tcp://zab@zab-1.zab:4051" }
-        { id = 3, address = "akka.tcp://zab@zab-2.zab:4051" }
+        { id = 1, address = "akka.ssl.tcp://zab@zab-0.zab:4051" }
+        { id = 2, address = "akka.ssl.tcp://zab@zab-1.zab:4051" }
+        { id = 3, address = "akka.ssl.tcp://zab@zab-2.zab:4051" }
       ]
-      client-port { host = "0.0.0.0", port = 2181 }
+      client-port {
+        # on: also serve clients without TLS, on port 2181. Add that port to the service zab-client.
+        enabled = off
+        tls { enabled = on, host = "0.0.0.0", port = 2281, authorities = "/etc/zab-tls/ca.crt" }
+      }
 
-      # The port for the probes. Without TLS, other machines only get /health from it.
-      admin { host = "0.0.0.0", port = 8080 }
+      # HTTPS for the probes, which need no login, and for Prometheus.
+      admin {
+        host = "0.0.0.0", port = 8080, secure = on
+        users = ["prometheus:"${ZAB_MONITOR_HASH}]
+        roles.monitor = ["digest:prometheus"]
+      }
     }
 
-    # Listen on all addresses, because the pod's DNS name does not resolve yet when the pod starts.
-    akka.remote.dot-netty.tcp { hostname = "0.0.0.0", port = 4051 }
+    akka.remote.dot-netty.tcp {
+      # Listen on all addresses, because the pod's DNS name does not resolve yet when the pod starts.
+      hostname = "0.0.0.0", port = 4051
+      enable-ssl = on
+      # A renewed certificate in the secret is used without a restart.
+      ssl {
+        certificate.path = "/etc/zab-tls/tls-combined.pem"
+        authorities = "/etc/zab-tls/ca.crt"
+        validate-certificate-hostname = on
+      }
+    }
 ---
 # The DNS names of the pods. They must resolve before the pods are ready, because a server is ready only once it has
 # found the others.
@@ -42,6 +63,8 @@ spec:
   selector: { app: zab }
   ports:
     - { name: akka, port: 4051 }
+    # Prometheus finds the pods here, including those that are not ready.
+    - { name: https, port: 8080 }
 ---
 # The service for clients. It routes only to servers that are ready.
 apiVersion: v1
@@ -51,7 +74,7 @@ metadata:
 spec:
   selector: { app: zab }
   ports:
-    - { name: zookeeper, port: 2181 }
+    - { name: zookeeper, port: 2281 }
 ---
 # When nodes are drained, only one server is stopped at a time.
 apiVersion: policy/v1
@@ -94,21 +117,23 @@ spec:
           env:
             - name: ZAB_SECRET
               valueFrom: { secretKeyRef: { name: zab, key: secret } }
+            - name: ZAB_MONITOR_HASH
+              valueFrom: { secretKeyRef: { name: zab, key: monitor-hash } }
           ports:
-            - { name: zookeeper, containerPort: 2181 }
+            - { name: zookeeper, containerPort: 2281 }
             - { name: akka, containerPort: 4051 }
-            - { name: http, containerPort: 8080 }
+            - { name: https, containerPort: 8080 }
           # Loading a large tree can take a long time.
           startupProbe:
-            httpGet: { path: /health/live, port: http }
+            httpGet: { path: /health/live, port: https, scheme: HTTPS }
             periodSeconds: 2
             failureThreshold: 300
           livenessProbe:
-            httpGet: { path: /health/live, port: http }
+            httpGet: { path: /health/live, port: https, scheme: HTTPS }
             periodSeconds: 10
             failureThreshold: 6
           readinessProbe:
-            httpGet: { path: /health/ready, port: http }
+            httpGet: { path: /health/ready, port: https, scheme: HTTPS }
             periodSeconds: 2
           resources:
             requests: { cpu: 250m, memory: 512Mi }
@@ -116,7 +141,10 @@ spec:
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: config, mountPath: /etc/zab, readOnly: true }
+            - { name: tls, mountPath: /etc/zab-tls, readOnly: true }
       volumes:
+        - name: tls
+          secret: { secretName: zab-tls, defaultMode: 0440 }
         - name: config
           configMap: { name: zab }
   volumeClaimTemplates:

@@ -33,26 +33,29 @@ internal sealed class MemberGauges
     {
         (_meter, _actors) = (metrics.Meter, actors);
 
-        Gauge("znode_count", static s => s.Replica.Znodes);
-        Gauge("ephemerals_count", static s => s.Replica.Ephemerals);
-        Gauge("approximate_data_size", static s => s.Replica.DataBytes);
-        Gauge("watch_count", static s => s.Replica.Watches);
-        Gauge("global_sessions", static s => s.Replica.Sessions);
-        Gauge("local_sessions", static s => s.Sessions.Local);
-        Gauge("quorum_size", static s => s.Peer.Ensemble.Quorum.Voters.Count);
-        _meter.CreateObservableGauge("uptime", () => (long)Stopwatch.GetElapsedTime(_startedAt).TotalMilliseconds);
-        _meter.CreateObservableGauge("open_file_descriptor_count", () => Files(static files => files.Open));
-        _meter.CreateObservableGauge("max_file_descriptor_count", () => Files(static files => files.Most));
+        Gauge("znode_count", static s => s.Replica.Znodes, "Znodes in the tree.");
+        Gauge("ephemerals_count", static s => s.Replica.Ephemerals, "Ephemeral znodes in the tree.");
+        Gauge("approximate_data_size", static s => s.Replica.DataBytes, "Approximate bytes of data in the tree.");
+        Gauge("watch_count", static s => s.Replica.Watches, "Watches on this server.");
+        Gauge("global_sessions", static s => s.Replica.Sessions, "Sessions in the ensemble.");
+        Gauge("local_sessions", static s => s.Sessions.Local, "Local sessions of this server.");
+        Gauge("quorum_size", static s => s.Peer.Ensemble.Quorum.Voters.Count, "Voting members of the ensemble.");
+        _meter.CreateObservableGauge(
+            "uptime", () => (long)Stopwatch.GetElapsedTime(_startedAt).TotalMilliseconds, description: "Milliseconds since the member started.");
+        _meter.CreateObservableGauge(
+            "open_file_descriptor_count", () => Files(static files => files.Open), description: "Open files of the process.");
+        _meter.CreateObservableGauge(
+            "max_file_descriptor_count", () => Files(static files => files.Most), description: "The limit of open files.");
 
-        LeadersGauge("learners", static peer => peer.Learners);
-        LeadersGauge("synced_followers", static peer => peer.SyncedFollowers);
-        LeadersGauge("synced_observers", static peer => peer.SyncedObservers);
-        LeadersGauge("synced_non_voting_followers", static peer => peer.SyncedNonMembers);
-        LeadersGauge("last_proposal_size", static peer => peer.LastProposalBytes);
-        LeadersGauge("min_proposal_size", static peer => peer.MinProposalBytes);
-        LeadersGauge("max_proposal_size", static peer => peer.MaxProposalBytes);
-        LeadersGauge("leader_uptime", static peer => (long)peer.LeadsFor.TotalMilliseconds);
-        LeadersGauge("pending_syncs", static peer => peer.PendingSyncs);
+        LeadersGauge("learners", static peer => peer.Learners, "Learners connected to the leader.");
+        LeadersGauge("synced_followers", static peer => peer.SyncedFollowers, "Voters synchronized with the leader.");
+        LeadersGauge("synced_observers", static peer => peer.SyncedObservers, "Observers synchronized with the leader.");
+        LeadersGauge("synced_non_voting_followers", static peer => peer.SyncedNonMembers, "Synchronized servers that are not members.");
+        LeadersGauge("last_proposal_size", static peer => peer.LastProposalBytes, "Bytes of the latest proposal.");
+        LeadersGauge("min_proposal_size", static peer => peer.MinProposalBytes, "Bytes of the smallest proposal.");
+        LeadersGauge("max_proposal_size", static peer => peer.MaxProposalBytes, "Bytes of the largest proposal.");
+        LeadersGauge("leader_uptime", static peer => (long)peer.LeadsFor.TotalMilliseconds, "Milliseconds since this server became the leader.");
+        LeadersGauge("pending_syncs", static peer => peer.PendingSyncs, "Sync requests that wait for a quorum.");
 
         LeadersGauge("zab.writes.waiting", static peer => peer.WaitingWrites, "Writes that wait to be proposed.");
         Gauge("zab.sessions.connected", static s => s.Sessions.Connected, "Clients of every kind that are connected to this server.");
@@ -67,11 +70,11 @@ internal sealed class MemberGauges
             description: "Transactions that the journal of a learner lacks.");
     }
 
-    private void LeadersGauge(string name, Func<PeerStatus, long> read, string? description = null) => _meter.CreateObservableGauge(
+    private void LeadersGauge(string name, Func<PeerStatus, long> read, string description) => _meter.CreateObservableGauge(
         name, () => Sample(name) is { Peer: { Role: ServerRole.Leading } peer } ? [new Measurement<long>(read(peer))] : Nothing(),
         description: description);
 
-    private void Gauge(string name, Func<MemberSample, long> read, string? description = null) => _meter.CreateObservableGauge(
+    private void Gauge(string name, Func<MemberSample, long> read, string description) => _meter.CreateObservableGauge(
         name, () => Sample(name) is { } sample ? [new Measurement<long>(read(sample))] : Nothing(), description: description);
 
     private static Measurement<long>[] Files(Func<(int Open, long Most), long> read) =>

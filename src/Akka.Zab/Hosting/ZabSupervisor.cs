@@ -100,6 +100,7 @@ internal sealed class ZabSupervisor : UntypedActor
             Reconnector.Props(peer, () => _directory.Others, new ConnectionReset(Context.System).Reset), "reconnector");
         var actors = new MemberActors(peer, history, replica, sessions, clients, _healthProbe) { Metrics = _metrics, Archive = _archives.History };
         _ = new MemberGauges(_metrics, actors);
+        HostGauges.Create(_metrics.Meter, _settings, Context.System);
         _started.SetResult(actors);
     }
 

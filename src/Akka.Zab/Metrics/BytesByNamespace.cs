@@ -19,10 +19,13 @@ internal sealed class BytesByNamespace
 
     /// <param name="meter">The member's meter.</param>
     /// <param name="name">ZooKeeper's name of the metric.</param>
-    public BytesByNamespace(Meter meter, string name)
+    /// <param name="operations">What it counts, for the help text.</param>
+    public BytesByNamespace(Meter meter, string name, string operations)
     {
-        _sum = meter.CreateObservableCounter($"{name}_sum", () => Read(static tally => tally.Bytes));
-        meter.CreateObservableCounter($"{name}_count", () => Read(static tally => tally.Count));
+        _sum = meter.CreateObservableCounter(
+            $"{name}_sum", () => Read(static tally => tally.Bytes), description: $"Bytes of paths and data in {operations}, by top-level znode.");
+        meter.CreateObservableCounter(
+            $"{name}_count", () => Read(static tally => tally.Count), description: $"The number of {operations}, by top-level znode.");
     }
 
     /// <summary>True if the metric has a listener.</summary>

@@ -34,57 +34,57 @@ internal sealed class MemberMetrics : IDisposable
         Commit = Time(
             "zab.commit.duration", "From when a batch has come until this server knows that it is committed.",
             "commit_propagation_latency");
-        Unavailable = Time("unavailable_time");
-        LeaderUnavailable = Time("leader_unavailable_time");
-        Start = Time("dbinittime");
-        SnapshotLoad = Time("startup_snap_load_time");
-        FollowerSync = Time("follower_sync_time");
-        ObserverSync = Time("observer_sync_time");
-        Validation = Time("prep_process_time");
-        Applying = Time("commit_process_time");
-        Propagation = Time("propagation_latency");
-        AckLatency = Summary("ack_latency");
+        Unavailable = Time("unavailable_time", "Milliseconds from when this server stopped serving until it served again.");
+        LeaderUnavailable = Time("leader_unavailable_time", "Milliseconds without service, after which this server was the leader.");
+        Start = Time("dbinittime", "Milliseconds to load all stored state at startup.");
+        SnapshotLoad = Time("startup_snap_load_time", "Milliseconds to load the snapshot at startup.");
+        FollowerSync = Time("follower_sync_time", "Milliseconds that the leader took to synchronize a follower.");
+        ObserverSync = Time("observer_sync_time", "Milliseconds that the leader took to synchronize an observer.");
+        Validation = Time("prep_process_time", "Milliseconds that the leader spent validating writes.");
+        Applying = Time("commit_process_time", "Milliseconds to apply committed transactions to the tree.");
+        Propagation = Time("propagation_latency", "Milliseconds from a transaction's timestamp until this server applied it.");
+        AckLatency = Summary("ack_latency", "Milliseconds from a proposal to a learner's acknowledgement.");
 
-        TxnsLoaded = Summary("startup_txns_loaded");
-        BatchSize = Summary("sync_processor_batch_size");
-        AppendsInFlight = Summary("sync_processor_queue_size");
-        WritesWaiting = Summary("prep_processor_queue_size");
-        LearnerQueue = Summary("learner_handler_qp_size");
-        CreatedWatches = Summary("node_created_watch_count");
-        DeletedWatches = Summary("node_deleted_watch_count");
-        ChangedWatches = Summary("node_changed_watch_count");
-        ChildrenWatches = Summary("node_children_watch_count");
+        TxnsLoaded = Summary("startup_txns_loaded", "Transactions read from the journal at startup.");
+        BatchSize = Summary("sync_processor_batch_size", "Transactions in a batch.");
+        AppendsInFlight = Summary("sync_processor_queue_size", "Journal writes in flight when another one begins.");
+        WritesWaiting = Summary("prep_processor_queue_size", "Writes that waited for validation.");
+        LearnerQueue = Summary("learner_handler_qp_size", "Transactions sent to a learner and not yet acknowledged.");
+        CreatedWatches = Summary("node_created_watch_count", "Watches triggered by creating a znode.");
+        DeletedWatches = Summary("node_deleted_watch_count", "Watches triggered by deleting a znode.");
+        ChangedWatches = Summary("node_changed_watch_count", "Watches triggered by a change of data.");
+        ChildrenWatches = Summary("node_children_watch_count", "Watches triggered by a change of children.");
 
-        Looking = Count("looking_count");
-        Proposals = Count("proposal_count");
-        Commits = Count("commit_count");
-        ProposalsReceived = Count("learner_proposal_received_count");
-        CommitsReceived = Count("learner_commit_received_count");
-        TxnsMade = Count("outstanding_changes_queued");
-        TxnsDone = Count("outstanding_changes_removed");
-        TxnsJournalled = Count("sync_processor_request_queued");
-        Diffs = Count("diff_count");
-        Snaps = Count("snap_count");
-        ServersProved = Count("ensemble_auth_success");
-        ServersRefused = Count("ensemble_auth_fail");
-        ClientsCame = Count("connection_request_count");
-        ClientsCameBack = Count("revalidate_count");
-        ClientsReconnected = Count("connection_revalidate_count");
-        ClientsDropped = Count("connection_drop_count");
-        ClientsResumed = Count("connection_resume_count");
-        SessionsExpired = Count("stale_sessions_expired");
-        Failures = Count("unrecoverable_error_count");
-        LoginsRefused = Count("auth_failed_count");
-        SlowFsyncs = Count("fsync_threshold_exceed_count");
-        DigestMismatches = Count("digest_mismatches_count");
+        Looking = Count("looking_count", "Times that this server began to look for a leader.");
+        Proposals = Count("proposal_count", "Transactions proposed as the leader.");
+        Commits = Count("commit_count", "Transactions committed as the leader.");
+        ProposalsReceived = Count("learner_proposal_received_count", "Proposal messages received from the leader.");
+        CommitsReceived = Count("learner_commit_received_count", "Commit messages received from the leader.");
+        TxnsMade = Count("outstanding_changes_queued", "Transactions proposed as the leader.");
+        TxnsDone = Count("outstanding_changes_removed", "Transactions committed as the leader.");
+        TxnsJournalled = Count("sync_processor_request_queued", "Transactions passed to the journal.");
+        Diffs = Count("diff_count", "Learners synchronized with transactions.");
+        Snaps = Count("snap_count", "Learners synchronized with a snapshot.");
+        ServersProved = Count("ensemble_auth_success", "Successful authentications of other servers.");
+        ServersRefused = Count("ensemble_auth_fail", "Failed authentications of other servers.");
+        ClientsCame = Count("connection_request_count", "Requests to open or resume a session.");
+        ClientsCameBack = Count("revalidate_count", "Requests to resume a session.");
+        ClientsReconnected = Count("connection_revalidate_count", "Requests to resume a session.");
+        ClientsDropped = Count("connection_drop_count", "Clients disconnected because their session moved or this server stopped serving.");
+        ClientsResumed = Count("connection_resume_count", "Connections that were held without a leader, and then resumed.");
+        SessionsExpired = Count("stale_sessions_expired", "Sessions that this server expired.");
+        Failures = Count("unrecoverable_error_count", "Failures that stopped the member.");
+        LoginsRefused = Count("auth_failed_count", "Failed client authentications.");
+        SlowFsyncs = Count("fsync_threshold_exceed_count", "Journal writes slower than akka.zab.log.slow-fsync.");
+        DigestMismatches = Count("digest_mismatches_count", "Comparisons in which this server's tree differed from another's.");
         WritesOverTreeLimit = Meter.CreateCounter<long>(
             "zab.tree.refused_writes", description: "Writes that this server refused as the leader because of the tree's memory limit.");
 
-        BytesRead = new BytesByNamespace(Meter, "read_per_namespace");
-        BytesWritten = new BytesByNamespace(Meter, "write_per_namespace");
+        BytesRead = new BytesByNamespace(Meter, "read_per_namespace", "reads");
+        BytesWritten = new BytesByNamespace(Meter, "write_per_namespace", "writes");
 
-        foreach (var name in WithoutCounterpart.Counters) Count(name);
-        foreach (var name in WithoutCounterpart.Summaries) Summary(name);
+        foreach (var name in WithoutCounterpart.Counters) Count(name, WithoutCounterpart.Description);
+        foreach (var name in WithoutCounterpart.Summaries) Summary(name, WithoutCounterpart.Description);
     }
 
     /// <summary>Metrics without a listener, for actors that run outside a member.</summary>
@@ -172,12 +172,13 @@ internal sealed class MemberMetrics : IDisposable
     /// <summary>Returns the label by which ZooKeeper's metrics distinguish learners.</summary>
     public static KeyValuePair<string, object?> Learner(int server) => new("key", server);
 
-    private Timing Time(string milliseconds) => new([Summary(milliseconds)]);
+    private Timing Time(string milliseconds, string description) => new([Summary(milliseconds, description)]);
 
     private Timing Time(string seconds, string description, params string[] milliseconds) => new(
-        [.. milliseconds.Select(Summary)], Meter.CreateHistogram<double>(seconds, "s", description, advice: Seconds));
+        [.. milliseconds.Select(name => Summary(name, $"{description} In milliseconds."))],
+        Meter.CreateHistogram<double>(seconds, "s", description, advice: Seconds));
 
-    private Histogram<double> Summary(string name) => Meter.CreateHistogram<double>(name);
+    private Histogram<double> Summary(string name, string description) => Meter.CreateHistogram<double>(name, description: description);
 
-    private Counter<long> Count(string name) => Meter.CreateCounter<long>(name);
+    private Counter<long> Count(string name, string description) => Meter.CreateCounter<long>(name, description: description);
 }

@@ -3,6 +3,8 @@ namespace Akka.Zab.Metrics;
 /// <summary>ZooKeeper's metrics for parts that this server does not have. They stay 0, so that dashboards find them.</summary>
 internal static class WithoutCounterpart
 {
+    public const string Description = "Always 0: it measures a part of ZooKeeper that Akka.Zab does not have.";
+
     public static IReadOnlyList<string> Counters { get; } =
     [
         // Watches of disconnected clients are removed at once, not by a cleaner.

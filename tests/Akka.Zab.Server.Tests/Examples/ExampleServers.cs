@@ -16,6 +16,9 @@ internal sealed partial class ExampleServers : IAsyncDisposable
     /// <summary>The servers' environment variables.</summary>
     public Dictionary<string, string> Environment { get; } = [];
 
+    /// <summary>The folder that stands in for a pod's mounted secret.</summary>
+    public string SecretsFolder => _folder;
+
     public string ClientAddress(int server) => $"127.0.0.1:{_client[server - 1]}";
 
     /// <summary>The client addresses of the first three servers.</summary>
@@ -103,9 +106,10 @@ internal sealed partial class ExampleServers : IAsyncDisposable
     }
 
     /// <summary>Extracts a pod's settings from the YAML file. The server id would come from the pod's name.</summary>
-    static string ReadPod(string yaml, int server) => PodsName().Replace(
+    string ReadPod(string yaml, int server) => PodsName().Replace(
         PodsSettings().Match(yaml).Value
             .Replace("server-id = auto", $"server-id = {server}", StringComparison.Ordinal)
+            .Replace("/etc/zab-tls", SecretsFolder, StringComparison.Ordinal)
             .Replace("port = 8080", "port = 0", StringComparison.Ordinal),
         name => $"zab{int.Parse(name.Groups[1].ValueSpan) + 1}.example.com");
 

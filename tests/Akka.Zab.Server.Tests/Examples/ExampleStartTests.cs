@@ -46,19 +46,38 @@ public class ExampleStartTests
     }
 
     /// <summary>The pods start in parallel, and the readiness probe shows which ones may get clients.</summary>
-    [Fact]
-    public async Task Three_pods_find_each_other_before_they_are_ready()
+    [ToolFact("/usr/bin/openssl")]
+    public async Task Three_pods_find_each_other_before_they_are_ready_and_are_scraped()
     {
-        await using var servers = new ExampleServers { Environment = { ["ZAB_SECRET"] = "sixteen characters" } };
-        var line = await servers.Start("kubernetes.yaml", 1).LineAsync("http://");
-        using var http = new HttpClient { BaseAddress = new Uri(line[line.IndexOf("http://", StringComparison.Ordinal)..]) };
+        await using var servers = new ExampleServers();
+        var page = await File.ReadAllTextAsync(Path.Combine(Repository.Folder, "src", "docs", "operate", "deployment.md"));
+        var commands = page[page.IndexOf("new() {", StringComparison.Ordinal)..page.IndexOf("kubectl create", StringComparison.Ordinal)];
+        await new Command("/bin/sh", "-ec", commands) { Folder = servers.SecretsFolder }.OutputAsync();
+        (servers.Environment["ZAB_SECRET"], servers.Environment["ZAB_MONITOR_HASH"]) = (Secret("secret"), Secret("monitor-hash"));
+        using var root = X509Certificate2.CreateFromPem(Secret("ca.crt"));
+
+        var line = await servers.Start("kubernetes.yaml", 1).LineAsync("https://");
+        using var http = new HttpClient(new SocketsHttpHandler { SslOptions = Trust(root) })
+        {
+            BaseAddress = new Uri(line[line.IndexOf("https://", StringComparison.Ordinal)..]),
+        };
         Assert.Equal(HttpStatusCode.OK, (await http.GetAsync("/health/live")).StatusCode);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, (await http.GetAsync("/health/ready")).StatusCode);
 
         for (var id = 2; id <= 3; id++) servers.Start("kubernetes.yaml", id);
-        await using var client = await servers.ConnectAsync(hosts: servers.ClientAddress(1));
+        var tls = Trust(root);
+        tls.ClientCertificates = [X509Certificate2.CreateFromPem(Secret("app.crt"), Secret("app.key"))];
+        await using var client = await servers.ConnectAsync(new ZabClientOptions { Tls = tls }, servers.ClientAddress(1));
         await ServesAsync(client);
         Assert.Equal(HttpStatusCode.OK, (await http.GetAsync("/health/ready")).StatusCode);
+
+        Assert.Equal(HttpStatusCode.Unauthorized, (await http.GetAsync("/metrics")).StatusCode);
+        http.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"prometheus:{Secret("zab-password")}")));
+        var metrics = await http.GetStringAsync("/metrics");
+        Assert.All(["remoting", "client", "http"], port => Assert.Contains($"zab_certificate_expiry_timestamp_seconds{{port=\"{port}\"}}", metrics));
+        Assert.Equal(HttpStatusCode.Forbidden, (await http.GetAsync("/znodes/served")).StatusCode);
+
+        string Secret(string name) => File.ReadAllText(Path.Combine(servers.SecretsFolder, name));
     }
 
     [Fact]
@@ -84,7 +103,7 @@ public class ExampleStartTests
         using var authority = new Authority();
         await using var servers = new ExampleServers();
         StartEncrypted(servers, authority, "tls.conf");
-        var tls = Trust(authority);
+        var tls = Trust(authority.Certificate);
         tls.ClientCertificates = [authority.Sign("CN=reader")];
         await using var client = await servers.ConnectAsync(new ZabClientOptions { Tls = tls });
         await ServesAsync(client);
@@ -100,7 +119,7 @@ public class ExampleStartTests
         };
         StartEncrypted(servers, authority, "sasl.conf");
         await using var client = await servers.ConnectAsync(
-            new ZabClientOptions { Tls = Trust(authority), Sasl = new SaslCredentials("app", "PASSWORD") });
+            new ZabClientOptions { Tls = Trust(authority.Certificate), Sasl = new SaslCredentials("app", "PASSWORD") });
         await ServesAsync(client);
 
         static string Hash(string user) =>
@@ -166,12 +185,12 @@ public class ExampleStartTests
         }
     }
 
-    static System.Net.Security.SslClientAuthenticationOptions Trust(Authority authority) => new()
+    static System.Net.Security.SslClientAuthenticationOptions Trust(X509Certificate2 root) => new()
     {
         CertificateChainPolicy = new X509ChainPolicy
         {
             TrustMode = X509ChainTrustMode.CustomRootTrust,
-            CustomTrustStore = { authority.Certificate },
+            CustomTrustStore = { root },
             RevocationMode = X509RevocationMode.NoCheck,
         },
     };

@@ -1,0 +1,70 @@
+using System.Diagnostics.Metrics;
+using System.Reflection;
+using Akka.Actor;
+using Akka.Zab.Client.Remoting;
+
+namespace Akka.Zab.Hosting;
+
+/// <summary>The gauges for a member's version, disks and certificates. They have values even while its actors do not respond.</summary>
+internal static class HostGauges
+{
+    private static readonly TimeSpan DiskTimeout = TimeSpan.FromSeconds(1);
+
+    public static void Create(Meter meter, ZabSettings settings, ActorSystem system)
+    {
+        var version = typeof(HostGauges).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "";
+        meter.CreateObservableGauge(
+            "zab.build.info", () => Labelled(1, "version", version.Split('+')[0]), description: "Always 1, with Akka.Zab's version as a label.");
+
+        List<Disk> disks = [new("data", settings.DataFolder)];
+        if (settings.Backups is { } backups) disks.Add(new Disk("backup", backups.Folder));
+        meter.CreateObservableGauge("zab.disk.free", () => Space(static space => space.Free), "By", "The space available in a folder's file system.");
+        meter.CreateObservableGauge("zab.disk.size", () => Space(static space => space.Size), "By", "The size of a folder's file system.");
+
+        var ports = TlsPorts.Of(system);
+        meter.CreateObservableGauge(
+            "zab.certificate.expiry_timestamp", () => Times(ports.OwnExpiry), "s", "When a port's certificate or its chain expires, in Unix time.");
+        meter.CreateObservableGauge(
+            "zab.ca.expiry_timestamp", () => Times(ports.AuthorityExpiry), "s", "When the first CA that a port trusts expires, in Unix time.");
+
+        IEnumerable<Measurement<long>> Space(Func<DiskSpace, long> read) =>
+            from disk in disks
+            let space = disk.Measure()
+            where space is not null
+            select Labelled(read(space), "folder", disk.Name);
+    }
+
+    private static IEnumerable<Measurement<long>> Times(IEnumerable<(string Port, DateTime Expiry)> ports) =>
+        ports.Select(static port => Labelled(new DateTimeOffset(port.Expiry.ToUniversalTime()).ToUnixTimeSeconds(), "port", port.Port));
+
+    private static Measurement<long> Labelled(long value, string label, string text) => new(value, new KeyValuePair<string, object?>(label, text));
+
+    private sealed record DiskSpace(long Free, long Size);
+
+    /// <summary>Measures on another thread, one query at a time, so that a hung network file system does not block all metrics.</summary>
+    private sealed class Disk(string name, string folder)
+    {
+        private Task<DiskSpace?>? _query;
+
+        public string Name => name;
+
+        public DiskSpace? Measure()
+        {
+            if (_query is not { IsCompleted: false } query)
+                _query = query = Task.Factory.StartNew(Query, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            return query.Wait(DiskTimeout) ? query.Result : null;
+        }
+
+        private DiskSpace? Query()
+        {
+            try
+            {
+                return new DriveInfo(folder) is { TotalSize: > 0 and var size } drive ? new DiskSpace(drive.AvailableFreeSpace, size) : null;
+            }
+            catch (Exception e) when (e is IOException or ArgumentException or UnauthorizedAccessException)
+            {
+                return null;
+            }
+        }
+    }
+}
