@@ -247,8 +247,14 @@ internal sealed class GuardedConnection : AssociationHandle, IHandleEventListene
         Hold(frame, Trust.None);
     }
 
+    private void WarnIfMisaddressed(Envelope envelope)
+    {
+        if (MisaddressedMessages.Explain(envelope.Recipient, _guard.Self) is { } warning) Warn("name", warning);
+    }
+
     private void OnChallenge(Envelope envelope)
     {
+        WarnIfMisaddressed(envelope);
         if (_isDialBack) DialBack.Answer(_guard, envelope);
         else if (Challenge.IsReplyPath(envelope.Recipient))
         {
@@ -287,6 +293,7 @@ internal sealed class GuardedConnection : AssociationHandle, IHandleEventListene
     /// <summary>Returns an empty message in place of a system message, whose sender quarantines a system that skips a number.</summary>
     private ByteString? Drop(Envelope envelope, string reason)
     {
+        WarnIfMisaddressed(envelope);
         var message = envelope.Content;
         if (SeedNodeTraffic.Correction(envelope, _ends!) is { } correction) Send(correction);
         if (!SeedNodeTraffic.IsFromClusterTool(message))

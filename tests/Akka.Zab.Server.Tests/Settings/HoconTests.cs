@@ -23,7 +23,7 @@ public class HoconTests
     [InlineData("a = ${?EMPTY}", "\"\"")]
     [InlineData("a = \"left\"${?EMPTY}\"right\"", "leftright")]
     [InlineData("# a = ${?PORT}\na = 1", "1")]
-    [InlineData("a = \"\"\"${?PORT}\"\"\"", "\"${?PORT}\"")]
+    [InlineData("a = \"\"\"${?PORT}\"\"\"", "\"\\u0024{?PORT}\"")]
     [InlineData("b = 7\na = ${b}", "7")]
     [InlineData("a = ${b}\nb = 7", "7")]
     [InlineData("b = 7\na = ${?b}", "7")]
