@@ -100,12 +100,10 @@ internal sealed class Tls
         }
         if (certificate is null) return "it presented no certificate";
         errors = _settings.RelevantErrors(errors);
-        if (errors == SslPolicyErrors.RemoteCertificateNameMismatch && _settings.MatchResolvedNames && dialled is not null
-            && MatchesResolved(certificate, dialled))
-        {
-            errors = SslPolicyErrors.None;
-        }
-        return _trust.Refuses(certificate, chain, errors);
+        if (_trust.Refuses(certificate, chain, errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) is { } refusal) return refusal;
+        var isNamed = !errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
+            || (_settings.MatchResolvedNames && dialled is not null && MatchesResolved(certificate, dialled));
+        return isNamed ? null : _trust.Refuses(certificate, chain, errors);
     }
 
     // The validation callback is synchronous, so DNS is asked only for a trusted certificate with another name.

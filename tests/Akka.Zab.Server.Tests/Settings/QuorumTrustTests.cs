@@ -1,12 +1,14 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Zab.Client.Remoting;
 
 namespace Akka.Zab.Server.Tests.Settings;
 
-public sealed class ResolvedNamesTests
+public sealed class QuorumTrustTests
 {
     [Theory]
     [InlineData("127.0.0.1", true, true, true)]
@@ -16,7 +18,33 @@ public sealed class ResolvedNamesTests
     public async Task A_trusted_certificate_may_name_the_address_of_the_dialled_host(string certified, bool resolves, bool isTrusted, bool isAccepted)
     {
         using Authority issuer = new(), other = new("CN=Other");
-        var own = new OwnCertificate(issuer.Sign("CN=server", IPAddress.Parse(certified), null, []), []);
+        using var certificate = issuer.Sign("CN=server", IPAddress.Parse(certified), null, []);
+
+        Assert.Equal(isAccepted, await IsAcceptedAsync(certificate, (isTrusted ? issuer : other).PemFile(), resolves));
+    }
+
+    [Fact]
+    public async Task Self_signed_certificates_with_one_subject_are_trusted_if_listed_and_valid()
+    {
+        using var files = new FolderOfFiles();
+        X509Certificate2[] listed = [SelfSigned(days: 1), SelfSigned(days: 1), SelfSigned(days: -1)];
+        var store = files.Write("trusted.pem", new X509Certificate2Collection(listed).ExportCertificatePems());
+
+        var accepted = await Task.WhenAll(listed.Append(SelfSigned(days: 1)).Select(one => IsAcceptedAsync(one, store, resolves: false)));
+
+        Assert.Equal([true, true, false, false], accepted);
+
+        static X509Certificate2 SelfSigned(int days)
+        {
+            using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+            return new CertificateRequest("CN=localhost", key, HashAlgorithmName.SHA256)
+                .CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-2), DateTimeOffset.UtcNow.AddDays(days));
+        }
+    }
+
+    static async Task<bool> IsAcceptedAsync(X509Certificate2 certificate, string authorities, bool resolves)
+    {
+        var own = new OwnCertificate(certificate, []);
         var settings = new TlsSettings
         {
             Own = () => own,
@@ -25,7 +53,7 @@ public sealed class ResolvedNamesTests
             ValidateHostname = true,
             MatchResolvedNames = resolves,
             Validator = null,
-            Authorities = (isTrusted ? issuer : other).PemFile(),
+            Authorities = authorities,
             AuthoritiesPassword = "",
             Revoked = "",
         };
@@ -40,6 +68,6 @@ public sealed class ResolvedNamesTests
             Record.ExceptionAsync(() => tls.ConnectAsync(outbound.GetStream(), new Address("ssl.tcp", "zab", "localhost", 1), default)),
             Record.ExceptionAsync(() => tls.AcceptAsync(inbound.GetStream(), "peer", default)));
 
-        Assert.Equal(isAccepted, failures[0] is null);
+        return failures[0] is null;
     }
 }
