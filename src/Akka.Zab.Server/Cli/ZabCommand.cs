@@ -2,6 +2,7 @@ using System.CommandLine;
 using Akka.Zab.Server.Cli.Backups;
 using Akka.Zab.Server.Cli.Dev;
 using Akka.Zab.Server.Cli.History;
+using Akka.Zab.Server.Cli.Init;
 using Akka.Zab.Server.Cli.Inspection;
 using Akka.Zab.Server.Cli.Locks;
 using Akka.Zab.Server.Cli.Migration;
@@ -17,6 +18,7 @@ internal static class ZabCommand
     {
         var root = new RootCommand("Akka.Zab: a ZooKeeper-compatible coordination service.")
         {
+            InitCommand.Create(),
             ServerCommand.Create(),
             CheckCommand.Create(),
             ConfigCommand.Create(),

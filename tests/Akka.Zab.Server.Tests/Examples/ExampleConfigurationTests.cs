@@ -2,11 +2,13 @@ namespace Akka.Zab.Server.Tests.Examples;
 
 public class ExampleConfigurationTests
 {
-    // sasl.conf requires these variables.
+    // sasl.conf and production.conf require these variables.
     static ExampleConfigurationTests()
     {
-        foreach (var name in new[] { "ZAB_APP_HASH", "ZAB_ADMIN_HASH" })
+        foreach (var name in new[] { "ZAB_APP_HASH", "ZAB_ADMIN_HASH", "ZAB_SERVER_SECRET" })
             Environment.SetEnvironmentVariable(name, "2b5bc1ed7f9243f62e5456aebdf86774");
+        Environment.SetEnvironmentVariable("ZAB_ADMIN_DIGEST", "admin:3YeXU05ek4GIDyXQWHSDX/EPujo=");
+        Environment.SetEnvironmentVariable("ZAB_PROMETHEUS_DIGEST", "prometheus:3YeXU05ek4GIDyXQWHSDX/EPujo=");
     }
 
     public static TheoryData<string> Examples => [.. Directory.GetFiles(Repository.Hocon, "*.conf").Select(f => Path.GetFileName(f)!)];

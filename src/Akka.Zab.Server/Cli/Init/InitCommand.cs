@@ -1,0 +1,91 @@
+using System.CommandLine;
+
+namespace Akka.Zab.Server.Cli.Init;
+
+/// <summary><c>zab init</c>.</summary>
+internal sealed class InitCommand
+{
+    static readonly SetupPorts _ports = new();
+    static readonly SetupFolders _folders = new();
+
+    readonly Argument<string[]> _hosts = new("HOST")
+    {
+        Description = "The name or IP address at which servers and clients reach each server. Loopback addresses make a set-up for this machine.",
+        Arity = ArgumentArity.OneOrMore,
+    };
+
+    readonly Option<string> _out = Option("--out", "DIR", "The folder to write; it must be new or empty.", "zab-setup");
+    readonly Option<string> _name = Option("--name", "NAME", "The ensemble's name in the console.", "zab");
+    readonly Option<string[]> _clients = Option<string[]>("--client", "NAME", "An application that gets a client certificate. May be repeated.", ["app"]);
+    readonly Option<int> _days = Option("--days", "N", $"How long the certificates are valid, 1 to {PrivateCa.MaxDays}.", 730);
+    readonly Option<int> _akkaPort = Option("--akka-port", "PORT", "The port for other servers and Akka clients.", _ports.Akka);
+    readonly Option<int> _clientPort = Option("--client-port", "PORT", "The port for ZooKeeper clients.", _ports.Client);
+    readonly Option<int> _httpPort = Option("--http-port", "PORT", "The port for health probes, metrics and the console.", _ports.Http);
+    readonly Option<string> _config = Option("--config-dir", "DIR", "The folder on each host to which you copy its files.", _folders.Config);
+    readonly Option<string> _data = Option("--data-dir", "DIR", "The data folder on each host.", _folders.Data);
+    readonly Option<string> _backups = Option("--backup-dir", "DIR", "The folder for scheduled backups on each host.", _folders.Backups);
+
+    public static Command Create()
+    {
+        var init = new InitCommand();
+        var command = new Command(
+            "init",
+            "Writes a production set-up: settings, a secret, a private CA with certificates, a superuser, HTTPS and scheduled backups.\n"
+            + "Example: zab init zab1.example.com zab2.example.com zab3.example.com")
+        {
+            init._hosts, init._out, init._name, init._clients, init._days, init._akkaPort, init._clientPort, init._httpPort,
+            init._config, init._data, init._backups,
+        };
+        command.SetAction(init.Run);
+        return command;
+    }
+
+    static Option<T> Option<T>(string name, string value, string description, T fallback) =>
+        new(name) { HelpName = value, Description = description, DefaultValueFactory = _ => fallback };
+
+    void Run(ParseResult parsed)
+    {
+        var (folder, days, now) = (parsed.GetRequiredValue(_out), parsed.GetValue(_days), DateTimeOffset.UtcNow);
+        if (string.IsNullOrWhiteSpace(folder)) throw new RefusedException("--out must name a folder.", ExitCode.Usage);
+        if (days is < 1 or > PrivateCa.MaxDays) throw new RefusedException($"--days must be 1 to {PrivateCa.MaxDays}, not {days}.", ExitCode.Usage);
+        var plan = SetupPlan.Of(
+            parsed.GetRequiredValue(_name), Path.GetFullPath(folder), parsed.GetRequiredValue(_hosts),
+            new SetupPorts(parsed.GetValue(_akkaPort), parsed.GetValue(_clientPort), parsed.GetValue(_httpPort)),
+            new SetupFolders(parsed.GetRequiredValue(_config), parsed.GetRequiredValue(_data), parsed.GetRequiredValue(_backups)),
+            parsed.GetRequiredValue(_clients));
+        using var ca = new PrivateCa(now, days);
+        new SetupFiles(plan, ca).Write();
+
+        Console.WriteLine($"Wrote the set-up to {plan.Folder}. Its certificates expire on {now.AddDays(days):yyyy-MM-dd}.");
+        foreach (var line in NextSteps(plan, file => SetupFiles.ShellWord(Path.Combine(folder, file)))) Console.WriteLine(line);
+    }
+
+    static IEnumerable<string> NextSteps(SetupPlan plan, Func<string, string> pathOf)
+    {
+        var (first, count) = (plan.Servers[0], plan.Servers.Count);
+        if (count < 3) yield return "warning: with fewer than three servers, the ensemble stops whenever one is down.";
+        else if (count % 2 == 0) yield return $"warning: {count} servers tolerate no more failures than {count - 1}.";
+        if (plan.IsLocal)
+        {
+            yield return "\nStart each server:";
+            foreach (var server in plan.Servers) yield return $"  zab server --config {pathOf($"{server.Name}/zab.conf")}";
+        }
+        else
+        {
+            yield return $"\nCopy the files of each server to {first.Folders.Config} on its host:";
+            foreach (var server in plan.Servers) yield return $"  {pathOf(server.Name)}  to  {server.Host}";
+            yield return $"\nOn each host, as an account that owns those files, {first.Folders.Data} and {first.Folders.Backups}:";
+            yield return $"  zab server --config {SetupFiles.ShellWord($"{first.Folders.Config}/zab.conf")}";
+        }
+        yield return $"""
+
+            Then, from here:
+              . {pathOf("admin/env.sh")} && zab status
+
+            console       https://{first.At(first.Ports.Http)}/, as {SetupPlan.Admin} with the password in {pathOf("admin/password")}
+            metrics       /metrics there, as {SetupPlan.Monitor} with the password in {pathOf("monitoring/password")}
+            applications  need their certificate and ca.pem from {pathOf("clients")}
+            CA            {pathOf("ca/ca.key")} can issue any identity: keep it safe, and off the servers
+            """;
+    }
+}

@@ -1,0 +1,88 @@
+using System.Text.Encodings.Web;
+using System.Text.Json;
+
+namespace Akka.Zab.Server.Cli.Init;
+
+/// <summary>The settings file of <c>zab init</c>. A test keeps <c>hocon/production.conf</c> equal to it. The parameters are HOCON values.</summary>
+/// <param name="Id">The server's id.</param>
+/// <param name="Secret">The ensemble's secret.</param>
+/// <param name="AdminDigest">The superuser, as USER:HASH.</param>
+/// <param name="MonitorDigest">The monitoring user, as USER:HASH.</param>
+internal sealed record ProductionSettings(string Id, string Secret, string AdminDigest, string MonitorDigest)
+{
+    public static string Quote(string text) => $"\"{JsonEncodedText.Encode(text, JavaScriptEncoder.UnsafeRelaxedJsonEscaping)}\"";
+
+    public string For(SetupPlan plan, SetupServer server)
+    {
+        var (listen, ca) = (Quote(server.ListenAddress), InConfig("ca.pem"));
+        var members = plan.Servers.Select(member =>
+            $$"""{ id = {{member.Id}}, address = "akka.ssl.tcp://zab@{{member.At(member.Ports.Akka)}}", client = "{{member.At(member.Ports.Client)}}" }""");
+        return $$"""
+            # Mutual TLS between the servers, and for Akka clients. The certificate also serves the other two ports. Certificate
+            # files can be replaced without a restart.
+            akka.remote.dot-netty.tcp {
+              hostname = {{listen}}
+              enable-ssl = true
+              ssl {
+                certificate.path = {{InConfig("server.pem")}}
+                authorities = {{ca}}
+                validate-certificate-hostname = on
+              }
+            }
+
+            akka.zab {
+              name = {{Quote(plan.Name)}}
+              server-id = {{Id}}
+
+              # The first members. Change them later with "zab members".
+              members = [
+                {{string.Join("\n    ", members)}}
+              ]
+              reconfig = on
+
+              # Clients have certificates too, so servers authenticate each other with this secret. To change it, restart the
+              # servers in turn three times: with the new one as accepted-secret, with the two swapped, and without the old one.
+              secret = {{Secret}}
+              accepted-secret = ""
+
+              # Every write waits for an fsync here, so use a dedicated disk if you can.
+              data-dir = {{Quote(server.Folders.Data)}}
+
+              # Any point in time of the last week can be restored. Put the folder on another disk.
+              backup { folder = {{Quote(server.Folders.Backups)}}, every = 6h, keep-for = 7d }
+
+              # There is no plaintext port. Clients need a certificate from the CA; its subject is their id in the ACL scheme x509.
+              client-port {
+                enabled = off
+                tls {
+                  enabled = on
+                  host = {{listen}}
+                  port = {{server.Ports.Client}}
+                  client-certificates = required
+                  authorities = {{ca}}
+                }
+              }
+
+              # The superuser bypasses all ACLs. It has a certificate for the zab commands, and a password for the console.
+              acl {
+                super-certificate = "CN={{SetupPlan.Admin}}"
+                super-digest = {{AdminDigest}}
+              }
+
+              # HTTPS for health probes, metrics and the console. Everything except /health needs a login with a role.
+              admin {
+                host = {{listen}}
+                port = {{server.Ports.Http}}
+                secure = on
+                users = [{{MonitorDigest}}]
+                roles.monitor = ["digest:{{SetupPlan.Monitor}}"]
+                default-role = none
+              }
+            }
+
+            """;
+
+        // The servers may have another operating system than this machine, and all of them accept a slash.
+        string InConfig(string file) => Quote($"{server.Folders.Config.TrimEnd('/', '\\')}/{file}");
+    }
+}

@@ -1,0 +1,95 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Akka.Zab.Server.Configuration;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Server.Cli.Init;
+
+/// <summary>Generates the files of <c>zab init</c>. Each subfolder has only what its recipient needs.</summary>
+internal sealed class SetupFiles
+{
+    readonly Dictionary<string, byte[]> _files = [];
+    readonly string _folder;
+
+    public SetupFiles(SetupPlan plan, PrivateCa ca)
+    {
+        _folder = plan.Folder;
+        foreach (var recipient in plan.Servers.Select(server => server.Name).Concat(["ca", "admin", "monitoring", "clients"]))
+            Add($"{recipient}/ca.pem", ca.Certificate.ExportCertificatePem() + "\n");
+        Add("ca/ca.key", PrivateCa.KeyPem(ca.Certificate));
+        Add(".gitignore", "*\n");
+
+        var (secret, admin, monitor) = (ProductionSettings.Quote(NewSecret()), AddLogin("admin", SetupPlan.Admin), AddLogin("monitoring", SetupPlan.Monitor));
+        foreach (var server in plan.Servers)
+        {
+            // The space keeps the name apart from every client's.
+            using var certificate = ca.Issue($"server {server.Id}", server.Host);
+            AddPem($"{server.Name}/server.pem", certificate);
+            Add($"{server.Name}/zab.conf", Checked(new ProductionSettings($"{server.Id}", secret, admin, monitor).For(plan, server)));
+        }
+        foreach (var (folder, name) in plan.Clients.Select(client => ("clients", client)).Append(("admin", SetupPlan.Admin)))
+        {
+            using var certificate = ca.Issue(name);
+            AddPem($"{folder}/{name}.pem", certificate);
+            _files[$"{folder}/{name}.p12"] = certificate.ExportPkcs12(Pkcs12ExportPbeParameters.Pbes2Aes256Sha256, "");
+        }
+        Add("admin/env.sh", $"""
+            # Makes the zab commands connect as the superuser. Correct the paths if you move this folder.
+            export ZAB_SERVERS={ShellWord(string.Join(',', plan.Servers.Select(server => server.At(server.Ports.Client))))}
+            export ZAB_CA={ShellWord(Path.Combine(_folder, "admin", "ca.pem"))}
+            export ZAB_CERT={ShellWord(Path.Combine(_folder, "admin", "admin.pem"))}
+
+            """);
+    }
+
+    /// <summary>Quotes a text for a POSIX shell, if it needs that.</summary>
+    public static string ShellWord(string text) =>
+        text.All(c => char.IsAsciiLetterOrDigit(c) || "-_./:,".Contains(c)) ? text : $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+
+    /// <summary>Writes the files, readable by their owner only.</summary>
+    /// <exception cref="RefusedException">The folder is not empty or cannot be written, and is as it was.</exception>
+    public void Write()
+    {
+        var unused = UnusedFolder.Find(_folder) ?? throw new RefusedException(
+            $"{_folder} is not an empty folder. 'zab init' never replaces keys or secrets: choose another folder with --out.");
+        try
+        {
+            OwnerOnly.CreateFolder(_folder);
+            foreach (var (name, content) in _files)
+            {
+                var path = Path.Combine(_folder, name);
+                OwnerOnly.CreateFolder(Path.GetDirectoryName(path)!);
+                using var file = OwnerOnly.Open(path, FileMode.CreateNew);
+                file.Write(content);
+            }
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            unused.Reset();
+            throw new RefusedException($"{_folder} cannot be written: {e.Message}");
+        }
+    }
+
+    /// <summary>Refuses what a server would, such as an unexpanded variable in a name or a folder.</summary>
+    static string Checked(string settings)
+    {
+        var options = new ServerOptions("the settings from these options", Data: null, Sets: [], Log: null, UntilInputEnds: false);
+        ServerPlan.Read(GivenSettings.Read(() => SettingsFile.Parse(settings, options.ConfigFile), options));
+        return settings;
+    }
+
+    static string NewSecret() => RandomNumberGenerator.GetHexString(48, lowercase: true);
+
+    /// <summary>Adds a password file, and returns the login as the HOCON value USER:HASH.</summary>
+    string AddLogin(string folder, string user)
+    {
+        var password = NewSecret();
+        Add($"{folder}/password", password + "\n");
+        return ProductionSettings.Quote($"{user}:{Secret.DigestOf(Encoding.UTF8.GetBytes($"{user}:{password}"))}");
+    }
+
+    void AddPem(string name, X509Certificate2 certificate) => Add(name, $"{certificate.ExportCertificatePem()}\n{PrivateCa.KeyPem(certificate)}");
+
+    void Add(string name, string text) => _files.Add(name, Encoding.UTF8.GetBytes(text));
+}

@@ -1,0 +1,140 @@
+using System.Net;
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.RegularExpressions;
+using Akka.Zab.Client;
+using Akka.Zab.Server.Tests.Settings;
+
+namespace Akka.Zab.Server.Tests.Init;
+
+/// <summary>Three servers from <c>zab init</c>, operated as the manual says. They have no plaintext port.</summary>
+[Collection("more processes")]
+public sealed class SecuredEnsembleTests : IAsyncLifetime
+{
+    const string NewSecret = "the-secret-after-the-rotation";
+
+    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
+    static readonly int[] _ids = [1, 2, 3];
+
+    readonly FolderOfFiles _files = new();
+    readonly Dictionary<int, ZabProcess> _servers = [];
+    readonly int _clientPort = FreePorts.InARow(3), _httpPort = FreePorts.InARow(3);
+
+    public async Task InitializeAsync()
+    {
+        var (exitCode, output) = await ZabProcess.RunAsync(
+            "init", "127.0.0.1", "127.0.0.1", "127.0.0.1", "--out", PathOf(""), "--akka-port", $"{FreePorts.InARow(3)}",
+            "--client-port", $"{_clientPort}", "--http-port", $"{_httpPort}");
+        Assert.True(exitCode == 0, output);
+    }
+
+    public async Task DisposeAsync()
+    {
+        foreach (var server in _servers.Values) await server.DisposeAsync();
+        _files.Dispose();
+    }
+
+    [Fact]
+    public async Task The_secret_is_rotated_by_rolling_restarts_while_a_client_writes_and_keeps_its_session()
+    {
+        await Task.WhenAll(_ids.Select(StartAsync));
+        await using var client = await ZabClient.ConnectAsync(
+            string.Join(',', _ids.Select(id => $"127.0.0.1:{_clientPort + id - 1}")),
+            new ZabClientOptions { Tls = Tls("clients/app.p12"), SessionTimeout = TimeSpan.FromSeconds(40), ConnectTimeout = _timeout });
+        await client.CreateAsync("/alive", [], CreateMode.Ephemeral, [new Acl(Permissions.All, "x509", "CN=app")]);
+        var session = client.SessionId;
+        using var done = new CancellationTokenSource();
+        var writing = WriteAsync(client, done.Token);
+        Assert.Equal(HttpStatusCode.OK, await GetAsync("/metrics", "prometheus", "monitoring"));
+        Assert.Equal(HttpStatusCode.Forbidden, await GetAsync("/znodes/", "prometheus", "monitoring"));
+        Assert.Equal(HttpStatusCode.OK, await GetAsync("/znodes/alive", "admin", "admin"));
+        Assert.Equal(HttpStatusCode.Unauthorized, await GetAsync("/metrics", "admin", "monitoring"));
+
+        var old = Regex.Match(File.ReadAllText(PathOf("server-1/zab.conf")), " secret = \"(.+)\"").Groups[1].Value;
+        foreach (var (secret, accepted) in ((string, string)[])[(old, NewSecret), (NewSecret, old), (NewSecret, "")])
+        {
+            foreach (var id in _ids)
+            {
+                await AsAdminAsync($"until $ZAB status --can-stop {id}; do :; done");
+                _servers[id].Terminate();
+                Assert.Equal(0, await _servers[id].ExitAsync());
+                Assert.DoesNotContain("secret differs", _servers[id].Output);
+                await _servers[id].DisposeAsync();
+                _servers.Remove(id);
+                if (id == 1 && secret == old) await AsAdminAsync("! $ZAB status --can-stop 2");
+                // With server 2 down, this write needs two servers that are at different steps.
+                await CreateAsync(client).WaitAsync(_timeout);
+                File.AppendAllText(PathOf($"server-{id}/zab.conf"), $"akka.zab {{ secret = \"{secret}\", accepted-secret = \"{accepted}\" }}\n");
+                await StartAsync(id);
+            }
+        }
+
+        await done.CancelAsync();
+        var acknowledged = await writing.WaitAsync(_timeout);
+        Assert.NotEmpty(acknowledged);
+        Assert.All(await Task.WhenAll(acknowledged.Select(path => client.ExistsAsync(path))), stat => Assert.NotNull(stat));
+        Assert.Equal((session, session), (client.SessionId, (await client.ExistsAsync("/alive"))?.EphemeralOwner ?? 0));
+        await AsAdminAsync("$ZAB get /alive");
+        Assert.NotEmpty(Directory.GetFiles(PathOf("server-1/backups"), "*.zab", SearchOption.AllDirectories));
+    }
+
+    static async Task<List<string>> WriteAsync(ZabClient client, CancellationToken done)
+    {
+        var acknowledged = new List<string>();
+        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
+        while (!done.IsCancellationRequested && await pace.WaitForNextTickAsync(CancellationToken.None)) acknowledged.Add(await CreateAsync(client));
+        return acknowledged;
+    }
+
+    static async Task<string> CreateAsync(ZabClient client)
+    {
+        while (true)
+        {
+            try
+            {
+                return (await client.CreateAsync("/write-", [], CreateMode.PersistentSequential)).Path;
+            }
+            catch (ConnectionLossException)
+            {
+                // The client's own server was stopped.
+            }
+        }
+    }
+
+    // The quotation mark checks the quoting in env.sh.
+    string PathOf(string file) => Path.Combine(_files.Folder, "it's here", file);
+
+    async Task StartAsync(int id)
+    {
+        var server = _servers[id] = ZabProcess.Start("server", "--config", PathOf($"server-{id}/zab.conf"));
+        await server.LineAsync("https://");
+        if (!server.Output.Contains("serves after", StringComparison.Ordinal)) await server.LineAsync("serves after");
+    }
+
+    async Task AsAdminAsync(string script)
+    {
+        await using var shell = ZabProcess.StartScript("", $". \"{PathOf("admin/env.sh")}\" && {script}");
+        Assert.True(await shell.ExitAsync() == 0, shell.Output);
+    }
+
+    async Task<HttpStatusCode> GetAsync(string path, string user, string passwordFolder)
+    {
+        using var http = new HttpClient(new SocketsHttpHandler { SslOptions = Tls(null), UseProxy = false });
+        var password = File.ReadAllText(PathOf($"{passwordFolder}/password")).Trim();
+        http.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{user}:{password}")));
+        using var response = await http.GetAsync($"https://127.0.0.1:{_httpPort}{path}");
+        return response.StatusCode;
+    }
+
+    SslClientAuthenticationOptions Tls(string? certificate) => new()
+    {
+        ClientCertificates = certificate is null ? null : [X509CertificateLoader.LoadPkcs12FromFile(PathOf(certificate), "")],
+        CertificateChainPolicy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            CustomTrustStore = { X509CertificateLoader.LoadCertificateFromFile(PathOf("clients/ca.pem")) },
+            RevocationMode = X509RevocationMode.NoCheck,
+        },
+    };
+}
