@@ -35,16 +35,17 @@ public sealed record Comparison(string Path, Moment Then, HistoryPosition Now, I
     public List<ChangeRow> Find(string text, bool withQueues) =>
         [.. Rows.Where(row => row.IsChange && (withQueues || !row.IsQueueEntry) && row.Path.Contains(text, StringComparison.OrdinalIgnoreCase))];
 
-    internal Heading Heading(bool withQueues, DateTimeOffset now)
+    internal Heading Heading(bool withQueues, DateTimeOffset now, bool isStale = false)
     {
         var count = Rows.Count(static row => row is { IsChange: true, IsQueueEntry: false }) + (withQueues ? QueueEntries : 0);
         var what = count == 0 ? "Nothing differs" : $"{(IsCut ? "More than " : "")}{Display.Count(count, "znode differs", "znodes differ")}";
         var queues = withQueues || QueueEntries == 0
             ? ""
             : $" {Display.Count(QueueEntries, "queue or lock entry is", "queue and lock entries are")} left out.";
+        var present = isStale ? $"the last one that this server knows, zxid {Display.Zxid(Now.Zxid)}" : "the tree now";
         return new Heading(
-            $"{what} from {Then.Label(now)}",
-            $"The tree then, zxid {Display.Zxid(Then.Position.Zxid)}, against the tree now. Times are in UTC.{queues}");
+            $"{what} from {Then.Label(now)}{(isStale ? " on this server" : "")}",
+            $"The tree then, zxid {Display.Zxid(Then.Position.Zxid)}, against {present}. Times are in UTC.{queues}");
     }
 
     /// <summary>Builds the comparison from the results of two queries.</summary>

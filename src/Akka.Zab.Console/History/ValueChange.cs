@@ -19,8 +19,8 @@ internal sealed record ValueChange(string Key, string? Before, string? After, in
         if (before.AsSpan().SequenceEqual(after)) return null;
         if (IsJson(before) && IsJson(after))
         {
-            using var old = JsonDocument.Parse(before);
-            using var current = JsonDocument.Parse(after);
+            using var old = JsonDocument.Parse(DataText.TryText(before)!);
+            using var current = JsonDocument.Parse(DataText.TryText(after)!);
             var changes = Compare("", old.RootElement, current.RootElement).ToList();
             if (changes is [{ Key.Length: > 0 } first, ..]) return first with { Others = changes.Count - 1 };
         }

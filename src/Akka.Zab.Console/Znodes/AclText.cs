@@ -8,7 +8,8 @@ namespace Akka.Zab.Pages.Znodes;
 /// <param name="Entry">The entry in the syntax of ZooKeeper's shell.</param>
 internal sealed record AclText(string Who, string What, string Entry)
 {
-    static readonly (Permissions Permission, char Letter, string Word)[] _all =
+    /// <summary>Each permission with its letter and its description.</summary>
+    public static readonly (Permissions Permission, char Letter, string Word)[] All =
     [
         (Permissions.Create, 'c', "create children"), (Permissions.Delete, 'd', "delete children"), (Permissions.Read, 'r', "read"),
         (Permissions.Write, 'w', "write"), (Permissions.Admin, 'a', "change permissions"),
@@ -16,8 +17,8 @@ internal sealed record AclText(string Who, string What, string Entry)
 
     public static AclText Of(Acl entry)
     {
-        var given = _all.Where(one => (entry.Permissions & one.Permission) != 0).ToArray();
-        var what = given.Length == _all.Length ? "everything" : given.Length == 0 ? "nothing" : Ensemble.Display.List(given.Select(static one => one.Word));
+        var given = All.Where(one => (entry.Permissions & one.Permission) != 0).ToArray();
+        var what = given.Length == All.Length ? "everything" : given.Length == 0 ? "nothing" : Ensemble.Display.List(given.Select(static one => one.Word));
         var who = entry.Scheme switch
         {
             "world" => "Everyone",

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 
@@ -34,22 +33,16 @@ internal static class DataText
 
     const int PerLine = 16;
 
-    static readonly UTF8Encoding _strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
     static readonly JsonSerializerOptions _indented = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>Decodes the data as text; returns null for binary data.</summary>
-    public static string? TryText(byte[] data)
-    {
-        try
-        {
-            var text = _strict.GetString(data);
-            return text.Any(static letter => char.IsControl(letter) && letter is not ('\n' or '\r' or '\t')) ? null : text;
-        }
-        catch (DecoderFallbackException)
-        {
-            return null;
-        }
-    }
+    public static string? TryText(byte[] data) => StoredText.Of(data)?.Text;
+
+    /// <summary>Returns why the editor could not hold the data without loss; null if it can.</summary>
+    public static string? EditRefusal(byte[] data) =>
+        data.Length > MaxBytes ? "Too large for the editor: download it, and upload the changed file."
+        : TryText(data) is null ? "Not text that the editor can keep intact: download it, and upload the changed file."
+        : null;
 
     /// <summary>Returns the most readable format for the data.</summary>
     public static DataForm FormOf(byte[] data) => TryText(data) is not { } text ? DataForm.Hex : TryJson(text) is null ? DataForm.Text : DataForm.Json;
@@ -60,8 +53,8 @@ internal static class DataText
         var shown = data.Length > MaxBytes ? data[..MaxBytes] : data;
         if (form == DataForm.Hex) return Hex(shown);
         if (form == DataForm.Json && TryText(data) is { } all && data.Length <= MaxBytes && TryJson(all) is { } json) return [.. json.Split('\n').Select(Mark)];
-        // Truncation may split a character, so invalid UTF-8 is tolerated.
-        return [.. Encoding.UTF8.GetString(shown).Split('\n').Select(static line => new DataLine(line.TrimEnd('\r')))];
+        // Truncation may split a character, so invalid bytes are tolerated.
+        return [.. LineEndings.Normalize(StoredText.Lossy(shown)).Split('\n').Select(static line => new DataLine(line))];
     }
 
     static string? TryJson(string text)

@@ -1,4 +1,4 @@
-// Client-side behaviour of the console: the theme, keyboard shortcuts, and the cursor of the charts.
+// Client-side behaviour of the console: the theme, keyboard shortcuts, transfers of values, and the cursor of the charts.
 'use strict';
 (() => {
     const root = document.documentElement;
@@ -12,6 +12,17 @@
         const copied = event.target.closest('[data-copy]');
         if (copied) navigator.clipboard?.writeText(copied.dataset.copy);
     });
+
+    // BrowserData.cs calls these.
+    window.zab = {
+        paddedText: area => new TextEncoder().encode(area.value + ' '),
+        download: async (name, stream) => {
+            const href = URL.createObjectURL(new Blob([await stream.arrayBuffer()], { type: 'application/octet-stream' }));
+            Object.assign(document.createElement('a'), { href, download: name }).click();
+            // Some browsers read the blob only after the user has chosen a folder.
+            setTimeout(() => URL.revokeObjectURL(href), 60_000);
+        },
+    };
 
     // A slash opens "Go to"; the arrow keys move through the tree.
     document.addEventListener('keydown', event => {

@@ -28,6 +28,7 @@ public class ComparisonTests
         var heading = comparison.Heading(withQueues: false, _then);
         Assert.Equal("1 znode differs from 14:00", heading.Title);
         Assert.EndsWith("Times are in UTC. 1 queue or lock entry is left out.", heading.More);
+        Assert.Contains("the last one that this server knows", comparison.Heading(withQueues: false, _then, isStale: true).More);
         Assert.Equal("2 znodes differ from 12 Mar, 14:00", comparison.Heading(withQueues: true, _then.AddDays(1)).Title);
         Assert.Equal(1, comparison.Hidden);
         Assert.Equal(["/a"], comparison.Find("", withQueues: false).Select(static row => row.Path));

@@ -62,9 +62,12 @@ public sealed partial class ConsoleTests
         await Expect(page.Locator(".health")).ToContainTextAsync("no writes");
         await clients.ExpectNoQuorumAsync();
         await history.ExpectUnavailableAsync("no quorum");
+        await Expect(page.Locator(".alert.stale")).ToContainTextAsync("may be out of date");
+        await Expect(page.Locator(".head .acts button:enabled")).ToHaveCountAsync(0);
 
         await using var withoutHistory = await AdminServer.StartAsync("akka.zab.history.retention = 0", hasPages: true);
         await new HistoryPageChecks(page, withoutHistory.Address).ExpectUnavailableAsync("akka.zab.history.retention");
+        await TreePageChecks.RunAsync(page, withoutHistory);
         Assert.Empty(complaints);
     }
 

@@ -54,6 +54,7 @@ internal sealed class HistoryPageChecks(IPage page, Uri address)
 
         await zab.MultiAsync([.. Enumerable.Range(0, 20).Select(static _ => new Create("/shop/task-", null, Acl.Open, CreateMode.PersistentSequential))]);
         await zab.SetDataAsync("/shop/private", Bytes("classified too"));
+        await zab.CreateAsync("/shop/private/classified", null);
         await zab.SetDataAsync("/shop/fixed", Bytes("b"));
         await zab.CreateAsync("/shop/member", null, CreateMode.Ephemeral);
         await zab.DeleteAsync(Deleted, recursive: true);
@@ -83,6 +84,7 @@ internal sealed class HistoryPageChecks(IPage page, Uri address)
         await Expect(page.Locator("#diff .m")).ToHaveTextAsync("\"max\": 4000");
         await Expect(page.Locator("#diff .p")).ToHaveTextAsync("\"max\": 5000");
         await Expect(page.Locator("main")).ToContainTextAsync("1 znode that you may not read was not compared.");
+        Assert.DoesNotContain("classified", await page.ContentAsync());
         await Expect(page.Locator(".bars rect")).ToHaveCountAsync(180);
 
         await Button($"{Deleted}/key").PressAsync("Enter");

@@ -1,0 +1,57 @@
+using Akka.Zab.Pages.Frame;
+using Microsoft.AspNetCore.Components;
+using Microsoft.AspNetCore.Components.Forms;
+using Microsoft.JSInterop;
+
+namespace Akka.Zab.Pages.Znodes;
+
+/// <summary>Transfers values from and to the browser as streams. A single message that is too large would close the page's connection.</summary>
+internal static class BrowserData
+{
+    /// <summary>Reads a text area as UTF-8.</summary>
+    /// <param name="browser">The page.</param>
+    /// <param name="area">The text area.</param>
+    /// <param name="refusal">Returns an error for a size that is not to be transferred.</param>
+    public static Task<Outcome<byte[]>> ReadAsync(IJSRuntime browser, ElementReference area, Func<long, string?> refusal) => TryAsync(async () =>
+    {
+        // The script appends one byte, because Blazor rejects an empty stream.
+        await using var text = await browser.InvokeAsync<IJSStreamReference>("zab.paddedText", area);
+        if (refusal(text.Length - 1) is { } error) return new(null, error);
+        await using var stream = await text.OpenReadStreamAsync(text.Length);
+        var data = new byte[text.Length];
+        await stream.ReadExactlyAsync(data);
+        return new(data[..^1]);
+    });
+
+    /// <summary>Reads a file, or refuses it before any transfer.</summary>
+    public static Task<Outcome<byte[]>> ReadAsync(IBrowserFile file, DataLimit limit) => TryAsync(async () =>
+    {
+        if (limit.Refusal(file.Size) is { } error) return new(null, error);
+        var data = new byte[file.Size];
+        if (data.Length == 0) return new(data);
+        await using var stream = file.OpenReadStream(limit.Bytes);
+        await stream.ReadExactlyAsync(data);
+        return new(data);
+    });
+
+    /// <summary>Makes the browser save the data of a znode as a file.</summary>
+    /// <returns>The error message; null on success.</returns>
+    public static async Task<string?> DownloadAsync(IJSRuntime browser, string path, byte[] data) => (await TryAsync(async () =>
+    {
+        using var stream = new DotNetStreamReference(new MemoryStream(data, writable: false));
+        await browser.InvokeVoidAsync("zab.download", DownloadName.Of(path, data), stream);
+        return new(data);
+    })).Error;
+
+    static async Task<Outcome<byte[]>> TryAsync(Func<Task<Outcome<byte[]>>> transfer)
+    {
+        try
+        {
+            return await transfer();
+        }
+        catch (Exception e) when (e is JSException or JSDisconnectedException or IOException or TimeoutException or InvalidOperationException or OperationCanceledException)
+        {
+            return new(null, "The transfer between the browser and the server failed. Try again.");
+        }
+    }
+}

@@ -1,0 +1,62 @@
+using Akka.Zab.Client;
+using Akka.Zab.Client.Subtrees;
+using Akka.Zab.Pages.Ensemble;
+using Akka.Zab.Pages.Frame;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Pages.Znodes;
+
+/// <summary>What deleting a subtree would remove, or why it cannot be deleted. It names only znodes that the user may list.</summary>
+/// <param name="Znodes">The readable znodes, parents first.</param>
+/// <param name="Obstacles">The reasons why nothing can be deleted, one sentence each.</param>
+/// <param name="Zxid">The state of the tree that was read.</param>
+internal sealed record DeletePreview(IReadOnlyList<(string Path, Stat Stat)> Znodes, IReadOnlyList<string> Obstacles, long Zxid)
+{
+    /// <summary>The maximum size of a subtree. It bounds the preview's memory and the leader's time for the transaction.</summary>
+    public const int MaxZnodes = 10_000;
+
+    public long Bytes => Znodes.Sum(static znode => (long)znode.Stat.DataLength);
+
+    public IReadOnlyList<(string Path, Stat Stat)> Ephemerals => [.. Znodes.Where(static znode => znode.Stat.EphemeralOwner != 0)];
+
+    public static DeletePreview Of(VisibleTree tree, string root)
+    {
+        DeletePreview refuse(string reason) => new([], [reason], tree.Zxid);
+
+        // A single znode of a quota can be deleted, as with any client.
+        if (PathRules.IsReserved(root) || (SubtreePaths.IsWithin(root, SubtreePaths.Reserved) && tree.StatOf(root) is { ChildCount: > 0 }))
+            return refuse($"{root} belongs to the ensemble.");
+        if (!PathRules.IsValid(root) || tree.Read(new Exists(root)) is ErrorReply { Error: ZabError.NoNode }) return refuse($"{root} does not exist.");
+
+        var (znodes, obstacles, waiting, count) = (new List<(string, Stat)>(), new List<string>(), new Stack<string>([root]), 1);
+        if (!tree.May(SubtreePaths.Parent(root), Permissions.Delete)) obstacles.Add(NoDelete(SubtreePaths.Parent(root)));
+        while (waiting.TryPop(out var path))
+        {
+            if (tree.StatOf(path) is not { } stat)
+            {
+                obstacles.Add($"{path} cannot be listed: you lack READ permission on it.");
+                continue;
+            }
+            znodes.Add((path, stat));
+            if (stat.ChildCount == 0) continue;
+            if ((count += stat.ChildCount) > MaxZnodes)
+                return refuse($"The subtree has more than {Display.Number(MaxZnodes)} znodes. Delete it in parts, or from the command line.");
+            if (!tree.May(path, Permissions.Delete)) obstacles.Add(NoDelete(path));
+            foreach (var name in tree.NamesIn(path).Reverse()) waiting.Push(SubtreePaths.Child(path, name));
+        }
+        return new DeletePreview(znodes, obstacles, tree.Zxid);
+    }
+
+    /// <summary>Plans the delete as an undo of the znodes' creation, which checks each znode and packs the deletes into transactions.</summary>
+    /// <returns>Null if there are obstacles.</returns>
+    public UndoPlan? Plan(int maxRequestBytes)
+    {
+        if (Obstacles.Count > 0) return null;
+        var at = new HistoryPosition(Zxid, default);
+        UndoStep[] steps = [.. Znodes.Select(znode => new UndoStep(znode.Path, UndoActions.Delete, new PastZnode(znode.Path, at) { Stat = znode.Stat }, null))];
+        var input = new UndoInput(at, at, [], new UndoOptions { MaxRequestBytes = maxRequestBytes });
+        return new UndoPlan { PlannedAt = at, Steps = steps, Transactions = UndoTransactions.Of(steps, input) };
+    }
+
+    static string NoDelete(string parent) => $"The children of {parent} cannot be deleted: you lack DELETE permission on it.";
+}

@@ -1,0 +1,56 @@
+using Akka.Zab.Client;
+using Akka.Zab.Pages.Znodes;
+using Akka.Zab.Tree;
+using static Akka.Zab.Pages.Tests.Znodes.Trees;
+
+namespace Akka.Zab.Pages.Tests.Znodes;
+
+public sealed class DeletePreviewTests
+{
+    [Fact]
+    public void The_previewed_versions_are_deleted_in_one_transaction_children_first()
+    {
+        var tree = Of(Znode("/a"), Znode("/ab"), Znode("/a/b"), new CreateTxn("/a/b/e", null, Acl.Open, Owner, 1), new SetDataTxn("/a/b", [1], 3));
+        var preview = DeletePreview.Of(tree, "/a");
+
+        Assert.Equal(3, preview.Bytes);
+        Assert.Equal([("/a/b/e", Owner)], preview.Ephemerals.Select(static znode => (znode.Path, znode.Stat.EphemeralOwner)));
+        var multi = Assert.IsType<Multi>(Assert.Single(preview.Plan(1024)!.Transactions));
+        Assert.Equal([new Delete("/a/b/e", 0), new Delete("/a/b", 3), new Delete("/a", 0)], multi.Operations);
+    }
+
+    [Fact]
+    public void Missing_permissions_prevent_the_delete_and_reveal_no_names()
+    {
+        var tree = Of(
+            Znode("/a"), Znode("/a/closed", Everyone(Permissions.Delete)), Znode("/a/closed/secret"),
+            Znode("/a/fixed", Everyone(Permissions.Read)), Znode("/a/fixed/x"), Znode("/a/leaf", Everyone(Permissions.Read)));
+        var preview = DeletePreview.Of(tree, "/a");
+
+        Assert.Equal(["/a", "/a/fixed", "/a/fixed/x", "/a/leaf"], preview.Znodes.Select(static znode => znode.Path));
+        Assert.Equal(
+            ["/a/closed cannot be listed: you lack READ permission on it.", "The children of /a/fixed cannot be deleted: you lack DELETE permission on it."],
+            preview.Obstacles);
+        Assert.Null(preview.Plan(1024));
+        Assert.Null(DeletePreview.Of(tree, "/a/fixed/x").Plan(1024));
+    }
+
+    [Theory]
+    [InlineData("/", "belongs to the ensemble")]
+    [InlineData("/zookeeper", "belongs to the ensemble")]
+    [InlineData("/zookeeper/config", "belongs to the ensemble")]
+    [InlineData("/zookeeper/quota/a", "belongs to the ensemble")]
+    [InlineData("/zookeeper/", "")]
+    [InlineData("/gone", "does not exist")]
+    public void Reserved_and_missing_znodes_are_refused(string path, string reason) =>
+        Assert.Contains(reason, Assert.Single(DeletePreview.Of(Of(Znode("/zookeeper/quota/a"), Znode("/zookeeper/quota/a/b")), path).Obstacles));
+
+    [Fact]
+    public void The_subtree_and_each_transaction_are_bounded()
+    {
+        var tree = Of([Znode("/a"), Znode("/a/b"), .. Enumerable.Range(1, DeletePreview.MaxZnodes - 1).Select(static n => Znode($"/a/b/{n}"))]);
+
+        Assert.Contains("more than 10,000", Assert.Single(DeletePreview.Of(tree, "/a").Obstacles));
+        Assert.Equal(2, DeletePreview.Of(tree, "/a/b").Plan(300_000)!.TransactionCount);
+    }
+}

@@ -1,0 +1,168 @@
+using System.Text;
+using Akka.Zab.Client;
+using Akka.Zab.Sessions;
+using Microsoft.Playwright;
+using static Microsoft.Playwright.Assertions;
+
+namespace Akka.Zab.Server.Tests.Admin;
+
+/// <summary>Changing znodes in the console. <see cref="ConsoleTests"/> runs these checks in its browser, which is not logged in.</summary>
+internal sealed class TreePageChecks(IPage page, Uri address, ZabClient zab)
+{
+    const string Path = "/value";
+
+    ILocator Alert => page.Locator(".note[role=alert]");
+
+    ILocator Dialog => page.Locator(".mud-dialog");
+
+    ILocator Editor => page.Locator("textarea");
+
+    public static async Task RunAsync(IPage page, AdminServer server)
+    {
+        await using var zab = await ZabClient.ConnectAsync(server.Clients, new ZabClientOptions { Credentials = [new AddAuth("digest", Bytes("ann:pw"))] });
+        var checks = new TreePageChecks(page, server.Address, zab);
+        await checks.EditsChangeOnlyWhatWasTypedAsync();
+        await checks.AConflictKeepsTheDraftAsync();
+        await checks.FilesKeepTheirBytesAsync();
+        await checks.TheAclIsEditedAsync();
+        await checks.OnlyThePreviewIsDeletedAsync();
+    }
+
+    async Task EditsChangeOnlyWhatWasTypedAsync()
+    {
+        await zab.CreateAsync(Path, null);
+        await page.GotoAsync($"{address}tree?at={Path}");
+        await Expect(page.Locator("[data-live]")).ToHaveCountAsync(1);
+        Assert.True(await TypeAsync("") is { Data: null, Stat.Version: 0 });
+
+        const string Text = "\uFEFF\n{ \"a\":1.0,\r\n\t\"b\" : \"\\u00e9\u00a0😀\"\r}\r\n";
+        await zab.SetDataAsync(Path, Encoding.Unicode.GetBytes(Text));
+        await ExpectVersionAsync(1);
+        Assert.Equal(Encoding.Unicode.GetBytes($"{Text}2"), (await TypeAsync("2")).Data);
+    }
+
+    async Task AConflictKeepsTheDraftAsync()
+    {
+        await Button("Edit").ClickAsync();
+        await Editor.FillAsync("mine");
+        await zab.SetDataAsync(Path, Bytes("theirs"));
+        await ExpectRefusalAsync("Save", "changed the data since version 2");
+
+        await zab.DeleteAsync(Path);
+        await Expect(page.Locator(".head .sub")).ToHaveTextAsync("This znode does not exist.");
+        await zab.MultiAsync([new Create(Path, null, Acl.Open), new SetData(Path, null), new SetData(Path, Bytes("new"))]);
+        await ExpectRefusalAsync("Save", "created it again");
+        await Expect(Editor).ToHaveValueAsync("mine");
+        Assert.Equal(Bytes("new"), (await zab.GetDataAsync(Path)).Data);
+        await Button("Cancel").ClickAsync();
+    }
+
+    async Task FilesKeepTheirBytesAsync()
+    {
+        var largest = new byte[1_048_575 - 20 - Path.Length];
+        new Random(1).NextBytes(largest);
+        await Button("Upload…").ClickAsync();
+        await ChooseAsync([.. largest, 0]);
+        await Expect(Alert).ToContainTextAsync("allows 1,048,549");
+        await ChooseAsync(largest);
+        await ConfirmAsync("Upload");
+        await ExpectVersionAsync(3);
+        await Expect(Button("Edit")).ToBeDisabledAsync();
+
+        var download = await page.RunAndWaitForDownloadAsync(() => Button("Download").ClickAsync());
+        Assert.Equal("value.bin", download.SuggestedFilename);
+        Assert.Equal(largest, await File.ReadAllBytesAsync(await download.PathAsync()));
+
+        await Button("Upload…").ClickAsync();
+        await ChooseAsync([]);
+        await zab.SetDataAsync(Path, Bytes("theirs"));
+        await ExpectRefusalAsync("Upload", "changed the data since version 3");
+        await ConfirmAsync("Cancel");
+    }
+
+    async Task TheAclIsEditedAsync()
+    {
+        var ann = new Acl(Permissions.All, "digest", DigestId.Of("ann:pw"u8));
+        await Button("Change the ACL").ClickAsync();
+        await Entry(1).GetByLabel("Write").UncheckAsync();
+        await zab.SetAclAsync(Path, [.. Acl.Open, ann]);
+        await ExpectRefusalAsync("Save", "changed the ACL since version 0");
+        await ConfirmAsync("Cancel");
+
+        await Button("Change the ACL").ClickAsync();
+        await Entry(1).GetByLabel("Admin").UncheckAsync();
+        await Button("Add an entry").ClickAsync();
+        await Entry(3).GetByLabel("Identity").FillAsync("bob");
+        await Entry(3).GetByLabel("Password").FillAsync("secret");
+        await ExpectRefusalAsync("Save", "lock yourself out");
+        await page.GetByLabel("Give up my access").CheckAsync();
+        await ConfirmAsync("Save");
+        Assert.Equal(
+            [new Acl(Permissions.All & ~Permissions.Admin, "world", "anyone"), ann, new Acl(Permissions.Read, "digest", DigestId.Of("bob:secret"u8))],
+            (await zab.GetAclAsync(Path)).Acl);
+
+        await ExpectRefusalAsync("Change the ACL", "needs ADMIN");
+        await Expect(Button("Save")).ToBeDisabledAsync();
+        await ConfirmAsync("Cancel");
+    }
+
+    async Task OnlyThePreviewIsDeletedAsync()
+    {
+        await zab.CreateAsync($"{Path}/closed", null, acl: Acl.Creator);
+        var owner = (await zab.CreateAsync($"{Path}/closed/classified", null, CreateMode.Ephemeral)).Stat.EphemeralOwner;
+        await Button("Delete…").ClickAsync();
+        await Expect(Dialog).ToContainTextAsync($"{Path}/closed cannot be listed");
+        await Expect(Button("Delete")).ToBeDisabledAsync();
+        Assert.DoesNotContain("classified", await page.ContentAsync());
+        await ConfirmAsync("Cancel");
+
+        await zab.SetAclAsync($"{Path}/closed", Acl.Open);
+        await Button("Delete…").ClickAsync();
+        await Expect(page.Locator("#ephemerals")).ToContainTextAsync($"0x{owner:x}");
+        await Expect(Button("Delete")).ToBeDisabledAsync();
+        await zab.CreateAsync($"{Path}/late", null);
+        await page.Locator("#typed").FillAsync("value");
+        await ExpectRefusalAsync("Delete", "Nothing was deleted");
+        await Expect(Dialog).ToContainTextAsync("Deletes 4 znodes");
+        await page.Locator("#typed").FillAsync("value");
+        await ConfirmAsync("Delete");
+        Assert.Null(await zab.ExistsAsync(Path));
+    }
+
+    async Task<DataReply> TypeAsync(string text)
+    {
+        await Button("Edit").ClickAsync();
+        await Editor.PressAsync("Control+End");
+        await page.Keyboard.TypeAsync(text);
+        await Button("Save").ClickAsync();
+        await Expect(Editor).ToHaveCountAsync(0);
+        return await zab.GetDataAsync(Path);
+    }
+
+    async Task ChooseAsync(byte[] data)
+    {
+        // Blazor attaches its handler one round trip after the input appears.
+        await page.WaitForFunctionAsync("() => document.getElementById('file')?._blazorInputFileNextFileId >= 0");
+        await page.Locator("#file").SetInputFilesAsync(new FilePayload { Name = "file", MimeType = "text/plain", Buffer = data });
+    }
+
+    async Task ExpectRefusalAsync(string button, string reason)
+    {
+        await Button(button).ClickAsync();
+        await Expect(Alert).ToContainTextAsync(reason);
+    }
+
+    async Task ConfirmAsync(string button)
+    {
+        await Button(button).ClickAsync();
+        await Expect(Dialog).ToHaveCountAsync(0);
+    }
+
+    Task ExpectVersionAsync(int version) => Expect(page.Locator(".head .sub")).ToContainTextAsync($"Version {version}.");
+
+    ILocator Entry(int number) => page.GetByRole(AriaRole.Group, new() { Name = $"Entry {number}" });
+
+    ILocator Button(string name) => page.GetByRole(AriaRole.Button, new() { Name = name, Exact = true });
+
+    static byte[] Bytes(string text) => Encoding.UTF8.GetBytes(text);
+}
