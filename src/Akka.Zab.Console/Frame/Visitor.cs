@@ -55,15 +55,6 @@ internal sealed class Visitor(PortContext context, AuthenticationStateProvider l
         return new VisibleTree(now.Tree, Viewer, MayOperate);
     }
 
-    /// <summary>Returns the watches of this server's clients whose paths the user may see.</summary>
-    public async Task<IReadOnlyList<WatchOfSession>> WatchesAsync()
-    {
-        var actors = await context.Member.Actors.ConfigureAwait(false);
-        var all = await actors.Replica.Ask<WatchesOfSessions>(new GetWatches(), _timeout).ConfigureAwait(false);
-        var tree = await ReadAsync().ConfigureAwait(false);
-        return [.. all.Watches.Where(watch => tree.MaySee(watch.Path))];
-    }
-
     /// <summary>Runs an operation in the user's own session.</summary>
     /// <exception cref="ZabException">The operation failed.</exception>
     public Task<T> UseAsync<T>(Func<ZabClient, Task<T>> use) => context.Sessions.UseAsync(Caller, use);
