@@ -11,11 +11,6 @@ namespace Akka.Zab.Server.Cli;
 /// <summary><c>zab status</c>: prints the state of each server, and whether one of them can stop.</summary>
 internal static class StatusCommand
 {
-    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(2);
-
-    // The first handshake of a process also loads the TLS library and the machine's CAs.
-    static readonly TimeSpan _tlsTimeout = TimeSpan.FromSeconds(5);
-
     public static Command Create()
     {
         var connection = new ConnectionOptions();
@@ -30,7 +25,7 @@ internal static class StatusCommand
         command.SetAction((parsed, stop) =>
         {
             var tls = connection.Tls(parsed);
-            var survey = new EnsembleSurvey(Addresses(connection.Servers(parsed)), tls, tls is null ? _timeout : _tlsTimeout);
+            var survey = new EnsembleSurvey(Addresses(connection.Servers(parsed)), tls, WordClient.DefaultTimeout(tls));
             return parsed.GetValue(canStop) is { } id
                 ? CheckStopAsync(survey, id, parsed.GetValue(json), stop)
                 : ShowAsync(survey, parsed.GetValue(json), stop);

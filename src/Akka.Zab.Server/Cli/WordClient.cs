@@ -19,22 +19,38 @@ internal static class WordClient
 {
     const byte TlsAlert = 21;
 
+    static readonly TimeSpan _plainTimeout = TimeSpan.FromSeconds(2);
+
+    // The first handshake of a process also loads the TLS library and the machine's CAs.
+    static readonly TimeSpan _tlsTimeout = TimeSpan.FromSeconds(5);
+
+    // A TLS port does not reject four bytes of plaintext: it waits for the rest of a record.
+    static readonly TimeSpan _silence = TimeSpan.FromSeconds(1);
+
     static readonly WordAnswer _closed = new(null, "it closed the connection without an answer; it may be at its connection limit, or this is no client port");
+
+    /// <summary>How long a command waits for the answer to a word.</summary>
+    public static TimeSpan DefaultTimeout(ClientTls? tls) => tls is null ? _plainTimeout : _tlsTimeout;
 
     /// <summary>The answer over plaintext, or null if there was none in time.</summary>
     public static async Task<string?> AskAsync(string host, int port, string word, TimeSpan timeout, CancellationToken stop) =>
         (await AskOnceAsync(new DnsEndPoint(host, port), word, null, timeout, stop)).Text;
 
     /// <summary>
-    /// Asks, with TLS if there are settings. A port that just closes the connection is asked the other way too, without
+    /// Asks, with TLS if there are settings. A port that is silent or just closes is asked the other way too, without
     /// credentials, and only to name the cause.
     /// </summary>
     public static async Task<WordAnswer> AskAsync(DnsEndPoint server, string word, ClientTls? tls, TimeSpan timeout, CancellationToken stop)
     {
-        var answer = await AskOnceAsync(server, word, tls, timeout, stop);
-        if (answer != _closed) return answer;
-        var other = await AskOnceAsync(server, word, tls is null ? new ClientTls(Authorities: []) : null, timeout, stop);
-        return other is { Text: null, IsTlsFailure: false } ? answer
+        var asked = AskOnceAsync(server, word, tls, timeout, stop);
+        if (tls is null) await Task.WhenAny(asked, Task.Delay(_silence, stop));
+        if ((tls is not null || asked.IsCompleted) && await asked != _closed) return await asked;
+
+        using var probe = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var other = AskOnceAsync(server, word, tls is null ? new ClientTls(Authorities: []) : null, timeout + _silence, probe.Token);
+        var answer = await asked;
+        if (answer.Text is not null) await probe.CancelAsync();
+        return answer.Text is not null || await other is { Text: null, IsTlsFailure: false } ? answer
             : tls is null ? TlsFailure("this port requires TLS; use --tls, or --ca and --cert")
             : TlsFailure("this port does not use TLS; connect to the TLS port, or leave out the TLS options and variables");
     }
@@ -96,17 +112,9 @@ internal static class WordClient
 
     static async Task<WordAnswer?> ExchangeAsync(Stream stream, string word, CancellationToken stop)
     {
-        // A TLS port waits for the five bytes of a record header before it rejects plaintext.
-        await stream.WriteAsync(Encoding.ASCII.GetBytes($"{word}\n"), stop);
+        await stream.WriteAsync(Encoding.ASCII.GetBytes(word), stop);
         using var answer = new MemoryStream();
-        try
-        {
-            await stream.CopyToAsync(answer, stop);
-        }
-        catch (IOException) when (answer.Length > 0)
-        {
-            // A server that leaves the line feed unread resets the connection after its answer.
-        }
+        await stream.CopyToAsync(answer, stop);
         return answer.ToArray() is [not TlsAlert, ..] bytes ? new WordAnswer(Encoding.UTF8.GetString(bytes)) : null;
     }
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Akka.Zab.Server.Cli.Acls;
 using Akka.Zab.Server.Cli.Backups;
 using Akka.Zab.Server.Cli.Dev;
 using Akka.Zab.Server.Cli.History;
@@ -6,6 +7,7 @@ using Akka.Zab.Server.Cli.Init;
 using Akka.Zab.Server.Cli.Inspection;
 using Akka.Zab.Server.Cli.Locks;
 using Akka.Zab.Server.Cli.Migration;
+using Akka.Zab.Server.Cli.Quotas;
 using Akka.Zab.Server.Cli.Subtrees;
 using Akka.Zab.Server.Cli.Znodes;
 
@@ -36,6 +38,8 @@ internal static class ZabCommand
             WriteCommands.Create(),
             WriteCommands.Set(),
             WriteCommands.Delete(),
+            AclCommand.Create(),
+            QuotaCommand.Create(),
             HistoryCommand.Create(),
             DiffCommand.Create(),
             UndoCommand.Create(),

@@ -107,6 +107,14 @@ public class ExampleStartTests
         tls.ClientCertificates = [authority.Sign("CN=reader")];
         await using var client = await servers.ConnectAsync(new ZabClientOptions { Tls = tls });
         await ServesAsync(client);
+
+        // A session on each server shows that all of them serve.
+        for (var id = 1; id <= 3; id++) await (await servers.ConnectAsync(new ZabClientOptions { Tls = tls }, servers.ClientAddress(id))).DisposeAsync();
+        var status = $"ZAB_CERT_PASSWORD={Authority.Password} $ZAB status --ca {authority.PemFile()} --cert {authority.File(authority.Sign("CN=reader"))}";
+        await using var zab = ZabProcess.StartScript(
+            servers.Hosts, $"{status} --can-stop 1 && ! {status} --can-stop 1 --json --servers {servers.ClientAddress(1)},{servers.ClientAddress(2)}");
+        Assert.True(await zab.ExitAsync() == 0, zab.Output);
+        Assert.Contains("\"canStop\": false", zab.Output);
     }
 
     [Fact]

@@ -34,9 +34,10 @@ internal static class SessionConnector
 
         async Task DiagnoseAsync()
         {
-            await allFailed.Task.WaitAsync(attempt.Token);
+            // One round over silent servers can take longer than the timeout.
+            await await Task.WhenAny(allFailed.Task, Task.Delay(options.AttemptTimeout, attempt.Token));
             await Task.WhenAll(addresses.Select(
-                async (address, i) => reports[i] = await ServerReport.AskAsync(address, tls, options.ConnectTimeout, attempt.Token)));
+                async (address, i) => reports[i] = await ServerReport.AskAsync(address, tls, WordClient.DefaultTimeout(tls), attempt.Token)));
             if (reports.All(IsTlsFailure)) await attempt.CancelAsync();
         }
     }

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Globalization;
-using System.Runtime.CompilerServices;
 using Akka.Zab.Admin.Znodes;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
@@ -46,7 +45,7 @@ internal static class ReadCommands
         {
             await client.SyncAsync(stop);
             var names = request.Line.GetValue(at) is { } point ? await AtOption.ListAsync(client, request.Path, point, request.Line.GetValue(recursive), stop)
-                : request.Line.GetValue(recursive) ? BelowAsync(client, request.Path, stop)
+                : request.Line.GetValue(recursive) ? SubtreeListing.BelowAsync(client, request.Path, denied: null, stop)
                 : (await client.GetChildrenAsync(request.Path, cancellation: stop)).Names.Order(StringComparer.Ordinal).ToAsyncEnumerable();
             if (request.Json)
             {
@@ -64,8 +63,9 @@ internal static class ReadCommands
         "watch", "Prints a znode and its descendants, then every change, until Ctrl-C, a closed pipe or the end of the session.", "zab watch /config")
         .Follows(async (client, request, stop) =>
         {
+            var visibility = new WatchVisibility(client, request.Path);
             await foreach (var changes in client.WatchSubtreeAsync(request.Path, stop))
-                foreach (var change in changes)
+                foreach (var change in await visibility.FilterAsync(changes, stop))
                     if (request.Json) ZnodePrint.Print(writer => ZnodePrint.Write(writer, change), indented: false);
                     else Console.WriteLine($"{Verb(change)} {change.Path}");
         });
@@ -77,26 +77,6 @@ internal static class ReadCommands
         { After: null } => "deleted",
         _ => "set",
     };
-
-    static async IAsyncEnumerable<string> BelowAsync(ZabClient client, string path, [EnumeratorCancellation] CancellationToken stop)
-    {
-        var left = new Stack<string>([path]);
-        while (left.TryPop(out var parent))
-        {
-            if (parent != path) yield return parent;
-            ChildrenReply reply;
-            try
-            {
-                reply = await client.GetChildrenAsync(parent, cancellation: stop);
-            }
-            catch (NoNodeException) when (parent != path)
-            {
-                continue; // deleted meanwhile
-            }
-            foreach (var child in reply.Names.OrderDescending(StringComparer.Ordinal))
-                left.Push(parent == "/" ? $"/{child}" : $"{parent}/{child}");
-        }
-    }
 
     /// <summary>Prints a znode's data as it is.</summary>
     public static void Print(byte[] data)

@@ -36,9 +36,15 @@ internal sealed class ZnodeCommand
     public Command Writes(ValueArgument value, Func<ZabClient, ZnodeRequest, byte[], CancellationToken, Task> write)
     {
         Command.Arguments.Add(value.Argument);
+        return Writes(value.Read, write);
+    }
+
+    /// <summary>Sets an action whose input is parsed before connecting.</summary>
+    public Command Writes<T>(Func<ParseResult, T> read, Func<ZabClient, ZnodeRequest, T, CancellationToken, Task> write)
+    {
         Command.SetAction((parsed, stop) =>
         {
-            var data = value.Read(parsed);
+            var data = read(parsed);
             return RunAsync(parsed, (client, request, _) => write(client, request, data, stop), stop);
         });
         return Command;
@@ -77,7 +83,12 @@ internal sealed class ZnodeCommand
 
     /// <summary>Runs without a time limit: a tree may be large and a reader slow, and an outage ends the session.</summary>
     Task<int> RunAsync(ParseResult parsed, Func<ZabClient, ZnodeRequest, CancellationToken, Task> ask, CancellationToken stop)
-        => _session.RunAsync(parsed, client => ask(client, Request(parsed), stop), stop, Timeout.InfiniteTimeSpan);
+    {
+        // The parser reads a misspelt option as the path, and the error about that path would print the option's value.
+        if (parsed.GetRequiredValue(_path) is ['-', '-', ..] option)
+            throw new RefusedException($"\"{Command.Name}\" has no option {option.Split('=', ':')[0]}.", ExitCode.Usage);
+        return _session.RunAsync(parsed, client => ask(client, Request(parsed), stop), stop, Timeout.InfiniteTimeSpan);
+    }
 
     ZnodeRequest Request(ParseResult parsed) => new(parsed.GetRequiredValue(_path), parsed.GetValue(_json), parsed);
 }

@@ -30,8 +30,8 @@ internal readonly ref struct PathProbe(ReadOnlySpan<char> path) : IProbe<Ephemer
 /// </summary>
 internal static class QuotaRules
 {
-    private const string LimitsName = "/zookeeper_limits";
-    private const string StatsName = "/zookeeper_stats";
+    public const string LimitsName = "/zookeeper_limits";
+    public const string StatsName = "/zookeeper_stats";
 
     /// <summary>Whether the path is of a znode that holds limits, and whose.</summary>
     public static bool IsLimits(ReadOnlySpan<char> path, out ReadOnlySpan<char> of) => Is(path, LimitsName, out of);

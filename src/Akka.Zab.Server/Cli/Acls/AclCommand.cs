@@ -1,0 +1,128 @@
+using System.CommandLine;
+using System.Text.Json;
+using Akka.Zab.Admin.Znodes;
+using Akka.Zab.Client;
+using Akka.Zab.Client.Subtrees;
+using Akka.Zab.Server.Cli.Output;
+using Akka.Zab.Server.Cli.Znodes;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Server.Cli.Acls;
+
+/// <summary><c>zab acl get</c> and <c>zab acl set</c>.</summary>
+internal static class AclCommand
+{
+    const int MaxInFlight = 128;
+
+    public static Command Create() => new("acl", "Shows or changes who may access znodes.") { Get(), Set() };
+
+    static Command Get()
+    {
+        var recursive = new Option<bool>("--recursive", "-R") { Description = "Include all descendants." };
+        var command = new ZnodeCommand("get", "Prints the ACL of a znode.", "zab acl get /config");
+        command.Command.Options.Add(recursive);
+        return command.Reads(async (client, request, stop) =>
+        {
+            await client.SyncAsync(stop);
+            var isRecursive = request.Line.GetValue(recursive);
+            var unreadable = 0;
+            await PrintAsync(request.Path);
+            if (!isRecursive) return;
+            await foreach (var path in SubtreeListing.BelowAsync(client, request.Path, _ => unreadable++, stop))
+            {
+                try
+                {
+                    await PrintAsync(path);
+                }
+                catch (Exception e) when (e is NoNodeException or NoAuthException)
+                {
+                    // The znode was deleted meanwhile, or the walk counts it as unreadable.
+                }
+            }
+            if (unreadable > 0) throw new RefusedException($"The list is incomplete: no permission to read {unreadable} of the subtrees.");
+
+            async Task PrintAsync(string path)
+            {
+                var reply = await client.GetAclAsync(path, stop);
+                var entries = reply.Acl.Select(AclSyntax.Format).Select(TerminalText.Escape);
+                if (request.Json) ZnodePrint.Print(writer => Write(writer, path, reply.Stat, () => AclJson.Add(writer, reply.Acl)), indented: !isRecursive);
+                else Console.WriteLine(isRecursive ? $"{TerminalText.Escape(path)}\t{string.Join(',', entries)}" : string.Join(Environment.NewLine, entries));
+            }
+        });
+    }
+
+    static Command Set()
+    {
+        var text = new Argument<string>("acl")
+        {
+            Description = "Entries SCHEME:ID:PERMISSIONS, separated by commas. The permissions are c(reate), d(elete), r(ead), w(rite) and a(dmin).",
+        };
+        var recursive = new Option<bool>("--recursive", "-R") { Description = "Set it on all descendants, too." };
+        var version = new Option<int?>("--version-is") { Description = "Change nothing unless the ACL has this version.", HelpName = "N" };
+        var command = new ZnodeCommand("set", "Replaces the ACL of a znode.", "zab acl set /config x509:CN=orders,O=Example:cdrwa,world:anyone:r");
+        command.Command.Arguments.Add(text);
+        command.Command.Options.Add(recursive);
+        command.Command.Options.Add(version);
+        return command.Writes(parsed => AclSyntax.Parse(parsed.GetRequiredValue(text)), async (client, request, acl, stop) =>
+        {
+            var expected = request.Line.GetValue(version) ?? -1;
+            var below = request.Line.GetValue(recursive) ? await ListAsync(client, request.Path, expected, stop) : [];
+            var (stat, changed) = await SetAsync(client, request.Path, below, acl, expected, stop);
+            if (request.Json) ZnodePrint.Print(writer => Write(writer, request.Path, stat, () => writer.WriteNumber("changed", changed)));
+        });
+    }
+
+    /// <summary>Checks the version and lists the descendants before any change, because the new ACL may forbid reading.</summary>
+    static async Task<List<string>> ListAsync(ZabClient client, string root, int version, CancellationToken stop)
+    {
+        await client.SyncAsync(stop);
+        if (version != -1 && (await client.GetAclAsync(root, stop)).Stat.AclVersion != version) throw ZabException.For(ZabError.BadVersion, root);
+        return await SubtreeListing.BelowAsync(client, root, Denied, stop).Where(IsIncluded).ToListAsync(stop);
+
+        // Write permission on /zookeeper/config would let a client change the members.
+        bool IsIncluded(string path) => root != PathRules.Root || !SubtreePaths.IsReserved(path, client);
+
+        void Denied(string path)
+        {
+            if (IsIncluded(path)) throw new RefusedException($"No permission to list the children of {path}. Nothing was changed.");
+        }
+    }
+
+    /// <summary>Sets the root's ACL last, so that its version still holds when a failed command is repeated.</summary>
+    static async Task<(Stat Stat, int Changed)> SetAsync(
+        ZabClient client, string root, IEnumerable<string> below, IReadOnlyList<Acl> acl, int version, CancellationToken stop)
+    {
+        var changed = 0;
+        try
+        {
+            foreach (var batch in below.Reverse().Chunk(MaxInFlight)) await Task.WhenAll(batch.Select(SetBelowAsync));
+            return (await client.SetAclAsync(root, acl, version, stop), changed + 1);
+        }
+        catch (ZabException e) when (changed > 0)
+        {
+            throw new RefusedException($"{e.Message} The ACL was already set on {changed} of the descendants.");
+        }
+
+        async Task SetBelowAsync(string path)
+        {
+            try
+            {
+                await client.SetAclAsync(path, acl, cancellation: stop);
+                Interlocked.Increment(ref changed);
+            }
+            catch (NoNodeException)
+            {
+                // The znode was deleted meanwhile.
+            }
+        }
+    }
+
+    static void Write(Utf8JsonWriter writer, string path, Stat stat, Action more)
+    {
+        writer.WriteStartObject();
+        writer.WriteString("path", path);
+        writer.WriteNumber("aclVersion", stat.AclVersion);
+        more();
+        writer.WriteEndObject();
+    }
+}

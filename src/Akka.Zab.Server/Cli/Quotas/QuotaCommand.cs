@@ -1,0 +1,105 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Akka.Zab.Server.Cli.Output;
+using Akka.Zab.Server.Cli.Znodes;
+using Akka.Zab.Tree;
+using Spectre.Console;
+
+namespace Akka.Zab.Server.Cli.Quotas;
+
+/// <summary><c>zab quota</c>: shows and changes the limits of subtrees.</summary>
+internal static class QuotaCommand
+{
+    public static Command Create() => new("quota", "Shows or changes the limits on the size of subtrees.") { Set(), Get(), List(), Delete() };
+
+    static Command Set()
+    {
+        var count = Limit("--count", "-n", "Soft limit on the number of znodes, the znode itself included. Exceeding it is logged.");
+        var bytes = Limit("--bytes", "-b", "Soft limit on the bytes of data.");
+        var hardCount = Limit("--hard-count", "-N", "Hard limit on the number of znodes. Enforced only with akka.zab.enforce-quota = on.");
+        var hardBytes = Limit("--hard-bytes", "-B", "Hard limit on the bytes of data.");
+        Option<long?>[] limits = [count, bytes, hardCount, hardBytes];
+        var command = new ZnodeCommand("set", "Sets the given limits of a subtree, and keeps its others.", "zab quota set /app --hard-count 1000");
+        foreach (var limit in limits) command.Command.Options.Add(limit);
+        command.Command.Validators.Add(result =>
+        {
+            if (limits.All(limit => result.GetResult(limit) is null)) result.AddError("Give --count, --bytes, --hard-count or --hard-bytes.");
+        });
+        return command.Asks(async (client, request, stop) =>
+        {
+            var (store, line) = (await QuotaStore.OpenAsync(client, stop), request.Line);
+            await store.SetAsync(request.Path, old => new QuotaLimits(
+                line.GetValue(count) ?? old.Count, line.GetValue(bytes) ?? old.Bytes,
+                line.GetValue(hardCount) ?? old.HardCount, line.GetValue(hardBytes) ?? old.HardBytes));
+            Print(await store.GetAsync(request.Path), request.Json);
+            if (!request.Json && (line.GetValue(hardCount) >= 0 || line.GetValue(hardBytes) >= 0))
+                Console.Error.WriteLine("Servers enforce hard limits only with akka.zab.enforce-quota = on.");
+        });
+    }
+
+    static Command Get() => new ZnodeCommand("get", "Prints the limits and the usage of a subtree.", "zab quota get /app")
+        .Reads(async (client, request, stop) => Print(await (await QuotaStore.OpenAsync(client, stop)).GetAsync(request.Path), request.Json));
+
+    static Command Delete() => new ZnodeCommand("delete", "Removes all limits of a subtree.", "zab quota delete /app")
+        .Asks(async (client, request, stop) => await (await QuotaStore.OpenAsync(client, stop)).DeleteAsync(request.Path));
+
+    static Command List()
+    {
+        var session = new EnsembleSession();
+        var json = JsonOutput.Option();
+        var command = new Command("list", "Prints the limits and the usage of all subtrees that you may read.") { json };
+        foreach (var option in session.Options) command.Options.Add(option);
+        command.SetAction((parsed, stop) => session.RunAsync(
+            parsed,
+            async client =>
+            {
+                var quotas = await (await QuotaStore.OpenAsync(client, stop)).ListAsync();
+                if (parsed.GetValue(json)) JsonOutput.Print(new JsonArray([.. quotas.Select(Json)]));
+                else PrintTable(quotas);
+            },
+            stop,
+            Timeout.InfiniteTimeSpan));
+        return command;
+    }
+
+    static void Print(QuotaReport quota, bool json)
+    {
+        if (json) JsonOutput.Print(Json(quota));
+        else PrintTable([quota]);
+    }
+
+    static void PrintTable(IEnumerable<QuotaReport> quotas)
+    {
+        var table = new Table().Border(TableBorder.Rounded).AddColumns("Path", "Znodes", "Soft", "Hard", "Bytes", "Soft", "Hard");
+        foreach (var (path, limits, usage) in quotas)
+        {
+            long?[] numbers = [usage?.Count, limits.Count, limits.HardCount, usage?.Bytes, limits.Bytes, limits.HardBytes];
+            table.AddRow([Markup.Escape(TerminalText.Escape(path)), .. numbers.Select(static number => number >= 0 ? $"{number}" : "-")]);
+        }
+        AnsiConsole.Write(table);
+    }
+
+    static JsonObject Json(QuotaReport quota) => new()
+    {
+        ["path"] = quota.Path,
+        ["count"] = Json(quota.Usage?.Count, quota.Limits.Count, quota.Limits.HardCount),
+        ["bytes"] = Json(quota.Usage?.Bytes, quota.Limits.Bytes, quota.Limits.HardBytes),
+    };
+
+    static JsonObject Json(long? used, long soft, long hard) => new() { ["used"] = used, ["soft"] = soft < 0 ? null : soft, ["hard"] = hard < 0 ? null : hard };
+
+    static Option<long?> Limit(string name, string alias, string description) => new(name, alias)
+    {
+        Description = description,
+        HelpName = "N|none",
+        CustomParser = result =>
+        {
+            var text = result.Tokens[0].Value;
+            if (text is "none" or "-1") return -1;
+            if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var limit)) return limit;
+            result.AddError($"{name} must be a whole number of 0 or more, without a unit, or none; not {text}.");
+            return null;
+        },
+    };
+}

@@ -1,0 +1,83 @@
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json.Nodes;
+using Akka.Zab.Client;
+using Akka.Zab.Server.Cli.Connections;
+
+namespace Akka.Zab.Server.Tests.Operation;
+
+public sealed class CommandTlsTests(SecuredServer server) : IClassFixture<SecuredServer>
+{
+    static readonly DateTimeOffset _yesterday = DateTimeOffset.UtcNow.AddDays(-1);
+
+    [Fact]
+    public async Task The_superuser_needs_only_its_certificate()
+    {
+        await server.Admin.CreateAsync("/private", [], acl: Acl.Creator);
+
+        var output = await server.RunAsync("admin status && admin backup saved && admin lock /private/lock -- echo locked");
+
+        Assert.Matches("(?s)standalone.*Saved and verified.*locked", output);
+    }
+
+    [Fact]
+    public async Task Status_names_the_cause_beside_a_healthy_server()
+    {
+        var json = JsonNode.Parse(await server.RunAsync($"admin status --json --servers {server.Secure},{server.Plain}"))!;
+
+        Assert.Equal(["standalone", "TLS error"], json.AsArray().Select(one => $"{one!["role"]}"));
+        Assert.Contains("does not use TLS", $"{json[1]!["error"]}");
+    }
+
+    [Fact]
+    public async Task A_standalone_server_cannot_stop() => Assert.Contains("standalone", await server.RunAsync("admin status --can-stop 1", 1));
+
+    [Fact]
+    public Task Plaintext_on_the_TLS_port_is_named() => FailsAsync(null, "requires TLS");
+
+    [Fact]
+    public async Task An_unacceptable_server_certificate_is_named()
+    {
+        using var other = new Authority("CN=Other");
+        var valid = Tls(server.Authority.Sign("CN=client"));
+        await FailsAsync(valid with { Authorities = [other.Certificate] }, "untrusted CA \"CN=Root\"");
+        await FailsAsync(valid with { Authorities = null }, "with --ca");
+        await FailsAsync(valid with { ServerName = "zab9" }, "is for 127.0.0.1, not for the name zab9");
+        server.Present(server.Authority.Sign("CN=old", _yesterday));
+        try
+        {
+            await FailsAsync(valid, "its certificate \"CN=old\" expired on");
+        }
+        finally
+        {
+            server.Present(server.Authority.Sign("CN=server"));
+        }
+    }
+
+    [Fact]
+    public async Task An_unacceptable_client_certificate_is_named()
+    {
+        using var other = new Authority("CN=Other");
+        await FailsAsync(new ClientTls([server.Authority.Certificate]), "requires a client certificate");
+        await FailsAsync(Tls(other.Sign("CN=client")), "rejected the client certificate \"CN=client\" from the CA \"CN=Other\"");
+        await FailsAsync(Tls(server.Authority.Sign("CN=old", _yesterday)), "the client certificate \"CN=old\" expired on");
+    }
+
+    [Fact]
+    public async Task A_session_skips_a_server_with_which_TLS_fails()
+    {
+        var tls = Tls(server.Authority.Sign("CN=client"));
+        await using var client = await ConnectAsync($"{server.Plain},{server.Secure}", tls);
+
+        Assert.Contains(new Identity("x509", "CN=client"), await client.WhoAmIAsync());
+    }
+
+    ClientTls Tls(X509Certificate2 own) => new([server.Authority.Certificate], SslStreamCertificateContext.Create(own, null, offline: true));
+
+    async Task FailsAsync(ClientTls? tls, string cause) => Assert.Contains(
+        cause, (await Assert.ThrowsAsync<RefusedException>(() => ConnectAsync(server.Secure, tls).WaitAsync(TimeSpan.FromMinutes(1)))).Message);
+
+    // Without a timeout, only the diagnosis can end the attempt.
+    static Task<ZabClient> ConnectAsync(string servers, ClientTls? tls) => SessionConnector.ConnectAsync(
+        servers, new ZabClientOptions { Tls = tls?.CreateOptions(), Shuffle = false, ConnectTimeout = Timeout.InfiniteTimeSpan }, tls, CancellationToken.None);
+}

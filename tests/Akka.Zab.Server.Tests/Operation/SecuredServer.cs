@@ -1,0 +1,68 @@
+using System.Security.Cryptography.X509Certificates;
+using Akka.Zab.Client;
+using Akka.Zab.Server.Tests.Admin;
+
+namespace Akka.Zab.Server.Tests.Operation;
+
+/// <summary>A server in this process with a plaintext port, a TLS port that requires certificates, and an x509 superuser.</summary>
+public sealed class SecuredServer : IAsyncLifetime
+{
+    readonly int _port = FreePorts.Of(1)[0];
+    AdminServer _server = null!;
+
+    public Authority Authority { get; } = new();
+
+    public string Plain => _server.Clients;
+
+    public string Secure => $"127.0.0.1:{_port}";
+
+    public string CaFile { get; private set; } = "";
+
+    public string AdminFile { get; private set; } = "";
+
+    /// <summary>A session of the superuser.</summary>
+    public ZabClient Admin { get; private set; } = null!;
+
+    public async Task InitializeAsync()
+    {
+        var admin = Authority.Sign("CN=admin,O=Example");
+        (CaFile, AdminFile) = (Authority.PemFile(), Authority.File(admin, "admin.p12"));
+        _server = await AdminServer.StartAsync($$"""
+            akka.remote.dot-netty.tcp.ssl.certificate { path = "{{Present(Authority.Sign("CN=server"))}}", password = {{Authority.Password}} }
+            akka.zab {
+              client-port.tls { enabled = on, host = "127.0.0.1", port = {{_port}}, authorities = "{{CaFile}}" }
+              acl.super-certificate = "CN=admin,O=Example"
+              enforce-quota = on
+            }
+            """);
+        Admin = await ZabClient.ConnectAsync(Secure, new ZabClientOptions { Tls = Authority.ClientOptions(admin) });
+    }
+
+    /// <summary>Replaces the server's certificate, and returns its file.</summary>
+    public string Present(X509Certificate2 certificate) => Authority.File(certificate);
+
+    /// <summary>Runs a bash script and returns what it prints. <c>$ZAB</c> is anonymous, and <c>admin</c> is the superuser over TLS.</summary>
+    public async Task<string> RunAsync(string script, int exitCode = 0)
+    {
+        await using var zab = ZabProcess.StartScript(Plain, $$"""
+            cd {{Path.GetDirectoryName(CaFile)}}
+            admin() { ZAB_SERVERS={{Secure}} ZAB_CA={{CaFile}} ZAB_CERT={{AdminFile}} ZAB_CERT_PASSWORD={{Authority.Password}} $ZAB "$@"; }
+            {{script}}
+            """);
+        Assert.True(await zab.ExitAsync() == exitCode, $"Exit code {await zab.ExitAsync()}: {zab.Output}");
+        return zab.Output.TrimEnd();
+    }
+
+    /// <summary>Creates open znodes with their parents.</summary>
+    public async Task CreateAsync(params string[] paths)
+    {
+        foreach (var path in paths) await Admin.CreateAsync(path, [], new CreateOptions { Parents = MissingParents.Create });
+    }
+
+    public async Task DisposeAsync()
+    {
+        await Admin.DisposeAsync();
+        await _server.DisposeAsync();
+        Authority.Dispose();
+    }
+}
