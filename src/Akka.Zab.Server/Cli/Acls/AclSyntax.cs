@@ -33,10 +33,11 @@ internal static partial class AclSyntax
                 ? id
                 : throw Invalid("a digest id is USER:HASH, not a password. Get the hash with: printf %s USER:PASSWORD | openssl sha1 -binary | base64"),
             Identities.Ip => IpRange.IsValid(id) ? id : throw Invalid("an ip id is an address or a range, such as 10.0.0.0/8 or fd00::/8"),
-            // Servers compare subjects as text, without the blanks that OpenSSL and Windows print.
-            Identities.X509 => SubjectName.IsValid(id)
-                ? AttributeStart().Replace(id, static match => $"{match.Groups[1]}{match.Groups[2].Value.ToUpperInvariant()}=")
-                : throw Invalid("an x509 id is a subject, such as CN=orders,O=Example"),
+            // Servers compare subjects as text, without the blanks and quotation marks that OpenSSL and Windows print.
+            Identities.X509 => AttributeStart().Replace(id, static match => $"{match.Groups[1]}{match.Groups[2].Value.ToUpperInvariant()}=") is var subject
+                && SubjectName.IsValid(subject) && !subject.Contains("=\"", StringComparison.Ordinal)
+                ? subject
+                : throw Invalid(@"an x509 id is a subject as in RFC 2253, such as CN=orders,O=Example\, Inc."),
             Identities.Sasl => PrincipalName.IsValid(id) ? id : throw Invalid("a sasl id is a user or a Kerberos principal"),
             _ => throw Invalid("the schemes are world, auth, digest, ip, x509 and sasl"),
         });
