@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Http.Json;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Admin;
@@ -81,6 +82,17 @@ internal sealed class AdminServer : IAsyncDisposable
         foreach (var (name, value) in headers) request.Headers.TryAddWithoutValidation(name, value);
         using var response = await Http.SendAsync(request);
         return (response.StatusCode, await response.Content.ReadAsStringAsync());
+    }
+
+    /// <summary>Sends a request such as <c>PUT /znodes/a</c>. POST and PUT get the body as JSON.</summary>
+    public async Task<(int Status, string Text)> SendAsync(string line, object body, params (string Name, string Value)[] headers)
+    {
+        var parts = line.Split(' ');
+        using var request = new HttpRequestMessage(new HttpMethod(parts[0]), parts[1]);
+        if (parts[0] is "POST" or "PUT") request.Content = JsonContent.Create(body);
+        foreach (var (name, value) in headers) request.Headers.TryAddWithoutValidation(name, value);
+        using var response = await Http.SendAsync(request);
+        return ((int)response.StatusCode, await response.Content.ReadAsStringAsync());
     }
 
     public async ValueTask DisposeAsync()

@@ -8,7 +8,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Akka.Zab.Server.Tests.Admin;
 
-/// <summary>TLS and logins on a port that other machines reach.</summary>
+/// <summary>TLS and logins on a secure port.</summary>
 public sealed class LoginTests : IDisposable
 {
     readonly Authority _authority = new();
@@ -18,7 +18,7 @@ public sealed class LoginTests : IDisposable
     [Fact]
     public async Task Without_a_login_only_health_is_served()
     {
-        await using var server = await StartAsync("");
+        await using var server = await StartAsync("akka.zab.admin { secure = auto, host = \"0.0.0.0\" }");
 
         Assert.Equal(HttpStatusCode.OK, await AskAsync(server, "/health/live"));
         Assert.Equal(HttpStatusCode.OK, await AskAsync(server, "/health/ready"));
@@ -65,6 +65,82 @@ public sealed class LoginTests : IDisposable
 
         Assert.Equal(HttpStatusCode.OK, await AskAsync(server, "/metrics", certificate: client));
         await Assert.ThrowsAsync<HttpRequestException>(() => AskAsync(server, "/metrics", certificate: untrusted));
+    }
+
+    [Fact]
+    public async Task A_certificate_has_the_role_of_its_subject()
+    {
+        await using var server = await StartAsync("akka.zab.admin.roles.operate = [\"x509:CN=ops\"]");
+        using var listed = _authority.Sign("CN=ops");
+        using var other = _authority.Sign("CN=app");
+
+        Assert.Equal(HttpStatusCode.OK, await AskAsync(server, "/commands/srst", certificate: listed));
+        Assert.Equal(HttpStatusCode.Forbidden, await AskAsync(server, "/commands/srst", certificate: other));
+    }
+
+    [Theory]
+    [InlineData("akka.zab.client-port.tls.authorities = \"\"")]
+    [InlineData("akka.remote.dot-netty.tcp.ssl.suppress-validation = on")]
+    public async Task No_certificate_is_a_login_unless_a_configured_CA_verifies_it(string settings)
+    {
+        await using var server = await StartAsync(settings);
+        using var otherCa = new Authority("CN=Other");
+        using var client = otherCa.Sign("CN=prometheus");
+
+        Assert.Equal(HttpStatusCode.Unauthorized, await AskAsync(server, "/metrics", certificate: client));
+    }
+
+    [ToolFact]
+    public async Task Logging_out_reaches_every_tab_and_makes_the_browser_forget_the_password()
+    {
+        var chromium = ConsoleTests.FindBrowser();
+        SetDefaultExpectTimeout(30_000);
+        await using var server = await AdminServer.StartAsync(
+            $$"""akka.zab { name = "<orders>", admin.users = ["{{Id("ann:secret")}}"] }""", hasPages: true);
+        using var playwright = await Playwright.CreateAsync();
+        await using var browser = await playwright.Chromium.LaunchAsync(new() { ExecutablePath = chromium, Args = ["--no-sandbox"] });
+        await using var context = await browser.NewContextAsync();
+        var (page, other) = (await context.NewPageAsync(), await context.NewPageAsync());
+        await LogInAsync();
+        await other.GotoAsync(server.Address.ToString());
+        await Expect(other.Locator("nav")).ToContainTextAsync("You are ann.");
+        await Expect(other.Locator("#ensemble-name")).ToHaveTextAsync("<orders>");
+
+        await LogOutAsync();
+        await Expect(other.Locator("nav")).ToContainTextAsync("You are not logged in.");
+        await LogInAsync();
+        await LogOutAsync();
+        await context.ClearCookiesAsync();
+        await page.GotoAsync(server.Address.ToString());
+        await Expect(page.Locator("nav")).ToContainTextAsync("You are not logged in.");
+
+        async Task LogInAsync()
+        {
+            // A password in the URL enters the browser's cache as a typed one does.
+            await page.GotoAsync($"http://ann:secret@{server.Address.Authority}/login");
+            await page.GotoAsync(server.Address.ToString());
+            await Expect(page.Locator("[data-live]")).ToHaveCountAsync(1);
+            await Expect(page.Locator("nav")).ToContainTextAsync("You are ann.");
+        }
+
+        async Task LogOutAsync()
+        {
+            await page.Locator("nav").GetByText("Log out").ClickAsync();
+            await Expect(page.Locator("[data-forgotten=true]")).ToHaveCountAsync(1);
+        }
+    }
+
+    [Fact]
+    public async Task A_password_that_a_browser_still_sends_after_logout_is_ignored()
+    {
+        await using var server = await AdminServer.StartAsync($$"""akka.zab.acl.super-digest = "{{Id("root:secret")}}" """, hasPages: true);
+        using var http = server.Client(new SocketsHttpHandler());
+        http.DefaultRequestHeaders.TryAddWithoutValidation("Authorization", "digest root:secret");
+        Assert.Contains("You are root.", await http.GetStringAsync("/"));
+
+        await http.GetStringAsync("/logout");
+
+        Assert.Contains("You are not logged in.", await http.GetStringAsync("/"));
     }
 
     static string Id(string credentials) => DigestId.Of(Encoding.UTF8.GetBytes(credentials));
@@ -157,7 +233,7 @@ public sealed class LoginTests : IDisposable
         return AdminServer.StartAsync($$"""
             akka.remote.dot-netty.tcp.ssl.certificate { path = "{{_authority.File(own)}}", password = "{{Authority.Password}}" }
             akka.zab.client-port.tls { enabled = on, host = "127.0.0.1", port = 0, authorities = "{{_authority.PemFile()}}" }
-            akka.zab.admin.host = "0.0.0.0"
+            akka.zab.admin.secure = on
             {{settings}}
             """, hasPages);
     }

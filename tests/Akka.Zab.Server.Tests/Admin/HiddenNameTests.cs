@@ -1,0 +1,69 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+using Akka.Zab.Client;
+using Akka.Zab.Sessions;
+
+namespace Akka.Zab.Server.Tests.Admin;
+
+/// <summary>Commands, metrics, pages and four-letter words list only names that the caller could list itself.</summary>
+public sealed class HiddenNameTests
+{
+    static readonly Acl[] _private = [new(Permissions.All, "digest", DigestId.Of("alice:pw"u8))];
+
+    [Fact]
+    public async Task A_name_is_listed_only_with_READ_on_every_ancestor()
+    {
+        await using var server = await AdminServer.StartAsync("akka.zab.four-letter-words = [\"*\"]", hasPages: true);
+        await using var zab = await ZabClient.ConnectAsync(server.Clients);
+        await zab.AddAuthAsync("digest", "alice:pw"u8.ToArray());
+        await zab.CreateAsync("/vault", [], acl: _private);
+        await zab.CreateAsync("/vault/open", []);
+        await zab.CreateAsync("/vault/open/merger", [], CreateMode.Ephemeral);
+        await zab.CreateAsync("/notice", [], CreateMode.Ephemeral, _private);
+        foreach (var path in (string[])["/vault/open/merger", "/vault/missing/merger", "/notice"]) await zab.ExistsAsync(path, watch: true);
+
+        foreach (var word in (string[])["dump", "wchc", "wchp"])
+        {
+            await AssertOnlyAliceSeesAsync(server, $"/commands/{word}", "merger");
+            var answer = await AskWordAsync(server, word);
+            Assert.Contains("/notice", answer);
+            Assert.DoesNotContain("merger", answer);
+        }
+        await AssertOnlyAliceSeesAsync(server, "/znodes?history&recursive", "merger");
+        await AssertOnlyAliceSeesAsync(server, $"/sessions?find=0x{zab.SessionId:x}", "merger");
+
+        Assert.Contains("vault", (await server.AskAsync("/metrics")).Text);
+        await zab.SetAclAsync("/", _private);
+        await AssertOnlyAliceSeesAsync(server, "/metrics", "vault");
+        await AssertOnlyAliceSeesAsync(server, "/commands/monitor", "vault");
+    }
+
+    [Fact]
+    public async Task A_caller_without_a_required_scheme_sees_no_names()
+    {
+        await using var server = await AdminServer.StartAsync("akka.zab.acl.required-schemes = [digest]", hasPages: true);
+        await server.SendAsync("POST /znodes/vault", new { text = "merger" }, ("Authorization", "digest alice:pw"));
+
+        await AssertOnlyAliceSeesAsync(server, "/metrics", "vault");
+        await AssertOnlyAliceSeesAsync(server, "/tree?at=/vault", "merger");
+    }
+
+    static async Task AssertOnlyAliceSeesAsync(AdminServer server, string path, string name)
+    {
+        var (status, text) = await server.AskAsync(path);
+        var (_, ofAlice) = await server.AskAsync(path, ("Authorization", "digest alice:pw"));
+        Assert.Equal(
+            (path, HttpStatusCode.OK, false, true),
+            (path, status, text.Contains(name, StringComparison.Ordinal), ofAlice.Contains(name, StringComparison.Ordinal)));
+    }
+
+    static async Task<string> AskWordAsync(AdminServer server, string word)
+    {
+        using var client = new TcpClient();
+        await client.ConnectAsync(IPEndPoint.Parse(server.Clients));
+        await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes(word));
+        using var reader = new StreamReader(client.GetStream());
+        return await reader.ReadToEndAsync();
+    }
+}
