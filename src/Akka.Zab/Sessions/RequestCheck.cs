@@ -40,7 +40,7 @@ internal static class RequestCheck
     /// <summary>Returns the error for a valid request that the client port would refuse for its size; otherwise null.</summary>
     public static ErrorReply? Oversized(Request request, int limit)
     {
-        if (request is SetWatches || WireRequests.MaxSize(request) <= limit) return null;
+        if (request is SetWatches or GetEphemerals { Prefix: null } || WireRequests.MaxSize(request) <= limit) return null;
         // The estimate counts three bytes for each character, so only the encoding gives the exact size.
         var frame = new ArrayBufferWriter<byte>();
         var writer = new JuteWriter(frame);

@@ -51,4 +51,11 @@ public class RequestCheckTests
     [Fact]
     public void The_digest_id_is_ZooKeepers() =>
         Assert.Equal("bob:ikIaKsbtGweaHnb/jKn7OHqbunM=", DigestId.Of("bob:pw"u8));
+
+    [Fact]
+    public void The_size_check_accepts_a_missing_prefix_and_any_list_of_watches()
+    {
+        Assert.Null(RequestCheck.Oversized(new GetEphemerals(null!), 1024));
+        Assert.Null(RequestCheck.Oversized(new SetWatches(0, [new string('a', 2000)], [], []), 1024));
+    }
 }
