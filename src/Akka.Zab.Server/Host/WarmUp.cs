@@ -1,10 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
-using System.Text.Json;
 using Akka.Configuration;
 using Akka.Zab.Client;
 using Akka.Zab.Server.Configuration;
+using Akka.Zab.Server.Configuration.Hocon;
 using Akka.Zab.Server.Host.ClusterMembership;
 
 namespace Akka.Zab.Server.Host;
@@ -31,7 +31,7 @@ internal static class WarmUp
             foreach (var id in (int[])[1, 2])
             {
                 var data = Path.Combine(folder, $"{id}");
-                var config = ConfigurationFactory.ParseString($"{shared}\nakka.zab {{ server-id = {id}, data-dir = {JsonSerializer.Serialize(data)} }}");
+                var config = ConfigurationFactory.ParseString($"{shared}\nakka.zab {{ server-id = {id}, data-dir = {HoconWriter.Quote(data)} }}");
                 var settings = ZabSettings.Read(config);
                 var plan = new ServerPlan(real.Given, settings, ServerConfig.Complete(config, settings));
                 servers.Add(await ServerSystem.StartAsync(plan, ClusterPlan.Of(plan), new KnownNodes(data)));

@@ -26,7 +26,7 @@ public sealed class SetupTests : IDisposable
     [Fact]
     public void Each_server_gets_valid_settings_and_a_certificate_for_its_host_but_no_other_key()
     {
-        var plan = Plan("Admin, 192.0.2.7, [2001:db8::7]") with { Name = "a \"name\" # \\ ä" };
+        var plan = Plan("Admin, 192.0.2.7, [2001:db8::7]") with { Name = "a \"name\" ${HOME} \\ ä" };
         Write(plan);
 
         foreach (var server in plan.Servers)
@@ -59,7 +59,9 @@ public sealed class SetupTests : IDisposable
     [Fact]
     public void Settings_that_no_server_would_accept_are_not_written()
     {
-        Assert.Contains("not expanded", Assert.Throws<RefusedException>(() => Write(Plan("a") with { Name = "${STAGE}" })).Message);
+        var plan = SetupPlan.Of("zab", _files.Folder, ["a"], new SetupPorts(), new SetupFolders(Data: "/srv/$STAGE"), []);
+
+        Assert.Contains("not expanded", Assert.Throws<RefusedException>(() => Write(plan)).Message);
 
         Assert.Empty(Directory.GetFileSystemEntries(_files.Folder));
     }

@@ -1,5 +1,4 @@
-using System.Text.Encodings.Web;
-using System.Text.Json;
+using static Akka.Zab.Server.Configuration.Hocon.HoconWriter;
 
 namespace Akka.Zab.Server.Cli.Init;
 
@@ -10,8 +9,6 @@ namespace Akka.Zab.Server.Cli.Init;
 /// <param name="MonitorDigest">The monitoring user, as USER:HASH.</param>
 internal sealed record ProductionSettings(string Id, string Secret, string AdminDigest, string MonitorDigest)
 {
-    public static string Quote(string text) => $"\"{JsonEncodedText.Encode(text, JavaScriptEncoder.UnsafeRelaxedJsonEscaping)}\"";
-
     public string For(SetupPlan plan, SetupServer server)
     {
         var (listen, ca) = (Quote(server.ListenAddress), InConfig("ca.pem"));

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Akka.Zab.Server.Configuration;
+using Akka.Zab.Server.Configuration.Hocon;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Server.Cli.Init;
@@ -20,7 +21,7 @@ internal sealed class SetupFiles
         Add("ca/ca.key", PrivateCa.KeyPem(ca.Certificate));
         Add(".gitignore", "*\n");
 
-        var (secret, admin, monitor) = (ProductionSettings.Quote(NewSecret()), AddLogin("admin", SetupPlan.Admin), AddLogin("monitoring", SetupPlan.Monitor));
+        var (secret, admin, monitor) = (HoconWriter.Quote(NewSecret()), AddLogin("admin", SetupPlan.Admin), AddLogin("monitoring", SetupPlan.Monitor));
         foreach (var server in plan.Servers)
         {
             // The space keeps the name apart from every client's.
@@ -71,7 +72,7 @@ internal sealed class SetupFiles
         }
     }
 
-    /// <summary>Refuses what a server would, such as an unexpanded variable in a name or a folder.</summary>
+    /// <summary>Refuses what a server would, such as an unexpanded variable in a folder.</summary>
     static string Checked(string settings)
     {
         var options = new ServerOptions("the settings from these options", Data: null, Sets: [], Log: null, UntilInputEnds: false);
@@ -86,7 +87,7 @@ internal sealed class SetupFiles
     {
         var password = NewSecret();
         Add($"{folder}/password", password + "\n");
-        return ProductionSettings.Quote($"{user}:{Secret.DigestOf(Encoding.UTF8.GetBytes($"{user}:{password}"))}");
+        return HoconWriter.Quote($"{user}:{Secret.DigestOf(Encoding.UTF8.GetBytes($"{user}:{password}"))}");
     }
 
     void AddPem(string name, X509Certificate2 certificate) => Add(name, $"{certificate.ExportCertificatePem()}\n{PrivateCa.KeyPem(certificate)}");
