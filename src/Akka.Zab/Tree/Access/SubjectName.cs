@@ -10,13 +10,16 @@ namespace Akka.Zab.Tree;
 /// The scheme <c>x509</c>: the subject of a certificate as RFC 2253 writes it, which is what ZooKeeper's ACLs have:
 /// <c>CN=client,OU=tests,O=Example</c>, the innermost name first.
 /// </summary>
-internal static partial class SubjectName
+internal static class SubjectName
 {
+    // The groups are atomic, so matching a client's text takes linear time.
+    private static readonly Regex Rfc2253 = new("""^(?>(?:CN|C|L|ST|STREET|O|OU|DC|UID|[0-9][0-9.]*)=(?>(?:[^,+"\\<>;]+|\\.)*)(?:[,+](?!\z)|\z))+\z""");
+
     /// <summary>Whether an ACL may have this id.</summary>
     public static bool IsValid(string id)
     {
         // .NET parses Windows' syntax, which lacks the backslash escapes that Of writes.
-        if (Rfc2253().IsMatch(id))
+        if (Rfc2253.IsMatch(id))
             return true;
         try
         {
@@ -41,10 +44,6 @@ internal static partial class SubjectName
 
         return text.ToString();
     }
-
-    // The groups are atomic, so matching a client's text takes linear time.
-    [GeneratedRegex("""^(?>(?:CN|C|L|ST|STREET|O|OU|DC|UID|[0-9][0-9.]*)=(?>(?:[^,+"\\<>;]+|\\.)*)(?:[,+](?!\z)|\z))+\z""")]
-    private static partial Regex Rfc2253();
 
     // A relative name is a set of one or more pairs of a type and a value.
     private static void Append(StringBuilder text, ReadOnlyMemory<byte> relative)
