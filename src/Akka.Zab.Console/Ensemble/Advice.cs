@@ -43,15 +43,16 @@ internal sealed record Advice(string What, string How, string Command = "")
             "sudo -u zab zab begin --config /etc/zab/zab.conf");
     }
 
-    /// <summary>True if the server was the leader at its last report, and so has every committed write.</summary>
-    public static bool WasLeader(ServerView server) => server.Last is { Role: ServerRole.Leading };
+    /// <summary>True if the server led the latest known epoch, and so has every committed write.</summary>
+    public static bool WasLeader(ServerView server, EnsembleState state) =>
+        server.Last is { Role: ServerRole.Leading } last && state.Servers.All(other => (other.Last?.Epoch ?? 0) <= last.Epoch);
 
     /// <summary>Lists the voters that are down: the last leader first, then by descending zxid.</summary>
     static List<ServerView> InOrder(EnsembleState state) =>
         [.. state.Servers.Where(static server => server is { IsUp: false, Votes: true })
-            .OrderByDescending(WasLeader).ThenByDescending(static server => server.Last?.LastApplied ?? 0)];
+            .OrderByDescending(server => WasLeader(server, state)).ThenByDescending(static server => server.Last?.LastApplied ?? 0)];
 
     static string Has(ServerView server, EnsembleState state) =>
-        WasLeader(server) ? "It was the leader, and has every write"
+        WasLeader(server, state) ? "It was the leader, and has every write"
         : server.Last is { } last && state.Servers.All(other => (other.Last?.LastApplied ?? 0) <= last.LastApplied) ? "It had every write" : "";
 }

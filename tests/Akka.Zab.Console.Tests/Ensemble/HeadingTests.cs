@@ -67,6 +67,20 @@ public sealed class HeadingTests
         Assert.False(States.Of(members, 2, 3).HasNoQuorum);
     }
 
+    [Theory]
+    [InlineData(7, true)]
+    [InlineData(8, false)]
+    public void A_leader_has_every_write_only_if_no_later_epoch_is_known(int ownEpoch, bool hasEveryWrite)
+    {
+        var state = States.Of(3, 0, 2, 3);
+        state = state with { Servers = [Reported(0, ServerRole.Looking, ownEpoch), Reported(1, ServerRole.Following, 7), Reported(2, ServerRole.Leading, 7)] };
+
+        Assert.Equal(hasEveryWrite, Advice.Steps(state).First().What.Contains("every write"));
+
+        ServerView Reported(int index, ServerRole role, int epoch) =>
+            state.Servers[index] with { Last = state.Servers[index].Last! with { Role = role, Epoch = epoch, LastApplied = ((long)epoch << 32) + 1 } };
+    }
+
     [Fact]
     public void The_server_with_every_write_is_to_be_started_first()
     {
