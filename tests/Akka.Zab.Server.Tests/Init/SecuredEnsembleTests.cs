@@ -75,7 +75,7 @@ public sealed class SecuredEnsembleTests : IAsyncLifetime
         Assert.NotEmpty(acknowledged);
         Assert.All(await Task.WhenAll(acknowledged.Select(path => client.ExistsAsync(path))), stat => Assert.NotNull(stat));
         Assert.Equal((session, session), (client.SessionId, (await client.ExistsAsync("/alive"))?.EphemeralOwner ?? 0));
-        await AsAdminAsync("$ZAB get /alive");
+        await AsAdminAsync("$ZAB get /alive && $ZAB acl set /zookeeper world:anyone:r && $ZAB acl set -R /zookeeper/quota auth::cdrwa");
         Assert.NotEmpty(Directory.GetFiles(PathOf("server-1/backups"), "*.zab", SearchOption.AllDirectories));
     }
 

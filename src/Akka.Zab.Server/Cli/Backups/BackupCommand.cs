@@ -70,7 +70,7 @@ internal static class BackupCommand
         }
         catch (NoAuthException e)
         {
-            throw new RefusedException($"{e.Message} Log in with --auth super:PASSWORD, or with --sasl, and check the password.");
+            throw new RefusedException($"{e.Message} Log in with --auth super:PASSWORD, or with --sasl, and check the password. Or give the superuser's certificate with --cert.");
         }
     }
 

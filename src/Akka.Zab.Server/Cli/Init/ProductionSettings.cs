@@ -27,6 +27,10 @@ internal sealed record ProductionSettings(string Id, string Secret, string Admin
               }
             }
 
+            # The servers stay out of any Akka cluster, whose nodes could make them restart their actor systems. Remove this line
+            # if applications use the servers as seed nodes.
+            akka.cluster.seed-nodes = []
+
             akka.zab {
               name = {{Quote(plan.Name)}}
               server-id = {{Id}}
@@ -47,6 +51,9 @@ internal sealed record ProductionSettings(string Id, string Secret, string Admin
 
               # Any point in time of the last week can be restored. Put the folder on another disk.
               backup { folder = {{Quote(server.Folders.Backups)}}, every = 6h, keep-for = 7d }
+
+              # Hard limits from "zab quota" refuse writes.
+              enforce-quota = on
 
               # There is no plaintext port. Clients need a certificate from the CA; its subject is their id in the ACL scheme x509.
               client-port {
