@@ -1,6 +1,6 @@
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
-using Akka.Zab.Tree;
+using Akka.Zab.Client.Subtrees;
 
 namespace Akka.Zab.Server.Cli.Znodes;
 
@@ -30,7 +30,7 @@ internal sealed class WatchVisibility(ZabClient client, string root)
         {
             while (path.Length > root.Length)
             {
-                path = PathRules.ParentOf(path).ToString();
+                path = SubtreePaths.Parent(path);
                 if (!readable.Contains(path) && !denied.Contains(path)) (await IsReadableAsync(path, stop) ? readable : denied).Add(path);
                 if (denied.Contains(path)) return false;
             }
