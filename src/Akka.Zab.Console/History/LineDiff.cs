@@ -71,7 +71,7 @@ internal static class LineDiff
     static string[] Lines(IReadOnlyList<Acl> acl) => [.. acl.Select(AclText.Of).Select(static entry => $"{entry.Who}: {entry.What}".ReplaceLineEndings(" "))];
 
     static string[] Lines(byte[] data, DataForm form) =>
-        data.Length == 0 ? [] : [.. DataText.Lines(data, form).Select(static line => line.Before + line.Marked + line.After)];
+        data.Length == 0 ? [] : [.. DataText.Lines(data, form).Select(static line => line.Text)];
 
     static List<DiffLine> Of(string[] before, string[] after)
     {

@@ -23,6 +23,8 @@ internal readonly record struct DataLine(string Before, string Marked, string Af
     public DataLine(string text) : this("", "", text)
     {
     }
+
+    public string Text => Before + Marked + After;
 }
 
 /// <summary>Formats a znode's data for display.</summary>
@@ -30,6 +32,9 @@ internal static class DataText
 {
     /// <summary>The maximum number of bytes shown, to keep the page small.</summary>
     public const int MaxBytes = 64 << 10;
+
+    /// <summary>The maximum number of lines that each get an element, and with it highlighting and a line number.</summary>
+    const int MaxElements = 500;
 
     const int PerLine = 16;
 
@@ -55,6 +60,16 @@ internal static class DataText
         if (form == DataForm.Json && TryText(data) is { } all && data.Length <= MaxBytes && TryJson(all) is { } json) return [.. json.Split('\n').Select(Mark)];
         // Truncation may split a character, so invalid bytes are tolerated.
         return [.. LineEndings.Normalize(StoredText.Lossy(shown)).Split('\n').Select(static line => new DataLine(line))];
+    }
+
+    /// <summary>
+    /// Formats the data as the page's elements: one per line, or one for all lines of a long value. MudBlazor's sibling
+    /// selectors make the browser's time grow with the square of the number of elements.
+    /// </summary>
+    public static IReadOnlyList<DataLine> Elements(byte[] data, DataForm form)
+    {
+        var lines = Lines(data, form);
+        return lines.Count <= MaxElements ? lines : [new DataLine(string.Join('\n', lines.Select(static line => line.Text)))];
     }
 
     static string? TryJson(string text)

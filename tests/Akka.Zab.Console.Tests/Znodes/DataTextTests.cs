@@ -29,6 +29,22 @@ public sealed class DataTextTests
     public void Invalid_json_falls_back_to_text() =>
         Assert.Equal([new DataLine("one"), new DataLine("two")], DataText.Lines("one\r\ntwo"u8.ToArray(), DataForm.Json));
 
+    [Theory]
+    [InlineData("Json")]
+    [InlineData("Text")]
+    [InlineData("Hex")]
+    public void A_long_value_is_one_element_with_all_of_its_lines(string name)
+    {
+        var (form, data) = (Enum.Parse<DataForm>(name), Encoding.UTF8.GetBytes($"[{string.Join(",\n", Enumerable.Range(0, 5000))}]"));
+
+        var element = Assert.Single(DataText.Elements(data, form));
+
+        Assert.Equal(DataText.Lines(data, form).Select(static line => line.Text), element.Text.Split('\n'));
+    }
+
+    [Fact]
+    public void A_short_value_has_an_element_per_line() => Assert.Equal(3, DataText.Elements("[1]"u8.ToArray(), DataForm.Json).Count);
+
     [Fact]
     public void Permissions_are_spelled_out()
     {

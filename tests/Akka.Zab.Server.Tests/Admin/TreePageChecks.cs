@@ -67,6 +67,7 @@ internal sealed class TreePageChecks(IPage page, Uri address, ZabClient zab)
         await ChooseAsync(largest);
         await ConfirmAsync("Upload");
         await ExpectVersionAsync(3);
+        await Expect(page.Locator("pre.code > div")).ToHaveCountAsync(1);
         await Expect(Button("Edit")).ToBeDisabledAsync();
 
         var download = await page.RunAndWaitForDownloadAsync(() => Button("Download").ClickAsync());
