@@ -36,6 +36,7 @@ public sealed class ZabLease : Lease
     private readonly ZabSessions _sessions;
     private readonly ILoggingAdapter _log;
     private readonly SemaphoreSlim _one = new(1);
+    private readonly string _folder;
     private readonly string _path;
     private volatile LeaseHold? _hold;
     private Action<Exception?>? _lost;
@@ -47,15 +48,17 @@ public sealed class ZabLease : Lease
     /// <param name="settings">The lease settings.</param>
     /// <param name="system">The actor system.</param>
     /// <exception cref="ArgumentException"><c>path</c> is not absolute, or is the root.</exception>
-    public ZabLease(LeaseSettings settings, ExtendedActorSystem system) : base(settings)
+    public ZabLease(LeaseSettings settings, ExtendedActorSystem system) : this(
+        settings ?? throw new ArgumentNullException(nameof(settings)),
+        SharedClients.Get(system).SessionsOf(settings.LeaseConfig), Logging.GetLogger(system, typeof(ZabLease))) =>
+        TryAsync(_folder).Forget();
+
+    internal ZabLease(LeaseSettings settings, ZabSessions sessions, ILoggingAdapter log) : base(settings)
     {
-        ArgumentNullException.ThrowIfNull(settings);
-        _log = Logging.GetLogger(system, typeof(ZabLease));
-        var folder = Paths.Check(settings.LeaseConfig.GetString("path", "/leases"));
-        _sessions = SharedClients.Get(system).SessionsOf(settings.LeaseConfig);
+        (_sessions, _log) = (sessions, log);
+        _folder = Paths.Check(settings.LeaseConfig.GetString("path", "/leases"));
         // A name may be an address or have slashes in it.
-        _path = Paths.Child(folder, Uri.EscapeDataString(settings.LeaseName));
-        TryAsync(folder).Forget();
+        _path = Paths.Child(_folder, Uri.EscapeDataString(settings.LeaseName));
     }
 
     /// <inheritdoc/>
@@ -143,7 +146,10 @@ public sealed class ZabLease : Lease
             // What was lost may still be there, if nobody but the clock has taken it away.
             await ReleaseAsync(Interlocked.Exchange(ref _hold, null)).ConfigureAwait(false);
             var zab = await _sessions.GetAsync().ConfigureAwait(false);
-            if (await TakeNameAsync(zab, attempt).ConfigureAwait(false) is not { } hold) return false;
+            if (await TakeNameAsync(zab, attempt).ConfigureAwait(false) is not { } created) return false;
+            // Akka's singleton manager ignores a loss that is reported before the result, and would run without the lease.
+            await NameHold.ConfirmAsync(zab, _path, created, CancellationToken.None).ConfigureAwait(false);
+            var hold = new LeaseHold(zab, _path, created);
             if (!attempt.Succeed())
             {
                 // Nobody knows that it is held.
@@ -180,23 +186,22 @@ public sealed class ZabLease : Lease
         if (ReferenceEquals(_hold, hold)) _lost?.Invoke(null);
     }
 
-    /// <summary>Creates the znode; null if another owner has it, or the caller has stopped waiting.</summary>
-    private async Task<LeaseHold?> TakeNameAsync(ZabClient zab, Attempt attempt)
+    /// <summary>Creates the znode and returns its zxid; null if another owner has it, or the caller has stopped waiting.</summary>
+    private async Task<long?> TakeNameAsync(ZabClient zab, Attempt attempt)
     {
         var owner = Encoding.UTF8.GetBytes(Settings.OwnerName);
         while (!attempt.IsGivenUp)
         {
             try
             {
-                var created = await NameHold.CreateAsync(zab, _path, owner, default, MissingParents.Create).ConfigureAwait(false);
-                return new LeaseHold(zab, _path, created);
+                return await NameHold.CreateAsync(zab, _path, owner, default, MissingParents.Create).ConfigureAwait(false);
             }
             catch (NodeExistsException)
             {
                 var reply = await zab.CallAsync(new GetData(_path), default).ConfigureAwait(false);
                 if (reply is ErrorReply { Error: ZabError.NoNode }) continue;
                 var there = ZabClient.Expect<DataReply>(reply, _path);
-                if (there.Stat.EphemeralOwner == zab.SessionId) return new LeaseHold(zab, _path, there.Stat.CreatedZxid);
+                if (there.Stat.EphemeralOwner == zab.SessionId) return there.Stat.CreatedZxid;
                 if (!there.Data.AsSpan().SequenceEqual(owner)) return null;
                 // It is from an earlier session of this owner, which the servers have not expired yet.
                 await LeaseHold.TryDeleteAsync(zab, _path, there.Stat.CreatedZxid).ConfigureAwait(false);

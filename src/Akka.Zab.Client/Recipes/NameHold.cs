@@ -52,8 +52,29 @@ public sealed class NameHold : Hold
     /// <exception cref="NodeExistsException">Somebody has it.</exception>
     internal static async Task<NameHold> TakeAsync(
         ZabClient zab, string path, byte[] data, CancellationToken cancellation,
-        MissingParents parents = MissingParents.CreateContainers) =>
-        new(zab, path, await CreateAsync(zab, path, data, cancellation, parents).ConfigureAwait(false));
+        MissingParents parents = MissingParents.CreateContainers)
+    {
+        var created = await CreateAsync(zab, path, data, cancellation, parents).ConfigureAwait(false);
+        await ConfirmAsync(zab, path, created, cancellation).ConfigureAwait(false);
+        return new NameHold(zab, path, created);
+    }
+
+    /// <summary>
+    /// Confirms that the session is alive before its znode becomes a hold, which after a late reply would be lost from the start.
+    /// The znode is deleted if that fails or is cancelled.
+    /// </summary>
+    internal static async Task ConfirmAsync(ZabClient zab, string path, long createdZxid, CancellationToken cancellation)
+    {
+        try
+        {
+            await EnsureAliveAsync(zab, cancellation).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is ZabException or OperationCanceledException)
+        {
+            DeleteOwnAsync(zab, path, createdZxid).Forget();
+            throw;
+        }
+    }
 
     /// <summary>Creates an ephemeral znode, and what is missing above it.</summary>
     /// <param name="zab">The client.</param>

@@ -173,6 +173,7 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
         var data = await zab.GetDataAsync(item).ConfigureAwait(false);
         var stat = await zab.ExistsAsync(claim).ConfigureAwait(false)
             ?? throw ZabException.For(ZabError.NoNode, claim);
+        await NameHold.ConfirmAsync(zab, claim, stat.CreatedZxid, CancellationToken.None).ConfigureAwait(false);
         return new QueueItem(zab, item, claim, data.Data ?? [], stat.CreatedZxid);
     }
 

@@ -34,8 +34,8 @@ internal static class Node
             .AddHocon(
                 """
                 akka {
-                  loglevel = OFF
-                  stdout-loglevel = OFF
+                  loglevel = WARNING
+                  log-dead-letters = off
                   cluster {
                     failure-detector { heartbeat-interval = 300ms, acceptable-heartbeat-pause = 2s }
                     split-brain-resolver { stable-after = 1s, lease-majority.acquire-lease-delay-for-minority = 500ms }

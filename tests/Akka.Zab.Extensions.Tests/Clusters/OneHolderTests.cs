@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
+using Xunit.Abstractions;
 
 namespace Akka.Zab.Extensions.Tests.Clusters;
 
@@ -8,10 +9,11 @@ namespace Akka.Zab.Extensions.Tests.Clusters;
 /// An Akka cluster of real processes whose split-brain resolver, singleton and shards use the ensemble's leases. Each
 /// has one holder at a time, even when processes are killed or paused.
 /// </summary>
-public sealed class OneHolderTests(OneServer server) : IAsyncLifetime, IClassFixture<OneServer>
+public sealed class OneHolderTests(OneServer server, ITestOutputHelper output) : IAsyncLifetime, IClassFixture<OneServer>
 {
     private readonly ConcurrentQueue<(int Node, string What, int Incarnation, long Time)> _held = [];
     private readonly List<Process> _nodes = [];
+    private readonly ConcurrentQueue<string> _log = [];
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -23,6 +25,7 @@ public sealed class OneHolderTests(OneServer server) : IAsyncLifetime, IClassFix
             await node.WaitForExitAsync();
             node.Dispose();
         }
+        foreach (var line in _log) output.WriteLine(line);
     }
 
     [Fact]
@@ -62,10 +65,14 @@ public sealed class OneHolderTests(OneServer server) : IAsyncLifetime, IClassFix
     {
         while (await process.StandardOutput.ReadLineAsync() is { } line)
         {
-            if (line.Split(' ') is [var what, var incarnation, var time])
+            if (line.Split(' ') is [var what, var incarnation, var time] && (what == Node.Up || Node.All.Contains(what)))
             {
                 _held.Enqueue((node, what, int.Parse(incarnation, CultureInfo.InvariantCulture),
                     long.Parse(time, CultureInfo.InvariantCulture)));
+            }
+            else
+            {
+                _log.Enqueue($"node {node}: {line}");
             }
         }
     }
