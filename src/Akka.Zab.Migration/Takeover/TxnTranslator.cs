@@ -1,4 +1,5 @@
 using System.Text;
+using Akka.Zab.Client.Subtrees;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Migration;
@@ -34,15 +35,13 @@ internal sealed class TxnTranslator(TreeEdit edit, TreeDigest digest)
 
     private static string[] ChangedBy(Txn txn) => txn switch
     {
-        CreateTxn create => [create.Path, ParentOf(create.Path)],
-        DeleteTxn delete => [delete.Path, ParentOf(delete.Path)],
+        CreateTxn create => [create.Path, SubtreePaths.Parent(create.Path)],
+        DeleteTxn delete => [delete.Path, SubtreePaths.Parent(delete.Path)],
         SetDataTxn set => [set.Path],
         SetAclTxn set => [set.Path],
-        CloseSessionTxn close => [.. close.Ephemerals.Union(close.Ephemerals.Select(ParentOf))],
+        CloseSessionTxn close => [.. close.Ephemerals.Union(close.Ephemerals.Select(SubtreePaths.Parent))],
         _ => [],
     };
-
-    private static string ParentOf(string path) => path[..Math.Max(1, path.LastIndexOf('/'))];
 
     private static string PathOf(byte[] path) => path.Length == 0 ? "/" : Encoding.UTF8.GetString(path);
 

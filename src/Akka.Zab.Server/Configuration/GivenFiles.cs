@@ -10,7 +10,7 @@ internal static partial class GivenFiles
     /// <summary>Files that are not read until the server has started.</summary>
     public static readonly string[] Unread =
     [
-        .. from section in TlsFiles.Sections
+        .. from section in TlsStores.Sections
            from key in (string[])["certificate.path", "authorities", "revoked"]
            select $"{section}.{key}",
     ];

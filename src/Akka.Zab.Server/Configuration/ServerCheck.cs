@@ -50,7 +50,7 @@ internal sealed record ServerCheck(
                     $"akka.zab.data-dir: the folder {plan.Settings.DataFolder} does not exist on this machine yet; the server creates it."));
             warnings.AddRange(GivenFiles.Unread.Where(file => GivenFiles.IsMissing(given.Settings, file)).Select(file =>
                 given.WithLocation($"{file}: this file does not exist on this machine.")));
-            warnings.AddRange(TlsFiles.Faults(given.Settings).Select(given.WithLocation));
+            warnings.AddRange(TlsStores.Faults(given.Settings).Select(given.WithLocation));
             if (plan.FindZooKeepersData() is { } foreign) warnings.Add($"{foreign} Until then, the server refuses to start.");
         }
         return new ServerCheck(given, problems.Count == 0 ? plan : null, problems, warnings);

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Akka.Zab.Server.Cli.Output;
 
 namespace Akka.Zab.Server.Cli.Init;
 
@@ -57,7 +58,7 @@ internal sealed class InitCommand
         new SetupFiles(plan, ca).Write();
 
         Console.WriteLine($"Wrote the set-up to {plan.Folder}. Its certificates expire on {now.AddDays(days):yyyy-MM-dd}.");
-        foreach (var line in NextSteps(plan, file => SetupFiles.ShellWord(Path.Combine(folder, file)))) Console.WriteLine(line);
+        foreach (var line in NextSteps(plan, file => TerminalText.ShellWord(Path.Combine(folder, file)))) Console.WriteLine(line);
     }
 
     static IEnumerable<string> NextSteps(SetupPlan plan, Func<string, string> pathOf)
@@ -75,7 +76,7 @@ internal sealed class InitCommand
             yield return $"\nCopy the files of each server to {first.Folders.Config} on its host:";
             foreach (var server in plan.Servers) yield return $"  {pathOf(server.Name)}  to  {server.Host}";
             yield return $"\nOn each host, as an account that owns those files, {first.Folders.Data} and {first.Folders.Backups}:";
-            yield return $"  zab server --config {SetupFiles.ShellWord($"{first.Folders.Config}/zab.conf")}";
+            yield return $"  zab server --config {TerminalText.ShellWord($"{first.Folders.Config}/zab.conf")}";
         }
         yield return $"""
 

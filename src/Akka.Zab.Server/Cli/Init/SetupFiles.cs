@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Akka.Zab.Server.Cli.Output;
 using Akka.Zab.Server.Configuration;
 using Akka.Zab.Server.Configuration.Hocon;
 using Akka.Zab.Tree;
@@ -37,16 +38,12 @@ internal sealed class SetupFiles
         }
         Add("admin/env.sh", $"""
             # Makes the zab commands connect as the superuser. Correct the paths if you move this folder.
-            export ZAB_SERVERS={ShellWord(string.Join(',', plan.Servers.Select(server => server.At(server.Ports.Client))))}
-            export ZAB_CA={ShellWord(Path.Combine(_folder, "admin", "ca.pem"))}
-            export ZAB_CERT={ShellWord(Path.Combine(_folder, "admin", "admin.pem"))}
+            export ZAB_SERVERS={TerminalText.ShellWord(string.Join(',', plan.Servers.Select(server => server.At(server.Ports.Client))))}
+            export ZAB_CA={TerminalText.ShellWord(Path.Combine(_folder, "admin", "ca.pem"))}
+            export ZAB_CERT={TerminalText.ShellWord(Path.Combine(_folder, "admin", "admin.pem"))}
 
             """);
     }
-
-    /// <summary>Quotes a text for a POSIX shell, if it needs that.</summary>
-    public static string ShellWord(string text) =>
-        text.All(c => char.IsAsciiLetterOrDigit(c) || "-_./:,".Contains(c)) ? text : $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
     /// <summary>Writes the files, readable by their owner only.</summary>
     /// <exception cref="RefusedException">The folder is not empty or cannot be written, and is as it was.</exception>

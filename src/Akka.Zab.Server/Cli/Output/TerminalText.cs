@@ -18,7 +18,7 @@ internal static class TerminalText
         $"\"{Escape(text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal))}\"";
 
     /// <summary>Returns one word for a POSIX shell, for a command that people will paste.</summary>
-    public static string ShellWord(string text) => text.All(static c => char.IsAsciiLetterOrDigit(c) || c is '/' or '-' or '_' or '.' or ':')
+    public static string ShellWord(string text) => text.All(static c => char.IsAsciiLetterOrDigit(c) || c is '/' or '-' or '_' or '.' or ':' or ',')
         ? text
         : $"'{string.Concat(text.Select(static c => c == '\'' ? "'\\''" : NeedsEscape(c) ? $"'$'{Bytes(c)}''" : $"{c}"))}'";
 

@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Zab.Client.Remoting;
 using Akka.Zab.Migration;
+using Akka.Zab.Server.Cli.Connections;
 using Akka.Zab.Server.Configuration;
 using Akka.Zab.Server.Configuration.ZooCfg;
 
@@ -26,21 +27,10 @@ internal sealed class QuorumSettings(string file)
         var ignored = _lines.Flag("ssl.quorum.hostnameVerification") == false ? SslPolicyErrors.RemoteCertificateNameMismatch : SslPolicyErrors.None;
         return host =>
         {
-            var policy = new X509ChainPolicy
-            {
-                TrustMode = X509ChainTrustMode.CustomRootTrust,
-                RevocationMode = X509RevocationMode.NoCheck,
-                DisableCertificateDownloads = true,
-            };
-            policy.CustomTrustStore.AddRange(trusted);
-            return new SslClientAuthenticationOptions
-            {
-                TargetHost = host,
-                ClientCertificateContext = identity,
-                CertificateChainPolicy = policy,
-                // Without a callback, the error names the cause.
-                RemoteCertificateValidationCallback = ignored == SslPolicyErrors.None ? null : (_, _, _, errors) => (errors & ~ignored) == 0,
-            };
+            var options = new ClientTls(trusted, identity, host).CreateOptions();
+            // Without a callback, the error names the cause.
+            if (ignored != SslPolicyErrors.None) options.RemoteCertificateValidationCallback = (_, _, _, errors) => (errors & ~ignored) == 0;
+            return options;
         };
     }
 

@@ -5,7 +5,7 @@ using Akka.Zab.Server.Configuration.Hocon;
 namespace Akka.Zab.Server.Configuration;
 
 /// <summary>Opens a server's key stores and trust stores before it starts.</summary>
-internal static class TlsFiles
+internal static class TlsStores
 {
     public static readonly string[] Sections = [TlsSettings.Path, "akka.zab.client-port.tls"];
 
