@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Akka.Configuration;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.Server.Configuration.Hocon;
 
 namespace Akka.Zab.Server.Configuration;
@@ -26,7 +27,7 @@ internal static partial class GivenFiles
     /// <summary>True if a setting names a file that is missing here but may exist on the target machine.</summary>
     public static bool IsMissing(SectionSetting settings, string name) =>
         // A principal cannot be verified without its keytab.
-        name == Principal || (!_created.Contains(name) && _all.Contains(name) && Text(settings, name) is { Length: > 0 } file && !File.Exists(file));
+        name == Principal || (!_created.Contains(name) && _all.Contains(name) && Text(settings, name) is { Length: > 0 } file && !Exists(name, file));
 
     /// <summary>Returns the settings with relative paths, except for the data folder.</summary>
     public static IEnumerable<string> Relative(SectionSetting settings) =>
@@ -40,6 +41,9 @@ internal static partial class GivenFiles
             if (Text(settings, name) is { Length: > 0 } path && Why(path) is { } why)
                 throw new ConfigurationException($"{name} must be a file or a folder, not \"{path.ReplaceLineEndings("\\n")}\": {why}.");
     }
+
+    /// <summary>The transport also finds its certificate in a folder.</summary>
+    static bool Exists(string name, string path) => name == $"{TlsSettings.Path}.certificate.path" ? Path.Exists(path) : File.Exists(path);
 
     static string? Why(string path) => path switch
     {

@@ -61,6 +61,17 @@ public sealed class CheckWarningsTests : IDisposable
         Assert.Contains(ServerSummary.Of(plan), line => line.EndsWith(Path.Combine(folder, "server-1"), StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("akka.remote.dot-netty.tcp.ssl.certificate.path", false)]
+    [InlineData("akka.remote.dot-netty.tcp.ssl.authorities", true)]
+    [InlineData("akka.zab.client-port.tls.certificate.path", true)]
+    public void Only_the_certificate_of_the_transport_may_be_a_folder(string setting, bool isMissing)
+    {
+        var check = Check("zab.conf", $"akka.zab.server-id = 1\n{setting} = \"{_files.Folder.Replace('\\', '/')}\"");
+
+        Assert.Equal(isMissing, GivenFiles.IsMissing(check.Given.Settings, setting));
+    }
+
     ServerCheck Check(string name, string text) =>
         ServerCheck.Of(GivenSettings.Read(new ServerOptions(_files.Write(name, text), null, [], null, false)));
 }
