@@ -130,8 +130,12 @@ public sealed class SqliteJournalTests : JournalTestKit
         using var journal = Open(PlugIn.Own);
         journal.Write(1, [.. Enumerable.Range(1, 20_000).Select(i => new EpochAccepted(i))]);
 
-        journal.Journal.Tell(new DeleteMessagesTo(Id, 19_999, journal.TestActor), journal.TestActor);
+        // The mailbox is suspended until both requests are in it, or the deletion could end before the write is sent.
+        var actor = (IInternalActorRef)journal.Journal;
+        actor.Suspend();
+        actor.Tell(new DeleteMessagesTo(Id, 19_999, journal.TestActor), journal.TestActor);
         journal.Send(20_001, new EpochAccepted(1));
+        actor.Resume();
 
         journal.ExpectMsg<WriteMessagesSuccessful>();
         journal.ExpectMsg<WriteMessageSuccess>();
