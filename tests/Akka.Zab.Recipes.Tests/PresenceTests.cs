@@ -41,10 +41,18 @@ public class PresenceTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, Ti
         var other = await Client(via);
         var taken = await new ZabGroup(other, "/workers").JoinAsync("w1", [], Patient);
         await using var sessions = await SessionsAsync(via);
-        await using var presence = new ZabPresence(sessions.GetAsync, Path);
+        // The stream starts at the current state, so the first attempt waits until the test is reading.
+        var reading = new TaskCompletionSource();
+        await using var presence = new ZabPresence(
+            async cancellationToken =>
+            {
+                await reading.Task.WaitAsync(cancellationToken);
+                return await sessions.GetAsync(cancellationToken);
+            }, Path);
         var states = new List<PresenceState>();
         await foreach (var state in presence.ReadStatesAsync(Patient))
         {
+            reading.TrySetResult();
             states.Add(state);
             if (state.Failure is NodeExistsException) await taken.DisposeAsync();
             if (state.IsThere) break;

@@ -16,9 +16,11 @@ public sealed class DueSchedulerTests() : TestKit.Xunit2.TestKit(Settings)
     public async Task Messages_are_delivered_in_the_order_of_their_due_times()
     {
         Assert.IsType<DueScheduler>(Sys.Scheduler);
-        Sys.Scheduler.ScheduleTellOnce(TimeSpan.FromMilliseconds(300), TestActor, "third", ActorRefs.NoSender);
-        Sys.Scheduler.ScheduleTellOnce(TimeSpan.FromMilliseconds(100), TestActor, "second", ActorRefs.NoSender);
+        // Delays count from each call, so only a distant timer can be scheduled out of order without depending on this thread's speed.
+        Sys.Scheduler.ScheduleTellOnce(TimeSpan.FromHours(1), TestActor, "last", ActorRefs.NoSender);
         Sys.Scheduler.ScheduleTellOnce(TimeSpan.Zero, TestActor, "first", ActorRefs.NoSender);
+        Sys.Scheduler.ScheduleTellOnce(TimeSpan.FromMilliseconds(100), TestActor, "second", ActorRefs.NoSender);
+        Sys.Scheduler.ScheduleTellOnce(TimeSpan.FromMilliseconds(300), TestActor, "third", ActorRefs.NoSender);
         foreach (var expected in (string[])["first", "second", "third"])
             Assert.Equal(expected, await ExpectMsgAsync<string>());
     }

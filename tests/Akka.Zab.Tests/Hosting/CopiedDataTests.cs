@@ -118,7 +118,7 @@ public sealed class CopiedDataTests : IDisposable
         for (var i = 0; i < writesSince; i++) await CreateAsync(1, $"/other{i}");
 
         var system = _ensemble.Servers[3] =
-            ActorSystem.Create("zab", ConfigurationFactory.ParseString(KeptLog.Hocon).WithFallback(_ensemble.ConfigOf(3)));
+            ActorSystem.Create("zab", KeptLog.AddTo(_ensemble.ConfigOf(3)));
         var error = await Zab.Get(system).WhenStopped.WaitAsync(TestTimeout);
         await _ensemble.StopAsync(3);
 

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Configuration;
 using Akka.Zab.Client;
 using Akka.Zab.Protocol;
 using Akka.Zab.Replica;
@@ -82,7 +81,7 @@ public sealed class ReplicaGuardTests : IDisposable
     {
         for (var id = 1; id <= 3; id++)
         {
-            var config = ConfigurationFactory.ParseString(KeptLog.Hocon).WithFallback(_ensemble.ConfigOf(id, $"tick-time = 1s\n{settings(id)}"));
+            var config = KeptLog.AddTo(_ensemble.ConfigOf(id, $"tick-time = 1s\n{settings(id)}"));
             _ensemble.Servers[id] = ActorSystem.Create("zab", config);
         }
 

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Event;
 using Akka.Zab.Client;
 using Akka.Zab.Remoting;
 
@@ -79,42 +78,24 @@ public sealed class SecretTests : IDisposable
     [InlineData("", "it has no akka.zab.secret, and this one has one", "and this one has none")]
     public async Task A_server_without_the_secret_is_kept_out_and_both_sides_say_why(string own, string here, string there)
     {
-        await _ensemble.StartAllAsync();
+        for (var id = 1; id <= 3; id++) StartWithLog(id);
+        await _ensemble.AllServeAsync(1, 2, 3);
         await _ensemble.StopAsync(3);
         await _ensemble.AllServeAsync(1, 2);
         var leader = Zab.Get(_ensemble.Servers[await _ensemble.LeaderAsync()]);
         var epoch = (await leader.StatusAsync()).Epoch;
-        var (heard, said) = (Listen(_ensemble.Servers[1]), Listen(_ensemble.Servers[2]));
-        _ensemble.Start(3, own);
-        var outsider = Listen(_ensemble.Servers[3]);
+        StartWithLog(3, own);
 
-        Assert.Contains(here, await (await Task.WhenAny(heard(here), said(here))).WaitAsync(TestTimeout));
-        Assert.Contains(there, await outsider(there).WaitAsync(TestTimeout));
+        await Task.WhenAny(WarningAsync(1, here), WarningAsync(2, here)).Unwrap().WaitAsync(TestTimeout);
+        await WarningAsync(3, there).WaitAsync(TestTimeout);
         Assert.False(Zab.Get(_ensemble.Servers[3]).WhenServingAsync().IsCompleted);
         var status = await leader.StatusAsync();
         Assert.Equal((epoch, 1), (status.Epoch, status.SyncedFollowers));
     }
 
-    private static Func<string, Task<string>> Listen(ActorSystem system)
-    {
-        var ear = system.ActorOf(Props.Create(() => new Ear()));
-        return part => ear.Ask<string>(part, TestTimeout);
-    }
+    /// <summary>Records the log from the start, because a refusal is not logged again at once.</summary>
+    private void StartWithLog(int id, string? own = null) =>
+        _ensemble.Servers[id] = ActorSystem.Create("zab", KeptLog.AddTo(_ensemble.ConfigOf(id, own)));
 
-    /// <summary>Replies with the first warning that contains the requested text.</summary>
-    private sealed class Ear : UntypedActor
-    {
-        private readonly List<string> _warnings = [];
-        private readonly List<(string Part, IActorRef Asker)> _asked = [];
-
-        protected override void PreStart() => Context.System.EventStream.Subscribe(Self, typeof(Warning));
-
-        protected override void OnReceive(object message)
-        {
-            if (message is Warning warning) _warnings.Add(warning.Message.ToString()!);
-            else _asked.Add(((string)message, Sender));
-            foreach (var (part, asker) in _asked)
-                if (_warnings.Find(text => text.Contains(part, StringComparison.Ordinal)) is { } found) asker.Tell(found);
-        }
-    }
+    private Task WarningAsync(int id, string text) => KeptLog.WaitForAsync(_ensemble.Servers[id], text);
 }

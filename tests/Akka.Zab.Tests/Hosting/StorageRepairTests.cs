@@ -24,7 +24,7 @@ public sealed class StorageRepairTests(CrashImage image) : IClassFixture<CrashIm
 
         ensemble.Start(1);
         ensemble.Start(3);
-        var repaired = ensemble.Servers[2] = ActorSystem.Create("zab", WithKeptLog(ensemble.ConfigOf(2)));
+        var repaired = ensemble.Servers[2] = ActorSystem.Create("zab", KeptLog.AddTo(ensemble.ConfigOf(2)));
         await AssertHasEverythingAsync(repaired);
         await ensemble.StopAsync(2);
 
@@ -32,7 +32,7 @@ public sealed class StorageRepairTests(CrashImage image) : IClassFixture<CrashIm
         Assert.Equal(damaged, File.ReadAllBytes(Path.Combine(aside, "journal.db")));
         Assert.Contains(aside, Assert.Single(KeptLog.Of(repaired), static warning => warning.Contains("is damaged")));
 
-        repaired = ensemble.Servers[2] = ActorSystem.Create("zab", WithKeptLog(ensemble.ConfigOf(2)));
+        repaired = ensemble.Servers[2] = ActorSystem.Create("zab", KeptLog.AddTo(ensemble.ConfigOf(2)));
         await AssertHasEverythingAsync(repaired);
         await ensemble.StopAsync(2);
         Assert.DoesNotContain(KeptLog.Of(repaired), static warning => warning.Contains("is damaged"));
@@ -108,7 +108,7 @@ public sealed class StorageRepairTests(CrashImage image) : IClassFixture<CrashIm
         SqliteRows.Of(source, "DELETE FROM journal WHERE ordering > (SELECT max(ordering) - 2 FROM journal)");
         var config = ensemble.ConfigOf(2, $"journal.connection-string = \"{source}\"");
 
-        var alone = ensemble.Servers[2] = ActorSystem.Create("zab", WithKeptLog(config));
+        var alone = ensemble.Servers[2] = ActorSystem.Create("zab", KeptLog.AddTo(config));
         await VoteIsLostAsync(alone);
         await ensemble.StopAsync(2);
 
@@ -171,7 +171,7 @@ public sealed class StorageRepairTests(CrashImage image) : IClassFixture<CrashIm
     {
         const UnixFileMode ReadWrite = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         var folder = Path.Combine(image.Folder(), "new");
-        var system = ActorSystem.Create("zab", WithKeptLog(CrashImage.ConfigOf(folder)));
+        var system = ActorSystem.Create("zab", KeptLog.AddTo(CrashImage.ConfigOf(folder)));
         await Zab.Get(system).WhenServingAsync().WaitAsync(Timeout);
         Assert.Equal(ReadWrite | UnixFileMode.UserExecute, File.GetUnixFileMode(folder));
         Assert.Contains(Path.Combine(folder, "journal.db-wal"), Directory.GetFiles(folder));
@@ -180,7 +180,7 @@ public sealed class StorageRepairTests(CrashImage image) : IClassFixture<CrashIm
         Assert.DoesNotContain(KeptLog.Of(system), static warning => warning.Contains("chmod"));
 
         File.SetUnixFileMode(folder, File.GetUnixFileMode(folder) | UnixFileMode.OtherRead | UnixFileMode.OtherExecute);
-        system = ActorSystem.Create("zab", WithKeptLog(CrashImage.ConfigOf(folder)));
+        system = ActorSystem.Create("zab", KeptLog.AddTo(CrashImage.ConfigOf(folder)));
         await Zab.Get(system).WhenServingAsync().WaitAsync(Timeout);
         await system.Terminate();
         Assert.Single(KeptLog.Of(system), warning => warning.Contains($"chmod 700 {folder}"));
@@ -193,8 +193,6 @@ public sealed class StorageRepairTests(CrashImage image) : IClassFixture<CrashIm
         await system.Terminate();
         return failure;
     }
-
-    private static Config WithKeptLog(Config config) => ConfigurationFactory.ParseString(KeptLog.Hocon).WithFallback(config);
 
     private static async Task WriteAndStopAsync(LocalEnsemble ensemble)
     {
