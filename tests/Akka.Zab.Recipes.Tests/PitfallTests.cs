@@ -96,23 +96,25 @@ public class PitfallTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, Tim
     {
         var root = await Ensembles.RootAsync(Via.Wire);
         await using var proxy = FaultyProxy.Start(Ensembles.Address(Via.Wire));
-        // On a busy machine no handshake may fit between two resets for a while; the servers then keep the session alive.
-        await using var zab = await ZabClient.ConnectAsync(
-            $"127.0.0.1:{proxy.Port}{root}", new ZabClientOptions { ExpireSessionLocally = false });
-        using var enough = new CancellationTokenSource();
-        var breaking = Task.Run(async () =>
+        await using var zab = await ZabClient.ConnectAsync($"127.0.0.1:{proxy.Port}{root}");
+        await using var observer = await Ensembles.ConnectAsync(Via.Wire, root);
+
+        Assert.True(await LockAndLoseReplyAsync("/m", static reply => reply.AsSpan().IndexOf("/m/"u8) >= 0));
+        // Every other reply of an acquisition and its release is lost in turn.
+        for (var step = 0; ; step++)
         {
-            while (!enough.IsCancellationRequested)
-            {
-                await Task.Delay(30);
-                proxy.Become(Fault.Reset);
-                proxy.Become(Fault.None);
-            }
-        });
-        for (var i = 0; i < 20; i++) await (await new ZabMutex(zab, "/m").AcquireAsync(Patient)).DisposeAsync();
-        await enough.CancelAsync();
-        await breaking;
-        await Children(zab, "/m", 0);
+            var remaining = step;
+            if (!await LockAndLoseReplyAsync($"/m{step}", _ => remaining-- == 0)) break;
+        }
+
+        async Task<bool> LockAndLoseReplyAsync(string path, Predicate<byte[]> isMatch)
+        {
+            var lost = proxy.LoseReply(isMatch);
+            await using (await new ZabMutex(zab, path).AcquireAsync(Patient))
+                Assert.Single((await observer.GetChildrenAsync(path)).Names);
+            await Children(observer, path, 0);
+            return lost.IsCompleted;
+        }
     }
 
     /// <summary>CURATOR-233, CURATOR-80, Netflix/curator #99: one dies on the way in, and nobody gets in any more.</summary>

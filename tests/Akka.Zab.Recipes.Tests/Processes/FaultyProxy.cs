@@ -31,6 +31,7 @@ internal sealed class FaultyProxy : IAsyncDisposable
     private TaskCompletionSource _healed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Fault _fault;
     private (Predicate<byte[]> IsMatch, TaskCompletionSource Stalled)? _trigger;
+    private (Predicate<byte[]> IsMatch, TaskCompletionSource Lost)? _replyToLose;
 
     private FaultyProxy(string server)
     {
@@ -70,6 +71,14 @@ internal sealed class FaultyProxy : IAsyncDisposable
         var stalled = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (_lock) _trigger = (isMatch, stalled);
         return stalled.Task;
+    }
+
+    /// <summary>Resets all connections instead of forwarding the first bytes from the server that match, and completes then.</summary>
+    public Task LoseReply(Predicate<byte[]> isMatch)
+    {
+        var lost = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        lock (_lock) _replyToLose = (isMatch, lost);
+        return lost.Task;
     }
 
     public async ValueTask DisposeAsync()
@@ -145,6 +154,13 @@ internal sealed class FaultyProxy : IAsyncDisposable
                         _trigger = null;
                         Become(Fault.Stall);
                         stalled.SetResult();
+                    }
+                    if (!isRequest && _replyToLose is var (isToLose, lost) && isToLose(buffer[..count]))
+                    {
+                        _replyToLose = null;
+                        lost.SetResult();
+                        ResetAll();
+                        return;
                     }
                     healed = _healed.Task;
                 }
