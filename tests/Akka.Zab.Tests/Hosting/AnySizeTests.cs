@@ -9,6 +9,7 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Tests.Hosting;
 
 /// <summary>A write of any size through any server reaches all others, both by broadcast and when a server catches up.</summary>
+[Collection(nameof(BulkData))]
 public sealed class AnySizeTests : IDisposable
 {
     private const int Frame = 128_000;

@@ -10,6 +10,7 @@ namespace Akka.Zab.Tests.Hosting;
 /// A server that was away while much was written, on real disks and connections. CATCH_UP_TXNS says how many
 /// transactions.
 /// </summary>
+[Collection(nameof(BulkData))]
 public sealed class CatchUpTests(ITestOutputHelper output)
 {
     private const int Connections = 4;
