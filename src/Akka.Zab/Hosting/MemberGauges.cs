@@ -63,6 +63,9 @@ internal sealed class MemberGauges
         Gauge("zab.tree.limit_bytes", static s => s.Peer.MaxTreeBytes, "The memory limit of the tree; on the leader, the lowest limit of all servers.");
         Gauge("zab.sequence.near_overflow", static s => s.Replica.SequencesNearOverflow, "Znodes whose sequence counter has used 80% of its range.");
         Gauge("zab.serving", static s => s.Peer.Serving ? 1 : 0, "1 while this server serves clients, otherwise 0.");
+        Gauge(
+            "zab.journal.stalled_seconds", static s => (long)(s.Peer.JournalStalledFor?.TotalSeconds ?? 0),
+            "Seconds that the oldest write has waited for a stalled journal; 0 while the journal is healthy.");
         Gauge("zab.leading", static s => s.Peer.Role == ServerRole.Leading ? 1 : 0, "1 while this server leads, otherwise 0.");
         Gauge("zab.epoch", static s => s.Peer.Epoch, "The epoch of the leader, which each election raises.");
         _meter.CreateObservableGauge("zab.learner.lag", () => Sample("zab.learner.lag")?.Peer.Lags

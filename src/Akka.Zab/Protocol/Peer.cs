@@ -32,7 +32,8 @@ internal sealed class Peer : UntypedActor, IWithTimers
         events = new PeerEvents(() => WallClock);
         Membership = new Membership(world.Ensemble, world.Reconfigurable, world.Directory.Update);
         Log = UntypedActor.Context.GetLogger();
-        History = new PeerHistory(world.History, world.Replica, Membership, world.Settings, world.Metrics, Log);
+        History = new PeerHistory(
+            world.History, world.Replica, Membership, world.Settings, world.Metrics, Log, () => Now);
         Election = new ElectionTally(world.Self, Membership);
         Digests = new DigestComparison(this);
         Filter = new PeerFilter(this, world.Secrets, UntypedActor.Context.System, Log);
@@ -518,6 +519,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
             MaxTreeBytes = World.Settings.Rules.MaxBytes,
             ReadOnly = ReadOnly,
             Events = events.Latest,
+            JournalStalledFor = History.Health.StalledFor,
         };
         return role?.Describe(status) ?? status;
     }

@@ -14,7 +14,7 @@ namespace Akka.Zab.Protocol;
 /// </summary>
 internal sealed class PeerHistory(
     IActorRef journal, IActorRef replica, Membership membership, PeerSettings settings, MemberMetrics metrics,
-    ILoggingAdapter? log = null)
+    ILoggingAdapter? log = null, Func<TimeSpan>? clock = null)
 {
     // Transactions as they were before they were encoded, or as they were read when they came, until they are committed: the
     // replica need not decode them, and its tree and the leader's head hold the same data once.
@@ -69,6 +69,9 @@ internal sealed class PeerHistory(
 
     /// <summary>When the latest batches came.</summary>
     public BatchTimes Times { get; } = new(metrics.Commit);
+
+    /// <summary>Whether the journal makes progress.</summary>
+    public JournalHealth Health { get; } = new(clock ?? (static () => TimeSpan.Zero));
 
     /// <summary>Begins with what the journal holds.</summary>
     public void Recover(Recovered recovered)
@@ -199,6 +202,7 @@ internal sealed class PeerHistory(
     {
         Invariant.Holds(durable.Number <= Issued, "the journal does not run ahead", durable.Number, Issued);
         Durable = Math.Max(Durable, durable.Number);
+        Health.Durable(Durable);
     }
 
     /// <summary>
@@ -292,6 +296,7 @@ internal sealed class PeerHistory(
 
     private long Tell(HistoryCommand command)
     {
+        Health.Issued(command.Number);
         journal.Tell(command, ActorRefs.NoSender);
         return command.Number;
     }

@@ -131,7 +131,12 @@ internal sealed class Following : PeerRole
             Peer.Tell(Leader, new LinkBroken(link.Id, "the learner has left"));
     }
 
-    public override PeerStatus Describe(PeerStatus status) => status with { Unanswered = Phase == JoinPhase.Joining };
+    public override PeerStatus Describe(PeerStatus status) => status with
+    {
+        Unanswered = Phase == JoinPhase.Joining,
+        // The leader's history can be large, and has init-limit to be written.
+        JournalStalledFor = Phase == JoinPhase.Establishing ? null : status.JournalStalledFor,
+    };
 
     private void Handle(LinkMessage message)
     {
