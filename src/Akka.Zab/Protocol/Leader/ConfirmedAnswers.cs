@@ -21,7 +21,7 @@ internal sealed class ConfirmedAnswers(Peer peer, LearnerSet learners, Broadcast
     /// <param name="Proposed">The last zxid that was proposed before the validation.</param>
     /// <param name="Origin">The server that the client is connected to.</param>
     /// <param name="Answer">The reply.</param>
-    /// <param name="IsSync">True if later writes of the session wait for it.</param>
+    /// <param name="IsSync">True if later writes of the session wait for it. They do not wait for a refused sync.</param>
     private readonly record struct Unconfirmed(long Question, long Proposed, int Origin, Answer Answer, bool IsSync);
 
     public bool IsEmpty => unconfirmed.Count == 0;
@@ -31,7 +31,7 @@ internal sealed class ConfirmedAnswers(Peer peer, LearnerSet learners, Broadcast
     /// <summary>Queues a reply. The client's server delivers it only after it has applied all that the write was validated against.</summary>
     public void Add(Proposer proposer, in OriginWrite write, Reply reply) => unconfirmed.Enqueue(new(
         confirmation.Asked + 1, History.LastZxid, write.Origin,
-        new Answer(write.SessionId, write.RequestId, proposer.Last, reply), write.Operation is Sync));
+        new Answer(write.SessionId, write.RequestId, proposer.Last, reply), reply is SyncReply));
 
     /// <summary>
     /// True if a reply for this server has to arrive before it commits up to <paramref name="zxid"/>, where the session's next

@@ -10,7 +10,12 @@ internal sealed class WriteForwarder(Peer peer, LeaderLink link) : PeerComponent
     private static readonly Func<long, long, long, Reply, Answer> MakeAnswer =
         static (session, request, after, reply) => new Answer(session, request, after, reply);
 
+    private static readonly Sync Placeholder = new("/");
+
     private readonly RequestEncoder batch = new();
+
+    // The writes that this server has refused, and whose placeholders are in flight.
+    private readonly HashSet<(long Session, long Request)> oversized = [];
 
     // Writes forwarded since the last message from the leader. Every write causes one, whatever its outcome.
     private int inFlight;
@@ -30,7 +35,7 @@ internal sealed class WriteForwarder(Peer peer, LeaderLink link) : PeerComponent
             var needsNoIdentity = write.Operation is CloseSession or Sync;
             if (!needsNoIdentity && identityBytes + PendingWrites.SizeOf(write.Operation) > Settings.MaxTransactionBytes)
             {
-                RefuseOversized(writes.SessionId, write.RequestId);
+                RefuseOversized(writes, write.RequestId);
                 continue;
             }
 
@@ -57,12 +62,27 @@ internal sealed class WriteForwarder(Peer peer, LeaderLink link) : PeerComponent
             Flush();
     }
 
-    public void Deliver(ForwardAnswers answers) =>
-        Context.Replica.Tell(new DeliverAnswers([.. AnswerCodec.Decode(answers.Bytes, MakeAnswer)]), Peer.Me);
+    public void Deliver(ForwardAnswers forwarded)
+    {
+        Answer[] answers = [.. AnswerCodec.Decode(forwarded.Bytes, MakeAnswer)];
+        foreach (ref var answer in answers.AsSpan())
+        {
+            if (oversized.Remove((answer.SessionId, answer.RequestId)) && answer.Reply is SyncReply)
+                answer = answer with { Reply = new ErrorReply(ZabError.MarshallingError) };
+        }
 
-    // The leader would refuse it too, and meanwhile it would delay all other writes on the link.
-    private void RefuseOversized(long session, long request) => Context.Replica.Tell(
-        new DeliverAnswers([new Answer(session, request, 0, new ErrorReply(ZabError.MarshallingError))]), Peer.Me);
+        Context.Replica.Tell(new DeliverAnswers(answers), Peer.Me);
+    }
+
+    /// <summary>
+    /// The leader would refuse the write too, and meanwhile it would delay all others on the link. A sync goes in its
+    /// place, so that the refusal keeps its order among the session's writes, and so do the reads that follow it.
+    /// </summary>
+    private void RefuseOversized(SubmitWrites writes, long request)
+    {
+        oversized.Add((writes.SessionId, request));
+        batch.Add(writes.SessionId, request, Placeholder, null, writes.Local);
+    }
 
     private static long SizeOf(Identities? who)
     {
