@@ -64,7 +64,11 @@ internal sealed class ConfirmedAnswers(Peer peer, LearnerSet learners, Broadcast
             Ping();
     }
 
-    public void Ping()
+    /// <summary>True if a quorum has answered this ping or a later one.</summary>
+    public bool IsConfirmed(long question) => question <= confirmation.Confirmed;
+
+    /// <summary>Pings the learners, and returns the number of the ping.</summary>
+    public long Ping()
     {
         var question = confirmation.Ask();
         foreach (var learner in learners.All)
@@ -74,11 +78,13 @@ internal sealed class ConfirmedAnswers(Peer peer, LearnerSet learners, Broadcast
         }
 
         ReleaseConfirmed();
+        return question;
     }
 
     public void OnPong(LearnerLink learner, long question)
     {
         Claim.Holds(question <= confirmation.Asked, "a pong answers a ping that was sent", question, confirmation.Asked);
+        learner.AnsweredPing = question;
         if (!learner.Votes || learner.Phase < LearnerPhase.Established)
             return;
         confirmation.Answer(learner.Server, question);

@@ -61,6 +61,13 @@ internal sealed class ExpiryQueue(long tickMs)
         if (_sessions.Remove(sessionId, out var entry)) Leave(sessionId, entry.Due);
     }
 
+    /// <summary>True if the time of a session is over.</summary>
+    public bool HasDue(long nowMs)
+    {
+        while (_sessions.Count > 0 && _next <= nowMs && !_buckets.ContainsKey(_next)) _next += tickMs;
+        return _sessions.Count > 0 && _next <= nowMs;
+    }
+
     /// <summary>
     /// Moves every session whose time is over from here to <paramref name="expired"/>, the earliest first.
     /// </summary>

@@ -47,7 +47,7 @@ internal sealed class Leading : PeerRole
         broadcast = new Broadcast(peer, learners, early, afterDurable);
         batcher = new WriteBatcher(peer, term, broadcast);
         answers = new ConfirmedAnswers(peer, learners, broadcast, batcher);
-        sessions = new SessionTracker(peer, batcher);
+        sessions = new SessionTracker(peer, learners, batcher, answers);
         transfer = new LeadershipTransfer(peer, term, learners, broadcast, batcher, answers);
         changes = new MembershipChanges(peer, term, bootstrap, learners, broadcast, batcher, answers, transfer);
         treeLimit = new TreeLimit(Self, Settings.Rules.MaxBytes);
@@ -201,6 +201,7 @@ internal sealed class Leading : PeerRole
             case PeerPong pong:
                 answers.OnPong(learner, pong.Question);
                 sessions.Touch(pong.Touched);
+                sessions.ExpireIfReported();
                 break;
             case TreeDigest digest:
                 Peer.Digests.Take(learner.Server, digest);

@@ -79,6 +79,9 @@ internal sealed class LearnerLink(int server, MemberRole role, long link, IActor
 
     public TimeSpan ConnectedAt { get; } = now;
 
+    /// <summary>The last ping that it has answered.</summary>
+    public long AnsweredPing { get; set; }
+
     /// <summary>When it was last heard from.</summary>
     public TimeSpan Heard { get; set; } = now;
 

@@ -25,6 +25,7 @@ internal sealed class PendingWrites(long maxBytes = long.MaxValue)
     private const int BytesOfWrite = 64;
     private const int BytesOfAclEntry = 32;
 
+    private readonly Queue<OriginWrite> first = new();
     private readonly Queue<OriginWrite> arrived = new();
     private readonly Queue<OriginWrite> released = new();
     private readonly Dictionary<long, Line> behindSync = [];
@@ -37,7 +38,7 @@ internal sealed class PendingWrites(long maxBytes = long.MaxValue)
     }
 
     /// <summary>How many there are, without those behind a sync.</summary>
-    public int Count => released.Count + arrived.Count + (returned is null ? 0 : 1);
+    public int Count => first.Count + released.Count + arrived.Count + (returned is null ? 0 : 1);
 
     /// <summary>About how many bytes wait, with those behind a sync.</summary>
     public long Bytes { get; private set; }
@@ -54,6 +55,9 @@ internal sealed class PendingWrites(long maxBytes = long.MaxValue)
         Bytes += bytes;
         arrived.Enqueue(write);
     }
+
+    /// <summary>Adds a write of the leader itself, ahead of all that clients have waiting.</summary>
+    public void AddFirst(in OriginWrite write) => first.Enqueue(write);
 
     /// <summary>Only a part of it was done: it is the next again.</summary>
     public void Return(in OriginWrite write)
@@ -73,6 +77,8 @@ internal sealed class PendingWrites(long maxBytes = long.MaxValue)
             return true;
         }
 
+        if (first.TryDequeue(out write))
+            return true;
         while (released.TryDequeue(out write) || arrived.TryDequeue(out write))
         {
             // One sync need not wait for another.

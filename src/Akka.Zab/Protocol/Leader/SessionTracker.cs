@@ -9,15 +9,20 @@ namespace Akka.Zab.Protocol;
 /// </summary>
 internal sealed class SessionTracker : PeerComponent
 {
+    private readonly LearnerSet learners;
     private readonly WriteBatcher batcher;
+    private readonly ConfirmedAnswers answers;
     private readonly ExpiryQueue expiry;
     private readonly List<long> expired = [];
     private AwakeClock awake;
 
-    public SessionTracker(Peer peer, WriteBatcher batcher)
+    // The ping that collects the learners' reports before sessions expire, and the time up to which it covers them.
+    private (long Question, long AskedAtMs)? collecting;
+
+    public SessionTracker(Peer peer, LearnerSet learners, WriteBatcher batcher, ConfirmedAnswers answers)
         : base(peer)
     {
-        this.batcher = batcher;
+        (this.learners, this.batcher, this.answers) = (learners, batcher, answers);
         expiry = new ExpiryQueue(TickMs);
         awake = new AwakeClock((long)peer.Now.TotalMilliseconds, TickMs);
     }
@@ -45,22 +50,45 @@ internal sealed class SessionTracker : PeerComponent
             Touch(session);
     }
 
-    /// <summary>Closes the sessions that are due. Call it right after this server's own report, so that no touch is still queued.</summary>
+    /// <summary>
+    /// Asks the learners for their reports if sessions are due. Call it right after this server's own report, so that
+    /// no touch is still queued.
+    /// </summary>
     public void ExpireDue()
     {
-        expiry.Expire(AwakeMs(), expired);
+        if (collecting is null && AwakeMs() is var now && expiry.HasDue(now))
+            collecting = (answers.Ping(), now);
+        ExpireIfReported();
+    }
+
+    /// <summary>
+    /// Closes the sessions that were due when the learners were asked. A leader without a quorum's answer may be the
+    /// one that is deaf. A silent learner gets one more tick, in which its clients move to other servers.
+    /// </summary>
+    public void ExpireIfReported()
+    {
+        if (collecting is not var (question, askedAtMs) || !answers.IsConfirmed(question))
+            return;
+        if (AwakeMs() - askedAtMs < TickMs && !HaveAllAnswered(question))
+            return;
+        collecting = null;
+        expiry.Expire(askedAtMs, expired);
         if (expired.Count == 0)
             return;
         Peer.Metrics.SessionsExpired.Add(expired.Count);
         foreach (var session in expired)
         {
             Log.Info("Session 0x{0:x} has expired: its client was silent for the whole timeout.", session);
-            batcher.AddOwn(new CloseSession(), session);
+            // A queued request of the session must fail: its success would renew the client's lease.
+            batcher.Pending.AddFirst(new OriginWrite(Self, session, 0, new CloseSession()));
         }
 
         expired.Clear();
         batcher.ScheduleFlush();
     }
+
+    private bool HaveAllAnswered(long question) =>
+        learners.All.All(learner => learner.Phase != LearnerPhase.Serving || learner.AnsweredPing >= question);
 
     private long AwakeMs() => awake.Advance((long)Peer.Now.TotalMilliseconds);
 }

@@ -53,7 +53,7 @@ internal sealed class WriteBatcher(Peer peer, LeaderTerm term, Broadcast broadca
     }
 
     /// <summary>Adds a write of the leader itself, which gets no reply. The caller schedules the flush.</summary>
-    public void AddOwn(WriteRequest operation, long session = 0) => Pending.Add(new OriginWrite(Self, session, 0, operation));
+    public void AddOwn(WriteRequest operation) => Pending.Add(new OriginWrite(Self, 0, 0, operation));
 
     public void ScheduleFlush()
     {

@@ -76,6 +76,7 @@ internal sealed class WriteProcessor(
     {
         var time = Peer.WallClock;
         proposer.LimitTree(treeLimit.Lowest.Bytes);
+        var touched = 0L;
         while (proposer.BatchBytes < Settings.MaxBatchBytes && proposer.Counter < Settings.LastCounter
             && batcher.Pending.TryTake(out var write))
         {
@@ -83,6 +84,9 @@ internal sealed class WriteProcessor(
             var outcome = proposer.Validate(write, time, out var answer);
             if (proposer.Last != before)
                 early.AddOrigin(write.Origin);
+            // A client renews its session lease with every successful write or sync, so each counts as a heartbeat.
+            if (outcome != WriteOutcome.Answered && write.RequestId != 0 && write.SessionId != touched)
+                sessions.Touch(touched = write.SessionId);
             switch (outcome)
             {
                 case WriteOutcome.Answered:
@@ -93,8 +97,6 @@ internal sealed class WriteProcessor(
                 case WriteOutcome.ToBeConfirmed:
                     answers.Add(proposer, write, answer!);
                     batcher.Pending.HoldBehindSync(write.SessionId);
-                    // A client renews its session lease with a sync, so the leader must count it as a heartbeat.
-                    sessions.Touch(write.SessionId);
                     break;
                 case WriteOutcome.SessionOpened:
                     sessions.Track(write.SessionId, ((OpenSession)write.Operation).TimeoutMs);
