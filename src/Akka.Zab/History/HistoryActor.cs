@@ -35,6 +35,8 @@ internal sealed class HistoryActor : UntypedPersistentActor
     // The last vote row that was passed to the journal.
     private VoteChanged? vote;
 
+    private RetainJournal retained = RetainJournal.Nothing;
+
     public HistoryActor(HistorySettings settings, IActorRef replica)
     {
         this.settings = settings;
@@ -154,6 +156,9 @@ internal sealed class HistoryActor : UntypedPersistentActor
                 break;
             case ReadJournal read:
                 Read(read);
+                break;
+            case RetainJournal retain:
+                retained = retain;
                 break;
             case GetHistoryStatus:
                 var count = state.Snapshot.Number == 0 ? 0 : 1 + state.Earlier.Length;
@@ -386,7 +391,7 @@ internal sealed class HistoryActor : UntypedPersistentActor
         {
             state.Apply(row, LastSequenceNr, keep: false);
             snapshots.OnRecorded(row);
-            if (state.Release() is > 0 and var rows)
+            if (state.Release(retained) is > 0 and var rows)
                 DeleteMessages(rows);
             snapshots.DeleteDropped(dropped);
         });

@@ -85,6 +85,17 @@ internal sealed record ReadJournal(long Link, long After, int MaxBytes);
 /// <param name="Failure">Null, or a sentence that says why the journal does not give them.</param>
 internal sealed record JournalPart(long Link, TxnBatch[] Batches, string? Failure = null);
 
+/// <summary>
+/// Leader's peer to history: learners still need these batches, so a snapshot must not delete them. It replaces the
+/// previous such message.
+/// </summary>
+/// <param name="After">The batches after this zxid are kept.</param>
+/// <param name="MaxBytes">How many bytes may be kept for that, beyond <c>history-on-disk</c>.</param>
+internal sealed record RetainJournal(long After, long MaxBytes)
+{
+    public static RetainJournal Nothing { get; } = new(long.MaxValue, 0);
+}
+
 /// <summary>History to peer: the command with this number and all before it are durable.</summary>
 internal sealed record Durable(long Number);
 

@@ -76,10 +76,14 @@ internal sealed class JournalIndex
     /// Drops the oldest batches that the last snapshot has while their rows have more than so many bytes. Returns the
     /// last row that is of no use any more; 0 if there is none.
     /// </summary>
-    public long Release(long keepBytes)
+    /// <param name="keepBytes">How many bytes stay in any case.</param>
+    /// <param name="retained">What learners still need.</param>
+    public long Release(long keepBytes, RetainJournal? retained = null)
     {
+        long Limit(in Entry entry) => keepBytes + (entry.LastZxid > retained?.After ? retained.MaxBytes : 0);
+
         var dropped = 0;
-        for (; dropped < covered && coveredBytes > keepBytes; dropped++)
+        for (; dropped < covered && coveredBytes > Limit(entries[dropped]); dropped++)
             coveredBytes -= entries[dropped].Length + RowBytes;
         if (dropped == 0)
             return 0;

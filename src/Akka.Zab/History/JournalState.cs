@@ -84,7 +84,7 @@ internal sealed class JournalState(long keepBytes = 0)
     /// Lets go of the oldest batches that the last snapshot has, but for the bytes that are to stay. Returns the last
     /// row that is of no use any more; 0 if there is none.
     /// </summary>
-    public long Release() => index.Release(keepBytes);
+    public long Release(RetainJournal? retained = null) => index.Release(keepBytes, retained);
 
     /// <summary>The batches after the snapshot and after <paramref name="zxid"/>. None is kept any longer.</summary>
     public TxnBatch[] TakeBatches(long zxid = 0) => index.TakeBatches(zxid);

@@ -165,8 +165,7 @@ internal sealed class Leading : PeerRole
 
     public override void Leave()
     {
-        foreach (var learner in learners.All)
-            sync.StopSnapshot(learner);
+        sync.Stop();
         transfer.AnnounceEnd();
     }
 

@@ -13,6 +13,7 @@ namespace Akka.Zab.Protocol;
 internal sealed class LearnerSync(Peer peer, LeaderTerm term, Bootstrap bootstrap, LearnerSet learners) : PeerComponent(peer)
 {
     private readonly SnapshotCache snapshots = new(peer.World.Settings.Tick * peer.World.Settings.InitLimit);
+    private readonly JournalRetention retention = new(peer);
     private bool isEnabled;
     private bool journalHasFailed;
 
@@ -132,8 +133,17 @@ internal sealed class LearnerSync(Peer peer, LeaderTerm term, Bootstrap bootstra
                 snapshots.Touch(sync.SnapshotZxid, Peer.Now);
         }
 
+        retention.Update(learners);
         snapshots.Expire(Peer.Now);
         learners.DropWhere(IsStuck, $"joining made no progress for {Settings.InitLimit} ticks");
+    }
+
+    /// <summary>Releases what was kept for learners, when the leadership ends.</summary>
+    public void Stop()
+    {
+        foreach (var learner in learners.All)
+            StopSnapshot(learner);
+        retention.Clear();
     }
 
     /// <summary>Stops the actor that encodes a snapshot for this learner, if there is one.</summary>
@@ -175,7 +185,9 @@ internal sealed class LearnerSync(Peer peer, LeaderTerm term, Bootstrap bootstra
             ? SyncPlan.Along(learner.LastZxid, history)
             : SyncPlan.Choose(learner.LastZxid, history, SnapshotExtent.Of(resumed ?? tree, held), Settings.IsArchived);
         learner.ChunksHeld = held;
+        learner.Sync!.PlannedBytes = Math.Max(history.Bytes, SnapshotExtent.Of(tree, 0).Bytes);
         Execute(learner, plan, resumed ?? tree, checksum);
+        retention.Update(learners);
     });
 
     private void Execute(LearnerLink learner, SyncPlan plan, ZnodeTree? tree, long checksum)

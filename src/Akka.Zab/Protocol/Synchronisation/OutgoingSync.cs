@@ -10,6 +10,9 @@ namespace Akka.Zab.Protocol;
 /// <param name="limit">How many bytes may be sent and not taken.</param>
 internal sealed class OutgoingSync(long limit)
 {
+    /// <summary>A learner that lacks no more bytes than this has caught up before the leader's next snapshot.</summary>
+    public const long Small = 256 * 1024;
+
     // A learner's reports leave out authors, because earlier releases do not see them. So each batch is noted with the total
     // at which it is taken.
     private readonly Queue<(long TakenAt, int Size)> batches = new();
@@ -22,6 +25,12 @@ internal sealed class OutgoingSync(long limit)
 
     /// <summary>The last transaction of the tree that is being sent.</summary>
     public long SnapshotZxid { get; set; }
+
+    /// <summary>About how many bytes the learner lacked when its synchronisation began.</summary>
+    public long PlannedBytes { get; set; }
+
+    /// <summary>The bytes of the batches sent so far, which the learner holds in memory until NEWLEADER.</summary>
+    public long SentBytes => sent;
 
     /// <summary>Whether batches were asked of the journal and have not come yet.</summary>
     public bool Reading { get; set; }
