@@ -57,6 +57,9 @@ internal sealed class Peer : UntypedActor, IWithTimers
 
     public ElectionTally Election { get; }
 
+    /// <summary>Decides whether held connections resume.</summary>
+    public ServicePeriods Periods => periods;
+
     /// <summary>Compares this server's tree with those of others.</summary>
     public DigestComparison Digests { get; }
 

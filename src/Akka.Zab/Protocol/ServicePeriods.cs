@@ -10,18 +10,36 @@ internal sealed class ServicePeriods(bool isEnabled)
     // The epoch that was served last, if its connections may be held; otherwise 0.
     private int heldEpoch;
 
+    /// <summary>
+    /// Every leader that has served in an epoch from this one up to the server's current epoch has recorded
+    /// reattachments; 0 if nothing is known.
+    /// </summary>
+    public int RecordedSince { get; private set; }
+
     /// <summary>Counts the times that the server stopped serving. Writes of an earlier period are not forwarded.</summary>
     public int Current { get; private set; }
 
     /// <summary>True if connections are held while the server does not serve.</summary>
     public bool Holds => heldEpoch != 0;
 
+    /// <summary>Enters an epoch as its leader.</summary>
+    /// <param name="previous">
+    /// The leader's current epoch until now. No epoch between the two was established: a quorum would hold it, and one
+    /// of those servers would have had the better history.
+    /// </param>
+    public void Lead(int previous) => RecordedSince = !isEnabled ? 0 : RecordedSince != 0 ? RecordedSince : previous + 1;
+
+    /// <summary>Enters an epoch with what its leader knows, or with 0.</summary>
+    public void Enter(int recordedSince) => RecordedSince = recordedSince;
+
     /// <summary>Starts to serve. Returns the zxid at which held connections resume, or null if they must be closed.</summary>
     /// <param name="epoch">The leader's epoch.</param>
     /// <param name="settledAt">As <see cref="UpToDate.SettledAt"/>; null if the leader does not settle writes.</param>
     public long? Start(int epoch, long? settledAt)
     {
-        var resumes = Holds && epoch - heldEpoch is 0 or 1;
+        if (settledAt is not null && RecordedSince == 0)
+            RecordedSince = epoch;
+        var resumes = Holds && (epoch - heldEpoch is 0 or 1 || (epoch > heldEpoch && RecordedSince <= heldEpoch + 1));
         heldEpoch = isEnabled && settledAt is not null ? epoch : 0;
         return resumes ? settledAt : null;
     }

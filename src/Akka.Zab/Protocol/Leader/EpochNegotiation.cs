@@ -177,6 +177,11 @@ internal sealed class EpochNegotiation(
     {
         if (bootstrap.IsBootstrap || Quorum.Voters.Count == 1)
             History.Bootstrap(bootstrap.EnsembleId);
+        // Servers that have lost their history do not show which epochs were established.
+        if (bootstrap.IsBootstrap || bootstrap.IsUnanimousRecovery)
+            Peer.Periods.Enter(0);
+        else
+            Peer.Periods.Lead(History.CurrentEpoch);
         InitialLastZxid = History.LastZxid;
         sync.Enable();
         afterDurable.Run(History.Establish(Epoch), ownHistoryIsDurable);
@@ -203,6 +208,7 @@ internal sealed class EpochNegotiation(
         }
 
         History.Bootstrap(bootstrap.EnsembleId);
+        Peer.Periods.Enter(0);
         InitialLastZxid = tree.LastZxid;
         afterDurable.Run(History.Establish(Epoch, tree), () =>
         {

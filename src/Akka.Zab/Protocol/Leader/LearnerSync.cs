@@ -276,6 +276,9 @@ internal sealed class LearnerSync(Peer peer, LeaderTerm term, Bootstrap bootstra
         learner.Progress = Peer.Now;
         learner.LastZxid = learner.SentUpTo;
         learner.Acknowledged = learner.SentUpTo;
-        learner.Send(new NewLeader(learner.Link, learner.Next(), term.Epoch, learner.SentUpTo));
+        learner.Send(new NewLeader(learner.Link, learner.Next(), term.Epoch, learner.SentUpTo)
+        {
+            RecordedSince = Peer.Periods.RecordedSince,
+        });
     }
 }

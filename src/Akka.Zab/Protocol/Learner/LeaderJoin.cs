@@ -128,6 +128,7 @@ internal sealed class LeaderJoin(Peer peer, LeaderLink link, AfterDurable afterD
         if (bootstrapId != 0)
             History.Bootstrap(bootstrapId);
         var command = History.Establish(Epoch, sync!, newLeader.LastZxid);
+        Peer.Periods.Enter(newLeader.RecordedSince);
         sync = null;
         Peer.PartialSnapshot.Clear();
         afterDurable.Run(command, () =>

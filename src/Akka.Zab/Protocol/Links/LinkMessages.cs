@@ -152,7 +152,11 @@ internal sealed record SyncBatchesTaken(long Link, long Number, long Bytes) : Li
 /// <summary>Leader: that was the history with which the epoch begins, or what it has become since. NEWLEADER.</summary>
 /// <param name="Epoch">The epoch.</param>
 /// <param name="LastZxid">The last transaction; the learner's own must be the same now.</param>
-internal sealed record NewLeader(long Link, long Number, int Epoch, long LastZxid) : LinkMessage(Link, Number);
+internal sealed record NewLeader(long Link, long Number, int Epoch, long LastZxid) : LinkMessage(Link, Number)
+{
+    /// <inheritdoc cref="ServicePeriods.RecordedSince"/>
+    public int RecordedSince { get; init; }
+}
 
 /// <summary>Learner: its journal holds that history and, with it, the epoch. The ACK of NEWLEADER.</summary>
 /// <param name="LastZxid">The last transaction of that history.</param>

@@ -50,7 +50,7 @@ internal static class MessageCheck
         SyncTrunc m => OnZxid(m.To),
         SyncSnapshot m => OnZxid(m.Zxid) ?? OnBytes(m.Chunk),
         SyncBatchesTaken m => m.Bytes >= 0 ? null : $"{m.Bytes} bytes",
-        NewLeader m => OnEpoch(m.Epoch, epoch) ?? OnZxid(m.LastZxid),
+        NewLeader m => OnEpoch(m.Epoch, epoch) ?? OnZxid(m.LastZxid) ?? OnEpoch(m.RecordedSince, epoch),
         AckNewLeader m => OnZxid(m.LastZxid),
         UpToDate m => OnZxid(m.Committed) ?? OnZxid(m.SettledAt),
         PeerPong m => m.Touched is not null ? null : "the sessions are missing",
