@@ -33,6 +33,9 @@ internal sealed class SocketAssociation : AssociationHandle
     private Exception? _failure;
     private bool _hasFirstFrame;
 
+    // When bytes of a frame that is still incomplete last arrived; 0 between frames.
+    private long _partialAt;
+
     /// <param name="local">The address of this actor system.</param>
     /// <param name="remote">The peer's address; for an inbound connection, its source endpoint.</param>
     /// <param name="connection">The connection.</param>
@@ -60,6 +63,10 @@ internal sealed class SocketAssociation : AssociationHandle
 
     /// <summary>The frame that Akka.Remote then writes: an instruction (field 2) of the kind DISASSOCIATE (field 1 = 2).</summary>
     public static ReadOnlySpan<byte> DisassociateFrame => [0x12, 2, 0x08, 2];
+
+    /// <summary>True if bytes of a frame that is still incomplete have arrived within this time.</summary>
+    public bool IsReceiving(TimeSpan within) =>
+        Volatile.Read(ref _partialAt) is not 0 and var at && TimeProvider.System.GetElapsedTime(at) <= within;
 
     /// <summary>Closes the connection as if the peer had closed it.</summary>
     public void Abort() => _socket.Dispose();
@@ -151,6 +158,7 @@ internal sealed class SocketAssociation : AssociationHandle
                 if (isOpen) InlineDispatch.Close();
             }
             filled -= taken;
+            Volatile.Write(ref _partialAt, filled == 0 ? 0 : TimeProvider.System.GetTimestamp());
             var old = buffer;
             // The buffer grows with the bytes received, not with the announced length, which a peer could inflate.
             if (next > buffer.Length && filled == buffer.Length)

@@ -151,9 +151,18 @@ internal sealed class SocketTransport : Akka.Remote.Transport.Transport
         var peers = others.Select(static other => (other.Host, other.Port)).ToHashSet();
         foreach (var association in _associations.Keys)
         {
-            var peer = association.Origin?.Address ?? association.RemoteAddress;
-            if (peers.Contains((peer.Host, peer.Port))) association.Abort();
+            if (peers.Contains(PeerOf(association))) association.Abort();
         }
+    }
+
+    /// <summary>True if a long frame from this actor system is arriving: its latest bytes came within this time.</summary>
+    public bool IsReceiving(Address other, TimeSpan within) =>
+        _associations.Any(open => open.Key.IsReceiving(within) && PeerOf(open.Key) == (other.Host, other.Port));
+
+    private static (string Host, int? Port) PeerOf(SocketAssociation association)
+    {
+        var peer = association.Origin?.Address ?? association.RemoteAddress;
+        return (peer.Host, peer.Port);
     }
 
     /// <summary>

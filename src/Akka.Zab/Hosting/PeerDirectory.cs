@@ -58,6 +58,9 @@ internal sealed class PeerDirectory : IPeerDirectory
         Publish();
     }
 
+    public bool IsReceiving(int server, TimeSpan within) => _addresses.TryGetValue(server, out var address)
+        && Client.Remoting.SocketTransport.Of(_system)?.IsReceiving(address, within) == true;
+
     public bool HasFound(int server, IActorRef peer)
     {
         var address = peer.Path.Address;

@@ -18,8 +18,10 @@ internal sealed class Peer : UntypedActor, IWithTimers
     private readonly Dictionary<int, (FollowerInfo Info, IActorRef Sender)> joins = [];
     private readonly ServicePeriods periods;
     private readonly PeerEvents events;
+    private readonly PeerClock clock;
     private PeerRole? role;
     private ServerSet unreachable;
+    private ServerSet withoutFailover;
     private int highestEpochSeen;
     private long latestHint;
     private long lookingSince;
@@ -30,10 +32,12 @@ internal sealed class Peer : UntypedActor, IWithTimers
         World = world;
         periods = new ServicePeriods(world.Settings.HoldsConnections);
         events = new PeerEvents(() => WallClock);
+        clock = new PeerClock(world.Settings, () => Now);
+        FalseAlarms = new FalseAlarms(world.Settings.Tick * world.Settings.SyncLimit);
         Membership = new Membership(world.Ensemble, world.Reconfigurable, world.Directory.Update);
         Log = UntypedActor.Context.GetLogger();
         History = new PeerHistory(
-            world.History, world.Replica, Membership, world.Settings, world.Metrics, Log, () => Now);
+            world.History, world.Replica, Membership, world.Settings, world.Metrics, Log, () => Awake);
         Election = new ElectionTally(world.Self, Membership);
         Digests = new DigestComparison(this);
         Filter = new PeerFilter(this, world.Secrets, UntypedActor.Context.System, Log);
@@ -76,6 +80,11 @@ internal sealed class Peer : UntypedActor, IWithTimers
     /// <summary>The servers whose connection is gone and that have not been heard from since.</summary>
     public ref readonly ServerSet Unreachable => ref unreachable;
 
+    /// <summary>The servers whose last vote said that they send no heartbeats.</summary>
+    public ref readonly ServerSet WithoutFailover => ref withoutFailover;
+
+    public FalseAlarms FalseAlarms { get; }
+
     /// <summary>The latest epoch that any server is known to have accepted.</summary>
     public int HighestEpochSeen => Math.Max(highestEpochSeen, History.AcceptedEpoch);
 
@@ -97,6 +106,9 @@ internal sealed class Peer : UntypedActor, IWithTimers
     /// <summary>Time that only goes forward.</summary>
     public TimeSpan Now =>
         World.Time?.GetElapsedTime(0) ?? UntypedActor.Context.System.Scheduler.MonotonicClock;
+
+    /// <inheritdoc cref="PeerClock"/>
+    public TimeSpan Awake => clock.Awake;
 
     /// <summary>The wall clock, in Unix milliseconds.</summary>
     public long WallClock => UntypedActor.Context.System.Scheduler.Now.ToUnixTimeMilliseconds();
@@ -148,13 +160,25 @@ internal sealed class Peer : UntypedActor, IWithTimers
     /// The successor that the last leader named; it gets the first vote unless this server's history is better.
     /// </param>
     /// <param name="cause">Why, for the console.</param>
-    public void Look(string reason, Vote preferred = default, PeerEventKind cause = PeerEventKind.ServiceEnded)
+    /// <param name="departure">What this server has concluded from silence.</param>
+    public void Look(
+        string reason, Vote preferred = default, PeerEventKind cause = PeerEventKind.ServiceEnded,
+        Departure departure = default)
     {
         if (Serving)
             events.Add(cause, role!.Leader, successor: preferred.Leader, reason: reason);
         Log.Info("Server {0}: looking for a leader: {1}", World.Self, reason);
         withoutLeader ??= (Now, reason);
-        BeginRole(new Looking(this, preferred));
+        BeginRole(new Looking(this, preferred, departure.Excluded), departure.Silence);
+    }
+
+    /// <summary>Starts the heartbeat timer of the current role, unless it runs or <c>failover-after</c> is off.</summary>
+    public void StartHeartbeat()
+    {
+        if (clock.HasHeartbeat || World.Settings.Failover is not { } times)
+            return;
+        clock.HasHeartbeat = true;
+        Timers.StartPeriodicTimer(PeerTimer.Heartbeat, PeerTimer.Heartbeat, times.Heartbeat);
     }
 
     /// <summary>Whether this role goes on.</summary>
@@ -238,6 +262,11 @@ internal sealed class Peer : UntypedActor, IWithTimers
                 World.Self, notification.Sender, Sender.Path.Address);
         }
 
+        if (notification.HasFailover)
+            withoutFailover.Remove(notification.Sender);
+        else
+            withoutFailover.Add(notification.Sender);
+        FalseAlarms.Heard(notification, Now);
         Reached(notification.Sender);
     }
 
@@ -282,6 +311,13 @@ internal sealed class Peer : UntypedActor, IWithTimers
         Filter.Tell(World.Directory.Peer(server), message);
     }
 
+    /// <summary>Tells each of these servers but this one.</summary>
+    public void TellAll(in ServerSet servers, IServerMessage message)
+    {
+        foreach (var server in servers.Except(new ServerSet(World.Self)).ToBytes())
+            Tell(server, message);
+    }
+
     /// <summary>At level DEBUG the log reads like a chapter of the simulation.</summary>
     public void Show(int to, IServerMessage message)
     {
@@ -301,6 +337,9 @@ internal sealed class Peer : UntypedActor, IWithTimers
         {
             Eligibility = History.Vote,
             EnsembleId = History.EnsembleId,
+            HasFailover = World.Settings.Failover is not null,
+            Suspects = role.Suspects,
+            Excluded = role is Looking ? Election.Excluded : default,
         };
 
     /// <summary>As <see cref="Opinion"/>, with the ensemble's configuration for a server that may not have it.</summary>
@@ -325,11 +364,11 @@ internal sealed class Peer : UntypedActor, IWithTimers
         Filter.Tell(Sender, opinion);
     }
 
-    /// <summary>To a server that is looking, from one that is not.</summary>
+    /// <summary>To a server that is looking or suspects its leader, from one that is not looking.</summary>
     public void AnswerLooking(Notification notification)
     {
         Reached(notification);
-        if (notification.State == ServerRole.Looking)
+        if (notification is { State: ServerRole.Looking } or { Suspects: true, IsAnswer: false })
             AnswerVote(notification);
     }
 
@@ -343,7 +382,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
     /// <summary>
     /// Says to the other actors of this server whether clients are served. Before anything else can be answered.
     /// </summary>
-    public void AnnounceServing(bool serving, long? resumesAt = null)
+    public void AnnounceServing(bool serving, long? resumesAt = null, TimeSpan silence = default)
     {
         if (Serving && !serving)
             periods.Stop();
@@ -354,6 +393,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
             Period = periods.Current,
             Holds = !serving && periods.Holds,
             ResumesAt = resumesAt,
+            Silence = silence,
         });
         if (!serving || withoutLeader is not (var at, var reason))
             return;
@@ -440,7 +480,8 @@ internal sealed class Peer : UntypedActor, IWithTimers
                 Sender.Tell(new LeadIsLeft(0));
                 break;
             case FoundInJournal or JournalPart or SnapshotChunk or LinkMessage or LinkBroken or MessagePart or PeerAck
-                or SubmitWrites or TouchSessions or PeerTimer or FlushBatch or DigestComputed:
+                or Heartbeat or HeartbeatReply or SubmitWrites or TouchSessions or PeerTimer or FlushBatch
+                or DigestComputed:
                 // Of a link, a service or a wait that is over.
                 break;
             default:
@@ -482,16 +523,17 @@ internal sealed class Peer : UntypedActor, IWithTimers
         }
     }
 
-    private void BeginRole(PeerRole next)
+    private void BeginRole(PeerRole next, TimeSpan silence = default)
     {
         var served = Serving || ReadOnly;
         role?.Leave();
         Timers.CancelAll();
+        clock.HasHeartbeat = false;
         Digests.Cancel();
         TimeElection(next);
         role = next;
         if (served || next is Looking)
-            AnnounceServing(false);
+            AnnounceServing(false, silence: silence);
         Become(Behave);
         next.Enter();
     }

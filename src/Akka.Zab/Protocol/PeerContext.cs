@@ -22,6 +22,9 @@ internal interface IPeerDirectory
     /// <summary>Whether a server is at another of its addresses than was thought; it is there from now on.</summary>
     bool HasFound(int server, IActorRef peer) => false;
 
+    /// <summary>True if bytes of an incomplete frame have arrived from a server within this time.</summary>
+    bool IsReceiving(int server, TimeSpan within) => false;
+
     /// <summary>The addresses of these servers are those of this configuration from now on.</summary>
     void Update(Ensemble ensemble)
     {

@@ -14,6 +14,9 @@ internal abstract class PeerRole(Peer peer) : PeerComponent(peer)
     /// <summary>The epoch that is or will be served; 0 if not known.</summary>
     public virtual int Epoch => 0;
 
+    /// <summary>True while this server follows a leader that it does not hear.</summary>
+    public virtual bool Suspects => false;
+
     public abstract void Enter();
 
     public abstract void Receive(object message);

@@ -6,13 +6,14 @@ namespace Akka.Zab.Protocol;
 /// <summary>What can be set about the protocol. Every server of an ensemble should have the same.</summary>
 internal sealed record PeerSettings
 {
-    /// <summary>What reference.conf says for a server with plenty of memory, without a tree limit, digest checks, held connections and archives.</summary>
+    /// <summary>What reference.conf says for a server with plenty of memory, without a tree limit, digest checks, held connections, failover and archives.</summary>
     public static PeerSettings Default { get; } = ZabSettings.Read(
         Configuration.ConfigurationFactory.ParseString("akka.zab.memory.available = 16GiB")).Peer with
     {
         Rules = TreeRules.Default,
         ReportsLimits = false,
         HoldsConnections = false,
+        Failover = null,
         IsArchived = false,
         DigestInterval = null,
     };
@@ -28,6 +29,7 @@ internal sealed record PeerSettings
         Tick = TimeSpan.FromMilliseconds(tickMs),
         InitLimit = reader.Int("init-limit", 1, 1000),
         SyncLimit = reader.Int("sync-limit", 1, 1000),
+        Failover = FailoverTimes.Read(reader, reader.Int("sync-limit", 1, 1000)),
         FinalizeWait = TimeOf(reader, "election.finalize-wait", 0, 10_000),
         NotificationInterval = TimeOf(reader, "election.resend", 1, 60_000),
         MaxNotificationInterval = TimeOf(reader, "election.longest-resend", 1, 60_000),
@@ -70,6 +72,9 @@ internal sealed record PeerSettings
 
     /// <summary>In ticks: how long leader and learner may hear nothing from each other.</summary>
     public required int SyncLimit { get; init; }
+
+    /// <summary>The timers that replace a silent leader sooner than that; null if they are off.</summary>
+    public FailoverTimes? Failover { get; init; }
 
     /// <summary>
     /// How long an election that a quorum agrees on waits for a server that could be reached but has not agreed.

@@ -9,6 +9,9 @@ internal enum PeerTimer
     /// <summary>Looking: the wait for a better vote is over.</summary>
     Finalize,
 
+    /// <summary>Looking: the round has taken too long.</summary>
+    Round,
+
     /// <summary>Looking: start to serve read-only clients.</summary>
     ReadOnly,
 
@@ -17,6 +20,9 @@ internal enum PeerTimer
 
     /// <summary>Leading and following, twice a tick: pings and timeouts.</summary>
     Tick,
+
+    /// <summary>Leading and following, four times in <c>failover-after</c>: heartbeats and suspicion.</summary>
+    Heartbeat,
 
     /// <summary>Leading: delete the container and TTL znodes that are due.</summary>
     Reap,

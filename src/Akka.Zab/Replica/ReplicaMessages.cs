@@ -23,6 +23,9 @@ internal record ClientsServed(bool Serving)
     /// <summary>While the server does not serve: whether connections are held.</summary>
     public bool Holds { get; init; }
 
+    /// <summary>When the server stops serving: for how long it has been cut off already.</summary>
+    public TimeSpan Silence { get; init; }
+
     /// <summary>When the server starts to serve: the zxid at which held connections resume; null if they are closed.</summary>
     public long? ResumesAt { get; init; }
 }
@@ -82,7 +85,8 @@ internal sealed record AwaitApplied(int Connection, long Zxid);
 /// Replica to session, after all results so far: the server has no leader, and the connection is held. It counts as a message
 /// in flight for <see cref="DirectReads"/> until the session has resumed.
 /// </summary>
-internal sealed record SessionSuspended;
+/// <param name="Silence">For how long the server has been cut off already, which counts towards the hold.</param>
+internal sealed record SessionSuspended(TimeSpan Silence = default);
 
 /// <summary>Replica to session: every write of the connection that will ever be committed is answered by now.</summary>
 /// <param name="Period">The new service period.</param>

@@ -10,7 +10,6 @@ namespace Akka.Zab.Replica;
 /// </summary>
 internal sealed class Suspensions(Attachments attachments, IActorRef replica)
 {
-    private static readonly SessionSuspended Suspended = new();
     private static readonly SessionDropped NotServing = new(DisconnectReason.NotServing);
 
     private long _resumesAt = long.MaxValue;
@@ -28,17 +27,17 @@ internal sealed class Suspensions(Attachments attachments, IActorRef replica)
         (Period, IsHolding) = (served.Period, served.Holds);
         if (served.ResumesAt is not null || !served.Serving) _resumesAt = served.ResumesAt ?? long.MaxValue;
         if (!IsHolding) return keeps;
-        foreach (var attachment in attachments.All) Suspend(attachment);
+        foreach (var attachment in attachments.All) Suspend(attachment, served.Silence);
         return true;
     }
 
     /// <summary>Holds a connection, unless it is held already.</summary>
-    public void Suspend(Attachment attachment)
+    public void Suspend(Attachment attachment, TimeSpan silence = default)
     {
         if (attachment.IsSuspended) return;
         attachment.IsSuspended = true;
         attachment.Direct.Announce();
-        attachment.Session.Tell(Suspended, replica);
+        attachment.Session.Tell(new SessionSuspended(silence), replica);
     }
 
     /// <summary>Resumes the held connections if the tree has every write that they may have had in flight.</summary>

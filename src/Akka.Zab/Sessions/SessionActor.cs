@@ -147,8 +147,8 @@ internal sealed partial class SessionActor : UntypedActor
                 if (Answer(results.Results) is { } reason) End(reason);
                 _direct?.Delivered();
                 break;
-            case SessionSuspended:
-                Suspend();
+            case SessionSuspended suspended:
+                Suspend(suspended.Silence);
                 break;
             case SessionResumed resumed:
                 Resume(resumed);
@@ -181,8 +181,8 @@ internal sealed partial class SessionActor : UntypedActor
             case SessionResults:
                 EndIfAnswered(reason);
                 break;
-            case SessionSuspended:
-                Suspend();
+            case SessionSuspended suspended:
+                Suspend(suspended.Silence);
                 break;
             case SessionResumed resumed:
                 Resume(resumed);
@@ -338,14 +338,14 @@ internal sealed partial class SessionActor : UntypedActor
         Context.Parent.Tell(new SessionTouched(_sessionId));
     }
 
-    private void Suspend()
+    private void Suspend(TimeSpan silence)
     {
         if (!_channel.TrySuspend())
         {
             End(DisconnectReason.NotServing);
             return;
         }
-        var hold = TimeSpan.FromMilliseconds(_settings.HoldMsFor(_timeoutMs));
+        var hold = TimeSpan.FromMilliseconds(Math.Max(0, _settings.HoldMsFor(_timeoutMs) - silence.TotalMilliseconds));
         _holdTimer?.Cancel();
         _holdTimer = Context.System.Scheduler.ScheduleTellOnceCancelable(hold, Self, new HoldExpired(_channel.Period), Self);
     }

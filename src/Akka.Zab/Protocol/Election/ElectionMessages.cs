@@ -27,6 +27,15 @@ internal sealed record Notification(
     /// <summary>The ensemble that the sender's history is of; 0 if it has none, or does not know.</summary>
     public long EnsembleId { get; init; }
 
+    /// <summary>True if the sender has <c>failover-after</c> on, so that it sends heartbeats when it leads.</summary>
+    public bool HasFailover { get; init; }
+
+    /// <summary>True if the sender does not hear the leader that it follows. Unless it is an answer, it asks for one.</summary>
+    public bool Suspects { get; init; }
+
+    /// <summary>From a server that is looking: the servers that neither stand nor count in this round.</summary>
+    public ServerSet Excluded { get; init; }
+
     /// <summary>The oldest version of the protocol that the sender speaks.</summary>
     public int OldestProtocol { get; init; } = ProtocolVersion.Oldest;
 

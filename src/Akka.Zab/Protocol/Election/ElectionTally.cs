@@ -46,6 +46,12 @@ internal sealed class ElectionTally(int self, IQuorum quorum)
     /// <summary>Whom this server votes for now.</summary>
     public Vote Vote { get; private set; }
 
+    /// <summary>The servers that neither stand nor count in this round. Whoever is in the round adopts them.</summary>
+    public ServerSet Excluded { get; private set; }
+
+    /// <summary>True while this server excludes itself from every round, because its journal is stalled.</summary>
+    public bool Abstains { get; set; }
+
     /// <summary>The servers that agree with the own vote and count: those that have their vote, or founders.</summary>
     public ServerSet Agreeing => Bootstraps ? ThoseThatSay(Vote) : ThoseThatSay(Vote).And(WithVote);
 
@@ -86,12 +92,17 @@ internal sealed class ElectionTally(int self, IQuorum quorum)
     /// <summary>Those of them that have their vote.</summary>
     public ServerSet WithVote => ThoseThat(static state => state.HasVote());
 
+    /// <summary>How this server was elected, once it is.</summary>
+    public ElectionResult Result => new(Agreeing.Or(new ServerSet(self)), Bootstraps, Recovers, Excluded);
+
     /// <summary>Begins a new election.</summary>
     /// <param name="own">This server's vote for itself, or <see cref="Vote.None"/> if it has no vote.</param>
     /// <param name="state">What this server's word counts for.</param>
-    public void Begin(Vote own, VoteState state = VoteState.Held)
+    /// <param name="excluded">The servers that this round does without.</param>
+    public void Begin(Vote own, VoteState state = VoteState.Held, in ServerSet excluded = default)
     {
         Round++;
+        Excluded = WithAbstention(excluded);
         initial = own;
         remembers = state is VoteState.Held or VoteState.Begins;
         votes.Clear();
@@ -99,7 +110,19 @@ internal sealed class ElectionTally(int self, IQuorum quorum)
         if (quorum.Voters.Contains(self))
             states[self] = state;
         settled.Clear();
-        Choose(own);
+        Choose(Allowed(own));
+    }
+
+    /// <summary>
+    /// Whom the next round does without, when this one has taken too long; null if another round would be the same.
+    /// The candidate may be unable to reach some of its voters. If the others are too few, all get another chance.
+    /// </summary>
+    public ServerSet? ExcludedAfterTimeout()
+    {
+        var more = Excluded.Or(new ServerSet(Vote.Leader));
+        if (Vote.Leader != 0 && quorum.IsReachedBy(WithVote.Except(more)))
+            return more;
+        return Excluded.Equals(WithAbstention(default)) ? null : default(ServerSet);
     }
 
     /// <summary>Takes what another server says. Between two servers without a vote nothing needs to be said.</summary>
@@ -142,8 +165,20 @@ internal sealed class ElectionTally(int self, IQuorum quorum)
             Round = notification.Round;
             votes.Clear();
             KeepOwnState();
-            Choose(Better(notification.Vote, initial));
+            Excluded = WithAbstention(notification.Excluded);
+            Choose(Better(Allowed(notification.Vote), Allowed(initial)));
             step = ElectionStep.Broadcast;
+        }
+        else if (notification.Excluded.Except(Excluded).Count > 0)
+        {
+            Excluded = Excluded.Or(notification.Excluded);
+            Choose(Better(Allowed(notification.Vote), Better(Allowed(Vote), Allowed(initial))));
+            step = ElectionStep.Broadcast;
+        }
+        else if (Excluded.Contains(notification.Vote.Leader))
+        {
+            // A server that knows no exclusions answers every worse vote, so its answers get none.
+            step = notification.IsAnswer ? ElectionStep.None : ElectionStep.Reply;
         }
         else if (Better(notification.Vote, Vote) != Vote)
         {
@@ -159,6 +194,10 @@ internal sealed class ElectionTally(int self, IQuorum quorum)
             Count(notification);
         return step;
     }
+
+    private Vote Allowed(in Vote vote) => Excluded.Contains(vote.Leader) ? Vote.None : vote;
+
+    private ServerSet WithAbstention(in ServerSet excluded) => Abstains ? excluded.Or(new ServerSet(self)) : excluded;
 
     private void Count(Notification notification)
     {
@@ -183,7 +222,7 @@ internal sealed class ElectionTally(int self, IQuorum quorum)
                 agreeing.Add(server);
         }
 
-        return agreeing;
+        return agreeing.Except(Excluded);
     }
 
     private ServerSet In(VoteState state) => ThoseThat(other => other == state);
@@ -216,7 +255,7 @@ internal sealed class ElectionTally(int self, IQuorum quorum)
 
         if (!Recovers && (!quorum.IsReachedBy(Agreeing) || (Vote.Epoch == Vote.OfNewServer && !Bootstraps)))
             return ElectionProgress.Open;
-        return quorum.Voters.Except(unreachable).Except(ThoseThatSay(Vote)).Count == 0
+        return quorum.Voters.Except(unreachable).Except(Excluded).Except(ThoseThatSay(Vote)).Count == 0
             ? ElectionProgress.Decided
             : ElectionProgress.QuorumAgrees;
     }

@@ -10,7 +10,8 @@ namespace Akka.Zab.Protocol;
 /// </summary>
 /// <param name="peer">The peer.</param>
 /// <param name="preferred">Whom to vote for at first if nothing speaks against it; nobody's vote for no preference.</param>
-internal sealed class Looking(Peer peer, Vote preferred = default) : PeerRole(peer)
+/// <param name="excluded">A server that the first round does without; 0 for none.</param>
+internal sealed class Looking(Peer peer, Vote preferred = default, int excluded = 0) : PeerRole(peer)
 {
     private const int RepeatsBetweenExplanations = 30;
 
@@ -29,7 +30,7 @@ internal sealed class Looking(Peer peer, Vote preferred = default) : PeerRole(pe
         // Who has not followed the ensemble, or never did, has nothing to show. A restored tree still has its sessions.
         if (Settings.ReadOnlyAfter is { } delay && Membership.Active.Has(Self) && !History.AwaitsRecovery)
             Peer.Timers.StartSingleTimer(PeerTimer.ReadOnly, PeerTimer.ReadOnly, delay);
-        Begin(preferred);
+        Begin(preferred, excluded == 0 ? default : new ServerSet(excluded));
     }
 
     public override void Receive(object message)
@@ -55,6 +56,9 @@ internal sealed class Looking(Peer peer, Vote preferred = default) : PeerRole(pe
             case PeerTimer.Repeat:
                 OnRepeat();
                 break;
+            case PeerTimer.Round:
+                OnRoundTimeout();
+                break;
             case PeerTimer.ReadOnly:
                 Peer.AnnounceReadOnly();
                 break;
@@ -68,17 +72,34 @@ internal sealed class Looking(Peer peer, Vote preferred = default) : PeerRole(pe
         }
     }
 
-    private void Begin(Vote preferred = default)
+    private void Begin(Vote preferred = default, ServerSet without = default)
     {
         var own = Membership.CanLead(Self) ? OwnVote : Vote.None;
         // The successor that a leader names only wins a tie, as a greater id would.
         if (preferred.Leader != 0 && own.Leader != 0 && !own.IsBetterThan(preferred with { Leader = own.Leader }))
             own = preferred;
-        Election.Begin(own, History.Vote);
-        Peer.Timers.Cancel(PeerTimer.Finalize);
+        Election.Abstains = IsStalled;
+        Election.Begin(own, History.Vote, without);
+        RestartRoundTimers();
         Broadcast();
         Peer.Timers.StartSingleTimer(PeerTimer.Repeat, PeerTimer.Repeat, interval);
         Evaluate();
+    }
+
+    private bool IsStalled => Settings.Failover is not null && History.Health.StalledFor is not null;
+
+    private void RestartRoundTimers()
+    {
+        Peer.Timers.Cancel(PeerTimer.Finalize);
+        if (Settings.Failover is { } times)
+            Peer.Timers.StartPeriodicTimer(PeerTimer.Round, PeerTimer.Round, times.Attempt(Settings.FinalizeWait));
+    }
+
+    private void OnRoundTimeout()
+    {
+        Election.Abstains = IsStalled;
+        if (Election.ExcludedAfterTimeout() is { } without)
+            Begin(without: without);
     }
 
     private Vote OwnVote => History.Vote switch
@@ -112,7 +133,10 @@ internal sealed class Looking(Peer peer, Vote preferred = default) : PeerRole(pe
             return;
         }
 
-        var step = Election.Receive(notification, Peer.ConfigHint?.Quorum.Voters ?? default);
+        Election.Abstains = IsStalled;
+        var step = Election.Receive(
+            Settings.Failover is null ? notification with { Excluded = default } : notification,
+            Peer.ConfigHint?.Quorum.Voters ?? default);
         if (notification.Eligibility is (VoteState.New or VoteState.Lost) && Election.Vote.Leader == notification.Sender
             && Election.Vote.Epoch != Vote.OfNewServer)
         {
@@ -125,10 +149,10 @@ internal sealed class Looking(Peer peer, Vote preferred = default) : PeerRole(pe
             Broadcast();
         if (step.HasFlag(ElectionStep.Broadcast))
         {
-            Peer.Timers.Cancel(PeerTimer.Finalize);
+            RestartRoundTimers();
             Broadcast();
         }
-        else if (step.HasFlag(ElectionStep.Reply))
+        else if (step.HasFlag(ElectionStep.Reply) || notification is { Suspects: true, IsAnswer: false })
         {
             Peer.AnswerVote(notification);
         }
@@ -201,7 +225,7 @@ internal sealed class Looking(Peer peer, Vote preferred = default) : PeerRole(pe
         if (leader == Self && !History.Vote.HasVote() && !Election.Bootstraps)
             Begin(); // The others voted for what it was before it lost its history; a new round tells them.
         else if (leader == Self)
-            Peer.Lead(new ElectionResult(Election.Agreeing.Or(new ServerSet(Self)), Election.Bootstraps, Election.Recovers));
+            Peer.Lead(Election.Result);
         else if (!Peer.Unreachable.Contains(leader))
             Peer.Follow(leader);
     }
@@ -209,13 +233,7 @@ internal sealed class Looking(Peer peer, Vote preferred = default) : PeerRole(pe
     private void Broadcast()
     {
         var opinion = Peer.Opinion;
-        var voters = Membership.Voters.Or(Peer.ConfigHint?.Quorum.Voters ?? default);
-        for (var server = 1; server <= ServerSet.Greatest; server++)
-        {
-            if (server != Self && voters.Contains(server))
-                Peer.Tell(server, opinion);
-        }
-
+        Peer.TellAll(Membership.Voters.Or(Peer.ConfigHint?.Quorum.Voters ?? default), opinion);
         foreach (var moved in Context.Directory.Elsewhere)
             Peer.Filter.Tell(moved, opinion);
         if (Membership.Active.Has(Self))

@@ -41,6 +41,27 @@ internal struct ServerSet : IEquatable<ServerSet>
 
     public readonly bool Contains(int server) => (words[server >> 6] & (1UL << (server & 63))) != 0;
 
+    /// <summary>The ids in ascending order, one byte each.</summary>
+    public readonly byte[] ToBytes()
+    {
+        var ids = new byte[Count];
+        for (int server = 0, count = 0; count < ids.Length; server++)
+        {
+            if (Contains(server))
+                ids[count++] = (byte)server;
+        }
+
+        return ids;
+    }
+
+    public static ServerSet FromBytes(ReadOnlySpan<byte> ids)
+    {
+        var servers = default(ServerSet);
+        foreach (var id in ids)
+            servers.Add(id);
+        return servers;
+    }
+
     public readonly bool Equals(ServerSet other) => ((ReadOnlySpan<ulong>)words).SequenceEqual(other.words);
 
     public override readonly bool Equals(object? obj) => obj is ServerSet other && Equals(other);

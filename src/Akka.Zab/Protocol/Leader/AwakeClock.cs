@@ -17,9 +17,12 @@ internal struct AwakeClock(long startMs, long longestStepMs)
     public long NowMs { get; private set; }
 
     /// <summary>Takes a reading, at least once per longest step, and returns the time awake.</summary>
-    public long Advance(long readingMs)
+    public long Advance(long readingMs) => Advance(readingMs, longestStepMs);
+
+    /// <summary>The same, for a timer whose interval changes.</summary>
+    public long Advance(long readingMs, long longestMs)
     {
-        NowMs += Math.Clamp(readingMs - _reading, 0, longestStepMs);
+        NowMs += Math.Clamp(readingMs - _reading, 0, longestMs);
         _reading = readingMs;
         return NowMs;
     }

@@ -13,6 +13,8 @@ internal sealed class Bootstrap : PeerComponent
     private readonly LeaderTerm term;
     private readonly Unanimity? initialMembers;
 
+    private readonly ServerSet excluded;
+
     // The eligible voters of a unanimous recovery, which are too few for a quorum.
     private readonly Unanimity? survivors;
     private ServerSet eligible;
@@ -28,6 +30,7 @@ internal sealed class Bootstrap : PeerComponent
         : base(peer)
     {
         this.term = term;
+        excluded = election.Excluded;
         initialMembers = election.Bootstraps ? new Unanimity(election.Supporters) : null;
         survivors = election.Recovers ? new Unanimity(election.Supporters) : null;
         Invariant.Holds(election.Bootstraps || History.Vote.HasVote(), "only an eligible voter leads");
@@ -66,6 +69,9 @@ internal sealed class Bootstrap : PeerComponent
     /// <summary>True for an initial member, until all of them have accepted the epoch.</summary>
     public bool IsInitialMember(int server) =>
         initialMembers is not null && !term.Discovery.IsPromised && initialMembers.Voters.Contains(server);
+
+    /// <summary>True if the election did without this server, so that the epoch can do without its promise too.</summary>
+    public bool WasExcluded(int server) => excluded.Contains(server);
 
     public bool IsRestored(int server) => restored.Contains(server);
 

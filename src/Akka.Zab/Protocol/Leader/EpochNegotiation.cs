@@ -76,20 +76,23 @@ internal sealed class EpochNegotiation(
         learner.ChunksHeld = ack.ChunksHeld;
         learner.Phase = LearnerPhase.Promised;
         bootstrap.SawHistory(ack.LastZxid);
-        if (learner.Votes && !Discovery.IsPromised && bootstrap.IsElectable(learner)
-            && new Vote(0, ack.LastZxid, ack.CurrentEpoch).IsBetterThan(new Vote(0, History.LastZxid, History.CurrentEpoch)))
+        var isBetter = learner.Votes && !Discovery.IsPromised && bootstrap.IsElectable(learner)
+            && new Vote(0, ack.LastZxid, ack.CurrentEpoch).IsBetterThan(new Vote(0, History.LastZxid, History.CurrentEpoch));
+        if (isBetter && !bootstrap.WasExcluded(learner.Server))
         {
             term.StepDown($"server {learner.Server} has the better history");
             return;
         }
 
-        if (learner.Votes && ack.Counts)
+        // Only the promises of servers without a better history show that this one has every committed write.
+        var counts = ack.Counts && !isBetter;
+        if (learner.Votes && counts)
         {
             CountPromise(learner.Server);
             return;
         }
 
-        if (!ack.Counts)
+        if (!counts)
         {
             Discovery.Decline(learner.Server);
             learners.CheckQuorum();
@@ -124,6 +127,9 @@ internal sealed class EpochNegotiation(
         {
             Version = version,
             CommitsEarly = Settings.CommitsEarly && info.CommitsEarly && version >= ProtocolVersion.WithEarlyCommit,
+            Heard = Peer.Awake,
+            Health = Settings.Failover is not null && info.HasFailover && version >= ProtocolVersion.WithFailover
+                ? new LearnerHealth(TimeSpan.FromMilliseconds(info.JournalLatencyMs)) : null,
             Frame = Math.Min(Context.Frame, info.Frame),
             HasVote = hasVote,
             KnowsEnsemble = info.EnsembleId != 0 || isInitialMember,
@@ -154,6 +160,7 @@ internal sealed class EpochNegotiation(
         {
             Frame = Context.Frame,
             BootstrapId = bootstrap.IsInitialMember(learner.Server) ? bootstrap.EnsembleId : 0,
+            HasFailover = learner.Health is not null,
         };
         Peer.Show(learner.Server, invitation);
         Peer.Filter.Tell(learner.Peer, invitation);

@@ -18,6 +18,9 @@ internal sealed class LeaderTerm(IQuorum discoveryQuorum, TimeSpan began)
     /// <summary>Why the leader steps down after the current message; null while it leads.</summary>
     public string? StepDownReason { get; private set; }
 
+    /// <summary>What the next election starts from.</summary>
+    public Departure Departure { get; private set; }
+
     public bool IsEnding => StepDownReason is not null;
 
     public void Establish() => IsEstablished = true;
@@ -26,5 +29,9 @@ internal sealed class LeaderTerm(IQuorum discoveryQuorum, TimeSpan began)
     /// Stops all proposals at once. The role changes only after the current message, so no caller has to check whether it
     /// still leads. The first reason is kept.
     /// </summary>
-    public void StepDown(string reason) => StepDownReason ??= reason;
+    public void StepDown(string reason, Departure departure = default)
+    {
+        if (!IsEnding)
+            (StepDownReason, Departure) = (reason, departure);
+    }
 }

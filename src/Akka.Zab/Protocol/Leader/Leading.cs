@@ -28,6 +28,7 @@ internal sealed class Leading : PeerRole
     private readonly ConfirmedAnswers answers;
     private readonly SessionTracker sessions;
     private readonly LeadershipTransfer transfer;
+    private readonly LeaderHeartbeats? heartbeats;
     private readonly MembershipChanges changes;
     private readonly TreeLimit treeLimit;
     private readonly WriteProcessor writes;
@@ -49,6 +50,8 @@ internal sealed class Leading : PeerRole
         answers = new ConfirmedAnswers(peer, learners, broadcast, batcher);
         sessions = new SessionTracker(peer, learners, batcher, answers);
         transfer = new LeadershipTransfer(peer, term, learners, broadcast, batcher, answers);
+        if (Settings.Failover is { } times)
+            heartbeats = new LeaderHeartbeats(peer, term, bootstrap, learners, sessions, transfer, times);
         changes = new MembershipChanges(peer, term, bootstrap, learners, broadcast, batcher, answers, transfer);
         treeLimit = new TreeLimit(Self, Settings.Rules.MaxBytes);
         writes = new WriteProcessor(peer, term, broadcast, batcher, answers, sessions, changes, treeLimit, early);
@@ -68,6 +71,9 @@ internal sealed class Leading : PeerRole
     public override void Enter()
     {
         Peer.Timers.StartPeriodicTimer(PeerTimer.Tick, PeerTimer.Tick, Settings.Tick / 2);
+        // A single server stays asleep until a learner joins.
+        if (Quorum.Voters.Count > 1)
+            Peer.StartHeartbeat();
         Log.Info("Server {0}: elected in round {1}", Self, Peer.Election.Round);
         if (bootstrap.AwaitsAllVoters)
         {
@@ -78,15 +84,19 @@ internal sealed class Leading : PeerRole
         negotiation.Start();
     }
 
-    /// <summary>Admits a server that asked to join before this one had decided the election.</summary>
-    public void Join(FollowerInfo info, IActorRef sender) => negotiation.Join(info, sender);
+    /// <summary>Admits a server, which may have asked to join before this one had decided the election.</summary>
+    public void Join(FollowerInfo info, IActorRef sender)
+    {
+        negotiation.Join(info, sender);
+        heartbeats?.Joined(info.Link);
+    }
 
     public override void Receive(object message)
     {
         switch (message)
         {
             case FollowerInfo info:
-                negotiation.Join(info, Peer.From);
+                Join(info, Peer.From);
                 break;
             case LinkMessage linked:
                 learners.Receive(linked, onLinkMessage);
@@ -138,6 +148,12 @@ internal sealed class Leading : PeerRole
             case PeerTimer.Tick:
                 OnTick();
                 break;
+            case PeerTimer.Heartbeat:
+                heartbeats?.OnTick();
+                break;
+            case HeartbeatReply reply:
+                heartbeats?.OnReply(reply);
+                break;
             case PeerTimer.Reap:
                 writes.Reap();
                 break;
@@ -158,7 +174,7 @@ internal sealed class Leading : PeerRole
     public override void AfterMessage()
     {
         if (term.StepDownReason is { } reason)
-            Peer.Look($"steps down: {reason}");
+            Peer.Look($"steps down: {reason}", departure: term.Departure);
         else if (writes.Proposer is { } proposer)
             transfer.CompleteIfReady(proposer);
     }
@@ -318,8 +334,11 @@ internal sealed class Leading : PeerRole
         var hasLeft = notification.State == ServerRole.Looking
             && (notification.Round > Peer.Election.Round || notification.Vote.Leader != Self);
         Peer.AnswerLooking(notification);
-        if (hasLeft)
-            learners.Drop(notification.Sender, "it is looking for a leader again");
+        if (!hasLeft)
+            return;
+        learners.Drop(notification.Sender, "it is looking for a leader again");
+        if (notification.Eligibility.HasVote() && Quorum.Voters.Contains(notification.Sender))
+            heartbeats?.CheckContact(waitsForSnapshots: false);
     }
 
     private void OnLinkEnded(LearnerLink learner)

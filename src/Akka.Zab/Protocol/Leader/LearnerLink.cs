@@ -82,8 +82,14 @@ internal sealed class LearnerLink(int server, MemberRole role, long link, IActor
     /// <summary>The last ping that it has answered.</summary>
     public long AnsweredPing { get; set; }
 
-    /// <summary>When it was last heard from.</summary>
-    public TimeSpan Heard { get; set; } = now;
+    /// <summary>When it was last heard from, by <see cref="Protocol.Peer.Awake"/>.</summary>
+    public TimeSpan Heard { get; set; }
+
+    /// <summary>What heartbeats show of it; null unless both sides know them, and have <c>failover-after</c> on.</summary>
+    public LearnerHealth? Health { get; init; }
+
+    /// <summary>True if its synchronisation began with a tree.</summary>
+    public bool WasSentSnapshot { get; set; }
 
     /// <summary>
     /// The last transaction of its history, as it promised itself; then of what NEWLEADER was sent for.

@@ -63,7 +63,7 @@ internal sealed class LearnerSet(
             return;
         }
 
-        learner.Heard = Peer.Now;
+        learner.Heard = Peer.Awake;
         try
         {
             handle(learner, message);
@@ -79,7 +79,7 @@ internal sealed class LearnerSet(
     {
         if (FindOrRefuse(part.Stream) is not { } learner)
             return;
-        learner.Heard = Peer.Now;
+        learner.Heard = Peer.Awake;
         try
         {
             if (learner.Parts.Add(part) is LinkMessage message)
@@ -126,7 +126,7 @@ internal sealed class LearnerSet(
     }
 
     public void DropSilent() => DropWhere(
-        learner => Peer.Now - learner.Heard > Settings.Tick * Settings.SyncLimit && learner.Phase > LearnerPhase.Informed,
+        learner => Peer.Awake - learner.Heard > Settings.Tick * Settings.SyncLimit && learner.Phase > LearnerPhase.Informed,
         $"nothing was heard from it for {Settings.SyncLimit} ticks");
 
     /// <summary>Forgets a link but keeps the server's support, for a server that rejoins on a new link.</summary>
@@ -176,12 +176,10 @@ internal sealed class LearnerSet(
     /// <summary>Tells the members that have not joined who leads.</summary>
     public void NotifyAbsent(Notification notification)
     {
-        var members = Membership.Latest.All.Or(Quorum.Voters);
-        for (var server = 1; server <= ServerSet.Greatest; server++)
-        {
-            if (members.Contains(server) && !byServer.ContainsKey(server) && server != Self)
-                Peer.Tell(server, notification);
-        }
+        var absent = Membership.Latest.All.Or(Quorum.Voters);
+        foreach (var learner in All)
+            absent.Remove(learner.Server);
+        Peer.TellAll(absent, notification);
     }
 
     private LearnerLink? FindOrRefuse(long link)

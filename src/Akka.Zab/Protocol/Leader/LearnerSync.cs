@@ -227,6 +227,7 @@ internal sealed class LearnerSync(Peer peer, LeaderTerm term, Bootstrap bootstra
             "Server {0}: sends server {1} the snapshot at {2}, starting at chunk {3}", Self, learner.Server,
             Zxid.Text(tree.LastZxid), learner.ChunksHeld);
         snapshots.Put(tree, Peer.Now);
+        learner.WasSentSnapshot = true;
         var sync = learner.Sync!;
         sync.SnapshotZxid = tree.LastZxid;
         sync.Source = Peer.Spawn(SnapshotSource.Props(tree, learner.ChunksHeld, learner.Link, Peer.Me));

@@ -28,8 +28,7 @@ internal sealed class WriteProcessor(
         };
         Peer.Timers.StartPeriodicTimer(PeerTimer.Reap, PeerTimer.Reap, Settings.ReapInterval);
         changes.RecordSettings(tree);
-        foreach (var (id, session) in tree.Sessions)
-            sessions.Track(id, session.TimeoutMs);
+        sessions.Start(tree);
         Peer.StartServing(settledAt: tree.LastZxid);
         Flush();
     }

@@ -16,6 +16,7 @@ internal sealed class Following : PeerRole
     private readonly LeaderLink link;
     private readonly AfterDurable afterDurable;
     private readonly LeaderJoin join;
+    private readonly LeaderWatch? watch;
     private readonly WriteForwarder forwarder;
     private readonly EarlyQuorum early;
     private readonly PeerAcknowledgements peerAcks;
@@ -31,6 +32,7 @@ internal sealed class Following : PeerRole
         link = new LeaderLink(peer, leader);
         afterDurable = new AfterDurable(History, OnBatchDurable);
         join = new LeaderJoin(peer, link, afterDurable);
+        watch = Settings.Failover is { } times ? new LeaderWatch(peer, link, join, times) : null;
         forwarder = new WriteForwarder(peer, link);
         early = new EarlyQuorum(Self, leader, Membership);
         peerAcks = new PeerAcknowledgements(peer);
@@ -43,12 +45,15 @@ internal sealed class Following : PeerRole
 
     public override int Epoch => join.Epoch;
 
+    public override bool Suspects => watch?.Suspects == true;
+
     private JoinPhase Phase => join.Phase;
 
     public override void Enter()
     {
         Peer.Timers.StartPeriodicTimer(PeerTimer.JoinAgain, PeerTimer.JoinAgain, Settings.JoinInterval);
         Peer.Timers.StartPeriodicTimer(PeerTimer.Tick, PeerTimer.Tick, Settings.Tick / 2);
+        Peer.StartHeartbeat();
         join.Start();
     }
 
@@ -62,6 +67,10 @@ internal sealed class Following : PeerRole
             case LinkMessage linked:
                 if (linked.Link == link.Id)
                     OnLinkMessage(linked);
+                break;
+            case Heartbeat heartbeat when heartbeat.Link == link.Id:
+                link.Heard = Peer.Awake;
+                watch?.OnHeartbeat(heartbeat);
                 break;
             case PeerAck ack:
                 early.OnPeerAck(ack);
@@ -104,6 +113,9 @@ internal sealed class Following : PeerRole
                 break;
             case PeerTimer.Tick:
                 OnTick();
+                break;
+            case PeerTimer.Heartbeat:
+                TryLeave(watch?.OnTick());
                 break;
             case PeerTimer.JoinAgain when Phase == JoinPhase.Joining:
                 join.Start();
@@ -202,9 +214,32 @@ internal sealed class Following : PeerRole
         }
     }
 
+    private void Heard()
+    {
+        link.Heard = Peer.Awake;
+        watch?.Heard();
+    }
+
+    /// <summary>
+    /// Acts on the leader's silence. A leader that was elected and never answered is excluded too, or it would win again.
+    /// </summary>
+    private bool TryLeave(LeaderVerdict? verdict)
+    {
+        if (verdict is null or LeaderVerdict.Stay)
+            return false;
+        var silence = watch!.Silence;
+        var (whom, departure) = verdict == LeaderVerdict.Depose
+            ? ("a quorum", new Departure(Excluded: Leader))
+            : ("this server", new Departure(Phase == JoinPhase.Serving ? 0 : Leader, silence));
+        Peer.Look(
+            $"{whom} has had no contact with server {Leader} for {silence.TotalMilliseconds:0} ms",
+            cause: PeerEventKind.LeaderLost, departure: departure);
+        return true;
+    }
+
     private void OnPart(MessagePart part)
     {
-        link.Heard = Peer.Now;
+        Heard();
         try
         {
             if (link.Parts.Add(part) is LinkMessage message)
@@ -224,7 +259,7 @@ internal sealed class Following : PeerRole
             return;
         }
 
-        link.Heard = Peer.Now;
+        Heard();
         try
         {
             Handle(message);
@@ -345,13 +380,13 @@ internal sealed class Following : PeerRole
             && (Phase > JoinPhase.Joining || notification.Round != Peer.Election.Round || notification.Vote != Peer.Election.Vote);
         if (isLost)
             Peer.Look($"server {Leader} is looking for a leader itself");
-        else
+        else if (!TryLeave(watch?.OnNotification(notification)))
             Peer.AnswerLooking(notification);
     }
 
     private void OnTick()
     {
-        if (Phase > JoinPhase.Joining && Peer.Now - link.Heard > Settings.Tick * Settings.SyncLimit)
+        if (Phase > JoinPhase.Joining && Peer.Awake - link.Heard > Settings.Tick * Settings.SyncLimit)
             Peer.Look($"nothing was heard from server {Leader} for {Settings.SyncLimit} ticks", cause: PeerEventKind.LeaderLost);
         else if (join.IsStuck)
             Peer.Look($"joining server {Leader} made no progress for {Settings.InitLimit} ticks");

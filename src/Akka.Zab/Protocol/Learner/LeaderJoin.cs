@@ -27,7 +27,7 @@ internal enum JoinPhase
 /// <summary>A learner's side of ZAB's discovery and synchronisation phases: it accepts the leader's epoch, then its history.</summary>
 internal sealed class LeaderJoin(Peer peer, LeaderLink link, AfterDurable afterDurable) : PeerComponent(peer)
 {
-    private TimeSpan lastProgress = peer.Now;
+    private TimeSpan lastProgress = peer.Awake;
     private IncomingSync? sync;
     private long unreportedBytes;
     private long bootstrapId;
@@ -40,8 +40,11 @@ internal sealed class LeaderJoin(Peer peer, LeaderLink link, AfterDurable afterD
     /// <summary>The protocol version of the link; 0 before LEADERINFO.</summary>
     public int Version { get; private set; }
 
+    /// <summary>True if the leader sends heartbeats. Until LEADERINFO, its vote says so.</summary>
+    public bool HasFailover { get; private set; } = !peer.WithoutFailover.Contains(link.Leader);
+
     /// <summary>True if joining has made no progress for <c>init-limit</c>.</summary>
-    public bool IsStuck => Phase < JoinPhase.Serving && Peer.Now - lastProgress > Settings.Tick * Settings.InitLimit;
+    public bool IsStuck => Phase < JoinPhase.Serving && Peer.Awake - lastProgress > Settings.Tick * Settings.InitLimit;
 
     /// <summary>Sends FOLLOWERINFO on a new link.</summary>
     public void Start()
@@ -55,6 +58,8 @@ internal sealed class LeaderJoin(Peer peer, LeaderLink link, AfterDurable afterD
             Vote = History.Vote,
             EnsembleId = History.EnsembleId,
             CommitsEarly = Settings.CommitsEarly,
+            HasFailover = Settings.Failover is not null,
+            JournalLatencyMs = Settings.Failover is null ? 0 : (long)History.Health.Latency.TotalMilliseconds,
         });
     }
 
@@ -77,6 +82,7 @@ internal sealed class LeaderJoin(Peer peer, LeaderLink link, AfterDurable afterD
         link.Connect(Peer.From, info.Frame);
         Epoch = info.Epoch;
         bootstrapId = info.BootstrapId;
+        HasFailover = info.HasFailover;
         Phase = JoinPhase.Promising;
         if (Epoch > History.AcceptedEpoch)
         {

@@ -18,7 +18,7 @@ internal sealed class LeaderLink(Peer peer, int leader) : PeerComponent(peer)
     /// <summary>Collects messages of the leader that are larger than a frame.</summary>
     public PartAssembler Parts { get; private set; } = null!;
 
-    /// <summary>When the leader was last heard from.</summary>
+    /// <summary>When the leader was last heard from, by <see cref="Peer.Awake"/>.</summary>
     public TimeSpan Heard { get; set; }
 
     /// <summary>Starts over with a new id, so that messages of an earlier attempt to join are never taken for this one's.</summary>

@@ -19,7 +19,7 @@ internal static partial class ProtocolVersion
     /// <summary>The first one in which servers say which versions they speak.</summary>
     public const int Oldest = 4;
 
-    public const int Current = 6;
+    public const int Current = 7;
 
     /// <summary>The first one with <see cref="MemoryLimits"/>, <see cref="CheckDigest"/> and <see cref="TreeDigest"/>.</summary>
     public const int WithDigests = 5;
@@ -29,6 +29,9 @@ internal static partial class ProtocolVersion
 
     /// <summary>The first one with <see cref="Held"/> and <see cref="PeerAck"/>.</summary>
     public const int WithEarlyCommit = 6;
+
+    /// <summary>The first one with <see cref="Heartbeat"/> and <see cref="HeartbeatReply"/>.</summary>
+    public const int WithFailover = 7;
 
     /// <summary>The highest version that this program and another have in common; 0 if there is none.</summary>
     public static int InCommon(int oldest, int newest) =>
@@ -74,6 +77,12 @@ internal sealed record FollowerInfo(long Link, long Number, int Version, int Ser
 
     /// <summary>True if the learner has <c>early-commit</c> on.</summary>
     public bool CommitsEarly { get; init; }
+
+    /// <summary>True if the learner has <c>failover-after</c> on.</summary>
+    public bool HasFailover { get; init; }
+
+    /// <summary>With that on, the <see cref="JournalHealth.Latency"/> of the learner.</summary>
+    public long JournalLatencyMs { get; init; }
 }
 
 /// <summary>Leader: this is to be the epoch. LEADERINFO.</summary>
@@ -92,6 +101,9 @@ internal sealed record LeaderInfo(long Link, long Number, int Version, int Epoch
     /// journal holds the epoch, in the ensemble of this id.
     /// </summary>
     public long BootstrapId { get; init; }
+
+    /// <summary>True if the leader sends heartbeats on this link.</summary>
+    public bool HasFailover { get; init; }
 }
 
 /// <summary>Learner: its journal holds the promise to the epoch. ACKEPOCH.</summary>

@@ -17,6 +17,9 @@ internal static class MessageCheck
 
     private const int RemainingEpochsDivisor = 128;
 
+    // About a century, so that arithmetic on a time cannot overflow.
+    private const long LongestTimeMs = 1L << 42;
+
     /// <summary>How far another server's epoch may be above a known one.</summary>
     public static int Tolerance(int known) => Math.Min(MaxAhead, (int.MaxValue - known) / RemainingEpochsDivisor);
 
@@ -40,7 +43,8 @@ internal static class MessageCheck
             ?? OnEligibility(m.Eligibility, m.EnsembleId)
             ?? (m.Round >= 0 && m.Round <= round + MaxAhead ? null : $"round {m.Round}, where this server is in round {round}"),
         FollowerInfo m => OnServer(m.Server, self) ?? OnEpoch(m.AcceptedEpoch, epoch)
-            ?? (Enum.IsDefined(m.Role) ? null : $"there is no role {m.Role}") ?? OnEligibility(m.Vote, m.EnsembleId),
+            ?? (Enum.IsDefined(m.Role) ? null : $"there is no role {m.Role}") ?? OnEligibility(m.Vote, m.EnsembleId)
+            ?? OnTime(m.JournalLatencyMs),
         LeaderInfo m => m.Epoch == 0 ? "epoch 0 has no leader" : OnEpoch(m.Epoch, epoch) ?? OnEnsemble(m.BootstrapId),
         LinkBroken m => m.Successor is >= 0 and <= ServerSet.Greatest ? null : $"there is no server {m.Successor}",
         AckEpoch m => OnEpoch(m.CurrentEpoch, epoch) ?? OnZxid(m.LastZxid) ?? OnZxid(m.SnapshotHeld)
@@ -54,6 +58,9 @@ internal static class MessageCheck
         AckNewLeader m => OnZxid(m.LastZxid),
         UpToDate m => OnZxid(m.Committed) ?? OnZxid(m.SettledAt),
         PeerPong m => m.Touched is not null ? null : "the sessions are missing",
+        Heartbeat m => OnTime(m.SentAtMs) ?? OnTime(m.SuspectAfterMs) ?? OnTime(m.DeposeAfterMs),
+        HeartbeatReply m => OnTime(m.JournalLatencyMs)
+            ?? (m.SentAtMs == HeartbeatReply.Unasked ? null : OnTime(m.SentAtMs)),
         ForwardWrites m => OnBytes(m.Bytes),
         ForwardAnswers m => OnBytes(m.Bytes),
         _ => null,
@@ -93,6 +100,8 @@ internal static class MessageCheck
             ? null : $"epoch {epoch}, where this server's history and clock suggest at most {known}";
 
     private static string? OnZxid(long zxid) => zxid >= 0 ? null : $"there is no transaction {Zxid.Text(zxid)}";
+
+    private static string? OnTime(long ms) => ms is >= 0 and <= LongestTimeMs ? null : $"a time of {ms} ms";
 
     private static string? OnBytes(byte[]? bytes) => bytes is not null ? null : "the bytes are missing";
 

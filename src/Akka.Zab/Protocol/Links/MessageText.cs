@@ -18,7 +18,9 @@ internal static class MessageText
     public static string Of(IServerMessage message) => message switch
     {
         Notification vote => $"VOTE {Of(vote.Vote)}, {Of(vote.State)} in round {vote.Round}"
-            + (vote.Eligibility.HasVote() ? "" : ", and has no vote"),
+            + (vote.Eligibility.HasVote() ? "" : ", and has no vote")
+            + (vote.Suspects ? ", suspects the leader" : "")
+            + (vote.Excluded.Count == 0 ? "" : $", without {string.Join(' ', vote.Excluded.ToBytes())}"),
         FollowerInfo { Role: MemberRole.Observer } info => $"OBSERVERINFO accepted epoch {info.AcceptedEpoch}",
         FollowerInfo info => $"FOLLOWERINFO accepted epoch {info.AcceptedEpoch}",
         LeaderInfo info => $"LEADERINFO epoch {info.Epoch}",
@@ -42,6 +44,8 @@ internal static class MessageText
         Inform inform => $"INFORM {Of(inform.FirstZxid, inform.LastZxid, inform.Bytes)}",
         PeerPing ping => $"PING {ping.Question}",
         PeerPong pong => $"PONG {pong.Question}{Touched(pong.Touched.Length)}",
+        Heartbeat heartbeat => heartbeat.Hears ? "HEARTBEAT" : "HEARTBEAT, does not hear the learner",
+        HeartbeatReply => "HEARTBEAT REPLY",
         MemoryLimits limits => $"LIMITS tree {limits.TreeBytes} bytes, behind {limits.BehindBytes} bytes",
         CheckDigest check => $"CHECK DIGEST at {Of(check.Zxid)}",
         TreeDigest digest => $"DIGEST at {Of(digest.Zxid)} is {digest.Digest:x16}",

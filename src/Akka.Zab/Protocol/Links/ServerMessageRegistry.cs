@@ -23,15 +23,21 @@ internal static class ServerMessageRegistry
         Of<Notification>("vote/1", (f, m) => new(
             f.Int32(m.Sender), f.Choice(m.State), f.Int64(m.Round), f.Group(m.Vote, Vote), f.Int64(m.Version), f.TextOrNull(m.Config),
             f.Int64(m.Settled), f.Flag(m.IsAnswer)) { OldestProtocol = f.Int32(m.OldestProtocol), NewestProtocol = f.Int32(m.NewestProtocol),
-                Eligibility = f.Choice(m.Eligibility), EnsembleId = f.Int64(m.EnsembleId) }),
+                Eligibility = f.Choice(m.Eligibility), EnsembleId = f.Int64(m.EnsembleId),
+                HasFailover = f.Flag(m.HasFailover), Suspects = f.Flag(m.Suspects),
+                Excluded = ServerSet.FromBytes(f.Bytes(m.Excluded.ToBytes())) }),
         Of<FollowerInfo>("follower-info/1", (f, m) => new(
             f.Int64(m.Link), f.Int64(m.Number), f.Int32(m.Version), f.Int32(m.Server), f.Choice(m.Role), f.Int32(m.AcceptedEpoch))
             {
                 OldestVersion = f.Int32(m.OldestVersion), Frame = f.Int32(m.Frame), Vote = f.Choice(m.Vote),
                 EnsembleId = f.Int64(m.EnsembleId), CommitsEarly = f.Flag(m.CommitsEarly),
+                HasFailover = f.Flag(m.HasFailover), JournalLatencyMs = f.Int64(m.JournalLatencyMs),
             }),
         Of<LeaderInfo>("leader-info/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Int32(m.Version), f.Int32(m.Epoch))
-            { OldestVersion = f.Int32(m.OldestVersion), Frame = f.Int32(m.Frame), BootstrapId = f.Int64(m.BootstrapId) }),
+            {
+                OldestVersion = f.Int32(m.OldestVersion), Frame = f.Int32(m.Frame),
+                BootstrapId = f.Int64(m.BootstrapId), HasFailover = f.Flag(m.HasFailover),
+            }),
         Of<Authenticated>("vouched/1", (f, m) => new(f.Bytes(m.ProcessId), f.Int64(m.Number), f.Bytes(m.Statement), f.Bytes(m.Proof))),
         Of<Introduction>("introduction/1", (f, m) => new(f.Bytes(m.About), f.Bytes(m.ProcessId), f.Int64(m.Number), f.Bytes(m.Proof))),
         Of<LinkBroken>("link-broken/1", (f, m) => new(f.Int64(m.Link), f.Text(m.Reason), f.Int32(m.Successor))),
@@ -72,6 +78,10 @@ internal static class ServerMessageRegistry
         Of<PeerPing>("ping/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.Question))),
         Of<PeerPong>("pong/1", (f, m) => new(
             f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.Question), (long[])f.List(m.Touched, static (f, session) => f.Int64(session)))),
+        Of<Heartbeat>("heartbeat/1", (f, m) => new(
+            f.Int64(m.Link), f.Int64(m.SentAtMs), f.Int32(m.SuspectAfterMs), f.Int32(m.DeposeAfterMs), f.Flag(m.Hears))),
+        Of<HeartbeatReply>("heartbeat-reply/1", (f, m) => new(
+            f.Int64(m.Link), f.Int64(m.SentAtMs), f.Int64(m.JournalLatencyMs))),
         Of<ForwardWrites>("request/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Bytes(m.Bytes))),
         Of<ForwardAnswers>("answers/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Bytes(m.Bytes))),
         Of<MemoryLimits>("memory-limits/1", (f, m) => new(

@@ -1,0 +1,127 @@
+using Akka.Event;
+
+namespace Akka.Zab.Protocol;
+
+/// <summary>
+/// The leader's side of failover. It sends heartbeats, and gives up the leadership when it hears no quorum, or when its
+/// own journal is stalled and the followers can do without it.
+/// </summary>
+internal sealed class LeaderHeartbeats(
+    Peer peer, LeaderTerm term, Bootstrap bootstrap, LearnerSet learners, SessionTracker sessions,
+    LeadershipTransfer transfer, FailoverTimes times) : PeerComponent(peer)
+{
+    // A follower's journal counts as healthy if it is this many times quicker, so that slow disks do not take turns.
+    private const int HealthyFactor = 4;
+
+    private readonly TimeSpan began = peer.Awake;
+    private TimeSpan? transferBegan;
+
+    // Such an epoch needs all of its servers, so there is nothing to fail over to. Its first steps can also take long.
+    private bool NeedsEveryServer => !term.IsEstablished && (bootstrap.IsBootstrap || bootstrap.IsUnanimousRecovery);
+
+    /// <summary>Sends a learner that has joined its first heartbeat.</summary>
+    public void Joined(long link)
+    {
+        if (learners.OfLink(link) is not { Health: { } health } learner)
+            return;
+        Peer.StartHeartbeat();
+        Send(learner, health);
+    }
+
+    public void OnReply(HeartbeatReply reply)
+    {
+        if (learners.OfLink(reply.Link) is not { Health: { } health } learner)
+            return;
+        learner.Heard = Peer.Awake;
+        health.Record(reply, learner.Heard);
+    }
+
+    public void OnTick()
+    {
+        foreach (var learner in learners.All)
+        {
+            if (learner.Health is not { } health)
+                continue;
+            if (Peer.Awake - learner.Heard > times.Heartbeat * 2.5 && Context.Directory.IsReceiving(learner.Server, times.Heartbeat))
+                learner.Heard = Peer.Awake;
+            Send(learner, health);
+        }
+
+        CheckContact(waitsForSnapshots: true);
+        CheckJournal();
+    }
+
+    /// <summary>Steps down if no quorum has been heard lately, so that this server's clients move in time.</summary>
+    /// <param name="waitsForSnapshots">
+    /// Whether a learner that was sent a tree counts although it is silent, as it is while it builds that tree. It need
+    /// not be waited for once another voter is looking for a leader.
+    /// </param>
+    public void CheckContact(bool waitsForSnapshots)
+    {
+        if (NeedsEveryServer || (!term.IsEstablished && Peer.Awake - began < times.Attempt(Settings.FinalizeWait)))
+            return;
+        var heard = new ServerSet(Self);
+        foreach (var learner in learners.All)
+        {
+            var isExcused = waitsForSnapshots && learner.WasSentSnapshot && learner.Phase < LearnerPhase.Established;
+            if (learner.Votes && (learner.Health is not { } health || isExcused
+                || Peer.Awake - learner.Heard < times.Isolation(times.Suspicion(health.RoundTrip))))
+            {
+                heard.Add(learner.Server);
+            }
+        }
+
+        var silence = times.Isolation(times.After);
+        if (!Quorum.IsReachedBy(heard))
+            term.StepDown($"no quorum was heard for {silence.TotalMilliseconds:0} ms", new Departure(Silence: silence));
+    }
+
+    private void CheckJournal()
+    {
+        var waiting = History.Health.Waiting;
+        var limit = term.IsEstablished ? JournalHealth.StallLimit : times.Withdrawal;
+        if (transferBegan is null && (NeedsEveryServer || waiting < limit || !Quorum.IsReachedBy(Healthy(waiting))))
+            return;
+        if (transferBegan is null && term.IsEstablished)
+        {
+            Log.Warning(
+                "Server {0}: transfers the leadership, because its journal has written nothing for {1:0} ms", Self,
+                waiting.TotalMilliseconds);
+            transferBegan = Peer.Awake;
+            transfer.StartToAnyFollower();
+        }
+        else if (transferBegan is null || Peer.Awake - transferBegan >= times.After)
+        {
+            term.StepDown("its journal is stalled", new Departure(Excluded: Self));
+        }
+    }
+
+    /// <summary>The followers that are heard, and whose journals are much quicker than the leader's.</summary>
+    private ServerSet Healthy(TimeSpan ownWait)
+    {
+        var healthy = default(ServerSet);
+        foreach (var learner in learners.All)
+        {
+            if (learner is { Votes: true, HasVote: true, Health: { } health }
+                && health.JournalLatency * HealthyFactor < ownWait && Hears(learner, health))
+            {
+                healthy.Add(learner.Server);
+            }
+        }
+
+        return healthy;
+    }
+
+    private bool Hears(LearnerLink learner, LearnerHealth health) =>
+        Peer.Awake - learner.Heard < times.Suspicion(health.RoundTrip);
+
+    private void Send(LearnerLink learner, LearnerHealth health)
+    {
+        var fallback = Settings.Tick * Settings.SyncLimit;
+        var suspectAfter = NeedsEveryServer && fallback > times.After ? fallback : times.Suspicion(health.RoundTrip);
+        var deposeAfter = suspectAfter * Peer.FalseAlarms.Factor(Peer.Now, sessions.HasUnheardOwners);
+        learner.Send(new Heartbeat(
+            learner.Link, (long)Peer.Awake.TotalMilliseconds, (int)suspectAfter.TotalMilliseconds,
+            (int)Math.Min(int.MaxValue, deposeAfter.TotalMilliseconds), Hears(learner, health)));
+    }
+}
