@@ -11,6 +11,8 @@ internal readonly record struct Connection(Socket Socket, Stream Stream);
 /// <summary>Creates sockets with the transport's settings.</summary>
 internal static class Sockets
 {
+    private static readonly TimeSpan RedialInterval = TimeSpan.FromMilliseconds(300);
+
     /// <summary>Opens a listening socket.</summary>
     /// <exception cref="SocketException">The port is taken, or the address is not this machine's.</exception>
     public static Socket Listen(IPAddress address, TransportSettings settings)
@@ -31,9 +33,44 @@ internal static class Sockets
         }
     }
 
-    /// <summary>Connects to the first address that accepts the connection.</summary>
+    /// <summary>
+    /// Connects to the first address that accepts the connection. While that is pending, brief attempts go to each
+    /// address in turn: TCP's own backoff would notice a repaired network only seconds later.
+    /// </summary>
     /// <exception cref="SocketException">No address accepts it.</exception>
     public static async Task<Socket> ConnectAsync(
+        IReadOnlyList<IPAddress> addresses, int port, TransportSettings settings, CancellationToken cancellationToken)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var first = ConnectInOrderAsync(addresses, port, settings, stop.Token);
+        await Task.WhenAny(first, Task.Delay(RedialInterval, CancellationToken.None)).ConfigureAwait(false);
+        for (var attempt = 1; !first.IsCompleted; attempt++)
+        {
+            using var brief = CancellationTokenSource.CreateLinkedTokenSource(stop.Token);
+            var interval = Task.Delay(RedialInterval, CancellationToken.None);
+            var again = ConnectInOrderAsync([addresses[attempt % addresses.Count]], port, settings, brief.Token);
+            await Task.WhenAny(first, again, interval).ConfigureAwait(false);
+            if (again.IsCompletedSuccessfully)
+            {
+                await DiscardAsync(first, stop).ConfigureAwait(false);
+                return again.Result;
+            }
+
+            await DiscardAsync(again, brief).ConfigureAwait(false);
+            await Task.WhenAny(first, interval).ConfigureAwait(false);
+        }
+
+        return await first.ConfigureAwait(false);
+    }
+
+    private static async Task DiscardAsync(Task<Socket> attempt, CancellationTokenSource cancellation)
+    {
+        await cancellation.CancelAsync().ConfigureAwait(false);
+        await ((Task)attempt).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (attempt.IsCompletedSuccessfully) attempt.Result.Dispose();
+    }
+
+    private static async Task<Socket> ConnectInOrderAsync(
         IReadOnlyList<IPAddress> addresses, int port, TransportSettings settings, CancellationToken cancellationToken)
     {
         for (var i = 0; ; i++)

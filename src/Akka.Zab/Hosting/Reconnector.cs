@@ -10,7 +10,8 @@ namespace Akka.Zab.Hosting;
 /// </summary>
 /// <remarks>
 /// Connections that reply are kept, because an application may share them. Any running actor system replies to the probe, with or
-/// without a member.
+/// without a member. Whatever its own role, this server also probes those that are looking for a leader: see
+/// <see cref="UnansweredProbes"/>.
 /// </remarks>
 internal sealed class Reconnector : UntypedActor, IWithTimers
 {
@@ -26,6 +27,7 @@ internal sealed class Reconnector : UntypedActor, IWithTimers
     private readonly IActorRef _peer;
     private readonly Func<IReadOnlyDictionary<Address, ICanTell>> _others;
     private readonly Action<IReadOnlyCollection<Address>> _reconnect;
+    private readonly UnansweredProbes _voters = new(TimeProvider.System);
     private Dictionary<Address, ICanTell> _silent = [];
     private int _probesSent;
     private bool _serves;
@@ -68,9 +70,17 @@ internal sealed class Reconnector : UntypedActor, IWithTimers
             case PeerStatus:
                 AskPeerLater();
                 break;
+            case VoteHeard { From: var voter } when _others().TryGetValue(voter, out var target):
+                if (_voters.IsOverdueAtVote(voter)) _reconnect([voter]);
+                else target.Tell(new Identify(voter.ToString()), Self);
+                break;
+            case VoteHeard:
+                break;
             // Any process can send this, with any id.
             case ActorIdentity { MessageId: string id }:
-                if (_silent.Keys.FirstOrDefault(address => address.ToString() == id) is { } answered) _silent.Remove(answered);
+                if (_others().Keys.FirstOrDefault(address => address.ToString() == id) is not { } answered) break;
+                _silent.Remove(answered);
+                _voters.Answered(answered);
                 break;
             case ProbesTimedOut when _silent.Count > 0 && _probesSent < Probes:
                 ProbeSilent();
@@ -98,6 +108,9 @@ internal sealed class Reconnector : UntypedActor, IWithTimers
         if (!_serves)
             Timers.StartSingleTimer(nameof(Silence), new AskPeer(), Silence + (Silence * Random.Shared.NextDouble()));
     }
+
+    /// <summary>From the peer: the server at this address is looking for a leader.</summary>
+    internal sealed record VoteHeard(Address From);
 
     /// <summary>To itself: the server has not served for a while.</summary>
     private sealed record AskPeer;

@@ -31,7 +31,7 @@ internal static class Wiring
 
     public static PeerContext Peer(
         ZabSettings settings, IPeerDirectory directory, IActorRef history, IActorRef replica, IActorRef sessions,
-        int frame, MemberMetrics? metrics = null)
+        int frame, MemberMetrics? metrics = null, Action<Address>? onVote = null)
     {
         return new PeerContext
         {
@@ -45,6 +45,7 @@ internal static class Wiring
             DataFolder = settings.DataFolder,
             Frame = frame,
             Metrics = metrics ?? MemberMetrics.None,
+            OnVote = onVote,
             Random = new SecureRandom(),
             Secrets = settings.Secrets,
             Settings = settings.Peer,

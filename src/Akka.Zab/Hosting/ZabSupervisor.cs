@@ -91,7 +91,8 @@ internal sealed class ZabSupervisor : UntypedActor
         var sessions = Start(
             SessionRegistry.Props(_settings.Sessions with { Metrics = _metrics, Audit = audit, Queries = queries }, replica), "sessions");
         var world = Wiring.Peer(
-            _settings, _directory, history, replica, sessions, FrameSize.Of(Context.System), _metrics);
+            _settings, _directory, history, replica, sessions, FrameSize.Of(Context.System), _metrics,
+            voter => _reconnector.Tell(new Reconnector.VoteHeard(voter)));
         var peer = Start(Peer.Props(world), PublicPaths.Peer);
         var clients = Start(ClientGateway.Props(sessions, Wiring.LongestRequest(_settings)), PublicPaths.Clients);
         Start(Reachability.Props(peer, _directory.ServerAt), "reachability");

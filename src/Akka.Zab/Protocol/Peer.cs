@@ -267,6 +267,8 @@ internal sealed class Peer : UntypedActor, IWithTimers
         else
             withoutFailover.Add(notification.Sender);
         FalseAlarms.Heard(notification, Now);
+        if (notification is { State: ServerRole.Looking, IsAnswer: false } && World.Settings.Failover is not null)
+            World.OnVote?.Invoke(Sender.Path.Address);
         Reached(notification.Sender);
     }
 
@@ -481,7 +483,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
                 break;
             case FoundInJournal or JournalPart or SnapshotChunk or LinkMessage or LinkBroken or MessagePart or PeerAck
                 or Heartbeat or HeartbeatReply or SubmitWrites or TouchSessions or PeerTimer or FlushBatch
-                or DigestComputed:
+                or DigestComputed or ServerConnected:
                 // Of a link, a service or a wait that is over.
                 break;
             default:

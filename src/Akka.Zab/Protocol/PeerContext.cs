@@ -74,6 +74,9 @@ internal sealed class PeerContext
     /// <summary>What is told of elections, proposals and commits.</summary>
     public MemberMetrics Metrics { get; init; } = MemberMetrics.None;
 
+    /// <summary>Called with the address of each server that sends its vote while it is looking for a leader.</summary>
+    public Action<Address>? OnVote { get; init; }
+
     /// <summary>The time that only goes forward; that of the actor system's scheduler if it is null.</summary>
     public TimeProvider? Time { get; init; }
 

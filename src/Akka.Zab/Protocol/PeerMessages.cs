@@ -141,3 +141,6 @@ internal readonly record struct LearnerLag(int Server, long Txns)
 /// it.
 /// </summary>
 internal sealed record ServerUnreachable(int Server);
+
+/// <summary>Reachability to peer: there is a new connection with another server.</summary>
+internal sealed record ServerConnected;

@@ -50,8 +50,14 @@ internal sealed class Looking(Peer peer, Vote preferred = default, int excluded 
                 Peer.ForgetJoin(broken.Link);
                 break;
             case ServerUnreachable unreachable:
+                // A server that hears this one and is not heard resets the connection, and waits for the next vote.
+                if (!Peer.Unreachable.Contains(unreachable.Server))
+                    RepeatSoon();
                 Peer.Otherwise(unreachable);
                 OnUnreachable(unreachable.Server);
+                break;
+            case ServerConnected:
+                RepeatSoon();
                 break;
             case PeerTimer.Repeat:
                 OnRepeat();
@@ -171,6 +177,15 @@ internal sealed class Looking(Peer peer, Vote preferred = default, int excluded 
             Begin();
         else
             Evaluate();
+    }
+
+    /// <summary>Restarts the backoff of the vote, because a new connection often ends a partition.</summary>
+    private void RepeatSoon()
+    {
+        if (Settings.Failover is null || interval == Settings.NotificationInterval)
+            return;
+        interval = Settings.NotificationInterval;
+        Peer.Timers.StartSingleTimer(PeerTimer.Repeat, PeerTimer.Repeat, interval);
     }
 
     private void OnRepeat()

@@ -25,6 +25,7 @@ internal sealed class Reachability : UntypedActor
 
     protected override void PreStart()
     {
+        Context.System.EventStream.Subscribe(Self, typeof(AssociatedEvent));
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
         Context.System.EventStream.Subscribe(Self, typeof(AssociationErrorEvent));
     }
@@ -35,6 +36,9 @@ internal sealed class Reachability : UntypedActor
     {
         switch (message)
         {
+            case AssociatedEvent opened when serverAt(opened.RemoteAddress) is not null:
+                peer.Tell(new ServerConnected(), Self);
+                break;
             case DisassociatedEvent gone:
                 Tell(gone.RemoteAddress);
                 break;
