@@ -108,7 +108,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
         World.Time?.GetElapsedTime(0) ?? UntypedActor.Context.System.Scheduler.MonotonicClock;
 
     /// <inheritdoc cref="PeerClock"/>
-    public TimeSpan Awake => clock.Awake;
+    public TimeSpan Awake => clock.Read();
 
     /// <summary>The wall clock, in Unix milliseconds.</summary>
     public long WallClock => UntypedActor.Context.System.Scheduler.Now.ToUnixTimeMilliseconds();
@@ -512,6 +512,8 @@ internal sealed class Peer : UntypedActor, IWithTimers
 
     private void Behave(object message)
     {
+        if (message is PeerTimer)
+            clock.Read();
         try
         {
             role!.Receive(message);

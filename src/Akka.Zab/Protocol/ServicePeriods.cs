@@ -9,6 +9,7 @@ internal sealed class ServicePeriods(bool isEnabled)
 {
     // The epoch that was served last, if its connections may be held; otherwise 0.
     private int heldEpoch;
+    private int currentEpoch;
 
     /// <summary>
     /// Every leader that has served in an epoch from this one up to the server's current epoch has recorded
@@ -23,23 +24,25 @@ internal sealed class ServicePeriods(bool isEnabled)
     public bool Holds => heldEpoch != 0;
 
     /// <summary>Enters an epoch as its leader.</summary>
+    /// <param name="epoch">The new epoch.</param>
     /// <param name="previous">
     /// The leader's current epoch until now. No epoch between the two was established: a quorum would hold it, and one
     /// of those servers would have had the better history.
     /// </param>
-    public void Lead(int previous) => RecordedSince = !isEnabled ? 0 : RecordedSince != 0 ? RecordedSince : previous + 1;
+    public void Lead(int epoch, int previous) =>
+        Enter(epoch, !isEnabled ? 0 : RecordedSince != 0 ? RecordedSince : previous + 1);
 
     /// <summary>Enters an epoch with what its leader knows, or with 0.</summary>
-    public void Enter(int recordedSince) => RecordedSince = recordedSince;
+    public void Enter(int epoch, int recordedSince) => (currentEpoch, RecordedSince) = (epoch, recordedSince);
 
     /// <summary>Starts to serve. Returns the zxid at which held connections resume, or null if they must be closed.</summary>
     /// <param name="epoch">The leader's epoch.</param>
     /// <param name="settledAt">As <see cref="UpToDate.SettledAt"/>; null if the leader does not settle writes.</param>
     public long? Start(int epoch, long? settledAt)
     {
-        if (settledAt is not null && RecordedSince == 0)
-            RecordedSince = epoch;
-        var resumes = Holds && (epoch - heldEpoch is 0 or 1 || (epoch > heldEpoch && RecordedSince <= heldEpoch + 1));
+        if (epoch != currentEpoch || RecordedSince == 0)
+            Enter(epoch, isEnabled && settledAt is not null ? epoch : 0);
+        var resumes = Holds && epoch >= heldEpoch && RecordedSince <= heldEpoch + 1;
         heldEpoch = isEnabled && settledAt is not null ? epoch : 0;
         return resumes ? settledAt : null;
     }

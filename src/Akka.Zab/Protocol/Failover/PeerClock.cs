@@ -11,16 +11,14 @@ internal sealed class PeerClock(PeerSettings settings, Func<TimeSpan> monotonic)
     /// <summary>True while the heartbeat timer runs, so that a pause shows as a gap between two readings.</summary>
     public bool HasHeartbeat { get; set; }
 
-    public TimeSpan Awake
+    /// <summary>Returns the time awake. Every timer must call it, or the time between two calls counts as a pause.</summary>
+    public TimeSpan Read()
     {
-        get
-        {
-            if (settings.Failover is not { } times)
-                return monotonic();
-            var longestStep = HasHeartbeat ? times.Heartbeat * 1.5
-                : settings.Tick > settings.MaxNotificationInterval ? settings.Tick : settings.MaxNotificationInterval;
-            return TimeSpan.FromMilliseconds(
-                clock.Advance((long)monotonic().TotalMilliseconds, (long)longestStep.TotalMilliseconds));
-        }
+        if (settings.Failover is not { } times)
+            return monotonic();
+        var longestStep = HasHeartbeat ? times.Heartbeat * 1.5
+            : settings.Tick > settings.MaxNotificationInterval ? settings.Tick : settings.MaxNotificationInterval;
+        return TimeSpan.FromMilliseconds(
+            clock.Advance((long)monotonic().TotalMilliseconds, (long)longestStep.TotalMilliseconds));
     }
 }

@@ -186,9 +186,9 @@ internal sealed class EpochNegotiation(
             History.Bootstrap(bootstrap.EnsembleId);
         // Servers that have lost their history do not show which epochs were established.
         if (bootstrap.IsBootstrap || bootstrap.IsUnanimousRecovery)
-            Peer.Periods.Enter(0);
+            Peer.Periods.Enter(Epoch, 0);
         else
-            Peer.Periods.Lead(History.CurrentEpoch);
+            Peer.Periods.Lead(Epoch, History.CurrentEpoch);
         InitialLastZxid = History.LastZxid;
         sync.Enable();
         afterDurable.Run(History.Establish(Epoch), ownHistoryIsDurable);
@@ -215,7 +215,7 @@ internal sealed class EpochNegotiation(
         }
 
         History.Bootstrap(bootstrap.EnsembleId);
-        Peer.Periods.Enter(0);
+        Peer.Periods.Enter(Epoch, 0);
         InitialLastZxid = tree.LastZxid;
         afterDurable.Run(History.Establish(Epoch, tree), () =>
         {

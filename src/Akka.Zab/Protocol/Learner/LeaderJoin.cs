@@ -134,7 +134,7 @@ internal sealed class LeaderJoin(Peer peer, LeaderLink link, AfterDurable afterD
         if (bootstrapId != 0)
             History.Bootstrap(bootstrapId);
         var command = History.Establish(Epoch, sync!, newLeader.LastZxid);
-        Peer.Periods.Enter(newLeader.RecordedSince);
+        Peer.Periods.Enter(Epoch, newLeader.RecordedSince);
         sync = null;
         Peer.PartialSnapshot.Clear();
         afterDurable.Run(command, () =>
