@@ -58,6 +58,8 @@ internal sealed class ScriptRunner : IDisposable
                 "weights" => options with { Weights = Numbers(value) },
                 "groups" => options with { Groups = Numbers(value) },
                 "hold" => options with { HoldMs = value == "off" ? 0 : (int)Time(value).TotalMilliseconds },
+                "failover-after" =>
+                    options with { Settings = options.Settings with { Failover = new FailoverTimes(Time(value)) } },
                 "history-in-memory" =>
                     options with { Settings = options.Settings with { HistoryInMemory = Number(value), MaxBehind = 0 } },
                 "batches-in-flight" =>

@@ -54,6 +54,21 @@ public class JournalIndexTests
         Assert.Equal(Zxid.Of(1, 6), Assert.Single(index.TakeBatches()).LastZxid);
     }
 
+    [Theory]
+    [InlineData(10, 2)]
+    [InlineData(1, 3)]
+    public void Batches_that_a_learner_needs_stay_within_a_bound(int extraRows, long lastReleased)
+    {
+        var rowBytes = BatchBytes + JournalIndex.RowBytes;
+        index.Check(0);
+        for (var i = 1u; i <= 6; i++)
+            Append(1, i, i);
+        index.Cover(Zxid.Of(1, 5));
+
+        Assert.Equal(lastReleased, index.Release(rowBytes, new RetainJournal(Zxid.Of(1, 2), extraRows * rowBytes)));
+        Assert.Equal(4, index.Release(rowBytes, RetainJournal.Nothing));
+    }
+
     [Fact]
     public void Rows_that_a_snapshot_has_and_that_are_read_again_are_known_but_not_handed_on()
     {

@@ -96,6 +96,15 @@ public sealed class ReconnectorTests : Akka.TestKit.Xunit2.TestKit
         _deaf.ExpectMsg<Asked>();
     }
 
+    [Fact]
+    public void A_serving_server_probes_one_whose_vote_arrives()
+    {
+        _reconnector.Tell(new ServingChanged(ServerRole.Following, 3, 1, Serving: true));
+        _reconnector.Tell(new Reconnector.VoteHeard(new Address("akka.tcp", "zab", "unknown", 4051)));
+        _reconnector.Tell(new Reconnector.VoteHeard(Deaf));
+        Assert.Equal(Deaf.ToString(), _deaf.ExpectMsg<Asked>().Id);
+    }
+
     private void Say(ServerRole role, bool unanswered = false)
     {
         Wait(2 * Reconnector.Silence);

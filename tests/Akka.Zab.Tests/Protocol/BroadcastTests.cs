@@ -359,13 +359,12 @@ public class BroadcastTests : LeaderTest
             Tell(new TouchSessions([]));
         }
 
+        Confirm(1);
         Assert.Empty(Watched());
         var txn = Assert.Single(TxnCodec.Decode(Given<AppendBatch>().Batch));
         Assert.Equal((Session, 0L), (txn.Header.SessionId, txn.Header.RequestId));
         Assert.IsType<CloseSessionTxn>(txn.Body);
         Submit(1, Create("/a"));
-        // The last tick has asked something, too.
-        Confirm(1);
         Confirm(1);
         var answer = Assert.Single(AnswerCodec.Decode(
             Next<ForwardAnswers>(1).Bytes, (_, _, after, reply) => (after, reply)));

@@ -12,6 +12,9 @@ public abstract class FollowerTest : PeerTest
     protected long link;
     protected long sent;
 
+    /// <summary>Whether the leader announces heartbeats.</summary>
+    protected bool LeaderHasFailover { get; set; }
+
     internal void Elect(int currentEpoch = 0, int acceptedEpoch = -1, TxnBatch[]? batches = null, long committed = 0)
     {
         Start(1, currentEpoch, acceptedEpoch, batches, committed);
@@ -25,7 +28,7 @@ public abstract class FollowerTest : PeerTest
 
     protected void Promise(int epoch)
     {
-        Send(new LeaderInfo(link, ++sent, ProtocolVersion.Current, epoch));
+        Send(new LeaderInfo(link, ++sent, ProtocolVersion.Current, epoch) { HasFailover = LeaderHasFailover });
         Given<AcceptEpoch>();
         MakeDurable();
         Next<AckEpoch>(Leader);

@@ -56,6 +56,7 @@ public abstract class LeaderTest : PeerTest
             Vote = vote,
             EnsembleId = EnsembleId,
             CommitsEarly = CommitEarly.Contains(server),
+            HasFailover = Settings.Failover is not null,
         });
     }
 

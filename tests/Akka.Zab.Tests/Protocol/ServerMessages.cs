@@ -9,10 +9,13 @@ internal static class ServerMessages
     [
         new Notification(1, ServerRole.Leading, 2, new Vote(3, 4, 5), 6, "server.1=a:1:2", 7, true)
         {
-            OldestProtocol = 8, NewestProtocol = 9,
+            OldestProtocol = 8, NewestProtocol = 9, HasFailover = true, Suspects = true, Excluded = new ServerSet(2, 255),
         },
-        new FollowerInfo(1, 2, 3, 4, MemberRole.Observer, 5) { OldestVersion = 6, Frame = 7, CommitsEarly = true },
-        new LeaderInfo(1, 2, 3, 4) { OldestVersion = 5, Frame = 6 },
+        new FollowerInfo(1, 2, 3, 4, MemberRole.Observer, 5)
+        {
+            OldestVersion = 6, Frame = 7, CommitsEarly = true, HasFailover = true, JournalLatencyMs = 8,
+        },
+        new LeaderInfo(1, 2, 3, 4) { OldestVersion = 5, Frame = 6, HasFailover = true },
         new Authenticated([1], 2, [3], [4]),
         new Introduction([1], [2], 3, [4]),
         new LinkBroken(1, "because", 2),
@@ -23,7 +26,7 @@ internal static class ServerMessages
         new SyncSnapshotTaken(1, 2),
         new SyncBatch(1, 2, 3, 4, [5]) { Authors = [6] },
         new SyncBatchesTaken(1, 2, 3),
-        new NewLeader(1, 2, 3, 4),
+        new NewLeader(1, 2, 3, 4) { RecordedSince = 5 },
         new AckNewLeader(1, 2, 3),
         new UpToDate(1, 2, 3),
         new Propose(1, 2, 3, 4, [5], 6) { Origins = [7], Token = 8, Authors = [9] },
@@ -34,6 +37,8 @@ internal static class ServerMessages
         new Inform(1, 2, 3, 4, [5]) { Authors = [6] },
         new PeerPing(1, 2, 3),
         new PeerPong(1, 2, 3, [4, 5]),
+        new Heartbeat(1, 2, 3, 4, true),
+        new HeartbeatReply(1, 2, 3),
         new ForwardWrites(1, 2, [3]),
         new ForwardAnswers(1, 2, [3]),
         new MemoryLimits(1, 2, 3, 4),

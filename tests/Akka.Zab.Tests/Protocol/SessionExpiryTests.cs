@@ -6,9 +6,11 @@ namespace Akka.Zab.Tests.Protocol;
 
 public class SessionExpiryTests : LeaderTest
 {
+    private bool isDeaf;
+
     public SessionExpiryTests()
     {
-        // Server 1 is silent in these tests, and must not be disconnected for it.
+        // Server 1 is silent in some of these tests, and must not be disconnected for it.
         Settings = Settings with { Tick = TimeSpan.FromSeconds(1), SyncLimit = 10_000 };
         Elect();
         Serve(1);
@@ -54,6 +56,63 @@ public class SessionExpiryTests : LeaderTest
         Tell(new SubmitWrites(11, [new NumberedWrite(2, new Sync("/"))]));
         Beats(3);
         Assert.Equal([11], Watched());
+    }
+
+    [Fact]
+    public void A_write_counts_as_a_heartbeat()
+    {
+        Open(11, 2000);
+        Beats(4);
+        Tell(new SubmitWrites(11, [new NumberedWrite(2, Create("/lock"))]));
+        Commit();
+        Beats(3);
+        Assert.Equal([11], Watched());
+    }
+
+    [Fact]
+    public void A_leader_that_hears_no_quorum_expires_no_session_and_counts_the_reports_that_come_late()
+    {
+        Open(11, 2000);
+        Open(12, 2000);
+        isDeaf = true;
+        Beats(20);
+        ExpectNothing(Journal);
+
+        From(1, new PeerPong(Link(1), Number(1), Told(1).OfType<PeerPing>().Last().Question, [12]));
+
+        Assert.Equal(11, Closed());
+        Assert.Equal([12], Watched());
+    }
+
+    [Fact]
+    public void A_silent_learner_delays_expiry_by_one_tick_in_which_its_clients_can_move()
+    {
+        Join(2);
+        Promise(2);
+        Synchronise(2);
+        Open(11, 2000);
+        Beats(7);
+        ExpectNothing(Journal);
+        Beats(1);
+        Assert.Equal(11, Closed());
+    }
+
+    [Fact]
+    public void Requests_that_are_queued_when_a_session_expires_are_refused()
+    {
+        Open(11, 2000);
+        Open(12, 60_000);
+        for (var i = 0; i < Settings.MaxOutstandingBatches; i++)
+            Tell(new SubmitWrites(12, [new NumberedWrite(2 + i, Create($"/{i}"))]));
+        Tell(new SubmitWrites(11, [new NumberedWrite(2, Create("/lock"))]));
+        Beats(7);
+        for (var i = 0; i < Settings.MaxOutstandingBatches; i++)
+            Commit();
+
+        Assert.Equal(11, Closed());
+        Beat();
+        var answer = Replica.FishForMessage<Akka.Zab.Replica.DeliverAnswers>(static _ => true).Answers.Single();
+        Assert.Equal((11, new ErrorReply(ZabError.SessionExpired)), (answer.SessionId, answer.Reply));
     }
 
     [Fact]
@@ -111,6 +170,8 @@ public class SessionExpiryTests : LeaderTest
     {
         Time.Advance(Settings.Tick / 2);
         Tell(new TouchSessions(heard));
+        if (!isDeaf && Told(1).OfType<PeerPing>().LastOrDefault() is { } ping)
+            From(1, new PeerPong(Link(1), Number(1), ping.Question, []));
     }
 
     private void Beats(int count)

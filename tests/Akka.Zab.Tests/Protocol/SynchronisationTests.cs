@@ -213,6 +213,7 @@ public class SynchronisationTests : LeaderTest
         NothingInJournal(2);
         var first = Next<SyncSnapshot>(2);
         Assert.Equal(0, SnapshotCodec.NumberOf(first.Chunk));
+        Journal.ExpectMsg<RetainJournal>();
         From(2, new LinkBroken(Link(2), "test"));
         Told(2);
 
@@ -234,6 +235,7 @@ public class SynchronisationTests : LeaderTest
         Promise(2);
         NothingInJournal(2);
         var zxid = Next<SyncSnapshot>(2).Zxid;
+        Journal.ExpectMsg<RetainJournal>();
         From(2, new LinkBroken(Link(2), "test"));
         Told(2);
 
@@ -244,6 +246,30 @@ public class SynchronisationTests : LeaderTest
         var only = Assert.Single(Told(2).OfType<SyncSnapshot>());
         Assert.Empty(only.Chunk);
         Assert.True(only.Last);
+    }
+
+    [Fact]
+    public void The_journal_keeps_what_follows_a_tree_in_flight_until_the_learner_has_stayed_away()
+    {
+        var tree = Trees.Large(Zxid.Of(1, 9), chunks: 5);
+        Serving(batches: 1, tree: tree);
+        Join(2, 1);
+        Promise(2);
+        NothingInJournal(2);
+
+        var retained = Journal.ExpectMsg<RetainJournal>();
+        Assert.Equal(Next<SyncSnapshot>(2).Zxid, retained.After);
+        Assert.InRange(retained.MaxBytes, 2 * tree.DataBytes, 3 * tree.DataBytes);
+
+        From(2, new LinkBroken(Link(2), "test"));
+        for (var beat = 0; beat <= 2 * Settings.InitLimit; beat++)
+        {
+            ExpectNothing(Journal);
+            From(1, new PeerPong(Link(1), Number(1), 0, []));
+            Time.Advance(Settings.Tick / 2);
+        }
+
+        Journal.ExpectMsg(RetainJournal.Nothing);
     }
 
     [Fact]

@@ -71,10 +71,23 @@ public class ZabSettingsTests
     }
 
     [Theory]
+    [InlineData("", 400.0)]
+    [InlineData("tick-time = 10s, sync-limit = 2", 400.0)]
+    [InlineData("sync-limit = 6", null)]
+    [InlineData("sync-limit = 6, failover-after = 1s", 1000.0)]
+    [InlineData("failover-after = off", null)]
+    public void Failover_is_on_unless_it_is_turned_off_or_the_sync_limit_is_raised(string settings, double? afterMs)
+    {
+        var peer = ZabSettings.Read(ConfigurationFactory.ParseString($"akka.zab {{ {settings} }}")).Peer;
+        Assert.Equal(afterMs, peer.Failover?.After.TotalMilliseconds);
+    }
+
+    [Theory]
     [InlineData("journal.provider-name = PostgreSQL.15",
         "akka.zab.journal.connection-string must be set if provider-name is PostgreSQL.15.")]
     [InlineData("server-id = 0", "akka.zab.server-id must be a whole number from 1 to 255, not 0.")]
     [InlineData("server-id = one", "akka.zab.server-id must be a whole number from 1 to 255, not one.")]
+    [InlineData("failover-after = 10ms", "akka.zab.failover-after must be a time from 100ms to 60s, or off")]
     [InlineData("tick-time = soon", "akka.zab.tick-time must be a time from 10ms to 60s, not soon.")]
     [InlineData("tick-time = 1ms", "akka.zab.tick-time must be a time from 10ms to 60s, not 1ms.")]
     [InlineData("batch.max-bytes = 1KiB", "akka.zab.batch.max-bytes must be a size from 64KiB to 16MiB, not 1KiB.")]

@@ -1,0 +1,120 @@
+using Akka.Zab.History;
+using Akka.Zab.Protocol;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Tests.Protocol;
+
+/// <summary>When a leader gives up because of silence, or because of its journal.</summary>
+public class LeaderHeartbeatsTests : LeaderTest
+{
+    public LeaderHeartbeatsTests()
+    {
+        Settings = Settings with { Failover = FailoverTimes.Default };
+    }
+
+    [Fact]
+    public void A_learner_of_an_earlier_version_gets_no_heartbeats_and_has_the_sync_limit()
+    {
+        Versions[1] = ProtocolVersion.WithFailover - 1;
+        Elect();
+        Serve(1, 2);
+        Pass(9_000);
+
+        Assert.True(Status().Serving);
+        Assert.Empty(Told(1).OfType<Heartbeat>());
+        Assert.Equal(90, Told(2).OfType<Heartbeat>().Count());
+    }
+
+    [Fact]
+    public void A_leader_that_hears_no_quorum_steps_down_after_a_second()
+    {
+        Elect();
+        Serve(1, 2);
+        Pass(3_000, answering: [2]);
+        Pass(900);
+        Assert.True(Status().Serving);
+        Pass(100);
+
+        Assert.Equal(TimeSpan.FromSeconds(1), Sessions.ExpectMsg<ServingChanged>().Silence);
+        AssertLooking();
+    }
+
+    [Fact]
+    public void The_leaders_own_pause_is_neither_silence_nor_a_stalled_journal()
+    {
+        Elect();
+        Serve(1, 2);
+        Submit(Self, new OpenSession(Session, Secret, 4000));
+        Time.Clock.Advance(TimeSpan.FromMinutes(1));
+        Tell(PeerTimer.Heartbeat);
+        Tell(PeerTimer.Tick);
+
+        Assert.Equal((true, 2, null), (Status().Serving, Status().Learners, Status().JournalStalledFor));
+    }
+
+    [Fact]
+    public void The_limit_grows_with_the_round_trip_but_not_with_one_late_reply()
+    {
+        Elect();
+        Serve(1, 2);
+        int LimitAfterReply(int roundTripMs)
+        {
+            Pass(100, answering: [2]);
+            var sentAt = Told(1).OfType<Heartbeat>().Last().SentAtMs;
+            Pass(roundTripMs, answering: [2]);
+            From(1, new HeartbeatReply(Link(1), sentAt, 0));
+            Pass(100, answering: [2]);
+            return Told(1).OfType<Heartbeat>().Last().SuspectAfterMs;
+        }
+
+        Assert.Equal([400, 800, 800], [LimitAfterReply(200), LimitAfterReply(200), LimitAfterReply(3000)]);
+    }
+
+    [Theory]
+    [InlineData(new[] { 1, 2 }, 0, false)]
+    [InlineData(new[] { 1, 2 }, 1_500, true)]
+    [InlineData(new[] { 1 }, 0, true)]
+    public void A_leader_with_a_stalled_journal_leaves_only_if_the_healthy_followers_are_a_quorum(
+        int[] answering, int theirLatencyMs, bool stays)
+    {
+        Elect();
+        Serve(1, 2);
+        Submit(Self, new OpenSession(Session, Secret, 4000));
+        Pass(1_900, answering, theirLatencyMs);
+        Assert.Equal((true, null), (Status().Serving, Status().JournalStalledFor));
+        Pass(600, answering, theirLatencyMs);
+
+        Assert.Equal((stays, TimeSpan.FromMilliseconds(2_500)), (Status().Serving, Status().JournalStalledFor));
+    }
+
+    [Fact]
+    public void An_elected_server_that_cannot_write_its_epoch_withdraws_within_a_second()
+    {
+        Elect();
+        Join(1);
+        Join(2);
+        Given<AcceptEpoch>();
+        Pass(800, answering: [1, 2]);
+
+        var vote = Next<Notification>(1);
+        Assert.Equal((ServerRole.Looking, 0, true), (vote.State, vote.Vote.Leader, vote.Excluded.Contains(Self)));
+    }
+
+    [Fact]
+    public void An_elected_server_that_nobody_joins_steps_down()
+    {
+        Elect();
+        Pass(1_100);
+        AssertLooking();
+    }
+
+    private void Pass(int ms, int[]? answering = null, int latencyMs = 0)
+    {
+        for (var passed = 0; passed < ms; passed += 100)
+        {
+            Time.Advance(TimeSpan.FromMilliseconds(100));
+            foreach (var server in answering ?? [])
+                From(server, new HeartbeatReply(Link(server), HeartbeatReply.Unasked, latencyMs));
+        }
+    }
+}
