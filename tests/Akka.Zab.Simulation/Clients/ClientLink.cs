@@ -159,12 +159,19 @@ internal sealed class ClientLink(World world, SimulatedClient client, Server ser
     /// <summary>The client asks no more of it.</summary>
     public void Close() => isOver = true;
 
+    // A connection that has lost a message stays silent, so that no later one overtakes it.
+    private bool Carries()
+    {
+        IsBlocked |= world.Clients.IsUnplugged(server);
+        return !IsBlocked && !isOver;
+    }
+
     private void There(Action action)
     {
         lastThere = Math.Max(lastThere + 1, world.Now + world.Chance.Next(40, 300));
         world.At(lastThere, () =>
         {
-            if (IsThere && !IsBlocked && !isOver)
+            if (IsThere && Carries())
             {
                 server.Machine.WhenAwake(() =>
                 {
@@ -182,7 +189,7 @@ internal sealed class ClientLink(World world, SimulatedClient client, Server ser
         lastBack = Math.Max(lastBack + 1, world.Now + world.Chance.Next(40, 300));
         world.At(lastBack, () =>
         {
-            if (!IsBlocked && !isOver)
+            if (Carries())
                 action();
         });
     }

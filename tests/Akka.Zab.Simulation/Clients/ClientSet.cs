@@ -8,6 +8,7 @@ internal sealed class ClientSet(World world)
     private readonly List<SimulatedClient> all = [];
     private readonly HashSet<(int Client, int Server)> blocked = [];
     private readonly List<ClientLink> halfOpen = [];
+    private readonly HashSet<int> unplugged = [];
     private long operations;
     private long values;
 
@@ -43,7 +44,19 @@ internal sealed class ClientSet(World world)
     /// <summary>From now on a client cannot connect to a server.</summary>
     public void Block(SimulatedClient client, Server server) => blocked.Add((client.Id, server.Id));
 
-    public void Unblock() => blocked.Clear();
+    /// <summary>From now on nothing passes between a server and any client, and neither is notified.</summary>
+    public void Unplug(Server server) => unplugged.Add(server.Id);
+
+    public bool IsUnplugged(Server server) => unplugged.Contains(server.Id);
+
+    public void Unblock()
+    {
+        blocked.Clear();
+        unplugged.Clear();
+    }
+
+    /// <summary>The id of the client that has this session, if that client may use every server.</summary>
+    public int? OwnerThatRoams(long session) => all.Find(client => client.Session == session && client.Tries is null)?.Id;
 
     public bool IsBlocked(SimulatedClient client, Server server) => blocked.Contains((client.Id, server.Id));
 

@@ -67,6 +67,9 @@ internal sealed class SimulatedClient(World world, int id)
     /// <summary>The servers that it tries; null for all.</summary>
     public Server[]? Tries { get; set; }
 
+    /// <summary>The index of the next server if it tries them in turn, as real clients do; null for at random.</summary>
+    public int? NextInTurn { get; set; }
+
     /// <summary>Whether it connects at all.</summary>
     public bool IsOn { get; private set; }
 
@@ -284,7 +287,7 @@ internal sealed class SimulatedClient(World world, int id)
         if (!IsOn || link is not null)
             return;
         var tries = Tries ?? world.Servers;
-        var server = tries[world.Chance.Next(tries.Length)];
+        var server = tries[NextInTurn++ % tries.Length ?? world.Chance.Next(tries.Length)];
         if (!server.IsReachable || world.Clients.IsBlocked(this, server))
         {
             world.After(world.Chance.Next(5_000, 50_000), Connect);
@@ -317,7 +320,8 @@ internal sealed class SimulatedClient(World world, int id)
         if (world.Now - sentAt >= third && !IsClosing)
             SendAlone(on, new Ping());
 
-        world.After(third / 2, () => KeepAlive(on));
+        var givesUpAt = heardAt + (third * 2) + 1;
+        world.At(IsClosing ? givesUpAt : Math.Min(givesUpAt, sentAt + third), () => KeepAlive(on));
     }
 
     private void SendAlone(ClientLink on, Request request)

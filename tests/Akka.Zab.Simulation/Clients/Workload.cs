@@ -7,6 +7,9 @@ internal sealed class Workload(World world, int clients, int thinkMs)
 {
     private bool isOn;
 
+    /// <summary>The session timeout of clients that try the servers in turn; null for short timeouts and random servers.</summary>
+    public int? TimeoutMs { get; init; }
+
     public void Start()
     {
         isOn = true;
@@ -14,7 +17,8 @@ internal sealed class Workload(World world, int clients, int thinkMs)
             world.Clients.Add(administrator: true).Start();
         for (var i = 0; i < clients; i++)
         {
-            var client = world.Clients.Add(world.Chance.Next(800, 3_000));
+            var client = world.Clients.Add(TimeoutMs ?? world.Chance.Next(800, 3_000));
+            client.NextInTurn = TimeoutMs is null ? null : i;
             client.Start();
             Think(client);
         }

@@ -19,6 +19,9 @@ internal sealed record DiskManners
 
     /// <summary>A write fails. Whether the rows are there all the same, chance decides.</summary>
     public bool IsFull { get; init; }
+
+    /// <summary>True if snapshots wait too while the disk is held.</summary>
+    public bool HoldsSnapshots { get; init; }
 }
 
 /// <summary>
@@ -32,6 +35,7 @@ internal sealed class Disk(World world, Server server)
     private readonly List<(long Row, HistoryEvent Event)> rows = [];
     private readonly Dictionary<(string Name, long Number), object> snapshots = [];
     private readonly Queue<(WriteMessages Request, int Life)> pending = new();
+    private readonly Queue<Action> heldSnapshots = new();
     private long highestRow;
     private bool isBusy;
     private long lastSnapshotWrite;
@@ -70,6 +74,8 @@ internal sealed class Disk(World world, Server server)
     public void LetGo()
     {
         IsHeld = false;
+        while (heldSnapshots.TryDequeue(out var save))
+            save();
         Begin();
     }
 
@@ -119,6 +125,12 @@ internal sealed class Disk(World world, Server server)
     internal void Save(SaveSnapshot request, IActorRef asker)
     {
         var life = server.Life;
+        if (IsHeld && Manners.HoldsSnapshots)
+        {
+            heldSnapshots.Enqueue(() => WhenStillThere(life, () => Save(request, asker)));
+            return;
+        }
+
         lastSnapshotWrite = Math.Max(lastSnapshotWrite, world.Now) + WriteTime();
         world.At(lastSnapshotWrite, () => WhenStillThere(life, () =>
         {

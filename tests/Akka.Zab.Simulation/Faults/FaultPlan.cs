@@ -10,7 +10,7 @@ namespace Akka.Zab.Simulation.Faults;
 /// Does to a world whatever a server, a disk and a network may do to each other, at random times, as the seed chooses.
 /// Every fault ends after a while; <see cref="StopAll"/> ends all of them.
 /// </summary>
-internal sealed partial class FaultPlan
+internal sealed partial class FaultPlan : IFaultSchedule
 {
     private static readonly string[] Names =
     [
@@ -57,20 +57,7 @@ internal sealed partial class FaultPlan
     {
         isOn = false;
         armed = null;
-        world.Network.Weather = Weather.Calm;
-        world.Network.Heal();
-        world.Clients.Unblock();
-        world.Clients.EndHalfOpen();
-        foreach (var server in world.Servers)
-        {
-            server.Disk.Manners = DiskManners.Good;
-            if (server.Machine.IsPaused)
-                server.Resume();
-            if (server.Disk.IsHeld)
-                server.Disk.LetGo();
-            if (!server.IsUp)
-                server.Start();
-        }
+        world.Repair();
     }
 
     private void Next() => world.After(world.Chance.Next(1, meanGapMs * 2) * 1_000L, () =>
@@ -211,12 +198,7 @@ internal sealed partial class FaultPlan
 
     private bool Isolate(Server server)
     {
-        foreach (var other in world.Servers)
-        {
-            if (other != server)
-                world.Network.CutBothWays(server, other);
-        }
-
+        world.Network.Isolate(server);
         Later(4_000, world.Network.Heal);
         return true;
     }

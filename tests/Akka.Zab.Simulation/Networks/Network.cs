@@ -67,6 +67,18 @@ internal sealed class Network(World world, int servers)
         Cut(other, one);
     }
 
+    /// <summary>Cuts a server's links to all others, in one direction or both.</summary>
+    public void Isolate(Server server, bool inbound = true, bool outbound = true)
+    {
+        foreach (var other in world.Servers.Where(other => other != server))
+        {
+            if (outbound)
+                Cut(server, other);
+            if (inbound)
+                Cut(other, server);
+        }
+    }
+
     /// <summary>Whether everybody reaches everybody.</summary>
     public bool IsWhole => !cut.Cast<bool>().Contains(true);
 

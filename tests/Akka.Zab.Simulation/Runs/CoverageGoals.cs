@@ -55,7 +55,7 @@ internal static class CoverageGoals
                 yield return $"crash at: {point}";
             foreach (var fault in FaultPlan.Kinds)
                 yield return $"fault: {fault}";
-            foreach (var goal in Clients.HoldGoals.All)
+            foreach (var goal in Clients.HoldGoals.All.Concat(LastingFaultPlan.Goals))
                 yield return goal;
             yield return "crash: a write is lost";
             yield return "crash: a write is durable that was not acknowledged";

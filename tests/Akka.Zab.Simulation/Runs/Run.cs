@@ -18,7 +18,10 @@ internal sealed class Run : IDisposable
     /// <summary>Within this time after the last request, every server has everything.</summary>
     public static readonly TimeSpan SettlesWithin = TimeSpan.FromSeconds(10);
 
-    private readonly FaultPlan faults;
+    /// <summary>One seed in so many has lasting faults and the default timers.</summary>
+    private const int LastingEvery = 5;
+
+    private readonly IFaultSchedule faults;
     private readonly Workload workload;
 
     /// <param name="seed">Chooses everything.</param>
@@ -30,6 +33,13 @@ internal sealed class Run : IDisposable
         var options = OptionsFor(seed) with { KeepTrace = keepTrace };
         World = new World(mutation is null ? options : mutation.Change(options));
         mutation?.Apply(World);
+        if (HasLastingFaults(seed))
+        {
+            faults = new LastingFaultPlan(World, seed / LastingEvery);
+            workload = new Workload(World, clients: 3, thinkMs: 200) { TimeoutMs = AvailabilityMonitor.SessionTimeoutMs };
+            return;
+        }
+
         faults = new FaultPlan(World, meanGapMs: 100 + World.Chance.Next(900));
         workload = new Workload(World, clients: 4, thinkMs: 100);
     }
@@ -42,6 +52,8 @@ internal sealed class Run : IDisposable
     public static WorldOptions OptionsFor(int seed)
     {
         var chance = new Random(seed * 7919);
+        if (HasLastingFaults(seed))
+            return WithDefaultTimers(seed, chance);
         var kind = chance.Next(10);
         var options = new WorldOptions
         {
@@ -119,6 +131,25 @@ internal sealed class Run : IDisposable
     }
 
     public void Dispose() => World.Dispose();
+
+    private static bool HasLastingFaults(int seed) => seed % LastingEvery == 0;
+
+    private static WorldOptions WithDefaultTimers(int seed, Random chance) => new()
+    {
+        Seed = seed,
+        Participants = chance.Next(3) == 0 ? 5 : 3,
+        Observers = chance.Next(5) == 0 ? 1 : 0,
+        SnapshotAfterTxns = chance.Next(50, 500),
+        KeepJournalBytes = chance.Next(2) == 0 ? 0 : 100_000,
+        // The byte limits are as small as the workload, so that a server that cannot write reaches them.
+        Peers = PeerSettings.Default with
+        {
+            ReportsLimits = true,
+            HistoryInMemory = chance.Next(2_000, 20_000),
+            MaxBehind = chance.Next(5_000, 20_000),
+            MaxOutstandingBytes = chance.Next(5_000, 20_000),
+        },
+    };
 
     private bool IsSettled() =>
         World.Members.All(server => server.Serves && server.Position == World.Safety.Length);

@@ -9,7 +9,7 @@ namespace Akka.Zab.Simulation.Runs;
 /// </summary>
 public class SeedTests(ITestOutputHelper output)
 {
-    private const int Fixed = 150;
+    private const int Fixed = 190;
 
     [Fact]
     public void A_fixed_set_of_seeds_runs_clean_and_comes_across_everything_that_matters()

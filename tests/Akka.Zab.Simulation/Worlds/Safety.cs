@@ -18,6 +18,9 @@ internal sealed class Safety(World world)
     private readonly Dictionary<int, (int Server, int Life)> established = [];
     private readonly SortedDictionary<int, long> initialHistory = [];
 
+    /// <summary>Raised with a session whose expiry is committed.</summary>
+    public event Action<long>? OnExpired;
+
     /// <summary>How many batches were delivered.</summary>
     public int Length => history.Count;
 
@@ -151,6 +154,8 @@ internal sealed class Safety(World world)
         {
             world.Writes.Commits(txn);
             world.Committed.Add(new Committed(world.Now, txn) { ProposedAt = proposed.At });
+            if (txn is { Body: CloseSessionTxn, Header.RequestId: 0 })
+                OnExpired?.Invoke(txn.Header.SessionId);
         }
     }
 

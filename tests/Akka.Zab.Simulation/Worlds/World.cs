@@ -1,6 +1,7 @@
 using Akka.Zab.Protocol;
 using Akka.Zab.Simulation.Checking;
 using Akka.Zab.Simulation.Clients;
+using Akka.Zab.Simulation.Disks;
 using Akka.Zab.Simulation.Networks;
 
 namespace Akka.Zab.Simulation.Worlds;
@@ -138,6 +139,25 @@ internal sealed class World : IDisposable
     {
         foreach (var server in Servers)
             server.Start();
+    }
+
+    /// <summary>Ends all faults: everything is up, connected and fast again.</summary>
+    public void Repair()
+    {
+        Network.Weather = Weather.Calm;
+        Network.Heal();
+        Clients.Unblock();
+        Clients.EndHalfOpen();
+        foreach (var server in Servers)
+        {
+            server.Disk.Manners = DiskManners.Good;
+            if (server.Machine.IsPaused)
+                server.Resume();
+            if (server.Disk.IsHeld)
+                server.Disk.LetGo();
+            if (!server.IsUp)
+                server.Start();
+        }
     }
 
     /// <summary>Something that happens at a time.</summary>
