@@ -11,7 +11,7 @@ namespace Akka.Zab.Simulation.Clients;
 /// One connection of a client to one process of a server: what is sent either way arrives in order after a while, or
 /// not at all when the connection is over.
 /// </summary>
-internal sealed class ClientLink(World world, SimulatedClient client, Server server) : IClientSink
+internal sealed class ClientLink(World world, ILinkClient client, Server server) : IClientSink
 {
     public const string ReadDirectly = "a connection reads the tree itself";
 
@@ -32,6 +32,9 @@ internal sealed class ClientLink(World world, SimulatedClient client, Server ser
 
     /// <summary>Whether the way is blocked, without either side being told.</summary>
     public bool IsBlocked { get; set; }
+
+    /// <summary>True if only requests get through, without either side being told.</summary>
+    public bool LosesReplies { get; set; }
 
     private bool IsThere => server.IsUp && server.Life == life && server.IsReachable;
 
@@ -189,7 +192,7 @@ internal sealed class ClientLink(World world, SimulatedClient client, Server ser
         lastBack = Math.Max(lastBack + 1, world.Now + world.Chance.Next(40, 300));
         world.At(lastBack, () =>
         {
-            if (Carries())
+            if (Carries() && !LosesReplies)
                 action();
         });
     }

@@ -1,3 +1,5 @@
+using Akka.Zab.Client;
+using Akka.Zab.Simulation.RealClients;
 using Akka.Zab.Simulation.Worlds;
 
 namespace Akka.Zab.Simulation.Clients;
@@ -6,6 +8,7 @@ namespace Akka.Zab.Simulation.Clients;
 internal sealed class ClientSet(World world)
 {
     private readonly List<SimulatedClient> all = [];
+    private readonly List<RealClient> real = [];
     private readonly HashSet<(int Client, int Server)> blocked = [];
     private readonly List<ClientLink> halfOpen = [];
     private readonly HashSet<int> unplugged = [];
@@ -13,6 +16,13 @@ internal sealed class ClientSet(World world)
     private long values;
 
     public IReadOnlyList<SimulatedClient> All => all;
+
+    /// <summary>The clients that run the real session machine; they are not in <see cref="All"/>.</summary>
+    public IReadOnlyList<RealClient> Real => real;
+
+    /// <summary>True if no client waits for a reply.</summary>
+    public bool AreAnswered =>
+        all.TrueForAll(static client => client.InFlight == 0) && real.TrueForAll(static client => client.Pending == 0);
 
     /// <summary>Told of every client that is made.</summary>
     public Action<SimulatedClient>? OnAdded { get; set; }
@@ -23,10 +33,12 @@ internal sealed class ClientSet(World world)
     /// <summary>The epochs in which a client has asked for a leadership transfer.</summary>
     public HashSet<int> TransferredEpochs { get; } = [];
 
+    private int NextId => all.Count + real.Count + 1;
+
     /// <summary>Makes a client; it does nothing before it is started.</summary>
     public SimulatedClient Add(int wantedTimeoutMs = 2000, bool administrator = false)
     {
-        var client = new SimulatedClient(world, all.Count + 1)
+        var client = new SimulatedClient(world, NextId)
         {
             WantedTimeoutMs = wantedTimeoutMs,
             IsAdministrator = administrator,
@@ -35,6 +47,9 @@ internal sealed class ClientSet(World world)
         OnAdded?.Invoke(client);
         return client;
     }
+
+    /// <summary>Starts a client that runs the real session machine.</summary>
+    public void StartReal(ZabClientOptions options) => real.Add(new RealClient(world, NextId, options));
 
     public long NextOperation() => ++operations;
 
@@ -56,7 +71,9 @@ internal sealed class ClientSet(World world)
     }
 
     /// <summary>The id of the client that has this session, if that client may use every server.</summary>
-    public int? OwnerThatRoams(long session) => all.Find(client => client.Session == session && client.Tries is null)?.Id;
+    public int? OwnerThatRoams(long session) =>
+        all.Find(client => client.Session == session && client.Tries is null)?.Id
+        ?? real.Find(client => client.Host.Session == session)?.Host.Id;
 
     public bool IsBlocked(SimulatedClient client, Server server) => blocked.Contains((client.Id, server.Id));
 
@@ -65,11 +82,16 @@ internal sealed class ClientSet(World world)
     {
         link.Strand();
         halfOpen.Add(link);
-        world.After(world.Chance.Next(1_000, 5_000_000), () =>
-        {
-            if (halfOpen.Remove(link))
-                link.EndHalfOpen();
-        });
+        world.After(world.Chance.Next(1_000, 5_000_000), () => EndHalfOpen(link));
+    }
+
+    /// <summary>Ends a half-open connection; false if it has ended before.</summary>
+    public bool EndHalfOpen(ClientLink link)
+    {
+        if (!halfOpen.Remove(link))
+            return false;
+        link.EndHalfOpen();
+        return true;
     }
 
     /// <summary>Ends all half-open connections, and allows no more.</summary>
@@ -85,5 +107,7 @@ internal sealed class ClientSet(World world)
     {
         foreach (var client in all)
             client.ServerIsGone(server, noticed);
+        foreach (var link in real.SelectMany(static client => client.Host.Links).Where(link => link.Server == server))
+            link.ServerIsGone(noticed);
     }
 }

@@ -26,7 +26,7 @@ internal sealed class Operation(long number, OperationKind kind, Request request
 /// A client: it keeps a session as ZooKeeper's clients do, at one server after the other, and writes down what it does
 /// and what it is told. What it asks for, others decide.
 /// </summary>
-internal sealed class SimulatedClient(World world, int id)
+internal sealed class SimulatedClient(World world, int id) : ILinkClient
 {
     /// <summary>Who knows it may change the ensemble.</summary>
     public static readonly byte[] AdministratorsPassword = "admin:secret"u8.ToArray();
@@ -147,9 +147,9 @@ internal sealed class SimulatedClient(World world, int id)
             on.ServerIsGone(noticed);
     }
 
-    internal void WasHeard(int server) => world.ClientEvents.Add(new Heard(world.Now, id, Session, server));
+    public void WasHeard(int server) => world.ClientEvents.Add(new Heard(world.Now, id, Session, server));
 
-    internal void Connected(ClientLink from, Connected connected)
+    public void Connected(ClientLink from, Connected connected)
     {
         if (from != link)
             return;
@@ -174,7 +174,7 @@ internal sealed class SimulatedClient(World world, int id)
         KeepAlive(from);
     }
 
-    internal void Delivered(ClientLink from, ClientOutput[] outputs)
+    public void Delivered(ClientLink from, ClientOutput[] outputs)
     {
         if (from != link)
             return;
@@ -193,7 +193,7 @@ internal sealed class SimulatedClient(World world, int id)
         }
     }
 
-    internal void Disconnected(ClientLink from, DisconnectReason reason)
+    public void Disconnected(ClientLink from, DisconnectReason reason)
     {
         if (from != link)
             return;
@@ -215,7 +215,7 @@ internal sealed class SimulatedClient(World world, int id)
     }
 
     /// <summary>A connection is of no use any more.</summary>
-    internal void Lost(ClientLink from)
+    public void Lost(ClientLink from)
     {
         if (from != link)
             return;

@@ -1,3 +1,4 @@
+using Akka.Zab.Client;
 using Akka.Zab.Simulation.Worlds;
 
 namespace Akka.Zab.Simulation.Clients;
@@ -9,6 +10,9 @@ internal sealed class Workload(World world, int clients, int thinkMs)
 
     /// <summary>The session timeout of clients that try the servers in turn; null for short timeouts and random servers.</summary>
     public int? TimeoutMs { get; init; }
+
+    /// <summary>How many real clients run beside the others.</summary>
+    public int RealClients { get; init; }
 
     public void Start()
     {
@@ -22,10 +26,33 @@ internal sealed class Workload(World world, int clients, int thinkMs)
             client.Start();
             Think(client);
         }
+
+        for (var i = 0; i < RealClients; i++)
+            world.Clients.StartReal(RealOptions());
     }
 
     /// <summary>Nothing new is asked for.</summary>
-    public void Stop() => isOn = false;
+    public void Stop()
+    {
+        isOn = false;
+        foreach (var client in world.Clients.Real)
+            client.Stop();
+    }
+
+    private ZabClientOptions RealOptions()
+    {
+        // The servers alone decide whether such a session survives.
+        if (TimeoutMs is { } timeoutMs)
+            return new() { SessionTimeout = TimeSpan.FromMilliseconds(timeoutMs), ExpireSessionLocally = false };
+        // The lease is promised for timeouts of three ticks and more.
+        var timeout = world.Options.Peers.Tick * world.Chance.Next(3, 9);
+        return new()
+        {
+            SessionTimeout = timeout,
+            AttemptTimeout = timeout / 5,
+            ExpireSessionLocally = world.Chance.Next(2) == 0,
+        };
+    }
 
     private void Think(SimulatedClient client) => world.After(world.Chance.Next(1, thinkMs * 2) * 1_000L, () =>
     {

@@ -57,6 +57,8 @@ internal static class CoverageGoals
                 yield return $"fault: {fault}";
             foreach (var goal in Clients.HoldGoals.All.Concat(LastingFaultPlan.Goals))
                 yield return goal;
+            foreach (var goal in RealClients.RealClientGoals.All.Concat(RealClientFaults.Goals))
+                yield return goal;
             yield return "crash: a write is lost";
             yield return "crash: a write is durable that was not acknowledged";
             yield return "crash: a write of several rows is torn, and dropped";

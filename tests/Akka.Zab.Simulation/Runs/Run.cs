@@ -2,6 +2,7 @@ using Akka.Zab.Protocol;
 using Akka.Zab.Simulation.Clients;
 using Akka.Zab.Simulation.Faults;
 using Akka.Zab.Simulation.Mutations;
+using Akka.Zab.Simulation.RealClients;
 using Akka.Zab.Simulation.Worlds;
 using Akka.Zab.Tree;
 
@@ -21,7 +22,7 @@ internal sealed class Run : IDisposable
     /// <summary>One seed in so many has lasting faults and the default timers.</summary>
     private const int LastingEvery = 5;
 
-    private readonly IFaultSchedule faults;
+    private readonly IFaultSchedule[] faults;
     private readonly Workload workload;
 
     /// <param name="seed">Chooses everything.</param>
@@ -35,13 +36,17 @@ internal sealed class Run : IDisposable
         mutation?.Apply(World);
         if (HasLastingFaults(seed))
         {
-            faults = new LastingFaultPlan(World, seed / LastingEvery);
-            workload = new Workload(World, clients: 3, thinkMs: 200) { TimeoutMs = AvailabilityMonitor.SessionTimeoutMs };
+            faults = [new LastingFaultPlan(World, seed / LastingEvery)];
+            workload = new Workload(World, clients: 2, thinkMs: 200)
+            {
+                TimeoutMs = AvailabilityMonitor.SessionTimeoutMs,
+                RealClients = 2,
+            };
             return;
         }
 
-        faults = new FaultPlan(World, meanGapMs: 100 + World.Chance.Next(900));
-        workload = new Workload(World, clients: 4, thinkMs: 100);
+        faults = [new FaultPlan(World, meanGapMs: 100 + World.Chance.Next(900)), new RealClientFaults(World)];
+        workload = new Workload(World, clients: 4, thinkMs: 100) { RealClients = 2 };
     }
 
     public int Seed { get; }
@@ -77,6 +82,7 @@ internal sealed class Run : IDisposable
                 ReportsLimits = true,
                 DigestInterval = TimeSpan.FromSeconds(2),
                 MaxBatchBytes = chance.Next(3) == 0 ? 200 : 256 * 1024,
+                MaxTransactionBytes = RealClient.MaxTransactionBytes,
                 MaxOutstandingBatches = chance.Next(1, 5),
                 LastCounter = chance.Next(4) == 0 ? (uint)chance.Next(20, 300) : Zxid.LastCounter,
                 MaxBehind = chance.Next(2) == 0 ? 0 : chance.Next(200, 50_000),
@@ -109,9 +115,9 @@ internal sealed class Run : IDisposable
     {
         World.StartAll();
         workload.Start();
-        faults.Start();
+        Array.ForEach(faults, static schedule => schedule.Start());
         World.RunFor(faultsFor);
-        faults.StopAll();
+        Array.ForEach(faults, static schedule => schedule.StopAll());
         World.RunUntil(
             () => World.Members.All(server => server.Serves), ServesAgainWithin, "that every server serves again");
         // A link that was cut still counts as one until its silence is noticed: who is heard there, the leader does not
@@ -123,7 +129,7 @@ internal sealed class Run : IDisposable
         World.RunFor(TimeSpan.FromSeconds(1));
         workload.Stop();
         World.RunUntil(
-            () => World.Clients.All.All(client => client.InFlight == 0) && IsSettled(), SettlesWithin,
+            () => World.Clients.AreAnswered && IsSettled(), SettlesWithin,
             "that every request is answered and every server has everything");
         World.RunFor(TimeSpan.FromMilliseconds(20));
         Verdict.OfTrees(World);

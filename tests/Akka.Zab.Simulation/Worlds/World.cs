@@ -233,6 +233,8 @@ internal sealed class World : IDisposable
 
     public void Dispose()
     {
+        foreach (var client in Clients.Real)
+            client.Host.Abandon();
         foreach (var server in Servers)
             server.GiveBack();
     }
