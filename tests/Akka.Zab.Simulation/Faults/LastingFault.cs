@@ -30,7 +30,7 @@ internal sealed record LastingFault(string Name, Action<World, Server> Inject)
     ];
 
     private static DiskManners Slow(Random chance) =>
-        new() { WriteTime = chance.Next(2_000_000, 7_000_000), Jitter = 1_000_000 };
+        new() { WriteTime = chance.Next(1_000_000, 7_000_000), Jitter = 1_000_000 };
 
     private static void Stall(Server server, DiskManners manners)
     {
