@@ -150,7 +150,8 @@ public sealed partial class ZabClient
         string? after = null;
         while (true)
         {
-            var reply = await CallAsync(new GetChildrenPage(path, after, pageSize), cancellation).ConfigureAwait(false);
+            var reply = await Unordered.CallAsync(new GetChildrenPage(path, after, pageSize), cancellation)
+                .ConfigureAwait(false);
             if (reply is ErrorReply { Error: ZabError.Unimplemented }) break;
             var page = Expect<ChildrenPageReply>(reply, path);
             foreach (var name in page.Names) yield return name;
@@ -158,7 +159,7 @@ public sealed partial class ZabClient
             after = page.Names[^1];
         }
         // Should other servers have answered until here, their names are known already.
-        var all = await GetChildrenAsync(path, false, cancellation).ConfigureAwait(false);
+        var all = await Unordered.GetChildrenAsync(path, false, cancellation).ConfigureAwait(false);
         foreach (var name in all.Names)
             if (after is null || string.CompareOrdinal(name, after) > 0) yield return name;
     }
@@ -190,21 +191,21 @@ public sealed partial class ZabClient
     {
         var slash = create.Path.LastIndexOf('/');
         var parent = slash == 0 ? "/" : create.Path[..slash];
-        var reply = await CallAsync(new GetChildren(parent), cancellation).ConfigureAwait(false);
+        var reply = await Unordered.CallAsync(new GetChildren(parent), cancellation).ConfigureAwait(false);
         if (reply is ErrorReply { Error: ZabError.NoNode }) return null;
         // Whoever may create a child need not be allowed to list them.
         if (reply is ErrorReply { Error: ZabError.NoAuth }) throw new ConnectionLossException(create.Path);
         var children = Expect<ChildrenReply>(reply, parent).Names;
         if (CreateProtection.Find(children, id) is not { } name) return null;
         var path = create.Path[..(slash + 1)] + name;
-        return await ExistsAsync(path, false, cancellation).ConfigureAwait(false) is { } stat
+        return await Unordered.ExistsAsync(path, false, cancellation).ConfigureAwait(false) is { } stat
             ? new CreatedReply(path, stat)
             : null;
     }
 
     private async Task<CreatedReply?> JudgeAsync(Create create, long before, CancellationToken cancellation)
     {
-        var reply = await CallAsync(new GetData(create.Path), cancellation).ConfigureAwait(false);
+        var reply = await Unordered.CallAsync(new GetData(create.Path), cancellation).ConfigureAwait(false);
         if (reply is ErrorReply { Error: ZabError.NoNode }) return null;
         if (reply is ErrorReply { Error: ZabError.NoAuth }) throw new ConnectionLossException(create.Path);
         var there = Expect<DataReply>(reply, create.Path);
@@ -251,7 +252,7 @@ public sealed partial class ZabClient
         {
             try
             {
-                var names = (await GetChildrenAsync(path, false, cancellation).ConfigureAwait(false)).Names;
+                var names = (await Unordered.GetChildrenAsync(path, false, cancellation).ConfigureAwait(false)).Names;
                 found = true;
                 var parent = path.Length == 1 ? path : path + '/';
                 foreach (var chunk in names.Chunk(DeletesAtOnce))

@@ -18,6 +18,7 @@ namespace Akka.Zab.Client;
 /// <para>
 /// After a connection loss, reads are retried. A write that was in flight fails with
 /// <see cref="ConnectionLossException"/> and may have been applied; writes are never resent unless the method says so.
+/// A read that was called before such a write fails in the same way if the write may have changed its result.
 /// Calls made while disconnected are queued. The client reconnects immediately, then with exponential backoff, until
 /// the session expires: a server reports that, or no server was reachable for the session timeout
 /// (<see cref="ZabClientOptions.ExpireSessionLocally"/>).
@@ -38,11 +39,12 @@ public sealed partial class ZabClient : IAsyncDisposable
     private readonly ZabClientOptions _options;
     private readonly CallQueue _calls;
     private readonly WatchHub _hub;
+    private readonly bool _isUnordered;
     private volatile bool _isChrootSeen;
 
-    private ZabClient(ISessionHost host, ClientContext context)
+    private ZabClient(ISessionHost host, ClientContext context, bool isUnordered = false)
     {
-        _host = host;
+        (_host, _isUnordered) = (host, isUnordered);
         (_options, _calls, _hub, Telemetry) = context;
         _isChrootSeen = Chroot.At(_options.Chroot) is null;
     }
@@ -86,6 +88,13 @@ public sealed partial class ZabClient : IAsyncDisposable
     /// <summary>Watch events and changes of state, for whoever waits for them within this process.</summary>
     internal WatchHub Hub => _hub;
 
+    /// <summary>
+    /// The same session, with reads that are always repeated after a connection loss. Recipes await each read before
+    /// they write, so a later write comes from another task, and must not fail them.
+    /// </summary>
+    internal ZabClient Unordered =>
+        field ??= new ZabClient(_host, new ClientContext(_options, _calls, _hub, Telemetry), isUnordered: true);
+
     /// <summary>Passes a call to the session without validating it.</summary>
     internal void Send(ClientCall call)
     {
@@ -113,7 +122,7 @@ public sealed partial class ZabClient : IAsyncDisposable
     /// <summary>Asks the server, and returns true if the chroot does not exist.</summary>
     internal async Task<bool> ProbeMissingChrootAsync(CancellationToken cancellation)
     {
-        var root = await SendAsync(new Exists("/"), null, cancellation).ConfigureAwait(false);
+        var root = await Unordered.SendAsync(new Exists("/"), null, cancellation).ConfigureAwait(false);
         // Some servers hide the stat of a znode that the client may not read.
         if (root is StatReply or ErrorReply { Error: ZabError.NoAuth }) _isChrootSeen = true;
         else if (root is ErrorReply { Error: ZabError.NoNode }) _isChrootSeen = false;
@@ -123,7 +132,7 @@ public sealed partial class ZabClient : IAsyncDisposable
     private async Task<Reply> SendAsync(Request request, Activity? span, CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
-        var call = new ClientCall(request, span);
+        var call = new ClientCall(request, span) { IsUnordered = _isUnordered };
         Send(call);
         if (!cancellation.CanBeCanceled) return await call.Task.ConfigureAwait(false);
         using var _ = cancellation.UnsafeRegister(

@@ -31,4 +31,25 @@ public class MutexTests : ClientTestKit
         time.Advance(TimeSpan.FromSeconds(1));
         Assert.True(held.IsHeld);
     }
+
+    [Fact]
+    public async Task The_reads_of_a_lock_are_repeated_although_another_task_has_written_after_them()
+    {
+        var client = await Connect();
+        var acquiring = new ZabMutex(client, "/m").AcquireAsync();
+        var joining = Receive(1);
+        var mine = Assert.IsType<Create>(joining[0].Operation).Path + "0000000002";
+        Answer(joining, new CreatedReply(mine, default));
+        Assert.IsType<GetChildren>(Sent().Operation);
+        var (read, write) = (client.GetChildrenAsync("/m"), client.CreateAsync("/m/other", []));
+        Receive(2);
+
+        LetGo();
+        Accept();
+
+        await Assert.ThrowsAsync<ConnectionLossException>(() => read);
+        await Assert.ThrowsAsync<ConnectionLossException>(() => write);
+        Answer(Receive(1), new ChildrenReply([mine["/m/".Length..]], default));
+        Assert.True((await acquiring).IsHeld);
+    }
 }

@@ -84,6 +84,7 @@ internal abstract class Claim(ClaimContext context)
     private async Task<bool> IsChrootMissingAsync(CancellationToken stop)
     {
         var client = await context.Sessions.GetAsync(stop).ConfigureAwait(false);
-        return await client.CallAsync(new Exists("/"), stop).ConfigureAwait(false) is ErrorReply { Error: ZabError.NoNode };
+        return await client.Unordered.CallAsync(new Exists("/"), stop)
+            .ConfigureAwait(false) is ErrorReply { Error: ZabError.NoNode };
     }
 }

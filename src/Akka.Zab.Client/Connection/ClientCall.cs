@@ -10,6 +10,9 @@ internal class ClientCall(Request request, Activity? span = null)
 {
     public Request Request => request;
 
+    /// <summary>True if a read may be repeated even though it may then see a write that was called after it.</summary>
+    public bool IsUnordered { get; init; }
+
     /// <summary>Delivers the reply, unless the call was cancelled.</summary>
     public virtual void Complete(Reply reply) => TrySetResult(reply);
 }

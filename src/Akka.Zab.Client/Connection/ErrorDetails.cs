@@ -49,6 +49,12 @@ internal static class ErrorDetails
                 + Invariant($"exceeds jute.maxbuffer, {DefaultRequestLimit:N0} bytes by default."),
         };
 
+    public static ErrorReply ReadOvertaken { get; } = new(ZabError.ConnectionLoss)
+    {
+        Detail = "The connection was lost before the answer came. The read was not repeated, because a later write "
+            + "of this client may have changed its result. Read again for the current state.",
+    };
+
     public static ErrorReply ReplyTooLarge(int bytes, int limit) => new(ZabError.MarshallingError)
     {
         Detail = Invariant($"The reply has {bytes:N0} bytes, but ZabClientOptions.MaxFrame allows {limit:N0}."),

@@ -34,6 +34,9 @@ internal sealed class RequestPipeline(ZabClientOptions options, Chroot? chroot, 
     /// <summary>Adds a request of the session itself, ahead of the calls that wait.</summary>
     public void SendOwn(IServerConnection connection, Request request) => TrySend(connection, request, null);
 
+    /// <summary>Gets the oldest request in flight; false if there is none.</summary>
+    public bool TryPeek(out InFlight oldest) => _inFlight.TryPeek(out oldest);
+
     /// <summary>Takes the request that a reply answers; false if the reply is out of order.</summary>
     public bool TryTake(int xid, out InFlight answered)
     {
@@ -45,18 +48,25 @@ internal sealed class RequestPipeline(ZabClientOptions options, Chroot? chroot, 
 
     /// <summary>
     /// Handles a connection loss. Reads in flight are retried first on the next connection. A write in flight may have
-    /// been applied, so it fails, and so do the writes queued behind it, to preserve call order.
+    /// been applied, so it fails, and so do the writes queued behind it, to preserve call order. For the same reason
+    /// a read fails if a later write in flight may have changed its result.
     /// </summary>
     /// <param name="requestLimit">The limit that the server had announced, in bytes; null for none.</param>
     public void ConnectionLost(int? requestLimit)
     {
         var later = _waiting;
+        var overtaken = FindOvertakenReads();
         var isWriteLost = false;
         _waiting = new Queue<ClientCall>();
         _bytesInFlight = 0;
         while (_inFlight.TryDequeue(out var lost))
         {
             if (lost.Call is not { } call) continue;
+            if (overtaken.Contains(call))
+            {
+                call.Complete(ErrorDetails.ReadOvertaken);
+                continue;
+            }
             // A request that makes servers drop the connection must not be repeated forever.
             var oversize = requestLimit is null ? ErrorDetails.DroppedForSize(call.Request, lost.Bytes) : null;
             if (call.Request.IsRepeatable && oversize is null)
@@ -81,6 +91,19 @@ internal sealed class RequestPipeline(ZabClientOptions options, Chroot? chroot, 
         while (_inFlight.TryDequeue(out var lost))
             lost.Call?.Complete(lost.Request.IsRepeatable ? reason : new ErrorReply(ZabError.ConnectionLoss));
         while (_waiting.TryDequeue(out var call)) call.Complete(reason);
+    }
+
+    private HashSet<ClientCall> FindOvertakenReads()
+    {
+        var overtaken = new HashSet<ClientCall>();
+        var laterWrites = new LostWrites();
+        foreach (var lost in _inFlight.Reverse())
+        {
+            if (!lost.Request.IsRepeatable) laterWrites.Add(lost.Request);
+            else if (lost.Call is { IsUnordered: false } call && laterWrites.MayAffect(lost.Request))
+                overtaken.Add(call);
+        }
+        return overtaken;
     }
 
     private ErrorReply? TrySend(IServerConnection connection, Request request, ClientCall? call)

@@ -58,8 +58,8 @@ internal sealed class LeaseHold : Hold
     {
         var folder = path[..path.LastIndexOf('/')];
         // The parent is read first, so its counter is no newer than the lease that is found.
-        if (await zab.ExistsAsync(folder).ConfigureAwait(false) is not { } parent) return true;
-        if ((await zab.ExistsAsync(path).ConfigureAwait(false))?.CreatedZxid != createdZxid) return true;
+        if (await zab.Unordered.ExistsAsync(folder).ConfigureAwait(false) is not { } parent) return true;
+        if ((await zab.Unordered.ExistsAsync(path).ConfigureAwait(false))?.CreatedZxid != createdZxid) return true;
         // The cversion counts creations and deletions, the sequence counter only creations.
         var next = unchecked((uint)(parent.ChildrenVersion + parent.ChildCount)) / 2;
         // No lease has this name: theirs are escaped.

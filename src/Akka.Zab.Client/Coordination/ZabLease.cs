@@ -198,7 +198,7 @@ public sealed class ZabLease : Lease
             }
             catch (NodeExistsException)
             {
-                var reply = await zab.CallAsync(new GetData(_path), default).ConfigureAwait(false);
+                var reply = await zab.Unordered.CallAsync(new GetData(_path), default).ConfigureAwait(false);
                 if (reply is ErrorReply { Error: ZabError.NoNode }) continue;
                 var there = ZabClient.Expect<DataReply>(reply, _path);
                 if (there.Stat.EphemeralOwner == zab.SessionId) return there.Stat.CreatedZxid;

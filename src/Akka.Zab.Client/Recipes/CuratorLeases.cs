@@ -25,7 +25,8 @@ internal sealed class CuratorLeases(ZabClient zab, string path, int permits)
         catch (NoAuthException)
         {
             // ACLs may permit only the znodes that released clients use. While there are no leases, Curator holds none.
-            if (await zab.ExistsAsync(_leases.Nodes.Path, false, deadline.Token).ConfigureAwait(false) is null) return "";
+            if (await zab.Unordered.ExistsAsync(_leases.Nodes.Path, false, deadline.Token)
+                .ConfigureAwait(false) is null) return "";
             throw;
         }
     }

@@ -92,7 +92,7 @@ public class Hold : ILead
                 {
                     // It may have been deleted, and be another's by now.
                     await zab.SyncAsync().ConfigureAwait(false);
-                    var there = await zab.ExistsAsync(path).ConfigureAwait(false);
+                    var there = await zab.Unordered.ExistsAsync(path).ConfigureAwait(false);
                     if (there?.EphemeralOwner != zab.SessionId) return;
                 }
                 await zab.DeleteAsync(path).ConfigureAwait(false);
@@ -124,7 +124,8 @@ public class Hold : ILead
     {
         if (reply is not DataReply there) Lose();
         else if (_disposed == 0 && ReleaseRequest.Is(there.Data)) ClientThreads.Cancel(_asked, _zab.Hub.Time);
-    }));
+    })
+    { IsUnordered = true });
 
     private void OnEvent(WatchEvent? fired)
     {

@@ -132,7 +132,7 @@ public sealed class NameHold : Hold
     {
         // Both are on their way at once, in this order: a server that is behind would still show what is gone.
         var latest = zab.SyncAsync(cancellation);
-        var looking = zab.ExistsAsync(path, false, cancellation);
+        var looking = zab.Unordered.ExistsAsync(path, false, cancellation);
         await Task.WhenAll(latest, looking).ConfigureAwait(false);
         return await looking.ConfigureAwait(false) is { } stat && stat.CreatedZxid == createdZxid ? stat : null;
     }

@@ -103,7 +103,8 @@ internal sealed class QueueCache : IDisposable
             earlier = _known[..count];
         }
         var replies = await Task.WhenAll(earlier.Select(
-            node => _zab.CallAsync(new Exists(Paths.Child(_path, node.Name)), cancellationToken))).ConfigureAwait(false);
+            node => _zab.Unordered.CallAsync(new Exists(Paths.Child(_path, node.Name)), cancellationToken)))
+                .ConfigureAwait(false);
         for (var i = 0; i < replies.Length; i++)
             if (replies[i] is ErrorReply { Error: ZabError.NoNode }) Remove(earlier[i]);
         return true;
@@ -146,7 +147,8 @@ internal sealed class QueueCache : IDisposable
                 _isListing = callers is not null;
             }
             if (callers is null) return;
-            var reply = await _zab.CallAsync(new GetChildren(_path), CancellationToken.None).ConfigureAwait(false);
+            var reply = await _zab.Unordered.CallAsync(new GetChildren(_path), CancellationToken.None)
+                .ConfigureAwait(false);
             callers.SetResult((reply, reply is ChildrenReply children ? Replace(children) : null));
         }
     }

@@ -69,7 +69,7 @@ internal sealed class SharedLockLine(ZabClient zab, string path)
         if (state is null)
         {
             // No upgradeable reader is left before this node, so only an upgrade that is already granted can be in the way.
-            var data = await zab.GetDataAsync(path, false, cancellation).ConfigureAwait(false);
+            var data = await zab.Unordered.GetDataAsync(path, false, cancellation).ConfigureAwait(false);
             if (data.Stat.Version == 0) return (zxid, null);
             if (WaitNode.Parse(NameIn(data)) is { } upgrade && await _line.ExistsAsync(upgrade, cancellation).ConfigureAwait(false))
                 return (null, upgrade);
@@ -103,7 +103,7 @@ internal sealed class SharedLockLine(ZabClient zab, string path)
 
     private async Task<WaitNode?> LetThroughAsync(QueueListing state, CancellationToken cancellation)
     {
-        var name = NameIn(await zab.GetDataAsync(path, false, cancellation).ConfigureAwait(false));
+        var name = NameIn(await zab.Unordered.GetDataAsync(path, false, cancellation).ConfigureAwait(false));
         return state.Line.FirstOrDefault(node => node.Name == name);
     }
 
@@ -111,7 +111,7 @@ internal sealed class SharedLockLine(ZabClient zab, string path)
     private async Task<long?> TokenAsync(WaitNode mine, CancellationToken cancellation)
     {
         await zab.SyncAsync(cancellation).ConfigureAwait(false);
-        var data = await zab.GetDataAsync(path, false, cancellation).ConfigureAwait(false);
+        var data = await zab.Unordered.GetDataAsync(path, false, cancellation).ConfigureAwait(false);
         return NameIn(data) == mine.Name ? data.Stat.ModifiedZxid : null;
     }
 

@@ -24,7 +24,7 @@ internal static class SubtreeReader
         var reading = paths.Chunk(AtOnce)
             .Select(chunk => (
                 Paths: chunk,
-                Reply: zab.CallAsync(new MultiRead(Reads(chunk, children is not null)), cancellation)))
+                Reply: zab.Unordered.CallAsync(new MultiRead(Reads(chunk, children is not null)), cancellation)))
             .ToList();
         foreach (var (chunk, reply) in reading)
         {

@@ -208,7 +208,7 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, WaitN
         {
             var listing = await cache.ListAsync(CancellationToken.None).ConfigureAwait(false);
             return listing.Line.Find(node => node.Name.StartsWith(stem, StringComparison.Ordinal)) is { } mine
-                && await _zab.ExistsAsync(PathOf(mine)).ConfigureAwait(false) is { } stat
+                && await _zab.Unordered.ExistsAsync(PathOf(mine)).ConfigureAwait(false) is { } stat
                 ? new Turn(mine, stat.CreatedZxid)
                 : null;
         }

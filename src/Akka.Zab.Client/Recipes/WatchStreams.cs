@@ -103,7 +103,7 @@ public static class WatchStreams
     internal static async Task<T?> TryReadAsync<T>(
         this ZabClient zab, ReadRequest read, CancellationToken cancellation) where T : Reply
     {
-        var reply = await zab.CallAsync(read, cancellation).ConfigureAwait(false);
+        var reply = await zab.Unordered.CallAsync(read, cancellation).ConfigureAwait(false);
         return reply is ErrorReply { Error: ZabError.NoNode } ? null : ZabClient.Expect<T>(reply, read.Path);
     }
 }

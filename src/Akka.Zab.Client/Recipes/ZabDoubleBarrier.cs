@@ -118,7 +118,7 @@ public sealed class ZabDoubleBarrier
 
     private async Task<bool> IsOpenAsync(CancellationToken cancellation)
     {
-        var open = await _zab.CallAsync(new Exists(_ready, Watch: true), cancellation).ConfigureAwait(false);
+        var open = await _zab.Unordered.CallAsync(new Exists(_ready, Watch: true), cancellation).ConfigureAwait(false);
         if (open is ErrorReply { Error: not ZabError.NoNode } error) throw error.ToException(_ready);
         return open is StatReply;
     }

@@ -61,7 +61,7 @@ public sealed class ZabGroup(ZabClient zab, string path)
     /// <exception cref="NoAuthException">The ACLs do not allow this client to read the znode.</exception>
     public async Task<IReadOnlyList<GroupMember>> GetMembersAsync(CancellationToken cancellation = default)
     {
-        var list = await zab.CallAsync(new GetChildren(_path), cancellation).ConfigureAwait(false);
+        var list = await zab.Unordered.CallAsync(new GetChildren(_path), cancellation).ConfigureAwait(false);
         if (list is ErrorReply { Error: ZabError.NoNode }) return [];
         var names = ZabClient.Expect<ChildrenReply>(list, _path).Names;
         return await ReadAsync(names, watch: false, cancellation).ConfigureAwait(false);
@@ -107,7 +107,7 @@ public sealed class ZabGroup(ZabClient zab, string path)
     {
         // All at once: they travel together.
         var reading = names.Select(name =>
-            zab.CallAsync(new GetData(Paths.Child(_path, name), watch), cancellation)).ToArray();
+            zab.Unordered.CallAsync(new GetData(Paths.Child(_path, name), watch), cancellation)).ToArray();
         var members = new List<GroupMember>(names.Count);
         for (var i = 0; i < reading.Length; i++)
         {

@@ -74,7 +74,8 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
             catch (ZabException e) when (e.Error == ZabError.ConnectionLoss)
             {
                 await zab.SyncAsync(cancellation).ConfigureAwait(false);
-                if (await zab.ExistsAsync(receipt, false, cancellation).ConfigureAwait(false) is not null) break;
+                if (await zab.Unordered.ExistsAsync(receipt, false, cancellation)
+                    .ConfigureAwait(false) is not null) break;
             }
         }
         Hold.DeleteAsync(zab, receipt).Forget();
@@ -154,7 +155,7 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
             }
             catch (ZabException e) when (e.Error is ZabError.NoNode or ZabError.NodeExists)
             {
-                var owner = await zab.ExistsAsync(claim).ConfigureAwait(false);
+                var owner = await zab.Unordered.ExistsAsync(claim).ConfigureAwait(false);
                 return unsure && e.Error == ZabError.NodeExists && owner?.EphemeralOwner == zab.SessionId
                     ? await ReadAsync(name, claim).ConfigureAwait(false)
                     : null;
@@ -170,8 +171,8 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
     private async Task<QueueItem> ReadAsync(string name, string claim)
     {
         var item = Paths.Child(_items, name);
-        var data = await zab.GetDataAsync(item).ConfigureAwait(false);
-        var stat = await zab.ExistsAsync(claim).ConfigureAwait(false)
+        var data = await zab.Unordered.GetDataAsync(item).ConfigureAwait(false);
+        var stat = await zab.Unordered.ExistsAsync(claim).ConfigureAwait(false)
             ?? throw ZabException.For(ZabError.NoNode, claim);
         await NameHold.ConfirmAsync(zab, claim, stat.CreatedZxid, CancellationToken.None).ConfigureAwait(false);
         return new QueueItem(zab, item, claim, data.Data ?? [], stat.CreatedZxid);
@@ -179,7 +180,7 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
 
     private async Task<HashSet<string>> NamesAsync(string at, CancellationToken cancellation)
     {
-        var reply = await zab.CallAsync(new GetChildren(at, Watch: true), cancellation).ConfigureAwait(false);
+        var reply = await zab.Unordered.CallAsync(new GetChildren(at, Watch: true), cancellation).ConfigureAwait(false);
         return [.. ZabClient.Expect<ChildrenReply>(reply, at).Names.Where(IsItem)];
     }
 

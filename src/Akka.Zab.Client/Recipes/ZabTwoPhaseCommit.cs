@@ -69,7 +69,7 @@ public sealed class ZabTwoPhaseCommit(ZabClient zab, string path, TimeProvider? 
     /// <exception cref="NoAuthException">The ACLs do not allow this client to read the znode.</exception>
     public async Task<byte[]?> GetDataAsync(string id, CancellationToken cancellation = default)
     {
-        var reply = await zab.CallAsync(new GetData(At(id)), cancellation).ConfigureAwait(false);
+        var reply = await zab.Unordered.CallAsync(new GetData(At(id)), cancellation).ConfigureAwait(false);
         return reply is ErrorReply { Error: not ZabError.NoNode } error
             ? throw error.ToException(At(id))
             : (reply as DataReply)?.Data;
@@ -147,7 +147,7 @@ public sealed class ZabTwoPhaseCommit(ZabClient zab, string path, TimeProvider? 
     /// <exception cref="NoAuthException">The ACLs do not allow this client to delete the transaction.</exception>
     public async Task ForgetAsync(string id, CancellationToken cancellation = default)
     {
-        if (await zab.ExistsAsync(At(id), false, cancellation).ConfigureAwait(false) is null) return;
+        if (await zab.Unordered.ExistsAsync(At(id), false, cancellation).ConfigureAwait(false) is null) return;
         if (await ReadDecisionAsync(id, cancellation).ConfigureAwait(false) is null)
             throw new InvalidOperationException($"Transaction {id} is not decided yet.");
         await zab.DeleteTreeAsync(At(id), cancellation).ConfigureAwait(false);
@@ -174,12 +174,13 @@ public sealed class ZabTwoPhaseCommit(ZabClient zab, string path, TimeProvider? 
     private async Task<Decision?> CountAsync(string id, int participants, CancellationToken cancellation)
     {
         var list = new GetChildren(At(id) + "/votes", Watch: true);
-        var reply = await zab.CallAsync(list, cancellation).ConfigureAwait(false);
+        var reply = await zab.Unordered.CallAsync(list, cancellation).ConfigureAwait(false);
         var votes = ZabClient.Expect<ChildrenReply>(reply, At(id)).Names
             .Intersect(Enumerable.Range(0, participants).Select(static voter => $"{voter}"), StringComparer.Ordinal).ToList();
         foreach (var vote in votes)
         {
-            var data = await zab.GetDataAsync($"{At(id)}/votes/{vote}", false, cancellation).ConfigureAwait(false);
+            var data = await zab.Unordered.GetDataAsync($"{At(id)}/votes/{vote}", false, cancellation)
+                .ConfigureAwait(false);
             if (!data.Data.AsSpan().SequenceEqual("yes"u8)) return Decision.Abort;
         }
         return votes.Count == participants ? Decision.Commit : null;
@@ -199,17 +200,18 @@ public sealed class ZabTwoPhaseCommit(ZabClient zab, string path, TimeProvider? 
     private async Task<Decision?> ReadDecisionAsync(string id, CancellationToken cancellation)
     {
         var at = At(id) + "/decision";
-        var reply = await zab.CallAsync(new Exists(at, Watch: true), cancellation).ConfigureAwait(false);
+        var reply = await zab.Unordered.CallAsync(new Exists(at, Watch: true), cancellation).ConfigureAwait(false);
         if (reply is ErrorReply { Error: ZabError.NoNode }) return null;
         if (reply is ErrorReply error) throw error.ToException(at);
-        var data = await zab.GetDataAsync(at, false, cancellation).ConfigureAwait(false);
+        var data = await zab.Unordered.GetDataAsync(at, false, cancellation).ConfigureAwait(false);
         return data.Data.AsSpan().SequenceEqual("commit"u8) ? Decision.Commit : Decision.Abort;
     }
 
     private async Task<string[]> ParticipantsAsync(string id, CancellationToken cancellation)
     {
         await zab.SyncAsync(cancellation).ConfigureAwait(false);
-        var data = await zab.GetDataAsync(At(id) + "/participants", false, cancellation).ConfigureAwait(false);
+        var data = await zab.Unordered.GetDataAsync(At(id) + "/participants", false, cancellation)
+            .ConfigureAwait(false);
         return Encoding.UTF8.GetString(data.Data!).Split('\n');
     }
 

@@ -133,13 +133,14 @@ public sealed class SubtreeImport
     {
         if (source.Type == ZnodeType.Ephemeral) return new(ImportAction.Skip, "ephemeral");
         var path = PathOf(source);
-        var data = await _client.CallAsync(new GetData(path), cancellationToken).ConfigureAwait(false);
+        var data = await _client.Unordered.CallAsync(new GetData(path), cancellationToken).ConfigureAwait(false);
         return data switch
         {
             ErrorReply { Error: ZabError.NoNode } => new(ImportAction.Create),
             ErrorReply { Error: ZabError.NoAuth } => new(ImportAction.Unreadable),
             _ => ImportDecision.ForExisting(
-                source, ZabClient.Expect<DataReply>(data, path), await _client.GetAclAsync(path, cancellationToken).ConfigureAwait(false), overwrite),
+                source, ZabClient.Expect<DataReply>(data, path),
+                await _client.Unordered.GetAclAsync(path, cancellationToken).ConfigureAwait(false), overwrite),
         };
     }
 
@@ -147,7 +148,8 @@ public sealed class SubtreeImport
     {
         for (var path = SubtreePaths.Parent(_root); path != "/"; path = SubtreePaths.Parent(path))
         {
-            if (await _client.CallAsync(new Exists(path), cancellationToken).ConfigureAwait(false) is not ErrorReply { Error: ZabError.NoNode }) return;
+            if (await _client.Unordered.CallAsync(new Exists(path), cancellationToken)
+                .ConfigureAwait(false) is not ErrorReply { Error: ZabError.NoNode }) return;
             _ancestors.Push(new(path, new ExportedZnode(path, [], Acl.Open, ZnodeType.Persistent), new(ImportAction.Create, "missing parent")));
         }
     }

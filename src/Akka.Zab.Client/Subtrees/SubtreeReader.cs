@@ -50,8 +50,8 @@ internal sealed class SubtreeReader(ZabClient client, string root)
         {
             if (names is null)
             {
-                var data = await client.GetDataAsync(path, false, cancellationToken).ConfigureAwait(false);
-                var acl = await client.GetAclAsync(path, cancellationToken).ConfigureAwait(false);
+                var data = await client.Unordered.GetDataAsync(path, false, cancellationToken).ConfigureAwait(false);
+                var acl = await client.Unordered.GetAclAsync(path, cancellationToken).ConfigureAwait(false);
                 var type = data.Stat.EphemeralOwner == 0 ? ZnodeType.Unknown : ZnodeType.Ephemeral;
                 result = result with { Znode = new ExportedZnode(path, data.Data, acl.Acl, type) };
                 if (data.Stat.ChildCount == 0) return result;

@@ -87,7 +87,9 @@ internal sealed class UndoApplier(ZabClient client, UndoPlan plan, IProgress<int
         await client.SyncAsync(cancellationToken).ConfigureAwait(false);
         foreach (var chunk in paths.Chunk(SubtreeExport.Window))
         {
-            var replies = await Task.WhenAll(chunk.Select(path => client.CallAsync(new Exists(path), cancellationToken))).ConfigureAwait(false);
+            var replies = await Task.WhenAll(
+                chunk.Select(path => client.Unordered.CallAsync(new Exists(path), cancellationToken)))
+                .ConfigureAwait(false);
             foreach (var (path, reply) in chunk.Zip(replies))
             {
                 // Creating children of a znode needs no permission to read it.

@@ -18,7 +18,8 @@ internal sealed class UndoReader(ZabClient client, UndoOptions options, Cancella
         var rows = await DiffAsync(path, options.Recursive, input, static _ => true).ConfigureAwait(false);
 
         // An empty plan would tell someone who mistyped the path that there is nothing to undo.
-        if (rows.Count == 0 && await client.CallAsync(new Exists(path), cancellationToken).ConfigureAwait(false) is ErrorReply { Error: ZabError.NoNode })
+        if (rows.Count == 0 && await client.Unordered.CallAsync(new Exists(path), cancellationToken)
+            .ConfigureAwait(false) is ErrorReply { Error: ZabError.NoNode })
             throw ZabException.For(ZabError.NoNode, path).Because($"The znode does not exist, and did not exist at zxid 0x{input.To.Zxid:x} either.");
         return input with { Differences = rows, Ancestors = rows.Count == 0 ? [] : await AncestorsAsync(path, input).ConfigureAwait(false) };
     }
@@ -124,7 +125,7 @@ internal sealed class UndoReader(ZabClient client, UndoOptions options, Cancella
         var rows = new List<ZnodeDifference>();
         foreach (var path in AncestorsOf(root))
         {
-            var reply = await client.CallAsync(new GetAcl(path), cancellationToken).ConfigureAwait(false);
+            var reply = await client.Unordered.CallAsync(new GetAcl(path), cancellationToken).ConfigureAwait(false);
             if (reply is ErrorReply { Error: ZabError.NoAuth }) break;
             var found = reply is ErrorReply { Error: ZabError.NoNode } ? null : ZabClient.Expect<AclReply>(reply, path);
             if (found?.Stat.CreatedZxid <= input.To.Zxid) break;
