@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Security;
 
 namespace Akka.Zab.Client;
@@ -8,7 +9,8 @@ public sealed record ZabClientOptions
     /// <summary>
     /// The requested session timeout, at least 1 ms; the server clamps it to its own bounds. Default 10 s. The client
     /// disconnects from a server that has answered no request sent within the last two thirds of the timeout, even if
-    /// the cause is a slow write. Writes in flight then fail with <see cref="ConnectionLossException"/>.
+    /// the cause is a slow write. While it holds a lock, it disconnects after a quarter of the timeout without an
+    /// answer, to keep the lock. Writes in flight then fail with <see cref="ConnectionLossException"/>.
     /// </summary>
     public TimeSpan SessionTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
@@ -23,7 +25,11 @@ public sealed record ZabClientOptions
     /// <summary>The total timeout for the first connection, across all servers. Default 30 s.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>How long one server has to answer before the next one is tried. Default 2 s.</summary>
+    /// <summary>
+    /// How long one server has to answer before the next one is tried. When the session or its locks would be lost
+    /// meanwhile, the first few attempts are shorter, down to a tenth of this. A name lookup that takes longer
+    /// continues, and serves a later attempt. Default 2 s.
+    /// </summary>
     public TimeSpan AttemptTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>
@@ -38,7 +44,10 @@ public sealed record ZabClientOptions
     /// </summary>
     public TimeSpan MaxRetryPause { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>Whether to try the servers in random order, which spreads clients across them. Default true.</summary>
+    /// <summary>
+    /// Whether to try the servers, and the addresses of each name, in random order, which spreads clients across them.
+    /// Default true.
+    /// </summary>
     public bool Shuffle { get; init; } = true;
 
     /// <summary>
@@ -100,6 +109,9 @@ public sealed record ZabClientOptions
     /// attempt. It runs on the session's thread, so it must not block or throw.
     /// </summary>
     internal Action<string>? OnUnreachable { get; init; }
+
+    /// <summary>Looks up a server's name for ZooKeeper's protocol; may block.</summary>
+    internal Func<string, IPAddress[]> Resolve { get; init; } = Dns.GetHostAddresses;
 
     /// <summary>The clock.</summary>
     internal TimeProvider Time { get; init; } = TimeProvider.System;

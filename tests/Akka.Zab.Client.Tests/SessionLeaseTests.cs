@@ -61,26 +61,39 @@ public class SessionLeaseTests
     }
 
     [Fact]
-    public void Who_holds_something_asks_six_times_in_a_timeout_and_one_question_at_a_time()
+    public void Who_holds_something_asks_ten_times_in_a_timeout_and_one_question_at_a_time()
     {
         _lease.Confirmed(_lease.Now, bySync: true);
         using var held = _lease.Hold(Lapsed, Sync);
         for (var i = 0; i < 10; i++)
         {
-            _time.Advance(Seconds(1.9));
+            _time.Advance(Seconds(1.1));
             Assert.False(_syncs.TryDequeue(out _));
             _time.Advance(Seconds(0.1));
             Assert.True(_syncs.TryDequeue(out var asked));
             _lease.Confirmed(_lease.Now, bySync: true);
             asked();
         }
-        _time.Advance(Seconds(2));
+        _time.Advance(Seconds(1.2));
         Assert.True(_syncs.TryDequeue(out _));
-        _time.Advance(Seconds(3.9));
+        _time.Advance(Seconds(4.7));
         Assert.Equal(0, _lapses);
         _time.Advance(Seconds(0.1));
         Assert.Equal(1, _lapses);
         Assert.False(_syncs.TryDequeue(out _));
+    }
+
+    [Fact]
+    public void A_sync_that_extends_nothing_is_not_repeated_at_once()
+    {
+        _lease.Confirmed(_lease.Now, bySync: true);
+        using var held = _lease.Hold(Lapsed, Sync);
+        _time.Advance(Seconds(1.2));
+        _syncs.Dequeue()();
+        _time.Advance(Seconds(1.1));
+        Assert.Empty(_syncs);
+        _time.Advance(Seconds(0.1));
+        Assert.Single(_syncs);
     }
 
     [Fact]

@@ -67,10 +67,74 @@ public sealed class WireReattachTests : TestKit.Xunit2.TestKit
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => connecting);
     }
 
+    [Fact]
+    public async Task The_next_address_of_a_name_is_tried_when_one_accepts_and_stays_silent()
+    {
+        var port = ((IPEndPoint)_listener.LocalEndpoint).Port;
+        // Without IPv6 the first address fails at once, and must be passed over as well.
+        using var frozen = TryListen(IPAddress.IPv6Loopback, port);
+        var connecting = ZabClient.ConnectAsync($"ensemble.test:{port}", new ZabClientOptions
+        {
+            Time = _time,
+            Resolve = static _ => [IPAddress.IPv6Loopback, IPAddress.Loopback],
+        });
+        var (silent, serving) = (frozen is null ? null : AcceptChosenAsync(frozen), AcceptChosenAsync(_listener));
+        // On a slow machine the second address may win the race of the first attempt.
+        using var stuck = await Task.WhenAny(silent ?? serving, serving) == silent ? await silent : null;
+        if (stuck is not null) _time.Advance(TimeSpan.FromSeconds(2));
+
+        using var connection = await serving;
+        await HandshakeAsync(connection);
+
+        Assert.Equal(77, (await connecting.WaitAsync(Patience)).SessionId);
+    }
+
+    [Fact]
+    public async Task A_lookup_that_outlasts_its_attempt_serves_a_later_one()
+    {
+        using var answers = new SemaphoreSlim(0);
+        var connecting = ZabClient.ConnectAsync(
+            $"server.test:{((IPEndPoint)_listener.LocalEndpoint).Port}",
+            new ZabClientOptions { Time = _time, Resolve = _ => answers.Wait(Patience) ? [IPAddress.Loopback] : [] });
+        for (var second = 0; second < 5; second++) _time.Advance(TimeSpan.FromSeconds(1));
+
+        answers.Release();
+        using var serving = await _listener.AcceptTcpClientAsync().WaitAsync(Patience);
+        await HandshakeAsync(serving);
+
+        Assert.Equal(77, (await connecting.WaitAsync(Patience)).SessionId);
+    }
+
     protected override void AfterAll()
     {
         _listener.Dispose();
         base.AfterAll();
+    }
+
+    private static TcpListener? TryListen(IPAddress address, int port)
+    {
+        try
+        {
+            var listener = new TcpListener(address, port);
+            listener.Start();
+            return listener;
+        }
+        catch (SocketException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Accepts the first connection on which the client sends something; it closes the others.</summary>
+    private static async Task<TcpClient> AcceptChosenAsync(TcpListener listener)
+    {
+        while (true)
+        {
+            var connection = await listener.AcceptTcpClientAsync().WaitAsync(Patience);
+            if (await connection.Client.ReceiveAsync(new byte[1], SocketFlags.Peek).WaitAsync(Patience) > 0)
+                return connection;
+            connection.Dispose();
+        }
     }
 
     // Time passes only here: without the pauses no second attempt is made.

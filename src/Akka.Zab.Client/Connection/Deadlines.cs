@@ -15,6 +15,9 @@ internal enum SessionTimer
     /// <summary>A ping, or the answer to one, is due.</summary>
     Heartbeat,
 
+    /// <summary>A client that holds a lock checks whether its server still answers.</summary>
+    Stall,
+
     /// <summary>A read-only client looks for a server that has a leader.</summary>
     Probe,
 }
@@ -42,12 +45,15 @@ internal sealed class Deadlines(TimeProvider time, Action<TimeSpan> wakeAfter)
     public bool IsRunning(SessionTimer timer) => _due[(int)timer] is not null;
 
     /// <summary>Stops and returns a timer that is due. If there is none, requests the next wake-up and returns null.</summary>
-    public SessionTimer? TakeDue()
+    /// <param name="late">How long ago the timer was due.</param>
+    public SessionTimer? TakeDue(out TimeSpan late)
     {
         var now = time.GetTimestamp();
+        late = TimeSpan.Zero;
         for (var timer = 0; timer < _due.Length; timer++)
         {
-            if (!(_due[timer] <= now)) continue;
+            if (_due[timer] is not { } due || due > now) continue;
+            late = time.GetElapsedTime(due, now);
             _due[timer] = null;
             return (SessionTimer)timer;
         }

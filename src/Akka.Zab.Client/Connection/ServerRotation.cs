@@ -21,6 +21,9 @@ internal sealed class ServerRotation
     /// <summary>How many there are.</summary>
     public int Count => _servers.Length;
 
+    /// <summary>The servers, in the order in which they are tried.</summary>
+    public IReadOnlyList<string> All => _servers;
+
     /// <summary>The server that was tried last.</summary>
     public string Last => _servers[LastIndex];
 

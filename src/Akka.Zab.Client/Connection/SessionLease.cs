@@ -7,9 +7,9 @@ namespace Akka.Zab.Client;
 /// so a process that resumes late finds its lease expired.
 /// </summary>
 /// <remarks>
-/// Thread-safe, and independent of the thread pool. The leader hears of a session from its server twice in a tick, so its
-/// timeout may start somewhat before the request was sent: a third of the timeout, or half of it for a sync, certainly
-/// remains with timeouts of three ticks and more. While something is held, a sync is sent when only a third is left.
+/// Thread-safe, and independent of the thread pool. A write extends the lease to a third of the timeout, and a sync to
+/// half of it, as far as the <see cref="RenewalEvidence"/> allows. While something is held, a sync is sent when only
+/// two fifths are left: the <see cref="StallDetector"/> waits for a quarter, and the rest is for another server.
 /// </remarks>
 /// <param name="time">The clock.</param>
 internal sealed class SessionLease(TimeProvider time)
@@ -19,6 +19,7 @@ internal sealed class SessionLease(TimeProvider time)
     private ITimer? _timer;
     private long _third;
     private long _until = long.MinValue;
+    private long _askedAt = long.MinValue;
     private bool _asking;
     private bool _over;
 
@@ -29,6 +30,9 @@ internal sealed class SessionLease(TimeProvider time)
     /// Whether they certainly keep it for long enough to ask the leader again meanwhile: for a sixth of the timeout.
     /// </summary>
     public bool IsCertainToLast => Now + (Volatile.Read(ref _third) / 2) < Volatile.Read(ref _until);
+
+    /// <summary>True if something is held, which would be lost with the lease.</summary>
+    public bool HasHolders => _holders.Count > 0;
 
     /// <summary>True once the session is over or being closed, which can be before its state says so.</summary>
     public bool HasEnded => Volatile.Read(ref _over);
@@ -42,6 +46,9 @@ internal sealed class SessionLease(TimeProvider time)
     /// <summary>The clock's reading, to be noted when something is sent.</summary>
     public long Now => time.GetTimestamp();
 
+    // A sync that has failed, or has not extended the lease, is repeated at the usual interval.
+    private long NextSync => Math.Max(_until - (_third * 6 / 5), _askedAt + (_third * 3 / 10));
+
     /// <summary>The session has this timeout from now on.</summary>
     public void Agreed(TimeSpan sessionTimeout)
     {
@@ -51,14 +58,18 @@ internal sealed class SessionLease(TimeProvider time)
     /// <summary>The leader has answered something.</summary>
     /// <param name="sentAt">When it was sent.</param>
     /// <param name="bySync">Whether it was a sync, with which it also notes that the session lives.</param>
-    public void Confirmed(long sentAt, bool bySync)
+    /// <param name="limit">
+    /// The latest end of the lease. A limit that leaves less than a third extends nothing, because such a lease could
+    /// not be renewed in time.
+    /// </param>
+    public void Confirmed(long sentAt, bool bySync, long limit = long.MaxValue)
     {
-        var until = sentAt + (bySync ? _third * 3 / 2 : _third);
+        var until = Math.Min(sentAt + (bySync ? _third * 3 / 2 : _third), limit);
         lock (_lock)
         {
             // What was lost meanwhile stays lost.
             if (!IsCertain) Lapse();
-            if (until > _until && !_over) Volatile.Write(ref _until, until);
+            if (until > _until && until >= sentAt + _third && !_over) Volatile.Write(ref _until, until);
         }
     }
 
@@ -99,9 +110,9 @@ internal sealed class SessionLease(TimeProvider time)
         {
             if (!IsCertain) Lapse();
             if (_holders.Count == 0) return;
-            if (!_asking && Now >= _until - _third)
+            if (!_asking && Now >= NextSync)
             {
-                _asking = true;
+                (_asking, _askedAt) = (true, Now);
                 sync = _holders.First!.Value.Sync;
             }
             Arm();
@@ -120,7 +131,7 @@ internal sealed class SessionLease(TimeProvider time)
 
     private void Arm()
     {
-        var next = _asking ? _until : _until - _third;
+        var next = _asking ? _until : Math.Min(_until, NextSync);
         _timer ??= ClientThreads.CreateTimer(time, Look);
         _timer.Change(TimerDelay.Until(next, time), Timeout.InfiniteTimeSpan);
     }

@@ -19,12 +19,16 @@ internal sealed class SessionMachine
     private readonly RequestPipeline _pipeline;
     private readonly ReconnectPolicy _reconnects;
     private readonly Deadlines _deadlines;
+    private readonly StallDetector _stalls;
     private readonly ConnectionSetup _setup = new();
 
     // The session that was granted last; its id is 0 while there is none to reattach.
     private SessionGrant _session;
     private Attachment? _attached;
+    private Attachment? _previous;
+    private long? _searchingSince;
     private long _lastZxid;
+    private TimeSpan _attemptTimeout;
     private bool _isClosing;
 
     public SessionMachine(ISessionEnvironment environment, ClientContext context)
@@ -35,6 +39,7 @@ internal sealed class SessionMachine
         _pipeline = new RequestPipeline(_options, _chroot, _telemetry);
         _reconnects = new ReconnectPolicy(_options, environment.ServerCount);
         _deadlines = new Deadlines(_options.Time, environment.WakeAfter);
+        _stalls = new StallDetector(_options.Time);
         var timeoutMs = (int)Math.Clamp(_options.SessionTimeout.TotalMilliseconds, 1, int.MaxValue);
         _session = new SessionGrant(0, [], timeoutMs, IsReadOnly: false, 0);
     }
@@ -42,6 +47,10 @@ internal sealed class SessionMachine
     private bool IsOver => _hub.State is ConnectionState.Expired or ConnectionState.Closed;
 
     private bool IsSearching => _attached is null && !IsOver;
+
+    private TimeSpan SessionTimeout => TimeSpan.FromMilliseconds(_session.TimeoutMs);
+
+    private long Now => _options.Time.GetTimestamp();
 
     public void Start()
     {
@@ -94,18 +103,24 @@ internal sealed class SessionMachine
     }
 
     /// <summary>Records that part of a long message has arrived on the current connection.</summary>
-    public void OnHeard() => _attached?.Heartbeat.Heard();
+    public void OnHeard()
+    {
+        _attached?.Heartbeat.Heard();
+        _stalls.Heard(Now);
+    }
 
     /// <summary>Handles replies and watch events of the current connection.</summary>
     public void OnOutputs(ReadOnlySpan<ClientOutput> outputs)
     {
         if (_attached is not { } attached) return;
+        var now = Now;
         attached.Heartbeat.Heard();
+        _stalls.Heard(now);
         foreach (var output in outputs)
         {
             if (output.Zxid > _lastZxid) _hub.LastZxid = _lastZxid = output.Zxid;
             if (output.Content is WatchEvent fired) OnEvent(fired);
-            else if (output.Content is Reply reply) OnReply(attached, output.Xid, reply);
+            else if (output.Content is Reply reply) OnReply(attached, output.Xid, reply, now);
             if (_attached != attached) return;
         }
         Send();
@@ -122,7 +137,7 @@ internal sealed class SessionMachine
 
     public void OnTimer()
     {
-        while (_deadlines.TakeDue() is { } timer)
+        while (_deadlines.TakeDue(out var late) is { } timer)
         {
             switch (timer)
             {
@@ -130,17 +145,22 @@ internal sealed class SessionMachine
                     End(ConnectionState.Expired, ErrorDetails.ExpiredLocally(_session.TimeoutMs, _environment.Servers));
                     break;
                 case SessionTimer.Attempt:
-                    AttemptFailed($"no answer within {_options.AttemptTimeout.TotalSeconds:0.###} s");
+                    _reconnects.TimedOut();
+                    AttemptFailed($"no answer within {_attemptTimeout.TotalSeconds:0.###} s");
                     AskNextServer();
                     break;
                 case SessionTimer.Retry:
                     AskNextServer();
                     break;
                 case SessionTimer.Heartbeat:
-                    OnHeartbeat(_attached!);
+                    OnHeartbeat(_attached!, late);
+                    break;
+                case SessionTimer.Stall:
+                    CheckForStall(_attached!, late);
                     break;
                 case SessionTimer.Probe:
                     _deadlines.Start(SessionTimer.Probe, _options.AttemptTimeout);
+                    _searchingSince ??= Now;
                     _environment.Ask(new Connect(0, [], _session.TimeoutMs, _lastZxid));
                     break;
             }
@@ -169,9 +189,20 @@ internal sealed class SessionMachine
     private void AskNextServer()
     {
         _deadlines.Cancel(SessionTimer.Retry);
-        _deadlines.Start(SessionTimer.Attempt, _options.AttemptTimeout);
+        _searchingSince ??= Now;
+        _attemptTimeout = _reconnects.AttemptTimeout(TimeToReconnect(), _previous?.RoundTrip ?? TimeSpan.Zero);
+        _deadlines.Start(SessionTimer.Attempt, _attemptTimeout);
         _environment.Ask(
             new Connect(_session.SessionId, _session.Secret, _session.TimeoutMs, _lastZxid) { ReadOnlyAllowed = _options.AllowReadOnly });
+    }
+
+    /// <summary>The time until holds are lost or, without any, until the servers may expire the session.</summary>
+    private TimeSpan TimeToReconnect()
+    {
+        if (_previous is null || _session.SessionId == 0) return TimeSpan.Zero;
+        return _hub.Lease.HasHolders
+            ? _options.Time.GetElapsedTime(Now, _hub.Lease.Until)
+            : SessionTimeout - _options.Time.GetElapsedTime(_previous.Renewals.LastSentAt);
     }
 
     private void AttemptFailed(string why)
@@ -184,6 +215,8 @@ internal sealed class SessionMachine
     private void RetryAfter(TimeSpan pause)
     {
         _deadlines.Cancel(SessionTimer.Attempt);
+        // The backoff must not use up a lease, which ends within half of the timeout anyway.
+        if (_hub.Lease.HasHolders && pause > SessionTimeout / 40) pause = SessionTimeout / 40;
         _deadlines.Start(SessionTimer.Retry, pause);
     }
 
@@ -191,9 +224,13 @@ internal sealed class SessionMachine
     {
         _environment.StopAsking();
         _session = grant;
-        _attached = new Attachment(connection, new Heartbeat(_options.Time, grant.TimeoutMs));
+        var timeout = (long)(SessionTimeout.TotalSeconds * _options.Time.TimestampFrequency);
+        var renewals = new RenewalEvidence(timeout, grant.AskedAt ?? _searchingSince ?? Now, grant.IsRenewedBySync);
+        _attached = new Attachment(connection, new Heartbeat(_options.Time, grant.TimeoutMs), renewals, Now);
+        (_previous, _searchingSince) = (null, null);
+        _stalls.Attached(SessionTimeout);
         _hub.SessionId = grant.SessionId;
-        _hub.Lease.Agreed(TimeSpan.FromMilliseconds(grant.TimeoutMs));
+        _hub.Lease.Agreed(SessionTimeout);
         _setup.Attached(_lastZxid);
         _deadlines.Cancel(SessionTimer.Attempt);
         _deadlines.Cancel(SessionTimer.Retry);
@@ -261,6 +298,8 @@ internal sealed class SessionMachine
         if (_attached is not { } attached) return;
         if (attached.Login is null) _pipeline.SendWaiting(attached.Connection);
         attached.Connection.Flush();
+        if (_hub.Lease.HasHolders && !_deadlines.IsRunning(SessionTimer.Stall) && _pipeline.TryPeek(out _))
+            _deadlines.Start(SessionTimer.Stall, _stalls.Limit);
     }
 
     private void OnEvent(WatchEvent fired)
@@ -270,7 +309,7 @@ internal sealed class SessionMachine
         _hub.Fired(_chroot?.OutOf(fired) ?? fired);
     }
 
-    private void OnReply(Attachment attached, int xid, Reply reply)
+    private void OnReply(Attachment attached, int xid, Reply reply, long now)
     {
         if (!_pipeline.TryTake(xid, out var answered))
         {
@@ -278,6 +317,7 @@ internal sealed class SessionMachine
             return;
         }
         var (_, request, call, sentAt, _) = answered;
+        _stalls.Answered(answered, now);
         if (request is SaslLogin)
         {
             OnLogin(attached, reply);
@@ -285,25 +325,48 @@ internal sealed class SessionMachine
         }
         if (call is not null || request is Ping) _reconnects.Answered();
         _setup.Answered(request, reply);
+        attached.AddRoundTrip(_options.Time.GetElapsedTime(sentAt, now));
+        // ZooKeeper does not count credentials as a heartbeat.
+        if (request is not AddAuth) attached.Renewals.Answered(sentAt, now);
         if (call is null) return;
         attached.Heartbeat.Answered(sentAt);
         if (request is WriteRequest && reply is not (ErrorReply or MultiReply { Error: not ZabError.Ok }))
-            _hub.Lease.Confirmed(sentAt, reply is SyncReply);
+        {
+            var isSync = reply is SyncReply;
+            _hub.Lease.Confirmed(sentAt, isSync, attached.Renewals.Confirmed(sentAt, now, isSync));
+        }
         call.Complete(ErrorDetails.Explain(request, _chroot?.OutOf(reply) ?? reply, attached.Connection.RequestLimit));
     }
 
-    private void OnHeartbeat(Attachment attached)
+    private void OnHeartbeat(Attachment attached, TimeSpan late)
     {
         var (action, next) = attached.Heartbeat.Tick();
         if (action == HeartbeatAction.GiveUp)
         {
-            Lose("the server is silent", silentFor: attached.Heartbeat.Interval);
+            if (attached.Heartbeat.ExtensionAfter(late) is { } extension)
+                _deadlines.Start(SessionTimer.Heartbeat, extension);
+            else
+                Lose("the server is silent", silentFor: attached.Heartbeat.Interval);
             return;
         }
         _deadlines.Start(SessionTimer.Heartbeat, next);
         if (action != HeartbeatAction.Ping || attached.Login is not null) return;
         _pipeline.SendOwn(attached.Connection, new Ping());
         Send();
+    }
+
+    private void CheckForStall(Attachment attached, TimeSpan late)
+    {
+        if (!_hub.Lease.HasHolders || !_pipeline.TryPeek(out var oldest)) return;
+        var left = _stalls.TimeLeft(oldest);
+        if ((left > TimeSpan.Zero ? left : attached.Heartbeat.ExtensionAfter(late)) is { } wait)
+        {
+            _deadlines.Start(SessionTimer.Stall, wait);
+            return;
+        }
+        _stalls.CutOff(oldest);
+        // The silence does not count towards the expiry, or leaving early would end the session sooner than staying.
+        Lose("the server is silent, and a lock is held");
     }
 
     /// <param name="why">Why the connection is lost.</param>
@@ -314,7 +377,7 @@ internal sealed class SessionMachine
         var wasLoggingIn = _attached!.Login is not null;
         Detach();
         if (_options.ExpireSessionLocally && _hub.FirstConnection.Task.IsCompleted && !_deadlines.IsRunning(SessionTimer.Expiry))
-            _deadlines.Start(SessionTimer.Expiry, TimeSpan.FromMilliseconds(_session.TimeoutMs) - silentFor);
+            _deadlines.Start(SessionTimer.Expiry, SessionTimeout - silentFor);
         var pause = wasLoggingIn
             ? _reconnects.AfterFailedAttempt(_session.TimeoutMs)
             : _reconnects.AfterLostConnection(_session.TimeoutMs);
@@ -326,8 +389,10 @@ internal sealed class SessionMachine
     private void Detach()
     {
         var connection = _attached!.Connection;
-        _attached = null;
+        if (_options.Time.GetElapsedTime(_attached.Since) >= _stalls.Limit) _reconnects.Lasted();
+        (_previous, _attached) = (_attached, null);
         _deadlines.Cancel(SessionTimer.Heartbeat);
+        _deadlines.Cancel(SessionTimer.Stall);
         _deadlines.Cancel(SessionTimer.Probe);
         connection.Detach();
         // A read-only session is local to its server and owns nothing, so it is not reattached.
@@ -361,17 +426,6 @@ internal sealed class SessionMachine
         if (_hub.State == state) return;
         _telemetry.Entered(state);
         _hub.Changed(state, why);
-    }
-
-    /// <summary>The state of one connection.</summary>
-    private sealed class Attachment(IServerConnection connection, Heartbeat heartbeat)
-    {
-        public IServerConnection Connection => connection;
-
-        public Heartbeat Heartbeat => heartbeat;
-
-        /// <summary>The SASL login while it is in progress; calls wait meanwhile.</summary>
-        public DigestMd5Client? Login { get; set; }
     }
 }
 

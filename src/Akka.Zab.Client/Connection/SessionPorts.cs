@@ -10,7 +10,14 @@ namespace Akka.Zab.Client;
 /// <param name="TimeoutMs">The negotiated session timeout, in milliseconds.</param>
 /// <param name="IsReadOnly">True if the server has no leader.</param>
 /// <param name="LastZxidSeen">The zxid in the request that this answers; the server has at least that.</param>
-internal sealed record SessionGrant(long SessionId, byte[] Secret, int TimeoutMs, bool IsReadOnly, long LastZxidSeen);
+internal sealed record SessionGrant(long SessionId, byte[] Secret, int TimeoutMs, bool IsReadOnly, long LastZxidSeen)
+{
+    /// <summary>When the request was made, by the client's clock; null if this may answer an earlier attempt.</summary>
+    public long? AskedAt { get; init; }
+
+    /// <summary>False for Apache ZooKeeper, whose leader does not renew a session for a follower's sync.</summary>
+    public bool IsRenewedBySync { get; init; } = true;
+}
 
 /// <summary>A connection on which a server has granted a session. No member blocks or calls the machine.</summary>
 internal interface IServerConnection

@@ -42,7 +42,7 @@ public class Hold : ILead
 
     /// <summary>
     /// Cancelled when the hold is lost: the session has ended, the znode has been deleted, or the leader has answered
-    /// no request sent within the last half of the session timeout (a holder sends six heartbeats per timeout). Unless
+    /// no request sent within the last half of the session timeout (a holder sends ten heartbeats per timeout). Unless
     /// this process is paused, that happens before another client can acquire it. Disposal does not cancel it.
     /// Callbacks run on a dedicated thread, so they do not depend on the thread pool.
     /// </summary>
@@ -116,7 +116,12 @@ public class Hold : ILead
     internal static async Task EnsureAliveAsync(ZabClient zab, CancellationToken cancellation)
     {
         if (!zab.Hub.Lease.IsCertainToLast) await zab.SyncAsync(cancellation).ConfigureAwait(false);
-        while (!zab.Hub.Lease.IsCertain) await zab.SyncAsync(cancellation).ConfigureAwait(false);
+        for (var pause = TimeSpan.Zero; !zab.Hub.Lease.IsCertain; pause = zab.Hub.Lease.SessionTimeout / 50)
+        {
+            // After a gap, Apache ZooKeeper renews the session only with the follower's next report.
+            await Task.Delay(pause, zab.Hub.Time, cancellation).ConfigureAwait(false);
+            await zab.SyncAsync(cancellation).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Watches the znode from the session's thread. Unlike Exists, GetData leaves no watch on a missing znode.</summary>

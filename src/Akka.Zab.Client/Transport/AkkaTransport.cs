@@ -31,8 +31,8 @@ internal sealed class AkkaTransport(ActorSystem system, ServerRotation servers, 
             ? inside
             : provider.ResolveActorRef($"{server}/user/zab/clients");
 
-    public override void GiveUp(IActorContext client, IActorRef asked)
+    public override void GiveUp(IActorContext client)
     {
-        if (client.Child(asked.Path.Name).Equals(asked)) client.Stop(asked);
+        foreach (var probe in client.GetChildren()) client.Stop(probe);
     }
 }

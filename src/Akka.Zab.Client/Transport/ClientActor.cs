@@ -55,7 +55,6 @@ internal sealed class ClientActor : UntypedActor, ISessionEnvironment
     {
         // Akka.Remote gates a process that was unreachable a moment ago; the request is then a dead letter.
         if (_asked is null) Context.System.EventStream.Subscribe(Self, typeof(DeadLetter));
-        else _transport.GiveUp(Context, _asked);
         _asked = _transport.NextServer(Context);
         _asked.Tell(connect with { NewestVersion = ClientVersion.Newest, Frame = FrameSize.Of(Context.System) }, Self);
     }
@@ -63,7 +62,7 @@ internal sealed class ClientActor : UntypedActor, ISessionEnvironment
     void ISessionEnvironment.StopAsking()
     {
         if (_asked is null) return;
-        _transport.GiveUp(Context, _asked);
+        _transport.GiveUp(Context);
         _asked = null;
         Context.System.EventStream.Unsubscribe(Self, typeof(DeadLetter));
     }

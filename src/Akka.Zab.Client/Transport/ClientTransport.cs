@@ -27,10 +27,9 @@ internal abstract class ClientTransport(ClientTelemetry telemetry)
     /// <param name="client">The context of the client's actor.</param>
     public abstract IActorRef NextServer(IActorContext client);
 
-    /// <summary>Gives up an attempt.</summary>
+    /// <summary>Gives up all attempts. Until then an earlier one may still succeed, as after a slow lookup.</summary>
     /// <param name="client">The context of the client's actor.</param>
-    /// <param name="asked">What <see cref="NextServer"/> returned.</param>
-    public virtual void GiveUp(IActorContext client, IActorRef asked)
+    public virtual void GiveUp(IActorContext client)
     {
     }
 }

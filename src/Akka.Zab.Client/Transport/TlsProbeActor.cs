@@ -10,8 +10,11 @@ namespace Akka.Zab.Client.Transport;
 /// </summary>
 internal sealed class TlsProbeActor(IActorRef server, TlsProbe probe) : UntypedActor
 {
+    // Outlasts the lookup of a name whose first two name servers are down.
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(15);
+
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly CancellationTokenSource _stopped = new();
+    private readonly CancellationTokenSource _stopped = new(ProbeTimeout);
 
     /// <summary>Returns a function that puts a probe in front of a server, or returns the server itself if it needs none.</summary>
     public static Func<IActorContext, IActorRef, IActorRef> For(ActorSystem system) => TlsProbe.For(system) is { } probe

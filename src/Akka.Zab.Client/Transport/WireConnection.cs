@@ -13,7 +13,9 @@ namespace Akka.Zab.Client.Transport;
 /// The frame buffer belongs to the reader, and the bytes being written to the holder of the write lock. All other state is used
 /// within <see cref="WireHost.Run"/>.
 /// </remarks>
-internal sealed class WireConnection(WireHost host, DnsEndPoint server, Connect connect, ZabClientOptions options) : IServerConnection
+internal sealed class WireConnection(
+    WireHost host, DnsEndPoint server, HostAddresses addresses, Connect connect, ZabClientOptions options)
+    : IServerConnection
 {
     // Calls wait in the machine while this much is unwritten, so that a ping does not queue up behind all of them.
     private const int MaxUnwritten = 1 << 20;
@@ -26,6 +28,7 @@ internal sealed class WireConnection(WireHost host, DnsEndPoint server, Connect 
     private readonly FrameBuffer _frames = new(options.MaxFrame);
     private readonly ManualResetEventSlim _hasWork = new(initialState: false, spinCount: 0);
     private readonly List<ClientOutput> _outputs = [];
+    private readonly long _askedAt = options.Time.GetTimestamp();
     private ArrayBufferWriter<byte> _unwritten = new();
     private ArrayBufferWriter<byte> _writing = new();
     private WireCodec? _codec;
@@ -76,7 +79,7 @@ internal sealed class WireConnection(WireHost host, DnsEndPoint server, Connect 
     {
         try
         {
-            var stream = _stream = _socket.Connect(server, options.Tls);
+            var stream = _stream = _socket.Connect(server, addresses, options.Tls);
             var handshake = new ArrayBufferWriter<byte>();
             WireRequests.Handshake(handshake, connect);
             stream.Write(handshake.WrittenSpan);
@@ -186,7 +189,9 @@ internal sealed class WireConnection(WireHost host, DnsEndPoint server, Connect 
             return true;
         }
         _codec = new WireCodec(answer.HasExtensions, answer.RequestLimit);
-        host.Offer(new SessionGrant(answer.SessionId, answer.Secret, answer.TimeoutMs, answer.IsReadOnly, connect.LastZxidSeen), this);
+        var grant = new SessionGrant(
+            answer.SessionId, answer.Secret, answer.TimeoutMs, answer.IsReadOnly, connect.LastZxidSeen);
+        host.Offer(grant with { AskedAt = _askedAt, IsRenewedBySync = answer.HasExtensions }, this);
         return true;
     }
 

@@ -14,6 +14,7 @@ internal sealed class WireHost : ISessionHost, ISessionEnvironment
     private readonly Action<bool, string>? _log;
     private readonly SessionMachine _machine;
     private readonly ITimer _timer;
+    private readonly Dictionary<string, HostAddresses> _addresses = new(StringComparer.Ordinal);
     private WireConnection? _attempt;
     private volatile WireConnection? _attached;
 
@@ -25,6 +26,13 @@ internal sealed class WireHost : ISessionHost, ISessionEnvironment
         (_servers, _options, _log) = (servers, context.Options, log);
         _machine = new SessionMachine(this, context);
         _timer = ClientThreads.CreateTimer(_options.Time, () => Run(static machine => machine.OnTimer()));
+        foreach (var server in servers.All)
+        {
+            var host = ConnectString.ParseServer(server).Host;
+            var addresses = new HostAddresses(host, _options.Shuffle, _options.Resolve);
+            // A failover must not wait for a name server, which may have failed with the same machine.
+            if (_addresses.TryAdd(server, addresses)) addresses.Prefetch();
+        }
     }
 
     ServerRotation ISessionEnvironment.Servers => _servers;
@@ -82,7 +90,8 @@ internal sealed class WireHost : ISessionHost, ISessionEnvironment
     void ISessionEnvironment.Ask(Connect connect)
     {
         _attempt?.Detach();
-        _attempt = new WireConnection(this, ConnectString.ParseServer(_servers.Next()), connect, _options);
+        var server = _servers.Next();
+        _attempt = new WireConnection(this, ConnectString.ParseServer(server), _addresses[server], connect, _options);
         _attempt.Start();
     }
 

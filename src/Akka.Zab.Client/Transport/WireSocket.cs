@@ -8,65 +8,106 @@ namespace Akka.Zab.Client.Transport;
 /// <summary>A blocking TCP or TLS connection. Disposal from another thread ends whatever waits on it.</summary>
 internal sealed class WireSocket : IDisposable
 {
-    private readonly Lock _lock = new();
-    private Socket? _socket;
+    // An address that drops packets delays the next one by this much, as in Happy Eyeballs (RFC 8305).
+    private static readonly TimeSpan Stagger = TimeSpan.FromMilliseconds(100);
+
+    private readonly object _sync = new();
+    private readonly List<Socket> _sockets = [];
+    private (Socket Socket, IPAddress Address)? _connected;
+    private Exception? _failure;
+    private int _connecting;
     private bool _isDisposed;
 
     /// <summary>Connects to the first address of a server that accepts, and does the TLS handshake if there are options.</summary>
     /// <exception cref="SocketException">The name is unknown, or no address accepts.</exception>
     /// <exception cref="ObjectDisposedException">The attempt was given up.</exception>
-    public Stream Connect(DnsEndPoint server, SslClientAuthenticationOptions? tls)
+    public Stream Connect(DnsEndPoint server, HostAddresses addresses, SslClientAuthenticationOptions? tls)
     {
-        var addresses = IPAddress.TryParse(server.Host, out var literal) ? [literal] : Dns.GetHostAddresses(server.Host);
-        for (var i = 0; i < addresses.Length; i++)
-        {
-            try
-            {
-                var socket = Replace(addresses[i].AddressFamily);
-                socket.Connect(addresses[i], server.Port);
-                var stream = new NetworkStream(socket, ownsSocket: false);
-                return tls is null ? stream : Encrypt(stream, server, tls);
-            }
-            catch (SocketException) when (i + 1 < addresses.Length)
-            {
-                // The name has another address.
-            }
-        }
-        throw new SocketException((int)SocketError.HostNotFound);
+        var stream = new NetworkStream(ConnectToAny(addresses, server.Port), ownsSocket: false);
+        return tls is null ? stream : Encrypt(stream, server, tls);
     }
 
     public void Dispose()
     {
-        lock (_lock)
+        lock (_sync)
         {
             _isDisposed = true;
-            Close();
+            CloseAllBut(null);
+            Monitor.PulseAll(_sync);
         }
     }
 
-    private Socket Replace(AddressFamily family)
+    private Socket ConnectToAny(HostAddresses addresses, int port)
     {
-        lock (_lock)
+        var candidates = addresses.Resolve();
+        lock (_sync)
         {
+            foreach (var address in candidates.TakeWhile(_ => _connected is null && !_isDisposed))
+            {
+                addresses.Tried(address);
+                new Thread(() => TryConnect(address, port)) { IsBackground = true, Name = "zab-client-connect" }
+                    .UnsafeStart();
+                _connecting++;
+                Monitor.Wait(_sync, Stagger);
+            }
+            while (_connected is null && _connecting > 0 && !_isDisposed) Monitor.Wait(_sync);
             ObjectDisposedException.ThrowIf(_isDisposed, this);
-            Close();
-            return _socket = new Socket(family, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+            var (socket, winner) = _connected ?? throw _failure!;
+            CloseAllBut(socket);
+            // A frozen server still accepts connections, so the next attempt must begin elsewhere.
+            addresses.Tried(winner);
+            return socket;
         }
     }
 
-    private void Close()
+    private void TryConnect(IPAddress address, int port)
     {
         try
         {
-            // Without it, closing a socket on which a thread waits resets the connection.
-            if (_socket is { Connected: true }) _socket.Shutdown(SocketShutdown.Both);
+            if (Open(address.AddressFamily) is not { } socket) return;
+            socket.Connect(address, port);
+            lock (_sync) _connected ??= (socket, address);
         }
-        catch (SocketException)
+        catch (Exception e)
         {
-            // The peer has reset it already.
+            lock (_sync) _failure = e;
         }
-        _socket?.Dispose();
-        _socket = null;
+        finally
+        {
+            lock (_sync)
+            {
+                _connecting--;
+                Monitor.PulseAll(_sync);
+            }
+        }
+    }
+
+    private Socket? Open(AddressFamily family)
+    {
+        lock (_sync)
+        {
+            if (_isDisposed || _connected is not null) return null;
+            _sockets.Add(new Socket(family, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true });
+            return _sockets[^1];
+        }
+    }
+
+    private void CloseAllBut(Socket? kept)
+    {
+        foreach (var socket in _sockets.Where(socket => socket != kept))
+        {
+            try
+            {
+                // Without it, closing a socket on which a thread waits resets the connection.
+                if (socket.Connected) socket.Shutdown(SocketShutdown.Both);
+            }
+            catch (SocketException)
+            {
+                // The peer has reset it already.
+            }
+            socket.Dispose();
+        }
+        _sockets.RemoveAll(socket => socket != kept);
     }
 
     private static SslStream Encrypt(Stream stream, DnsEndPoint server, SslClientAuthenticationOptions tls)

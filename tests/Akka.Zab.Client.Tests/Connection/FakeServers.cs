@@ -48,18 +48,45 @@ internal sealed class FakeServers : ISessionEnvironment
 
     public void Stop() => IsStopped = true;
 
-    public FakeConnection Accept(int? requestLimit = null)
+    /// <summary>Moves the clock at once, so that timers fire late, as after a pause of the process.</summary>
+    public void Pause(int ms) => _time.Advance(TimeSpan.FromMilliseconds(ms));
+
+    /// <summary>Lets time pass while the server answers every ping and sync at once.</summary>
+    public void Serve(FakeConnection connection, int ms)
+    {
+        for (var i = 0; i <= ms; i++)
+        {
+            if (i > 0) Advance(1);
+            while (connection.Answered < connection.Sent.Count)
+            {
+                var request = connection.Sent[connection.Answered++];
+                Answer(request, request.Operation is Sync ? new SyncReply("/") : DoneReply.Instance);
+            }
+        }
+    }
+
+    /// <summary>Holds something as a lock does, and returns a task that completes at its loss.</summary>
+    public Task Hold()
+    {
+        var lost = new TaskCompletionSource();
+        Hub.Lease.Hold(lost.SetResult, done => Send(new InlineCall(new Sync("/"), _ => done())));
+        return lost.Task;
+    }
+
+    public FakeConnection Accept(int? requestLimit = null, int timeoutMs = 9000, bool isZooKeeper = false)
     {
         var connection = new FakeConnection { RequestLimit = requestLimit };
-        Machine.OnGranted(new SessionGrant(7, [1], 9000, IsReadOnly: false, long.MaxValue), connection);
+        var grant = new SessionGrant(7, [1], timeoutMs, IsReadOnly: false, long.MaxValue);
+        Machine.OnGranted(grant with { IsRenewedBySync = !isZooKeeper }, connection);
         return connection;
     }
 
     public void Disconnect() => Machine.OnDisconnected(DisconnectReason.NotServing, "it closed the connection");
 
-    public Task<Reply> Call(Request request)
+    public Task<Reply> Call(Request request) => Send(new ClientCall(request));
+
+    public Task<Reply> Send(ClientCall call)
     {
-        var call = new ClientCall(request);
         if (_context.Calls.Add(call)) Machine.OnCalls();
         return call.Task;
     }
@@ -77,6 +104,9 @@ internal sealed class FakeConnection : IServerConnection
 {
     public List<NumberedRequest> Sent { get; } = [];
 
+    /// <summary>How many requests <see cref="FakeServers.Serve"/> has answered.</summary>
+    public int Answered { get; set; }
+
     public int? RequestLimit { get; init; }
 
     public bool IsDetached { get; private set; }
@@ -86,7 +116,7 @@ internal sealed class FakeConnection : IServerConnection
     public ErrorReply? TryAdd(NumberedRequest request, out long bytes)
     {
         var path = RequestValidation.PathOf(request.Operation);
-        bytes = path?.Length ?? 0;
+        bytes = (path?.Length ?? 0) + ((request.Operation as SetData)?.Data?.Length ?? 0);
         if (path == "/unencodable") return new ErrorReply(ZabError.MarshallingError);
         Sent.Add(request);
         return null;
