@@ -35,6 +35,8 @@ internal static class CoverageGoals
         (typeof(Inform), [Role.Observing]),
         (typeof(PeerPing), [Role.Following, Role.Observing, Role.Looking]),
         (typeof(PeerPong), [Role.Leading, Role.Looking]),
+        (typeof(Heartbeat), [Role.Following, Role.Observing, Role.Looking]),
+        (typeof(HeartbeatReply), [Role.Leading, Role.Looking]),
         (typeof(CheckDigest), [Role.Following, Role.Observing]),
         (typeof(TreeDigest), [Role.Following, Role.Observing, Role.Leading]),
         (typeof(ForwardWrites), [Role.Leading]),

@@ -97,6 +97,16 @@ internal sealed class Run : IDisposable
             KeepJournalBytes = chance.Next(2) == 0 ? 0 : chance.Next(1_000, 100_000),
             WithoutEarlyCommit = chance.Next(4) == 0 ? chance.Next(1, 4) : 0,
         };
+        if (chance.Next(4) > 0)
+        {
+            var times = new FailoverTimes(TimeSpan.FromMilliseconds(chance.Next(200, 500)));
+            options = options with
+            {
+                Peers = options.Peers with { Failover = times },
+                WithoutFailover = chance.Next(4) == 0 ? chance.Next(1, 4) : 0,
+            };
+        }
+
         return seed % 7 == 3 ? WithShortHistory(options) : options;
     }
 
@@ -148,7 +158,7 @@ internal sealed class Run : IDisposable
         SnapshotAfterTxns = chance.Next(50, 500),
         KeepJournalBytes = chance.Next(2) == 0 ? 0 : 100_000,
         // The byte limits are as small as the workload, so that a server that cannot write reaches them.
-        Peers = PeerSettings.Default with
+        Peers = WorldOptions.DefaultTimers with
         {
             ReportsLimits = true,
             HistoryInMemory = chance.Next(2_000, 20_000),

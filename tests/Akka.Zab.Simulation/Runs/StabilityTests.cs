@@ -1,4 +1,3 @@
-using Akka.Zab.Protocol;
 using Akka.Zab.Simulation.Clients;
 using Akka.Zab.Simulation.Networks;
 using Akka.Zab.Simulation.Worlds;
@@ -19,7 +18,7 @@ public class StabilityTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void All_servers_pause_together_for_seconds(int seed) => PauseAll(seed, 2_000 + (seed * 1_000));
+    public void All_servers_pause_together_for_seconds(int seed) => PauseAll(seed, seed * 4_000);
 
     [Theory]
     [MemberData(nameof(Seeds))]
@@ -90,7 +89,7 @@ public class StabilityTests
         int seed, Action<World> disturb, bool sparesFollowers = true, Weather? weather = null)
     {
         using var world = new World(
-            new WorldOptions { Seed = seed, Participants = seed % 2 == 0 ? 5 : 3, Peers = PeerSettings.Default });
+            new WorldOptions { Seed = seed, Participants = seed % 2 == 0 ? 5 : 3, Peers = WorldOptions.DefaultTimers });
         world.Network.Weather = weather ?? Weather.Calm;
         world.StartAll();
         AwaitService(world);

@@ -301,6 +301,7 @@ internal sealed class Server
                 Settings = options.Peers with
                 {
                     CommitsEarly = options.Peers.CommitsEarly && server.Id != options.WithoutEarlyCommit,
+                    Failover = server.Id == options.WithoutFailover ? null : options.Peers.Failover,
                     HoldsConnections = holdMs > 0,
                 },
                 Random = new Random(world.Chance.Next()),

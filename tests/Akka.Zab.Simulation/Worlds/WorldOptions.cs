@@ -8,6 +8,9 @@ internal sealed record WorldOptions
     /// <summary>The default of <c>sessions.hold</c>, in milliseconds.</summary>
     public const int DefaultHoldMs = 2_000;
 
+    /// <summary>Peers with the timers of <c>reference.conf</c>.</summary>
+    public static PeerSettings DefaultTimers { get; } = PeerSettings.Default with { Failover = FailoverTimes.Default };
+
     /// <summary>Chooses everything that is left to chance.</summary>
     public int Seed { get; init; } = 1;
 
@@ -31,6 +34,9 @@ internal sealed record WorldOptions
 
     /// <summary>A server that has <c>early-commit</c> off, whatever <see cref="Peers"/> says; 0 for none.</summary>
     public int WithoutEarlyCommit { get; init; }
+
+    /// <summary>A server that has <c>failover-after</c> off, as those of earlier releases; 0 for none.</summary>
+    public int WithoutFailover { get; init; }
 
     /// <summary>The settings of every peer.</summary>
     public PeerSettings Peers { get; init; } = PeerSettings.Default with { Tick = TimeSpan.FromMilliseconds(200) };

@@ -87,7 +87,7 @@ public class ZabSettingsTests
         "akka.zab.journal.connection-string must be set if provider-name is PostgreSQL.15.")]
     [InlineData("server-id = 0", "akka.zab.server-id must be a whole number from 1 to 255, not 0.")]
     [InlineData("server-id = one", "akka.zab.server-id must be a whole number from 1 to 255, not one.")]
-    [InlineData("failover-after = 10ms", "akka.zab.failover-after must be a time from 100ms to 60s, or off")]
+    [InlineData("failover-after = 10ms", "akka.zab.failover-after must be a time from 100ms to 60s, or off, not 10ms.")]
     [InlineData("tick-time = soon", "akka.zab.tick-time must be a time from 10ms to 60s, not soon.")]
     [InlineData("tick-time = 1ms", "akka.zab.tick-time must be a time from 10ms to 60s, not 1ms.")]
     [InlineData("batch.max-bytes = 1KiB", "akka.zab.batch.max-bytes must be a size from 64KiB to 16MiB, not 1KiB.")]
