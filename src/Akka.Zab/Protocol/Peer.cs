@@ -178,7 +178,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
         if (clock.HasHeartbeat || World.Settings.Failover is not { } times)
             return;
         clock.HasHeartbeat = true;
-        Timers.StartPeriodicTimer(PeerTimer.Heartbeat, PeerTimer.Heartbeat, times.Heartbeat);
+        Timers.StartPeriodicTimer(PeerTimer.Heartbeat, PeerTimer.Heartbeat, times.Check);
     }
 
     /// <summary>Whether this role goes on.</summary>

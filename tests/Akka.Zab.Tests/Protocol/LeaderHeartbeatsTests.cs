@@ -22,7 +22,7 @@ public class LeaderHeartbeatsTests : LeaderTest
 
         Assert.True(Status().Serving);
         Assert.Empty(Told(1).OfType<Heartbeat>());
-        Assert.Equal(90, Told(2).OfType<Heartbeat>().Count());
+        Assert.Equal(30, Told(2).OfType<Heartbeat>().Count());
     }
 
     [Fact]
@@ -31,11 +31,12 @@ public class LeaderHeartbeatsTests : LeaderTest
         Elect();
         Serve(1, 2);
         Pass(3_000, answering: [2]);
-        Pass(900);
+        // Silence counts from 100 ms before the next reply is due.
+        Pass(500 + 900);
         Assert.True(Status().Serving);
         Pass(100);
 
-        Assert.Equal(TimeSpan.FromSeconds(1), Sessions.ExpectMsg<ServingChanged>().Silence);
+        Assert.Equal(TimeSpan.FromMilliseconds(1_600), Sessions.ExpectMsg<ServingChanged>().Silence);
         AssertLooking();
     }
 
@@ -59,15 +60,16 @@ public class LeaderHeartbeatsTests : LeaderTest
         Serve(1, 2);
         int LimitAfterReply(int roundTripMs)
         {
-            Pass(100, answering: [2]);
+            for (Told(1); !Server(1).HasMessages;)
+                Pass(100, answering: [2]);
             var sentAt = Told(1).OfType<Heartbeat>().Last().SentAtMs;
             Pass(roundTripMs, answering: [2]);
             From(1, new HeartbeatReply(Link(1), sentAt, 0));
-            Pass(100, answering: [2]);
+            Pass(300, answering: [2]);
             return Told(1).OfType<Heartbeat>().Last().SuspectAfterMs;
         }
 
-        Assert.Equal([400, 800, 800], [LimitAfterReply(200), LimitAfterReply(200), LimitAfterReply(3000)]);
+        Assert.Equal([400, 800, 800], [LimitAfterReply(200), LimitAfterReply(200), LimitAfterReply(2_100)]);
     }
 
     [Theory]
@@ -98,6 +100,17 @@ public class LeaderHeartbeatsTests : LeaderTest
 
         var vote = Next<Notification>(1);
         Assert.Equal((ServerRole.Looking, 0, true), (vote.State, vote.Vote.Leader, vote.Excluded.Contains(Self)));
+    }
+
+    [Fact]
+    public void A_learner_is_told_at_once_that_it_is_not_heard_and_that_it_is_heard_again()
+    {
+        Elect();
+        Serve(1, 2);
+        Pass(900, answering: [2]);
+        Assert.False(Told(1).OfType<Heartbeat>().Last().Hears);
+        Pass(200, answering: [1, 2]);
+        Assert.True(Told(1).OfType<Heartbeat>().Last().Hears);
     }
 
     [Fact]

@@ -71,6 +71,18 @@ public class LeaderWatchTests : FollowerTest
     }
 
     [Fact]
+    public void A_busy_leader_is_suspected_400_ms_after_its_last_message()
+    {
+        ServeWithHeartbeat();
+        Pass(100);
+        Send(new PeerPing(link, ++sent, 1));
+        Pass(300);
+        Assert.Empty(Told(2));
+        Pass(100);
+        Assert.True(Next<Notification>(2).Suspects);
+    }
+
+    [Fact]
     public void The_followers_own_pause_is_no_silence_of_the_leader()
     {
         ServeWithHeartbeat();
@@ -82,22 +94,22 @@ public class LeaderWatchTests : FollowerTest
     }
 
     [Fact]
-    public void A_follower_that_is_cut_off_stops_serving_after_a_second_which_counts_towards_the_hold()
+    public void A_follower_that_is_cut_off_stops_serving_after_a_second_and_the_hold_counts_from_its_last_contact()
     {
         ServeWithHeartbeat();
         Pass(900);
         Assert.True(Status().Serving);
         Pass(100);
-        Assert.Equal(TimeSpan.FromSeconds(1), Sessions.ExpectMsg<ServingChanged>().Silence);
+        Assert.Equal(TimeSpan.FromMilliseconds(1_200), Sessions.ExpectMsg<ServingChanged>().Silence);
     }
 
     [Fact]
     public void A_follower_that_the_leader_does_not_hear_is_cut_off_too()
     {
         ServeWithHeartbeat();
-        for (var i = 0; i < 10; i++)
+        for (var i = 0; i < 8; i++)
         {
-            Send(new Heartbeat(link, 0, 400, 400, Hears: false));
+            Send(new Heartbeat(link, 0, 400, 400, 400, Hears: false));
             Pass(100);
         }
 
@@ -132,16 +144,17 @@ public class LeaderWatchTests : FollowerTest
     }
 
     [Fact]
-    public void Every_second_heartbeat_is_answered()
+    public void Every_second_heartbeat_is_answered_whatever_the_followers_own_setting_is()
     {
-        ServeWithHeartbeat();
-        for (var sentAt = 100; sentAt <= 600; sentAt += 100)
+        Settings = Settings with { Failover = new FailoverTimes(TimeSpan.FromSeconds(5)) };
+        Serve();
+        for (var sentAt = 0; sentAt <= 1_200; sentAt += 300)
         {
-            Pass(100);
-            Send(new Heartbeat(link, sentAt, 400, 400, Hears: true));
+            Send(new Heartbeat(link, sentAt, 400, 400, 400, Hears: true));
+            Pass(300);
         }
 
-        Assert.Equal([200, 400, 600], Told(Leader).OfType<HeartbeatReply>().Select(static reply => reply.SentAtMs));
+        Assert.Equal([0, 600, 1_200], Told(Leader).OfType<HeartbeatReply>().Select(static reply => reply.SentAtMs));
     }
 
     private static Notification Suspicion =>
@@ -150,7 +163,9 @@ public class LeaderWatchTests : FollowerTest
     private void ServeWithHeartbeat(int deposeAfterMs = 400)
     {
         Serve();
-        Send(new Heartbeat(link, 0, 400, deposeAfterMs, Hears: true));
+        Send(new Heartbeat(link, 0, 400, 400, deposeAfterMs, Hears: true));
+        // Silence counts from 100 ms before the next heartbeat is due.
+        Pass(200);
         Told(Leader);
     }
 

@@ -37,7 +37,7 @@ internal static class ServerMessages
         new Inform(1, 2, 3, 4, [5]) { Authors = [6] },
         new PeerPing(1, 2, 3),
         new PeerPong(1, 2, 3, [4, 5]),
-        new Heartbeat(1, 2, 3, 4, true),
+        new Heartbeat(1, 2, 3, 4, 5, true),
         new HeartbeatReply(1, 2, 3),
         new ForwardWrites(1, 2, [3]),
         new ForwardAnswers(1, 2, [3]),

@@ -7,7 +7,7 @@ namespace Akka.Zab.Protocol;
 /// in <c>docs/internals/failover.md</c>.
 /// </summary>
 /// <param name="After">How long a leader on a fast network may be silent.</param>
-internal sealed record FailoverTimes(TimeSpan After)
+internal readonly record struct FailoverTimes(TimeSpan After)
 {
     private const string Key = "failover-after";
     private const int DefaultSyncLimit = 5;
@@ -17,8 +17,14 @@ internal sealed record FailoverTimes(TimeSpan After)
 
     public static FailoverTimes Default { get; } = new(TimeSpan.FromMilliseconds(400));
 
-    /// <summary>The interval of heartbeats, and of the checks on both sides.</summary>
-    public TimeSpan Heartbeat => After / 4;
+    /// <summary>The interval of the checks on both sides.</summary>
+    public TimeSpan Check => After / 4;
+
+    /// <summary>The interval of heartbeats. They are most of an idle server's work, so they are rare.</summary>
+    public TimeSpan Heartbeat => Check * 3;
+
+    /// <summary>The interval of a learner's replies.</summary>
+    public TimeSpan Reply => Heartbeat * 2;
 
     /// <summary>How long an elected server waits for its own journal while others could do without it.</summary>
     public TimeSpan Withdrawal => After * 2;
@@ -30,6 +36,16 @@ internal sealed record FailoverTimes(TimeSpan After)
     public static FailoverTimes? Read(SettingsReader reader, int syncLimit) => reader.Is(Key, "auto")
         ? syncLimit <= DefaultSyncLimit ? Default : null
         : reader.MillisecondsOrOff(Key, 100, 60_000) is { } ms ? new(TimeSpan.FromMilliseconds(ms)) : null;
+
+    /// <summary>
+    /// When silence starts. It is no news until the next periodic message is almost due, so a pause of three quarters
+    /// of <see cref="After"/> is tolerated whenever it begins.
+    /// </summary>
+    /// <param name="message">When any message arrived last.</param>
+    /// <param name="periodic">When a heartbeat or a reply arrived last.</param>
+    /// <param name="interval">The interval of those.</param>
+    public TimeSpan SilentSince(TimeSpan message, TimeSpan periodic, TimeSpan interval) =>
+        periodic + interval - Check is var almostDue && almostDue > message ? almostDue : message;
 
     /// <summary>The silence after which the other end of a link is suspected.</summary>
     public TimeSpan Suspicion(TimeSpan roundTrip) =>

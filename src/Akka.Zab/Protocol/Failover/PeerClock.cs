@@ -16,7 +16,7 @@ internal sealed class PeerClock(PeerSettings settings, Func<TimeSpan> monotonic)
     {
         if (settings.Failover is not { } times)
             return monotonic();
-        var longestStep = HasHeartbeat ? times.Heartbeat * 1.5
+        var longestStep = HasHeartbeat ? times.Check * 1.5
             : settings.Tick > settings.MaxNotificationInterval ? settings.Tick : settings.MaxNotificationInterval;
         return TimeSpan.FromMilliseconds(
             clock.Advance((long)monotonic().TotalMilliseconds, (long)longestStep.TotalMilliseconds));

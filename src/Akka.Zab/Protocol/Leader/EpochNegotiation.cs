@@ -129,7 +129,7 @@ internal sealed class EpochNegotiation(
             CommitsEarly = Settings.CommitsEarly && info.CommitsEarly && version >= ProtocolVersion.WithEarlyCommit,
             Heard = Peer.Awake,
             Health = Settings.Failover is not null && info.HasFailover && version >= ProtocolVersion.WithFailover
-                ? new LearnerHealth(TimeSpan.FromMilliseconds(info.JournalLatencyMs)) : null,
+                ? new LearnerHealth(TimeSpan.FromMilliseconds(info.JournalLatencyMs), Peer.Awake) : null,
             Frame = Math.Min(Context.Frame, info.Frame),
             HasVote = hasVote,
             KnowsEnsemble = info.EnsembleId != 0 || isInitialMember,

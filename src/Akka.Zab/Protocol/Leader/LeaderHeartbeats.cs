@@ -15,6 +15,7 @@ internal sealed class LeaderHeartbeats(
 
     private readonly TimeSpan began = peer.Awake;
     private TimeSpan? transferBegan;
+    private TimeSpan sentAt = peer.Awake;
 
     // Such an epoch needs all of its servers, so there is nothing to fail over to. Its first steps can also take long.
     private bool NeedsEveryServer => !term.IsEstablished && (bootstrap.IsBootstrap || bootstrap.IsUnanimousRecovery);
@@ -38,13 +39,17 @@ internal sealed class LeaderHeartbeats(
 
     public void OnTick()
     {
+        var isDue = Peer.Awake - sentAt >= times.Heartbeat - (times.Check / 2);
+        if (isDue)
+            sentAt = Peer.Awake;
         foreach (var learner in learners.All)
         {
             if (learner.Health is not { } health)
                 continue;
-            if (Peer.Awake - learner.Heard > times.Heartbeat * 2.5 && Context.Directory.IsReceiving(learner.Server, times.Heartbeat))
+            if (SilenceOf(learner, health) > times.Check && Context.Directory.IsReceiving(learner.Server, times.Check))
                 learner.Heard = Peer.Awake;
-            Send(learner, health);
+            if (isDue || Hears(learner, health) != health.WasHeard)
+                Send(learner, health);
         }
 
         CheckContact(waitsForSnapshots: true);
@@ -58,22 +63,26 @@ internal sealed class LeaderHeartbeats(
     /// </param>
     public void CheckContact(bool waitsForSnapshots)
     {
-        if (NeedsEveryServer || (!term.IsEstablished && Peer.Awake - began < times.Attempt(Settings.FinalizeWait)))
+        // The initial members of a bootstrap must at least join.
+        var isExempt = NeedsEveryServer && (term.Epoch != 0 || bootstrap.IsUnanimousRecovery);
+        if (isExempt || (!term.IsEstablished && Peer.Awake - began < times.Attempt(Settings.FinalizeWait)))
             return;
         var heard = new ServerSet(Self);
         foreach (var learner in learners.All)
         {
             var isExcused = waitsForSnapshots && learner.WasSentSnapshot && learner.Phase < LearnerPhase.Established;
             if (learner.Votes && (learner.Health is not { } health || isExcused
-                || Peer.Awake - learner.Heard < times.Isolation(times.Suspicion(health.RoundTrip))))
+                || SilenceOf(learner, health) < times.Isolation(times.Suspicion(health.RoundTrip))))
             {
                 heard.Add(learner.Server);
             }
         }
 
-        var silence = times.Isolation(times.After);
-        if (!Quorum.IsReachedBy(heard))
-            term.StepDown($"no quorum was heard for {silence.TotalMilliseconds:0} ms", new Departure(Silence: silence));
+        if (bootstrap.RequiredSupport.IsReachedBy(heard))
+            return;
+        var limit = times.Isolation(times.After);
+        term.StepDown(
+            $"no quorum was heard for {limit.TotalMilliseconds:0} ms", new Departure(Silence: limit + times.Reply));
     }
 
     private void CheckJournal()
@@ -113,15 +122,20 @@ internal sealed class LeaderHeartbeats(
     }
 
     private bool Hears(LearnerLink learner, LearnerHealth health) =>
-        Peer.Awake - learner.Heard < times.Suspicion(health.RoundTrip);
+        SilenceOf(learner, health) < times.Suspicion(health.RoundTrip);
+
+    private TimeSpan SilenceOf(LearnerLink learner, LearnerHealth health) =>
+        Peer.Awake - times.SilentSince(learner.Heard, health.RepliedAt, times.Reply);
 
     private void Send(LearnerLink learner, LearnerHealth health)
     {
         var fallback = Settings.Tick * Settings.SyncLimit;
         var suspectAfter = NeedsEveryServer && fallback > times.After ? fallback : times.Suspicion(health.RoundTrip);
         var deposeAfter = suspectAfter * Peer.FalseAlarms.Factor(Peer.Now, sessions.HasUnheardOwners);
+        health.WasHeard = Hears(learner, health);
         learner.Send(new Heartbeat(
-            learner.Link, (long)Peer.Awake.TotalMilliseconds, (int)suspectAfter.TotalMilliseconds,
-            (int)Math.Min(int.MaxValue, deposeAfter.TotalMilliseconds), Hears(learner, health)));
+            learner.Link, (long)Peer.Awake.TotalMilliseconds, (int)times.After.TotalMilliseconds,
+            (int)suspectAfter.TotalMilliseconds, (int)Math.Min(int.MaxValue, deposeAfter.TotalMilliseconds),
+            health.WasHeard));
     }
 }

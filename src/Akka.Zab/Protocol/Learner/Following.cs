@@ -227,7 +227,7 @@ internal sealed class Following : PeerRole
     {
         if (verdict is null or LeaderVerdict.Stay)
             return false;
-        var silence = watch!.Silence;
+        var silence = watch!.SinceContact;
         var (whom, departure) = verdict == LeaderVerdict.Depose
             ? ("a quorum", new Departure(Excluded: Leader))
             : ("this server", new Departure(Phase == JoinPhase.Serving ? 0 : Leader, silence));

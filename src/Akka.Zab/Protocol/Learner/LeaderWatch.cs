@@ -27,8 +27,12 @@ internal sealed class LeaderWatch : PeerComponent
 
     // When each voter last said that it does not hear this leader.
     private readonly Dictionary<int, TimeSpan> suspicions = [];
+
+    // The intervals are the leader's, because its setting may differ during a rolling restart.
+    private FailoverTimes leaders;
     private TimeSpan contact;
-    private TimeSpan repliedAt;
+    private TimeSpan? heartbeatAt;
+    private TimeSpan? repliedAt;
     private TimeSpan suspectAfter;
     private TimeSpan deposeAfter;
     private TimeSpan leaveAfter;
@@ -37,16 +41,19 @@ internal sealed class LeaderWatch : PeerComponent
     public LeaderWatch(Peer peer, LeaderLink link, LeaderJoin join, FailoverTimes times)
         : base(peer)
     {
-        (this.link, this.join, this.times) = (link, join, times);
+        (this.link, this.join, this.times, leaders) = (link, join, times, times);
         contact = peer.Awake;
         // The first heartbeat tells the limits. Until then the leader may still be deciding the election.
         suspectAfter = deposeAfter = leaveAfter = times.Attempt(Settings.FinalizeWait);
     }
 
     /// <summary>The time since the last sign that the link works in both directions.</summary>
-    public TimeSpan Silence => Peer.Awake - contact;
+    public TimeSpan SinceContact => Peer.Awake - contact;
 
     public bool Suspects => join.HasFailover && Silence >= suspectAfter;
+
+    private TimeSpan Silence =>
+        Peer.Awake - (heartbeatAt is { } at ? leaders.SilentSince(contact, at, leaders.Heartbeat) : contact);
 
     /// <summary>Decides what a silence means.</summary>
     /// <param name="silence">How long the leader has been silent.</param>
@@ -68,11 +75,13 @@ internal sealed class LeaderWatch : PeerComponent
     {
         // A learner that builds a large tree is silent for a while, and its leader expects that.
         isUnheard = !heartbeat.Hears && join.Phase == JoinPhase.Serving;
-        suspectAfter = TimeSpan.FromMilliseconds(heartbeat.SuspectAfterMs);
+        leaders = new FailoverTimes(TimeSpan.FromMilliseconds(heartbeat.AfterMs));
+        suspectAfter = TimeSpan.FromMilliseconds(Math.Max(heartbeat.SuspectAfterMs, times.After.TotalMilliseconds));
         deposeAfter = TimeSpan.FromMilliseconds(heartbeat.DeposeAfterMs);
         leaveAfter = times.Isolation(suspectAfter);
         Heard();
-        ReplyAfter(times.Heartbeat * 1.5, heartbeat.SentAtMs);
+        heartbeatAt = isUnheard ? null : contact;
+        ReplyAfter(leaders.Reply - (leaders.Heartbeat / 2), heartbeat.SentAtMs);
     }
 
     /// <summary>Counts what a server says about the leader. One that follows no leader, or another, does not hear it.</summary>
@@ -90,7 +99,7 @@ internal sealed class LeaderWatch : PeerComponent
     {
         if (!join.HasFailover)
             return LeaderVerdict.Stay;
-        if (Peer.Awake - link.Heard > times.Heartbeat && Context.Directory.IsReceiving(link.Leader, times.Heartbeat))
+        if (Silence > times.Check && Context.Directory.IsReceiving(link.Leader, times.Check))
         {
             link.Heard = Peer.Awake;
             Heard();
@@ -98,7 +107,7 @@ internal sealed class LeaderWatch : PeerComponent
 
         // Heartbeats wait behind large messages, and the leader must hear of this learner meanwhile.
         if (Peer.Awake - link.Heard < suspectAfter)
-            ReplyAfter(times.Heartbeat * 2.5, HeartbeatReply.Unasked);
+            ReplyAfter(leaders.Reply + (leaders.Check / 2), HeartbeatReply.Unasked);
         if (!Suspects)
             return LeaderVerdict.Stay;
         var verdict = Conclude(leaveAfter);
@@ -117,9 +126,10 @@ internal sealed class LeaderWatch : PeerComponent
                 sharing.Add(server);
         }
 
-        var verdict = Judge(now - contact, Quorum.IsReachedBy(sharing), deposeAfter, leaveAfter);
+        var silence = Silence;
+        var verdict = Judge(silence, Quorum.IsReachedBy(sharing), deposeAfter, leaveAfter);
         if (verdict == LeaderVerdict.Depose)
-            Peer.FalseAlarms.Deposed(link.Leader, Peer.Now - (now - contact), deposeAfter);
+            Peer.FalseAlarms.Deposed(link.Leader, Peer.Now - silence, deposeAfter);
         return verdict;
     }
 

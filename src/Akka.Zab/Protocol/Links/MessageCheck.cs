@@ -58,7 +58,7 @@ internal static class MessageCheck
         AckNewLeader m => OnZxid(m.LastZxid),
         UpToDate m => OnZxid(m.Committed) ?? OnZxid(m.SettledAt),
         PeerPong m => m.Touched is not null ? null : "the sessions are missing",
-        Heartbeat m => OnTime(m.SentAtMs) ?? OnTime(m.SuspectAfterMs) ?? OnTime(m.DeposeAfterMs),
+        Heartbeat m => OnTime(m.SentAtMs) ?? OnTime(m.AfterMs) ?? OnTime(m.SuspectAfterMs) ?? OnTime(m.DeposeAfterMs),
         HeartbeatReply m => OnTime(m.JournalLatencyMs)
             ?? (m.SentAtMs == HeartbeatReply.Unasked ? null : OnTime(m.SentAtMs)),
         ForwardWrites m => OnBytes(m.Bytes),

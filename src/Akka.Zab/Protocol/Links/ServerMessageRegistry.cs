@@ -79,7 +79,8 @@ internal static class ServerMessageRegistry
         Of<PeerPong>("pong/1", (f, m) => new(
             f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.Question), (long[])f.List(m.Touched, static (f, session) => f.Int64(session)))),
         Of<Heartbeat>("heartbeat/1", (f, m) => new(
-            f.Int64(m.Link), f.Int64(m.SentAtMs), f.Int32(m.SuspectAfterMs), f.Int32(m.DeposeAfterMs), f.Flag(m.Hears))),
+            f.Int64(m.Link), f.Int64(m.SentAtMs), f.Int32(m.AfterMs), f.Int32(m.SuspectAfterMs),
+            f.Int32(m.DeposeAfterMs), f.Flag(m.Hears))),
         Of<HeartbeatReply>("heartbeat-reply/1", (f, m) => new(
             f.Int64(m.Link), f.Int64(m.SentAtMs), f.Int64(m.JournalLatencyMs))),
         Of<ForwardWrites>("request/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Bytes(m.Bytes))),
