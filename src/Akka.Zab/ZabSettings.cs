@@ -61,6 +61,9 @@ internal sealed record ZabSettings
     /// <summary>Whether the ensemble may be changed while it runs; then its own record of it counts.</summary>
     public required bool Reconfigurable { get; init; }
 
+    /// <summary>How long a single server without data waits for an ensemble that has it as a member.</summary>
+    public TimeSpan SingleServerWait { get; init; }
+
     /// <summary>The secrets with which servers authenticate each other.</summary>
     public required ServerSecrets Secrets { get; init; }
 
@@ -190,6 +193,10 @@ internal sealed record ZabSettings
             SystemName = systemName,
             Join = join,
             Reconfigurable = reconfigurable,
+            // A single server rarely has another id than 1, and an added one usually has.
+            SingleServerWait = reader.Is("single-server-wait", "auto")
+                ? TimeSpan.FromSeconds(serverId == 1 ? 5 : 60)
+                : TimeSpan.FromMilliseconds(reader.Milliseconds("single-server-wait", 0, 86_400_000)),
             Secrets = ServerSecrets.Read(reader),
             Name = reader.Text("name") is { Length: <= 64 } name ? name : throw reader.Wrong("name", "at most 64 characters"),
             TickMs = tickMs,

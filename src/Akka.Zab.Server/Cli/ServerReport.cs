@@ -21,6 +21,9 @@ internal sealed record ServerReport(string Address, string Role)
     /// <summary>The voters that are in sync with this leader; null if it does not say.</summary>
     public long? SyncedFollowers { get; init; }
 
+    /// <summary>The id of its ensemble; 0 if it does not say.</summary>
+    public long EnsembleId { get; init; }
+
     public long Zxid { get; init; }
     public long Sessions { get; init; }
     public long Connections { get; init; }
@@ -104,6 +107,7 @@ internal sealed record ServerReport(string Address, string Role)
             Sessions = Number(values.GetValueOrDefault("zk_global_sessions"))
                 + Number(values.GetValueOrDefault("zk_local_sessions")),
             Epoch = values.TryGetValue("zk_peer_epoch", out var epoch) ? Number(epoch) : Epoch,
+            EnsembleId = Number(values.GetValueOrDefault("zk_ensemble_id")),
             SyncedFollowers = values.TryGetValue("zk_synced_followers", out var synced) ? Number(synced) : null,
         };
     }

@@ -35,11 +35,11 @@ internal static class StatusCommand
 
     static async Task<int> ShowAsync(EnsembleSurvey survey, bool json, CancellationToken stop)
     {
-        var reports = await survey.ReportsAsync(stop);
+        var (reports, split) = await survey.CompareAsync(stop);
         if (json) WriteJson(writer => Write(writer, reports));
         else WriteTable(reports);
         ReportFailures(reports, json);
-        return ExitCode.Ok;
+        return split is null ? ExitCode.Ok : throw new RefusedException(split);
     }
 
     static async Task<int> CheckStopAsync(EnsembleSurvey survey, int id, bool json, CancellationToken stop)

@@ -37,6 +37,7 @@ internal static class StoredDataCommands
             },
             async (stored, settings, parsed, stop) =>
             {
+                stored.RequireOtherMembers(stored.History.Members);
                 Console.WriteLine(Consequences);
                 if (MemberChange(stored.History.Members, Wiring.Ensemble(settings)) is { } change) Console.WriteLine(change);
                 if (!parsed.GetValue(yes) && !Confirms()) throw new RefusedException("Nothing was changed.");
@@ -61,7 +62,11 @@ internal static class StoredDataCommands
         async (stored, _, _, stop) =>
         {
             if (stored.History.IsAlone)
-                throw new RefusedException("The ensemble has no other voter for this server to catch up from. Nothing was changed.");
+            {
+                throw new RefusedException(
+                    "The ensemble has no other voter for this server to catch up from. Nothing was changed. "
+                    + "If the server was added to an ensemble, set akka.zab.join.");
+            }
             await stored.RejoinAsync(stop);
             Console.WriteLine("Start this server now. It can vote again once it has caught up.");
         });

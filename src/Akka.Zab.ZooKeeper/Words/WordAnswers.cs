@@ -11,6 +11,8 @@ namespace Akka.Zab.ZooKeeper.Words;
 /// <summary>The text of each answer, in the form that ZooKeeper's tools parse.</summary>
 internal static class WordAnswers
 {
+    static readonly long _processId = Random.Shared.NextInt64(1, long.MaxValue);
+
     /// <summary>
     /// The level of ZooKeeper's protocol, which clients read to know what they may ask, with this product's own
     /// version, and when it was built, as far as its files tell.
@@ -93,6 +95,7 @@ internal static class WordAnswers
         text.Add($"zk_server_state\t{Mode(server)}");
         if (!server.IsAlone) text.Add($"zk_peer_state\t{PeerState(RoleOf(server))}");
         text.Add($"zk_peer_epoch\t{peer.Epoch}");
+        if (EnsembleId(server) is var id and not 0) text.Add($"zk_ensemble_id\t{id}");
         text.Add($"zk_avg_latency\t{total.LatencyAverageMs:0.0###}");
         text.Add($"zk_min_latency\t{total.LatencyMinMs}");
         text.Add($"zk_max_latency\t{total.LatencyMaxMs}");
@@ -140,6 +143,13 @@ internal static class WordAnswers
         text.Add($"zk_max_proposal_size\t{peer.MaxProposalBytes}");
         return text.ToString();
     }
+
+    // A server without an address stores no id. Its process stands for it, which tells two such servers apart.
+    static long EnsembleId(ServerSnapshot server) => server.Peer switch
+    {
+        { EnsembleId: 0, Ensemble.Members: [{ Host: "" }] } => _processId,
+        var peer => peer.EnsembleId,
+    };
 
     static string Conf(ServerSnapshot server)
     {

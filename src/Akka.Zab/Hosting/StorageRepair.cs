@@ -132,7 +132,8 @@ internal static class StorageRepair
         + (damage.IsInUnusedSnapshots
             ? "The journal has the whole history: move the snapshots' file away, with its -wal and -shm, and start again. " : "")
         + (damage.ReadableRows > 0 ? "To continue without the lost writes, run 'zab begin'. " : "")
-        + (settings.Reconfigurable ? "If servers were added to the ensemble, list them in akka.zab.members. " : "")
+        + (settings.Reconfigurable
+            ? "If its ensemble has other servers, set akka.zab.join, and it catches up. " : "")
         + "To use a backup, move the folder away and run 'zab restore'. With an empty folder the server starts with an empty tree.";
 
     private static string UnusedName(DatabaseFiles files)

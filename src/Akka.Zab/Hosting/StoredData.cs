@@ -82,6 +82,7 @@ internal sealed class StoredData : IAsyncDisposable
     {
         var members = settings.Join.Count > 0 ? History.Members : Wiring.Ensemble(settings);
         RequireLeader(members);
+        RequireOtherMembers(History.Members);
         var epoch = Skip(recovered.AcceptedEpoch, jump);
         if (jump.SequenceNumbers == 0)
         {
@@ -113,6 +114,7 @@ internal sealed class StoredData : IAsyncDisposable
     {
         RequireInstallable(tree);
         RequireLeader(Wiring.Ensemble(settings));
+        RequireOtherMembers(Membership.Recorded(tree));
         var current = Math.Max(Zxid.Epoch(tree.LastZxid), recovered.CurrentEpoch);
         var epoch = Skip(Math.Max(current, recovered.AcceptedEpoch), jump);
         await InstallAsync(tree, current, jump, cancellation).ConfigureAwait(false);
@@ -179,6 +181,30 @@ internal sealed class StoredData : IAsyncDisposable
         RequireMembers(members);
         if (!members.Quorum.CanLead(settings.ServerId))
             throw new ConfigurationException($"Server {settings.ServerId} has no vote, so it cannot start an ensemble. Use a server that votes.");
+    }
+
+    /// <summary>
+    /// Refuses the settings of an added server without <c>join</c>. They would replace the stored members, and make
+    /// this server a second ensemble beside the others.
+    /// </summary>
+    /// <exception cref="ConfigurationException">The data has this server, at its address, among other voters.</exception>
+    public void RequireOtherMembers(Ensemble? stored)
+    {
+        var configured = Wiring.Ensemble(settings);
+        var self = new ServerSet(settings.ServerId);
+        if (!settings.Reconfigurable || !configured.Quorum.Voters.Equals(self) || stored is null
+            || stored.Quorum.Voters.Except(self).Count == 0 || configured.Find(settings.ServerId) is not { } own
+            || own.Host.Length == 0 || !stored.Lists(own))
+        {
+            return;
+        }
+
+        throw new ConfigurationException(
+            $"In this data, server {own.Id} is one of the servers "
+            + $"{string.Join(", ", stored.Members.Select(static member => member.Id))}, but its settings name no other "
+            + "voter, so it would become a second ensemble. Nothing was changed. If the ensemble still runs, set "
+            + "akka.zab.join and start this server: it catches up. To recover the ensemble, list all its servers in "
+            + "akka.zab.members. To continue as a single server, run this command with akka.zab.reconfig=off.");
     }
 
     /// <summary>Returns the last epoch that is skipped.</summary>

@@ -31,7 +31,7 @@ internal static class Wiring
 
     public static PeerContext Peer(
         ZabSettings settings, IPeerDirectory directory, IActorRef history, IActorRef replica, IActorRef sessions,
-        int frame, MemberMetrics? metrics = null, Action<Address>? onVote = null)
+        int frame, bool hasRemoting, MemberMetrics? metrics = null, Action<Address>? onVote = null)
     {
         return new PeerContext
         {
@@ -48,7 +48,11 @@ internal static class Wiring
             OnVote = onVote,
             Random = new SecureRandom(),
             Secrets = settings.Secrets,
-            Settings = settings.Peer,
+            Settings = settings.Peer with
+            {
+                CallsAbsentMembers = true,
+                SingleServerWait = hasRemoting ? settings.SingleServerWait : TimeSpan.Zero,
+            },
         };
     }
 }

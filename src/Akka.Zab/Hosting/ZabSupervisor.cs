@@ -90,8 +90,9 @@ internal sealed class ZabSupervisor : UntypedActor
         var queries = new HistoryQueries(_archives.History, replica, _settings.Peer.Rules.DenyOpen, _settings.Memory.MaxTree, _log);
         var sessions = Start(
             SessionRegistry.Props(_settings.Sessions with { Metrics = _metrics, Audit = audit, Queries = queries }, replica), "sessions");
+        var hasRemoting = ((ExtendedActorSystem)Context.System).Provider.DefaultAddress.HasGlobalScope;
         var world = Wiring.Peer(
-            _settings, _directory, history, replica, sessions, FrameSize.Of(Context.System), _metrics,
+            _settings, _directory, history, replica, sessions, FrameSize.Of(Context.System), hasRemoting, _metrics,
             voter => _reconnector.Tell(new Reconnector.VoteHeard(voter)));
         var peer = Start(Peer.Props(world), PublicPaths.Peer);
         var clients = Start(ClientGateway.Props(sessions, Wiring.LongestRequest(_settings)), PublicPaths.Clients);

@@ -19,6 +19,8 @@ internal sealed class Peer : UntypedActor, IWithTimers
     private readonly ServicePeriods periods;
     private readonly PeerEvents events;
     private readonly PeerClock clock;
+    private readonly RollCall rollCall;
+    private readonly SecondEnsembleCheck secondEnsemble;
     private PeerRole? role;
     private ServerSet unreachable;
     private ServerSet withoutFailover;
@@ -39,6 +41,8 @@ internal sealed class Peer : UntypedActor, IWithTimers
         History = new PeerHistory(
             world.History, world.Replica, Membership, world.Settings, world.Metrics, Log, () => Awake);
         Election = new ElectionTally(world.Self, Membership);
+        rollCall = new RollCall(this);
+        secondEnsemble = new SecondEnsembleCheck(this);
         Digests = new DigestComparison(this);
         Filter = new PeerFilter(this, world.Secrets, UntypedActor.Context.System, Log);
     }
@@ -137,7 +141,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
                     Zxid.Text(
                         History.LastZxid), Zxid.Text(History.Committed), History.CurrentEpoch, History.AcceptedEpoch);
                 withoutLeader = (Now, "it has started");
-                BeginRole(new Looking(this));
+                BeginRole(SingleServerWait.IsDue(this) ? new SingleServerWait(this) : new Looking(this));
                 break;
             case GetPeerStatus:
                 Sender.Tell(DescribeSelf());
@@ -235,6 +239,8 @@ internal sealed class Peer : UntypedActor, IWithTimers
     /// <exception cref="ForeignHistoryException">This server's data is not of the ensemble of its settings.</exception>
     public bool IsOfAnother(Notification notification)
     {
+        if (secondEnsemble.Intercepts(notification))
+            return true;
         if (!IsOfAnother(notification.EnsembleId))
             return false;
         if (notification.State == ServerRole.Looking)
@@ -397,6 +403,8 @@ internal sealed class Peer : UntypedActor, IWithTimers
             ResumesAt = resumesAt,
             Silence = silence,
         });
+        if (serving)
+            rollCall.Start();
         if (!serving || withoutLeader is not (var at, var reason))
             return;
         withoutLeader = null;
@@ -463,6 +471,9 @@ internal sealed class Peer : UntypedActor, IWithTimers
                 break;
             case Durable durable:
                 History.Advance(durable);
+                break;
+            case PeerTimer.RollCall:
+                rollCall.Call(DescribeSelf().Lags);
                 break;
             case TreeSnapshot snapshot:
                 treeRequests.Dequeue()(snapshot.Tree);
@@ -564,6 +575,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
             ProposalSizes.Min, ProposalSizes.Max, Serving)
         {
             Ensemble = Membership.Active,
+            EnsembleId = History.EnsembleId,
             DigestMismatches = Digests.Mismatches,
             MaxTreeBytes = World.Settings.Rules.MaxBytes,
             ReadOnly = ReadOnly,

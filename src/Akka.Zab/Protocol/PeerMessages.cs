@@ -90,6 +90,9 @@ internal sealed record PeerStatus(
     /// <summary>The ensemble as it is now.</summary>
     public Ensemble Ensemble { get; init; } = Ensemble.Unknown;
 
+    /// <summary>The ensemble that the history is of; 0 if it is unknown, or for a server without an address.</summary>
+    public long EnsembleId { get; init; }
+
     /// <summary>On the leader: writes that wait to be proposed.</summary>
     public int WaitingWrites { get; init; }
 

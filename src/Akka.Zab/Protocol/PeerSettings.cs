@@ -148,6 +148,12 @@ internal sealed record PeerSettings
     /// <summary>What is decided about the tree.</summary>
     public TreeRules Rules { get; init; } = TreeRules.Default;
 
+    /// <summary>Whether a leader sends a <see cref="RollCall"/>.</summary>
+    public bool CallsAbsentMembers { get; init; }
+
+    /// <summary>How long the <see cref="Protocol.SingleServerWait"/> lasts; zero for none.</summary>
+    public TimeSpan SingleServerWait { get; init; }
+
     /// <summary>Whether a learner tells its leader what its memory allows. False only in tests.</summary>
     public bool ReportsLimits { get; init; } = true;
 

@@ -15,6 +15,12 @@ internal enum PeerTimer
     /// <summary>Looking: start to serve read-only clients.</summary>
     ReadOnly,
 
+    /// <summary>Before looking: no ensemble has contacted this single server.</summary>
+    Bootstrap,
+
+    /// <summary>Leading: call the members that are not connected.</summary>
+    RollCall,
+
     /// <summary>Following: the leader has not answered yet.</summary>
     JoinAgain,
 

@@ -103,7 +103,7 @@ public sealed class AuthenticationTests : IAsyncLifetime
     [Fact]
     public async Task A_connection_loses_an_address_that_becomes_a_members()
     {
-        var server = await StartAsync(1, [FreePorts.One()], "akka.zab.reconfig = on");
+        var server = await StartAsync(1, [FreePorts.One()], "akka.zab { reconfig = on, single-server-wait = 0s }");
         await server.ServingAsync();
         var future = server.Address.WithPort(FreePorts.One());
         using var early = await RawPeer.ConnectAsync(server.Address, future);

@@ -56,6 +56,8 @@ internal sealed class RestoreCommand
                     using var line = new ProgressLine();
                     stored.Progress = bytes => line.Report($"Writing: {bytes >> 20} MiB");
                     skipped = await stored.RestoreAsync(backup.Tree, _jump.Read(parsed), signals.Token);
+                    if (SingleServerWarning(backup.Tree, settings) is { } warning)
+                        backup = backup with { Warnings = [.. backup.Warnings, warning] };
                 });
         }
         catch (OperationCanceledException)
@@ -69,6 +71,14 @@ internal sealed class RestoreCommand
         if (asJson) PrintJson(backup, at, offset, skipped, _jump.Notes(parsed, skipped));
         else Print(backup, at, offset, _jump.Notes(parsed, skipped));
     }
+
+    /// <summary>A backup from before a server was added cannot show that the server is a member.</summary>
+    static string? SingleServerWarning(ZnodeTree tree, ZabSettings settings) =>
+        settings is { Reconfigurable: true, Members.Count: 1 }
+        && Protocol.Membership.Recorded(tree) is { Members.Count: > 1 and var count }
+            ? $"the backup is of {count} servers, but the settings name only this one, which becomes an ensemble of "
+                + "its own. If it is a member of a running ensemble, empty its data folder and set akka.zab.join."
+            : null;
 
     static HistoryPoint? Point(string? text) =>
         text is null ? null

@@ -11,9 +11,28 @@ internal sealed class EnsembleSurvey(IReadOnlyList<string> addresses, ClientTls?
 {
     const int CatchUpAttempts = 5;
     static readonly TimeSpan _catchUpPause = TimeSpan.FromMilliseconds(200);
+    static readonly TimeSpan _confirmationPause = TimeSpan.FromMilliseconds(500);
 
     public Task<ServerReport[]> ReportsAsync(CancellationToken stop) =>
         Task.WhenAll(addresses.Select(address => ServerReport.AskAsync(address, tls, timeout, stop)));
+
+    /// <summary>
+    /// Collects the reports, and what <see cref="EnsembleSplit"/> finds in them. The servers answer at different
+    /// moments, so a split counts only if a second survey shows it too.
+    /// </summary>
+    public async Task<(ServerReport[] Reports, string? Split)> CompareAsync(CancellationToken stop)
+    {
+        for (var isRepeated = false; ; isRepeated = true)
+        {
+            var reports = await ReportsAsync(stop);
+            var serving = reports.Where(static report => report.Serves).ToArray();
+            var needsConf = serving.Length > 1 && Array.Exists(serving, static report => report.EnsembleId == 0);
+            var split = EnsembleSplit.Find(await Task.WhenAll(serving.Select(async report =>
+                MemberReport.FromConf(report, needsConf ? (await ConfAsync(report, stop)).Text ?? "" : ""))));
+            if (split is null || isRepeated) return (reports, split);
+            await Task.Delay(_confirmationPause, stop);
+        }
+    }
 
     /// <summary>
     /// Collects the input of a <see cref="StopDecision"/>. Under load every follower is slightly behind, so it gets a second to
@@ -31,8 +50,11 @@ internal sealed class EnsembleSurvey(IReadOnlyList<string> addresses, ClientTls?
                 report = await ServerReport.AskAsync(report.Address, tls, timeout, stop);
             }
             if (!report.Serves) return new MemberReport(report);
-            var conf = await WordClient.AskAsync(ConnectString.ParseServer(report.Address), "conf", tls, timeout, stop);
+            var conf = await ConfAsync(report, stop);
             return conf.Text is null ? new MemberReport(ServerReport.Failed(report.Address, conf)) : MemberReport.FromConf(report, conf.Text);
         }));
     }
+
+    Task<WordAnswer> ConfAsync(ServerReport report, CancellationToken stop) =>
+        WordClient.AskAsync(ConnectString.ParseServer(report.Address), "conf", tls, timeout, stop);
 }

@@ -8,6 +8,9 @@ namespace Akka.Zab.Server.Cli.Status;
 /// <param name="Ensemble">The membership; null if it is unknown, or the server is standalone.</param>
 internal sealed record MemberReport(ServerReport Report, int? Id = null, Ensemble? Ensemble = null)
 {
+    /// <summary>The line that names the server's data folder; null if it is unknown.</summary>
+    public string? DataFolder { get; init; }
+
     /// <summary>Reads the answer to <c>conf</c>.</summary>
     public static MemberReport FromConf(ServerReport report, string conf)
     {
@@ -17,6 +20,9 @@ internal sealed record MemberReport(ServerReport Report, int? Id = null, Ensembl
         var members = string.Join('\n', lines.SkipWhile(static line => line != "membership:").Skip(1));
         // The version comes last. A truncated list would have smaller quorums.
         var isComplete = lines[^1].StartsWith("version=", StringComparison.Ordinal);
-        return new MemberReport(report, number, isComplete && EnsembleText.TryParse(members, out var ensemble) ? ensemble : null);
+        return new MemberReport(report, number, isComplete && EnsembleText.TryParse(members, out var ensemble) ? ensemble : null)
+        {
+            DataFolder = Array.Find(lines, static line => line.StartsWith("dataDir=", StringComparison.Ordinal)),
+        };
     }
 }

@@ -16,7 +16,7 @@ internal sealed record StopDecision(bool CanStop, string Reason)
     {
         var leaders = servers.Where(static server => server.Report.Leads).ToArray();
         if (leaders is not [var leader, ..]) return No("none of the listed servers is the leader. Wait for the election, and list all members in --servers.");
-        if (leaders.Any(other => other.Id != leader.Id || !SharesMembers(other, leader)))
+        if (leaders.Any(other => other.Id != leader.Id || EnsembleSplit.AreApart(other, leader)))
             return No("several servers say that they lead. Wait for the election, and list only one ensemble in --servers.");
         if (leader.Report.Role == "standalone") return No($"{leader.Report.Address} is a standalone server, so no other can take over.");
         if (leader.Ensemble is not { } ensemble) return No($"the members are unknown, because the leader at {leader.Report.Address} {NoConf}.");
@@ -50,7 +50,7 @@ internal sealed record StopDecision(bool CanStop, string Reason)
     static string? Defect(MemberReport server, MemberReport leader) => server switch
     {
         { Id: null } or { Ensemble: null } => $"{server.Report.Address} {NoConf}",
-        _ when !SharesMembers(server, leader) => $"{server.Report.Address} belongs to another ensemble",
+        _ when EnsembleSplit.AreApart(server, leader) => $"{server.Report.Address} belongs to another ensemble",
         _ when server.Report.Epoch != leader.Report.Epoch => $"Server {server.Id} is in epoch {server.Report.Epoch}, and the leader in {leader.Report.Epoch}",
         _ when server.Report.Zxid < leader.Report.Zxid => $"Server {server.Id} lags at zxid 0x{server.Report.Zxid:x}, behind 0x{leader.Report.Zxid:x}",
         _ => null,
@@ -67,9 +67,6 @@ internal sealed record StopDecision(bool CanStop, string Reason)
             if (listed > 1) yield return $"Server {member.Id} is listed {listed} times, and counts once";
         }
     }
-
-    static bool SharesMembers(MemberReport one, MemberReport other) => one.Ensemble is null || other.Ensemble is null
-        || one.Ensemble.Members.Any(member => other.Ensemble.Find(member.Id) is { } same && (same.Host, same.Port) == (member.Host, member.Port));
 
     static string Names(IEnumerable<int> ids) => string.Join(", ", ids.Order()) is { Length: > 0 } names ? names : "none";
 }

@@ -74,6 +74,10 @@ internal sealed class Ensemble
 
     public bool Has(int server) => All.Contains(server);
 
+    /// <summary>True if a member has this id and, unless that server has none, this address.</summary>
+    public bool Lists(Member server) => Find(server.Id) is { } member && (server.Host.Length == 0
+        || (member.Port == server.Port && member.Host.Equals(server.Host, StringComparison.OrdinalIgnoreCase)));
+
     /// <summary>The member of that id, or null.</summary>
     public Member? Find(int server)
     {

@@ -17,7 +17,7 @@ internal class HistoryConflictException(string message) : Exception(message)
 
     /// <summary>The error for the operator.</summary>
     /// <param name="folder">This server's data folder.</param>
-    public string Explain(string folder) =>
+    public virtual string Explain(string folder) =>
         $"{Message} {Finding(folder)}: do not delete it. To keep that data, stop all servers, move the data folders of the others "
         + "away, and run 'zab begin' for this one. To give it up, move this folder away and start this server again.";
 

@@ -22,12 +22,12 @@ namespace Akka.Zab.Protocol;
 /// </remarks>
 internal sealed class Membership : IQuorum
 {
-    private readonly Ensemble configured;
     private readonly bool reconfigurable;
     private readonly Action<Ensemble> learned;
 
     // Each configuration with the zxid of its transaction, which may differ from its version: see MembershipChanges.
     private readonly List<(Ensemble Ensemble, long Zxid)> known = [];
+    private Ensemble configured;
     private bool isPinned;
 
     /// <param name="configured">The ensemble in the settings.</param>
@@ -51,6 +51,9 @@ internal sealed class Membership : IQuorum
     public bool IsSettled => isPinned || known.Count == 1;
 
     public ServerSet Voters { get; private set; }
+
+    /// <summary>True if this server votes, and no other does.</summary>
+    public bool IsSoleVoter(int server) => Voters.Count == 1 && Voters.Contains(server);
 
     public bool IsReachedBy(in ServerSet servers) => Latest.Quorum.IsReachedBy(servers)
         && (IsSettled || known[^2].Ensemble.Quorum.IsReachedBy(servers));
@@ -108,6 +111,9 @@ internal sealed class Membership : IQuorum
         foreach (var (ensemble, _) in known)
             learned(ensemble);
     }
+
+    /// <summary>Discards the members in the settings, so that a server without a history joins an ensemble.</summary>
+    public void ForgetSettings() => Begin(configured = Ensemble.Unknown);
 
     /// <summary>Starts over with a tree that replaces the history.</summary>
     public void Reset(ZnodeTree tree)

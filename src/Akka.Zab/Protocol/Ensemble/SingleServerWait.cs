@@ -1,0 +1,63 @@
+using Akka.Event;
+using Akka.Zab.History;
+
+namespace Akka.Zab.Protocol;
+
+/// <summary>
+/// Delays the bootstrap of a server whose settings name no other voter. With reconfiguration on, these are the settings
+/// of a new single server, but also of an ensemble's first server, and of an added one without <c>join</c>. Only the
+/// ensemble knows which: its leader sends a <see cref="RollCall"/>, and without a leader its members send their votes.
+/// </summary>
+internal sealed class SingleServerWait(Peer peer) : PeerRole(peer)
+{
+    public override ServerRole Name => ServerRole.Looking;
+
+    /// <summary>True if the peer, whose history is recovered, would bootstrap an ensemble by itself.</summary>
+    public static bool IsDue(Peer peer) =>
+        peer.World is { Reconfigurable: true } world && world.Settings.SingleServerWait > TimeSpan.Zero
+        && peer.Membership.IsSoleVoter(world.Self)
+        && (peer.History.AwaitsRecovery || (peer.History.LastZxid == 0 && !peer.History.Vote.HasVote()));
+
+    public override void Enter()
+    {
+        Peer.AnnounceServing(false);
+        Log.Warning(
+            "Server {0}: its settings name no other voter, so it starts a new ensemble in {1:0.#} s unless an existing "
+            + "one contacts it (akka.zab.single-server-wait). If it is a member of an ensemble, stop it and set "
+            + "akka.zab.join.",
+            Self, Settings.SingleServerWait.TotalSeconds);
+        Peer.Timers.StartSingleTimer(PeerTimer.Bootstrap, PeerTimer.Bootstrap, Settings.SingleServerWait);
+    }
+
+    public override void Receive(object message)
+    {
+        if (message is PeerTimer.Bootstrap)
+            Peer.Look("no ensemble has contacted it");
+        else if (message is Notification notification)
+            OnNotification(notification);
+        else
+            Peer.Otherwise(message);
+    }
+
+    private void OnNotification(Notification notification)
+    {
+        if (History.AwaitsRecovery)
+        {
+            // The remains of an ensemble that has no leader are what a forced recovery is meant to replace.
+            if (notification.State == ServerRole.Leading && SecondEnsembleCheck.Lists(notification, Context))
+                throw new SecondEnsembleException(Self, notification.Sender);
+            return;
+        }
+
+        // A server that is about to join this one has no configuration yet.
+        if (notification.Version == 0)
+            return;
+        Log.Warning(
+            "Server {0}: is a member of the ensemble of server {1}, and catches up. Set akka.zab.join, so that it "
+            + "never depends on being contacted.",
+            Self, notification.Sender);
+        Membership.ForgetSettings();
+        Peer.Look("it is a member of an existing ensemble");
+        Peer.Role!.Receive(notification);
+    }
+}
