@@ -66,6 +66,13 @@ groups:
           summary: Writes are refused at the memory limit.
           description: Delete znodes, or add memory.
 
+      - alert: ZabWatchesRefused
+        expr: increase(zab_watches_refused_total[5m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: Watches are refused at the memory limit.
+          description: Find the session in the log, or add memory.
+
       - alert: ZabSequenceNearOverflow
         expr: zab_sequence_near_overflow > 0
         labels: { severity: warning }

@@ -25,6 +25,9 @@ internal sealed record MemoryBudget(long Available, int Members)
     /// </summary>
     public long MaxTree => Math.Max((Available - Fixed) / 4, Available / 16);
 
+    /// <summary>The two quarters that a server needs to catch up by snapshot, while it serves no clients.</summary>
+    public long MaxWatches => 2 * MaxTree;
+
     /// <summary>Writes that wait at the leader.</summary>
     public long MaxWaiting => Share(8, 256 * MiB);
 
@@ -77,7 +80,7 @@ internal sealed record MemoryBudget(long Available, int Members)
         [
             ("memory.max-tree", MaxTree), ("batch.max-waiting", MaxWaiting), ("client-port.max-outstanding-bytes", MaxOutstanding),
             ("max-behind", MaxBehind), ("history-in-memory", HistoryInMemory), ("history-on-disk", HistoryOnDisk),
-            ("snapshot.every-bytes", SnapshotEvery),
+            ("snapshot.every-bytes", SnapshotEvery), ("memory.max-watches", MaxWatches),
         ];
         var reader = new SettingsReader(section, ZabSettings.Path);
         var lines = new StringBuilder();

@@ -12,7 +12,11 @@ internal static class MemoryWarnings
     /// <summary>A server that catches up by snapshot holds its old tree, the new one, and the snapshot's chunks.</summary>
     const int TreeCopies = 3;
 
-    static readonly string[] _buffers = ["batch.max-waiting", "history-in-memory", "max-behind", "client-port.max-outstanding-bytes"];
+    static readonly string[] _buffers =
+    [
+        "batch.max-waiting", "history-in-memory", "max-behind", "client-port.max-outstanding-bytes",
+        "memory.max-watches",
+    ];
 
     /// <summary>Returns a warning, with its location, for each limit that does not fit.</summary>
     /// <param name="settings">The settings that the user wrote.</param>

@@ -61,6 +61,12 @@ internal sealed class MemberGauges
         Gauge("zab.sessions.connected", static s => s.Sessions.Connected, "Clients of every kind that are connected to this server.");
         Gauge("zab.tree.bytes", static s => s.Replica.TreeBytes, "The estimated memory of the tree.");
         Gauge("zab.tree.limit_bytes", static s => s.Peer.MaxTreeBytes, "The memory limit of the tree; on the leader, the lowest limit of all servers.");
+        Gauge("zab.watches.bytes", static s => s.Replica.WatchBytes, "The estimated memory of this server's watches.");
+        Gauge("zab.watches.limit_bytes", static s => s.Replica.MaxWatchBytes, "The memory limit of the watches.");
+        _meter.CreateObservableCounter(
+            "zab.watches.refused",
+            () => Sample("zab.watches.refused") is { } s ? [new Measurement<long>(s.Replica.RefusedWatches)] : Nothing(),
+            description: "Requests that this server refused because of the memory limit of the watches.");
         Gauge("zab.sequence.near_overflow", static s => s.Replica.SequencesNearOverflow, "Znodes whose sequence counter has used 80% of its range.");
         Gauge("zab.serving", static s => s.Peer.Serving ? 1 : 0, "1 while this server serves clients, otherwise 0.");
         Gauge(

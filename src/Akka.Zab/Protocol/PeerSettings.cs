@@ -52,6 +52,8 @@ internal sealed record PeerSettings
             DenyOpen = reader.Flag("acl.deny-open"),
             Digest = reader.Flag("acl.digest"),
             MaxBytes = reader.Is("memory.max-tree", "off") ? long.MaxValue : reader.Bytes("memory.max-tree", 64 << 10, 16L << 40),
+            MaxWatchBytes = reader.Is("memory.max-watches", "off")
+                ? long.MaxValue : reader.Bytes("memory.max-watches", 64 << 10, 16L << 40),
             ChangeLogBytes = memory.ChangeLogBytes,
         },
         DigestInterval = reader.MillisecondsOrOff("digest-interval", 100, 86_400_000) is { } ms ? TimeSpan.FromMilliseconds(ms) : null,

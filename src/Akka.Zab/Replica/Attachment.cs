@@ -45,6 +45,9 @@ internal sealed class Attachment(int connection, long sessionId, IActorRef sessi
     /// <summary>Whether the connection is held until the server serves again.</summary>
     public bool IsSuspended { get; set; }
 
+    /// <summary>Whether the replica has closed the connection, and answers it no more.</summary>
+    public bool IsDropped { get; set; }
+
     /// <summary>Makes room for results to come.</summary>
     public void Reserve(int count)
     {

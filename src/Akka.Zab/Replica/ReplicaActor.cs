@@ -18,7 +18,8 @@ internal sealed partial class ReplicaActor : UntypedActor
     private readonly List<AwaitApplied> _awaiting = [];
     private readonly List<WatchEvent> _late = [];
     private readonly List<(WatchKind Kind, string Path)> _toRegister = [];
-    private WatchTable _watches = new();
+    private readonly WatchRefusals _refusals;
+    private WatchTable _watches;
     private ZnodeTree _tree = ZnodeTree.Empty;
     private PublishedTree _published;
 
@@ -43,6 +44,8 @@ internal sealed partial class ReplicaActor : UntypedActor
         _published = new PublishedTree(_denyOpen, metrics.BytesRead);
         _suspensions = new Suspensions(_attachments, Self);
         _changes = new ChangeLog(maxBytes: rules.ChangeLogBytes);
+        _watches = new WatchTable(rules.MaxWatchBytes);
+        _refusals = new WatchRefusals(_log, TimeProvider.System);
         _sizeWarning = new TreeSizeWarning(rules.MaxBytes);
     }
 
@@ -121,13 +124,20 @@ internal sealed partial class ReplicaActor : UntypedActor
                 Sender.Tell(new ReplicaStatus(
                     _tree.LastZxid, _tree.Count, _tree.EphemeralCount, _tree.DataBytes, _watches.Count,
                     _watches.PathCount, _tree.SessionCount, _attachments.Count)
-                { TreeBytes = _tree.Footprint, SequencesNearOverflow = _tree.State.NearOverflow.Count });
+                {
+                    TreeBytes = _tree.Footprint,
+                    SequencesNearOverflow = _tree.State.NearOverflow.Count,
+                    WatchBytes = _watches.Bytes,
+                    MaxWatchBytes = _watches.MaxBytes,
+                    RefusedWatches = _refusals.Count,
+                });
                 break;
             default:
                 Unhandled(message);
                 break;
         }
         Flush();
+        _watches.Trim();
         _suspensions.ResumeIfSettled(_tree);
         if (_awaiting.Count > 0) _awaiting.RemoveAll(TryAnswer);
     }
@@ -175,6 +185,7 @@ internal sealed partial class ReplicaActor : UntypedActor
 
     private void Read(Attachment attachment, in NumberedRead read)
     {
+        if (attachment.IsDropped) return;
         var operation = read.Operation;
         var reply = operation is GetData or Exists or GetChildren
             ? _tree.Read(operation, attachment.Who, _denyOpen)
@@ -185,14 +196,18 @@ internal sealed partial class ReplicaActor : UntypedActor
         {
             case GetData { Watch: true } when reply is DataReply:
             case Exists { Watch: true } when reply is StatReply or ErrorReply { Error: ZabError.NoNode }:
-                _watches.Add(WatchKind.Data, operation.Path, attachment.Connection);
+                reply = Watch(attachment, WatchKind.Data, operation.Path) ?? reply;
                 break;
             case GetChildren { Watch: true } when reply is ChildrenReply:
-                _watches.Add(WatchKind.Children, operation.Path, attachment.Connection);
+                reply = Watch(attachment, WatchKind.Children, operation.Path) ?? reply;
                 break;
         }
-        attachment.AddAnswer(read.RequestId, _tree.LastZxid, reply);
+        if (!attachment.IsDropped) attachment.AddAnswer(read.RequestId, _tree.LastZxid, reply);
     }
+
+    /// <summary>Adds a watch and returns null, or returns the refusal.</summary>
+    private Reply? Watch(Attachment attachment, WatchKind kind, string path) =>
+        _watches.Add(kind, path, attachment.Connection) ? null : _refusals.Refuse(attachment, _watches);
 
     private Reply Special(Attachment attachment, ReadRequest operation)
     {
@@ -204,8 +219,7 @@ internal sealed partial class ReplicaActor : UntypedActor
                 return DoneReply.Instance;
             case AddWatch add:
                 var kind = add.Mode == AddWatchMode.Persistent ? WatchKind.Persistent : WatchKind.Recursive;
-                _watches.Add(kind, add.Path, connection);
-                return DoneReply.Instance;
+                return Watch(attachment, kind, add.Path) ?? DoneReply.Instance;
             case ResumeWatch resume:
                 return Resume(attachment, resume);
             case RemoveWatches remove:
@@ -227,14 +241,14 @@ internal sealed partial class ReplicaActor : UntypedActor
         _past.Clear();
         if (!_changes.TryRead(resume.SinceZxid, resume.Path, resume.Mode, _past))
             return new ErrorReply(ZabError.ChangesForgotten);
+        var kind = resume.Mode == AddWatchMode.Persistent ? WatchKind.Persistent : WatchKind.Recursive;
+        if (Watch(attachment, kind, resume.Path) is { } refusal) return refusal;
         foreach (var (happened, isGone, aclThen) in _past)
         {
             var acl = !isGone && _tree.TryGet(happened.Path, out var znode) ? znode.Acl : aclThen;
             if (AclRules.Permits(acl, Permissions.Read, attachment.Who, _denyOpen))
                 attachment.Add(0, happened.Zxid, happened);
         }
-        var kind = resume.Mode == AddWatchMode.Persistent ? WatchKind.Persistent : WatchKind.Recursive;
-        _watches.Add(kind, resume.Path, attachment.Connection);
         return DoneReply.Instance;
     }
 
@@ -262,9 +276,30 @@ internal sealed partial class ReplicaActor : UntypedActor
     {
         WatchCatchUp.Sort(_tree, request, _late, _toRegister);
         foreach (var change in _late) attachment.Add(0, change.Zxid, change);
-        foreach (var (kind, path) in _toRegister) _watches.Add(kind, path, attachment.Connection);
+        foreach (var (kind, path) in _toRegister)
+        {
+            if (_watches.Add(kind, path, attachment.Connection, isRestored: true)) continue;
+            _refusals.RefuseRestore(attachment, _watches);
+            Drop(attachment);
+            break;
+        }
         _late.Clear();
         _toRegister.Clear();
+    }
+
+    /// <summary>
+    /// Closes a connection whose watches do not fit. Clients ignore an error in the reply to setWatches, and would wait
+    /// forever for the lost ones. The session stays open, and its client tries another server.
+    /// </summary>
+    private void Drop(Attachment attachment)
+    {
+        attachment.IsDropped = true;
+        _attachments.Remove(attachment.Connection);
+        _watches.Remove(attachment.Connection);
+        // A reply would move the client's zxid past changes that its watches have not reported.
+        attachment.TakeResults();
+        attachment.Direct.Announce();
+        attachment.Session.Tell(new SessionDropped(DisconnectReason.NotServing), Self);
     }
 
     private IEnumerable<SessionWatch> Find(FindWatches query)
@@ -296,7 +331,7 @@ internal sealed partial class ReplicaActor : UntypedActor
         _suspensions.DropAll();
         _attachments.Clear();
         ClearWaiting();
-        _watches = new WatchTable();
+        _watches = new WatchTable(_watches.MaxBytes);
     }
 
     private void ClearWaiting()

@@ -93,7 +93,7 @@ internal sealed record SessionSuspended(TimeSpan Silence = default);
 /// <param name="IsGlobal">Whether the session is in the tree.</param>
 internal sealed record SessionResumed(int Period, bool IsGlobal);
 
-/// <summary>Replica to session: the connection cannot be held or resumed.</summary>
+/// <summary>Replica to session: the connection cannot be held or resumed, or its watches do not fit.</summary>
 /// <param name="Reason">What the client is told.</param>
 internal sealed record SessionDropped(DisconnectReason Reason);
 
@@ -173,6 +173,15 @@ internal sealed record ReplicaStatus(
 {
     /// <summary>The estimated heap memory of the tree, in bytes.</summary>
     public long TreeBytes { get; init; }
+
+    /// <summary>The estimated heap memory of the watches, in bytes.</summary>
+    public long WatchBytes { get; init; }
+
+    /// <summary>The limit of <see cref="WatchBytes"/>.</summary>
+    public long MaxWatchBytes { get; init; }
+
+    /// <summary>How many requests that limit has refused.</summary>
+    public long RefusedWatches { get; init; }
 
     /// <summary>How many znodes have a sequence counter that is close to overflowing: see <see cref="SequenceWarning"/>.</summary>
     public int SequencesNearOverflow { get; init; }

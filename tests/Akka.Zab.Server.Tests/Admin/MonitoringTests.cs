@@ -20,7 +20,7 @@ public sealed class MonitoringTests : IDisposable
         zab_tree_bytes=79 zab_tree_limit_bytes=100 zab_tree_refused_writes_total=1 zab_sequence_near_overflow=0
         fsync_threshold_exceed_count=1 zab_disk_free_bytes=16 zab_disk_size_bytes=100 zab_certificate_expiry_timestamp_seconds=1900000
         zab_ca_expiry_timestamp_seconds=5300000 zab_backup_age_seconds=22000 zab_backup_failures_total=1 zab_history_failures_total=1
-        open_file_descriptor_count=79 max_file_descriptor_count=100
+        open_file_descriptor_count=79 max_file_descriptor_count=100 zab_watches_refused_total=1
         """);
 
     /// <summary>Changes to those series, and all alerts that fire after them.</summary>
@@ -36,6 +36,7 @@ public sealed class MonitoringTests : IDisposable
         ("digest_mismatches_count=0+1", ["ReplicasDiverged"]),
         ("zab_tree_bytes=81", ["TreeNearLimit"]),
         ("zab_tree_refused_writes_total=0+1", ["WritesRefused"]),
+        ("zab_watches_refused_total=0+1", ["WatchesRefused"]),
         ("zab_sequence_near_overflow=1", ["SequenceNearOverflow"]),
         ("fsync_threshold_exceed_count=0+1", ["SlowDisk"]),
         ("zab_disk_free_bytes=14", ["DiskLow"]),

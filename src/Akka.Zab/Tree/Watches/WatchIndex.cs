@@ -1,5 +1,4 @@
 using System.Numerics;
-using System.Runtime.InteropServices;
 using Akka.Zab.Client;
 
 namespace Akka.Zab.Tree;
@@ -13,6 +12,13 @@ internal sealed class WatchIndex
 {
     private const int None = -1;
 
+    // Estimates of heap memory. They count each slot twice, because the arrays double when they are full.
+    private const int EntryBytes = 88;
+    private const int PathBytes = 120;
+
+    // Smaller arrays are kept, so that watches that fire and are set again do not reallocate them each time.
+    private const int KeptCapacity = 32 * 1024;
+
     private readonly Dictionary<string, WatchedPath> paths = new(StringComparer.Ordinal);
     private readonly Dictionary<string, WatchedPath>.AlternateLookup<ReadOnlySpan<char>> pathsBySpan;
     private readonly Dictionary<long, Watcher> watchers = [];
@@ -23,10 +29,14 @@ internal sealed class WatchIndex
     private int nextId;
     private int recursive;
     private int round;
+    private int linked;
 
     public WatchIndex() => pathsBySpan = paths.GetAlternateLookup<ReadOnlySpan<char>>();
 
     public long Count { get; private set; }
+
+    /// <summary>The estimated memory of all watches. A path counts once, however many connections watch it.</summary>
+    public long Bytes { get; private set; }
 
     public int PathCount => paths.Count;
 
@@ -69,19 +79,53 @@ internal sealed class WatchIndex
         }
     }
 
-    public void Add(WatchKind kinds, string path, long watcherId)
+    /// <summary>The estimated memory that a connection's watches would take if no other shared their paths.</summary>
+    public long BytesOf(long watcherId) => watchers.GetValueOrDefault(watcherId)?.Bytes ?? 0;
+
+    /// <summary>Adds a watch; false if it needs memory that the limit refuses.</summary>
+    public bool TryAdd(WatchKind kinds, string path, long watcherId, WatchLimit limit, bool isRestored)
     {
-        ref var watched = ref CollectionsMarshal.GetValueRefOrAddDefault(paths, path, out _);
-        watched ??= new WatchedPath(path, nextId++);
-        ref var watcher = ref CollectionsMarshal.GetValueRefOrAddDefault(watchers, watcherId, out _);
-        watcher ??= new Watcher(watcherId, nextId++);
-        var at = Find(watched, watcher);
+        paths.TryGetValue(path, out var watched);
+        watchers.TryGetValue(watcherId, out var watcher);
+        var at = watched is null || watcher is null ? None : Find(watched, watcher);
         if (at == None)
+        {
+            var total = Bytes + EntryBytes + (watched is null ? BytesOf(path) : 0);
+            var own = (watcher?.Bytes ?? 0) + EntryBytes + BytesOf(path);
+            if (!limit.Admits(total, own, isRestored))
+                return false;
+            watched ??= paths[path] = new WatchedPath(path, nextId++);
+            watcher ??= watchers[watcherId] = new Watcher(watcherId, nextId++);
+            (Bytes, watcher.Bytes) = (total, own);
             at = Link(watched, watcher);
+        }
+
         var added = kinds & ~entries[at].Kinds;
         Count += CountOf(added);
         recursive += CountOf(added & WatchKind.Recursive);
         entries[at].Kinds |= kinds;
+        return true;
+    }
+
+    /// <summary>Frees the arrays once three quarters of them are unused. It keeps the order of each path's watchers.</summary>
+    public void Trim()
+    {
+        if (entries.Length <= KeptCapacity || linked > entries.Length / 4)
+            return;
+        var old = entries;
+        entries = new Entry[Math.Max(16, 2 * linked)];
+        buckets = new int[entries.Length];
+        (used, free, linked) = (0, None, 0);
+        paths.TrimExcess();
+        foreach (var watcher in watchers.Values)
+            watcher.First = None;
+        foreach (var path in paths.Values)
+        {
+            var at = path.First;
+            (path.First, path.Last) = (None, None);
+            for (; at != None; at = old[at].NextOfPath)
+                entries[Link(path, old[at].Watcher)].Kinds = old[at].Kinds;
+        }
     }
 
     /// <summary>Whether the connection has a watch of one of these kinds on the path.</summary>
@@ -164,6 +208,8 @@ internal sealed class WatchIndex
         }
     }
 
+    private static long BytesOf(string path) => PathBytes + ((long)sizeof(char) * path.Length);
+
     private static int CountOf(WatchKind kinds) => BitOperations.PopCount((uint)kinds);
 
     private int Bucket(WatchedPath path, Watcher watcher) =>
@@ -183,6 +229,7 @@ internal sealed class WatchIndex
     {
         if (free == None && used == entries.Length)
             Grow();
+        linked++;
         var at = free == None ? used++ : free;
         ref var entry = ref entries[at];
         free = at == free ? entry.NextOfBucket : free;
@@ -242,6 +289,9 @@ internal sealed class WatchIndex
             entries[entry.PreviousOfWatcher].NextOfWatcher = entry.NextOfWatcher;
         if (entry.NextOfWatcher != None)
             entries[entry.NextOfWatcher].PreviousOfWatcher = entry.PreviousOfWatcher;
+        linked--;
+        entry.Watcher.Bytes -= EntryBytes + BytesOf(entry.Path.Path);
+        Bytes -= EntryBytes + (entry.Path.First == None ? BytesOf(entry.Path.Path) : 0);
         if (entry.Path.First == None)
             paths.Remove(entry.Path.Path);
         if (entry.Watcher.First == None)
@@ -299,6 +349,7 @@ internal sealed class WatchIndex
         public readonly long Id = id;
         public readonly int Number = number;
         public int First = None;
+        public long Bytes;
 
         // The last event that it was told of.
         public int Round;

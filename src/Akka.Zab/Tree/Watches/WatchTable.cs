@@ -31,12 +31,19 @@ internal readonly record struct FiredWatch(long Watcher, WatchEvent Event);
 /// The watches of this server's connections. Watchers of a path are told in the order in which they
 /// registered. For one owner on one thread.
 /// </summary>
-internal sealed class WatchTable
+/// <param name="maxBytes">The memory limit of <see cref="WatchLimit"/>.</param>
+internal sealed class WatchTable(long maxBytes = long.MaxValue)
 {
     private readonly WatchIndex index = new();
 
     /// <summary>How many watches there are.</summary>
     public long Count => index.Count;
+
+    /// <summary>The estimated memory of the watches, in bytes.</summary>
+    public long Bytes => index.Bytes;
+
+    /// <summary>The memory limit, in bytes.</summary>
+    public long MaxBytes => maxBytes;
 
     /// <summary>How many paths have a watch.</summary>
     public int PathCount => index.PathCount;
@@ -54,8 +61,18 @@ internal sealed class WatchTable
     /// <summary>Lists the watches of a connection.</summary>
     public IEnumerable<(string Path, long Watcher, WatchKind Kinds)> OfWatcher(long watcher) => index.OfWatcher(watcher);
 
-    /// <summary>Leaves a watch. To leave one that is there already changes nothing.</summary>
-    public void Add(WatchKind kind, string path, long watcher) => index.Add(kind, path, watcher);
+    /// <summary>The estimated memory of a connection's watches, in bytes.</summary>
+    public long BytesOf(long watcher) => index.BytesOf(watcher);
+
+    /// <summary>
+    /// Adds a watch; false if <see cref="WatchLimit"/> refuses it. A path that the connection watches already is never
+    /// refused.
+    /// </summary>
+    public bool Add(WatchKind kind, string path, long watcher, bool isRestored = false) =>
+        index.TryAdd(kind, path, watcher, new WatchLimit(maxBytes), isRestored);
+
+    /// <summary>Frees the memory of watches that are gone, if that is worth it.</summary>
+    public void Trim() => index.Trim();
 
     /// <summary>Whether the connection has a watch of one of these kinds there.</summary>
     public bool Has(WatchKind kinds, string path, long watcher) => index.Has(kinds, path, watcher);

@@ -23,6 +23,9 @@ internal sealed record TreeRules
     /// <summary>The <see cref="Footprint"/> beyond which writes that grow the tree are refused, in bytes.</summary>
     public long MaxBytes { get; init; } = long.MaxValue;
 
+    /// <summary>The memory limit of this server's watches, in bytes: see <see cref="WatchLimit"/>.</summary>
+    public long MaxWatchBytes { get; init; } = long.MaxValue;
+
     /// <summary>How many bytes of recent changes are kept for watches that resume.</summary>
     public long ChangeLogBytes { get; init; } = ChangeLog.DefaultBytes;
 }
