@@ -29,6 +29,14 @@ groups:
           summary: The server runs but serves no clients.
           description: Read its log, and check its connections to the other servers.
 
+      - alert: ZabJournalStalled
+        expr: zab_journal_stalled_seconds > 0
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: The server cannot write to its journal.
+          description: Check whether its disk is full, hung or very slow, and stop no other server.
+
       - alert: ZabVoterMissing
         expr: synced_followers < quorum_size - 1 and zab_leading == 1
         for: 5m

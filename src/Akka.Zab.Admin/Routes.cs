@@ -3,6 +3,7 @@ using Akka.Zab.Admin.Metrics;
 using Akka.Zab.Admin.Pipeline;
 using Akka.Zab.Admin.Security;
 using Akka.Zab.Admin.Znodes;
+using Akka.Zab.Hosting;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -76,12 +77,26 @@ internal static class Routes
             .ConfigureAwait(false);
     }
 
-    /// <summary>Liveness does not need a leader, so that a probe restarts no server during an election.</summary>
+    /// <summary>Liveness needs neither a leader nor a healthy journal, because a restart brings back neither.</summary>
     static Task LiveAsync(HttpContext http, Zab member) => member.WhenStopped.IsCompleted
         ? http.WriteTextAsync(StatusCodes.Status503ServiceUnavailable, "This server has stopped.")
         : http.WriteTextAsync(StatusCodes.Status200OK, "This server runs.");
 
-    static Task ReadyAsync(HttpContext http, Zab member) => !member.WhenStopped.IsCompleted && member.WhenServingAsync().IsCompletedSuccessfully
-        ? http.WriteTextAsync(StatusCodes.Status200OK, "This server serves clients.")
-        : http.WriteTextAsync(StatusCodes.Status503ServiceUnavailable, "This server does not serve clients: it has no leader.");
+    static async Task ReadyAsync(HttpContext http, Zab member)
+    {
+        var runs = !member.WhenStopped.IsCompleted && member.Actors.IsCompletedSuccessfully;
+        var stalledFor = runs
+            ? await JournalStall.AskAsync((await member.Actors.ConfigureAwait(false)).Peer).ConfigureAwait(false)
+            : null;
+        var (status, text) = Readiness(runs && member.WhenServingAsync().IsCompletedSuccessfully, stalledFor);
+        await http.WriteTextAsync(status, text).ConfigureAwait(false);
+    }
+
+    /// <summary>A stalled journal is named first, because it may be why the server has no leader.</summary>
+    static (int Status, string Text) Readiness(bool serves, TimeSpan? journalStalledFor) =>
+        journalStalledFor is { } stalledFor
+            ? (StatusCodes.Status503ServiceUnavailable,
+                $"This server is not ready: {JournalStall.Describe(stalledFor)}. {JournalStall.Advice}")
+        : serves ? (StatusCodes.Status200OK, "This server serves clients.")
+        : (StatusCodes.Status503ServiceUnavailable, "This server does not serve clients: it has no leader.");
 }

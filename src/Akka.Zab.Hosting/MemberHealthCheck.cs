@@ -5,7 +5,7 @@ namespace Akka.Zab.Hosting;
 
 /// <summary>
 /// Live while the member's actors answer, whether there is a leader or not: who restarts what is not live would only
-/// make a lost majority worse. Ready while it serves clients.
+/// make a lost majority worse. Ready while it serves clients, and its journal is not stalled.
 /// </summary>
 internal sealed class MemberHealthCheck(Zab member, bool asksForReadiness) : IHealthCheck
 {
@@ -34,11 +34,12 @@ internal sealed class MemberHealthCheck(Zab member, bool asksForReadiness) : IHe
             cancellationToken.ThrowIfCancellationRequested();
             return new HealthCheckResult(failing, "The member does not answer.");
         }
-        var isFine = status.Serving || !asksForReadiness;
+        var problem = status.JournalStalledFor is { } stalledFor
+            ? $"The member's journal has been stalled for {(long)stalledFor.TotalSeconds} s. Check its disk or database."
+            : status.Serving ? null : "The member does not serve clients: it has no leader.";
         return new HealthCheckResult(
-            isFine ? HealthStatus.Healthy : failing,
-            status.Serving ? $"Serving: {status.Role}." : "The member does not serve clients: it has no leader.",
-            null, Data(status));
+            problem is null || !asksForReadiness ? HealthStatus.Healthy : failing,
+            problem ?? $"Serving: {status.Role}.", null, Data(status));
     }
 
     private static Dictionary<string, object> Data(ZabStatus status) => new()

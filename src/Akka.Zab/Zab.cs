@@ -139,6 +139,7 @@ public sealed class Zab : IExtension
             replica.DataBytes, replica.Sessions, sessions.Connected, replica.Watches)
         {
             ReadOnly = peer.ReadOnly,
+            JournalStalledFor = peer.JournalStalledFor,
             LocalSessions = sessions.Local,
         };
     }

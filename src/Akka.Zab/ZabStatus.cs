@@ -27,6 +27,12 @@ public sealed record ZabStatus(
     /// <summary>True if the member has no leader and serves read-only sessions.</summary>
     public bool ReadOnly { get; init; }
 
+    /// <summary>
+    /// For how long a write has waited for a journal that makes no progress, as on a full or hung disk; null while the
+    /// journal is healthy.
+    /// </summary>
+    public TimeSpan? JournalStalledFor { get; init; }
+
     /// <summary>Open sessions that are local to this server, in addition to <see cref="Sessions"/>.</summary>
     public int LocalSessions { get; init; }
 }

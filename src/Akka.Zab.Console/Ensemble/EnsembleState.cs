@@ -10,7 +10,11 @@ namespace Akka.Zab.Pages.Ensemble;
 /// <param name="IsUp">True if it is connected to the leader, or answered the last poll.</param>
 /// <param name="Last">Its last report; null if there was none.</param>
 /// <param name="LastSeen">The time of that report.</param>
-internal sealed record ServerView(int Id, string Host, bool Votes, bool IsUp, ServerStatistics? Last, DateTimeOffset? LastSeen);
+internal sealed record ServerView(int Id, string Host, bool Votes, bool IsUp, ServerStatistics? Last, DateTimeOffset? LastSeen)
+{
+    /// <summary>True if it is up, but its journal makes no progress.</summary>
+    public bool IsStalled => IsUp && Last is { JournalStalledForMs: > 0 };
+}
 
 /// <summary>The ensemble at one moment, as one server sees it.</summary>
 /// <param name="At">The time of the poll.</param>
@@ -30,6 +34,9 @@ internal sealed record EnsembleState(
 
     /// <summary>The ids of the servers that are down.</summary>
     public IEnumerable<int> Down => Servers.Where(static server => !server.IsUp).Select(static server => server.Id);
+
+    /// <summary>The servers whose journal is stalled.</summary>
+    public IEnumerable<ServerView> Stalled => Servers.Where(static server => server.IsStalled);
 
     public int Up => Servers.Count(static server => server.IsUp);
 
@@ -59,10 +66,11 @@ internal sealed record EnsembleState(
             member.Id == self.Server ? at : heard.TryGetValue(member.Id, out var said) ? said.At : null)).ToImmutableArray();
         var voters = servers.Where(static server => server is { Votes: true, IsUp: true }).Select(static server => server.Id).ToArray();
         var down = servers.Where(static server => server is { Votes: true, IsUp: false }).Select(static server => server.Id).ToArray();
+        var healthy = voters.Except(servers.Where(static one => one.IsStalled).Select(static one => one.Id)).ToArray();
         return new EnsembleState(
             at, self.Server, leader, self.Epoch, leaders is null ? null : at - TimeSpan.FromMilliseconds(leaders.LeadsForMs), servers,
             // Having a leader proves that there is a quorum, even if this server cannot reach all of it.
-            Math.Max(Quorums.Spare(ensemble.Quorum, voters), leader == 0 ? -1 : 0), leader == 0 ? Quorums.Missing(ensemble.Quorum, voters, down) : 0)
+            Math.Max(Quorums.Spare(ensemble.Quorum, healthy), leader == 0 ? -1 : 0), leader == 0 ? Quorums.Missing(ensemble.Quorum, voters, down) : 0)
         {
             Applied = self.LastApplied,
         };

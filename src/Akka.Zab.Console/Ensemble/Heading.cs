@@ -1,3 +1,4 @@
+using Akka.Zab.Hosting;
 using Akka.Zab.Protocol;
 
 namespace Akka.Zab.Pages.Ensemble;
@@ -17,6 +18,12 @@ internal sealed record Heading(string Title, string More)
         var since = state.LeadsSince is { } then ? $"Since {Display.Clock(then)} ({Display.Since(then, state.At)}), epoch {state.Epoch}. " : $"Epoch {state.Epoch}. ";
         return new Heading($"Server {state.Leader} leads", since + Outlook(state));
     }
+
+    /// <summary>The warning about a server whose journal is stalled.</summary>
+    public static Heading OfStalled(ServerView server) => new(
+        $"Server {server.Id} cannot write",
+        $"{Capital(JournalStall.Describe(TimeSpan.FromMilliseconds(server.Last!.JournalStalledForMs)))}, so it does "
+        + $"not count towards the quorum. {JournalStall.Advice}");
 
     /// <summary>Says which servers are up, and how many more may fail.</summary>
     static string Outlook(EnsembleState state)

@@ -52,6 +52,7 @@ internal sealed class LocalStatistics(PortContext context)
             Disk = _disk.Used,
             DiskSize = _disk.Size,
             LeadsForMs = (long)peer.LeadsFor.TotalMilliseconds,
+            JournalStalledForMs = (long)(peer.JournalStalledFor?.TotalMilliseconds ?? 0),
             Lags = peer.Lags,
         }, server);
     }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Akka.Zab.Client.Transport;
+using Akka.Zab.Hosting;
 using Akka.Zab.Server.Cli.Connections;
 
 namespace Akka.Zab.Server.Cli;
@@ -20,6 +21,9 @@ internal sealed record ServerReport(string Address, string Role)
 
     /// <summary>The voters that are in sync with this leader; null if it does not say.</summary>
     public long? SyncedFollowers { get; init; }
+
+    /// <summary>For how long its journal has been stalled; null if it is not.</summary>
+    public TimeSpan? JournalStalledFor { get; init; }
 
     /// <summary>The id of its ensemble; 0 if it does not say.</summary>
     public long EnsembleId { get; init; }
@@ -67,6 +71,14 @@ internal sealed record ServerReport(string Address, string Role)
         .GroupBy(static report => report.Failure, static report => report.Address)
         .Select(static cause => $"{string.Join(", ", cause)}: {cause.Key}."));
 
+    /// <summary>Names each server whose journal is stalled, and says what to do; null if there is none.</summary>
+    public static string? DescribeStalls(IEnumerable<ServerReport> reports) => string.Concat(
+        from report in reports
+        where report.JournalStalledFor is not null
+        select $"{report.Address}: {JournalStall.Describe(report.JournalStalledFor!.Value)}. ") is { Length: > 0 } stalls
+        ? stalls + JournalStall.Advice
+        : null;
+
     /// <summary>Reads the answer to <c>srvr</c>.</summary>
     public static ServerReport FromSrvr(string address, string srvr)
     {
@@ -76,12 +88,17 @@ internal sealed record ServerReport(string Address, string Role)
             var colon = line.IndexOf(": ", StringComparison.Ordinal);
             if (colon > 0) values.TryAdd(line[..colon], line[(colon + 2)..].Trim());
         }
-        if (!values.TryGetValue("Mode", out var mode)) return new ServerReport(address, NotServing);
+        TimeSpan? stalledFor = values.TryGetValue("Journal stalled seconds", out var seconds)
+            ? TimeSpan.FromSeconds(Math.Clamp(Number(seconds), 0, int.MaxValue))
+            : null;
+        if (!values.TryGetValue("Mode", out var mode))
+            return new ServerReport(address, NotServing) { JournalStalledFor = stalledFor };
 
         var latency = values.GetValueOrDefault("Latency min/avg/max", "0/0/0").Split('/');
         var zxid = Hex(values.GetValueOrDefault("Zxid", "0x0"));
         return new ServerReport(address, mode)
         {
+            JournalStalledFor = stalledFor,
             Zxid = zxid,
             Epoch = zxid >> 32,
             Connections = Number(values.GetValueOrDefault("Connections")),

@@ -39,7 +39,8 @@ internal static class StatusCommand
         if (json) WriteJson(writer => Write(writer, reports));
         else WriteTable(reports);
         ReportFailures(reports, json);
-        return split is null ? ExitCode.Ok : throw new RefusedException(split);
+        var problems = $"{split} {ServerReport.DescribeStalls(reports)}".Trim();
+        return problems.Length == 0 ? ExitCode.Ok : throw new RefusedException(problems);
     }
 
     static async Task<int> CheckStopAsync(EnsembleSurvey survey, int id, bool json, CancellationToken stop)
@@ -83,6 +84,7 @@ internal static class StatusCommand
         {
             var role = report switch
             {
+                { JournalStalledFor: not null } => $"[red]{report.Role}, journal stalled[/]",
                 { Leads: true } => $"[green]{report.Role}[/]",
                 { Serves: true } => report.Role,
                 _ => $"[red]{report.Role}[/]",
@@ -133,6 +135,8 @@ internal static class StatusCommand
         writer.WriteString("role", report.Role);
         writer.WriteBoolean("serving", report.Serves);
         if (report.Failure is not null) writer.WriteString("error", report.Failure);
+        if (report.JournalStalledFor is { } stalledFor)
+            writer.WriteNumber("journalStalledSeconds", (long)stalledFor.TotalSeconds);
         if (report.Serves)
         {
             writer.WriteNumber("epoch", report.Epoch);

@@ -38,7 +38,12 @@ internal static class WordAnswers
             case FourLetterWord.Isro:
                 return "null";
         }
-        if (server is not { AnswersWords: true }) return FourLetterWords.NotServing;
+        if (server is not { AnswersWords: true })
+        {
+            return word == FourLetterWord.Srvr && server?.Peer.JournalStalledFor is not null
+                ? $"{FourLetterWords.NotServing}\n{StalledLine(server)}"
+                : FourLetterWords.NotServing;
+        }
         return word switch
         {
             FourLetterWord.Srvr => Srvr(server, clients: false),
@@ -84,8 +89,13 @@ internal static class WordAnswers
             var (last, min, max) = (leader.LastProposalBytes, leader.MinProposalBytes, leader.MaxProposalBytes);
             text.Add($"Proposal sizes last/min/max: {last}/{min}/{max}");
         }
-        return text.ToString();
+        return text + StalledLine(server);
     }
+
+    // Only while the journal is stalled, so that a healthy server answers exactly as ZooKeeper does.
+    static string StalledLine(ServerSnapshot server) => server.Peer.JournalStalledFor is { } stalledFor
+        ? FormattableString.Invariant($"Journal stalled seconds: {(long)stalledFor.TotalSeconds}\n")
+        : "";
 
     static string Mntr(ServerSnapshot server)
     {
@@ -110,6 +120,7 @@ internal static class WordAnswers
         text.Add($"zk_tree_bytes\t{replica.TreeBytes}");
         text.Add($"zk_tree_limit_bytes\t{peer.MaxTreeBytes}");
         text.Add($"zk_digest_mismatches_count\t{peer.DigestMismatches}");
+        text.Add($"zk_journal_stalled_seconds\t{(long)(peer.JournalStalledFor?.TotalSeconds ?? 0)}");
         text.Add($"zk_global_sessions\t{replica.Sessions}");
         text.Add($"zk_local_sessions\t{server.Sessions.Local}");
         text.Add($"zk_uptime\t{server.Uptime.TotalMilliseconds:0}");

@@ -17,16 +17,22 @@ internal sealed class HealthProbeActor : ReceiveActor
     private bool _serving;
     private bool _withdrawn;
 
-    public HealthProbeActor()
+    public HealthProbeActor(IActorRef peer)
     {
         // The braces keep a false result from meaning that the message was unhandled.
         Receive<ServingChanged>(changed => { _serving = changed.Serving; });
         Receive<Withdraw>(_ => { _withdrawn = true; });
         Receive<Stay>(_ => { _withdrawn = false; });
-        Receive<HealthProbe>(asked => Sender.Tell(Describe(asked.Node)));
+        Receive<HealthProbe>(asked =>
+        {
+            // A server whose journal is stalled cannot take the place of one that restarts.
+            var report = Describe(asked.Node);
+            _ = JournalStall.AskAsync(peer).PipeTo(
+                Sender, Self, stalledFor => report with { Serves = report.Serves && stalledFor is null });
+        });
     }
 
-    public static Props Props { get; } = Actor.Props.Create(() => new HealthProbeActor());
+    public static Props Props(IActorRef peer) => Actor.Props.Create(() => new HealthProbeActor(peer));
 
     /// <summary>Probes members. Those that do not reply in time are left out of the result.</summary>
     /// <param name="system">The actor system of the member that asks.</param>

@@ -97,7 +97,7 @@ internal sealed class ZabSupervisor : UntypedActor
         var peer = Start(Peer.Props(world), PublicPaths.Peer);
         var clients = Start(ClientGateway.Props(sessions, Wiring.LongestRequest(_settings)), PublicPaths.Clients);
         Start(Reachability.Props(peer, _directory.ServerAt), "reachability");
-        _healthProbe = Start(HealthProbeActor.Props, PublicPaths.HealthProbe);
+        _healthProbe = Start(HealthProbeActor.Props(peer), PublicPaths.HealthProbe);
         _reconnector = Start(
             Reconnector.Props(peer, () => _directory.Others, new ConnectionReset(Context.System).Reset), "reconnector");
         var actors = new MemberActors(peer, history, replica, sessions, clients, _healthProbe) { Metrics = _metrics, Archive = _archives.History };

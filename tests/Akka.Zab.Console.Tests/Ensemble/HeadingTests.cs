@@ -21,6 +21,21 @@ public sealed class HeadingTests
     }
 
     [Fact]
+    public void A_server_with_a_stalled_journal_is_named_and_is_no_spare()
+    {
+        var reports = States.Of(3, 2).Servers.ToDictionary(server => server.Id, server => (server.Last!, States.Noon));
+        reports[3] = (reports[3].Item1 with { JournalStalledForMs = 12_500 }, States.Noon);
+        var members = new Protocol.Ensemble([.. reports.Keys.Select(id => new Member(id, MemberRole.Participant))]);
+
+        var state = EnsembleState.Of(States.Noon, reports[1].Item1, members, reports, new HashSet<int>());
+
+        var warning = Heading.OfStalled(Assert.Single(state.Stalled));
+        Assert.Equal("Server 3 cannot write", warning.Title);
+        Assert.StartsWith("Its journal has been stalled for 12 s", warning.More);
+        Assert.EndsWith("if one more fails, writes stop.", Heading.Of(state).More);
+    }
+
+    [Fact]
     public void A_server_that_has_yet_to_join_says_so() =>
         Assert.Equal("Server 1 is looking for its ensemble", Heading.Of(States.Unknown).Title);
 

@@ -21,6 +21,7 @@ public sealed class MonitoringTests : IDisposable
         fsync_threshold_exceed_count=1 zab_disk_free_bytes=16 zab_disk_size_bytes=100 zab_certificate_expiry_timestamp_seconds=1900000
         zab_ca_expiry_timestamp_seconds=5300000 zab_backup_age_seconds=22000 zab_backup_failures_total=1 zab_history_failures_total=1
         open_file_descriptor_count=79 max_file_descriptor_count=100 zab_watches_refused_total=1
+        zab_journal_stalled_seconds=0
         """);
 
     /// <summary>Changes to those series, and all alerts that fire after them.</summary>
@@ -31,6 +32,7 @@ public sealed class MonitoringTests : IDisposable
         ("up=0", ["ServerDown"]),
         ("zab_serving=0", ["NotServing"]),
         ("zab_serving=_", ["NotServing"]),
+        ("zab_journal_stalled_seconds=2+120", ["JournalStalled"]),
         ("synced_followers=1", ["VoterMissing"]),
         ("zab_epoch=4+1", ["FrequentElections"]),
         ("digest_mismatches_count=0+1", ["ReplicasDiverged"]),

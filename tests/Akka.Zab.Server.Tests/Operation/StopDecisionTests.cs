@@ -20,6 +20,11 @@ public sealed class StopDecisionTests
     [InlineData(Three, "1:leader 1:leader 2 3", 2, true, "Server 1 is listed 2 times")]
     [InlineData(Three, "1:leader 2 3:lagging", 2, false, "Server 3 lags")]
     [InlineData(Three, "1:leader 2 3:lagging", 3, true, "Server 3 lags")]
+    [InlineData(Three, "1:leader 2 3:stalled", 2, false, "host3: its journal has been stalled for 9 s")]
+    [InlineData(Three, "1:leader 2 3:stalled", 3, true, "Server 3 cannot write")]
+    [InlineData(Three, "1:leader:stalled 2 3", 2, false, "Server 1 cannot write")]
+    [InlineData(Three, "1:leader:stalled 2 3", 1, true, "(2, 3) are a quorum")]
+    [InlineData(Three, "1:read-only:stalled 2:read-only", 2, false, "host1: its journal")]
     [InlineData(Three, "1:leader 2 3:old-epoch", 2, false, "Server 3 is in epoch 1")]
     [InlineData(Three, "1:leader 2 3:foreign", 2, false, "another ensemble")]
     [InlineData(Three, "1:leader 2 3:reconfigured", 2, false, "another configuration")]
@@ -59,6 +64,7 @@ public sealed class StopDecisionTests
         })
         {
             Zxid = traits[^1] == "lagging" ? 9 : 10,
+            JournalStalledFor = traits[^1] == "stalled" ? TimeSpan.FromSeconds(9) : null,
             Epoch = traits[^1] == "old-epoch" ? 1 : 2,
             SyncedFollowers = traits[^1] == "one-synced" ? 1 : null,
         },

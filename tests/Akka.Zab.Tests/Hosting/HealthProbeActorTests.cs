@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Akka.TestKit;
 using Akka.Zab.Hosting;
 using Akka.Zab.Protocol;
 
@@ -9,8 +10,29 @@ namespace Akka.Zab.Tests.Hosting;
 public sealed class HealthProbeActorTests : Akka.TestKit.Xunit2.TestKit
 {
     private readonly IActorRef _healthProbe;
+    private TimeSpan? _stalledFor;
 
-    public HealthProbeActorTests() => _healthProbe = Sys.ActorOf(HealthProbeActor.Props);
+    public HealthProbeActorTests()
+    {
+        var peer = CreateTestProbe();
+        peer.SetAutoPilot(new DelegateAutoPilot((sender, _) =>
+        {
+            var status = new PeerStatus(1, ServerRole.Following, 2, 1, 0, 0, 0, 0, 0, 0, 0, 0, Serving: true);
+            sender.Tell(status with { JournalStalledFor = _stalledFor });
+            return AutoPilot.KeepRunning;
+        }));
+        _healthProbe = Sys.ActorOf(HealthProbeActor.Props(peer));
+    }
+
+    [Fact]
+    public void A_server_is_not_available_while_its_journal_is_stalled()
+    {
+        _healthProbe.Tell(new ServingChanged(ServerRole.Following, 1, 1, Serving: true));
+        _stalledFor = TimeSpan.FromSeconds(3);
+        Assert.False(Serves());
+        _stalledFor = null;
+        Assert.True(Serves());
+    }
 
     [Fact]
     public void A_server_is_available_while_it_serves_and_has_not_withdrawn()

@@ -150,6 +150,18 @@ public class WordAnswersTests
             "\nzk_tree_bytes\t70\nzk_tree_limit_bytes\t80\nzk_digest_mismatches_count\t2\n", WordAnswers.Answer(FourLetterWord.Mntr, server));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Srvr_names_a_stalled_journal_with_or_without_a_leader(bool serving)
+    {
+        var server = Snapshot();
+        var peer = server.Peer with { Serving = serving, JournalStalledFor = TimeSpan.FromSeconds(12.5) };
+
+        Assert.EndsWith(
+            "\nJournal stalled seconds: 12\n", WordAnswers.Answer(FourLetterWord.Srvr, server with { Peer = peer }));
+    }
+
     [Fact]
     public void Mntr_tells_of_the_memory_of_the_process()
     {

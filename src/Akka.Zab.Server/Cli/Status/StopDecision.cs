@@ -14,6 +14,13 @@ internal sealed record StopDecision(bool CanStop, string Reason)
     /// <param name="servers">One report for each address. A follower has caught up if it has reached the zxid in the leader's report.</param>
     public static StopDecision Decide(int id, IReadOnlyList<MemberReport> servers)
     {
+        var stalls = ServerReport.DescribeStalls(servers.Select(static server => server.Report));
+        var decision = CheckQuorum(id, servers);
+        return stalls is null ? decision : decision with { Reason = $"{decision.Reason} {stalls}" };
+    }
+
+    static StopDecision CheckQuorum(int id, IReadOnlyList<MemberReport> servers)
+    {
         var leaders = servers.Where(static server => server.Report.Leads).ToArray();
         if (leaders is not [var leader, ..]) return No("none of the listed servers is the leader. Wait for the election, and list all members in --servers.");
         if (leaders.Any(other => other.Id != leader.Id || EnsembleSplit.AreApart(other, leader)))
@@ -26,8 +33,9 @@ internal sealed record StopDecision(bool CanStop, string Reason)
         var healthy = servers.Where(server => server.Report.Serves && Defect(server, leader) is null).ToArray();
         var voters = healthy.Where(static server => server.Report.Role != "observer")
             .Select(static server => server.Id!.Value).Where(ensemble.Votes).ToHashSet();
-        if (leader.Report.SyncedFollowers < voters.Count - 1)
-            return No($"the leader is in sync with only {leader.Report.SyncedFollowers} of the {voters.Count - 1} servers that say they follow it.");
+        var followers = voters.Count(voter => voter != leader.Id);
+        if (leader.Report.SyncedFollowers < followers)
+            return No($"the leader is in sync with only {leader.Report.SyncedFollowers} of the {followers} servers that say they follow it.");
 
         voters.Remove(id);
         var rest = new ServerSet([.. voters]);
@@ -51,6 +59,7 @@ internal sealed record StopDecision(bool CanStop, string Reason)
     {
         { Id: null } or { Ensemble: null } => $"{server.Report.Address} {NoConf}",
         _ when EnsembleSplit.AreApart(server, leader) => $"{server.Report.Address} belongs to another ensemble",
+        { Report.JournalStalledFor: not null } => $"Server {server.Id} cannot write to its journal",
         _ when server.Report.Epoch != leader.Report.Epoch => $"Server {server.Id} is in epoch {server.Report.Epoch}, and the leader in {leader.Report.Epoch}",
         _ when server.Report.Zxid < leader.Report.Zxid => $"Server {server.Id} lags at zxid 0x{server.Report.Zxid:x}, behind 0x{leader.Report.Zxid:x}",
         _ => null,

@@ -5,7 +5,7 @@ namespace Akka.Zab.Protocol;
 internal sealed record HealthProbe(int Node) : IServerMessage;
 
 /// <summary>A server's health, for one that must know it before it treats that server as down.</summary>
-/// <param name="Serves">True if this server takes part in the ensemble.</param>
+/// <param name="Serves">True if this server takes part in the ensemble, and its journal is not stalled.</param>
 /// <param name="InCluster">Whether it is in an Akka cluster.</param>
 /// <param name="SeesNode">Whether the probing node is in that cluster, too.</param>
 internal sealed record HealthReport(bool Serves, bool InCluster, bool SeesNode) : IServerMessage;

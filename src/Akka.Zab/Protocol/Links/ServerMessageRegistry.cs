@@ -101,6 +101,7 @@ internal static class ServerMessageRegistry
                 MemoryLimit = f.Int64(m.MemoryLimit), Disk = f.Int64(m.Disk), DiskSize = f.Int64(m.DiskSize),
                 LeadsForMs = f.Int64(m.LeadsForMs),
                 Lags = f.List(m.Lags, static (f, lag) => f.Group(lag, static (f, lag) => new LearnerLag(f.Int32(lag.Server), f.Int64(lag.Txns)))),
+                JournalStalledForMs = f.Int64(m.JournalStalledForMs),
             }),
         Of<GetClients>("tell-clients/1", (f, m) => new(f.Int32(m.Asker), f.TextOrNull(m.WatchedPath), f.Int64(m.WatchingSession))),
         Of<ServerClients>("clients/1", (f, m) => new(
