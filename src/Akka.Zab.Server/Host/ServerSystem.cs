@@ -3,11 +3,13 @@ using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
+using Akka.Event;
 using Akka.Zab.History;
 using Akka.Zab.Hosting;
 using Akka.Zab.Journal;
 using Akka.Zab.Server.Configuration;
 using Akka.Zab.Server.Host.ClusterMembership;
+using Akka.Zab.Server.Host.Logs;
 using Akka.Zab.ZooKeeper;
 
 namespace Akka.Zab.Server.Host;
@@ -109,7 +111,9 @@ internal sealed class ServerSystem
         RefuseTakenPorts(plan, config);
         try
         {
-            var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config));
+            var setup = ActorSystemSetup.Create(
+                BootstrapSetup.Create().WithConfig(config),
+                new LogFilterSetup([new ReconnectLogFilter(TimeProvider.System)]));
             return ActorSystem.Create(plan.SystemName, tree is null ? setup : setup.And(new EarlyTreeSetup(tree)));
         }
         catch (Exception e) when (Refusals.OfPort(e) is { } wrong)

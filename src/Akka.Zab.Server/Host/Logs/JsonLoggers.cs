@@ -20,7 +20,8 @@ internal sealed class JsonLogger : UntypedActor, IRequiresMessageQueue<ILoggerMe
     protected override void OnReceive(object message)
     {
         if (message is InitializeLogger) Sender.Tell(new LoggerInitialized());
-        else if (message is LogEvent) Console.Out.WriteLine(message);
+        else if (message is LogEvent line && Context.System.Settings.LogFilter.ShouldTryKeepMessage(line, out _))
+            Console.Out.WriteLine(message);
     }
 }
 
