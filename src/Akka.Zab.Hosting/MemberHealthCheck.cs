@@ -35,7 +35,7 @@ internal sealed class MemberHealthCheck(Zab member, bool asksForReadiness) : IHe
             return new HealthCheckResult(failing, "The member does not answer.");
         }
         var problem = status.JournalStalledFor is { } stalledFor
-            ? $"The member's journal has been stalled for {(long)stalledFor.TotalSeconds} s. Check its disk or database."
+            ? $"The journal has been stalled for {(long)stalledFor.TotalSeconds} s. Check its disk or database."
             : status.Serving ? null : "The member does not serve clients: it has no leader.";
         return new HealthCheckResult(
             problem is null || !asksForReadiness ? HealthStatus.Healthy : failing,

@@ -72,12 +72,12 @@ internal sealed record ServerReport(string Address, string Role)
         .Select(static cause => $"{string.Join(", ", cause)}: {cause.Key}."));
 
     /// <summary>Names each server whose journal is stalled, and says what to do; null if there is none.</summary>
-    public static string? DescribeStalls(IEnumerable<ServerReport> reports) => string.Concat(
-        from report in reports
-        where report.JournalStalledFor is not null
-        select $"{report.Address}: {JournalStall.Describe(report.JournalStalledFor!.Value)}. ") is { Length: > 0 } stalls
-        ? stalls + JournalStall.Advice
-        : null;
+    public static string? DescribeStalls(IEnumerable<ServerReport> reports)
+    {
+        var stalls = string.Concat(reports.Select(static report =>
+            report.JournalStalledFor is { } time ? $"{report.Address}: {JournalStall.Describe(time)}. " : ""));
+        return stalls.Length == 0 ? null : stalls + JournalStall.Advice;
+    }
 
     /// <summary>Reads the answer to <c>srvr</c>.</summary>
     public static ServerReport FromSrvr(string address, string srvr)

@@ -15,7 +15,7 @@ internal static class JournalStall
     public static string Describe(TimeSpan stalledFor) =>
         FormattableString.Invariant($"its journal has been stalled for {(long)stalledFor.TotalSeconds} s");
 
-    /// <summary>For how long the peer's journal has been stalled; null if it is not, or the peer is too busy to say.</summary>
+    /// <summary>How long the journal has been stalled; null if it is not, or the peer is too busy to say.</summary>
     public static async Task<TimeSpan?> AskAsync(IActorRef peer)
     {
         try

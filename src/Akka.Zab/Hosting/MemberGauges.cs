@@ -65,7 +65,8 @@ internal sealed class MemberGauges
         Gauge("zab.watches.limit_bytes", static s => s.Replica.MaxWatchBytes, "The memory limit of the watches.");
         _meter.CreateObservableCounter(
             "zab.watches.refused",
-            () => Sample("zab.watches.refused") is { } s ? [new Measurement<long>(s.Replica.RefusedWatches)] : Nothing(),
+            () => Sample("zab.watches.refused") is { } sample
+                ? [new Measurement<long>(sample.Replica.RefusedWatches)] : Nothing(),
             description: "Requests that this server refused because of the memory limit of the watches.");
         Gauge("zab.sequence.near_overflow", static s => s.Replica.SequencesNearOverflow, "Znodes whose sequence counter has used 80% of its range.");
         Gauge("zab.serving", static s => s.Peer.Serving ? 1 : 0, "1 while this server serves clients, otherwise 0.");

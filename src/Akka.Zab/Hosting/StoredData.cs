@@ -187,7 +187,7 @@ internal sealed class StoredData : IAsyncDisposable
     /// Refuses the settings of an added server without <c>join</c>. They would replace the stored members, and make
     /// this server a second ensemble beside the others.
     /// </summary>
-    /// <exception cref="ConfigurationException">The data has this server, at its address, among other voters.</exception>
+    /// <exception cref="ConfigurationException">The data has this server among other voters.</exception>
     public void RequireOtherMembers(Ensemble? stored)
     {
         var configured = Wiring.Ensemble(settings);

@@ -98,7 +98,10 @@ public class SingleServerTests : PeerTest
     private static Notification Call(ServerRole role, params int[] members) => new(
         1, role, 1, new Vote(1, Later, 1), Later,
         EnsembleText.Of(
-            [.. members.Select(id => new Member(id, MemberRole.Participant) { Host = $"s{id}", Port = 1, ElectionPort = 2 })],
+            [.. members.Select(id => new Member(id, MemberRole.Participant)
+            {
+                Host = $"s{id}", Port = 1, ElectionPort = 2,
+            })],
             Later),
         Later)
     { EnsembleId = 8 };

@@ -109,7 +109,8 @@ public class WatchLimitTests : Akka.TestKit.Xunit2.TestKit
         Assert.Equal((0, 0), (table.Count, table.Bytes));
     }
 
-    private static string PathOf(int connection, int number, int length) => $"/{connection}/{number}-".PadRight(length, 'x');
+    private static string PathOf(int connection, int number, int length) =>
+        $"/{connection}/{number}-".PadRight(length, 'x');
 
     private static int Fill(WatchTable table, int connection, int pathLength)
     {

@@ -40,7 +40,7 @@ internal sealed record ServerStatistics(
     /// <summary>On the leader: milliseconds since its election.</summary>
     public long LeadsForMs { get; init; }
 
-    /// <summary>Milliseconds for which its journal has been stalled; 0 if it is not, or its release does not say.</summary>
+    /// <summary>Milliseconds for which its journal has been stalled; 0 if it is not, or it does not say.</summary>
     public long JournalStalledForMs { get; init; }
 
     /// <summary>On the leader: how far each learner's journal is behind.</summary>

@@ -107,7 +107,7 @@ internal sealed class WatchIndex
         return true;
     }
 
-    /// <summary>Frees the arrays once three quarters of them are unused. It keeps the order of each path's watchers.</summary>
+    /// <summary>Shrinks the arrays once three quarters are unused, keeping the order of each path's watchers.</summary>
     public void Trim()
     {
         if (entries.Length <= KeptCapacity || linked > entries.Length / 4)

@@ -7,7 +7,7 @@ namespace Akka.Zab.Tree;
 /// <param name="MaxBytes">The memory limit of all watches on this server.</param>
 internal readonly record struct WatchLimit(long MaxBytes)
 {
-    /// <summary>About 250 watches, which is enough for locks and elections. The last eighth is kept for these.</summary>
+    /// <summary>About 250 watches, enough for locks. Only connections within it may use the last eighth.</summary>
     public const int SmallConnectionBytes = 64 << 10;
 
     /// <summary>A connection may have this many times what it leaves free.</summary>
