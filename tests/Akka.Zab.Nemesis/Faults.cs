@@ -5,7 +5,7 @@ namespace Akka.Zab.Nemesis;
 /// stops.
 /// </summary>
 internal sealed class Faults(
-    IReadOnlyList<ServerProcess> servers, Network network, RoundSetup setup, int seed)
+    IReadOnlyList<ServerProcess> servers, ServerNetwork network, RoundSetup setup, int seed)
 {
     readonly Lock _lock = new();
     readonly SortedDictionary<string, int> _counts = new(StringComparer.Ordinal);

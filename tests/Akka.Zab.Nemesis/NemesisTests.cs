@@ -7,26 +7,36 @@ namespace Akka.Zab.Nemesis;
 /// <summary>Runs real servers in their own network namespaces under seeded faults, while clients read and write.</summary>
 public sealed class NemesisTests(ITestOutputHelper output)
 {
+    // TLS, SQLite and a secret. Its lasting faults are a frozen leader and a leader's full disk.
+    const int DefaultSeed = 14;
+
     [NemesisFact]
     public void Every_step_of_the_start_waits_for_disk_space()
     {
         var folder = Directory.CreateTempSubdirectory("zab-nemesis-").FullName;
-        Command.For(typeof(NemesisTests).Assembly, FullDiskStart.Mode, folder).Under(NemesisFactAttribute.Namespaces).Run();
+        Command.For(typeof(NemesisTests).Assembly, FullDiskStart.Mode, folder).Under(ServerNetwork.Namespaces).Run();
         Directory.Delete(folder, recursive: true);
     }
 
     [NemesisFact]
-    public async Task The_guarantees_hold_under_random_faults()
+    public Task The_guarantees_hold_under_random_faults() => RunAsync(FaultMode.Random);
+
+    [NemesisFact]
+    public Task A_healthy_quorum_serves_under_lasting_faults() => RunAsync(FaultMode.Lasting);
+
+    /// <summary>Runs rounds for half of the time, which the two modes share.</summary>
+    async Task RunAsync(FaultMode mode)
     {
-        var minutes = int.Parse(
-            Environment.GetEnvironmentVariable("NEMESIS_MINUTES") ?? "1", CultureInfo.InvariantCulture);
-        var seed = Environment.GetEnvironmentVariable("NEMESIS_SEED") ?? $"{Random.Shared.Next(1_000_000)}";
+        var duration = Environment.GetEnvironmentVariable("NEMESIS_MINUTES");
+        var minutes = int.Parse(duration ?? "1", CultureInfo.InvariantCulture);
+        var seed = Environment.GetEnvironmentVariable("NEMESIS_SEED")
+            ?? $"{(duration is null ? DefaultSeed : Random.Shared.Next(1_000_000))}";
         var folder = Directory.CreateTempSubdirectory("zab-nemesis-").FullName;
         var keep = false;
         try
         {
-            using var run = Command.For(typeof(NemesisTests).Assembly, seed, $"{minutes * 60}", folder)
-                .Under(NemesisFactAttribute.Namespaces).Start();
+            using var run = Command.For(typeof(NemesisTests).Assembly, $"{mode}", seed, $"{minutes * 30}", folder)
+                .Under(ServerNetwork.Namespaces).Start();
             var errors = run.StandardError.ReadToEndAsync();
             while (await run.StandardOutput.ReadLineAsync() is { } line) output.WriteLine(line);
             await run.WaitForExitAsync();
@@ -44,18 +54,11 @@ public sealed class NemesisTests(ITestOutputHelper output)
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class NemesisFactAttribute : FactAttribute
 {
-    /// <summary>
-    /// The wrapper that gives a command its own network, mount and process namespaces. Everything that the command creates
-    /// disappears when it exits, even after a crash.
-    /// </summary>
-    internal static readonly string[] Namespaces =
-        ["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"];
-
     public NemesisFactAttribute()
     {
         try
         {
-            new Command([.. Namespaces, "ip", "link", "set", "lo", "up"]).Run();
+            new Command([.. ServerNetwork.Namespaces, "ip", "link", "set", "lo", "up"]).Run();
         }
         catch (Exception e) when (e is InvalidOperationException or Win32Exception)
         {

@@ -10,9 +10,12 @@ namespace Akka.Zab.Nemesis;
 
 /// <summary>A ZooKeeper client that moves its session between servers and records every request, reply and event.</summary>
 internal sealed class RecordedClient(
-    ClientLog log, int id, IReadOnlyList<IPEndPoint> servers, Random random, int wantedMs)
+    ClientLog log, int id, Func<IPEndPoint> nextServer, Random random, int wantedMs)
 {
     static readonly TimeSpan _connectTimeout = TimeSpan.FromSeconds(1);
+
+    // Not a guarantee of the product; it only keeps a stuck run from hanging.
+    static readonly TimeSpan _syncTimeout = TimeSpan.FromMinutes(2);
 
     readonly Lock _lock = new();
     readonly Queue<(int WireXid, Invoked? Operation, Request Request)> _inFlight = new();
@@ -55,6 +58,20 @@ internal sealed class RecordedClient(
         get { lock (_lock) return _socket is not null && _inFlight.Count == 0; }
     }
 
+    /// <summary>Sends a synced read once the client is idle, and waits until it is answered or given up.</summary>
+    /// <exception cref="TimeoutException">That took over two minutes.</exception>
+    public async Task SyncAsync()
+    {
+        var since = log.Now;
+        while (!IsIdle || !TrySend((OperationKind.SyncedRead, new GetData("/k0"))))
+            await PollAsync();
+        while (!IsIdle)
+            await PollAsync();
+
+        Task PollAsync() => log.Now - since < _syncTimeout.TotalMicroseconds ? Task.Delay(20)
+            : throw new TimeoutException($"Client {id} got no reply in the recovery period.");
+    }
+
     /// <summary>Disconnects as if the connection had broken.</summary>
     public void Leave()
     {
@@ -95,7 +112,7 @@ internal sealed class RecordedClient(
         using (var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop))
         {
             timeout.CancelAfter(_connectTimeout);
-            await socket.ConnectAsync(servers[random.Next(servers.Count)], timeout.Token);
+            await socket.ConnectAsync(nextServer(), timeout.Token);
         }
         socket.NoDelay = true;
         using var stream = new NetworkStream(socket);

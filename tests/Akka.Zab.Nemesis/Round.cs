@@ -7,7 +7,7 @@ namespace Akka.Zab.Nemesis;
 /// <summary>
 /// Runs a new ensemble of three through faults and a recovery period, then checks what its clients saw against the guarantees.
 /// </summary>
-internal sealed class Round(int seed, TimeSpan faultTime, string folder)
+internal sealed class Round(FaultMode mode, int seed, TimeSpan faultTime, string folder)
 {
     const string NoUnexpectedExit = "no server exits unexpectedly or with an error";
     const int Clients = 5;
@@ -15,24 +15,26 @@ internal sealed class Round(int seed, TimeSpan faultTime, string folder)
 
     static readonly int[] _ids = [1, 2, 3];
 
-    // Not a guarantee of the product; it only keeps a stuck run from hanging.
-    static readonly TimeSpan _timeout = TimeSpan.FromMinutes(2);
-
     readonly ClientLog _log = new();
     readonly List<Violation> _violations = [];
 
     /// <summary>Runs the round and returns the violations.</summary>
     /// <param name="network">The servers' network.</param>
     /// <param name="tally">Counts the faults and the operations.</param>
-    public async Task<IReadOnlyList<Violation>> RunAsync(Network network, Tally tally)
+    public async Task<IReadOnlyList<Violation>> RunAsync(ServerNetwork network, Tally tally)
     {
-        var setup = RoundSetup.For(seed, _ids);
+        var setup = RoundSetup.For(mode, seed, _ids);
         using var database = setup.Database;
         Console.WriteLine($"seed {seed}: {setup}");
+        var delaysSyncs = mode == FaultMode.Lasting && LastingFault.For(seed).Any(fault => fault.DelaysSyncs);
+        var syncLibrary = delaysSyncs ? SyncDelay.Compile(folder) : null;
         var servers = _ids.Select(id =>
         {
             var place = Path.Combine(folder, $"{id}");
-            return new ServerProcess(id, place, new SmallDisk(place), network, setup);
+            return new ServerProcess(id, place, new SmallDisk(place), network, setup)
+            {
+                Syncs = syncLibrary is null ? null : new SyncDelay(syncLibrary, Path.Combine(folder, $"delay-{id}")),
+            };
         }).ToArray();
         var journals = servers.Select(server => server.Journal).ToArray();
         foreach (var server in servers) server.Start();
@@ -42,24 +44,36 @@ internal sealed class Round(int seed, TimeSpan faultTime, string folder)
         var copying = CopyAsync(journals, copied.Token);
         using var left = new CancellationTokenSource();
         using var silent = new CancellationTokenSource();
-        var clients = Enumerable.Range(1, Clients).Select(id => new RecordedClient(
-            _log, id, [.. servers.Select(server => server.Endpoint)], new Random(seed + (id * 1000)), 1000 * id))
-            .ToArray();
+        var clients = Enumerable.Range(1, Clients).Select(id =>
+        {
+            var random = new Random(seed + (id * 1000));
+            return new RecordedClient(_log, id, () => servers[random.Next(servers.Length)].Endpoint, random, 1000 * id);
+        }).ToArray();
         var connected = Task.WhenAll(clients.Select(client => client.RunAsync(left.Token)));
         var large = new LargeRequests(setup.Limits, new Random(seed));
         var asking = Task.WhenAll(clients.Select((client, i) => i == 0
             ? SendLargeRequestsAsync(client, large, tally, silent.Token)
             : AskAsync(client, new Random(seed + i), silent.Token)));
 
-        var faults = new Faults(servers, network, setup, seed);
-        using (var over = new CancellationTokenSource(faultTime))
-            await faults.RunAsync(over.Token);
-        foreach (var (name, times) in faults.Counts) tally.AddFault(name, times);
+        IReadOnlyList<Violation> progress = [];
+        if (mode == FaultMode.Lasting)
+        {
+            var faults = new LastingFaults(servers, network, _log, seed, firstClient: Clients + 1);
+            progress = await faults.RunAsync(faultTime, tally);
+        }
+        else
+        {
+            var faults = new Faults(servers, network, setup, seed);
+            using (var over = new CancellationTokenSource(faultTime))
+                await faults.RunAsync(over.Token);
+            foreach (var (name, times) in faults.Counts) tally.AddFault(name, times);
+        }
 
         await AllServeAsync(servers, "after the faults");
         await silent.CancelAsync();
         await asking;
-        if (_violations.Count == 0) await Task.WhenAll(clients.Select(ReadAllAsync));
+        // After a synced read, a client has received every watch event that is due.
+        if (_violations.Count == 0) await Task.WhenAll(clients.Select(client => client.SyncAsync()));
         await left.CancelAsync();
         await connected;
         foreach (var server in servers)
@@ -72,6 +86,8 @@ internal sealed class Round(int seed, TimeSpan faultTime, string folder)
         foreach (var server in servers.Where(server => _violations.Count == 0 && !server.Journal.HasVote))
             Report("every server has its vote again", $"server {server.Id} has no vote after the recovery period:\n{server.Tail()}");
         if (_violations.Count == 0) Check(journals, large);
+        // Added last, because a stall is no reason to skip the other checks.
+        _violations.AddRange(progress);
         Count(tally, clients);
         foreach (var server in servers)
             server.Disk.Remove(_violations.Count == 0 ? null : Path.Combine(folder, $"copy-{server.Id}"));
@@ -117,19 +133,6 @@ internal sealed class Round(int seed, TimeSpan faultTime, string folder)
             var (limit, run) = requests.Next();
             tally.AddFault($"a request is near {limit}", client.TrySend(run) ? 1 : 0);
         }
-    }
-
-    /// <summary>Ends with a synced read, so that the client has received every watch event that is due.</summary>
-    async Task ReadAllAsync(RecordedClient client)
-    {
-        var since = _log.Now;
-        while (!client.IsIdle || !client.TrySend((OperationKind.SyncedRead, new GetData("/k0"))))
-            await PollAsync();
-        while (!client.IsIdle)
-            await PollAsync();
-
-        Task PollAsync() => _log.Now - since < _timeout.TotalMicroseconds ? Task.Delay(20)
-            : throw new TimeoutException("A client got no reply in the recovery period.");
     }
 
     static async Task CopyAsync(JournalCopy[] journals, CancellationToken stop)

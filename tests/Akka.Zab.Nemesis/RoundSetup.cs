@@ -18,17 +18,26 @@ internal sealed record RoundSetup(
 {
     public const int ClientPort = 2181;
 
+    const string ShortTimers = "tick-time = 200ms, sync-limit = 10, init-limit = 50";
+
     const string DotNettyTransport = """transport-class = "Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote" """;
 
+    /// <summary>True for the product's timers; false for short ones, which brief faults can exceed.</summary>
+    public bool HasDefaultTimers { get; private init; }
+
     /// <summary>Derives the configuration from the seed. PostgreSQL is used only where it is installed.</summary>
-    public static RoundSetup For(int seed, IReadOnlyList<int> servers)
+    public static RoundSetup For(FaultMode mode, int seed, IReadOnlyList<int> servers)
     {
         var certificates = seed % 2 == 0 ? new ServerCertificates() : null;
         foreach (var server in servers) certificates?.Issue(server, isValid: true);
+        var hasSecret = seed % 5 > 1;
+        // With the low limits, a server that cannot write exhausts the buffers after a few megabytes.
+        if (mode == FaultMode.Lasting)
+            return new(servers, certificates, null, Limits.Low, hasSecret, true) { HasDefaultTimers = true };
         var hasDatabase = seed % 3 == 0 && PostgresServer.Programs is not null;
         return new RoundSetup(
             servers, certificates, hasDatabase ? PostgresServer.Start("10.77.0.0/16") : null,
-            seed % 4 < 2 ? Limits.Default : Limits.Low, HasSecret: seed % 5 > 1,
+            seed % 4 < 2 ? Limits.Default : Limits.Low, hasSecret,
             // DotNetty ends the process when a TLS handshake fails.
             HasOwnTransport: certificates is not null || seed % 7 > 2);
     }
@@ -43,25 +52,23 @@ internal sealed record RoundSetup(
     {
         var scheme = Certificates is null ? "akka.tcp" : "akka.ssl.tcp";
         var members = string.Join(", ", Servers.Select(id =>
-            $$"""{ id = {{id}}, address = "{{scheme}}://zab@{{Network.AddressOf(id)}}:4051" }"""));
+            $$"""{ id = {{id}}, address = "{{scheme}}://zab@{{ServerNetwork.AddressOf(id)}}:4051" }"""));
         return $$"""
             {{Limits.Hocon}}
             akka.zab {
               secret = "{{(HasSecret ? "the shared secret of this run" : "")}}"
               server-id = {{server}}
               members = [{{members}}]
-              tick-time = 200ms
-              sync-limit = 10
-              init-limit = 50
+              {{(HasDefaultTimers ? "" : ShortTimers)}}
               # Keeps the whole history for the checks.
               history-on-disk = 8GiB
               snapshot.every-transactions = 500
-              client-port { host = "{{Network.AddressOf(server)}}", port = {{ClientPort}} }
+              client-port { host = "{{ServerNetwork.AddressOf(server)}}", port = {{ClientPort}} }
               {{Store("journal", server)}}
               {{Store("snapshots", server)}}
             }
             akka.remote.dot-netty.tcp {
-              hostname = "{{Network.AddressOf(server)}}"
+              hostname = "{{ServerNetwork.AddressOf(server)}}"
               port = 4051
               {{(HasOwnTransport ? "" : DotNettyTransport)}}
               {{Tls(server)}}
@@ -88,7 +95,7 @@ internal sealed record RoundSetup(
     string Store(string name, int server) => Database is null ? "" : $$"""
         {{name}} {
             provider-name = "PostgreSQL.15"
-            connection-string = "{{Connection(Network.RouterOf(server))}};Maximum Pool Size=10"
+            connection-string = "{{Connection(ServerNetwork.RouterOf(server))}};Maximum Pool Size=10"
           }
         """;
 

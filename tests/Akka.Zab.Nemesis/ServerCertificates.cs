@@ -20,7 +20,7 @@ internal sealed class ServerCertificates
     public void Issue(int server, bool isValid)
     {
         using var certificate = _authority.Sign(
-            $"CN=server {server}", Network.AddressOf(server), DateTimeOffset.UtcNow.AddHours(isValid ? 2 : -1),
+            $"CN=server {server}", ServerNetwork.AddressOf(server), DateTimeOffset.UtcNow.AddHours(isValid ? 2 : -1),
             [Authority.ServerUse, Authority.ClientUse]);
         using var key = certificate.GetECDsaPrivateKey()!;
         var pem = $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n";

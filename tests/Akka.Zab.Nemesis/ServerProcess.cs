@@ -5,7 +5,7 @@ namespace Akka.Zab.Nemesis;
 
 /// <summary>One <c>zab server</c> in its network namespace.</summary>
 internal sealed class ServerProcess(
-    int id, string folder, SmallDisk disk, Network network, RoundSetup setup)
+    int id, string folder, SmallDisk disk, ServerNetwork network, RoundSetup setup)
 {
     // Not a guarantee of the product; it only keeps a stuck run from hanging.
     static readonly TimeSpan _timeout = TimeSpan.FromMinutes(2);
@@ -19,6 +19,9 @@ internal sealed class ServerProcess(
 
     public SmallDisk Disk => disk;
 
+    /// <summary>Delays its <c>fsync</c> calls; null if the round does not need that.</summary>
+    public SyncDelay? Syncs { get; init; }
+
     /// <summary>The copy of its journal.</summary>
     public JournalCopy Journal { get; } =
         new(id, () => setup.ConnectTo(Path.Combine(folder, "data", "journal.db")));
@@ -27,7 +30,7 @@ internal sealed class ServerProcess(
 
     string Log => Path.Combine(folder, "server.log");
 
-    public IPEndPoint Endpoint { get; } = new(Network.AddressOf(id), RoundSetup.ClientPort);
+    public IPEndPoint Endpoint { get; } = new(ServerNetwork.AddressOf(id), RoundSetup.ClientPort);
 
     /// <summary>Describes an unexpected or unclean exit; null if there was none.</summary>
     public string? Failure => _failure ??= _isMeantToRun && _process!.HasExited
@@ -38,7 +41,7 @@ internal sealed class ServerProcess(
     {
         _process?.Dispose();
         _process = ZabProcess.CommandFor(["server", "--config", Configuration(), "--data", Data, "--log", Log])
-            .Under(network.In(id)).InOwnSession().Start();
+            .With(Syncs?.Variables ?? []).Under(network.In(id)).InOwnSession().Start();
         _process.ErrorDataReceived += (_, line) => _lastError = line.Data ?? _lastError;
         _process.OutputDataReceived += (_, _) => { };
         _process.BeginErrorReadLine();
@@ -106,6 +109,8 @@ internal sealed class ServerProcess(
     /// <summary>Waits up to two minutes for the server to lead or follow.</summary>
     /// <returns>False if it did not.</returns>
     public Task<bool> ServesAgainAsync() => WaitForAnswerAsync("Mode: ");
+
+    public Task<bool> LeadsAsync() => AnswersAsync("Mode: leader");
 
     async Task<bool> WaitForAnswerAsync(string text)
     {

@@ -3,14 +3,14 @@ namespace Akka.Zab.Nemesis;
 /// <summary>Counts the faults and operations of a run.</summary>
 internal sealed class Tally
 {
-    // How often each fault must occur in a run of an hour.
-    const int MinimumPerHour = 20;
+    // How often each fault must occur in half an hour of random faults.
+    const int Minimum = 10;
 
     readonly SortedDictionary<string, int> _faults = new(StringComparer.Ordinal);
     readonly SortedDictionary<string, int> _work = new(StringComparer.Ordinal);
 
-    /// <summary>The faults that were injected too rarely for an hour's run to be meaningful.</summary>
-    public IEnumerable<string> Rare => _faults.Where(fault => fault.Value < MinimumPerHour).Select(fault => fault.Key);
+    /// <summary>The faults that were injected too rarely for a long run to be meaningful.</summary>
+    public IEnumerable<string> Rare => _faults.Where(fault => fault.Value < Minimum).Select(fault => fault.Key);
 
     /// <summary>Counts a fault. A count of 0 registers it for <see cref="Rare"/>.</summary>
     public void AddFault(string name, int times) => Add(_faults, name, times);

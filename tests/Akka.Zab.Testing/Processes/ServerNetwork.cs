@@ -1,19 +1,20 @@
 using System.Diagnostics;
 using System.Net;
 
-namespace Akka.Zab.Nemesis;
+namespace Akka.Zab.Testing;
 
 /// <summary>
 /// Gives each server a network namespace and routes between them in the namespace of this process. A cut link drops packets
 /// silently, as a broken switch does.
 /// </summary>
-internal sealed class Network
+/// <remarks>The process must run under <see cref="Namespaces"/>, or it would change the machine's network.</remarks>
+public sealed class ServerNetwork
 {
     readonly Dictionary<int, Process> _networks = [];
     readonly HashSet<(int From, int To)> _cuts = [];
 
     /// <summary>Creates the namespaces and makes this process the router.</summary>
-    public Network(IEnumerable<int> servers)
+    public ServerNetwork(IEnumerable<int> servers)
     {
         new Command("ip", "link", "set", "lo", "up").Run();
         File.WriteAllText("/proc/sys/net/ipv4/ip_forward", "1");
@@ -32,6 +33,21 @@ internal sealed class Network
             new Command([.. In(server), "ip", "route", "add", "default", "via", $"10.77.{server}.1"]).Run();
         }
     }
+
+    /// <summary>
+    /// The wrapper that gives a command its own network, mount and process namespaces. Everything that the command
+    /// creates disappears when it exits, even after a crash.
+    /// </summary>
+    public static IReadOnlyList<string> Namespaces { get; } =
+        ["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"];
+
+    /// <summary>Exits this process when its input ends, so that its namespaces cannot outlive its parent.</summary>
+    public static void ExitWhenInputEnds() => new Thread(() =>
+    {
+        Console.OpenStandardInput().CopyTo(Stream.Null);
+        Environment.Exit(2);
+    })
+    { IsBackground = true }.Start();
 
     /// <summary>A server's address.</summary>
     public static IPAddress AddressOf(int server) => new([10, 77, (byte)server, 2]);
@@ -56,6 +72,32 @@ internal sealed class Network
         lock (_cuts)
             if (_cuts.Remove((from, to)))
                 new Command(["ip", "rule", "del", .. Rule(from, to)]).Run();
+    }
+
+    /// <summary>Drops the packets that a server sends to the other servers, those that it receives, or both.</summary>
+    public Task IsolateAsync(int server, bool outgoing = true, bool incoming = true)
+    {
+        var others = _networks.Keys.Where(other => other != server).ToArray();
+        (int, int)[] ways =
+        [
+            .. others.Where(_ => outgoing).Select(other => (server, other)),
+            .. others.Where(_ => incoming).Select(other => (other, server)),
+        ];
+        lock (_cuts) return ChangeAsync("add", [.. ways.Where(_cuts.Add)]);
+    }
+
+    /// <summary>Undoes all cuts.</summary>
+    public Task HealAllAsync()
+    {
+        lock (_cuts) return ChangeAsync("del", [.. _cuts.ToArray().Where(_cuts.Remove)]);
+    }
+
+    /// <summary>Changes all rules with one process, so that they apply at almost the same moment.</summary>
+    static async Task ChangeAsync(string verb, (int From, int To)[] ways)
+    {
+        var rules = string.Concat(ways.Select(way => $"rule {verb} {string.Join(' ', Rule(way.From, way.To))}\n"));
+        var (exitCode, output) = await new Command("ip", "-batch", "-").RunAsync(input: rules);
+        if (exitCode != 0) throw new InvalidOperationException($"'ip -batch' failed on:\n{rules}{output}");
     }
 
     static string Of(Process holder) => $"/proc/{holder.Id}/ns/net";

@@ -1,0 +1,11 @@
+namespace Akka.Zab.Nemesis;
+
+/// <summary>The faults of a round.</summary>
+internal enum FaultMode
+{
+    /// <summary>Brief faults of any servers at the same time; see <see cref="Faults"/>.</summary>
+    Random,
+
+    /// <summary>Long faults of one server at a time; see <see cref="LastingFaults"/>.</summary>
+    Lasting,
+}

@@ -1,0 +1,131 @@
+using Akka.Zab.Simulation.Checking;
+
+namespace Akka.Zab.Nemesis;
+
+/// <summary>Injects one lasting fault at a time, and checks the progress of the other servers meanwhile.</summary>
+/// <param name="servers">The servers, which all serve.</param>
+/// <param name="network">Their network.</param>
+/// <param name="log">Receives the events of the probes.</param>
+/// <param name="seed">Chooses the faults.</param>
+/// <param name="firstClient">The first client id that is not in use.</param>
+internal sealed class LastingFaults(
+    IReadOnlyList<ServerProcess> servers, ServerNetwork network, ClientLog log, int seed, int firstClient)
+{
+    const int SlowSyncMs = 3000;
+
+    // More than the buffers of Limits.Low and the space that SQLite reuses, either of which hides a bad disk.
+    const int BulkBytes = 5 << 20;
+
+    // Not a guarantee of the product; it only keeps a stuck run from hanging.
+    static readonly TimeSpan _timeout = TimeSpan.FromMinutes(2);
+
+    readonly Random _random = new(seed);
+    int _nextClient = firstClient;
+
+    /// <summary>Divides the time among the faults of the seed, and returns the violations.</summary>
+    public async Task<IReadOnlyList<Violation>> RunAsync(TimeSpan faultTime, Tally tally)
+    {
+        var faults = LastingFault.For(seed);
+        var violations = new List<Violation>();
+        foreach (var fault in faults)
+        {
+            tally.AddFault($"{fault}", 1);
+            violations.AddRange(await RunAsync(fault, faultTime / faults.Length));
+        }
+        return violations;
+    }
+
+    async Task<Violation[]> RunAsync(LastingFault fault, TimeSpan duration)
+    {
+        // Each server has a client that writes, and one that only pings.
+        ProgressProbe[] probes =
+        [
+            .. from server in servers
+               from writes in (bool[])[true, false]
+               select new ProgressProbe(log, _nextClient++, server, writes, new Random(_random.Next())),
+        ];
+        try
+        {
+            using var timeout = new CancellationTokenSource(_timeout);
+            // A write through every server shows that the previous fault is over.
+            await Task.WhenAll(probes.Select(probe => probe.StartAsync(timeout.Token)));
+            var target = await ChooseAsync(fault, timeout.Token);
+            var writers = probes.Where(probe => probe.Writes && probe.Home != target).ToArray();
+            // The other clients stay at their servers, so that the writes measure the servers and not a reconnection.
+            foreach (var probe in probes.Where(probe => probe.Home == target)) probe.AllowServers(servers);
+
+            await InjectAsync(fault.Kind, target);
+            var from = log.Now;
+            if (fault.AffectsDisk)
+                foreach (var writer in writers) writer.WriteBulk(BulkBytes);
+            await Task.Delay(duration);
+            var period = new FaultPeriod($"{fault} (server {target.Id})", from, log.Now);
+            await HealAsync(fault.Kind, target);
+
+            // A client learns of an expiry only when it reaches a server that serves.
+            await Task.WhenAll(probes.Select(probe => probe.SyncAsync()));
+            var events = log.Events;
+            var longest = writers.Max(writer => Progress.LongestWithoutWrite(events, writer.Id, period));
+            Console.WriteLine($"  {period.Fault}: at most {longest.TotalSeconds:f1} s without a write");
+            return
+            [
+                .. Progress.CheckWrites(events, writers.Select(writer => writer.Id), period),
+                .. Progress.CheckSessions(events, [.. probes.Select(probe => probe.Id)], period),
+            ];
+        }
+        finally
+        {
+            foreach (var probe in probes) await probe.DisposeAsync();
+        }
+    }
+
+    async Task<ServerProcess> ChooseAsync(LastingFault fault, CancellationToken timeout)
+    {
+        for (var follower = _random.Next(servers.Count - 1); ; await Task.Delay(50, timeout))
+        {
+            var leads = await Task.WhenAll(servers.Select(server => server.LeadsAsync()));
+            if (leads.Count(leader => leader) != 1) continue;
+            return servers.Where((_, i) => leads[i] == fault.HitsLeader).ElementAt(fault.HitsLeader ? 0 : follower);
+        }
+    }
+
+    async Task InjectAsync(LastingFaultKind kind, ServerProcess server)
+    {
+        switch (kind)
+        {
+            case LastingFaultKind.Frozen:
+                server.Pause();
+                break;
+            case LastingFaultKind.DiskFull:
+                server.Disk.Fill();
+                break;
+            case LastingFaultKind.DiskHung or LastingFaultKind.DiskSlow:
+                server.Syncs!.Set(kind == LastingFaultKind.DiskSlow ? SlowSyncMs : int.MaxValue);
+                break;
+            default:
+                await network.IsolateAsync(
+                    server.Id,
+                    outgoing: kind != LastingFaultKind.CannotReceive, incoming: kind != LastingFaultKind.CannotSend);
+                break;
+        }
+    }
+
+    async Task HealAsync(LastingFaultKind kind, ServerProcess server)
+    {
+        switch (kind)
+        {
+            case LastingFaultKind.Frozen:
+                server.Resume();
+                break;
+            case LastingFaultKind.DiskFull:
+                server.Disk.Free();
+                break;
+            case LastingFaultKind.DiskHung or LastingFaultKind.DiskSlow:
+                server.Syncs!.Set(0);
+                break;
+            default:
+                await network.HealAllAsync();
+                break;
+        }
+    }
+}
