@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using Akka.Zab.Benchmarks;
 using Akka.Zab.Benchmarks.Backups;
 using Akka.Zab.Benchmarks.Ensembles;
+using Akka.Zab.Benchmarks.Failures;
 using Akka.Zab.Benchmarks.HttpPort;
 using Akka.Zab.Benchmarks.Parts;
 using Akka.Zab.Benchmarks.RuntimeParts;
@@ -15,6 +16,10 @@ const string usage = """
       parts [FILTER]                             microbenchmarks of server components, with allocations
       side-by-side [ROUNDS] [SECS] [ROW...]      compare with Apache ZooKeeper; see the script side-by-side
       table FILE...                              print the table from the samples of earlier side-by-side runs
+      silent-leader [SYSTEM[=FAULTS]...]         the time without writes after the leader freezes or is cut off:
+                                                 zab=100, etcd=100, zookeeper=10; needs root
+      stability [MINUTES=10] [PART...]           needless elections, and the CPU time of idle servers: idle, pause-all,
+                                                 pause-one, flapping, distant, load; needs root
       scaling [SECS=3] [DIMENSION...]            servers, observers, values, connections, znodes, watches, sessions,
                                                  children; SYSTEMS=zab or SYSTEMS=zookeeper for one of the two
       size [SECS=3] [DIMENSION...]               the same at ten times the usual size: values, watches, sessions, znodes, folders, children
@@ -75,6 +80,18 @@ static async Task<int> RunAsync(string[] args)
             return 0;
         case ["runtime", .. var rest]:
             await InFolderAsync(work => RuntimePartsRun.RunAsync(Number(rest, 0, 4), rest.Length > 1 ? rest[1..] : [], work));
+            return 0;
+        case ["silent-leader" or "stability", ..]:
+            var exitCode = 0;
+            await InFolderAsync(async work => exitCode = await Namespaces.RunAsync(work, args));
+            return exitCode;
+        case [Namespaces.Mode, var work, "silent-leader", .. var rest]:
+            await SilentLeaderRun.RunAsync(rest, Namespaces.CreateNetwork(), work);
+            return 0;
+        case [Namespaces.Mode, var work, "stability", .. var rest]:
+            var hasMinutes = rest is [[>= '0' and <= '9', ..], ..];
+            await StabilityRun.RunAsync(
+                hasMinutes ? Number(rest, 0, 0) : 10, hasMinutes ? rest[1..] : rest, Namespaces.CreateNetwork(), work);
             return 0;
         case ["recover", var folder]:
             await SnapshotBenchmark.RecoverAsync(folder);

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
+using System.Net;
 
 namespace Akka.Zab.Benchmarks.Ensembles;
 
@@ -73,7 +74,7 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
     /// <summary>Starts a server on its existing data.</summary>
     public void Launch(int id)
     {
-        var command = Program(id);
+        var command = Program(id).Under(Shape.Network?.In(id) ?? []);
         Process process;
         lock (Starting)
         {
@@ -110,6 +111,12 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
         return AllServeAsync();
     }
 
+    public async Task AllServeAsync()
+    {
+        foreach (var id in Shape.Ids)
+            await ServesAsync(id);
+    }
+
     /// <summary>The server that leads.</summary>
     public async Task<int> LeaderAsync()
     {
@@ -128,7 +135,9 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
         throw new InvalidOperationException($"{Name} has no leader.");
     }
 
-    public string Host(int id) => $"127.0.0.1:{Port(id)}";
+    public string Host(int id) => $"{Endpoint(id)}";
+
+    public IPEndPoint Endpoint(int id) => new(Address(id), Port(id));
 
     /// <summary>The ports that a <see cref="DelayRelay"/> must connect before a relayed ensemble starts.</summary>
     public IEnumerable<(int Relay, int Server)> RelayedPorts(Shape shape) =>
@@ -190,6 +199,8 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
 
     public async ValueTask DisposeAsync() => await StopAsync();
 
+    protected IPAddress Address(int id) => Shape.Network is null ? IPAddress.Loopback : ServerNetwork.AddressOf(id);
+
     protected int Port(int id) => firstPort + Offset + id - 1;
 
     /// <summary>The port on which a server listens for replication traffic.</summary>
@@ -209,15 +220,9 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
     protected virtual async Task<string?> ModeAsync(int id)
     {
         const string mode = "Mode: ";
-        var answer = await FourLetterClient.TryAskAsync(Port(id), "srvr");
+        var answer = await FourLetterClient.TryAskAsync(Endpoint(id), "srvr", TimeSpan.FromSeconds(5));
         var line = answer?.Split('\n').FirstOrDefault(line => line.StartsWith(mode, StringComparison.Ordinal));
         return line?[mode.Length..].Trim();
-    }
-
-    private async Task AllServeAsync()
-    {
-        foreach (var id in Shape.Ids)
-            await ServesAsync(id);
     }
 
     private string LogTail(int id) => string.Join('\n', Directory.EnumerateFiles(Folder(id))

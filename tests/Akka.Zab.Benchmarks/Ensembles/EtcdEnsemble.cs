@@ -3,12 +3,18 @@ using System.Text.Json;
 
 namespace Akka.Zab.Benchmarks.Ensembles;
 
-/// <summary>etcd as Debian packages it, with its defaults.</summary>
+/// <summary>etcd with its defaults: the program that ETCD_PROGRAM names, or else Debian's.</summary>
 internal sealed class EtcdEnsemble(string folder) : Ensemble("etcd", folder, firstPort: 22379)
 {
-    public const string Installed = "/usr/bin/etcd";
+    public static readonly string Installed =
+        Environment.GetEnvironmentVariable("ETCD_PROGRAM") is { Length: > 0 } program ? program : "/usr/bin/etcd";
 
-    private static readonly HttpClient Http = new() { Timeout = TimeSpan.FromSeconds(5) };
+    private static readonly HttpClient Http =
+        new(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromSeconds(5) };
+
+    /// <summary>The release, such as "etcd 3.4.23".</summary>
+    public static async Task<string> ReleaseAsync() =>
+        $"etcd {(await new Command(Installed, "--version").OutputAsync()).Split('\n')[0].Split(' ')[^1]}";
 
     /// <exception cref="NotSupportedException">Always: etcd does not report it.</exception>
     public override Task<long> LiveHeapAsync(int id) => throw new NotSupportedException("etcd does not report its live heap.");
@@ -20,7 +26,7 @@ internal sealed class EtcdEnsemble(string folder) : Ensemble("etcd", folder, fir
 
     protected override Command Program(int id)
     {
-        var (client, peer) = ($"http://127.0.0.1:{Port(id)}", PeerOf(id));
+        var (client, peer) = ($"http://{Host(id)}", PeerOf(id));
         return new Command(
             [
                 Installed, "--name", $"{id}", "--data-dir", Path.Combine(Folder(id), "data"),
@@ -34,7 +40,7 @@ internal sealed class EtcdEnsemble(string folder) : Ensemble("etcd", folder, fir
     {
         try
         {
-            using var answer = await Http.PostAsJsonAsync($"http://127.0.0.1:{Port(id)}/v3/maintenance/status", new { });
+            using var answer = await Http.PostAsJsonAsync($"http://{Host(id)}/v3/maintenance/status", new { });
             var status = await answer.Content.ReadFromJsonAsync<JsonElement>();
             return !status.TryGetProperty("leader", out var leader) ? null
                 : leader.GetString() == status.GetProperty("header").GetProperty("member_id").GetString() ? "leader" : "follower";
@@ -45,5 +51,5 @@ internal sealed class EtcdEnsemble(string folder) : Ensemble("etcd", folder, fir
         }
     }
 
-    private string PeerOf(int id) => $"http://127.0.0.1:{Port(id) + 100}";
+    private string PeerOf(int id) => $"http://{Address(id)}:{Port(id) + 100}";
 }

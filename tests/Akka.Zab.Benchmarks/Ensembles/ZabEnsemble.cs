@@ -54,8 +54,8 @@ internal sealed class ZabEnsemble(string folder, string? otherBuild = null, int 
     {
         var members = string.Concat(Shape.Ids.Select(member =>
             $$"""
-            { id = {{member}}, address = "{{Protocol}}://zab@127.0.0.1:{{AdvertisedPort(member)}}"
-              role = {{(Shape.Observes(member) ? "observer" : "participant")}}, client = "127.0.0.1:{{Port(member)}}" }
+            { id = {{member}}, address = "{{Protocol}}://zab@{{Address(member)}}:{{AdvertisedPort(member)}}"
+              role = {{(Shape.Observes(member) ? "observer" : "participant")}}, client = "{{Host(member)}}" }
 
             """));
         File.WriteAllText(Config(id),
@@ -64,9 +64,11 @@ internal sealed class ZabEnsemble(string folder, string? otherBuild = null, int 
               server-id = {{id}}
               members = [
             {{members}}]
-              client-port { host = "127.0.0.1", port = {{Port(id)}} }
+              client-port { host = "{{Address(id)}}", port = {{Port(id)}} }
             }
-            akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{PeerPort(id)}}, public-port = {{AdvertisedPort(id)}} }
+            akka.remote.dot-netty.tcp {
+              hostname = "{{Address(id)}}", port = {{PeerPort(id)}}, public-port = {{AdvertisedPort(id)}}
+            }
             {{Settings}}
             {{MoreSettings}}
             """);

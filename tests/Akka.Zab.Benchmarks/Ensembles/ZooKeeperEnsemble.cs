@@ -46,14 +46,15 @@ internal sealed class ZooKeeperEnsemble(string folder) : Ensemble("ZooKeeper", f
     protected override void Configure(int id)
     {
         var members = Shape.Servers == 1 ? "" : string.Concat(Shape.Ids.Select(member =>
-            $"server.{member}=127.0.0.1:{(member == id ? PeerPort(member) : AdvertisedPort(member))}:{13880 + Offset + member}"
+            $"server.{member}={Address(member)}:{(member == id ? PeerPort(member) : AdvertisedPort(member))}"
+            + $":{13880 + Offset + member}"
             + (Shape.Observes(member) ? ":observer\n" : "\n")));
         ZooKeeperProcess.Configure(Folder(id), id,
             $"""
             tickTime=2000
             initLimit=10
             syncLimit=5
-            clientPortAddress=127.0.0.1
+            clientPortAddress={Address(id)}
             clientPort={Port(id)}
             {(Shape.Observes(id) ? "peerType=observer" : "")}
             {members}

@@ -39,8 +39,9 @@ internal sealed record Settings(int Rounds, double Seconds, IReadOnlyList<Row> R
 
     public bool Wants(Part part) => Rows.Any(row => row.Part == part);
 
+    /// <summary>Reads an environment variable.</summary>
     /// <exception cref="FormatException">The setting is no number.</exception>
-    private static double Number(string variable, double otherwise) =>
+    public static double Number(string variable, double otherwise) =>
         Environment.GetEnvironmentVariable(variable) is { Length: > 0 } given
             ? double.Parse(given, System.Globalization.CultureInfo.InvariantCulture) : otherwise;
 }
