@@ -20,6 +20,8 @@ internal sealed class LastingFaultPlan : IFaultSchedule
     private readonly bool strikesLeader;
     private readonly bool strikesTwice;
     private readonly bool restarts;
+    private readonly bool restartsLeader;
+    private readonly bool strikesHighestId;
     private bool isOn;
 
     /// <param name="world">The world.</param>
@@ -35,7 +37,9 @@ internal sealed class LastingFaultPlan : IFaultSchedule
         // After a further election a partly connected server may rightly lead, although a healthy one cannot reach it.
         var allowsMore = fault != LastingFault.PartlyCutOff;
         strikesTwice = allowsMore && world.Options.Participants >= 5 && world.Chance.Next(3) > 0;
-        restarts = allowsMore && (number % 3 == 2 || (strikesLeader && world.Chance.Next(2) == 0));
+        restarts = allowsMore && (number % 3 == 2 || number % 4 == 1);
+        restartsLeader = number % 3 == 2 || (strikesLeader && world.Chance.Next(2) == 0);
+        strikesHighestId = number / (3 * LastingFault.All.Count) % 2 == 0;
     }
 
     public static IEnumerable<string> Goals =>
@@ -93,7 +97,7 @@ internal sealed class LastingFaultPlan : IFaultSchedule
 
     private void Restart()
     {
-        var server = HealthyVoter(leader: world.Chance.Next(3) > 0);
+        var server = HealthyVoter(restartsLeader);
         world.Coverage.Hit(server.Leads ? LeaderRestarts : FollowerRestarts);
         monitor.Restarts(server, $"{(server.Leads ? "leader" : "follower")} {server.Id} restarts");
         server.Crash(noticed: true);
@@ -108,7 +112,7 @@ internal sealed class LastingFaultPlan : IFaultSchedule
         var others = world.Servers
             .Where(server => server.Votes && server != world.Leader && monitor.IsHealthy(server)).ToArray();
         // The highest id wins an election between equal histories.
-        return world.Chance.Next(2) == 0 ? others[^1] : others[world.Chance.Next(others.Length)];
+        return strikesHighestId ? others[^1] : others[world.Chance.Next(others.Length)];
     }
 
     private void Later(int minMs, int maxMs, Action action) =>

@@ -31,6 +31,12 @@ internal abstract class Mutation
 
     public abstract string Name { get; }
 
+    /// <summary>
+    /// True if it is looked for in the seeds with lasting faults instead of the others. A mutation that crashes or
+    /// cuts off servers itself would fail their availability checks for the wrong reason.
+    /// </summary>
+    public virtual bool NeedsLastingFaults => false;
+
     public virtual WorldOptions Change(WorldOptions options) => options;
 
     public virtual void Apply(World world)

@@ -15,6 +15,8 @@ public class MutationTests(ITestOutputHelper output)
         var mutation = Mutation.All.Single(mutation => mutation.Name == name);
         for (var seed = 1; seed <= 1000; seed++)
         {
+            if (Run.HasLastingFaults(seed) != mutation.NeedsLastingFaults)
+                continue;
             using var run = new Run(seed, mutation);
             try
             {

@@ -97,7 +97,7 @@ internal sealed class RealClient
         CallKind.Sync => Counted(new Sync("/"), static _ => { }),
         _ => Counted(Oversized, reply =>
         {
-            if (reply is ErrorReply { Error: ZabError.MarshallingError }
+            if (reply is ErrorReply { Error: not (ZabError.ConnectionLoss or ZabError.SessionExpired) }
                 && Host.Link?.Server.Serving is { Role: ServerRole.Following })
             {
                 world.Coverage.Hit(RealClientGoals.RefusedForSize);

@@ -53,6 +53,8 @@ internal sealed class Run : IDisposable
 
     public World World { get; }
 
+    public static bool HasLastingFaults(int seed) => seed % LastingEvery == 0;
+
     /// <summary>What the seed says the ensemble is like.</summary>
     public static WorldOptions OptionsFor(int seed)
     {
@@ -147,8 +149,6 @@ internal sealed class Run : IDisposable
     }
 
     public void Dispose() => World.Dispose();
-
-    private static bool HasLastingFaults(int seed) => seed % LastingEvery == 0;
 
     private static WorldOptions WithDefaultTimers(int seed, Random chance) => new()
     {
