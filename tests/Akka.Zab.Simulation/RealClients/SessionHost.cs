@@ -20,6 +20,7 @@ internal sealed class SessionHost : ISessionEnvironment, ILinkClient
     private readonly ITimer timer;
     private (ClientLink Link, Connect Request)? attempt;
     private int? lastConnection;
+    private long askedAt;
     private int nextServer;
     private bool isHolding;
     private bool hasExpired;
@@ -121,7 +122,7 @@ internal sealed class SessionHost : ISessionEnvironment, ILinkClient
         StopAsking();
         var server = world.Servers[nextServer++ % world.Servers.Length];
         var link = new ClientLink(world, this, server);
-        attempt = (link, connect);
+        (attempt, askedAt) = ((link, connect), world.Now);
         if (server.IsReachable)
             link.Open(connect);
         else
@@ -155,7 +156,10 @@ internal sealed class SessionHost : ISessionEnvironment, ILinkClient
         lastConnection = link.Number;
         world.Trace.Add(TraceKind.Client, Id, link.Server.Id, $"has session {Session:x}");
         machine.OnGranted(
-            new SessionGrant(Session, connected.Secret, connected.TimeoutMs, IsReadOnly: false, request.LastZxidSeen),
+            new SessionGrant(Session, connected.Secret, connected.TimeoutMs, IsReadOnly: false, request.LastZxidSeen)
+            {
+                AskedAt = askedAt,
+            },
             new Connection(this, link));
     }
 
