@@ -193,9 +193,9 @@ internal sealed record ZabSettings
             SystemName = systemName,
             Join = join,
             Reconfigurable = reconfigurable,
-            // A single server rarely has another id than 1, and an added one usually has.
+            // A single server rarely has another id than 1, and an added one usually has. A leader calls twice a tick.
             SingleServerWait = reader.Is("single-server-wait", "auto")
-                ? TimeSpan.FromSeconds(serverId == 1 ? 5 : 60)
+                ? TimeSpan.FromMilliseconds(Math.Max(serverId == 1 ? 5_000 : 30_000, tickMs * 2))
                 : TimeSpan.FromMilliseconds(reader.Milliseconds("single-server-wait", 0, 86_400_000)),
             Secrets = ServerSecrets.Read(reader),
             Name = reader.Text("name") is { Length: <= 64 } name ? name : throw reader.Wrong("name", "at most 64 characters"),

@@ -53,6 +53,8 @@ internal static class ServerSummary
         if (settings.Peer.Rules.MaxBytes is var limit and < long.MaxValue)
             yield return Line("tree", FormattableString.Invariant($"up to {limit / 1048576.0:0.##} MiB"));
         yield return Line("superusers", Superusers(plan));
+        if (settings.Peer.Failover is null && (settings.Members.Count > 1 || settings.Reconfigurable))
+            yield return Line("failover", "off: a silent leader is replaced after sync-limit (see failover-after)");
         yield return $"  tick {settings.TickMs} ms, init-limit {settings.Peer.InitLimit}, sync-limit {settings.Peer.SyncLimit}, "
             + $"session timeout {settings.Sessions.MinTimeoutMs} to {settings.Sessions.MaxTimeoutMs} ms";
     }

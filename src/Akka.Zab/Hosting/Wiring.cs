@@ -50,7 +50,6 @@ internal static class Wiring
             Secrets = settings.Secrets,
             Settings = settings.Peer with
             {
-                CallsAbsentMembers = true,
                 SingleServerWait = hasRemoting ? settings.SingleServerWait : TimeSpan.Zero,
             },
         };

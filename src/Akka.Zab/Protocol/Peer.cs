@@ -19,7 +19,6 @@ internal sealed class Peer : UntypedActor, IWithTimers
     private readonly ServicePeriods periods;
     private readonly PeerEvents events;
     private readonly PeerClock clock;
-    private readonly RollCall rollCall;
     private readonly SecondEnsembleCheck secondEnsemble;
     private PeerRole? role;
     private ServerSet unreachable;
@@ -41,7 +40,6 @@ internal sealed class Peer : UntypedActor, IWithTimers
         History = new PeerHistory(
             world.History, world.Replica, Membership, world.Settings, world.Metrics, Log, () => Awake);
         Election = new ElectionTally(world.Self, Membership);
-        rollCall = new RollCall(this);
         secondEnsemble = new SecondEnsembleCheck(this);
         Digests = new DigestComparison(this);
         Filter = new PeerFilter(this, world.Secrets, UntypedActor.Context.System, Log);
@@ -403,8 +401,6 @@ internal sealed class Peer : UntypedActor, IWithTimers
             ResumesAt = resumesAt,
             Silence = silence,
         });
-        if (serving)
-            rollCall.Start();
         if (!serving || withoutLeader is not (var at, var reason))
             return;
         withoutLeader = null;
@@ -471,9 +467,6 @@ internal sealed class Peer : UntypedActor, IWithTimers
                 break;
             case Durable durable:
                 History.Advance(durable);
-                break;
-            case PeerTimer.RollCall:
-                rollCall.Call(DescribeSelf().Lags);
                 break;
             case TreeSnapshot snapshot:
                 treeRequests.Dequeue()(snapshot.Tree);

@@ -150,9 +150,6 @@ internal sealed record PeerSettings
     /// <summary>What is decided about the tree.</summary>
     public TreeRules Rules { get; init; } = TreeRules.Default;
 
-    /// <summary>Whether a leader sends a <see cref="RollCall"/>.</summary>
-    public bool CallsAbsentMembers { get; init; }
-
     /// <summary>How long the <see cref="Protocol.SingleServerWait"/> lasts; zero for none.</summary>
     public TimeSpan SingleServerWait { get; init; }
 

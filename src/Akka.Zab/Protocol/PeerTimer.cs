@@ -18,9 +18,6 @@ internal enum PeerTimer
     /// <summary>Before looking: no ensemble has contacted this single server.</summary>
     Bootstrap,
 
-    /// <summary>Leading: call the members that are not connected.</summary>
-    RollCall,
-
     /// <summary>Following: the leader has not answered yet.</summary>
     JoinAgain,
 

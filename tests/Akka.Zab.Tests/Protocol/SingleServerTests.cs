@@ -16,7 +16,7 @@ public class SingleServerTests : PeerTest
     public SingleServerTests()
     {
         Reconfigurable = true;
-        Settings = Settings with { SingleServerWait = Wait, CallsAbsentMembers = true };
+        Settings = Settings with { SingleServerWait = Wait };
         other = CreateTestProbe();
     }
 

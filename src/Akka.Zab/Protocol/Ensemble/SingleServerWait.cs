@@ -6,7 +6,7 @@ namespace Akka.Zab.Protocol;
 /// <summary>
 /// Delays the bootstrap of a server whose settings name no other voter. With reconfiguration on, these are the settings
 /// of a new single server, but also of an ensemble's first server, and of an added one without <c>join</c>. Only the
-/// ensemble knows which: its leader sends a <see cref="RollCall"/>, and without a leader its members send their votes.
+/// ensemble knows which: its leader notifies absent members, and without a leader its members send their votes.
 /// </summary>
 internal sealed class SingleServerWait(Peer peer) : PeerRole(peer)
 {
