@@ -6,8 +6,9 @@ using Akka.Zab.Simulation.Worlds;
 namespace Akka.Zab.Simulation.Clients;
 
 /// <summary>
-/// Checks two invariants while a quorum is healthy. Progress: writes through every healthy server commit.
-/// SessionSurvival: no client that may use every server loses its session.
+/// Checks invariants while a quorum is healthy. Progress: writes through every healthy server commit. SessionSurvival:
+/// no client that may use every server loses its session. Until a second fault, Failover: a silent leader is given up
+/// quickly; and Stability: a follower's fault causes no election.
 /// </summary>
 internal sealed class AvailabilityMonitor(World world)
 {
@@ -22,6 +23,10 @@ internal sealed class AvailabilityMonitor(World world)
 
     private const long CheckEvery = 250_000;
 
+    // The longest wait for a heartbeat is 700 ms. The limit and the question to the voters add round trips.
+    private const long GivenUpWithin = 750_000;
+    private const int RoundTrips = 5;
+
     private readonly List<Probe> probes = [];
     private readonly List<SimulatedClient> readers = [];
     private readonly List<string> faults = [];
@@ -30,6 +35,7 @@ internal sealed class AvailabilityMonitor(World world)
     private long disturbedAt;
     private long? quorumLostAt;
     private bool isOn;
+    private int? stableEpoch;
 
     /// <summary>Adds a writer for each server, and a client that starts there and never writes.</summary>
     /// <param name="withIdleClients">Whether some of the latter only ping.</param>
@@ -60,10 +66,26 @@ internal sealed class AvailabilityMonitor(World world)
     public bool IsHealthy(Server server) => server.IsUp && !faulty.Contains(server.Id);
 
     /// <summary>Notes that a server is faulty from now on.</summary>
-    public void Fails(Server server, string what)
+    /// <param name="server">The server.</param>
+    /// <param name="what">The fault, for messages.</param>
+    /// <param name="isSilent">True if no other server hears it any more.</param>
+    public void Fails(Server server, string what, bool isSilent)
     {
         faulty.Add(server.Id);
         Note(what);
+        if (faults.Count > 1 || world.Leader is not { } leader)
+            return;
+        var weather = world.Network.Weather;
+        if (leader != server)
+            stableEpoch = leader.Serving!.Epoch;
+        else if (isSilent)
+            world.After(GivenUpWithin + (RoundTrips * 2 * (weather.Latency + weather.Jitter)), () => CheckGivenUp(server));
+    }
+
+    private void CheckGivenUp(Server leader)
+    {
+        if (faults.Count == 1 && world.Servers.Any(other => other != leader && other.Serves && other.Serving!.Leader == leader.Id))
+            Fail("Failover", $"server {leader.Id} is still followed");
     }
 
     /// <summary>Notes that a healthy server is about to crash, and will start again.</summary>
@@ -92,6 +114,8 @@ internal sealed class AvailabilityMonitor(World world)
         if (!isOn)
             return;
         CheckQuorum();
+        if (faults.Count == 1 && stableEpoch is { } epoch && world.Leader?.Serving!.Epoch != epoch)
+            Fail("Stability", $"epoch {epoch} has ended");
         foreach (var probe in probes.Where(probe => IsHealthy(probe.Server)))
         {
             if (restarting.Contains(probe.Server.Id))

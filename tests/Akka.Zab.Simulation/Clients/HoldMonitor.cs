@@ -49,8 +49,8 @@ internal sealed class HoldMonitor(World world, Server server)
         }
 
         // The hold counts even if a mutation keeps this message from the session.
-        if (tapped.Message is SessionSuspended && timeoutMs is { } timeout && world.Options.HoldMsOf(server.Id) > 0)
-            Suspend(tapped.To, timeout);
+        if (tapped.Message is SessionSuspended suspended && timeoutMs is { } timeout && world.Options.HoldMsOf(server.Id) > 0)
+            Suspend(tapped.To, timeout, suspended.Silence);
         var message = world.AlterLocal(server, tapped) is Tapped altered ? altered.Message : null;
         switch (message)
         {
@@ -91,9 +91,10 @@ internal sealed class HoldMonitor(World world, Server server)
         hold = null;
     }
 
-    private void Suspend(AttachSession connection, int timeout)
+    private void Suspend(AttachSession connection, int timeout, TimeSpan silence)
     {
-        var limit = TimeSpan.FromMilliseconds(Math.Min(world.Options.HoldMsOf(server.Id), timeout / 5));
+        var holdMs = Math.Min(world.Options.HoldMsOf(server.Id), timeout / 5);
+        var limit = TimeSpan.FromMilliseconds(Math.Max(0, holdMs - silence.TotalMilliseconds));
         var begun = hold = new Hold(world.Now + (long)limit.TotalMicroseconds, server.Taps.LastServed!);
         // The check queues behind the session's own timer, so a pause of the machine delays both.
         server.Machine.Schedule(

@@ -7,19 +7,20 @@ namespace Akka.Zab.Simulation.Faults;
 /// <summary>A fault of one server that does not end by itself, and of which no other server is notified.</summary>
 /// <param name="Name">Its name in traces and coverage goals.</param>
 /// <param name="Inject">Starts it.</param>
-internal sealed record LastingFault(string Name, Action<World, Server> Inject)
+/// <param name="IsSilent">True if no other server hears this one any more.</param>
+internal sealed record LastingFault(string Name, Action<World, Server> Inject, bool IsSilent = false)
 {
     /// <summary>A follower loses only its leader; a leader keeps as many followers as it can without a quorum.</summary>
     public static LastingFault PartlyCutOff { get; } = new("partly cut off", CutPartly);
 
     public static IReadOnlyList<LastingFault> All { get; } =
     [
-        new("frozen", static (_, server) => server.Pause()),
-        new("without power", static (_, server) => server.Crash(noticed: false)),
-        new("cut off", static (world, server) => world.Network.Isolate(server)),
-        new("unplugged", Unplug),
+        new("frozen", static (_, server) => server.Pause(), IsSilent: true),
+        new("without power", static (_, server) => server.Crash(noticed: false), IsSilent: true),
+        new("cut off", static (world, server) => world.Network.Isolate(server), IsSilent: true),
+        new("unplugged", Unplug, IsSilent: true),
         new("unable to receive", static (world, server) => world.Network.Isolate(server, outbound: false)),
-        new("unable to send", static (world, server) => world.Network.Isolate(server, inbound: false)),
+        new("unable to send", static (world, server) => world.Network.Isolate(server, inbound: false), IsSilent: true),
         PartlyCutOff,
         // The real journal retries while its disk is full, so appends wait. Snapshots fail.
         new("disk full", static (_, server) => Stall(server, new DiskManners { IsFull = true })),

@@ -84,7 +84,7 @@ internal sealed class LastingFaultPlan : IFaultSchedule
     {
         var server = HealthyVoter(leader);
         world.Coverage.Hit(Goal(kind, server.Leads));
-        monitor.Fails(server, $"{(server.Leads ? "leader" : "follower")} {server.Id} {kind.Name}");
+        monitor.Fails(server, $"{(server.Leads ? "leader" : "follower")} {server.Id} {kind.Name}", kind.IsSilent);
         kind.Inject(world, server);
     }
 

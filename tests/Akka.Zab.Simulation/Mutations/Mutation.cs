@@ -27,9 +27,13 @@ internal abstract class Mutation
         new ReadAheadOfOwnWrite(),
         new EventAfterRead(),
         .. HoldMutation.Kinds,
+        .. FailoverMutation.Kinds,
     ];
 
     public abstract string Name { get; }
+
+    /// <summary>The invariant that must find it; empty for any.</summary>
+    public virtual string Invariant => "";
 
     /// <summary>
     /// True if it is looked for in the seeds with lasting faults instead of the others. A mutation that crashes or

@@ -24,6 +24,8 @@ public class MutationTests(ITestOutputHelper output)
             }
             catch (SimulationFailedException found)
             {
+                if (!found.Message.Contains(mutation.Invariant, StringComparison.Ordinal))
+                    continue;
                 output.WriteLine($"{name}: seed {seed}, {Trace.Seconds(run.World.Now)} s: {found.Message}");
                 return;
             }
