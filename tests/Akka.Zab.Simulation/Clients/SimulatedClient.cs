@@ -67,7 +67,7 @@ internal sealed class SimulatedClient(World world, int id) : ILinkClient
     /// <summary>The servers that it tries; null for all.</summary>
     public Server[]? Tries { get; set; }
 
-    /// <summary>The index of the next server if it tries them in turn, as real clients do; null for at random.</summary>
+    /// <summary>The index of the next server if it tries them in turn, like real clients; null for random.</summary>
     public int? NextInTurn { get; set; }
 
     /// <summary>Whether it connects at all.</summary>

@@ -8,7 +8,7 @@ internal sealed class Workload(World world, int clients, int thinkMs)
 {
     private bool isOn;
 
-    /// <summary>The session timeout of clients that try the servers in turn; null for short timeouts and random servers.</summary>
+    /// <summary>The session timeout of clients that try the servers in turn; null for short, random ones.</summary>
     public int? TimeoutMs { get; init; }
 
     /// <summary>How many real clients run beside the others.</summary>

@@ -10,7 +10,7 @@ namespace Akka.Zab.Simulation.Faults;
 /// <param name="IsSilent">True if no other server hears this one any more.</param>
 internal sealed record LastingFault(string Name, Action<World, Server> Inject, bool IsSilent = false)
 {
-    /// <summary>A follower loses only its leader; a leader keeps as many followers as it can without a quorum.</summary>
+    /// <summary>A follower loses only its leader; a leader keeps some followers, but no quorum.</summary>
     public static LastingFault PartlyCutOff { get; } = new("partly cut off", CutPartly);
 
     public static IReadOnlyList<LastingFault> All { get; } =

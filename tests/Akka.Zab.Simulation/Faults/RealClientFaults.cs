@@ -19,7 +19,8 @@ internal sealed class RealClientFaults(World world) : IFaultSchedule
         ("lost replies", static (faults, client, link) => faults.LoseReplies(client, link)),
         ("silent connection", static (_, _, link) => link.IsBlocked = true),
         ("half-open connection", static (faults, client, link) => faults.SyncLate(client, link)),
-        ("oversized write", static (_, client, _) => client.Call(CallKind.Write, CallKind.OversizedWrite, CallKind.Read)),
+        ("oversized write", static (_, client, _) =>
+            client.Call(CallKind.Write, CallKind.OversizedWrite, CallKind.Read)),
     ];
 
     private int[] chosen = [];
@@ -63,7 +64,8 @@ internal sealed class RealClientFaults(World world) : IFaultSchedule
         var tick = (int)world.Options.Peers.Tick.TotalMicroseconds;
         client.Process.Pause();
         client.Process.WhenAwake(() => client.Call(CallKind.Write));
-        Later((long)client.SessionTimeout.TotalMicroseconds + world.Chance.Next(-tick / 2, tick), client.Process.Resume);
+        var timeout = (long)client.SessionTimeout.TotalMicroseconds;
+        Later(timeout + world.Chance.Next(-tick / 2, tick), client.Process.Resume);
     }
 
     /// <summary>Lets calls take effect without their replies. The connection then breaks, or stays silent.</summary>

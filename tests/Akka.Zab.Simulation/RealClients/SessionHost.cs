@@ -174,7 +174,7 @@ internal sealed class SessionHost : ISessionEnvironment, ILinkClient
     private void CheckLease()
     {
         if (hasExpired && Lease.IsCertain)
-            world.Fail($"SessionLease does not hold: session {Session:x} has expired, and client {Id} is certain of it");
+            world.Fail($"SessionLease does not hold: session {Session:x} has expired, but client {Id} is certain");
     }
 
     private sealed class Connection(SessionHost host, ClientLink link) : IServerConnection

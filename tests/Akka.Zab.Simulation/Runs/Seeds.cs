@@ -102,7 +102,8 @@ internal sealed class Seeds
         catch (SimulationFailedException failed)
         {
             return new Failure(
-                $"Seed {run.Seed}, at {Trace.Seconds(run.World.Now)} s: {failed.Message}", Chart.Of(run.World, ChartLines));
+                $"Seed {run.Seed}, at {Trace.Seconds(run.World.Now)} s: {failed.Message}",
+                Chart.Of(run.World, ChartLines));
         }
     }
 
