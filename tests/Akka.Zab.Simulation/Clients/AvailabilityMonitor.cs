@@ -8,7 +8,7 @@ namespace Akka.Zab.Simulation.Clients;
 /// <summary>
 /// Checks invariants while a quorum is healthy. Progress: writes through every healthy server commit. SessionSurvival:
 /// no client that may use every server loses its session. Until a second fault, Failover: a silent leader is given up
-/// quickly; and Stability: a follower's fault causes no election.
+/// quickly; CutOff: a server that nobody hears stops serving; and Stability: a follower's fault causes no election.
 /// </summary>
 internal sealed class AvailabilityMonitor(World world)
 {
@@ -25,6 +25,7 @@ internal sealed class AvailabilityMonitor(World world)
 
     // The longest wait for a heartbeat is 700 ms. The limit and the question to the voters add round trips.
     private const long GivenUpWithin = 750_000;
+    private const long StopsServingWithin = 2_500_000;
     private const int RoundTrips = 5;
 
     private readonly List<Probe> probes = [];
@@ -76,10 +77,18 @@ internal sealed class AvailabilityMonitor(World world)
         if (faults.Count > 1 || world.Leader is not { } leader)
             return;
         var weather = world.Network.Weather;
+        if (isSilent)
+            world.After(StopsServingWithin, () => CheckCutOff(server));
         if (leader != server)
             stableEpoch = leader.Serving!.Epoch;
         else if (isSilent)
             world.After(GivenUpWithin + (RoundTrips * 2 * (weather.Latency + weather.Jitter)), () => CheckGivenUp(server));
+    }
+
+    private void CheckCutOff(Server server)
+    {
+        if (faults.Count == 1 && server.Serves && !server.Machine.IsPaused)
+            Fail("CutOff", $"server {server.Id} still serves");
     }
 
     private void CheckGivenUp(Server leader)

@@ -20,7 +20,7 @@ internal sealed class FailoverMutation(string name, string invariant, Action<Wor
         new FailoverMutation("suspect a leader only after sync-limit", "Progress", SuspectLate),
         new FailoverMutation("confirm no suspicion", "Failover", ConfirmNothing),
         new FailoverMutation("depose a leader without a quorum", "Stability", DeposeAlone),
-        new FailoverMutation("claim to hear every learner", "SessionSurvival", ClaimToHear),
+        new FailoverMutation("claim to hear every learner", "CutOff", ClaimToHear),
         new FailoverMutation("a cut-off follower keeps serving", "SessionSurvival", KeepFollowing),
         new FailoverMutation("a cut-off leader keeps serving", "SessionSurvival", KeepLeading),
         new FailoverMutation("count the hold from the suspension", "HoldLimit", HoldFromSuspension),
