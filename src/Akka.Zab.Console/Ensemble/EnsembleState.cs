@@ -10,7 +10,8 @@ namespace Akka.Zab.Pages.Ensemble;
 /// <param name="IsUp">True if it is connected to the leader, or answered the last poll.</param>
 /// <param name="Last">Its last report; null if there was none.</param>
 /// <param name="LastSeen">The time of that report.</param>
-internal sealed record ServerView(int Id, string Host, bool Votes, bool IsUp, ServerStatistics? Last, DateTimeOffset? LastSeen)
+internal sealed record ServerView(
+    int Id, string Host, bool Votes, bool IsUp, ServerStatistics? Last, DateTimeOffset? LastSeen)
 {
     /// <summary>True if it is up, but its journal makes no progress.</summary>
     public bool IsStalled => IsUp && Last is { JournalStalledForMs: > 0 };
@@ -70,7 +71,8 @@ internal sealed record EnsembleState(
         return new EnsembleState(
             at, self.Server, leader, self.Epoch, leaders is null ? null : at - TimeSpan.FromMilliseconds(leaders.LeadsForMs), servers,
             // Having a leader proves that there is a quorum, even if this server cannot reach all of it.
-            Math.Max(Quorums.Spare(ensemble.Quorum, healthy), leader == 0 ? -1 : 0), leader == 0 ? Quorums.Missing(ensemble.Quorum, voters, down) : 0)
+            Math.Max(Quorums.Spare(ensemble.Quorum, healthy), leader == 0 ? -1 : 0),
+            leader == 0 ? Quorums.Missing(ensemble.Quorum, voters, down) : 0)
         {
             Applied = self.LastApplied,
         };

@@ -155,7 +155,9 @@ internal sealed class SocketTransport : Akka.Remote.Transport.Transport
         }
     }
 
-    /// <summary>True if a long frame from this actor system is arriving: its latest bytes came within this time.</summary>
+    /// <summary>
+    /// True if a long frame from this actor system is arriving: its latest bytes came within this time.
+    /// </summary>
     public bool IsReceiving(Address other, TimeSpan within) =>
         _associations.Any(open => open.Key.IsReceiving(within) && PeerOf(open.Key) == (other.Host, other.Port));
 

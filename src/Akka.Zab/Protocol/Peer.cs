@@ -174,7 +174,9 @@ internal sealed class Peer : UntypedActor, IWithTimers
         BeginRole(new Looking(this, preferred, departure.Excluded), departure.Silence);
     }
 
-    /// <summary>Starts the heartbeat timer of the current role, unless it runs or <c>failover-after</c> is off.</summary>
+    /// <summary>
+    /// Starts the heartbeat timer of the current role, unless it runs or <c>failover-after</c> is off.
+    /// </summary>
     public void StartHeartbeat()
     {
         if (clock.HasHeartbeat || World.Settings.Failover is not { } times)

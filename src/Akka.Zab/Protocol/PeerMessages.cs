@@ -122,7 +122,9 @@ internal sealed record PeerStatus(
     /// <summary>On the leader: for how long it has led.</summary>
     public TimeSpan LeadsFor { get; init; }
 
-    /// <summary>For how long the journal has left a write waiting, if it is stalled; null while it is healthy.</summary>
+    /// <summary>
+    /// For how long the journal has left a write waiting, if it is stalled; null while it is healthy.
+    /// </summary>
     public TimeSpan? JournalStalledFor { get; init; }
 
     /// <summary>The latest changes of leader and of connections, oldest first.</summary>

@@ -6,7 +6,10 @@ namespace Akka.Zab.Protocol;
 /// <summary>What can be set about the protocol. Every server of an ensemble should have the same.</summary>
 internal sealed record PeerSettings
 {
-    /// <summary>What reference.conf says for a server with plenty of memory, without a tree limit, digest checks, held connections, failover and archives.</summary>
+    /// <summary>
+    /// What reference.conf says for a server with plenty of memory, without a tree limit, digest checks, held
+    /// connections, failover and archives.
+    /// </summary>
     public static PeerSettings Default { get; } = ZabSettings.Read(
         Configuration.ConfigurationFactory.ParseString("akka.zab.memory.available = 16GiB")).Peer with
     {

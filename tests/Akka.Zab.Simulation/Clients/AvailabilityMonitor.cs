@@ -82,7 +82,8 @@ internal sealed class AvailabilityMonitor(World world)
         if (leader != server)
             stableEpoch = leader.Serving!.Epoch;
         else if (isSilent)
-            world.After(GivenUpWithin + (RoundTrips * 2 * (weather.Latency + weather.Jitter)), () => CheckGivenUp(server));
+            world.After(
+                GivenUpWithin + (RoundTrips * 2 * (weather.Latency + weather.Jitter)), () => CheckGivenUp(server));
     }
 
     private void CheckCutOff(Server server)
@@ -93,7 +94,8 @@ internal sealed class AvailabilityMonitor(World world)
 
     private void CheckGivenUp(Server leader)
     {
-        if (faults.Count == 1 && world.Servers.Any(other => other != leader && other.Serves && other.Serving!.Leader == leader.Id))
+        var isFollowed = world.Servers.Any(one => one != leader && one.Serves && one.Serving!.Leader == leader.Id);
+        if (faults.Count == 1 && isFollowed)
             Fail("Failover", $"server {leader.Id} is still followed");
     }
 

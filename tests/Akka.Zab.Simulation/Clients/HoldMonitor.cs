@@ -49,8 +49,12 @@ internal sealed class HoldMonitor(World world, Server server)
         }
 
         // The hold counts even if a mutation keeps this message from the session.
-        if (tapped.Message is SessionSuspended suspended && timeoutMs is { } timeout && world.Options.HoldMsOf(server.Id) > 0)
-            Suspend(tapped.To, timeout, suspended.Silence);
+        if (tapped.Message is SessionSuspended held && timeoutMs is { } timeout
+            && world.Options.HoldMsOf(server.Id) > 0)
+        {
+            Suspend(tapped.To, timeout, held.Silence);
+        }
+
         var message = world.AlterLocal(server, tapped) is Tapped altered ? altered.Message : null;
         switch (message)
         {

@@ -68,7 +68,9 @@ internal sealed class FailoverMutation(string name, string invariant, Action<Wor
     };
 
     private static void HoldFromSuspension(World world) => world.AlterLocal = static (_, message) =>
-        message is Tapped { Message: SessionSuspended } tapped ? tapped with { Message = new SessionSuspended() } : message;
+        message is Tapped { Message: SessionSuspended } tapped
+            ? tapped with { Message = new SessionSuspended() }
+            : message;
 
     private static Action<World> IgnoreJournal(bool whileServing) => world => world.Network.OnSent = wire =>
     {
@@ -83,9 +85,8 @@ internal sealed class FailoverMutation(string name, string invariant, Action<Wor
         var oversized = submitted.Writes
             .Where(static write => PendingWrites.SizeOf(write.Operation) > RealClient.MaxTransactionBytes).ToArray();
         var refusal = new ErrorReply(ZabError.MarshallingError);
-        server.ReplicaRef.Tell(
-            new DeliverAnswers([.. oversized.Select(write => new Answer(submitted.SessionId, write.RequestId, 0, refusal))]),
-            ActorRefs.NoSender);
+        var answers = oversized.Select(write => new Answer(submitted.SessionId, write.RequestId, 0, refusal));
+        server.ReplicaRef.Tell(new DeliverAnswers([.. answers]), ActorRefs.NoSender);
         return submitted with { Writes = [.. submitted.Writes.Except(oversized)] };
     };
 
@@ -93,7 +94,7 @@ internal sealed class FailoverMutation(string name, string invariant, Action<Wor
     {
         if (wire is not { Message: ForwardAnswers answers, From.Peer.Role: Leading leading })
             return;
-        foreach (var (session, reply) in AnswerCodec.Decode(answers.Bytes, static (session, _, _, reply) => (session, reply)))
+        foreach (var (session, reply) in AnswerCodec.Decode(answers.Bytes, static (id, _, _, reply) => (id, reply)))
         {
             if (reply is ErrorReply { Error: ZabError.SessionMoved })
                 BatcherOf(leading).Pending.SyncIsAnswered(session);

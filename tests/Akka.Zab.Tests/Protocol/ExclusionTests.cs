@@ -58,7 +58,8 @@ public class ExclusionTests
         tally.Begin(Own, excluded: new ServerSet(3));
 
         Assert.Equal(ElectionStep.Reply, Receive(2, Best));
-        Assert.Equal(ElectionStep.None, tally.Receive(new Notification(2, ServerRole.Looking, 1, Best, IsAnswer: true)));
+        var answer = new Notification(2, ServerRole.Looking, 1, Best, IsAnswer: true);
+        Assert.Equal(ElectionStep.None, tally.Receive(answer));
     }
 
     [Fact]

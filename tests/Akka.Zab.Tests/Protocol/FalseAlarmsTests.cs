@@ -25,7 +25,7 @@ public class FalseAlarmsTests
 
         Assert.Equal(
             [4, 2, 1],
-            ((int[])[29, 30, 60]).Select(seconds => alarms.Factor(now + TimeSpan.FromSeconds(seconds), awaitsExpiry: false)));
+            ((int[])[29, 30, 60]).Select(s => alarms.Factor(now + TimeSpan.FromSeconds(s), awaitsExpiry: false)));
     }
 
     [Fact]

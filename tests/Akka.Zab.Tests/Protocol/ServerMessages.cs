@@ -9,7 +9,8 @@ internal static class ServerMessages
     [
         new Notification(1, ServerRole.Leading, 2, new Vote(3, 4, 5), 6, "server.1=a:1:2", 7, true)
         {
-            OldestProtocol = 8, NewestProtocol = 9, HasFailover = true, Suspects = true, Excluded = new ServerSet(2, 255),
+            OldestProtocol = 8, NewestProtocol = 9, HasFailover = true, Suspects = true,
+            Excluded = new ServerSet(2, 255),
         },
         new FollowerInfo(1, 2, 3, 4, MemberRole.Observer, 5)
         {

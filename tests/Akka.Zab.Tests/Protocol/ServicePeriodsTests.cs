@@ -42,7 +42,8 @@ public class ServicePeriodsTests
     [InlineData(true, 0, 7)]
     [InlineData(true, 4, 4)]
     [InlineData(false, 4, 0)]
-    public void A_leader_whose_history_is_of_epoch_6_knows_that_no_later_epoch_has_served(bool records, int known, int since)
+    public void A_leader_whose_history_is_of_epoch_6_knows_that_no_later_epoch_has_served(
+        bool records, int known, int since)
     {
         var periods = new ServicePeriods(records);
         periods.Enter(6, known);

@@ -20,7 +20,8 @@ internal sealed record MemberReport(ServerReport Report, int? Id = null, Ensembl
         var members = string.Join('\n', lines.SkipWhile(static line => line != "membership:").Skip(1));
         // The version comes last. A truncated list would have smaller quorums.
         var isComplete = lines[^1].StartsWith("version=", StringComparison.Ordinal);
-        return new MemberReport(report, number, isComplete && EnsembleText.TryParse(members, out var ensemble) ? ensemble : null)
+        return new MemberReport(
+            report, number, isComplete && EnsembleText.TryParse(members, out var ensemble) ? ensemble : null)
         {
             DataFolder = Array.Find(lines, static line => line.StartsWith("dataDir=", StringComparison.Ordinal)),
         };

@@ -35,7 +35,8 @@ internal sealed record StopDecision(bool CanStop, string Reason)
             .Select(static server => server.Id!.Value).Where(ensemble.Votes).ToHashSet();
         var followers = voters.Count(voter => voter != leader.Id);
         if (leader.Report.SyncedFollowers < followers)
-            return No($"the leader is in sync with only {leader.Report.SyncedFollowers} of the {followers} servers that say they follow it.");
+            return No($"the leader is in sync with only {leader.Report.SyncedFollowers} "
+                + $"of the {followers} servers that say they follow it.");
 
         voters.Remove(id);
         var rest = new ServerSet([.. voters]);

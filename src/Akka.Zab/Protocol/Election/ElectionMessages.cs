@@ -30,7 +30,9 @@ internal sealed record Notification(
     /// <summary>True if the sender has <c>failover-after</c> on, so that it sends heartbeats when it leads.</summary>
     public bool HasFailover { get; init; }
 
-    /// <summary>True if the sender does not hear the leader that it follows. Unless it is an answer, it asks for one.</summary>
+    /// <summary>
+    /// True if the sender does not hear the leader that it follows. Unless it is an answer, it asks for one.
+    /// </summary>
     public bool Suspects { get; init; }
 
     /// <summary>From a server that is looking: the servers that neither stand nor count in this round.</summary>

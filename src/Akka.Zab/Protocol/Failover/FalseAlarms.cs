@@ -4,7 +4,9 @@ namespace Akka.Zab.Protocol;
 /// Remembers deposed leaders that proved to be alive, and raises the limit for the next one. A pause cannot be told
 /// from a failure, but pauses tend to recur.
 /// </summary>
-/// <param name="fallback"><c>sync-limit</c>. A leader that was silent for longer would have been replaced anyway.</param>
+/// <param name="fallback">
+/// <c>sync-limit</c>. A leader that was silent for longer would have been replaced anyway.
+/// </param>
 internal sealed class FalseAlarms(TimeSpan fallback)
 {
     private const int MaxDoublings = 2;
@@ -46,7 +48,8 @@ internal sealed class FalseAlarms(TimeSpan fallback)
     public int Factor(TimeSpan now, bool awaitsExpiry) =>
         1 << Math.Max(Doublings(now), awaitsExpiry && AreFrequent(now) ? Recent(now) : 0);
 
-    private int Doublings(TimeSpan now) => (int)Math.Max(0, doublings.Count - Math.Floor((now - doublings.At) / HalvingInterval));
+    private int Doublings(TimeSpan now) =>
+        (int)Math.Max(0, doublings.Count - Math.Floor((now - doublings.At) / HalvingInterval));
 
     private int Recent(TimeSpan now) => now - recent.At < Memory ? recent.Count : 0;
 }

@@ -4,7 +4,9 @@ namespace Akka.Zab.Protocol;
 /// Measures how long commands wait for the journal. A disk that is full or hung reports no error: its commands only
 /// stay pending.
 /// </summary>
-/// <param name="clock">The time that the process has been awake, so that its own pause is not taken for the disk's.</param>
+/// <param name="clock">
+/// The time that the process has been awake, so that its own pause is not taken for the disk's.
+/// </param>
 internal sealed class JournalHealth(Func<TimeSpan> clock)
 {
     /// <summary>A journal is stalled when its oldest command has waited this long.</summary>

@@ -11,7 +11,9 @@ internal sealed class PeerClock(PeerSettings settings, Func<TimeSpan> monotonic)
     /// <summary>True while the heartbeat timer runs, so that a pause shows as a gap between two readings.</summary>
     public bool HasHeartbeat { get; set; }
 
-    /// <summary>Returns the time awake. Every timer must call it, or the time between two calls counts as a pause.</summary>
+    /// <summary>
+    /// Returns the time awake. Every timer must call it, or the time between two calls counts as a pause.
+    /// </summary>
     public TimeSpan Read()
     {
         if (settings.Failover is not { } times)

@@ -70,7 +70,9 @@ internal sealed class Bootstrap : PeerComponent
     public bool IsInitialMember(int server) =>
         initialMembers is not null && !term.Discovery.IsPromised && initialMembers.Voters.Contains(server);
 
-    /// <summary>True if the election did without this server, so that the epoch can do without its promise too.</summary>
+    /// <summary>
+    /// True if the election did without this server, so that the epoch can do without its promise too.
+    /// </summary>
     public bool WasExcluded(int server) => excluded.Contains(server);
 
     public bool IsRestored(int server) => restored.Contains(server);

@@ -21,7 +21,9 @@ internal sealed class ConfirmedAnswers(Peer peer, LearnerSet learners, Broadcast
     /// <param name="Proposed">The last zxid that was proposed before the validation.</param>
     /// <param name="Origin">The server that the client is connected to.</param>
     /// <param name="Answer">The reply.</param>
-    /// <param name="IsSync">True if later writes of the session wait for it. They do not wait for a refused sync.</param>
+    /// <param name="IsSync">
+    /// True if later writes of the session wait for it. They do not wait for a refused sync.
+    /// </param>
     private readonly record struct Unconfirmed(long Question, long Proposed, int Origin, Answer Answer, bool IsSync);
 
     public bool IsEmpty => unconfirmed.Count == 0;

@@ -77,7 +77,8 @@ internal sealed class EpochNegotiation(
         learner.Phase = LearnerPhase.Promised;
         bootstrap.SawHistory(ack.LastZxid);
         var isBetter = learner.Votes && !Discovery.IsPromised && bootstrap.IsElectable(learner)
-            && new Vote(0, ack.LastZxid, ack.CurrentEpoch).IsBetterThan(new Vote(0, History.LastZxid, History.CurrentEpoch));
+            && new Vote(0, ack.LastZxid, ack.CurrentEpoch)
+                .IsBetterThan(new Vote(0, History.LastZxid, History.CurrentEpoch));
         if (isBetter && !bootstrap.WasExcluded(learner.Server))
         {
             term.StepDown($"server {learner.Server} has the better history");

@@ -85,7 +85,9 @@ internal sealed class LearnerLink(int server, MemberRole role, long link, IActor
     /// <summary>When it was last heard from, by <see cref="Protocol.Peer.Awake"/>.</summary>
     public TimeSpan Heard { get; set; }
 
-    /// <summary>What heartbeats show of it; null unless both sides know them, and have <c>failover-after</c> on.</summary>
+    /// <summary>
+    /// What heartbeats show of it; null unless both sides know them, and have <c>failover-after</c> on.
+    /// </summary>
     public LearnerHealth? Health { get; init; }
 
     /// <summary>True if its synchronisation began with a tree.</summary>

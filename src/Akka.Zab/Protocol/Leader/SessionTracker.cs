@@ -40,7 +40,8 @@ internal sealed class SessionTracker : PeerComponent
     }
 
     /// <summary>
-    /// True if elections have been frequent, and a session with ephemeral znodes has not been heard from since the last.
+    /// True if elections have been frequent, and a session with ephemeral znodes has not been heard from since the
+    /// last.
     /// </summary>
     public bool HasUnheardOwners => unheardOwners.Count > 0;
 

@@ -221,7 +221,8 @@ internal sealed class Following : PeerRole
     }
 
     /// <summary>
-    /// Acts on the leader's silence. A leader that was elected and never answered is excluded too, or it would win again.
+    /// Acts on the leader's silence. A leader that was elected and never answered is excluded too, or it would win
+    /// again.
     /// </summary>
     private bool TryLeave(LeaderVerdict? verdict)
     {

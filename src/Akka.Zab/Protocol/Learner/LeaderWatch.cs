@@ -84,10 +84,13 @@ internal sealed class LeaderWatch : PeerComponent
         ReplyAfter(leaders.Reply - (leaders.Heartbeat / 2), heartbeat.SentAtMs);
     }
 
-    /// <summary>Counts what a server says about the leader. One that follows no leader, or another, does not hear it.</summary>
+    /// <summary>
+    /// Counts what a server says about the leader. One that follows no leader, or another, does not hear it.
+    /// </summary>
     public LeaderVerdict OnNotification(Notification notification)
     {
-        var hears = notification is { State: not ServerRole.Looking, Suspects: false } && notification.Vote.Leader == link.Leader;
+        var hears = notification is { State: not ServerRole.Looking, Suspects: false }
+            && notification.Vote.Leader == link.Leader;
         if (hears || !notification.Eligibility.HasVote() || notification.Sender == link.Leader)
             suspicions.Remove(notification.Sender);
         else

@@ -6,7 +6,9 @@ namespace Akka.Zab.Protocol;
 /// <param name="Link">The learner's link.</param>
 /// <param name="SentAtMs">A reading of the leader's clock, returned by <see cref="HeartbeatReply"/>.</param>
 /// <param name="AfterMs">The leader's <c>failover-after</c>, which sets the intervals on this link.</param>
-/// <param name="SuspectAfterMs">The silence after which the learner asks the voters whether they hear the leader.</param>
+/// <param name="SuspectAfterMs">
+/// The silence after which the learner asks the voters whether they hear the leader.
+/// </param>
 /// <param name="DeposeAfterMs">The silence after which a quorum that does not may elect another leader.</param>
 /// <param name="Hears">False if the leader has not heard the learner for <paramref name="SuspectAfterMs"/>.</param>
 internal sealed record Heartbeat(
@@ -14,7 +16,9 @@ internal sealed record Heartbeat(
 
 /// <summary>Learner, for every second heartbeat: it is alive. HEARTBEAT REPLY.</summary>
 /// <param name="Link">The learner's link.</param>
-/// <param name="SentAtMs">That of the heartbeat; <see cref="Unasked"/> if none has arrived since the last reply.</param>
+/// <param name="SentAtMs">
+/// That of the heartbeat; <see cref="Unasked"/> if none has arrived since the last reply.
+/// </param>
 /// <param name="JournalLatencyMs">The <see cref="JournalHealth.Latency"/> of the learner.</param>
 internal sealed record HeartbeatReply(long Link, long SentAtMs, long JournalLatencyMs) : IServerMessage
 {

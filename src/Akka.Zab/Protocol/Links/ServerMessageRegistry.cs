@@ -59,7 +59,8 @@ internal static class ServerMessageRegistry
             f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.FirstZxid), f.Int64(m.LastZxid), f.Bytes(m.Bytes))
             { Authors = f.BytesOrNull(m.Authors) }),
         Of<SyncBatchesTaken>("sync-taken/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.Bytes))),
-        Of<NewLeader>("new-leader/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Int32(m.Epoch), f.Int64(m.LastZxid))
+        Of<NewLeader>("new-leader/1", (f, m) => new(
+            f.Int64(m.Link), f.Int64(m.Number), f.Int32(m.Epoch), f.Int64(m.LastZxid))
             { RecordedSince = f.Int32(m.RecordedSince) }),
         Of<AckNewLeader>("ack-new-leader/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.LastZxid))),
         Of<UpToDate>("up-to-date/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.Committed))
