@@ -14,23 +14,23 @@ internal sealed class NextVersion : IDisposable
 
     static readonly Change[] _changes =
     [
-        new("LinkMessages.cs", "int Current = 6;", "int Current = 7;"),
+        new("LinkMessages.cs", "int Current = 7;", "int Current = 8;"),
         new(
             "LinkMessages.cs",
-            "record NewLeader(long Link, long Number, int Epoch, long LastZxid) : LinkMessage(Link, Number);",
+            "public int RecordedSince { get; init; }",
             """
-            record NewLeader(long Link, long Number, int Epoch, long LastZxid) : LinkMessage(Link, Number)
-            {
-                public string? Motto { get; init; } = "onward";
+            public int RecordedSince { get; init; }
+            public string? Motto { get; init; } = "onward";
             }
 
-            internal sealed record Greeting(long Link, long Number, string Words) : LinkMessage(Link, Number);
+            internal sealed record Greeting(long Link, long Number, string Words) : LinkMessage(Link, Number)
+            {
             """),
         new(
             "ServerMessageRegistry.cs",
-            "f.Int32(m.Epoch), f.Int64(m.LastZxid))),",
+            "f.Int32(m.RecordedSince) }),",
             """
-            f.Int32(m.Epoch), f.Int64(m.LastZxid)) { Motto = f.TextOrNull(m.Motto) }),
+            f.Int32(m.RecordedSince), Motto = f.TextOrNull(m.Motto) }),
             Of<Greeting>("greeting/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Text(m.Words))),
             """),
         new(
@@ -43,7 +43,7 @@ internal sealed class NextVersion : IDisposable
         new(
             "Following.cs",
             "join.Complete();",
-            """join.Complete(); if (join.Version >= 7) link.Send(new Greeting(link.Id, link.Next(), "good day"));"""),
+            """join.Complete(); if (join.Version >= 8) link.Send(new Greeting(link.Id, link.Next(), "good day"));"""),
         new(
             "Leading.cs",
             "case PeerPong pong:",
