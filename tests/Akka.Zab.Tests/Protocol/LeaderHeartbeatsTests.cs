@@ -121,6 +121,25 @@ public class LeaderHeartbeatsTests : LeaderTest
         AssertLooking();
     }
 
+    [Fact]
+    public void An_excluded_server_with_a_better_history_neither_ends_the_epoch_nor_counts_towards_it()
+    {
+        Start(Self, currentEpoch: 1);
+        From(2, new Notification(2, ServerRole.Looking, 1, new Vote(Self, 0, 1)) { Excluded = new ServerSet(1) });
+        Join(1, acceptedEpoch: 1);
+        Join(2, acceptedEpoch: 1);
+        Given<AcceptEpoch>();
+        MakeDurable();
+
+        Promise(1, currentEpoch: 1, lastZxid: Zxid.Of(1, 5));
+        Assert.Equal(ServerRole.Leading, Status().Role);
+        ExpectNothing(Journal);
+
+        Promise(2, currentEpoch: 1);
+        Given<EstablishEpoch>();
+        Assert.Equal(0, Next<SyncTrunc>(1).To);
+    }
+
     private void Pass(int ms, int[]? answering = null, int latencyMs = 0)
     {
         for (var passed = 0; passed < ms; passed += 100)
