@@ -53,12 +53,12 @@ public sealed class PackagesTests : IDisposable
     public async Task The_installed_program_starts_three_servers_and_the_programs_of_the_manual_run()
     {
         await PackAsync();
-        Assert.All(Directory.GetFiles(Source), file => Assert.Contains("-preview.", file));
+        Assert.All(Directory.GetFiles(Source), file => Assert.Matches(@"\.0\.4\.0\.s?nupkg$", file));
 
         var tools = Path.Combine(_folder, "tools");
         await DotNet.RunAsync(
             _folder, _environment,
-            "tool", "install", "Akka.Zab.Server", "--prerelease", "--tool-path", tools, "--add-source", Source);
+            "tool", "install", "Akka.Zab.Server", "--tool-path", tools, "--add-source", Source);
         await using var ensemble = await DevFixture.StartWithAsync(Path.Combine(tools, "zab"), "--set", "akka.zab.system-name=orders");
 
         // The lock program is also trimmed, which the client supports over the ZooKeeper protocol.
@@ -85,7 +85,7 @@ public sealed class PackagesTests : IDisposable
         Assert.Equal(0, locking.ExitCode);
 
         File.WriteAllText(Path.Combine(_folder, "testkit.cs"), """
-            #:package Akka.Zab.TestKit@*-*
+            #:package Akka.Zab.TestKit@*
             #:property PublishAot=false
             await using var ensemble = await Akka.Zab.TestKit.TestEnsemble.StartAsync(servers: 3);
             await ensemble.KillLeaderAsync();
