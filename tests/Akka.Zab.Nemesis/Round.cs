@@ -52,7 +52,7 @@ internal sealed class Round(FaultMode mode, int seed, TimeSpan faultTime, string
         var connected = Task.WhenAll(clients.Select(client => client.RunAsync(left.Token)));
         var large = new LargeRequests(setup.Limits, new Random(seed));
         var asking = Task.WhenAll(clients.Select((client, i) => i == 0
-            ? SendLargeRequestsAsync(client, large, tally, silent.Token)
+            ? SendLargeRequestsAsync(client, large, new Random(seed + i), tally, silent.Token)
             : AskAsync(client, new Random(seed + i), silent.Token)));
 
         IReadOnlyList<Violation> progress = [];
@@ -125,11 +125,12 @@ internal sealed class Round(FaultMode mode, int seed, TimeSpan faultTime, string
         }
     }
 
-    static async Task SendLargeRequestsAsync(RecordedClient client, LargeRequests requests, Tally tally, CancellationToken stop)
+    static async Task SendLargeRequestsAsync(
+        RecordedClient client, LargeRequests requests, Random random, Tally tally, CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)
         {
-            await Task.Delay(Random.Shared.Next(100, 2000), CancellationToken.None);
+            await Task.Delay(random.Next(100, 2000), CancellationToken.None);
             var (limit, run) = requests.Next();
             tally.AddFault($"a request is near {limit}", client.TrySend(run) ? 1 : 0);
         }
