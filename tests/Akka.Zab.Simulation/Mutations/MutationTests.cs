@@ -6,6 +6,32 @@ namespace Akka.Zab.Simulation.Mutations;
 
 public class MutationTests(ITestOutputHelper output)
 {
+    /// <summary>
+    /// The seed to try first, which saves the search. If a change of the protocol outdates one, the search still finds
+    /// the mutation, and the test prints the new seed.
+    /// </summary>
+    private static readonly Dictionary<string, int> Hints = new()
+    {
+        ["a candidate ignores its stalled journal"] = 65,
+        ["a cut-off follower keeps serving"] = 230,
+        ["a cut-off leader keeps serving"] = 50,
+        ["a leader ignores its stalled journal"] = 65,
+        ["a refused sync releases a barrier"] = 4,
+        ["an emptied server votes"] = 14,
+        ["claim to hear every learner"] = 80,
+        ["confirm no suspicion"] = 15,
+        ["count the hold from the suspension"] = 15,
+        ["depose a leader without a quorum"] = 65,
+        ["epoch before history"] = 49,
+        ["hold under a leader that does not record reattachments"] = 4,
+        ["ignore the service period"] = 7,
+        ["keep the writes of an ended link"] = 16,
+        ["resume a superseded connection"] = 2,
+        ["resume after a snapshot"] = 7,
+        ["skip TRUNC"] = 29,
+        ["suspect a leader only after sync-limit"] = 90,
+    };
+
     public static TheoryData<string> Names => [.. Mutation.All.Select(mutation => mutation.Name)];
 
     [Theory]
@@ -13,7 +39,7 @@ public class MutationTests(ITestOutputHelper output)
     public void A_mutation_of_the_protocol_is_found_within_a_thousand_seeds(string name)
     {
         var mutation = Mutation.All.Single(mutation => mutation.Name == name);
-        for (var seed = 1; seed <= 1000; seed++)
+        foreach (var seed in Enumerable.Range(1, 1000).OrderBy(seed => seed != Hints.GetValueOrDefault(name)))
         {
             if (Run.HasLastingFaults(seed) != mutation.NeedsLastingFaults)
                 continue;
