@@ -29,7 +29,7 @@ public class PartTests
         Assert.Equal(parts, _postbox.Arrived.Count);
         Assert.All(_postbox.Arrived, part => Assert.InRange(Messages.Write(part).Length, 1, FrameSize.Least - 1024));
         if (parts == 1) Assert.Same(message, _postbox.Arrived[0]);
-        else Assert.Equivalent(message, Assert.Single(Assemble()), strict: true);
+        else Assert.Equal(Messages.Write(message), Messages.Write(Assert.Single(Assemble())));
     }
 
     [Fact]

@@ -28,7 +28,7 @@ public class CatchingUpTests : FollowerTest
 
         var snapshot = Given<EstablishEpoch>().Snapshot!;
         Assert.Equal(Tree.LastZxid, snapshot.Zxid);
-        Assert.Equal(Chunks, snapshot.Chunks);
+        Assert.Equal(Chunks, snapshot.Chunks, AreEqual);
     }
 
     [Fact]
@@ -46,7 +46,7 @@ public class CatchingUpTests : FollowerTest
         Send(new NewLeader(link, ++sent, 5, Zxid.Of(4, 12)));
 
         var command = Given<EstablishEpoch>();
-        Assert.Equal(Chunks, command.Snapshot!.Chunks);
+        Assert.Equal(Chunks, command.Snapshot!.Chunks, AreEqual);
         Assert.Single(command.Batches);
     }
 
@@ -128,4 +128,7 @@ public class CatchingUpTests : FollowerTest
         Send(new LeaderInfo(link, ++sent, ProtocolVersion.Current, 5));
         return Next<AckEpoch>(Leader);
     }
+
+    // The default comparer boxes every byte of nested arrays.
+    private static bool AreEqual(byte[] expected, byte[] actual) => expected.AsSpan().SequenceEqual(actual);
 }

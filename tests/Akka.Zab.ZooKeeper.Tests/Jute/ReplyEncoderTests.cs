@@ -209,7 +209,7 @@ public class ReplyEncoderTests
             expected.AddRange(StatOf(Header(i, i, 0).Buffer(data)).WithLength());
         }
         writer.Flush();
-        Assert.Equal(expected, output.WrittenSpan.ToArray());
+        Assert.Equal(expected.ToArray(), output.WrittenSpan.ToArray());
     }
 
     public static TheoryData<int, object> Reads => new()
