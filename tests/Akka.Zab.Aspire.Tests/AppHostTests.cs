@@ -10,6 +10,7 @@ using Microsoft.Extensions.Hosting;
 namespace Akka.Zab.AppHosts.Tests;
 
 /// <summary>An Aspire application whose server runs as a process, without a container engine.</summary>
+[Trait("Tier", "System")]
 public sealed class AppHostTests : IDisposable
 {
     private static readonly string _program =

@@ -7,7 +7,7 @@ namespace Akka.Zab.Client.Tests;
 /// <summary>
 /// A client against servers that are probes: each answers for <c>/user/zab/clients</c> of its own actor system path.
 /// </summary>
-public abstract class ClientTestKit : TestKit.Xunit2.TestKit
+public abstract class ClientTestKit : ActorTest
 {
     protected static readonly byte[] Secret = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16];
 
@@ -95,9 +95,11 @@ public abstract class ClientTestKit : TestKit.Xunit2.TestKit
     // Before there is a session there is no message by which to know that the client has set its timer.
     protected void AdvanceUntil(int ms, Func<bool> until) => AwaitCondition(() =>
     {
+        if (until()) return true;
         Advance(ms);
+        Settle();
         return until();
-    });
+    }, max: null, interval: TimeSpan.FromMilliseconds(300));
 
     private sealed record Ready;
 

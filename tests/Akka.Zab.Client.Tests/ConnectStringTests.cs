@@ -6,7 +6,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Akka.Zab.Client.Tests;
 
 /// <summary>Parsing of hand-typed connect strings, and the errors when no server is reachable.</summary>
-public sealed class ConnectStringTests : TestKit.Xunit2.TestKit
+public sealed class ConnectStringTests : ActorTest
 {
     private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);
 

@@ -7,7 +7,7 @@ using Akka.Zab.Client.Recipes;
 namespace Akka.Zab.Client.Tests;
 
 /// <summary>What the candidate of an election is told; the election is played by the test, in virtual time.</summary>
-public class LeadershipActorTests : Akka.TestKit.Xunit2.TestKit
+public class LeadershipActorTests : ActorTest
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
     private readonly Channel<Ballot> _ballots = Channel.CreateUnbounded<Ballot>();

@@ -6,7 +6,7 @@ namespace Akka.Zab.Client.Tests;
 
 /// <summary>What a client tells of itself, with a server that is a probe. By itself, as it counts bytes.</summary>
 [Collection(nameof(TelemetryTests))]
-public class TelemetryTests : TestKit.Xunit2.TestKit
+public class TelemetryTests : ActorTest
 {
     private const string Chroot = "/telemetry";
     private readonly TestKit.TestProbe _gateway;

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Akka.Zab.Client.Tests;
 
 /// <summary>How a client comes back over ZooKeeper's protocol: sockets are real, time is not.</summary>
-public sealed class WireReattachTests : TestKit.Xunit2.TestKit
+public sealed class WireReattachTests : ActorTest
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);

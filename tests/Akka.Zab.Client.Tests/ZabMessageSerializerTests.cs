@@ -4,7 +4,7 @@ using Akka.Zab.Client.Codecs;
 
 namespace Akka.Zab.Client.Tests;
 
-public class ZabMessageSerializerTests : TestKit.Xunit2.TestKit
+public class ZabMessageSerializerTests : ActorTest
 {
     private static readonly Stat Stat = new(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11);
     private static readonly Acl Entry = new(Permissions.Read, "ip", "10.0.0.0/8");

@@ -11,6 +11,7 @@ using Microsoft.Extensions.Hosting;
 namespace Akka.Zab.Extensions.Tests;
 
 /// <summary>Three Akka.Hosting applications that form an Akka cluster with an embedded ensemble.</summary>
+[Trait("Tier", "System")]
 public sealed class AkkaClusterHostingTests : IAsyncLifetime
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("zab-").FullName;

@@ -44,7 +44,7 @@ public class HostedServiceTests(OneServer server)
         Assert.Equal(["a begins", "a ends", "a begins"], journal.Entries);
 
         // And with the session, which the next lead does not need.
-        (await host.Services.GetRequiredService<IZabClientProvider>().GetAsync()).Abandon();
+        await LoseSessionAsync(host);
         await OneServer.UntilAsync(() => journal.Entries.Length == 5);
         await host.StopAsync();
         Assert.Equal(3, journal.Tokens.Order().Distinct().Count());
@@ -72,16 +72,12 @@ public class HostedServiceTests(OneServer server)
         var journal = new Journal { Id = "a" };
         builder.Services.AddSingleton(journal);
         var root = await server.RootAsync();
-        builder.Services.AddZabClient(options =>
-        {
-            options.ConnectionString = root;
-            options.SessionTimeout = TimeSpan.FromSeconds(2);
-        });
+        builder.Services.AddZabClient(root);
         builder.Services.AddLeaderService<Reader>("/leader");
         using var host = builder.Build();
         await host.StartAsync();
         await OneServer.UntilAsync(() => journal.Entries.Length == 1);
-        (await host.Services.GetRequiredService<IZabClientProvider>().GetAsync()).Abandon();
+        await LoseSessionAsync(host);
         await OneServer.UntilAsync(() => journal.Entries.Length == 2);
         Assert.False(
             host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.IsCancellationRequested);
@@ -166,12 +162,22 @@ public class HostedServiceTests(OneServer server)
         health = HealthStatus.Unhealthy;
         await OneServer.UntilAsync(async () => !(await registry.GetInstancesAsync("orders"))[0].Healthy);
         health = HealthStatus.Healthy;
-        var first = await host.Services.GetRequiredService<IZabClientProvider>().GetAsync();
-        first.Abandon();
+        var first = await LoseSessionAsync(host);
         await OneServer.UntilAsync(async () =>
             await zab.ExistsAsync("/services/orders/o1") is { } stat && stat.EphemeralOwner != first.SessionId);
         await host.StopAsync();
         Assert.Empty(await registry.GetInstancesAsync("orders"));
+    }
+
+    /// <summary>Abandons the host's client, and expires its session once the host has the next one.</summary>
+    private async Task<ZabClient> LoseSessionAsync(IHost host)
+    {
+        var clients = host.Services.GetRequiredService<IZabClientProvider>();
+        var lost = await clients.GetAsync();
+        lost.Abandon();
+        await OneServer.UntilAsync(() => clients.Current is { } next && next != lost);
+        await server.ExpireAsync(lost);
+        return lost;
     }
 
     private static async Task<IHost> LeadingAsync(string root, string id, Journal journal)
@@ -179,11 +185,7 @@ public class HostedServiceTests(OneServer server)
         var builder = OneServer.Builder();
         builder.Services.AddSingleton(journal with { Id = id });
         builder.Services.AddLeaderService<Work>("/leader", id); // before the client: the order does not matter
-        builder.Services.AddZabClient(options =>
-        {
-            options.ConnectionString = root;
-            options.SessionTimeout = TimeSpan.FromSeconds(2);
-        });
+        builder.Services.AddZabClient(root);
         var host = builder.Build();
         await host.StartAsync();
         return host;

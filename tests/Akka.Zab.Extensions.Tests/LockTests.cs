@@ -84,7 +84,9 @@ public sealed class LockTests(OneServer server) : IAsyncLifetime
         client.Abandon();
         await lost.Task.WaitAsync(OneServer.Patience);
         // The server lets go when the session has timed out; until then it is in the way of its own successor.
-        await using var again = await orders.AcquireAsync(OneServer.Patience);
+        var waiting = orders.AcquireAsync(OneServer.Patience);
+        await server.ExpireAsync(client);
+        await using var again = await waiting;
         Assert.True(again.FencingToken > handle.FencingToken);
     }
 

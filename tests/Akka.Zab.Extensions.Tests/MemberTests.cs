@@ -152,7 +152,7 @@ public sealed class MemberTests : IDisposable
 
     private string Hocon => $$"""
         akka.loglevel = WARNING
-        akka.zab { data-dir = "{{_folder}}/zab", tick-time = 200ms }
+        akka.zab { data-dir = "{{_folder}}/zab", tick-time = 200ms, session-timeout { min = 10m, max = 1h } }
         """;
 
     private static Task<HealthReport> HealthAsync(IHost host) =>

@@ -77,6 +77,7 @@ public sealed class DiscoveryTests(Ensembles ensembles) : IAsyncLifetime, IClass
         Assert.NotEqual(before.SessionId, (await client.GetAsync()).SessionId);
         var group = new ZabGroup(other, "/services/orders");
         using var patience = new CancellationTokenSource(Patience);
+        await ensembles.ExpireAsync(via, before);
         // By the new session, when the old one has expired.
         await foreach (var _ in group.WatchAsync(patience.Token))
         {
@@ -160,7 +161,6 @@ public sealed class DiscoveryTests(Ensembles ensembles) : IAsyncLifetime, IClass
             akka.discovery.zab {
               class = "Akka.Zab.Client.Discovery.ZabServiceDiscovery, Akka.Zab.Client"
               connect-string = "{{servers}}"
-              session-timeout = 2s
             }
             akka.discovery.zab { {{more}} }
             """));

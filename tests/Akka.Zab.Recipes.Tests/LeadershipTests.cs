@@ -7,7 +7,7 @@ using Akka.Zab.Client.Recipes;
 namespace Akka.Zab.Recipes.Tests;
 
 /// <summary>The election for actors, on real servers.</summary>
-public class LeadershipTests(Ensembles ensembles) : Akka.TestKit.Xunit2.TestKit("akka.loglevel = ERROR"), IClassFixture<Ensembles>
+public class LeadershipTests(Ensembles ensembles) : ActorTest("akka.loglevel = ERROR"), IClassFixture<Ensembles>
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
@@ -18,7 +18,7 @@ public class LeadershipTests(Ensembles ensembles) : Akka.TestKit.Xunit2.TestKit(
     {
         var root = await ensembles.RootAsync(via);
         await using var a = await ensembles.ConnectAsync(via, root);
-        await using var b = await ensembles.ConnectAsync(via, root, TimeSpan.FromSeconds(2));
+        await using var b = await ensembles.ConnectAsync(via, root);
         await using var c = await ensembles.ConnectAsync(via, root);
         var (first, second, third) = (CreateTestProbe(), CreateTestProbe(), CreateTestProbe());
         var leadership = ZabLeadership.Start(Sys, a, "/lead", first.Ref, "first");
@@ -38,6 +38,7 @@ public class LeadershipTests(Ensembles ensembles) : Akka.TestKit.Xunit2.TestKit(
         b.Abandon();
         Assert.Equal(token2, second.ExpectMsg<LostLeadership>(Patience).FencingToken);
         Assert.Equal(new LeadershipOver("/lead", ZabError.SessionExpired), second.ExpectMsg<LeadershipOver>(Patience));
+        await ensembles.ExpireAsync(via, b);
         var token3 = third.ExpectMsg<BecomeLeader>(Patience).FencingToken;
         Assert.Equal("third", (await new ZabElection(c, "/lead", "observer").GetLeaderAsync())!.Id);
 

@@ -29,7 +29,7 @@ public class NamesTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeS
     [Theory, MemberData(nameof(All))]
     public async Task A_claimed_name_is_lost_with_the_session_and_a_kept_one_is_not(Via via)
     {
-        var dying = await Client(via, TimeSpan.FromMilliseconds(400));
+        var dying = await Client(via);
         var names = new ZabNames(dying, "/names", "anna");
         var claimed = await names.TryClaimAsync("claimed", Patient);
         var kept = await names.TryKeepAsync("kept", Patient);
@@ -38,6 +38,7 @@ public class NamesTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeS
         dying.Abandon();
         await lost.Task.WaitAsync(Patience);
         Assert.False(claimed.IsHeld);
+        await Ensembles.ExpireAsync(via, dying);
 
         var (again, ben) = (await Names(via, "anna"), await Names(via, "ben"));
         Assert.Equal(kept, await again.TryKeepAsync("kept", Patient));

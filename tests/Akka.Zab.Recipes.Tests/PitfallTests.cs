@@ -65,14 +65,14 @@ public class PitfallTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, Tim
     /// CURATOR-696, CURATOR-644, CURATOR-653; twitter-archive/commons #5; DistributedLock #156: cut off for longer than
     /// the session lasts, it goes on believing that it leads, or never stands again.
     /// </summary>
-    [Fact]
+    [Fact, Trait("Tier", "System")]
     public async Task A_leader_that_was_cut_off_knows_that_another_leads_and_does_not_disturb_it()
     {
-        var root = await Ensembles.RootAsync(Via.Wire);
-        await using var proxy = FaultyProxy.Start(Ensembles.Address(Via.Wire));
+        await using var server = await OneServer.StartAsync(OneServer.ShortSessions);
+        await using var proxy = FaultyProxy.Start(server.Address);
         await using var cutOff = await ZabClient.ConnectAsync(
-            $"127.0.0.1:{proxy.Port}{root}", new ZabClientOptions { SessionTimeout = TimeSpan.FromSeconds(1) });
-        await using var other = await Ensembles.ConnectAsync(Via.Wire, root);
+            $"127.0.0.1:{proxy.Port}", new ZabClientOptions { SessionTimeout = TimeSpan.FromSeconds(1) });
+        await using var other = await ZabClient.ConnectAsync(server.Address);
         var leading = new TaskCompletionSource<Hold>(TaskCreationOptions.RunContinuationsAsynchronously);
         var running = new ZabElection(cutOff, "/e", "first").RunWhileLeadingAsync(async (lead, mustStop) =>
         {
@@ -121,12 +121,13 @@ public class PitfallTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, Tim
     [Theory, MemberData(nameof(All))]
     public async Task A_barrier_opens_although_one_has_died_on_the_way_in(Via via)
     {
-        var dying = await Client(via, TimeSpan.FromMilliseconds(400));
+        var dying = await Client(via);
         _ = new ZabDoubleBarrier(dying, "/d", 3).EnterAsync(Patient).ContinueWith(
             static entered => entered.Exception, TaskScheduler.Default);
         var clients = new[] { await Client(via), await Client(via), await Client(via) };
         await Children(clients[0], "/d/inside", 1);
         dying.Abandon();
+        await Ensembles.ExpireAsync(via, dying);
         await Children(clients[0], "/d/inside", 0);
         var barriers = clients.Select(client => new ZabDoubleBarrier(client, "/d", 3)).ToArray();
         await Task.WhenAll(barriers.Select(barrier => barrier.EnterAsync(Patient)));

@@ -24,7 +24,11 @@ public class PresenceTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, Ti
         Assert.Equal(first.EphemeralOwner, second.Stat!.Value.EphemeralOwner);
         Assert.Equal([2], second.Data);
 
-        sessions.Current!.Abandon(); // its server has to end the session, then the name is free
+        var abandoned = sessions.Current!;
+        abandoned.Abandon();
+        // The old session's znode is in the way of the new session, until it expires.
+        await OneServer.UntilAsync(() => sessions.Current is { } next && next != abandoned);
+        await Ensembles.ExpireAsync(via, abandoned);
         var third = await NextAsync(observer, second.Stat.Value);
         Assert.NotEqual(first.EphemeralOwner, third.Stat!.Value.EphemeralOwner);
         Assert.Equal([2], third.Data);
@@ -96,7 +100,7 @@ public class PresenceTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, Ti
     private async Task<ZabSessions> SessionsAsync(Via via)
     {
         var root = await RootAsync(via);
-        return new ZabSessions(_ => Ensembles.ConnectAsync(via, root, TimeSpan.FromSeconds(1)));
+        return new ZabSessions(_ => Ensembles.ConnectAsync(via, root));
     }
 
     private async Task<ZnodeState> ReadAsync(ZabClient zab)

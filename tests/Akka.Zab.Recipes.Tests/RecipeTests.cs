@@ -32,7 +32,7 @@ public class RecipeTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, Time
     [Theory, MemberData(nameof(All))]
     public async Task A_mutex_whose_holder_dies_is_free_when_its_session_ends(Via via)
     {
-        var holder = await Client(via, TimeSpan.FromMilliseconds(400));
+        var holder = await Client(via);
         var hold = await new ZabMutex(holder, "/m").AcquireAsync(Patient);
         var lost = Cancelled(hold.Lost);
         var other = await Client(via);
@@ -41,6 +41,7 @@ public class RecipeTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, Time
         holder.Abandon();
         await lost;
         Assert.False(hold.IsHeld);
+        await Ensembles.ExpireAsync(via, holder);
         Assert.True((await waiting).FencingToken > hold.FencingToken);
     }
 

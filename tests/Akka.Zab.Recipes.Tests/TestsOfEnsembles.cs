@@ -36,9 +36,9 @@ public abstract class TestsOfEnsembles(Ensembles ensembles, TimeSpan patience) :
         GC.SuppressFinalize(this);
     }
 
-    protected async Task<ZabClient> Client(Via via, TimeSpan? sessionTimeout = null)
+    protected async Task<ZabClient> Client(Via via)
     {
-        var client = await ensembles.ConnectAsync(via, await RootAsync(via), sessionTimeout);
+        var client = await ensembles.ConnectAsync(via, await RootAsync(via));
         _clients.Add(client);
         return client;
     }

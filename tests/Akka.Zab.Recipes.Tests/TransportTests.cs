@@ -1,5 +1,6 @@
 using System.Text;
 using Akka.Zab.Client;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Recipes.Tests;
 
@@ -164,11 +165,21 @@ public class TransportTests(Ensembles ensembles) : IClassFixture<Ensembles>
     [Theory, MemberData(nameof(All))]
     public async Task A_session_that_is_left_alone_expires(Via via)
     {
-        await using var zab = await ConnectAsync(via);
-        var other = await ensembles.ConnectAsync(via, _root, TimeSpan.FromMilliseconds(400));
-        await other.CreateAsync("/e", [], CreateMode.Ephemeral);
-        Assert.NotNull(await zab.ExistsAsync("/e", watch: true));
-        other.Abandon();
+        await using var server = await OneServer.StartAsync(OneServer.ShortSessions, StoppableClock.Setting);
+        var address = via == Via.ZooKeeper ? ensembles.Address(via) + await ensembles.RootAsync(via) : server.Address;
+        await using var zab = await ZabClient.ConnectAsync(address, new() { SessionTimeout = TimeSpan.FromHours(1) });
+        var brief = via == Via.ZooKeeper
+            ? new ZabClientOptions()
+            : new ZabClientOptions { SessionTimeout = TimeSpan.FromMilliseconds(400), Time = new FakeTimeProvider() };
+        await StoppableClock.WhileStoppedAsync(server.System, async () =>
+        {
+            var other = via == Via.Akka
+                ? await ZabClient.ConnectAsync(server.System, [], brief)
+                : await ZabClient.ConnectAsync(address, brief);
+            await other.CreateAsync("/e", [], CreateMode.Ephemeral);
+            Assert.NotNull(await zab.ExistsAsync("/e", watch: true));
+            other.Abandon();
+        });
         using var patience = new CancellationTokenSource(Patience);
         await foreach (var fired in zab.ReadWatchEventsAsync(patience.Token))
         {

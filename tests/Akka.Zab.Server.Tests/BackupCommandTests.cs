@@ -8,7 +8,7 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Server.Tests;
 
 /// <summary><c>zab backup</c>, <c>zab verify</c> and <c>zab restore</c>, as an operator runs them.</summary>
-[Collection("processes")]
+[Trait("Tier", "System")]
 public sealed class BackupCommandTests : IDisposable
 {
     static readonly ZabClientOptions _options = new() { ConnectTimeout = TimeSpan.FromSeconds(60) };

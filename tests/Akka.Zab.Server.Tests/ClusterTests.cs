@@ -6,13 +6,13 @@ using Akka.Zab.Client;
 namespace Akka.Zab.Server.Tests;
 
 /// <summary>The servers are the seed nodes of an Akka cluster; applications join through them.</summary>
-[Collection("processes")]
+[Trait("Tier", "System")]
 public class ClusterTests
 {
     [Fact]
     public async Task An_application_joins_the_cluster_through_the_servers_and_uses_the_service()
     {
-        await using var ensemble = await DevFixture.StartAsync();
+        await using var ensemble = await ServerProcesses.StartAsync();
         var seeds = string.Join(", ", ensemble.Addresses.Select(address => $"\"{address}\""));
         var system = ActorSystem.Create("zab", ConfigurationFactory.ParseString($$"""
             akka {

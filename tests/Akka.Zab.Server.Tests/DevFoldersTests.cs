@@ -3,7 +3,7 @@ using Akka.Zab.Hosting;
 namespace Akka.Zab.Server.Tests;
 
 /// <summary>Where <c>zab dev</c> keeps its data, and where it refuses to.</summary>
-[Collection("processes")]
+[Trait("Tier", "System")]
 public sealed class DevFoldersTests : IDisposable
 {
     readonly string _folder = Directory.CreateTempSubdirectory("zab-test-").FullName;

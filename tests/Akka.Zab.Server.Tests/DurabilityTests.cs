@@ -3,8 +3,8 @@ using System.Diagnostics;
 namespace Akka.Zab.Server.Tests;
 
 /// <summary>What an acknowledgement is worth: the kernel's own count of what reached the disks.</summary>
-[Collection("processes")]
-public class DurabilityTests(SharedEnsemble shared) : IClassFixture<SharedEnsemble>
+[Trait("Tier", "System")]
+public class DurabilityTests(ServerProcesses shared) : IClassFixture<ServerProcesses>
 {
     const string Strace = "/usr/bin/strace";
     const int Writes = 40;
@@ -60,7 +60,7 @@ public class DurabilityTests(SharedEnsemble shared) : IClassFixture<SharedEnsemb
     [ToolFact(Strace)]
     public async Task Every_acknowledged_write_was_synced_to_the_disks_of_a_quorum_and_no_server_needed_more_than_one_sync()
     {
-        var ensemble = await shared.SettledAsync();
+        var ensemble = await shared.SharedAsync();
         var syncs = await CountSyncsOfWritesAsync(ensemble, ensemble.Ports, servers: [1, 2, 3]);
         var counted = $"{Writes} writes, syncs of the three servers: {string.Join(", ", syncs)}";
         Assert.True(syncs.Sum() >= 2 * Writes, counted);
@@ -71,7 +71,7 @@ public class DurabilityTests(SharedEnsemble shared) : IClassFixture<SharedEnsemb
     [ToolFact(Strace)]
     public async Task Every_acknowledged_write_was_synced_by_both_servers_when_the_third_is_gone()
     {
-        var ensemble = await shared.SettledAsync();
+        var ensemble = await shared.SharedAsync();
         var leader = await ensemble.LeaderAsync();
         var gone = ensemble.ProcessOf(leader % 3 + 1);
         int[] left = [leader, (leader + 1) % 3 + 1];
@@ -89,7 +89,7 @@ public class DurabilityTests(SharedEnsemble shared) : IClassFixture<SharedEnsemb
 
     /// <summary>How often each of the servers synced its journal while a client wrote.</summary>
     static async Task<IReadOnlyList<int>> CountSyncsOfWritesAsync(
-        DevFixture ensemble, IReadOnlyList<int> ports, IReadOnlyList<int> servers)
+        ServerProcesses ensemble, IReadOnlyList<int> ports, IReadOnlyList<int> servers)
     {
         using var client = new RawClient(ports);
         var parent = $"/durable-{Guid.NewGuid()}";

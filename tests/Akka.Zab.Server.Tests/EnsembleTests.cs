@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 namespace Akka.Zab.Server.Tests;
 
 /// <summary>Three real servers, killed in every way while a client writes.</summary>
-[Collection("processes")]
+[Trait("Tier", "System")]
 public class EnsembleTests(ITestOutputHelper output)
 {
     /// <summary>
@@ -84,7 +84,7 @@ public class EnsembleTests(ITestOutputHelper output)
     }
 
     /// <summary>Every server has every acknowledged write, and all have the same tree.</summary>
-    static async Task SameTreesAsync(DevFixture ensemble, Writer writer)
+    static async Task SameTreesAsync(ServerProcesses ensemble, Writer writer)
     {
         var dumps = new List<List<string>>();
         foreach (var port in ensemble.Ports)
@@ -104,7 +104,7 @@ public class EnsembleTests(ITestOutputHelper output)
     [Fact]
     public async Task A_killed_follower_rejoins_and_no_write_is_lost()
     {
-        await using var ensemble = await DevFixture.StartAsync();
+        await using var ensemble = await ServerProcesses.StartAsync();
         var leader = await ensemble.LeaderAsync();
         var follower = leader == 1 ? 2 : 1;
         // The client is with the servers that stay.
@@ -122,7 +122,7 @@ public class EnsembleTests(ITestOutputHelper output)
     [Fact]
     public async Task A_lost_leader_costs_at_most_one_request_and_no_session()
     {
-        await using var ensemble = await DevFixture.StartAsync();
+        await using var ensemble = await ServerProcesses.StartAsync();
         using var writer = new Writer(ensemble.Ports);
         await writer.StartAsync();
         for (var round = 0; round < 3; round++)
@@ -156,7 +156,7 @@ public class EnsembleTests(ITestOutputHelper output)
     [Fact]
     public async Task When_all_three_are_killed_at_once_every_acknowledged_write_is_there_afterwards()
     {
-        await using var ensemble = await DevFixture.StartAsync();
+        await using var ensemble = await ServerProcesses.StartAsync();
         using var writer = new Writer(ensemble.Ports);
         await writer.StartAsync();
         for (var round = 0; round < 2; round++)
@@ -173,7 +173,7 @@ public class EnsembleTests(ITestOutputHelper output)
     [Fact]
     public async Task A_second_start_on_the_same_data_finds_everything_again()
     {
-        await using var ensemble = await DevFixture.StartAsync();
+        await using var ensemble = await ServerProcesses.StartAsync();
         using var writer = new Writer(ensemble.Ports);
         await writer.StartAsync();
         await writer.StopAsync();
@@ -185,7 +185,7 @@ public class EnsembleTests(ITestOutputHelper output)
     [Fact]
     public async Task The_ensemble_ends_with_its_input()
     {
-        await using var ensemble = await DevFixture.StartAsync();
+        await using var ensemble = await ServerProcesses.StartAsync();
         ensemble.Dev.EndInput();
         Assert.Equal(0, await ensemble.Dev.ExitAsync());
     }
@@ -194,7 +194,7 @@ public class EnsembleTests(ITestOutputHelper output)
     [Fact]
     public async Task The_servers_end_when_the_ensemble_is_killed()
     {
-        await using var ensemble = await DevFixture.StartAsync();
+        await using var ensemble = await ServerProcesses.StartAsync();
         var servers = Enumerable.Range(1, 3).Select(id => Process.GetProcessById(ensemble.ProcessOf(id))).ToArray();
         Assert.All(servers, server => Assert.Equal(server.Id, SessionOf(server.Id)));
         ZabProcess.Signal(ensemble.Dev.Id, "KILL");

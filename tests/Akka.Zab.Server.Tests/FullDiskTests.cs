@@ -1,7 +1,7 @@
 namespace Akka.Zab.Server.Tests;
 
 /// <summary>A server whose files cannot grow any more: the shell's limit stands for a full disk.</summary>
-[Collection("processes")]
+[Trait("Tier", "System")]
 public sealed class FullDiskTests : IDisposable
 {
     const int LimitKiB = 2048;

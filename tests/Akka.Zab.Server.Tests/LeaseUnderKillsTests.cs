@@ -3,7 +3,8 @@ namespace Akka.Zab.Server.Tests;
 /// <summary>
 /// Akka.NET's lease on three real servers, with owners in processes of their own that are killed or stopped.
 /// </summary>
-public class LeaseUnderKillsTests(SharedEnsemble shared) : IClassFixture<SharedEnsemble>
+[Trait("Tier", "System")]
+public class LeaseUnderKillsTests(ServerProcesses shared) : IClassFixture<ServerProcesses>
 {
     /// <summary>Each test has leases of its own.</summary>
     readonly string _leases = $"my-lease.path = \"/leases-{Guid.NewGuid()}\"";
@@ -11,7 +12,7 @@ public class LeaseUnderKillsTests(SharedEnsemble shared) : IClassFixture<SharedE
     [Fact]
     public async Task An_owner_that_is_killed_loses_the_lease_to_another_though_the_leader_dies_with_it()
     {
-        var servers = await shared.SettledAsync();
+        var servers = await shared.SharedAsync();
         await using var first = await LeaseOwner.StartAsync("a", servers.Hosts, _leases);
         await using var second = await LeaseOwner.StartAsync("b", servers.Hosts, _leases);
         Assert.True((await first.AcquireAsync()).Acquired);
@@ -34,7 +35,7 @@ public class LeaseUnderKillsTests(SharedEnsemble shared) : IClassFixture<SharedE
     [Fact]
     public async Task An_owner_that_is_stopped_does_not_take_itself_for_the_holder_when_it_goes_on()
     {
-        var servers = await shared.SettledAsync();
+        var servers = await shared.SharedAsync();
         await using var a = await LeaseOwner.StartAsync("a", servers.Hosts, _leases);
         await using var b = await LeaseOwner.StartAsync("b", servers.Hosts, _leases);
         var (first, second) = (a, b);
@@ -55,7 +56,7 @@ public class LeaseUnderKillsTests(SharedEnsemble shared) : IClassFixture<SharedE
     [Fact]
     public async Task An_owner_that_is_started_again_takes_its_lease_over_and_a_system_that_ends_frees_it()
     {
-        var servers = await shared.SettledAsync();
+        var servers = await shared.SharedAsync();
         await using var first = await LeaseOwner.StartAsync("a", servers.Hosts, _leases);
         await using var other = await LeaseOwner.StartAsync("b", servers.Hosts, _leases);
         Assert.True((await first.AcquireAsync()).Acquired);
@@ -87,7 +88,7 @@ public class LeaseUnderKillsTests(SharedEnsemble shared) : IClassFixture<SharedE
               }
             }
             """;
-        var servers = await shared.SettledAsync();
+        var servers = await shared.SharedAsync();
         await using var first = await LeaseOwner.StartAsync("a", servers.Hosts, $"{_leases}\n{node}");
         await using var second = await LeaseOwner.StartAsync("b", servers.Hosts, $"{_leases}\n{node}");
         await second.JoinAsync(await first.JoinAsync());

@@ -11,7 +11,7 @@ namespace Akka.Zab.Server.Tests;
 /// them. <c>ZAB_SESSIONS</c> says how many (10000 to measure), and <c>ZAB_PING_SECONDS</c> for how long they ping at the
 /// pace of real clients, three times in a timeout of ten seconds; without it they ping three times one after the other.
 /// </summary>
-[Collection("processes")]
+[Trait("Tier", "System")]
 public sealed class ManySessionsTests(ITestOutputHelper output)
 {
     const int TimeoutMs = 10_000;

@@ -6,7 +6,7 @@ using Akka.Zab.Client;
 namespace Akka.Zab.Server.Tests;
 
 /// <summary>Real servers come and go while clients write.</summary>
-[Collection("more processes")]
+[Trait("Tier", "System")]
 public class MembersTests
 {
     static readonly TimeSpan _patience = TimeSpan.FromSeconds(90);
@@ -294,7 +294,7 @@ public class MembersTests
         return all[..^1];
     }
 
-    static Task<DevFixture> StartAsync() => DevFixture.StartAsync(
+    static Task<ServerProcesses> StartAsync() => ServerProcesses.StartAsync(
         "--set", "akka.zab.reconfig=on", "--set", $"akka.zab.acl.super-digest={_superDigest}");
 
     static async Task<ZabClient> AdminAsync(string servers)
@@ -325,7 +325,7 @@ public class MembersTests
         }
     }
 
-    static async Task<int> LeaderAsync(DevFixture ensemble)
+    static async Task<int> LeaderAsync(ServerProcesses ensemble)
     {
         for (var i = 0; i < ensemble.Ports.Count; i++)
         {

@@ -4,7 +4,7 @@ using Akka.Zab.Server.Tests.Settings;
 namespace Akka.Zab.Server.Tests;
 
 /// <summary>systemd does not restart a server whose failure a restart cannot fix.</summary>
-[Collection("more processes")]
+[Trait("Tier", "System")]
 public sealed class PermanentFailureTests : IDisposable
 {
     readonly FolderOfFiles _files = new();

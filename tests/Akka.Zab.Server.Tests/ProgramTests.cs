@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Akka.Zab.Server.Tests;
 
-[Collection("more processes")]
+[Trait("Tier", "System")]
 public class ProgramTests : IDisposable
 {
     static readonly TimeSpan _patience = TimeSpan.FromSeconds(60);

@@ -6,8 +6,8 @@ using Akka.Zab.Client.Recipes;
 namespace Akka.Zab.Server.Tests;
 
 /// <summary>The recipes on three real servers of which one after the other is killed or stopped, over both protocols.</summary>
-[Collection("processes")]
-public class RecipesUnderKillsTests(SharedEnsemble shared) : IClassFixture<SharedEnsemble>
+[Trait("Tier", "System")]
+public class RecipesUnderKillsTests(ServerProcesses shared) : IClassFixture<ServerProcesses>
 {
     static readonly TimeSpan _patience = TimeSpan.FromSeconds(120);
 
@@ -96,9 +96,9 @@ public class RecipesUnderKillsTests(SharedEnsemble shared) : IClassFixture<Share
     /// <param name="trouble">What happens meanwhile; it can wait until every resource was used so many times more.</param>
     async Task ContendAsync(
         (bool OverTheWire, string Recipe)[] ways, TimeSpan sessionTimeout, bool mayExpire,
-        Func<DevFixture, Func<int, Task>, Task> trouble)
+        Func<ServerProcesses, Func<int, Task>, Task> trouble)
     {
-        var servers = await shared.SettledAsync();
+        var servers = await shared.SharedAsync();
         var system = ActorSystem.Create("application", ConfigurationFactory.ParseString(
             """
             akka.loglevel = ERROR

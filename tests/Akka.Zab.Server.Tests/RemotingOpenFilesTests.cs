@@ -4,7 +4,7 @@ using System.Net.Sockets;
 namespace Akka.Zab.Server.Tests;
 
 /// <summary>Unauthenticated peers open more remoting connections than the server has file descriptors.</summary>
-[Collection("processes")]
+[Trait("Tier", "System")]
 public sealed class RemotingOpenFilesTests : IDisposable
 {
     readonly string _folder = Directory.CreateTempSubdirectory("zab-test-").FullName;

@@ -6,7 +6,7 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Server.Tests;
 
 /// <summary>The clients of a server whose data folder is replaced by an older copy.</summary>
-[Collection("processes")]
+[Trait("Tier", "System")]
 public sealed class RestoreCommandTests : IDisposable
 {
     static readonly ZabClientOptions _options = new() { SessionTimeout = TimeSpan.FromSeconds(120), ConnectTimeout = TimeSpan.FromSeconds(60) };

@@ -7,6 +7,7 @@ using Akka.Zab.Server.Host.ClusterMembership;
 
 namespace Akka.Zab.Server.Tests;
 
+[Trait("Tier", "System")]
 public sealed class ServerSystemTests : IDisposable
 {
     readonly string _folder = Directory.CreateTempSubdirectory("zab-system-").FullName;

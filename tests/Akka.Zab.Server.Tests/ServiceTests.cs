@@ -7,7 +7,6 @@ using Akka.Zab.Extensions.Tests;
 
 namespace Akka.Zab.Server.Tests;
 
-[Collection("more processes")]
 public sealed class ServiceTests : IDisposable
 {
     static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
@@ -26,6 +25,7 @@ public sealed class ServiceTests : IDisposable
 
     /// <summary>The test opens the notification socket in place of systemd.</summary>
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_server_under_systemd_sends_notifications_a_JSON_log_and_metrics()
     {
         var config = Path.Combine(_folder, "100% zab.conf");
@@ -66,6 +66,7 @@ public sealed class ServiceTests : IDisposable
     }
 
     [ToolFact("/usr/bin/systemd-analyze")]
+    [Trait("Tier", "System")]
     public async Task Systemd_accepts_the_unit()
     {
         var file = Path.Combine(_folder, "zab.service");

@@ -5,7 +5,7 @@ using Akka.Zab.Client;
 namespace Akka.Zab.Server.Tests;
 
 /// <summary>Messages from an unauthenticated peer on the remoting port have no effect on a server's actors.</summary>
-[Collection("processes")]
+[Trait("Tier", "System")]
 public sealed class UnauthenticatedPeerTests : IDisposable
 {
     static readonly string[] _actors = ["", "/peer", "/history", "/replica", "/sessions", "/clients"];

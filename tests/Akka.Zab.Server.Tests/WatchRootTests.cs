@@ -3,7 +3,7 @@ using Akka.Zab.Server.Tests.Settings;
 
 namespace Akka.Zab.Server.Tests;
 
-[Collection("more processes")]
+[Trait("Tier", "System")]
 public sealed class WatchRootTests
 {
     [Fact]

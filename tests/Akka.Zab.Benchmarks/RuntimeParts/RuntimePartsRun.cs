@@ -17,6 +17,9 @@ internal static class RuntimePartsRun
 
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(10), Idle = TimeSpan.FromSeconds(15);
 
+    /// <summary>The bound for the default variant, per second. A scheduler that ticks would add about 120.</summary>
+    private const int MaxIdleWakeUps = 130;
+
     /// <summary>Each variant, with the keys of <c>stock.conf</c> that it uses.</summary>
     private static readonly (string Name, string[] Keys)[] Variants =
     [
@@ -81,6 +84,9 @@ internal static class RuntimePartsRun
         }
 
         Print([.. all.Select(variant => variant.Name)], samples, rounds);
+        var wakeUps = Samples.Median(samples.Of(all[0].Name, "wake-ups"));
+        if (wakeUps > MaxIdleWakeUps)
+            throw new InvalidOperationException($"An idle server woke {wakeUps:f0} times/s, over {MaxIdleWakeUps}.");
     }
 
     // Akka.NET's parser cannot follow the file's include, which has none of these keys.

@@ -5,7 +5,7 @@ using Akka.Zab.Client.Dispatch;
 
 namespace Akka.Zab.Client.Tests.Dispatch;
 
-public sealed class DueSchedulerTests() : TestKit.Xunit2.TestKit(Settings)
+public sealed class DueSchedulerTests() : ActorTest(Settings)
 {
     static readonly Config Settings = ConfigurationFactory.ParseString("""
         akka.scheduler.implementation = "Akka.Zab.Client.Dispatch.DueScheduler, Akka.Zab.Client"

@@ -7,7 +7,7 @@ namespace Akka.Zab.Examples.Protocols;
 /// Runs actors on one thread in virtual time. Actors reply before the next line of a test runs, and time passes only
 /// when the test advances it.
 /// </summary>
-public abstract class Story() : Akka.TestKit.Xunit2.TestKit(InVirtualTime)
+public abstract class Story() : ActorTest(InVirtualTime)
 {
     private const string InVirtualTime = """
         akka.loglevel = OFF

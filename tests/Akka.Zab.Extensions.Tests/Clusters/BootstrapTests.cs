@@ -19,6 +19,7 @@ namespace Akka.Zab.Extensions.Tests.Clusters;
 /// does not run with the only available version of its HTTP library, so the test serves the contact-point requests
 /// itself.
 /// </summary>
+[Trait("Tier", "System")]
 public sealed class BootstrapTests(OneServer server) : IAsyncLifetime, IClassFixture<OneServer>
 {
     private readonly List<IHost> _hosts = [];

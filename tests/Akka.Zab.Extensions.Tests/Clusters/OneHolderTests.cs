@@ -9,7 +9,9 @@ namespace Akka.Zab.Extensions.Tests.Clusters;
 /// An Akka cluster of real processes whose split-brain resolver, singleton and shards use the ensemble's leases. Each
 /// has one holder at a time, even when processes are killed or paused.
 /// </summary>
-public sealed class OneHolderTests(OneServer server, ITestOutputHelper output) : IAsyncLifetime, IClassFixture<OneServer>
+[Trait("Tier", "System")]
+public sealed class OneHolderTests(ShortSessionServer server, ITestOutputHelper output)
+    : IAsyncLifetime, IClassFixture<ShortSessionServer>
 {
     private readonly ConcurrentQueue<(int Node, string What, int Incarnation, long Time)> _held = [];
     private readonly List<Process> _nodes = [];

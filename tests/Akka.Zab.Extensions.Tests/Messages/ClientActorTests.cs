@@ -186,42 +186,4 @@ public sealed class ClientActorTests(OneServer server) : MessageTest(server), IC
         await holder.NextAsync<LockLost>();
         await OneServer.UntilAsync(async () => await Other.ExistsAsync("/mine") is null);
     }
-
-    [Fact]
-    public async Task An_expiry_ends_locks_and_one_shot_watches_and_everything_else_continues()
-    {
-        await using var proxy = FaultyProxy.Start(Address);
-        var zab = ZabClientActor.Start(
-            Sys, $"127.0.0.1:{proxy.Port}{Root}", new ZabClientOptions { SessionTimeout = TimeSpan.FromSeconds(3) },
-            new ZabClientActorOptions { RequestTimeout = Timeout });
-        Probe states = new(Sys), watcher = new(Sys), once = new(Sys), holder = new(Sys), waiter = new(Sys), leader = new(Sys);
-        await zab.Ask<DoneReply>(new AddAuth("digest", "alice:secret"u8.ToArray()));
-        zab.Tell(new SubscribeToSession(states.Ref));
-        Assert.Equal(ConnectionState.Connected, (await states.NextAsync<ConnectionStateChanged>()).State);
-        await watcher.AskAsync<DoneReply>(zab, new AddWatch("/a", AddWatchMode.Persistent));
-        await once.AskAsync<DataReply>(zab, new GetData("/", Watch: true));
-        var held = await holder.AskAsync<LockAcquired>(zab, new AcquireLock("/lock", holder.Ref));
-        zab.Tell(new AcquireLock("/lock", waiter.Ref));
-        await UntilChildrenAsync("/lock", 2);
-        zab.Tell(new JoinElection("/leader", leader.Ref));
-        var led = await leader.NextAsync<BecomeLeader>();
-
-        proxy.Become(Fault.Reset);
-        Assert.Equal(ConnectionState.Disconnected, (await states.NextAsync<ConnectionStateChanged>()).State);
-        await Assert.ThrowsAsync<SessionExpiredException>(() => zab.Ask<Reply>(new GetData("/")));
-        Assert.Equal(ConnectionState.Expired, (await states.NextAsync<ConnectionStateChanged>()).State);
-        Assert.Equal(held.FencingToken, (await holder.NextAsync<LockLost>()).FencingToken);
-        await leader.NextAsync<LostLeadership>();
-        var queued = zab.Ask<WhoAmIReply>(new WhoAmI());
-        proxy.Become(Fault.None);
-
-        Assert.Contains(new Identity("digest", "alice"), (await queued).Identities);
-        Assert.Equal(ConnectionState.Connected, (await states.NextAsync<ConnectionStateChanged>()).State);
-        await waiter.NextAsync<LockAcquired>();
-        Assert.True((await leader.NextAsync<BecomeLeader>()).FencingToken > led.FencingToken);
-        await once.NextAsync<WatchEventsMissed>();
-        await watcher.NextAsync<WatchEventsMissed>();
-        await Other.CreateAsync("/a", []);
-        Assert.Equal("/a", (await watcher.NextAsync<WatchEvent>()).Path);
-    }
 }

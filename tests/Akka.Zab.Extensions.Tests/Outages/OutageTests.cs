@@ -15,7 +15,8 @@ using Microsoft.Extensions.Logging;
 namespace Akka.Zab.Extensions.Tests.Outages;
 
 /// <summary>A host and an actor system whose server is unreachable for longer than the session timeout.</summary>
-public sealed class OutageTests(OneServer server) : IClassFixture<OneServer>, IAsyncLifetime
+[Trait("Tier", "System")]
+public sealed class OutageTests(ShortSessionServer server) : IClassFixture<ShortSessionServer>, IAsyncLifetime
 {
     private static readonly TimeSpan SessionTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(20);

@@ -9,6 +9,7 @@ using Akka.Zab.ZooKeeper;
 namespace Akka.Zab.Extensions.Tests.Outages;
 
 /// <summary>A process whose pool threads are all blocked, behind a proxy, on both transports.</summary>
+[Trait("Tier", "System")]
 public sealed class StarvedPoolTests : IAsyncLifetime
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("zab-").FullName;

@@ -6,6 +6,7 @@ using static Akka.Zab.Recipes.Tests.Locking.LockRecipes;
 namespace Akka.Zab.Recipes.Tests.Locking;
 
 /// <summary>Which recipes exclude each other on one path, checked against the real Curator and kazoo.</summary>
+[Trait("Tier", "System")]
 public class InteropTests(Ensembles ensembles, OtherClients others)
     : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(90)), IClassFixture<OtherClients>
 {

@@ -8,9 +8,11 @@ namespace Akka.Zab.Recipes.Tests.Processes;
 /// <c>RECIPE_ROUNDS</c> sets the number of rounds; by default there is one, against Akka.Zab only. Each fault has its
 /// own class, so that they run in parallel while they wait for sessions to expire.
 /// </summary>
-public abstract class ContestTests(Ensembles ensembles) : IClassFixture<Ensembles>
+public abstract class ContestTests(Ensembles ensembles) : IClassFixture<Ensembles>, IAsyncLifetime
 {
     protected static readonly TimeSpan SessionTimeout = TimeSpan.FromSeconds(1);
+
+    private OneServer _server = null!;
 
     public static TheoryData<Via, string> Contests => Of(Rounds > 1 ? Ensembles.All : [Via.Akka, Via.Wire]);
 
@@ -34,9 +36,18 @@ public abstract class ContestTests(Ensembles ensembles) : IClassFixture<Ensemble
         return contests;
     }
 
-    private protected async Task<Contest> StartAsync(Via via, string recipe) => await Contest.StartAsync(
-        recipe, via == Via.Akka ? ensembles.RemoteAddress : ensembles.Address(via), await ensembles.RootAsync(via),
-        SessionTimeout);
+    public async Task InitializeAsync() =>
+        _server = await OneServer.StartAsync(OneServer.ShortSessions, OneServer.Remoting);
+
+    public async Task DisposeAsync() => await _server.DisposeAsync();
+
+    private protected async Task<Contest> StartAsync(Via via, string recipe)
+    {
+        var (address, root) = via == Via.ZooKeeper
+            ? (ensembles.Address(via), await ensembles.RootAsync(via))
+            : (via == Via.Akka ? _server.RemoteAddress : _server.Address, await _server.ChrootAsync());
+        return await Contest.StartAsync(recipe, address, root, SessionTimeout);
+    }
 
     // A process can be paused between checking its hold and using it, and its token is then rejected. More rejections
     // than this would indicate a bug.

@@ -1,6 +1,7 @@
 namespace Akka.Zab.Recipes.Tests.Processes;
 
 /// <summary>Holders that a proxy cuts off, alone or all at once, and with a starved thread pool.</summary>
+[Trait("Tier", "System")]
 public class CutOffHolderTests(Ensembles ensembles) : ContestTests(ensembles)
 {
     [Theory, MemberData(nameof(OverTheWire))]

@@ -1,6 +1,7 @@
 namespace Akka.Zab.Recipes.Tests.Processes;
 
 /// <summary>Holders that are killed.</summary>
+[Trait("Tier", "System")]
 public class KilledHolderTests(Ensembles ensembles) : ContestTests(ensembles)
 {
     [Theory, MemberData(nameof(Contests))]

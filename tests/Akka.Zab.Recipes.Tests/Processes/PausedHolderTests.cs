@@ -1,6 +1,7 @@
 namespace Akka.Zab.Recipes.Tests.Processes;
 
 /// <summary>Holders that are paused and resumed; those of a mutex or an election have a starved thread pool.</summary>
+[Trait("Tier", "System")]
 public class PausedHolderTests(Ensembles ensembles) : ContestTests(ensembles)
 {
     [Theory, MemberData(nameof(Contests))]

@@ -54,6 +54,7 @@ internal sealed class AdminServer : IAsyncDisposable
               akka.loglevel = WARNING
               akka.zab {
                 server-id = {{id}}, data-dir = "{{folder}}", tick-time = 500ms
+                session-timeout { min = 10m, max = 1h }
                 client-port { host = "127.0.0.1", port = 0 }
                 admin { host = "127.0.0.1", port = 0 }
               }

@@ -6,7 +6,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Akka.Zab.Server.Tests.Admin;
 
 /// <summary>The console in a real browser, Debian's chromium.</summary>
-[Collection("more processes")]
+[Trait("Tier", "System")]
 public sealed partial class ConsoleTests
 {
     static readonly LocatorAssertionsToHaveTextOptions _soon = new() { Timeout = 15_000 };
@@ -17,7 +17,7 @@ public sealed partial class ConsoleTests
     {
         SetDefaultExpectTimeout(30_000);
         var chromium = FindBrowser();
-        await using var ensemble = await DevFixture.StartWithHttpAsync("--no-restart");
+        await using var ensemble = await ServerProcesses.StartWithHttpAsync("--no-restart");
         var leader = await ensemble.LeaderAsync();
         var follower = (leader % 3) + 1;
         var address = new Uri($"http://127.0.0.1:{ensemble.HttpPort + follower - 1}/");

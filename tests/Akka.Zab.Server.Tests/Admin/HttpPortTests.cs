@@ -4,7 +4,7 @@ using System.Net.Sockets;
 namespace Akka.Zab.Server.Tests.Admin;
 
 /// <summary>The port of the program, as a process.</summary>
-[Collection("more processes")]
+[Trait("Tier", "System")]
 public sealed class HttpPortTests : IDisposable
 {
     // The assemblies that only the HTTP port needs.
@@ -53,7 +53,7 @@ public sealed class HttpPortTests : IDisposable
     [Fact]
     public async Task A_development_ensemble_has_a_port_for_each_server()
     {
-        await using var ensemble = await DevFixture.StartWithHttpAsync();
+        await using var ensemble = await ServerProcesses.StartWithHttpAsync();
         var first = ensemble.HttpPort;
         Assert.Contains($"http://127.0.0.1:{first}, http://127.0.0.1:{first + 1}, http://127.0.0.1:{first + 2}", ensemble.Dev.Output);
 

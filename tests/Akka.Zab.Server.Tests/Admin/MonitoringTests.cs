@@ -103,6 +103,7 @@ public sealed class MonitoringTests : IDisposable
     }
 
     [ToolFact]
+    [Trait("Tier", "System")]
     public async Task Promtool_objects_only_to_names_that_ZooKeeper_and_dotnet_chose()
     {
         var check = Promtool("check", "metrics");
@@ -115,6 +116,7 @@ public sealed class MonitoringTests : IDisposable
     }
 
     [ToolFact]
+    [Trait("Tier", "System")]
     public async Task Promtool_accepts_the_rules_and_the_queries_of_the_dashboard()
     {
         var rules = DashboardQueries.Select((expr, index) => new { record = $"panel{index}", expr });
@@ -123,6 +125,7 @@ public sealed class MonitoringTests : IDisposable
     }
 
     [ToolFact]
+    [Trait("Tier", "System")]
     public async Task Each_fault_fires_exactly_its_alerts()
     {
         Assert.Equal(RuleFields("alert"), _faults.SelectMany(fault => fault.Alerts).Distinct().Select(name => $"Zab{name}"));

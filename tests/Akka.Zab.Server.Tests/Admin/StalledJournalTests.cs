@@ -7,6 +7,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Akka.Zab.Server.Tests.Admin;
 
+[Trait("Tier", "System")]
 public sealed class StalledJournalTests
 {
     [Fact]

@@ -8,7 +8,7 @@ namespace Akka.Zab.Server.Tests.BackToBack;
 /// The same requests to a real ZooKeeper and to ours. ZAB_BACK_TO_BACK_OPERATIONS sets how many, and adds a random seed;
 /// ZAB_BACK_TO_BACK_SEED sets the seed.
 /// </summary>
-[Collection("comparisons")]
+[Trait("Tier", "System")]
 public class BackToBackTests(ITestOutputHelper output)
 {
     const int FixedSeed = 20261122;

@@ -3,7 +3,7 @@ namespace Akka.Zab.Server.Tests.BackToBack;
 /// <summary>
 /// Logins with SASL, good and bad, and what follows from them, at a real ZooKeeper and at ours: every reply is the same.
 /// </summary>
-[Collection("comparisons")]
+[Trait("Tier", "System")]
 public class SaslTests
 {
     const string Jaas = """

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace Akka.Zab.Server.Tests.BackToBack;
 
 /// <summary>Every command of ZooKeeper's shell prints the same of a real ZooKeeper and of ours.</summary>
-[Collection("comparisons")]
+[Trait("Tier", "System")]
 public partial class ZkCliTests
 {
     const string ZkCli = "/usr/share/zookeeper/bin/zkCli.sh";

@@ -6,6 +6,7 @@ using Akka.Zab.Server.Tests.Port;
 namespace Akka.Zab.Server.Tests.ClusterMembership;
 
 /// <summary>Servers do not count in the application's split-brain majority, whichever node decides.</summary>
+[Trait("Tier", "System")]
 public sealed class ApplicationMajorityTests
 {
     const string Fast = """

@@ -1,12 +1,13 @@
 namespace Akka.Zab.Server.Tests.ClusterMembership;
 
 /// <summary>The Akka cluster removes servers; the ensemble keeps them, and they join the cluster again.</summary>
+[Trait("Tier", "System")]
 public class RemovedServersTests
 {
     [Fact]
     public async Task Servers_that_an_application_has_downed_keep_serving_and_rejoin()
     {
-        await using var servers = new ThreeServers();
+        await using var servers = new ServerProcesses();
         servers.Start(1, 2, 3);
         await servers.ServeAsync(1, 2, 3);
         string[] addresses = [servers.Address(1), servers.Address(2), servers.Address(3)];
@@ -22,7 +23,7 @@ public class RemovedServersTests
     [Fact]
     public async Task The_last_of_three_waits_for_the_others_and_their_cluster_forms_without_the_first()
     {
-        await using var servers = new ThreeServers();
+        await using var servers = new ServerProcesses();
         servers.Start(1, 2, 3);
         await servers.ServeAsync(1, 2, 3);
         await using (var application = await Application.JoinAsync(servers.Address(3)))

@@ -14,6 +14,7 @@ using Akka.Zab.Server.Tests.Port;
 namespace Akka.Zab.Server.Tests.ClusterMembership;
 
 /// <summary>An application uses a server as its seed node.</summary>
+[Trait("Tier", "System")]
 public sealed class SeedNodeTests
 {
     const string Orders = "akka.zab.system-name = orders\nakka.cluster.gossip-interval = 200ms";

@@ -1,12 +1,13 @@
 namespace Akka.Zab.Server.Tests.ClusterMembership;
 
 /// <summary>The Akka cluster removes a suspended server. The test is slow, so it has its own class and runs in parallel.</summary>
+[Trait("Tier", "System")]
 public class SuspendedServerTests
 {
     [Fact]
     public async Task A_server_that_was_suspended_rejoins_the_cluster()
     {
-        await using var servers = new ThreeServers();
+        await using var servers = new ServerProcesses();
         servers.Start(1, 2, 3);
         await servers.ServeAsync(1, 2, 3);
         string[] addresses = [servers.Address(1), servers.Address(2), servers.Address(3)];

@@ -4,7 +4,7 @@ namespace Akka.Zab.Server.Tests.Compatibility;
 /// Clients and recipes made for ZooKeeper, each through sessions, watches, ephemerals, locks and elections, and over to
 /// another server when theirs is killed.
 /// </summary>
-[Collection("compatibility")]
+[Trait("Tier", "System")]
 public class ClientLibraryTests(ScenarioRunner runner) : IClassFixture<ScenarioRunner>, IDisposable
 {
     const string Java = "/usr/bin/java";

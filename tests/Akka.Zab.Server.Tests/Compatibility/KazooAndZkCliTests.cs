@@ -1,8 +1,8 @@
 namespace Akka.Zab.Server.Tests.Compatibility;
 
 /// <summary>Clients that know nothing of Akka: kazoo and zkCli.sh.</summary>
-[Collection("compatibility")]
-public class KazooAndZkCliTests(SharedEnsemble shared) : IClassFixture<SharedEnsemble>
+[Trait("Tier", "System")]
+public class KazooAndZkCliTests(ServerProcesses shared) : IClassFixture<ServerProcesses>
 {
     const string Python = "/usr/bin/python3";
     const string Kazoo = "/usr/lib/python3/dist-packages/kazoo/client.py";
@@ -84,7 +84,7 @@ public class KazooAndZkCliTests(SharedEnsemble shared) : IClassFixture<SharedEns
     [ToolFact(Python, Kazoo)]
     public async Task Kazoo_completes_its_scenario()
     {
-        var ensemble = await shared.SettledAsync();
+        var ensemble = await shared.SharedAsync();
         var (exitCode, output) = await RunAsync(Python, null, "-c", KazooScenario, ensemble.Hosts);
         Assert.True(exitCode == 0 && output.Contains("scenario done"), output);
     }
@@ -92,7 +92,7 @@ public class KazooAndZkCliTests(SharedEnsemble shared) : IClassFixture<SharedEns
     [ToolFact(ZkCli)]
     public async Task ZkCli_completes_its_scenario()
     {
-        var ensemble = await shared.SettledAsync();
+        var ensemble = await shared.SharedAsync();
         const string commands = """
             create /cli first
             create -e /cli/e ephemeral

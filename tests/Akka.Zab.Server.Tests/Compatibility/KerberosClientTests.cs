@@ -3,7 +3,7 @@ using Akka.Zab.Server.Tests.BackToBack;
 namespace Akka.Zab.Server.Tests.Compatibility;
 
 /// <summary>Clients made for ZooKeeper that log in with Kerberos, in a realm of the test's own.</summary>
-[Collection("compatibility")]
+[Trait("Tier", "System")]
 public sealed class KerberosClientTests : IDisposable
 {
     const string Java = "/usr/bin/java";

@@ -7,7 +7,7 @@ namespace Akka.Zab.Server.Tests.Compatibility;
 /// Clients that accept to read only, against three processes of which two are killed. Such a scenario says "revive" when one
 /// of them is to come back, and "scenario done" at its end.
 /// </summary>
-[Collection("compatibility")]
+[Trait("Tier", "System")]
 public sealed class ReadOnlyClientTests : IAsyncLifetime
 {
     const string Java = "/usr/bin/java";

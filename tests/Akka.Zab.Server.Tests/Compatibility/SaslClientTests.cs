@@ -6,7 +6,7 @@ namespace Akka.Zab.Server.Tests.Compatibility;
 /// Clients made for ZooKeeper that log in with SASL, at a server that demands it. The client for C is not among them:
 /// Debian's is built without.
 /// </summary>
-[Collection("compatibility")]
+[Trait("Tier", "System")]
 public sealed class SaslClientTests : IAsyncLifetime
 {
     const string Java = "/usr/bin/java";

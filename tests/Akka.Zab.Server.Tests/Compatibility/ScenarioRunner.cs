@@ -16,7 +16,7 @@ public sealed class ScenarioRunner : IAsyncDisposable, IAsyncLifetime
 
     static readonly TimeSpan _patience = TimeSpan.FromSeconds(120);
 
-    DevFixture? _ensemble;
+    ServerProcesses? _ensemble;
 
     Task IAsyncLifetime.InitializeAsync() => Task.CompletedTask;
 
@@ -28,7 +28,7 @@ public sealed class ScenarioRunner : IAsyncDisposable, IAsyncLifetime
     /// <summary>Runs a scenario, and fails with its output if it does not complete.</summary>
     public async Task RunAsync(string program, params string[] arguments)
     {
-        _ensemble ??= await DevFixture.StartAsync();
+        _ensemble ??= await ServerProcesses.StartAsync();
         for (var i = 0; i < arguments.Length; i++)
             if (arguments[i] == Hosts) arguments[i] = _ensemble.Hosts;
         var output = new StringBuilder();

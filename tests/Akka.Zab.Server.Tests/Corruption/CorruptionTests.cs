@@ -8,6 +8,7 @@ using Acknowledged = System.Collections.Generic.IReadOnlyDictionary<string, (byt
 namespace Akka.Zab.Server.Tests.Corruption;
 
 /// <summary>One damaged file on one server loses no acknowledged write. README.md in this folder says how to run more cases.</summary>
+[Trait("Tier", "System")]
 public sealed class CorruptionTests(ITestOutputHelper output)
 {
     const string DamageWarning = "is damaged", NoLeaderWarning = "there can be no leader yet";

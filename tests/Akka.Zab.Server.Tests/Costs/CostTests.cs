@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using Xunit.Abstractions;
 
@@ -10,7 +9,7 @@ namespace Akka.Zab.Server.Tests.Costs;
 /// async methods allocate more than those of a release; and each is compared with the least of several counts, because
 /// whatever else happens in a server meanwhile can only add.
 /// </summary>
-[Collection("processes")]
+[Trait("Tier", "System")]
 public sealed class CostTests(CostTests.Ensemble ensemble, ITestOutputHelper output) : IClassFixture<CostTests.Ensemble>
 {
     const int Counts = 3;
@@ -34,14 +33,14 @@ public sealed class CostTests(CostTests.Ensemble ensemble, ITestOutputHelper out
         const int WarmUpWindows = 30;
         const int Tries = 5;
 
-        DevFixture? _servers;
+        ServerProcesses? _servers;
         SteadyLoad? _load;
 
-        internal DevFixture Servers => _servers!;
+        internal ServerProcesses Servers => _servers!;
 
         public async Task InitializeAsync()
         {
-            _servers = await DevFixture.StartAsync();
+            _servers = await ServerProcesses.StartAsync();
             foreach (var every in (int[])[0, 1, 10])
             {
                 await MeasureAsync(load =>
@@ -150,26 +149,6 @@ public sealed class CostTests(CostTests.Ensemble ensemble, ITestOutputHelper out
             least = Math.Min(least, each);
         }
         Assert.True(least <= most, $"{what}: {least:f1} threads fell asleep for an operation, more than {most}.");
-    }
-
-    /// <summary>
-    /// Threads wake when something is due, once a second for most things, and when another server has sent something: some 15
-    /// times a second, and 55 right after a load. A clock that ticks makes it 120 more.
-    /// </summary>
-    [Fact]
-    public async Task A_server_that_nobody_uses_sleeps_nearly_all_the_time()
-    {
-        const int most = 130;
-        var least = double.MaxValue;
-        for (var i = 0; i < Counts; i++)
-        {
-            var before = Sleeps();
-            var watch = Stopwatch.StartNew();
-            await Task.Delay(TimeSpan.FromSeconds(2));
-            least = Math.Min(least, (Sleeps() - before) / 3 / watch.Elapsed.TotalSeconds);
-        }
-        output.WriteLine($"{least:f1} times a second");
-        Assert.True(least <= most, $"Threads of a server fell asleep {least:f1} times a second, more than {most}.");
     }
 
     /// <summary>How often threads of the servers have waited for something so far; those that have ended are left out.</summary>

@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 namespace Akka.Zab.Server.Tests.Dependents;
 
 /// <summary>Replicated tables of ClickHouse, which has its own client and commits each insert with a multi.</summary>
-[Collection("processes")]
+[Trait("Tier", "System")]
 public sealed class ClickHouseTests(ITestOutputHelper output)
 {
     /// <summary>The second replica is on the servers that are killed, so it also loses sessions with inserts in flight.</summary>

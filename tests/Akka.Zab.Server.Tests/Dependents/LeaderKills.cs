@@ -1,7 +1,7 @@
 namespace Akka.Zab.Server.Tests.Dependents;
 
 /// <summary>Three servers whose leader is killed on demand and restarts. One of them, the survivor, is never killed.</summary>
-internal sealed class LeaderKills(DevFixture servers) : IAsyncDisposable
+internal sealed class LeaderKills(ServerProcesses servers) : IAsyncDisposable
 {
     /// <summary>The number of leader kills in a test.</summary>
     public const int Rounds = 3;
@@ -16,7 +16,7 @@ internal sealed class LeaderKills(DevFixture servers) : IAsyncDisposable
     public IEnumerable<int> OtherPorts => servers.Ports.Where(port => port != SurvivorPort);
 
     /// <summary>Starts the servers. Sessions are limited to 15 s, since Spark always asks for a minute.</summary>
-    public static async Task<LeaderKills> StartAsync() => new(await DevFixture.StartAsync(
+    public static async Task<LeaderKills> StartAsync() => new(await ServerProcesses.StartAsync(
         "--set", "akka.zab.session-timeout.max=15s", "--set", $"akka.zab.acl.super-digest=\"{SuperDigest}\""));
 
     /// <summary>Kills the leader and waits until all three servers serve again. A survivor that leads transfers leadership first.</summary>

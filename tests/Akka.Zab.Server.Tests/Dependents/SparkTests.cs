@@ -1,7 +1,7 @@
 namespace Akka.Zab.Server.Tests.Dependents;
 
 /// <summary>Spark's standalone high availability: masters elect the active one with Curator, and store their workers in znodes.</summary>
-[Collection("processes")]
+[Trait("Tier", "System")]
 public sealed class SparkTests
 {
     const string Candidates = "/spark/leader_election", State = "/spark/master_status";

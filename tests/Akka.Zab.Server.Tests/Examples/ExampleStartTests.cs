@@ -9,7 +9,7 @@ using Akka.Zab.Client;
 namespace Akka.Zab.Server.Tests.Examples;
 
 /// <summary>Each file of <c>hocon/</c> does what its first lines say.</summary>
-[Collection("more processes")]
+[Trait("Tier", "System")]
 public class ExampleStartTests
 {
     static readonly string[] _superDigest =

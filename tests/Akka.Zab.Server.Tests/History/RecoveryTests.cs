@@ -6,7 +6,7 @@ using Akka.Zab.Client;
 namespace Akka.Zab.Server.Tests.History;
 
 /// <summary>The steps of operate/history.md, on three servers under load.</summary>
-[Collection("more processes")]
+[Trait("Tier", "System")]
 public sealed class RecoveryTests : IAsyncLifetime
 {
     static readonly ZabClientOptions _options = new()

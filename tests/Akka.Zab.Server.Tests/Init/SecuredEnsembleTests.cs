@@ -9,7 +9,7 @@ using Akka.Zab.Server.Tests.Settings;
 namespace Akka.Zab.Server.Tests.Init;
 
 /// <summary>Three servers from <c>zab init</c>, operated as the manual says. They have no plaintext port.</summary>
-[Collection("more processes")]
+[Trait("Tier", "System")]
 public sealed class SecuredEnsembleTests : IAsyncLifetime
 {
     const string NewSecret = "the-secret-after-the-rotation";

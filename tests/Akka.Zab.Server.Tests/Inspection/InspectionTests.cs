@@ -25,6 +25,8 @@ public sealed class InspectionTests(InProcessServer server) : IClassFixture<InPr
     [InlineData("96f58f4-single.tar.br")]
     [InlineData("2e507a0-ensemble.tar.br")]
     [InlineData("2e507a0-single.tar.br")]
+    [InlineData("f43046f-ensemble.tar.br")]
+    [InlineData("f43046f-single.tar.br")]
     public async Task Data_of_a_release_is_read_whole_and_stays_unchanged(string archive)
     {
         var expected = await ReleasedData.UnpackAsync(archive, _folder);
@@ -50,6 +52,7 @@ public sealed class InspectionTests(InProcessServer server) : IClassFixture<InPr
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task The_largest_subtrees_are_ranked_and_unreadable_ones_are_named()
     {
         foreach (var (path, bytes) in new[] { ("", 0), ("/big", 1000), ("/many", 5), ("/many/a", 0), ("/small", 1) })
@@ -63,6 +66,7 @@ public sealed class InspectionTests(InProcessServer server) : IClassFixture<InPr
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_running_server_is_refused_and_a_crashed_one_is_read_without_a_change()
     {
         await using var client = await ZabClient.ConnectAsync(server.Address);
@@ -82,6 +86,7 @@ public sealed class InspectionTests(InProcessServer server) : IClassFixture<InPr
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task Backups_of_both_versions_are_read()
     {
         var edit = ZnodeTree.Empty.Edit();
@@ -97,6 +102,7 @@ public sealed class InspectionTests(InProcessServer server) : IClassFixture<InPr
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task Scheduled_backups_are_read_at_a_point_and_their_damage_is_found()
     {
         WriteArchive(Path.Combine(_folder, "server-1"));
@@ -119,6 +125,7 @@ public sealed class InspectionTests(InProcessServer server) : IClassFixture<InPr
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_damaged_journal_is_shown_up_to_the_damage_with_exit_code_1()
     {
         await ReleasedData.UnpackAsync("2e507a0-single.tar.br", _folder);

@@ -6,7 +6,7 @@ using static Akka.Zab.Server.Tests.Migration.ScriptedLeader;
 namespace Akka.Zab.Server.Tests.Migration;
 
 /// <summary><c>zab migrate follow</c> and <c>cut-over</c> with a leader whose stream ends before its log does.</summary>
-[Collection("processes")]
+[Trait("Tier", "System")]
 public sealed class CutOverCommandTests
 {
     [Fact]

@@ -9,7 +9,6 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Server.Tests.Migration;
 
 /// <summary><c>zab migrate from-files</c>, on the folder of a standalone ZooKeeper, whose epoch is 0.</summary>
-[Collection("processes")]
 public sealed class FromFilesTests : IAsyncLifetime
 {
     const long LastZxid = 0x1660;
@@ -33,6 +32,7 @@ public sealed class FromFilesTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_client_resumes_its_session_on_a_server_that_was_imported_from_a_zoo_cfg()
     {
         const string ephemeral = "/quartz-app/locks/lock-0000000001";

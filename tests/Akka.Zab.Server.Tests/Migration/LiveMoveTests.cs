@@ -6,6 +6,7 @@ using Xunit.Abstractions;
 namespace Akka.Zab.Server.Tests.Migration;
 
 /// <summary><c>zab migrate follow</c> and <c>cut-over</c> replace three Apache ZooKeeper servers while their clients keep working.</summary>
+[Trait("Tier", "System")]
 public sealed class LiveMoveTests(ITestOutputHelper output) : IDisposable
 {
     readonly string _folder = Directory.CreateTempSubdirectory("zab-test-").FullName;

@@ -4,6 +4,7 @@ using System.Text;
 namespace Akka.Zab.Server.Tests.Migration;
 
 /// <summary><c>zab migrate follow</c> against an Apache ZooKeeper whose quorum port requires TLS or SASL.</summary>
+[Trait("Tier", "System")]
 public sealed class SecuredQuorumTests : IDisposable
 {
     readonly string _folder = Directory.CreateTempSubdirectory("zab-test-").FullName;

@@ -25,6 +25,7 @@ public sealed class ToZooKeeperTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [ToolFact(ZooKeeperProcess.Java, ZooKeeperProcess.Jar)]
+    [Trait("Tier", "System")]
     public async Task ZooKeeper_starts_from_a_backup_with_the_same_tree_and_keeps_locks_until_their_sessions_expire()
     {
         var tree = TreeOf(
@@ -85,6 +86,7 @@ public sealed class ToZooKeeperTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_stopped_server_is_written_with_its_uncommitted_tail_and_a_damaged_one_is_refused()
     {
         await ReleasedData.UnpackAsync("2e507a0-single.tar.br", _folder);

@@ -35,6 +35,7 @@ public sealed class AclCommandTests(SecuredServer server) : IClassFixture<Secure
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_recursive_change_checks_the_version_and_may_lock_the_caller_out()
     {
         await server.CreateAsync("/app/a/b");
@@ -49,6 +50,7 @@ public sealed class AclCommandTests(SecuredServer server) : IClassFixture<Secure
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_partial_change_is_reported()
     {
         await server.CreateAsync("/partial/a", "/partial/b");
@@ -59,6 +61,7 @@ public sealed class AclCommandTests(SecuredServer server) : IClassFixture<Secure
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_change_of_the_whole_tree_leaves_the_configuration_protected()
     {
         await server.RunAsync("admin acl set -R / world:anyone:cdrwa");
@@ -67,6 +70,7 @@ public sealed class AclCommandTests(SecuredServer server) : IClassFixture<Secure
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task No_command_shows_a_name_below_an_unreadable_znode()
     {
         var start = $"0x{(await server.Admin.CreateAsync("/top", [])).Stat.CreatedZxid:x}";

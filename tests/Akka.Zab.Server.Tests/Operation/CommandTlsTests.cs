@@ -11,6 +11,7 @@ public sealed class CommandTlsTests(SecuredServer server) : IClassFixture<Secure
     static readonly DateTimeOffset _yesterday = DateTimeOffset.UtcNow.AddDays(-1);
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task The_superuser_needs_only_its_certificate()
     {
         await server.Admin.CreateAsync("/private", [], acl: Acl.Creator);
@@ -21,6 +22,7 @@ public sealed class CommandTlsTests(SecuredServer server) : IClassFixture<Secure
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task Status_names_the_cause_beside_a_healthy_server()
     {
         var json = JsonNode.Parse(await server.RunAsync($"admin status --json --servers {server.Secure},{server.Plain}"))!;
@@ -30,6 +32,7 @@ public sealed class CommandTlsTests(SecuredServer server) : IClassFixture<Secure
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_standalone_server_cannot_stop() => Assert.Contains("standalone", await server.RunAsync("admin status --can-stop 1", 1));
 
     [Fact]

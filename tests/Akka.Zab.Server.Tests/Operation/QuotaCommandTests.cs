@@ -9,6 +9,7 @@ public sealed class QuotaCommandTests(SecuredServer server) : IClassFixture<Secu
     const string ZkCli = "/usr/share/zookeeper/bin/zkCli.sh";
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task Limits_are_merged_enforced_and_deleted()
     {
         await server.CreateAsync("/app/a");
@@ -24,6 +25,7 @@ public sealed class QuotaCommandTests(SecuredServer server) : IClassFixture<Secu
     }
 
     [ToolFact(ZkCli)]
+    [Trait("Tier", "System")]
     public async Task ZkCli_shares_the_quotas()
     {
         await server.CreateAsync("/ours/a", "/theirs");

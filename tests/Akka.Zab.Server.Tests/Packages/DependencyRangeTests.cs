@@ -6,6 +6,7 @@ namespace Akka.Zab.Server.Tests.Packages;
 
 /// <summary>The version ranges in the nuspec files that <c>dotnet pack</c> writes for our libraries.</summary>
 [Collection("builds")]
+[Trait("Tier", "System")]
 public sealed class DependencyRangeTests : IDisposable
 {
     readonly string _folder = Directory.CreateTempSubdirectory("zab-nuspecs-").FullName;

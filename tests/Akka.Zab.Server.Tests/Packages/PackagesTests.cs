@@ -6,6 +6,7 @@ namespace Akka.Zab.Server.Tests.Packages;
 
 /// <summary>Installs the packages outside the clone, and runs the programs of the manual with them.</summary>
 [Collection("builds")]
+[Trait("Tier", "System")]
 public sealed class PackagesTests : IDisposable
 {
     const string DevServers = "127.0.0.1:2181,127.0.0.1:2182,127.0.0.1:2183";
@@ -59,7 +60,7 @@ public sealed class PackagesTests : IDisposable
         await DotNet.RunAsync(
             _folder, _environment,
             "tool", "install", "Akka.Zab.Server", "--tool-path", tools, "--add-source", Source);
-        await using var ensemble = await DevFixture.StartWithAsync(Path.Combine(tools, "zab"), "--set", "akka.zab.system-name=orders");
+        await using var ensemble = await ServerProcesses.StartWithAsync(Path.Combine(tools, "zab"), "--set", "akka.zab.system-name=orders");
 
         // The lock program is also trimmed, which the client supports over the ZooKeeper protocol.
         Save("lock.cs", SampleTests.LockPage, ensemble.Hosts);

@@ -15,7 +15,7 @@ namespace Akka.Zab.Server.Tests.Port;
 /// A process without the secret sends valid envelopes with valid and mutated messages to every actor of a server. <c>FUZZ_SEED</c>
 /// and <c>FUZZ_MESSAGES</c> select other seeds and longer runs.
 /// </summary>
-[Collection("processes")]
+[Trait("Tier", "System")]
 public sealed class PortFuzzTests : IAsyncLifetime
 {
     readonly Random _random = new(Setting("FUZZ_SEED", 1));

@@ -20,11 +20,17 @@ internal sealed record ReleasedData(
     private static readonly JsonSerializerOptions Web = new(JsonSerializerDefaults.Web);
 
     /// <summary>Unpacks an archive of this folder.</summary>
-    public static async Task<ReleasedData> UnpackAsync(string archive, string into)
+    public static async Task ExtractAsync(string archive, string into)
     {
         await using var file = File.OpenRead(Path.Combine(AppContext.BaseDirectory, "Released", archive));
         await using var tar = new BrotliStream(file, CompressionMode.Decompress);
         await TarFile.ExtractToDirectoryAsync(tar, into, overwriteFiles: true);
+    }
+
+    /// <summary>Unpacks an archive of data folders, and returns what clients saw.</summary>
+    public static async Task<ReleasedData> UnpackAsync(string archive, string into)
+    {
+        await ExtractAsync(archive, into);
         await using var expected = File.OpenRead(Path.Combine(into, "expected.json"));
         return (await JsonSerializer.DeserializeAsync<ReleasedData>(expected, Web))!;
     }

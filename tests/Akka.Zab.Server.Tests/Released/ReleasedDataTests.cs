@@ -7,6 +7,7 @@ namespace Akka.Zab.Server.Tests.Released;
 /// Data stored by a released version opens without loss: values, ACLs, stats, sessions and counters. Never remove an archive; add one
 /// for each new format.
 /// </summary>
+[Trait("Tier", "System")]
 public class ReleasedDataTests
 {
     /// <summary>The test uses different addresses, so the stored configuration may differ.</summary>
@@ -20,9 +21,11 @@ public class ReleasedDataTests
     [InlineData("96f58f4-single.tar.br")]
     [InlineData("2e507a0-ensemble.tar.br")]
     [InlineData("2e507a0-single.tar.br")]
+    [InlineData("f43046f-ensemble.tar.br")]
+    [InlineData("f43046f-single.tar.br")]
     public async Task Data_of_a_release_opens_without_loss(string archive)
     {
-        var (started, data) = await DevFixture.StartOnAsync(
+        var (started, data) = await ServerProcesses.StartOnAsync(
             folder => ReleasedData.UnpackAsync(archive, folder),
             stored =>
             [

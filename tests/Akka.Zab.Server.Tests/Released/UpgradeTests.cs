@@ -1,11 +1,10 @@
 using System.Text.Json;
 using Akka.Zab.Client;
-using Akka.Zab.Server.Tests.ClusterMembership;
 
 namespace Akka.Zab.Server.Tests.Released;
 
 /// <summary>A rolling upgrade from the first release, whose servers speak an incompatible protocol.</summary>
-[Collection("processes")]
+[Trait("Tier", "System")]
 public class UpgradeTests
 {
     private const string Many = "/first/many";
@@ -13,7 +12,7 @@ public class UpgradeTests
     [Fact]
     public async Task Servers_of_the_first_release_are_upgraded_one_at_a_time_without_a_recovery_command()
     {
-        await using var servers = new ThreeServers();
+        await using var servers = new ServerProcesses();
         var data = await ReleasedData.UnpackAsync("96f58f4-ensemble.tar.br", servers.Folder);
 
         // Server 3 still runs the first release. No server's data records its voting eligibility.

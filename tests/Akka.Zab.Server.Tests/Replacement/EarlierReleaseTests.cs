@@ -4,8 +4,8 @@ using Akka.Zab.Server.Tests.Examples;
 
 namespace Akka.Zab.Server.Tests.Replacement;
 
-/// <summary>A rolling upgrade from a release that does not hold connections. <c>ZAB_EARLIER_PROGRAM</c> names its <c>zab.dll</c>.</summary>
-[Collection("processes")]
+/// <summary>A rolling upgrade from 0.2, which holds no connections. A variable names its <c>zab.dll</c>.</summary>
+[Trait("Tier", "System")]
 public class EarlierReleaseTests
 {
     const string Variable = "ZAB_EARLIER_PROGRAM";

@@ -6,7 +6,7 @@ using Akka.Zab.Server.Tests.Examples;
 namespace Akka.Zab.Server.Tests.Replacement;
 
 /// <summary>A rolling upgrade to a later version of the program.</summary>
-[Collection("builds")]
+[Trait("Tier", "System")]
 public class ReplacementTests
 {
     [Fact]

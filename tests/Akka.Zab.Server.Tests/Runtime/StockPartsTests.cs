@@ -10,7 +10,7 @@ using Akka.Zab.Server.Tests.Examples;
 namespace Akka.Zab.Server.Tests.Runtime;
 
 /// <summary><c>hocon/stock.conf</c> replaces each of our runtime parts with Akka.NET's own, and the ensemble works on them.</summary>
-[Collection("more processes")]
+[Trait("Tier", "System")]
 public sealed class StockPartsTests
 {
     const string Stock = "stock.conf";

@@ -8,7 +8,6 @@ using Akka.Zab.Server.Configuration.Hocon;
 namespace Akka.Zab.Server.Tests.Settings;
 
 /// <summary>The forms of zoo.cfg that container images, operators and distributions write.</summary>
-[Collection("more processes")]
 public sealed class DeployedZooCfgTests : IDisposable
 {
     const string Ssl = "akka.remote.dot-netty.tcp.ssl";
@@ -47,6 +46,7 @@ public sealed class DeployedZooCfgTests : IDisposable
     [InlineData(Quorum + "ssl.quorum.trustStore.password=", $"{Ssl}.authorities", "/t.p12")]
     [InlineData(Quorum + @"ssl.quorum.trustStore.password=:a\=${b} “c” #\\", $"{Ssl}.authorities-password", @":a=${b} “c” #\")]
     [InlineData("ssl.keystore.location=/k.jks\nssl.keystore.type=PKCS12", $"{Ssl}.certificate.path", "/k.jks")]
+    [Trait("Tier", "System")]
     public void Values_become_settings(string lines, string key, string? expected)
     {
         var value = RoundTrip(Write($"{lines}\nclientPort=2181")).Given.Settings.Find(key.Split('.'));
@@ -62,6 +62,7 @@ public sealed class DeployedZooCfgTests : IDisposable
     [InlineData("tickTime=1", "tick-time")]
     [InlineData(Quorum + "ssl.quorum.trustStore.type=JKS", "keytool -importkeystore")]
     [InlineData(Quorum + "ssl.quorum.keyStore.passwordPath=/missing", "passwordPath")]
+    [Trait("Tier", "System")]
     public void A_file_that_no_server_accepts_is_not_converted(string lines, string cause)
     {
         Assert.Contains(cause, FolderOfFiles.Refusal(Write(lines)));
@@ -111,6 +112,7 @@ public sealed class DeployedZooCfgTests : IDisposable
     [Theory]
     [InlineData("localhost", "127.0.0.1")]
     [InlineData("[::1]", "::1")]
+    [Trait("Tier", "System")]
     public async Task Servers_with_a_wildcard_line_and_separate_stores_form_an_ensemble(string host, string certified)
     {
         using Authority servers = new("CN=Servers"), clients = new("CN=Clients");
@@ -131,6 +133,7 @@ public sealed class DeployedZooCfgTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_server_with_the_wrong_name_logs_the_right_one()
     {
         var ports = FreePorts.Of(2);

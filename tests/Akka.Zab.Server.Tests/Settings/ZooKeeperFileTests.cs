@@ -140,6 +140,7 @@ public sealed class ZooKeeperFileTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_server_without_a_client_port_runs_and_says_so()
     {
         var http = FreePorts.One();

@@ -14,6 +14,7 @@ public sealed class ExportImportTests(InProcessServer server) : IClassFixture<In
     ZabClient Client => server.Client;
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_subtree_is_copied_without_its_ephemeral_znodes()
     {
         (string Name, byte[]? Data)[] znodes = [("", null), ("/empty", []), ("/empty/binary", [0xFF, 0]), ("/empty-ö", [0xEF, 0xBB, 0xBF, 0, 13])];
@@ -55,6 +56,7 @@ public sealed class ExportImportTests(InProcessServer server) : IClassFixture<In
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_backup_is_exported_with_its_types_and_a_dry_run_changes_nothing()
     {
         var tree = ZnodeTree.Empty.Edit();

@@ -16,8 +16,9 @@ public sealed class InProcessServer : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _server = await AdminServer.StartAsync($"akka.zab {{ data-dir = \"{Folder}\", extended-types = on }}");
-        Client = await ZabClient.ConnectAsync(Address);
+        _server = await AdminServer.StartAsync(
+            $"akka.zab {{ data-dir = \"{Folder}\", extended-types = on, session-timeout.min = 4s }}");
+        Client = await ZabClient.ConnectAsync(Address, new() { SessionTimeout = TimeSpan.FromHours(1) });
     }
 
     public async Task DisposeAsync()

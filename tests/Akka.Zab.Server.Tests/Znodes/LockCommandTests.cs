@@ -5,7 +5,8 @@ using Akka.Zab.Recipes.Tests.Processes;
 namespace Akka.Zab.Server.Tests.Znodes;
 
 /// <summary>The rule of <c>zab lock</c>: when the next client gets the lock, no process of the program is left.</summary>
-public sealed class LockCommandTests(SingleServer server) : IClassFixture<SingleServer>
+[Trait("Tier", "System")]
+public sealed class LockCommandTests(InProcessServer server) : IClassFixture<InProcessServer>
 {
     const string Linux = "/proc/self/stat";
 

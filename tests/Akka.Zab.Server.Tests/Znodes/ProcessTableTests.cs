@@ -17,6 +17,7 @@ public sealed class ProcessTableTests
         ProcessTable.ParseStat(7, "7 (a) S 1 (b) S 42 7 7 0 -1 4194304 0 0 0 0 0 0 0 0 20 0 1 0 999 0 0\n"));
 
     [ToolFact("/proc/self/stat")]
+    [Trait("Tier", "System")]
     public async Task A_reused_pid_is_not_signalled()
     {
         using var child = new Command("sleep", "60").Start();

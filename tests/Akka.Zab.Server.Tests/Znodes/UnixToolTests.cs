@@ -3,7 +3,8 @@ using Akka.Zab.Recipes.Tests.Processes;
 namespace Akka.Zab.Server.Tests.Znodes;
 
 /// <summary>The data commands in a shell: values, pipes and outages.</summary>
-public sealed class UnixToolTests(SingleServer server) : IClassFixture<SingleServer>
+[Trait("Tier", "System")]
+public sealed class UnixToolTests(InProcessServer server) : IClassFixture<InProcessServer>
 {
     const string Linux = "/proc/self/cmdline";
 

@@ -3,12 +3,12 @@ using System.Text.Json;
 namespace Akka.Zab.Server.Tests.Znodes;
 
 /// <summary>The tree and its locks from the command line, against three servers.</summary>
-[Collection("more processes")]
-public sealed class ZnodeCommandTests(SharedEnsemble shared) : IClassFixture<SharedEnsemble>, IAsyncLifetime
+[Trait("Tier", "System")]
+public sealed class ZnodeCommandTests(ServerProcesses shared) : IClassFixture<ServerProcesses>, IAsyncLifetime
 {
-    DevFixture _ensemble = null!;
+    ServerProcesses _ensemble = null!;
 
-    public async Task InitializeAsync() => _ensemble = await shared.SettledAsync();
+    public async Task InitializeAsync() => _ensemble = await shared.SharedAsync();
 
     public Task DisposeAsync() => Task.CompletedTask;
 

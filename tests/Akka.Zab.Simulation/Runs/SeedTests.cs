@@ -12,6 +12,15 @@ public class SeedTests(ITestOutputHelper output)
     private const int Fixed = 190;
 
     [Fact]
+    public void The_first_seeds_run_clean()
+    {
+        var seeds = Seeds.RunAll(Enumerable.Range(1, 5));
+
+        Assert.True(seeds.Failures.Count == 0, seeds.Report());
+    }
+
+    [Fact]
+    [Trait("Tier", "System")]
     public void A_fixed_set_of_seeds_runs_clean_and_comes_across_everything_that_matters()
     {
         var count = Seeds.Setting("SIMULATION_SEEDS", Fixed);

@@ -7,7 +7,7 @@ using static Akka.Zab.TestKit.Tests.Probes.Phases;
 
 namespace Akka.Zab.TestKit.Tests.Probes;
 
-public class PeerAsLeaderTests : Akka.TestKit.Xunit2.TestKit
+public class PeerAsLeaderTests : ActorTest
 {
     private static readonly Create CreateA = new("/a", [1], Acl.Open);
 

@@ -62,6 +62,8 @@ public sealed record Command(params IReadOnlyList<string> Line)
     /// <summary>Starts the process with its standard streams redirected. Its input ends when this process does.</summary>
     public Process Start()
     {
+        if (Tier.IsFirstOnly && Line[0] != DotNetHost)
+            throw new InvalidOperationException($"A test that runs '{this}' needs [Trait(\"Tier\", \"System\")].");
         var start = new ProcessStartInfo(Line[0], Line.Skip(1))
         {
             WorkingDirectory = Folder,

@@ -12,7 +12,7 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Tests.History;
 
 /// <summary>Reading the newest snapshot from its file before the journal is recovered.</summary>
-public sealed class EarlyTreeTests : Akka.TestKit.Xunit2.TestKit
+public sealed class EarlyTreeTests : ActorTest
 {
     private const string Id = "zab-1";
     private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(20);

@@ -16,7 +16,7 @@ namespace Akka.Zab.Tests.History;
 /// <summary>
 /// The history on a journal in memory: what it acknowledges, and what it finds again when it is started anew.
 /// </summary>
-public class HistoryActorTests : Akka.TestKit.Xunit2.TestKit
+public class HistoryActorTests : ActorTest
 {
     private const string InMemory = """
         akka.loglevel = WARNING

@@ -7,7 +7,7 @@ using Akka.Zab.History;
 namespace Akka.Zab.Tests.History;
 
 /// <summary>A very slow journal recovery, in virtual time.</summary>
-public sealed class SlowStartTests() : Akka.TestKit.Xunit2.TestKit(ConfigurationFactory.ParseString(
+public sealed class SlowStartTests() : ActorTest(ConfigurationFactory.ParseString(
     $$"""
     akka.loglevel = OFF
     akka.scheduler.implementation = "Akka.TestKit.TestScheduler, Akka.TestKit"

@@ -7,7 +7,7 @@ using Akka.Zab.Tests.Protocol;
 namespace Akka.Zab.Tests.History;
 
 /// <summary>How a snapshot's chunks get into their store, in virtual time; a probe stands for the store.</summary>
-public class SnapshotWriterTests : Akka.TestKit.Xunit2.TestKit
+public class SnapshotWriterTests : ActorTest
 {
     private static readonly TimeSpan Work = TimeSpan.FromMilliseconds(30);
     private readonly TestProbe store;

@@ -15,7 +15,7 @@ using static Akka.Zab.Tests.Protocol.Batches;
 namespace Akka.Zab.Tests.History;
 
 /// <summary>Snapshots are large, so the store must keep none that the journal does not refer to.</summary>
-public sealed class SnapshotsLeftTests : Akka.TestKit.Xunit2.TestKit
+public sealed class SnapshotsLeftTests : ActorTest
 {
     private readonly TestProbe replica;
     private readonly TestProbe supervisor;

@@ -9,7 +9,7 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Tests.History;
 
 /// <summary>What a server that starts reads before its journal says what it needs, and what becomes of that.</summary>
-public class TreeLoaderTests : Akka.TestKit.Xunit2.TestKit
+public class TreeLoaderTests : ActorTest
 {
     private static readonly ZnodeTree Newest = Trees.Large(9, chunks: 0);
     private static readonly ZnodeTree Other = Trees.Large(7, chunks: 0);

@@ -10,6 +10,7 @@ namespace Akka.Zab.Tests.Hosting;
 
 /// <summary>A write of any size through any server reaches all others, both by broadcast and when a server catches up.</summary>
 [Collection(nameof(BulkData))]
+[Trait("Tier", "System")]
 public sealed class AnySizeTests : IDisposable
 {
     private const int Frame = 128_000;

@@ -11,6 +11,7 @@ namespace Akka.Zab.Tests.Hosting;
 /// transactions.
 /// </summary>
 [Collection(nameof(BulkData))]
+[Trait("Tier", "System")]
 public sealed class CatchUpTests(ITestOutputHelper output)
 {
     private const int Connections = 4;

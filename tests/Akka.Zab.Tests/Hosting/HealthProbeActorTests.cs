@@ -7,7 +7,7 @@ using Akka.Zab.Protocol;
 namespace Akka.Zab.Tests.Hosting;
 
 /// <summary>How a server answers health probes.</summary>
-public sealed class HealthProbeActorTests : Akka.TestKit.Xunit2.TestKit
+public sealed class HealthProbeActorTests : ActorTest
 {
     private readonly IActorRef _healthProbe;
     private TimeSpan? _stalledFor;

@@ -5,6 +5,7 @@ namespace Akka.Zab.Tests.Hosting;
 
 /// <summary>Writes that exceed Akka.NET's default frame size.</summary>
 [Collection(nameof(BulkData))]
+[Trait("Tier", "System")]
 public sealed class LargeWritesTests : IDisposable
 {
     // With the short tick of other tests a leader times out after a second, which such writes can take on a busy machine.

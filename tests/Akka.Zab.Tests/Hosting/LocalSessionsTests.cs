@@ -48,7 +48,7 @@ public sealed class LocalSessionsTests() : EnsembleTestKit("sessions { local = o
         var leader = await Ensemble.LeaderAsync();
         var follower = Ensemble.Servers.Keys.First(id => id != leader);
         string[] addresses = [Addresses.ElementAt(follower - 1), .. Addresses.Where((_, i) => i != follower - 1)];
-        var options = new ZabClientOptions { SessionTimeout = TimeSpan.FromSeconds(4), Shuffle = false };
+        var options = new ZabClientOptions { Shuffle = false };
         await using var upgraded = await ZabClient.ConnectAsync(Outside, addresses, options);
         await using var local = await ZabClient.ConnectAsync(Outside, addresses, options);
         var session = upgraded.SessionId;

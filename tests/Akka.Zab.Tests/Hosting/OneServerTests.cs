@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Zab.Client;
 using Akka.Zab.Protocol;
 using Microsoft.Data.Sqlite;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Tests.Hosting;
 
@@ -74,13 +75,17 @@ public sealed class OneServerTests : IDisposable
     [Fact]
     public async Task The_ephemeral_znodes_of_a_client_that_dies_go_when_its_session_expires()
     {
-        var system = Start("akka.zab.session-timeout.min = 400ms");
-        await using var watcher = await ZabClient.ConnectAsync(system, []);
-        var client = await ZabClient.ConnectAsync(
-            system, [], new ZabClientOptions { SessionTimeout = TimeSpan.FromMilliseconds(400) });
-        await client.CreateAsync("/e", [], CreateMode.Ephemeral);
-        Assert.Equal(client.SessionId, (await watcher.ExistsAsync("/e", watch: true))!.Value.EphemeralOwner);
-        client.Abandon();
+        var system = Start($"{OneServer.ShortSessions}\n{StoppableClock.Setting}");
+        await using var watcher =
+            await ZabClient.ConnectAsync(system, [], new ZabClientOptions { SessionTimeout = TimeSpan.FromHours(1) });
+        await StoppableClock.WhileStoppedAsync(system, async () =>
+        {
+            var client = await ZabClient.ConnectAsync(
+                system, [], new() { SessionTimeout = TimeSpan.FromMilliseconds(400), Time = new FakeTimeProvider() });
+            await client.CreateAsync("/e", [], CreateMode.Ephemeral);
+            Assert.Equal(client.SessionId, (await watcher.ExistsAsync("/e", watch: true))!.Value.EphemeralOwner);
+            client.Abandon();
+        });
         using var patience = new CancellationTokenSource(Patience);
         await foreach (var fired in watcher.ReadWatchEventsAsync(patience.Token))
         {
@@ -129,7 +134,7 @@ public sealed class OneServerTests : IDisposable
         $$"""
           akka.loglevel = WARNING
           akka.extensions = ["Akka.Zab.ZabExtensionProvider, Akka.Zab"]
-          akka.zab { data-dir = "{{_folder}}", tick-time = 200ms }
+          akka.zab { data-dir = "{{_folder}}", tick-time = 200ms, session-timeout { min = 10m, max = 1h } }
           {{more}}
           """));
 }

@@ -17,6 +17,7 @@ public sealed class PostgresFactAttribute : FactAttribute
 }
 
 /// <summary>A member whose journal and snapshots are in PostgreSQL.</summary>
+[Trait("Tier", "System")]
 public sealed class PostgresTests : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);

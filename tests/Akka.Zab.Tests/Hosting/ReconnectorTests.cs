@@ -6,7 +6,7 @@ using Akka.Zab.Protocol;
 namespace Akka.Zab.Tests.Hosting;
 
 /// <summary>When a server reconnects to others, in virtual time. The test actor plays the peer.</summary>
-public sealed class ReconnectorTests : Akka.TestKit.Xunit2.TestKit
+public sealed class ReconnectorTests : ActorTest
 {
     private const string Settings = """akka.scheduler.implementation = "Akka.TestKit.TestScheduler, Akka.TestKit" """;
 

@@ -13,9 +13,7 @@ public sealed class ThreeServersTests : EnsembleTestKit
     public async Task A_clientOutside_keeps_its_session_when_its_server_and_when_the_leader_is_lost()
     {
         await Ensemble.StartAllAsync();
-        await using var client = await ZabClient.ConnectAsync(
-            Outside, Addresses,
-            new ZabClientOptions { SessionTimeout = TimeSpan.FromSeconds(4) });
+        await using var client = await ZabClient.ConnectAsync(Outside, Addresses);
         await client.CreateAsync("/a", [1]);
         await client.CreateAsync("/e", [], CreateMode.Ephemeral);
 

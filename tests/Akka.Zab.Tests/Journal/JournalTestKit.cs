@@ -55,7 +55,7 @@ public abstract class JournalTestKit : IDisposable
 }
 
 /// <summary>The test is the persistent actor.</summary>
-internal sealed class RunningJournal(Config config) : Akka.TestKit.Xunit2.TestKit(config)
+internal sealed class RunningJournal(Config config) : ActorTest(config)
 {
     private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(20);
 

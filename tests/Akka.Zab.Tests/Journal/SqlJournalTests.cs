@@ -7,6 +7,7 @@ using Npgsql;
 namespace Akka.Zab.Tests.Journal;
 
 /// <summary>A journal in PostgreSQL whose connections are lost at the worst moments.</summary>
+[Trait("Tier", "System")]
 public sealed class SqlJournalTests : IDisposable
 {
     private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);

@@ -74,7 +74,7 @@ public sealed class SqliteSnapshotsTests : IDisposable
 
     private IReadOnlyList<string> Ask(string sql) => SqliteRows.Of($"Data Source={File}", sql);
 
-    private sealed class Store(string file, PlugIn plugIn) : Akka.TestKit.Xunit2.TestKit(ConfigurationFactory.ParseString(
+    private sealed class Store(string file, PlugIn plugIn) : ActorTest(ConfigurationFactory.ParseString(
         $$"""
         akka.loglevel = WARNING
         akka.stdout-loglevel = OFF

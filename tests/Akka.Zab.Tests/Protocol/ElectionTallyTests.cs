@@ -210,6 +210,7 @@ public class ElectionTallyTests
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public void Whatever_the_order_of_arrival_all_servers_elect_the_same_and_best()
     {
         // The server with the longest history is neither the first nor the last by id.
@@ -221,6 +222,7 @@ public class ElectionTallyTests
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public void Whatever_the_order_of_arrival_a_tie_goes_to_the_greatest_id()
     {
         Vote[] own = [new(1, 10, 1), new(2, 10, 1), new(3, 10, 1)];

@@ -12,7 +12,7 @@ namespace Akka.Zab.Tests.Protocol;
 /// One peer among probes: a probe stands for each other server, for the history, the replica and the session
 /// registry. Everything runs on the test's thread and in virtual time, so what a test does not do does not happen.
 /// </summary>
-public abstract class PeerTest : Akka.TestKit.Xunit2.TestKit
+public abstract class PeerTest : ActorTest
 {
     private readonly PeerLauncher launcher;
     private readonly Dictionary<int, TestProbe> servers = [];

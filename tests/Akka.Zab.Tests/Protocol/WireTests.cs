@@ -8,7 +8,7 @@ using Akka.Zab.Protocol;
 namespace Akka.Zab.Tests.Protocol;
 
 /// <summary>Messages between servers, over Akka.Remote between two actor systems.</summary>
-public sealed class WireTests : Akka.TestKit.Xunit2.TestKit
+public sealed class WireTests : ActorTest
 {
     private const int Frame = 64_000;
     private const long Link = 5;

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Akka.Zab.Tests.Queries;
 
 /// <summary>History queries through a client's connection to a real member.</summary>
-public sealed class HistoryClientTests(HistoryClientTests.Server server) : IClassFixture<HistoryClientTests.Server>
+public sealed class HistoryClientTests(OneServer server) : IClassFixture<OneServer>
 {
     private TestEnsemble Ensemble => server.Ensemble;
 
@@ -60,9 +60,10 @@ public sealed class HistoryClientTests(HistoryClientTests.Server server) : IClas
     public async Task A_closed_session_is_told_from_an_expired_one()
     {
         await using var zab = await Ensemble.ConnectAsync();
-        var silent = await Ensemble.ConnectAsync(new ZabClientOptions { SessionTimeout = TimeSpan.FromSeconds(2) });
+        var silent = await Ensemble.ConnectAsync();
         await silent.CreateAsync("/expires", null, CreateMode.Ephemeral);
         silent.Abandon();
+        await server.ExpireAsync(silent);
         await using (var closing = await Ensemble.ConnectAsync()) await closing.CreateAsync("/closes", null, CreateMode.Ephemeral);
         foreach (var path in new[] { "/expires", "/closes" }) await zab.WatchDataAsync(path).FirstAsync(static state => state.Stat is null);
 
@@ -177,14 +178,5 @@ public sealed class HistoryClientTests(HistoryClientTests.Server server) : IClas
 
         Assert.Equal(HistoryUnavailableReason.Disabled, refusal.Reason);
         Assert.Contains("akka.zab.history.retention", refusal.Message);
-    }
-
-    public sealed class Server : IAsyncLifetime
-    {
-        public TestEnsemble Ensemble { get; private set; } = null!;
-
-        public async Task InitializeAsync() => Ensemble = await TestEnsemble.StartAsync();
-
-        public async Task DisposeAsync() => await Ensemble.DisposeAsync();
     }
 }

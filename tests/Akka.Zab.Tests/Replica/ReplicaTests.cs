@@ -8,7 +8,7 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Tests.Replica;
 
-public class ReplicaTests : Akka.TestKit.Xunit2.TestKit
+public class ReplicaTests : ActorTest
 {
     private const long Epoch = 1L << 32;
     private const long Here = 100;
@@ -378,7 +378,7 @@ public class ReplicaTests : Akka.TestKit.Xunit2.TestKit
     {
         var replica = Sys.ActorOf(ReplicaActor.Props(whenSessionEnds: new AuditLog(Sys.Log).TellEnd));
         var line = $"session=0xc8\tuser={Environment.UserName}\toperation=ephemeralZNodeDeletionOnSessionCloseOrExpire\tznode=";
-        EventFilter.Info(start: line).Expect(0, () =>
+        EventFilter.Info(start: line).Expect(0, TimeSpan.FromSeconds(3), () =>
         {
             // The server starts with it.
             End("/a");

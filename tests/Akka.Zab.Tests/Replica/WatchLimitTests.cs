@@ -6,7 +6,7 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Tests.Replica;
 
-public class WatchLimitTests : Akka.TestKit.Xunit2.TestKit
+public class WatchLimitTests : ActorTest
 {
     private const int Limit = 1 << 20;
     private static readonly ErrorReply Refusal = new(ZabError.SystemError);

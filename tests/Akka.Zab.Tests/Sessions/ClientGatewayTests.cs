@@ -7,7 +7,7 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Tests.Sessions;
 
-public class ClientGatewayTests : Akka.TestKit.Xunit2.TestKit
+public class ClientGatewayTests : ActorTest
 {
     private readonly TestProbe _registry;
     private readonly IActorRef _gateway;

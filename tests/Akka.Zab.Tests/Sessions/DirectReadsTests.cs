@@ -12,7 +12,7 @@ namespace Akka.Zab.Tests.Sessions;
 /// <summary>
 /// When a real replica and session, both on the test's thread, allow a connection to read the tree directly.
 /// </summary>
-public class DirectReadsTests : Akka.TestKit.Xunit2.TestKit
+public class DirectReadsTests : ActorTest
 {
     private const long SessionId = 5;
     private readonly Connection _connection = new();

@@ -11,7 +11,7 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Tests.Sessions;
 
 /// <summary>A real replica and session through an election, both on the test's thread. The test plays the peer.</summary>
-public class HeldConnectionTests : Akka.TestKit.Xunit2.TestKit
+public class HeldConnectionTests : ActorTest
 {
     private const long SessionId = 5;
     private const int Connection = 7;

@@ -12,6 +12,7 @@ namespace Akka.Zab.Tests.Sessions;
 public class LocalRegistryTests : RegistryTestKit
 {
     [Fact]
+    [Trait("Tier", "System")]
     public void A_thousand_sessions_come_and_go_without_a_word_to_the_leader()
     {
         Start(local: true);

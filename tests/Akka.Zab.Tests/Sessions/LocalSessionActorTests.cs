@@ -10,7 +10,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Akka.Zab.Tests.Sessions;
 
 /// <summary>ZOOKEEPER-PROTOCOL.md, section 10, local sessions, and section 12, read-only mode: one connection.</summary>
-public class LocalSessionActorTests : Akka.TestKit.Xunit2.TestKit
+public class LocalSessionActorTests : ActorTest
 {
     private const long SessionId = (1L << 56) | 5;
     private static readonly byte[] Secret = [.. Enumerable.Range(0, 16).Select(i => (byte)i)];

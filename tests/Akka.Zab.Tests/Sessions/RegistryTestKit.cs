@@ -10,7 +10,7 @@ using Akka.Zab.Tests.Protocol;
 namespace Akka.Zab.Tests.Sessions;
 
 /// <summary>A whole registry of sessions, in virtual time, between probes for its peer and its replica.</summary>
-public abstract class RegistryTestKit : Akka.TestKit.Xunit2.TestKit
+public abstract class RegistryTestKit : ActorTest
 {
     protected const int TickMs = 1000;
     private int _random;

@@ -22,7 +22,7 @@ public sealed class RemoteClientTests : IAsyncLifetime
     public RemoteClientTests() => _server = System("zab", $$"""
         akka.extensions = ["Akka.Zab.ZabExtensionProvider, Akka.Zab"]
         {{LossyTransport.Setting}}
-        akka.zab { tick-time = 200ms, data-dir = "{{_folder}}", session-timeout.max = 30s, client-port.max-request = 4MiB }
+        akka.zab { tick-time = 200ms, data-dir = "{{_folder}}", session-timeout.max = 10m, client-port.max-request = 4MiB }
         """);
 
     private string Server => ((ExtendedActorSystem)_server).Provider.DefaultAddress.ToString();
@@ -48,19 +48,22 @@ public sealed class RemoteClientTests : IAsyncLifetime
         {{more}}
         """));
 
-    private Task<ZabClient> ConnectAsync(ActorSystem system) => ConnectAsync(system, TimeSpan.FromSeconds(3));
+    private Task<ZabClient> ConnectAsync(ActorSystem system, int timeoutSeconds = 600) =>
+        ZabClient.ConnectAsync(system, [Server], new() { SessionTimeout = TimeSpan.FromSeconds(timeoutSeconds) });
 
-    // A dead connection is detected by silence, but a client that sends megabytes can also be silent on a busy machine,
-    // so each test chooses its timeout.
-    private Task<ZabClient> ConnectAsync(ActorSystem system, TimeSpan timeout) =>
-        ZabClient.ConnectAsync(system, [Server], new ZabClientOptions { SessionTimeout = timeout });
+    /// <summary>Replaces the client by one that soon notices a lost message, which only silence reveals.</summary>
+    private async Task UseShortSessionAsync()
+    {
+        await _zab.DisposeAsync();
+        _zab = await ConnectAsync(_application, timeoutSeconds: 3);
+    }
 
     [Fact]
     public async Task Values_of_any_size_round_trip()
     {
         var frame = FrameSize.Of(_application);
         int[] bounds = [FrameSize.Least, frame - FrameSize.Envelope, frame, 2 * (frame - FrameSize.Envelope), ClientLink.Batch, 3 << 20];
-        await using var zab = await ConnectAsync(_application, TestTimeout);
+        await using var zab = await ConnectAsync(_application);
         await zab.CreateAsync("/value", null);
         foreach (var bound in bounds)
         {
@@ -68,7 +71,7 @@ public sealed class RemoteClientTests : IAsyncLifetime
             for (var size = bound - 600; size <= bound + 100; size += 35)
             {
                 var value = new byte[size];
-                Random.Shared.NextBytes(value);
+                new Random(size).NextBytes(value);
                 await zab.SetDataAsync("/value", value).WaitAsync(TestTimeout);
                 Assert.Equal(value, (await zab.GetDataAsync("/value").WaitAsync(TestTimeout)).Data);
             }
@@ -92,7 +95,7 @@ public sealed class RemoteClientTests : IAsyncLifetime
     [Fact]
     public async Task Many_concurrent_calls_all_get_their_results()
     {
-        await using var zab = await ConnectAsync(_application, TestTimeout);
+        await using var zab = await ConnectAsync(_application);
         await zab.CreateAsync("/value", new byte[1000]);
         await zab.CreateAsync("/large", new byte[1_000_000]);
         var write = zab.SetDataAsync("/value", new byte[1000]);
@@ -123,8 +126,10 @@ public sealed class RemoteClientTests : IAsyncLifetime
     [Theory]
     [InlineData(1)]
     [InlineData(500_000)]
+    [Trait("Tier", "System")]
     public async Task A_lost_write_ends_the_connection_and_no_later_write_overtakes_it(int bytes)
     {
+        await UseShortSessionAsync();
         LossyTransport.LoseNext(_application, "/first");
         var lost = _zab.CreateAsync("/first", new byte[bytes]);
         await _zab.ExistsAsync("/").WaitAsync(TestTimeout);
@@ -136,8 +141,10 @@ public sealed class RemoteClientTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_call_whose_reply_is_lost_still_completes()
     {
+        await UseShortSessionAsync();
         await _zab.CreateAsync("/value", "to be lost"u8.ToArray());
         LossyTransport.LoseNext(_server, "to be lost");
         var read = await _zab.GetDataAsync("/value").WaitAsync(TestTimeout);
@@ -146,8 +153,10 @@ public sealed class RemoteClientTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_lost_event_is_delivered_after_the_reconnect()
     {
+        await UseShortSessionAsync();
         await using var other = await ConnectAsync(_application);
         await _zab.CreateAsync("/watched", [1]);
         await _zab.GetDataAsync("/watched", watch: true);
@@ -165,7 +174,7 @@ public sealed class RemoteClientTests : IAsyncLifetime
     public async Task A_client_of_protocol_version_1_is_served_without_sequence_numbers()
     {
         using var client = Inbox.Create(_application);
-        client.Send(await _application.ActorSelection($"{Server}/user/zab/clients").ResolveOne(TestTimeout), new Connect(0, [], 3000, 0));
+        client.Send(await _application.ActorSelection($"{Server}/user/zab/clients").ResolveOne(TestTimeout), new Connect(0, [], 600_000, 0));
         var connected = Assert.IsType<Connected>(await client.ReceiveAsync(TestTimeout));
         Assert.Equal((1, 0L), (connected.Version, connected.Link));
         client.Send(connected.Session, new ClientRequests([new NumberedRequest(1, new Exists("/none")), new NumberedRequest(2, new Exists("/"))]));

@@ -8,7 +8,7 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Tests.Sessions;
 
-public class SessionActorTests : Akka.TestKit.Xunit2.TestKit
+public class SessionActorTests : ActorTest
 {
     private const int Connection = 7;
     private const long SessionId = (1L << 56) | 5;

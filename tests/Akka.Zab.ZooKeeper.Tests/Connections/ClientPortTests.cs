@@ -15,7 +15,7 @@ using Akka.Zab.ZooKeeper.Words;
 
 namespace Akka.Zab.ZooKeeper.Tests.Connections;
 
-public class ClientPortTests : Akka.TestKit.Xunit2.TestKit
+public class ClientPortTests : ActorTest
 {
     readonly TestProbe _registry;
     readonly TestProbe _session;

@@ -7,7 +7,7 @@ using Akka.Zab.ZooKeeper.Tests.Jute;
 namespace Akka.Zab.ZooKeeper.Tests.Connections;
 
 /// <summary>Test probes replace a connection's registry and session.</summary>
-public abstract class ConnectionTestKit : Akka.TestKit.Xunit2.TestKit
+public abstract class ConnectionTestKit : ActorTest
 {
     private protected static readonly byte[] Secret = [.. Enumerable.Range(1, 16).Select(i => (byte)i)];
     private protected static readonly byte[] Accepted =

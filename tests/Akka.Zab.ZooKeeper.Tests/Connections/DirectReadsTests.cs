@@ -11,7 +11,7 @@ using Akka.Zab.ZooKeeper.Tests.Whole;
 namespace Akka.Zab.ZooKeeper.Tests.Connections;
 
 /// <summary>Which reads a connection answers itself. The test actor replaces the registry and the session.</summary>
-public class DirectReadsTests : Akka.TestKit.Xunit2.TestKit
+public class DirectReadsTests : ActorTest
 {
     readonly DirectReads _reads = new(new PublishedTree(false, MemberMetrics.None.BytesRead) { Tree = DirectReplyTests.Tree });
 
@@ -100,7 +100,7 @@ public class DirectReadsTests : Akka.TestKit.Xunit2.TestKit
     [Fact]
     public async Task No_read_shows_a_change_before_its_event_nor_the_old_data_after_it()
     {
-        await using var server = await TestServer.StartAsync();
+        await using var server = await OneServer.StartAsync();
         using var writer = await server.ConnectAsync();
         using var reader = await server.ConnectAsync();
         await writer.CreateAsync("/a", "0"u8.ToArray());

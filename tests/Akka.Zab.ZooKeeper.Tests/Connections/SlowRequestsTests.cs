@@ -7,7 +7,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.ZooKeeper.Tests.Connections;
 
-public class SlowRequestsTests : Akka.TestKit.Xunit2.TestKit
+public class SlowRequestsTests : ActorTest
 {
     readonly FakeTimeProvider _clock = new(DateTimeOffset.MinValue);
     readonly WriteStages _stages = new();
@@ -46,7 +46,8 @@ public class SlowRequestsTests : Akka.TestKit.Xunit2.TestKit
 
     [Fact]
     public void What_is_quick_enough_is_not_told() =>
-        EventFilter.Warning(contains: "took").Expect(0, () => Answer(OpCode.SetData, 6, 999));
+        EventFilter.Warning(contains: "took")
+            .Expect(0, TimeSpan.FromSeconds(3), () => Answer(OpCode.SetData, 6, 999));
 
     WriteStages At(int milliseconds)
     {

@@ -9,9 +9,9 @@ public sealed class ExtensionsTests : IAsyncLifetime
 {
     const int GetChildrenPage = 1002, ResumeWatch = 1003, Confirm = 1004;
 
-    TestServer _server = null!;
+    OneServer _server = null!;
 
-    public async Task InitializeAsync() => _server = await TestServer.StartAsync();
+    public async Task InitializeAsync() => _server = await OneServer.StartAsync();
 
     public async Task DisposeAsync() => await _server.DisposeAsync();
 

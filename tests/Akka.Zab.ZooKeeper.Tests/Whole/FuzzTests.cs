@@ -25,7 +25,8 @@ public sealed class FuzzTests(ITestOutputHelper output) : IDisposable
 
     static int[] Seeds => int.TryParse(
         Environment.GetEnvironmentVariable("ZAB_FUZZ_SEED"), CultureInfo.InvariantCulture, out var seed)
-            ? [seed] : [1, 2, Random.Shared.Next()];
+            ? [seed]
+            : [1, 2, Environment.GetEnvironmentVariable("ZAB_FUZZ_FRAMES") is null ? 3 : Random.Shared.Next()];
 
     readonly TlsFiles _tls = new();
 
@@ -34,7 +35,7 @@ public sealed class FuzzTests(ITestOutputHelper output) : IDisposable
     [Fact]
     public async Task A_live_session_notices_nothing_of_clients_that_send_nonsense()
     {
-        await using var server = await TestServer.StartAsync(
+        await using var server = await OneServer.StartAsync(
             $$"""
               akka.zab {
                 client-port.max-request = 64KiB, four-letter-words = ["*"], extended-types = on
@@ -72,7 +73,7 @@ public sealed class FuzzTests(ITestOutputHelper output) : IDisposable
         Assert.Equal(0, (await session.CallAsync(11)).Error);
     }
 
-    static async Task AttackAsync(TestServer server, int seed, int frames, long victim, bool secure)
+    static async Task AttackAsync(OneServer server, int seed, int frames, long victim, bool secure)
     {
         var fuzz = new FuzzFrames(seed, LongestFrame, victim);
         for (var sent = 0; sent < frames; sent++)
@@ -166,7 +167,7 @@ public sealed class FuzzTests(ITestOutputHelper output) : IDisposable
 
         public long SessionId => _session.SessionId;
 
-        public static async Task<LiveSession> StartAsync(TestServer server)
+        public static async Task<LiveSession> StartAsync(OneServer server)
         {
             var live = new LiveSession(await server.ConnectAsync());
             var session = live._session;

@@ -12,7 +12,7 @@ namespace Akka.Zab.ZooKeeper.Tests.Whole;
 public sealed class HeldConnectionsTests
 {
     const string LongHold = "akka.zab.sessions.hold = 60s";
-    const string Reconfigurable = $"akka.zab {{ reconfig = on, acl.skip = on, init-limit = 300, sync-limit = 300 }}\n{LongHold}";
+    const string Reconfigurable = "reconfig = on, acl.skip = on, sessions.hold = 60s";
     const int LongSessionMs = 1_800_000;
     const int Create = 1, GetData = 4, Sync = 9, Ping = 11, EphemeralSequential = 3;
 
@@ -47,18 +47,18 @@ public sealed class HeldConnectionsTests
     public async Task Clients_of_voters_and_observers_notice_neither_a_leadership_transfer_nor_the_removal_of_the_leader()
     {
         int[] ids = [1, 2, 3, 4];
-        await using var servers = new RemotingEnsemble(Reconfigurable, observers: 1);
+        using var servers = new LocalEnsemble(Reconfigurable) { Size = 4, Observers = 1, HasClientPorts = true };
         foreach (var id in ids) servers.Start(id);
-        var first = await servers.LeaderAsync();
+        var first = await servers.ElectedAsync();
         var second = (first % 3) + 1;
-        await using var admin = await ZabClient.ConnectAsync($"{servers.Port(first)}", new() { SessionTimeout = TimeSpan.FromMinutes(30) });
-        await using var load = await PipelinedLoad.StartAsync([.. ids.Select(servers.SystemOf)], remote: servers.SystemOf(4));
+        await using var admin = await ZabClient.ConnectAsync($"{servers.ClientPort(first)}", new() { SessionTimeout = TimeSpan.FromMinutes(30) });
+        await using var load = await PipelinedLoad.StartAsync([.. ids.Select(id => servers.Servers[id])], remote: servers.Servers[4]);
 
         await admin.TransferLeadershipAsync(second);
-        Assert.Equal(second, await servers.LeaderAsync(except: first));
+        Assert.Equal(second, await servers.ElectedAsync(except: first));
         await load.ProgressAsync();
         await admin.ReconfigureAsync([], [second]);
-        await servers.LeaderAsync(except: second);
+        await servers.ElectedAsync(except: second);
 
         await load.VerifyAsync();
     }
@@ -66,21 +66,21 @@ public sealed class HeldConnectionsTests
     [Fact]
     public async Task Connections_are_closed_when_a_server_that_does_not_hold_them_becomes_the_leader()
     {
-        await using var servers = new RemotingEnsemble(Reconfigurable);
+        using var servers = new LocalEnsemble(Reconfigurable) { HasClientPorts = true };
         // Server 3 wins a tie, so server 1 does not lead at first.
         servers.Start(3);
         servers.Start(2);
-        servers.Start(1, "akka.zab.sessions.hold = off");
-        await servers.LeaderAsync(except: 1);
-        using var session = await RawSession.OpenAsync(servers.Port(2), LongSessionMs);
+        servers.Start(1, $"{Reconfigurable}, sessions.hold = off");
+        await servers.ElectedAsync(except: 1);
+        using var session = await RawSession.OpenAsync(servers.ClientPort(2), LongSessionMs);
         Assert.Equal(0, await session.CreateAsync("/mine", "kept"u8.ToArray(), flags: 1));
-        using var admin = await RawSession.OpenAsync(servers.Port(3), LongSessionMs);
+        using var admin = await RawSession.OpenAsync(servers.ClientPort(3), LongSessionMs);
 
         await admin.SendAsync((int)OpCode.TransferLeadership, frame => frame.Int(1));
 
         Assert.Null(await session.NextAsync());
-        Assert.Equal(1, await servers.LeaderAsync());
-        using var again = await ReattachAsync(session, servers.Port(2));
+        Assert.Equal(1, await servers.ElectedAsync());
+        using var again = await ReattachAsync(session, servers.ClientPort(2));
         Assert.Equal("kept", await again.GetAsync("/mine"));
     }
 
@@ -153,6 +153,7 @@ public sealed class HeldConnectionsTests
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_cut_off_server_releases_a_client_with_the_shortest_default_timeout_before_its_session_expires()
     {
         await using var ensemble = await TestEnsemble.StartAsync(3, LongHold);

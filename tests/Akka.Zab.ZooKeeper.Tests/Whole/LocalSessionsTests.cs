@@ -8,7 +8,8 @@ public sealed class LocalSessionsTests
 {
     const int EphemeralOnLocalSession = -120;
 
-    static Task<TestServer> StartAsync(bool upgrade) => TestServer.StartAsync(
+    static Task<OneServer> StartAsync(bool upgrade) => OneServer.StartAsync(
+        OneServer.ShortSessions,
         $"akka.zab {{ four-letter-words = [\"*\"], sessions {{ local = on, local-upgrade = {(upgrade ? "on" : "off")} }} }}");
 
     [Fact]

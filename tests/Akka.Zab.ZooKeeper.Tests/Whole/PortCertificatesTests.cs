@@ -24,14 +24,14 @@ public sealed class PortCertificatesTests : IDisposable
         return _issuing.File(certificate);
     }
 
-    static Task<TestServer> StartAsync(string certificate, string tls) => TestServer.StartAsync(
+    static Task<OneServer> StartAsync(string certificate, string tls) => OneServer.StartAsync(
         $$"""
           akka.remote.dot-netty.tcp.ssl.certificate { path = "{{certificate}}", password = "{{Authority.Password}}" }
           akka.zab.client-port.tls { enabled = on, host = "127.0.0.1", port = 0, {{tls}} }
           """);
 
     /// <summary>The certificate that the port presents to a client that trusts only the root CA, and whether that client is served.</summary>
-    async Task<string> ShownAsync(TestServer server, X509Certificate2? own = null)
+    async Task<string> ShownAsync(OneServer server, X509Certificate2? own = null)
     {
         var policy = new X509ChainPolicy
         {

@@ -6,22 +6,20 @@ namespace Akka.Zab.ZooKeeper.Tests.Whole;
 /// <summary>
 /// ZOOKEEPER-PROTOCOL.md, section 12, read-only mode, over the ports of an ensemble of three of which one or two run.
 /// </summary>
-public sealed class ReadOnlyModeTests : IAsyncLifetime
+public sealed class ReadOnlyModeTests : IDisposable
 {
     const int NotReadOnly = -119;
     static readonly TimeSpan _patience = TimeSpan.FromSeconds(60);
 
-    readonly RemotingEnsemble _servers = new("akka.zab.read-only-mode = on");
+    readonly LocalEnsemble _servers = new("read-only-mode = on") { HasClientPorts = true };
 
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public Task DisposeAsync() => _servers.DisposeAsync().AsTask();
+    public void Dispose() => _servers.Dispose();
 
     [Fact]
     public async Task A_server_whose_ensemble_is_gone_is_read_by_those_who_accept_it_until_there_is_a_leader()
     {
         foreach (var id in (int[])[1, 2, 3]) _servers.Start(id);
-        await _servers.ServeAsync(1, 2, 3);
+        await _servers.AllServeAsync(1, 2, 3);
         using (var writer = await RawSession.OpenAsync(Port(1)))
         {
             Assert.Equal(0, await writer.CreateAsync("/a", "1"u8.ToArray()));
@@ -65,7 +63,7 @@ public sealed class ReadOnlyModeTests : IAsyncLifetime
 
         _servers.Start(2);
         Assert.Null(await reader.NextAsync());
-        await _servers.ServeAsync(1, 2);
+        await _servers.AllServeAsync(1, 2);
         Assert.Equal("rw", await FourLetterClient.AskAsync(Port(1), "isro"));
         using var again = new RawSession(await RawSession.DialAsync(Port(1)));
         await again.ConnectAsync(session: reader.SessionId, password: reader.Password, readOnly: true);
@@ -78,9 +76,9 @@ public sealed class ReadOnlyModeTests : IAsyncLifetime
     public async Task A_server_that_was_restarted_alone_shows_what_it_knows_and_a_client_goes_on_when_there_is_a_leader()
     {
         foreach (var id in (int[])[1, 2, 3]) _servers.Start(id);
-        await _servers.ServeAsync(1, 2, 3);
+        await _servers.AllServeAsync(1, 2, 3);
         await _servers.StopAsync(3);
-        await _servers.ServeAsync(1, 2);
+        await _servers.AllServeAsync(1, 2);
         var options = new ZabClientOptions { AllowReadOnly = true, AttemptTimeout = TimeSpan.FromSeconds(1) };
         await using (var writer = await ZabClient.ConnectAsync($"{Port(1)}", options))
         {
@@ -115,13 +113,13 @@ public sealed class ReadOnlyModeTests : IAsyncLifetime
         }
     }
 
-    IPEndPoint Port(int id) => _servers.Port(id);
+    IPEndPoint Port(int id) => _servers.ClientPort(id);
 
     async Task ReadOnlyAsync(int id)
     {
         using var patience = new CancellationTokenSource(_patience);
         while (await FourLetterClient.AskAsync(Port(id), "isro") != "ro") patience.Token.ThrowIfCancellationRequested();
-        var status = await Zab.Get(_servers.SystemOf(id)).StatusAsync();
+        var status = await Zab.Get(_servers.Servers[id]).StatusAsync();
         Assert.Equal((true, false), (status.ReadOnly, status.Serving));
     }
 }

@@ -26,7 +26,7 @@ public sealed class SaslTests
     [Fact]
     public async Task Who_logs_in_is_known_and_meant_by_what_names_him()
     {
-        await using var server = await TestServer.StartAsync(Users);
+        await using var server = await OneServer.StartAsync(Users);
         using var bob = await server.ConnectAsync();
         Assert.Equal(SaslState.Done, await LogInAsync(bob, "bob", "secret"));
         Assert.Contains(("sasl", "bob"), await WhoAsync(bob));
@@ -46,7 +46,7 @@ public sealed class SaslTests
     [Fact]
     public async Task One_named_super_is_meant_by_every_entry_of_sasl_and_a_super_user_may_do_everything()
     {
-        await using var server = await TestServer.StartAsync(Users);
+        await using var server = await OneServer.StartAsync(Users);
         using var bob = await server.ConnectAsync();
         Assert.Equal(SaslState.Done, await LogInAsync(bob, "bob", "secret"));
         Assert.Equal(0, await CreateAsync(bob, "/bobs", "sasl", "bob"));
@@ -68,7 +68,7 @@ public sealed class SaslTests
     [InlineData("nobody", "secret")]
     public async Task Whoever_fails_is_told_so_with_zxid_0_and_loses_the_connection_but_not_the_session(string user, string password)
     {
-        await using var server = await TestServer.StartAsync(Users);
+        await using var server = await OneServer.StartAsync(Users);
         using var session = await server.ConnectAsync();
         await session.CreateAsync("/mine", flags: 1);
         var answer = new DigestMd5Client(new SaslCredentials(user, password), bytes => RandomNumberGenerator.Fill(bytes))
@@ -87,7 +87,7 @@ public sealed class SaslTests
     [Fact]
     public async Task A_token_that_is_none_is_refused()
     {
-        await using var server = await TestServer.StartAsync(Users);
+        await using var server = await OneServer.StartAsync(Users);
         using var session = await server.ConnectAsync();
         Assert.NotEmpty(Token(await session.CallAsync(102, frame => frame.Buffer([1, 2, 3]))));
         Assert.Equal(AuthFailed, (await session.CallAsync(102, frame => frame.Buffer([1, 2, 3]))).Error);
@@ -97,7 +97,7 @@ public sealed class SaslTests
     [Fact]
     public async Task Another_login_on_the_same_connection_is_refused()
     {
-        await using var server = await TestServer.StartAsync(Users);
+        await using var server = await OneServer.StartAsync(Users);
         using var session = await server.ConnectAsync();
         Assert.Equal(SaslState.Done, await LogInAsync(session, "bob", "secret"));
         Assert.Equal(AuthFailed, (await session.CallAsync(102, frame => frame.Buffer([]))).Error);
@@ -107,7 +107,7 @@ public sealed class SaslTests
     [Fact]
     public async Task Where_failed_logins_are_allowed_the_client_goes_on_as_nobody()
     {
-        await using var server = await TestServer.StartAsync(Users + "akka.zab.sasl.allow-failed = on");
+        await using var server = await OneServer.StartAsync(Users + "akka.zab.sasl.allow-failed = on");
         using var session = await server.ConnectAsync();
         Assert.NotEmpty(Token(await session.CallAsync(102, frame => frame.Buffer([]))));
         var reply = await session.CallAsync(102, frame => frame.Buffer([1, 2, 3]));
@@ -125,7 +125,7 @@ public sealed class SaslTests
     [InlineData(999)]
     public async Task Where_sasl_is_required_whoever_has_not_logged_in_is_told_so_and_loses_the_connection(int operation)
     {
-        await using var server = await TestServer.StartAsync(Users + "akka.zab.acl.required-schemes = [sasl]");
+        await using var server = await OneServer.StartAsync(Users + "akka.zab.acl.required-schemes = [sasl]");
         using var session = await server.ConnectAsync();
         Assert.Equal(0, (await session.CallAsync(
             100, frame => frame.Int(0).String("digest").Buffer("bob:secret"u8.ToArray()))).Error);
@@ -137,7 +137,7 @@ public sealed class SaslTests
     [Fact]
     public async Task Where_sasl_is_required_a_failed_login_is_told_that_and_is_not_allowed()
     {
-        await using var server = await TestServer.StartAsync(
+        await using var server = await OneServer.StartAsync(
             Users + "akka.zab { acl.required-schemes = [sasl], sasl.allow-failed = on }");
         using var session = await server.ConnectAsync();
         Assert.NotEmpty(Token(await session.CallAsync(102, frame => frame.Buffer([]))));
@@ -152,7 +152,7 @@ public sealed class SaslTests
     [Fact]
     public async Task Where_nobody_can_log_in_there_is_no_token_and_the_client_goes_on()
     {
-        await using var server = await TestServer.StartAsync();
+        await using var server = await OneServer.StartAsync();
         using var session = await server.ConnectAsync();
         foreach (var token in new byte[][] { [], [1, 2, 3] })
         {

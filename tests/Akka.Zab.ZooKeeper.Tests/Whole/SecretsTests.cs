@@ -14,7 +14,7 @@ public sealed class SecretsTests
     [Fact]
     public async Task Neither_a_password_nor_what_becomes_of_it_is_in_any_log()
     {
-        await using var server = await TestServer.StartAsync(
+        await using var server = await OneServer.StartAsync(
             $$"""
             akka.zab.sasl.users = [{ name = bob, password = "{{Password}}" }]
             akka { loglevel = DEBUG, stdout-loglevel = OFF, loggers = [], log-config-on-start = on

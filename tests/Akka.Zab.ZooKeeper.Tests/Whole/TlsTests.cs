@@ -14,11 +14,11 @@ public sealed class TlsTests : IDisposable
 
     public void Dispose() => _certificates.Dispose();
 
-    Task<TestServer> StartAsync(string tls = "", string more = "")
+    Task<OneServer> StartAsync(string tls = "", string more = "")
     {
         using var server = _certificates.Sign("CN=server");
         var (path, authorities) = (_certificates.File(server), _certificates.PemFile());
-        return TestServer.StartAsync(
+        return OneServer.StartAsync(
             $$"""
               akka.remote.dot-netty.tcp.ssl.certificate { path = "{{path}}", password = "secret" }
               akka.zab.client-port.tls { enabled = on, host = "127.0.0.1", port = 0, authorities = "{{authorities}}"
@@ -127,12 +127,12 @@ public sealed class TlsTests : IDisposable
     [Fact]
     public async Task A_certificate_that_is_missing_or_cannot_be_read_is_told_in_one_sentence()
     {
-        var none = await Assert.ThrowsAnyAsync<Exception>(() => TestServer.StartAsync(
+        var none = await Assert.ThrowsAnyAsync<Exception>(() => OneServer.StartAsync(
             "akka.zab.client-port.tls { enabled = on, host = \"127.0.0.1\", port = 0 }"));
         Assert.Equal(
             "akka.zab.client-port.tls is on, but akka.remote.dot-netty.tcp.ssl.certificate.path is empty.",
             none.GetBaseException().Message);
-        var missing = await Assert.ThrowsAnyAsync<Exception>(() => TestServer.StartAsync(
+        var missing = await Assert.ThrowsAnyAsync<Exception>(() => OneServer.StartAsync(
             """
             akka.zab.client-port.tls { enabled = on, host = "127.0.0.1", port = 0 }
             akka.remote.dot-netty.tcp.ssl.certificate.path = "/nowhere/server.p12"

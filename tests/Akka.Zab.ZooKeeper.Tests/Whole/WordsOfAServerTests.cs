@@ -5,9 +5,10 @@ namespace Akka.Zab.ZooKeeper.Tests.Whole;
 /// <summary>ZOOKEEPER-PROTOCOL.md, section 2, four-letter words: of a server that serves.</summary>
 public sealed class WordsOfAServerTests : IAsyncLifetime
 {
-    TestServer _server = null!;
+    OneServer _server = null!;
 
-    public async Task InitializeAsync() => _server = await TestServer.StartAsync("akka.zab.four-letter-words = [\"*\"]");
+    public async Task InitializeAsync() => _server = await OneServer.StartAsync(
+        "akka.zab { four-letter-words = [\"*\"], session-timeout { min = 1s, max = 60s } }");
 
     public async Task DisposeAsync() => await _server.DisposeAsync();
 

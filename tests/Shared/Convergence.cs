@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Zab.Protocol;
 
-namespace Akka.Zab.Tests.Hosting;
+namespace Akka.Zab.Testing;
 
 /// <summary>
 /// Waits for the end of an election. <see cref="Zab.WhenServingAsync"/> cannot tell it: just after the leader has stopped,

@@ -1,11 +1,16 @@
+using System.Net;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Replica;
 using Akka.Zab.TestKit;
+using Akka.Zab.ZooKeeper;
 
-namespace Akka.Zab.Tests.Hosting;
+namespace Akka.Zab.Testing;
 
-/// <summary>Three members in three actor systems of this process, over TCP on loopback, each with its data.</summary>
+/// <summary>
+/// The TestKit's servers, linked by Akka.Remote on loopback. Unlike those of a <see cref="TestEnsemble"/>, they can be
+/// reconfigured, have observers, and differ in their settings. Their timeouts outlast every test.
+/// </summary>
 internal sealed class LocalEnsemble(string settings = "") : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -15,6 +20,12 @@ internal sealed class LocalEnsemble(string settings = "") : IDisposable
 
     /// <summary>How many members there are, if not three.</summary>
     public int Size { init => Ports = FreePorts.Of(value); }
+
+    /// <summary>How many of the last members are observers.</summary>
+    public int Observers { get; init; }
+
+    /// <summary>True to open a port for ZooKeeper's clients on each server.</summary>
+    public bool HasClientPorts { get; init; }
 
     /// <summary>The largest frame that remoting takes.</summary>
     public string Frame { get; init; } = "4MiB";
@@ -33,7 +44,13 @@ internal sealed class LocalEnsemble(string settings = "") : IDisposable
 
     /// <param name="id">Which.</param>
     /// <param name="own">What this one has in <c>akka.zab</c> besides; null for what all have.</param>
-    public void Start(int id, string? own = null) => _systems.Start(id, ConfigOf(id, own));
+    public void Start(int id, string? own = null)
+    {
+        var system = _systems.Start(id, ConfigOf(id, own));
+        if (HasClientPorts) _ = ZooKeeperPort.Get(system);
+    }
+
+    public IPEndPoint ClientPort(int id) => ZooKeeperPort.Get(Servers[id]).Endpoint;
 
     /// <summary>The configuration of a server's actor system.</summary>
     /// <param name="id">Which.</param>
@@ -41,7 +58,9 @@ internal sealed class LocalEnsemble(string settings = "") : IDisposable
     public Config ConfigOf(int id, string? own = null)
     {
         var members = string.Join(", ", Ports.Select(
-            (port, i) => $"{{ id = {i + 1}, address = \"akka.{(Tls ? "ssl." : "")}tcp://zab@127.0.0.1:{port}\" }}"));
+            (port, i) => $"{{ id = {i + 1}, address = \"akka.{(Tls ? "ssl." : "")}tcp://zab@127.0.0.1:{port}\""
+                + (i < Ports.Length - Observers ? " }" : ", role = observer }")));
+        var clientPort = HasClientPorts ? """client-port { host = "127.0.0.1", port = 0 }""" : "";
         return ConfigurationFactory.ParseString(
             $$"""
               akka.loglevel = WARNING
@@ -52,6 +71,8 @@ internal sealed class LocalEnsemble(string settings = "") : IDisposable
               akka.extensions = ["Akka.Zab.ZabExtensionProvider, Akka.Zab"]
               akka.zab {
                 server-id = {{id}}, members = [{{members}}], tick-time = 200ms, data-dir = "{{DataOf(id)}}"
+                init-limit = 300, sync-limit = 300, session-timeout { min = 10m, max = 1h }
+                {{clientPort}}
                 {{own ?? settings}}
               }
               """);
@@ -72,6 +93,22 @@ internal sealed class LocalEnsemble(string settings = "") : IDisposable
     public Task AllServeAsync(params int[] ids) => Convergence.WaitAsync([.. ids.Select(id => Servers[id])], Patience);
 
     public async Task<int> LeaderAsync() => (await Zab.Get(Servers.Values.First()).StatusAsync()).Leader;
+
+    /// <summary>Waits until all running servers serve under one leader, and returns its id.</summary>
+    /// <param name="except">The previous leader, which does not count.</param>
+    public async Task<int> ElectedAsync(int except = 0)
+    {
+        using var timeout = new CancellationTokenSource(Patience);
+        while (true)
+        {
+            // Convergence cannot be used here, because the leader does not count a removed server as synchronized.
+            var all = await Task.WhenAll(Servers.Values.Select(system => Zab.Get(system).StatusAsync()));
+            var term = (all[0].Leader, all[0].Epoch);
+            if (term.Leader != except && all.All(status => status.Serving && (status.Leader, status.Epoch) == term))
+                return term.Leader;
+            await Task.Delay(5, timeout.Token);
+        }
+    }
 
     /// <summary>A hash of everything that a server's tree holds.</summary>
     public async Task<string> DigestAsync(int id)

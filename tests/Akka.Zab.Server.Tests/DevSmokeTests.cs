@@ -1,0 +1,48 @@
+using Akka.Zab.Client;
+
+namespace Akka.Zab.Server.Tests;
+
+/// <summary>README's first command: the only server processes of the first tier.</summary>
+public sealed class DevSmokeTests : IDisposable
+{
+    static readonly TimeSpan _timeout = TimeSpan.FromMinutes(3);
+
+    readonly string _folder = Directory.CreateTempSubdirectory("zab-smoke-").FullName;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public async Task Zab_dev_starts_three_servers_that_replicate_a_write_and_stop_cleanly()
+    {
+        var clientPort = FreePorts.InARow(3);
+        string[] servers = [.. Enumerable.Range(clientPort, 3).Select(port => $"127.0.0.1:{port}")];
+        using var dev = ZabProcess.CommandFor(
+        [
+            "dev", "--data", _folder, "--client-port", $"{clientPort}", "--admin-port", "0",
+            "--remote-port", $"{FreePorts.InARow(3)}",
+            // A busy machine must cause neither an election nor an expiry.
+            "--set", "akka.zab.sync-limit=60", "--set", "akka.zab.session-timeout.min=40s",
+        ]).Start();
+        var errors = dev.StandardError.ReadToEndAsync();
+        try
+        {
+            string? line;
+            do line = await dev.StandardOutput.ReadLineAsync().WaitAsync(_timeout);
+            while (line?.StartsWith("ready: ", StringComparison.Ordinal) == false);
+            Assert.Equal($"ready: {string.Join(',', servers)}", line ?? await errors);
+
+            await using (var writer = await ZabClient.ConnectAsync(servers[0])) await writer.CreateAsync("/a", [1]);
+            foreach (var server in servers[1..])
+            {
+                await using var reader = await ZabClient.ConnectAsync(server);
+                Assert.Equal([1], (await reader.GetDataAsync("/a", ReadConsistency.Linearizable)).Data!);
+            }
+        }
+        finally
+        {
+            dev.StandardInput.Close();
+            await dev.WaitForExitAsync().WaitAsync(_timeout);
+        }
+        Assert.True(dev.ExitCode == 0, await errors);
+    }
+}
