@@ -114,7 +114,7 @@ public sealed class RestoreCommandTests : IDisposable
         Assert.True(exitCode == 0, output);
         Assert.Contains($"warning: the folder {Data} did not exist", output);
         Assert.Contains("even if the other servers are serving", output);
-        Assert.Contains("may repeat those of the lost history", output);
+        Assert.Contains("may repeat those of the lost transactions", output);
         Assert.DoesNotContain("continue above", output);
     }
 

@@ -5,12 +5,13 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Server.Cli;
 
-/// <summary>The options of <c>zab restore</c> and <c>zab begin</c> that say how far to skip ahead of the lost history.</summary>
+/// <summary>The options of <c>zab restore</c> and <c>zab begin</c> that skip ahead of lost transactions.</summary>
 internal sealed class JumpOptions
 {
     readonly Option<int?> _epochs = Count(
         "--epoch-jump",
-        "Skip N epochs, so that zxids (fencing tokens, ZabIds) stay above those of the lost history. Each election used one. "
+        "Skip N epochs, so that zxids (fencing tokens, ZabIds) stay above those of the lost transactions. "
+        + "Each election used one epoch. "
         + "By default the epoch is the number of seconds since 2025, which also exceeds earlier restores.");
 
     readonly Option<int?> _sequenceNumbers = Count(
@@ -30,17 +31,21 @@ internal sealed class JumpOptions
         var jump = Read(parsed);
         var start = $"{Zxid.Text(Zxid.Of(skipped + 1, 0))} (epoch {skipped + 1})";
         yield return jump.Epochs == 0
-            ? $"warning: no epochs were skipped. Zxids, and so fencing tokens and ZabIds, start at {start}, and may repeat those of the lost history."
+            ? $"warning: no epochs were skipped. Zxids, and so fencing tokens and ZabIds, start at {start}, "
+                + "and may repeat those of the lost transactions."
             : $"Zxids, and so fencing tokens and ZabIds, continue above {start}.";
         if (jump.Epochs > 0)
-            yield return $"They exceed those of the lost history only if it has used at most {jump.Epochs} more epochs than this data.";
+        {
+            yield return "They exceed those of the lost transactions only if the ensemble has used "
+                + $"at most {jump.Epochs} more epochs than this data.";
+        }
         if (jump.Epochs is null && skipped > EpochClock.At(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()))
         {
             yield return $"warning: the data is ahead of this machine's clock, so {EpochClock.FallbackJump} epochs were skipped. "
                 + "If this backup was restored before, start over with a larger --epoch-jump than the last time.";
         }
         yield return jump.SequenceNumbers == 0
-            ? "Sequential znodes may repeat numbers of the lost history; --sequence-jump prevents that."
+            ? "Sequential znodes may repeat numbers of the lost transactions; --sequence-jump prevents that."
             : $"Sequence numbers skip {jump.SequenceNumbers} below every znode.";
     }
 

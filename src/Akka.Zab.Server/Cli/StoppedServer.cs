@@ -42,8 +42,8 @@ internal sealed class StoppedServer
     {
         Console.WriteLine(
             $"{ServerSummary.Name(settings)}, data in {settings.DataFolder}: " + (stored.History.LastZxid == 0
-                ? "no history"
-                : $"the history ends with transaction 0x{stored.History.LastZxid:x}"
+                ? "no transactions"
+                : $"the last transaction is 0x{stored.History.LastZxid:x}"
                     + (stored.History.Vote.HasVote() ? "" : ", and the server cannot vote")));
         if (stored.Damage is { } damage) Console.WriteLine(damage);
     }

@@ -9,8 +9,8 @@ namespace Akka.Zab.Server.Cli;
 internal static class StoredDataCommands
 {
     const string Consequences = """
-        As soon as a majority of the servers is up, the ensemble continues with the latest history among them.
-        Servers without a history count towards that majority. Writes that only missing or emptied servers hold are lost,
+        As soon as a majority of the servers is up, the ensemble continues with their latest transaction log.
+        Empty servers count towards that majority. Writes that only missing or emptied servers hold are lost,
         even if they were acknowledged. All sessions end, with their ephemeral znodes and locks.
         A missing server that comes back does not start until its data folder is moved away.
         This happens even if the other servers are serving: when this one starts, it forces an election and ends every session.

@@ -69,7 +69,8 @@ internal sealed class FromFilesCommand
         if (others.Length > 0)
         {
             yield return $"Run this command for the other servers ({string.Join(", ", others)}), with the files of the ZooKeeper server that each "
-                + "replaces, or with the same SOURCE. The ensemble starts once a majority has imported data, and takes their latest history.";
+                + "replaces, or with the same SOURCE. The ensemble starts once a majority has imported data, "
+                + "and takes their latest transaction log.";
         }
         yield return $"Start {(others.Length > 0 ? "each" : "the")} server with 'zab server' and the same --config, --data and --set.";
         if (data.Tree.SessionCount > 0)

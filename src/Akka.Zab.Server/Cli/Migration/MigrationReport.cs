@@ -26,7 +26,9 @@ internal sealed record MigrationReport(ZooKeeperData Data, IReadOnlyList<Finding
         var tree = Data.Tree;
         foreach (var history in Data.Histories)
         {
-            var taken = Data.Histories.Count > 1 && ReferenceEquals(history.Source, Data.Chosen) ? " (taken: the latest history)" : "";
+            var taken = Data.Histories.Count > 1 && ReferenceEquals(history.Source, Data.Chosen)
+                ? " (taken: the latest transaction log)"
+                : "";
             Console.WriteLine($"source    {history.Source.Name}: epoch {history.CurrentEpoch}, last transaction {Zxid.Text(history.LastZxid)}{taken}");
         }
         Console.WriteLine($"snapshot  {Data.Snapshot ?? "none"}");

@@ -13,7 +13,8 @@ internal sealed class SourceOptions(string? description = null)
     readonly Argument<string[]> _sources = new("SOURCE")
     {
         Description = description
-            ?? "A ZooKeeper server's zoo.cfg or data folder, or a snapshot file. Of several servers, the latest history is taken.",
+            ?? "A ZooKeeper server's zoo.cfg or data folder, or a snapshot file. "
+            + "Of several servers, the latest transaction log is taken.",
         Arity = description is null ? ArgumentArity.OneOrMore : ArgumentArity.ZeroOrMore,
     };
 
