@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.CommandLine.Help;
 using Akka.Zab.Server;
 using Akka.Zab.Server.Cli;
 using Akka.Zab.Server.Cli.Locks;
@@ -20,7 +19,7 @@ if (Console.IsOutputRedirected)
 }
 
 var parsed = CommandLineParser.Parse(ZabCommand.Create(), args);
-if (parsed.Errors.Count > 0 && parsed.Action is not HelpAction)
+if (parsed.Errors.Count > 0 && parsed.Action is not GroupedHelpAction)
 {
     foreach (var error in UsageErrors.Of(parsed)) Console.Error.WriteLine($"zab: {error}");
     Console.Error.WriteLine("Try --help.");

@@ -181,7 +181,8 @@ public class MembersTests
             "another version than expected", await ZabAsync(1, ["members", "add", spec, "--from-version", "1", .. session]));
         Assert.Contains(
             ":1:observer;", await ZabAsync(0, ["members", "add", spec, "--from-version", version, .. session]));
-        Assert.Contains("--from-version must be", await ZabAsync(1, ["members", "remove", "3", "--from-version", "x", .. session]));
+        Assert.Contains(
+            "--version-is must be", await ZabAsync(1, ["members", "remove", "3", "--from-version", "x", .. session]));
     }
 
     [Fact]

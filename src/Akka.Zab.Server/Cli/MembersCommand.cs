@@ -95,7 +95,7 @@ internal static class MembersCommand
         return command;
     }
 
-    static Option<string?> VersionOption() => new("--from-version")
+    static Option<string?> VersionOption() => new("--version-is")
     {
         Description = "Change nothing unless this is the current version of the configuration, in hexadecimal as \"zab members list\" prints it.",
         HelpName = "HEX",
@@ -107,7 +107,7 @@ internal static class MembersCommand
         var digits = text.StartsWith("0x", StringComparison.OrdinalIgnoreCase) ? text[2..] : text;
         return long.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var version)
             ? version
-            : throw new RefusedException($"--from-version must be a hexadecimal number, not \"{text}\".");
+            : throw new RefusedException($"--version-is must be a hexadecimal number, not \"{text}\".");
     }
 
     static string Named(string server)

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Help;
 using Akka.Zab.Server.Cli.Acls;
 using Akka.Zab.Server.Cli.Backups;
 using Akka.Zab.Server.Cli.Dev;
@@ -18,42 +19,68 @@ internal static class ZabCommand
 {
     public static RootCommand Create()
     {
-        var root = new RootCommand("Akka.Zab: a ZooKeeper-compatible coordination service.")
-        {
-            InitCommand.Create(),
-            ServerCommand.Create(),
-            CheckCommand.Create(),
-            ConfigCommand.Create(),
-            ServiceCommand.Create(),
-            DevCommand.Create(),
-            StatusCommand.Create(),
-            MembersCommand.Create(),
-            LeadCommand.Create(),
-            ReadCommands.Get(),
-            ReadCommands.List(),
-            ReadCommands.Stat(),
-            ReadCommands.Watch(),
-            DuCommand.Create(),
-            InspectCommand.Create(),
-            WriteCommands.Create(),
-            WriteCommands.Set(),
-            WriteCommands.Delete(),
-            AclCommand.Create(),
-            QuotaCommand.Create(),
-            HistoryCommand.Create(),
-            DiffCommand.Create(),
-            UndoCommand.Create(),
-            ExportCommand.Create(),
-            ImportCommand.Create(),
-            LockCommand.Create(),
-            BackupCommand.Create(),
-            VerifyCommand.Create(),
-            StoredDataCommands.Begin(),
-            StoredDataCommands.Rejoin(),
-            RestoreCommand.Create(),
-            MigrateCommand.Create(),
-        };
+        var root = new RootCommand("Akka.Zab: a ZooKeeper-compatible coordination service.");
+        var groups = Groups();
+        foreach (var (command, _) in groups.SelectMany(static group => group.Entries)) root.Subcommands.Add(command);
+        OptionSpellings.AddTo(root);
+        root.Options.OfType<HelpOption>().Single().Action = new GroupedHelpAction(groups);
         root.Options.OfType<VersionOption>().Single().Action = new VersionAction();
         return root;
     }
+
+    static CommandGroup[] Groups() =>
+    [
+        new(
+            "Set up and run servers",
+            (DevCommand.Create(), "Run an ensemble on this machine"),
+            (InitCommand.Create(), "Write a secure production set-up"),
+            (CheckCommand.Create(), "Validate a settings file"),
+            (ServerCommand.Create(), "Run one server"),
+            (ServiceCommand.Create(), "Print a systemd unit for a server")),
+        new(
+            "Administer an ensemble",
+            (StatusCommand.Create(), "Show the role and state of each server"),
+            (MembersCommand.Create(), "List, add or remove members"),
+            (LeadCommand.Create(), "Transfer leadership to another server")),
+        new(
+            "Read znodes",
+            (ReadCommands.Get(), "Print a znode's data"),
+            (ReadCommands.List(), "List a znode's children"),
+            (ReadCommands.Stat(), "Print a znode's versions, times and sizes"),
+            (ReadCommands.Watch(), "Print the changes in a subtree as they happen"),
+            (DuCommand.Create(), "Show the largest subtrees")),
+        new(
+            "Write znodes",
+            (WriteCommands.Create(), "Create a znode"),
+            (WriteCommands.Set(), "Replace a znode's data"),
+            (WriteCommands.Delete(), "Delete a znode or a subtree")),
+        new(
+            "Limit access and size",
+            (AclCommand.Create(), "Show or change who may access znodes"),
+            (QuotaCommand.Create(), "Show or change the size limits of subtrees")),
+        new(
+            "Run a program under a lock",
+            (LockCommand.Create(), "Take a lock, and hold it while a program runs")),
+        new(
+            "See and undo changes",
+            (HistoryCommand.Create(), "List who changed or deleted a znode"),
+            (DiffCommand.Create(), "Compare the tree at two points in time"),
+            (UndoCommand.Create(), "Reverse a transaction, or bring back a subtree")),
+        new(
+            "Back up and copy data",
+            (BackupCommand.Create(), "Save a running ensemble to a file"),
+            (VerifyCommand.Create(), "Check a backup"),
+            (InspectCommand.Create(), "Read a backup or a stopped server's data"),
+            (ExportCommand.Create(), "Write a subtree as JSON"),
+            (ImportCommand.Create(), "Write an exported subtree into the ensemble")),
+        new(
+            "Recover data",
+            (RestoreCommand.Create(), "Restore an ensemble from a backup, or to a point in time"),
+            (StoredDataCommands.Rejoin(), "Prepare a server whose data folder is an older copy"),
+            (StoredDataCommands.Begin(), "Force a recovery without lost servers; may lose writes")),
+        new(
+            "Move from and to ZooKeeper",
+            (ConfigCommand.Create(), "Convert a zoo.cfg to HOCON"),
+            (MigrateCommand.Create(), "Move data between Apache ZooKeeper and Akka.Zab")),
+    ];
 }

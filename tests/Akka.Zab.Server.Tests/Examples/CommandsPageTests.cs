@@ -46,9 +46,10 @@ public class CommandsPageTests
     }
 
     static IEnumerable<string> WithSubcommands(string command) =>
-        Help(command, "Commands").SelectMany(row => WithSubcommands($"{command} {row.Split(' ')[0]}")).Prepend(command);
+        Help(command, command == "zab" ? "(?!Options).+" : "Commands")
+            .SelectMany(row => WithSubcommands($"{command} {row.Split(' ')[0]}")).Prepend(command);
 
-    /// <summary>Returns the first column of one table in a command's help.</summary>
+    /// <summary>Returns the first column of the tables in a command's help whose titles match a pattern.</summary>
     static IEnumerable<string> Help(string command, string table)
     {
         using var help = new StringWriter { NewLine = "\n" };

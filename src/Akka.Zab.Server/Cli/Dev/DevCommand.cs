@@ -20,24 +20,27 @@ internal static class DevCommand
             DefaultValueFactory = _ => "data",
         };
         var clientPort = Port("--client-port", "Port of the first server for ZooKeeper clients; the other servers use the next ones.", 2181);
-        var remotePort = Port("--remote-port", "Port of the first server for Akka.Remote; the other servers use the next ones.", 4051);
-        var adminPort = Port(
-            "--admin-port", "Port of the first server for HTTP (health, metrics); the other servers use the next ones. 0: no HTTP.", 8080, min: 0);
+        var akkaPort = Port(
+            "--akka-port", "Port of the first server for Akka.Remote; the other servers use the next ones.", 4051);
+        var httpPort = Port(
+            "--http-port",
+            "Port of the first server for HTTP (health, metrics); the other servers use the next ones. 0: no HTTP.",
+            8080, min: 0);
         var fresh = new Option<bool>("--fresh") { Description = "Delete the data of an earlier ensemble in DIR first." };
         var noRestart = new Option<bool>("--no-restart") { Description = "Do not restart a server that exits." };
         var sets = ServerCommand.SetOption();
         var untilInputEnds = ServerCommand.UntilInputEndsOption();
         var command = new Command("dev", "Runs an ensemble of several server processes on this machine, until Ctrl-C.")
         {
-            servers, data, clientPort, remotePort, adminPort, fresh, noRestart, sets, untilInputEnds,
+            servers, data, clientPort, akkaPort, httpPort, fresh, noRestart, sets, untilInputEnds,
         };
         Range(servers, 1, 9);
         command.SetAction((parsed, _) => new DevEnsemble(new DevOptions(
             parsed.GetValue(servers),
             Folder(parsed.GetRequiredValue(data)),
             parsed.GetValue(clientPort),
-            parsed.GetValue(remotePort),
-            parsed.GetValue(adminPort),
+            parsed.GetValue(akkaPort),
+            parsed.GetValue(httpPort),
             parsed.GetValue(fresh),
             !parsed.GetValue(noRestart),
             parsed.GetValue(sets) ?? [],

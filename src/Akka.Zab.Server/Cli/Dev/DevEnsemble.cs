@@ -77,7 +77,8 @@ internal sealed class DevEnsemble(DevOptions options)
         var open = options.Ids.Except(taken).Select(options.HttpAddress).ToArray();
         if (open.Length > 0) Say($"HTTP at {string.Join(", ", open)}");
         foreach (var id in taken)
-            Say($"warning: port {options.AdminPort + id - 1} is in use, so server {id} has no HTTP port; choose others with --admin-port");
+            Say($"warning: port {options.AdminPort + id - 1} is in use, so server {id} has no HTTP port; "
+                + "choose others with --http-port");
     }
 
     /// <summary>Fails early, so that a running ensemble is not mistaken for this one.</summary>

@@ -15,7 +15,9 @@ internal sealed class InitCommand
         Arity = ArgumentArity.OneOrMore,
     };
 
-    readonly Option<string> _out = Option("--out", "DIR", "The folder to write; it must be new or empty.", "zab-setup");
+    readonly Option<string> _out =
+        Option("--output", "DIR", "The folder to write; it must be new or empty.", "zab-setup", "-o");
+
     readonly Option<string> _name = Option("--name", "NAME", "The ensemble's name in the console.", "zab");
     readonly Option<string[]> _clients = Option<string[]>("--client", "NAME", "An application that gets a client certificate. May be repeated.", ["app"]);
     readonly Option<int> _days = Option("--days", "N", $"How long the certificates are valid, 1 to {PrivateCa.MaxDays}.", 730);
@@ -23,7 +25,7 @@ internal sealed class InitCommand
     readonly Option<int> _clientPort = Option("--client-port", "PORT", "The port for ZooKeeper clients.", _ports.Client);
     readonly Option<int> _httpPort = Option("--http-port", "PORT", "The port for health probes, metrics and the console.", _ports.Http);
     readonly Option<string> _config = Option("--config-dir", "DIR", "The folder on each host to which you copy its files.", _folders.Config);
-    readonly Option<string> _data = Option("--data-dir", "DIR", "The data folder on each host.", _folders.Data);
+    readonly Option<string> _data = Option("--data", "DIR", "The data folder on each host.", _folders.Data);
     readonly Option<string> _backups = Option("--backup-dir", "DIR", "The folder for scheduled backups on each host.", _folders.Backups);
 
     public static Command Create()
@@ -41,13 +43,14 @@ internal sealed class InitCommand
         return command;
     }
 
-    static Option<T> Option<T>(string name, string value, string description, T fallback) =>
-        new(name) { HelpName = value, Description = description, DefaultValueFactory = _ => fallback };
+    static Option<T> Option<T>(string name, string value, string description, T fallback, params string[] aliases) =>
+        new(name, aliases) { HelpName = value, Description = description, DefaultValueFactory = _ => fallback };
 
     void Run(ParseResult parsed)
     {
         var (folder, days, now) = (parsed.GetRequiredValue(_out), parsed.GetValue(_days), DateTimeOffset.UtcNow);
-        if (string.IsNullOrWhiteSpace(folder)) throw new RefusedException("--out must name a folder.", ExitCode.Usage);
+        if (string.IsNullOrWhiteSpace(folder))
+            throw new RefusedException("--output must name a folder.", ExitCode.Usage);
         if (days is < 1 or > PrivateCa.MaxDays) throw new RefusedException($"--days must be 1 to {PrivateCa.MaxDays}, not {days}.", ExitCode.Usage);
         var plan = SetupPlan.Of(
             parsed.GetRequiredValue(_name), Path.GetFullPath(folder), parsed.GetRequiredValue(_hosts),

@@ -53,12 +53,16 @@ internal sealed record SetupPlan(string Name, string Folder, IReadOnlyList<Setup
         }
         foreach (var path in (string[])[folders.Config, folders.Data, folders.Backups])
             Require(Path.IsPathRooted(path) && !path.Any(char.IsControl), $"\"{path}\" must be an absolute path on the servers.");
-        Require(folders.Data != folders.Config && folders.Data != folders.Backups, "--data-dir must differ from --config-dir and --backup-dir.");
+        Require(
+            folders.Data != folders.Config && folders.Data != folders.Backups,
+            "--data must differ from --config-dir and --backup-dir.");
 
         if (Array.Exists(servers, server => server.IsLoopback))
         {
             Require(Array.TrueForAll(servers, server => server.IsLoopback), "Other machines cannot reach a loopback address. Give only such addresses, or none.");
-            Require(folders == new SetupFolders(), "Servers on loopback run from the output folder. Leave out --config-dir, --data-dir and --backup-dir.");
+            Require(
+                folders == new SetupFolders(),
+                "Servers on loopback run from the output folder. Leave out --config-dir, --data and --backup-dir.");
             servers = Array.ConvertAll(servers, server => OnThisMachine(server, Path.Combine(folder, server.Name)));
         }
         else

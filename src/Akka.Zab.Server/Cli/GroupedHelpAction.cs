@@ -1,0 +1,41 @@
+using System.CommandLine;
+using System.CommandLine.Help;
+using System.CommandLine.Invocation;
+
+namespace Akka.Zab.Server.Cli;
+
+/// <summary>Prints the commands by task for <c>zab --help</c>, and the standard help for a single command.</summary>
+internal sealed class GroupedHelpAction(IReadOnlyList<CommandGroup> groups) : SynchronousCommandLineAction
+{
+    /// <summary>True, because help needs none of a command's required arguments.</summary>
+    public override bool ClearsParseErrors => true;
+
+    public override int Invoke(ParseResult parseResult)
+    {
+        var command = parseResult.CommandResult.Command;
+        if (command is not RootCommand)
+        {
+            // The standard help lists every alias, without saying which one is the name.
+            OptionSpellings.RemoveFrom(command);
+            return new HelpAction().Invoke(parseResult);
+        }
+
+        var output = parseResult.InvocationConfiguration.Output;
+        output.WriteLine(command.Description);
+        output.WriteLine();
+        output.WriteLine("Usage: zab COMMAND [options]");
+        foreach (var group in groups)
+            WriteTable(output, group.Title, group.Entries.Select(static entry => (entry.Command.Name, entry.Summary)));
+        WriteTable(output, "Options", [("-h, --help", "Show this help"), ("--version", "Show the version")]);
+        output.WriteLine();
+        output.WriteLine("Run 'zab COMMAND --help' for the details of a command.");
+        return ExitCode.Ok;
+    }
+
+    static void WriteTable(TextWriter output, string title, IEnumerable<(string Name, string Summary)> rows)
+    {
+        output.WriteLine();
+        output.WriteLine($"{title}:");
+        foreach (var (name, summary) in rows) output.WriteLine($"  {name,-10}  {summary}");
+    }
+}

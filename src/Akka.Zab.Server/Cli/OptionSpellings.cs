@@ -1,0 +1,31 @@
+using System.CommandLine;
+
+namespace Akka.Zab.Server.Cli;
+
+/// <summary>The other released spellings of options. Each works on every command that has the option.</summary>
+internal static class OptionSpellings
+{
+    static readonly Dictionary<string, string> _byName = new()
+    {
+        ["--akka-port"] = "--remote-port",
+        ["--data"] = "--data-dir",
+        ["--http-port"] = "--admin-port",
+        ["--output"] = "--out",
+        ["--version-is"] = "--from-version",
+    };
+
+    /// <summary>Adds the spellings as aliases to the options of a command and of its subcommands.</summary>
+    public static void AddTo(Command command)
+    {
+        foreach (var option in command.Options)
+            if (_byName.TryGetValue(option.Name, out var spelling)) option.Aliases.Add(spelling);
+        foreach (var subcommand in command.Subcommands) AddTo(subcommand);
+    }
+
+    /// <summary>Removes the spellings from the options of one command.</summary>
+    public static void RemoveFrom(Command command)
+    {
+        foreach (var option in command.Options)
+            if (_byName.TryGetValue(option.Name, out var spelling)) option.Aliases.Remove(spelling);
+    }
+}
