@@ -81,6 +81,7 @@ public sealed partial class ZabClient
         [EnumeratorCancellation] CancellationToken cancellation = default)
     {
         _hub.KeepEvents();
+        using var use = _hub.Outage.Use();
         await foreach (var fired in _hub.Events.ReadAllAsync(cancellation).ConfigureAwait(false)) yield return fired;
     }
 

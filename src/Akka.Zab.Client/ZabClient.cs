@@ -21,7 +21,7 @@ namespace Akka.Zab.Client;
 /// A read that was called before such a write fails in the same way if the write may have changed its result.
 /// Calls made while disconnected are queued. The client reconnects immediately, then with exponential backoff, until
 /// the session expires: a server reports that, or no server was reachable for the session timeout
-/// (<see cref="ZabClientOptions.ExpireSessionLocally"/>).
+/// (<see cref="ZabClientOptions.ExpireSessionLocally"/> has the exception for recipes).
 /// </para>
 /// <para>
 /// Writes are linearizable. A read is at least as recent as everything this client has seen. After
@@ -40,11 +40,12 @@ public sealed partial class ZabClient : IAsyncDisposable
     private readonly CallQueue _calls;
     private readonly WatchHub _hub;
     private readonly bool _isUnordered;
+    private readonly bool _isPersistent;
     private volatile bool _isChrootSeen;
 
-    private ZabClient(ISessionHost host, ClientContext context, bool isUnordered = false)
+    private ZabClient(ISessionHost host, ClientContext context, bool isUnordered = false, bool isPersistent = false)
     {
-        (_host, _isUnordered) = (host, isUnordered);
+        (_host, _isUnordered, _isPersistent) = (host, isUnordered, isPersistent);
         (_options, _calls, _hub, Telemetry) = context;
         _isChrootSeen = Chroot.At(_options.Chroot) is null;
     }
@@ -92,8 +93,22 @@ public sealed partial class ZabClient : IAsyncDisposable
     /// The same session, with reads that are always repeated after a connection loss. Recipes await each read before
     /// they write, so a later write comes from another task, and must not fail them.
     /// </summary>
-    internal ZabClient Unordered =>
-        field ??= new ZabClient(_host, new ClientContext(_options, _calls, _hub, Telemetry), isUnordered: true);
+    internal ZabClient Unordered => _isUnordered ? this : field ??= View(isPersistent: false);
+
+    /// <summary>
+    /// Like <see cref="Unordered"/>, with calls that wait for as long as the <see cref="OutagePolicy"/> keeps the
+    /// session. For long-running recipes, and for cleanups.
+    /// </summary>
+    internal ZabClient Persistent => _isPersistent ? this : field ??= View(isPersistent: true);
+
+    /// <summary>Waits for a step that runs on <see cref="Persistent"/>, as long as this client's calls wait.</summary>
+    internal Task WaitForAsync(Task step, string path, CancellationToken cancellationToken) =>
+        _isPersistent || step.IsCompleted
+            ? step.WaitAsync(cancellationToken)
+            : _hub.Outage.WaitAsync(step, path, cancellationToken);
+
+    private ZabClient View(bool isPersistent) =>
+        new(_host, new ClientContext(_options, _calls, _hub, Telemetry), isUnordered: true, isPersistent);
 
     /// <summary>Passes a call to the session without validating it.</summary>
     internal void Send(ClientCall call)
@@ -132,7 +147,7 @@ public sealed partial class ZabClient : IAsyncDisposable
     private async Task<Reply> SendAsync(Request request, Activity? span, CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
-        var call = new ClientCall(request, span) { IsUnordered = _isUnordered };
+        var call = new ClientCall(request, span) { IsUnordered = _isUnordered, IsPersistent = _isPersistent };
         Send(call);
         if (!cancellation.CanBeCanceled) return await call.Task.ConfigureAwait(false);
         using var _ = cancellation.UnsafeRegister(

@@ -18,9 +18,20 @@ public sealed record ZabClientOptions
     /// True to expire the session by the client's own clock when no server could be reached for the session timeout. Pending
     /// calls then fail with <see cref="SessionExpiredException"/>, so every call ends during an outage. With false, calls
     /// wait until a server answers, however long that takes; the session can then outlast an outage of the whole ensemble.
-    /// Default true.
     /// </summary>
-    public bool ExpireSessionLocally { get; init; } = true;
+    /// <remarks>
+    /// Unless it is set, it reads as true and calls fail in the same way, but a client keeps its session while a recipe
+    /// holds, watches or waits for something in it. Those recipes continue if the servers return with the session.
+    /// A client of <see cref="ZabSessions"/> expires even then.
+    /// </remarks>
+    public bool ExpireSessionLocally
+    {
+        get => ExplicitLocalExpiry ?? true;
+        init => ExplicitLocalExpiry = value;
+    }
+
+    /// <summary>The value of <see cref="ExpireSessionLocally"/>; null unless it was set.</summary>
+    internal bool? ExplicitLocalExpiry { get; init; }
 
     /// <summary>The total timeout for the first connection, across all servers. Default 30 s.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(30);

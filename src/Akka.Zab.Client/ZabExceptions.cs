@@ -72,6 +72,10 @@ public sealed class OperationTimeoutException : ZabException
 /// The session has expired, or the client was disposed. Its holds are lost and all later calls fail; continue with a
 /// new client.
 /// </summary>
+/// <remarks>
+/// Also thrown during a long outage by a client that keeps its session for its recipes
+/// (<see cref="ZabClientOptions.ExpireSessionLocally"/>). That client can recover, so dispose it if you replace it.
+/// </remarks>
 /// <param name="path">The path of the request, if it has one.</param>
 public sealed class SessionExpiredException(string? path = null) : ZabException(ZabError.SessionExpired, path);
 

@@ -123,6 +123,7 @@ public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect
         try
         {
             var client = await connect(_stop.Token).ConfigureAwait(false);
+            client.Hub.Outage.ExpectSuccessor();
             lock (_lock)
             {
                 _client = client;

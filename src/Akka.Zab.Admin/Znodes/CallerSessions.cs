@@ -79,6 +79,7 @@ internal sealed class CallerSessions(ActorSystem system, MemberActors member) : 
         new ZabClientOptions
         {
             ConnectTimeout = _timeout,
+            ExpireSessionLocally = true,
             AllowReadOnly = true,
             Credentials = caller.Credentials is { } credentials ? [new AddAuth("digest", credentials)] : [],
         },

@@ -13,6 +13,9 @@ internal class ClientCall(Request request, Activity? span = null)
     /// <summary>True if a read may be repeated even though it may then see a write that was called after it.</summary>
     public bool IsUnordered { get; init; }
 
+    /// <summary>True if the call waits through an outage for as long as the session is kept.</summary>
+    public bool IsPersistent { get; init; }
+
     /// <summary>Delivers the reply, unless the call was cancelled.</summary>
     public virtual void Complete(Reply reply) => TrySetResult(reply);
 }

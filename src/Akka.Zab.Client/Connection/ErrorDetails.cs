@@ -9,7 +9,7 @@ internal static class ErrorDetails
     public const string Disposed = "The client was disposed, which closed its session. Use a new client.";
 
     // The default of ZooKeeper's jute.maxbuffer.
-    private const int DefaultRequestLimit = (1 << 20) - 1;
+    public const int DefaultRequestLimit = (1 << 20) - 1;
 
     /// <summary>Adds the likely cause to a server's refusal.</summary>
     /// <param name="request">The request.</param>
@@ -68,11 +68,18 @@ internal static class ErrorDetails
         new(ZabError.MarshallingError) { Detail = $"The request cannot be encoded, and was not sent: {cause.Message}" };
 
     public static string ExpiredLocally(int timeoutMs, ServerRotation? servers) =>
-        Invariant($"The session has expired, because no server could be reached within its timeout of {timeoutMs / 1000.0:0.###} s")
-        + (servers is null ? "." : $": {servers.DescribeFailures()}.");
+        $"The session has expired, because {Unreachable(timeoutMs, servers)}.";
+
+    public static string Overdue(int timeoutMs, ServerRotation? servers) =>
+        $"The session may have expired, because {Unreachable(timeoutMs, servers)}. "
+        + "The client keeps reconnecting for its recipes: try again, or dispose it.";
 
     public static string MissingChroot(string chroot) =>
         $"The client's chroot {chroot} does not exist. Create it with a client that has no chroot.";
+
+    private static string Unreachable(int timeoutMs, ServerRotation? servers) =>
+        Invariant($"no server could be reached within its timeout of {timeoutMs / 1000.0:0.###} s")
+        + (servers is null ? "" : $": {servers.DescribeFailures()}");
 
     private static bool HasTimeToLive(Request request) =>
         request is Create create ? create.Mode.HasTimeToLive() : request is Multi multi && multi.Operations.Any(HasTimeToLive);

@@ -93,6 +93,15 @@ internal sealed class RequestPipeline(ZabClientOptions options, Chroot? chroot, 
         while (_waiting.TryDequeue(out var call)) call.Complete(reason);
     }
 
+    /// <summary>Fails the waiting calls that are not persistent. Returns true if there was one.</summary>
+    public bool FailWaiting(ErrorReply reason)
+    {
+        var pending = _waiting.Where(static call => !call.Task.IsCompleted).ToLookup(static call => call.IsPersistent);
+        _waiting = new Queue<ClientCall>(pending[true]);
+        foreach (var call in pending[false]) call.Complete(reason);
+        return pending.Contains(false);
+    }
+
     private HashSet<ClientCall> FindOvertakenReads()
     {
         var overtaken = new HashSet<ClientCall>();

@@ -142,7 +142,7 @@ internal sealed class SessionMachine
             switch (timer)
             {
                 case SessionTimer.Expiry:
-                    End(ConnectionState.Expired, ErrorDetails.ExpiredLocally(_session.TimeoutMs, _environment.Servers));
+                    OnOverdue();
                     break;
                 case SessionTimer.Attempt:
                     _reconnects.TimedOut();
@@ -185,6 +185,20 @@ internal sealed class SessionMachine
     public void Abandon(string why) => End(ConnectionState.Closed, why);
 
     private static ErrorReply SessionEnded(string? why) => new(ZabError.SessionExpired) { Detail = why };
+
+    private void OnOverdue()
+    {
+        if (_options.ExplicitLocalExpiry == true || !_hub.Outage.TryKeep())
+        {
+            End(ConnectionState.Expired, ErrorDetails.ExpiredLocally(_session.TimeoutMs, _environment.Servers));
+            return;
+        }
+        // Later calls wait for the next check, so that a caller's retry loop does not spin.
+        _deadlines.Start(SessionTimer.Expiry, SessionTimeout / 4);
+        TakeCalls();
+        var reason = SessionEnded(ErrorDetails.Overdue(_session.TimeoutMs, _environment.Servers));
+        _hub.Outage.EndWaits(reason, _pipeline.FailWaiting(reason));
+    }
 
     private void AskNextServer()
     {
@@ -250,6 +264,7 @@ internal sealed class SessionMachine
     {
         _reconnects.Established();
         _deadlines.Cancel(SessionTimer.Expiry);
+        _hub.Outage.Reconnected();
         foreach (var request in _setup.Requests(_lastZxid)) _pipeline.SendOwn(connection, request);
         if (_isClosing) _pipeline.SendOwn(connection, new CloseSession());
         if (_session.IsReadOnly) _deadlines.Start(SessionTimer.Probe, _options.AttemptTimeout);

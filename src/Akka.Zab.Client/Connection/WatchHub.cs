@@ -41,6 +41,9 @@ internal sealed class WatchHub(TimeProvider time)
     /// <summary>The time for which the session certainly lives.</summary>
     public SessionLease Lease { get; } = new(time);
 
+    /// <summary>What a long outage does to the session. Every listener counts as a recipe that uses it.</summary>
+    public OutagePolicy Outage { get; } = new();
+
     /// <summary>Why the connection was lost or the session has ended; null while connected, or if the servers ended it.</summary>
     public string? Reason { get; private set; }
 
@@ -147,7 +150,7 @@ internal sealed class WatchHub(TimeProvider time)
     {
         lock (_lock)
         {
-            Forget(listener);
+            listener.Dispose();
             if (!_recursive.Exists(other => other.Path == listener.Path)) last();
         }
     }
@@ -178,6 +181,7 @@ internal sealed class WatchHub(TimeProvider time)
 internal sealed class WatchListener : IDisposable
 {
     private readonly WatchHub _hub;
+    private readonly IDisposable _use;
     private readonly bool _recursive;
     private readonly Action<WatchEvent?>? _handle;
     private readonly Channel<WatchEvent?> _told;
@@ -185,6 +189,7 @@ internal sealed class WatchListener : IDisposable
     internal WatchListener(WatchHub hub, string path, bool recursive, Action<WatchEvent?>? handle)
     {
         _hub = hub;
+        _use = hub.Outage.Use();
         _handle = handle;
         Path = path;
         _recursive = recursive;
@@ -223,7 +228,11 @@ internal sealed class WatchListener : IDisposable
     /// <summary>What was told already, if anything was.</summary>
     public bool TryNext(out WatchEvent? fired) => _told.Reader.TryRead(out fired);
 
-    public void Dispose() => _hub.Forget(this);
+    public void Dispose()
+    {
+        _hub.Forget(this);
+        _use.Dispose();
+    }
 
     internal bool Covers(string path) =>
         _recursive && path.StartsWith(Path, StringComparison.Ordinal)

@@ -9,11 +9,14 @@ internal sealed class ElectionQueue(ZabClient zab, string path)
 {
     private readonly WaitingLine _line = new(zab, path);
 
-    public Task<Hold> LeadAsync(byte[] id, CancellationToken cancellation) =>
-        MeasuredHold.WaitAsync(
+    public async Task<Hold> LeadAsync(byte[] id, CancellationToken cancellation)
+    {
+        using var use = zab.Hub.Outage.Use();
+        return await MeasuredHold.WaitAsync(
             zab, "election", path, (Line: _line, Id: id),
             static Task<Hold> (joining, cancelled) => joining.Line.HoldAsync(NodeTags.Latch, joining.Id, new Deadline(cancelled))!,
-            cancellation);
+            cancellation).ConfigureAwait(false);
+    }
 
     public async Task<Candidate?> GetLeaderAsync(CancellationToken cancellation)
     {
@@ -34,6 +37,7 @@ internal sealed class ElectionQueue(ZabClient zab, string path)
     public async IAsyncEnumerable<Candidate?> WatchLeaderAsync(
         [EnumeratorCancellation] CancellationToken cancellation)
     {
+        using var use = zab.Hub.Outage.Use();
         (bool Told, Candidate? Leader) last = default;
         while (true)
         {

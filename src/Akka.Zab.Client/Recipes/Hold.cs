@@ -29,7 +29,8 @@ public class Hold : ILead
         _zab = zab;
         Path = path;
         FencingToken = fencingToken;
-        _held = zab.Hub.Lease.Hold(Lose, done => zab.Send(new InlineCall(new Sync("/"), _ => done())));
+        _held = zab.Hub.Lease.Hold(
+            Lose, done => zab.Send(new InlineCall(new Sync("/"), _ => done()) { IsPersistent = true }));
         _own = zab.Hub.Listen(path, handle: OnEvent);
         Guard();
     }
@@ -61,9 +62,9 @@ public class Hold : ILead
     public bool IsHeld => _disposed == 0 && !_lost.IsCancellationRequested && _zab.Hub.Lease.IsCertain;
 
     /// <summary>
-    /// Releases the hold. While disconnected, waits until the client reconnects or expires the session, which also
-    /// releases it. That takes at most the session timeout, unless <see cref="ZabClientOptions.ExpireSessionLocally"/>
-    /// is off.
+    /// Releases the hold. While disconnected, waits for at most the session timeout, unless
+    /// <see cref="ZabClientOptions.ExpireSessionLocally"/> is off. The znode is then deleted after the reconnect, or
+    /// with the session.
     /// </summary>
     /// <exception cref="NoAuthException">
     /// The ACLs do not allow this client to delete the znode; it stays held until the session ends.
@@ -71,10 +72,11 @@ public class Hold : ILead
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _disposed, 1) != 0) return;
+        using var use = _zab.Hub.Outage.Use();
         _held.Dispose();
         _own.Dispose();
         _measured?.Ended(isLoss: false);
-        await ReleaseAsync().ConfigureAwait(false);
+        await _zab.Hub.Outage.FinishAsync(ReleaseAsync()).ConfigureAwait(false);
         GC.SuppressFinalize(this);
     }
 
@@ -84,6 +86,7 @@ public class Hold : ILead
     /// <summary>Deletes a znode of ours for certain, unless the session does it.</summary>
     internal static async Task DeleteAsync(ZabClient zab, string path)
     {
+        zab = zab.Persistent;
         for (var isSure = true; ; isSure = false)
         {
             try
@@ -130,7 +133,7 @@ public class Hold : ILead
         if (reply is not DataReply there) Lose();
         else if (_disposed == 0 && ReleaseRequest.Is(there.Data)) ClientThreads.Cancel(_asked, _zab.Hub.Time);
     })
-    { IsUnordered = true });
+    { IsUnordered = true, IsPersistent = true });
 
     private void OnEvent(WatchEvent? fired)
     {

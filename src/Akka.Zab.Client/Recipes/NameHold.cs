@@ -24,6 +24,7 @@ public sealed class NameHold : Hold
     /// <summary>Deletes a znode for certain, unless the session does it, or it is another one by now.</summary>
     internal static async Task DeleteOwnAsync(ZabClient zab, string path, long createdZxid)
     {
+        zab = zab.Persistent;
         while (true)
         {
             try
@@ -88,12 +89,19 @@ public sealed class NameHold : Hold
         ZabClient zab, string path, byte[] data, CancellationToken cancellation,
         MissingParents parents = MissingParents.CreateContainers)
     {
+        await zab.WaitForAsync(zab.Hub.Outage.Cleanups, path, cancellation).ConfigureAwait(false);
         // The request is not taken back when the caller stops waiting.
-        var creating = zab.CreateAsync(
+        var creating = zab.Persistent.CreateAsync(
             path, data, new CreateOptions { Mode = CreateMode.Ephemeral, Parents = parents, Protected = true });
         try
         {
-            return (await creating.WaitAsync(cancellation).ConfigureAwait(false)).Stat.CreatedZxid;
+            await zab.WaitForAsync(creating, path, cancellation).ConfigureAwait(false);
+            return (await creating.ConfigureAwait(false)).Stat.CreatedZxid;
+        }
+        catch (SessionExpiredException)
+        {
+            zab.Hub.Outage.Defer(DeleteLaterAsync());
+            throw;
         }
         catch (OperationCanceledException)
         {

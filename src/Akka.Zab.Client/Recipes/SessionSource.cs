@@ -34,6 +34,10 @@ internal sealed class SessionSource
     /// <summary>Returns the current client, for a call that must not be repeated.</summary>
     public ValueTask<ZabClient> GetAsync(CancellationToken cancellationToken) => _clients(cancellationToken);
 
+    /// <summary>Waits for a recipe's first load, which an outage ends like a call.</summary>
+    public Task WaitForLoadAsync(Task loaded, string path, CancellationToken cancellationToken) =>
+        _only?.WaitForAsync(loaded, path, cancellationToken) ?? loaded.WaitAsync(cancellationToken);
+
     /// <summary>Runs a call, and again in the next session if the session ends. Fails if no session can be opened.</summary>
     public Task<T> RunAsync<T>(Func<ZabClient, Task<T>> call, CancellationToken cancellationToken) =>
         RunAsync(call, static _ => false, cancellationToken);
@@ -114,6 +118,7 @@ internal sealed class SessionSource
             try
             {
                 zab = await _clients(cancellationToken).ConfigureAwait(false);
+                zab.Hub.Outage.ExpectSuccessor();
                 return await call(zab).ConfigureAwait(false);
             }
             catch (SessionExpiredException) when (zab is not null)

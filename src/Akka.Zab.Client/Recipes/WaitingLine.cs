@@ -15,7 +15,9 @@ internal sealed record Turn(WaitNode WaitNode, long Zxid, QueueListing? Listing 
 /// <param name="parse">Recognises the nodes among its children; null for <see cref="WaitNode.Parse"/>.</param>
 internal sealed class WaitingLine(ZabClient zab, string path, Func<string, WaitNode?>? parse = null)
 {
-    private readonly ZabClient _zab = zab ?? throw new ArgumentNullException(nameof(zab));
+    // An outage ends joining and reading like the caller's other calls. A node that is queued waits through it.
+    private readonly ZabClient _caller = zab ?? throw new ArgumentNullException(nameof(zab));
+    private readonly ZabClient _zab = zab.Persistent;
     private readonly Func<string, WaitNode?> _parse = parse ?? WaitNode.Parse;
 
     private enum Outcome
@@ -93,11 +95,18 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, WaitN
     public async Task<Turn> JoinAsync(string kind, string tag, byte[] data, CancellationToken cancellation, string? id = null)
     {
         cancellation.ThrowIfCancellationRequested();
+        await _caller.WaitForAsync(_zab.Hub.Outage.Cleanups, path, cancellation).ConfigureAwait(false);
         // Operators want to know who waits there.
         var joining = CreateAsync($"{kind}-{id ?? Guid.NewGuid().ToString("N")}-{tag}", data.Length == 0 ? _zab.Signature : data);
         try
         {
-            return await joining.WaitAsync(cancellation).ConfigureAwait(false);
+            await _caller.WaitForAsync(joining, path, cancellation).ConfigureAwait(false);
+            return await joining.ConfigureAwait(false);
+        }
+        catch (SessionExpiredException)
+        {
+            _zab.Hub.Outage.Defer(LeaveLaterAsync(joining));
+            throw;
         }
         catch (OperationCanceledException)
         {
@@ -111,7 +120,8 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, WaitN
 
     /// <summary>The nodes, in order; none if their parent is missing.</summary>
     public async Task<List<WaitNode>> ReadAsync(CancellationToken cancellation, bool watch = false) =>
-        await _zab.TryReadAsync<ChildrenReply>(new GetChildren(path, watch), cancellation).ConfigureAwait(false) is { } children
+        await _caller.TryReadAsync<ChildrenReply>(new GetChildren(path, watch), cancellation).ConfigureAwait(false)
+            is { } children
             ? Order(children.Names, _parse)
             : [];
 
@@ -137,6 +147,7 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, WaitN
 
     private async Task<(Outcome, QueueListing?)> WaitAsync(QueueCache cache, WaitNode mine, bool hasMarker, int? sortKey, Deadline deadline)
     {
+        using var use = _zab.Hub.Outage.Use();
         cache.Add(mine);
         for (var mustList = false; ;)
         {

@@ -90,6 +90,7 @@ public static class WatchStreams
     internal static async Task<T?> ReadWatchedAsync<T>(
         this ZabClient zab, ReadRequest read, CancellationToken cancellation) where T : Reply
     {
+        zab = zab.Persistent;
         while (true)
         {
             if (await zab.TryReadAsync<T>(read, cancellation).ConfigureAwait(false) is { } there) return there;

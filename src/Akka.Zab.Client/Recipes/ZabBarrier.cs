@@ -34,7 +34,7 @@ public sealed class ZabBarrier(ZabClient zab, string path)
         using var listener = zab.Hub.Listen(_path);
         while (true)
         {
-            var reply = await zab.Unordered.CallAsync(new GetData(_path, Watch: true), cancellation)
+            var reply = await zab.Persistent.CallAsync(new GetData(_path, Watch: true), cancellation)
                 .ConfigureAwait(false);
             if (reply is ErrorReply { Error: ZabError.NoNode }) return;
             if (reply is ErrorReply error) throw error.ToException(_path);

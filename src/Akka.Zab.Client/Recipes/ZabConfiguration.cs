@@ -81,7 +81,7 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
         var configuration = new ZabConfiguration<T>(source, path, json);
         try
         {
-            await configuration._settings.Loaded.WaitAsync(cancellation).ConfigureAwait(false);
+            await source.WaitForLoadAsync(configuration._settings.Loaded, path, cancellation).ConfigureAwait(false);
             return configuration;
         }
         catch

@@ -16,6 +16,7 @@ public sealed class ZabDoubleBarrier
     private readonly int _parties;
     private readonly string _kind;
     private WaitNode? _mine;
+    private IDisposable? _use;
 
     /// <param name="zab">The client.</param>
     /// <param name="path">A znode used only by this computation; use a new one for each run.</param>
@@ -35,7 +36,7 @@ public sealed class ZabDoubleBarrier
         ArgumentOutOfRangeException.ThrowIfLessThan(parties, 1);
         if (name is not null) Paths.CheckName(name);
         _zab = zab;
-        _inside = new WaitingLine(zab, Paths.Check(path) + "/inside", WaitNode.ParseOwn);
+        _inside = new WaitingLine(zab.Persistent, Paths.Check(path) + "/inside", WaitNode.ParseOwn);
         _ready = path + "/ready";
         _parties = parties;
         // What a node is for ends with the first dash.
@@ -60,8 +61,9 @@ public sealed class ZabDoubleBarrier
         if (_mine is not null) throw new InvalidOperationException("This party has entered the barrier already.");
         cancellation.ThrowIfCancellationRequested();
         using var listener = _zab.Hub.Listen(_ready);
+        var entrance = new WaitingLine(_zab, _inside.Path, WaitNode.ParseOwn);
         // Not cancelled: a node that nobody waits for would be counted all the same.
-        var (mine, _, _) = await _inside.JoinAsync(_kind, "", [], default).ConfigureAwait(false);
+        var (mine, _, _) = await entrance.JoinAsync(_kind, "", [], default).ConfigureAwait(false);
         _mine = mine;
         try
         {
@@ -70,7 +72,7 @@ public sealed class ZabDoubleBarrier
                 try
                 {
                     // Who comes last opens the door for all: the others watch that, and not each other.
-                    if (await IsOpenAsync(cancellation).ConfigureAwait(false)) return;
+                    if (await IsOpenAsync(cancellation).ConfigureAwait(false)) break;
                     if (!await TryOpenAsync(cancellation).ConfigureAwait(false))
                         await listener.NextAsync(cancellation).ConfigureAwait(false);
                 }
@@ -90,6 +92,7 @@ public sealed class ZabDoubleBarrier
             _mine = null;
             throw;
         }
+        _use = _zab.Hub.Outage.Use();
     }
 
     /// <summary>Marks this party as done, and waits until all parties are.</summary>
@@ -102,6 +105,7 @@ public sealed class ZabDoubleBarrier
     {
         var mine = _mine ?? throw new InvalidOperationException("This party has not entered the barrier.");
         _mine = null;
+        using var use = _use;
         var leaving = _inside.LeaveAsync(mine);
         leaving.Forget();
         await leaving.WaitAsync(cancellation).ConfigureAwait(false);
@@ -118,7 +122,7 @@ public sealed class ZabDoubleBarrier
 
     private async Task<bool> IsOpenAsync(CancellationToken cancellation)
     {
-        var open = await _zab.Unordered.CallAsync(new Exists(_ready, Watch: true), cancellation).ConfigureAwait(false);
+        var open = await _zab.Persistent.CallAsync(new Exists(_ready, Watch: true), cancellation).ConfigureAwait(false);
         if (open is ErrorReply { Error: not ZabError.NoNode } error) throw error.ToException(_ready);
         return open is StatReply;
     }
@@ -131,7 +135,7 @@ public sealed class ZabDoubleBarrier
         try
         {
             // All in one: so all of them are there at that moment, and their nodes' versions say that they are counted.
-            await _zab.MultiAsync(
+            await _zab.Persistent.MultiAsync(
                 [
                     .. line.Select(node => new SetData(_inside.PathOf(node), [])),
                     new Create(_ready, [], Acl.Open, CreateMode.Persistent),

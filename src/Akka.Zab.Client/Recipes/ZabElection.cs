@@ -68,7 +68,8 @@ public sealed class ZabElection
     public Task<Hold> LeadAsync(CancellationToken cancellation = default) => JoinAsync(static _ => true, cancellation);
 
     internal Task<Hold> JoinAsync(Func<ZabError, bool> shouldRetry, CancellationToken cancellation) =>
-        _source.RunAsync(zab => new ElectionQueue(zab, _path).LeadAsync(_id, cancellation), shouldRetry, cancellation);
+        _source.RunAsync(
+            zab => new ElectionQueue(zab.Persistent, _path).LeadAsync(_id, cancellation), shouldRetry, cancellation);
 
     /// <summary>
     /// Runs <paramref name="work"/> every time this client leads, until cancelled. When leadership is lost, the work is
@@ -80,9 +81,10 @@ public sealed class ZabElection
     /// </param>
     /// <param name="cancellation">Ends the operation.</param>
     /// <remarks>
-    /// Survives a connection loss. An exception from <paramref name="work"/> ends the call and is rethrown, unless it
-    /// is the cancellation caused by losing leadership. With <see cref="ZabSessions"/>, a connection or session error
-    /// that the work throws after leadership is lost does not end the call either.
+    /// Survives a connection loss, and an outage after which the servers still have the session.
+    /// An exception from <paramref name="work"/> ends the call and is rethrown, unless leadership is lost and it is the
+    /// resulting cancellation, a <see cref="SessionExpiredException"/> or, with <see cref="ZabSessions"/>, any
+    /// connection error.
     /// </remarks>
     /// <exception cref="OperationCanceledException">The call was cancelled.</exception>
     /// <exception cref="SessionExpiredException">The session has ended; continue with a new client.</exception>
@@ -94,7 +96,7 @@ public sealed class ZabElection
         Func<Hold, CancellationToken, Task> work, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(work);
-        return StandAgainAsync(LeadAsync, _source.Renews ? WorkAsync : work, cancellation);
+        return StandAgainAsync(LeadAsync, WorkAsync, cancellation);
 
         async Task WorkAsync(Hold lead, CancellationToken stop)
         {
@@ -102,9 +104,11 @@ public sealed class ZabElection
             {
                 await work(lead, stop).ConfigureAwait(false);
             }
-            catch (ZabException e) when (SessionSource.IsTransient(e) && !lead.IsHeld)
+            catch (ZabException e)
+                when (!lead.IsHeld && (_source.Renews ? SessionSource.IsTransient(e) : e is SessionExpiredException))
             {
-                // The work's own calls failed with the session that held the leadership.
+                // The work's own calls failed with the session that held the leadership. If no session is left,
+                // rejoining fails too.
             }
         }
     }
@@ -162,5 +166,6 @@ public sealed class ZabElection
     /// <exception cref="NoAuthException">The ACLs do not allow this client to read the candidates.</exception>
     public IAsyncEnumerable<Candidate?> WatchLeaderAsync(CancellationToken cancellation = default) =>
         _source.WatchDistinctAsync(
-            (zab, token) => new ElectionQueue(zab, _path).WatchLeaderAsync(token), static leader => leader, cancellation);
+            (zab, token) => new ElectionQueue(zab.Persistent, _path).WatchLeaderAsync(token), static leader => leader,
+            cancellation);
 }

@@ -105,9 +105,10 @@ public sealed class ZabGroup(ZabClient zab, string path)
     private async Task<IReadOnlyList<GroupMember>> ReadAsync(
         IReadOnlyList<string> names, bool watch, CancellationToken cancellation, List<long>? versions = null)
     {
+        var reader = watch ? zab.Persistent : zab.Unordered;
         // All at once: they travel together.
         var reading = names.Select(name =>
-            zab.Unordered.CallAsync(new GetData(Paths.Child(_path, name), watch), cancellation)).ToArray();
+            reader.CallAsync(new GetData(Paths.Child(_path, name), watch), cancellation)).ToArray();
         var members = new List<GroupMember>(names.Count);
         for (var i = 0; i < reading.Length; i++)
         {

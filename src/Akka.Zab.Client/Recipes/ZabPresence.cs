@@ -111,8 +111,8 @@ public sealed class ZabPresence : IAsyncDisposable
         if (last.State.IsThere) Publish(new PresenceState(false, null));
         _current.End();
         _stop.Dispose();
-        if (last.Znode is { } znode)
-            await NameHold.DeleteOwnAsync(znode.Client, Path, znode.CreatedZxid).ConfigureAwait(false);
+        if (last.Znode is not var (zab, created, _)) return;
+        await zab.Hub.Outage.FinishAsync(NameHold.DeleteOwnAsync(zab, Path, created)).ConfigureAwait(false);
     }
 
     /// <summary>Creates the znode, and waits until it is gone.</summary>

@@ -22,10 +22,11 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
     private const int MaxPriority = 999;
     private const long MaxWaitMs = 24 * 60 * 60 * 1000;
 
-    private readonly string _items = Paths.Check(path) + "/items";
+    private readonly string _items = Paths.Check(zab, path) + "/items";
     private readonly string _claims = path + "/claims";
     private readonly string _sent = path + "/sent";
-    private readonly ZabMutex _takers = new(zab, path + "/takers");
+    private readonly ZabClient _worker = zab.Persistent;
+    private readonly ZabMutex _takers = new(zab.Persistent, path + "/takers");
     private readonly TimeProvider _time = time ?? TimeProvider.System;
 
     /// <summary>Adds an item exactly once, even across connection losses.</summary>
@@ -93,6 +94,22 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
     /// </exception>
     public async Task<QueueItem> TakeAsync(CancellationToken cancellation = default)
     {
+        using var use = zab.Hub.Outage.Use();
+        var taking = TakeInTurnAsync(cancellation);
+        // A claim in flight cannot be cancelled, but a long outage must not keep a cancelled caller waiting for it.
+        while (await zab.Hub.Outage.RaceAsync(taking).ConfigureAwait(false) is not null)
+        {
+            if (!cancellation.IsCancellationRequested) continue;
+            ReturnAsync().Forget();
+            throw new OperationCanceledException(cancellation);
+        }
+        return await taking.ConfigureAwait(false);
+
+        async Task ReturnAsync() => await (await taking.ConfigureAwait(false)).DisposeAsync().ConfigureAwait(false);
+    }
+
+    private async Task<QueueItem> TakeInTurnAsync(CancellationToken cancellation)
+    {
         // One taker at a time looks, so one is woken when something comes.
         var turn = await _takers.AcquireAsync(cancellation).ConfigureAwait(false);
         try
@@ -108,8 +125,8 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
 
     private async Task<QueueItem> TakeNextAsync(CancellationToken cancellation)
     {
-        await zab.CreatePathAsync(_items, CreateMode.Persistent, cancellation).ConfigureAwait(false);
-        await zab.CreatePathAsync(_claims, CreateMode.Persistent, cancellation).ConfigureAwait(false);
+        await _worker.CreatePathAsync(_items, CreateMode.Persistent, cancellation).ConfigureAwait(false);
+        await _worker.CreatePathAsync(_claims, CreateMode.Persistent, cancellation).ConfigureAwait(false);
         using var items = zab.Hub.Listen(_items);
         using var claims = zab.Hub.Listen(_claims);
         while (true)
@@ -148,14 +165,14 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
             try
             {
                 // Only if it is still there: its taker may have acknowledged it since the list was read.
-                await zab.MultiAsync([
+                await _worker.MultiAsync([
                     new Check(Paths.Child(_items, name)), new Create(claim, [], Acl.Open, CreateMode.Ephemeral)])
                     .ConfigureAwait(false);
                 return await ReadAsync(name, claim).ConfigureAwait(false);
             }
             catch (ZabException e) when (e.Error is ZabError.NoNode or ZabError.NodeExists)
             {
-                var owner = await zab.Unordered.ExistsAsync(claim).ConfigureAwait(false);
+                var owner = await _worker.ExistsAsync(claim).ConfigureAwait(false);
                 return unsure && e.Error == ZabError.NodeExists && owner?.EphemeralOwner == zab.SessionId
                     ? await ReadAsync(name, claim).ConfigureAwait(false)
                     : null;
@@ -163,7 +180,7 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
             catch (ZabException e) when (e.Error == ZabError.ConnectionLoss)
             {
                 unsure = true;
-                await zab.SyncAsync().ConfigureAwait(false);
+                await _worker.SyncAsync().ConfigureAwait(false);
             }
         }
     }
@@ -171,16 +188,16 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
     private async Task<QueueItem> ReadAsync(string name, string claim)
     {
         var item = Paths.Child(_items, name);
-        var data = await zab.Unordered.GetDataAsync(item).ConfigureAwait(false);
-        var stat = await zab.Unordered.ExistsAsync(claim).ConfigureAwait(false)
+        var data = await _worker.GetDataAsync(item).ConfigureAwait(false);
+        var stat = await _worker.ExistsAsync(claim).ConfigureAwait(false)
             ?? throw ZabException.For(ZabError.NoNode, claim);
-        await NameHold.ConfirmAsync(zab, claim, stat.CreatedZxid, CancellationToken.None).ConfigureAwait(false);
+        await NameHold.ConfirmAsync(_worker, claim, stat.CreatedZxid, CancellationToken.None).ConfigureAwait(false);
         return new QueueItem(zab, item, claim, data.Data ?? [], stat.CreatedZxid);
     }
 
     private async Task<HashSet<string>> NamesAsync(string at, CancellationToken cancellation)
     {
-        var reply = await zab.Unordered.CallAsync(new GetChildren(at, Watch: true), cancellation).ConfigureAwait(false);
+        var reply = await _worker.CallAsync(new GetChildren(at, Watch: true), cancellation).ConfigureAwait(false);
         return [.. ZabClient.Expect<ChildrenReply>(reply, at).Names.Where(IsItem)];
     }
 

@@ -86,7 +86,7 @@ public sealed class ZnodeCache : IAsyncDisposable
         var cache = new ZnodeCache(source, path);
         try
         {
-            await cache._states.Loaded.WaitAsync(cancellation).ConfigureAwait(false);
+            await source.WaitForLoadAsync(cache._states.Loaded, path, cancellation).ConfigureAwait(false);
             return cache;
         }
         catch
@@ -148,7 +148,7 @@ public sealed class ZnodeCache : IAsyncDisposable
     {
         // The new session's server may be behind the previous one's.
         if (IsLoaded()) await zab.SyncAsync(_stop.Token).ConfigureAwait(false);
-        using var follower = new SubtreeFollower(zab, path, _states, _stop.Token);
+        using var follower = new SubtreeFollower(zab.Persistent, path, _states, _stop.Token);
         await follower.FollowAsync().ConfigureAwait(false);
         return true;
     }

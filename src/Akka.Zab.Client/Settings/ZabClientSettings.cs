@@ -42,7 +42,8 @@ internal sealed record ZabClientSettings(bool OverTheWire, IReadOnlyList<string>
         {
             Chroot = ReadChroot(reader),
             SessionTimeout = Time("session-timeout", 24 * Hour),
-            ExpireSessionLocally = reader.Flag("expire-session-locally"),
+            ExplicitLocalExpiry =
+                reader.Is("expire-session-locally", "auto") ? null : reader.Flag("expire-session-locally"),
             ConnectTimeout = Time("connect-timeout", 24 * Hour),
             AttemptTimeout = Time("attempt-timeout", Hour),
             RetryPause = Time("retry-pause", Hour),
