@@ -11,7 +11,9 @@ internal static class Wiring
     /// The longest message of an Akka client in bytes. Clients report half of it as the request limit. The minimum leaves room for
     /// the watches that a client sends when it reconnects.
     /// </summary>
-    public static int LongestRequest(ZabSettings settings) => Math.Max(2 * settings.MaxRequestBytes, 512 << 10);
+    public static int LongestRequest(ZabSettings settings) => settings.Sessions.LargeWrites is null
+        ? Math.Max(2 * settings.MaxRequestBytes, 512 << 10)
+        : 2 * settings.Peer.MaxTransactionBytes;
 
     /// <summary>The members in the settings, with their addresses if they have any.</summary>
     public static Member[] Members(ZabSettings settings) => [.. settings.Members.Select(member =>

@@ -74,8 +74,14 @@ internal sealed partial class SessionActor
             : verdict;
     }
 
-    // The client port has already checked the length of the frame.
-    private ErrorReply? CheckSize(Request operation) => _sink.HoldsBack ? null : RequestCheck.Oversized(operation, _settings.MaxRequestBytes);
+    private ErrorReply? CheckSize(Request operation)
+    {
+        // The client port has already checked the length of the frame.
+        if (_sink.HoldsBack) return null;
+        if (_settings.LargeWrites is null) return RequestCheck.Oversized(operation, _settings.MaxRequestBytes);
+        _settings.LargeWrites.Check(operation, _settings.MaxRequestBytes, _sessionId, Context);
+        return null;
+    }
 
     /// <summary>Forwards a request, or returns its reply if the session can answer it itself.</summary>
     private Reply? Dispatch(long requestId, Request operation)

@@ -26,6 +26,7 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
         var min = reader.MillisecondsOrAuto("session-timeout.min", 1, ExpiryQueue.LongestTimeoutMs) ?? 2 * tickMs;
         var max = reader.MillisecondsOrAuto("session-timeout.max", 1, ExpiryQueue.LongestTimeoutMs) ?? 20 * tickMs;
         if (max < min) throw reader.Wrong("session-timeout.max", $"at least session-timeout.min, which is {min}ms");
+        var isLimitSet = !reader.Is("client-port.max-request", "auto");
         return new SessionSettings(serverId, tickMs, min, max)
         {
             LocalSessions = reader.Flag("sessions.local"),
@@ -36,7 +37,10 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
             SuperCertificate = reader.Text("acl.super-certificate"),
             SkipAcl = reader.Flag("acl.skip"),
             DenyOpen = reader.Flag("acl.deny-open"),
-            MaxRequestBytes = (int)reader.Bytes("client-port.max-request", 1 << 10, 256 << 20),
+            MaxRequestBytes = isLimitSet
+                ? (int)reader.Bytes("client-port.max-request", 1 << 10, 256 << 20)
+                : ErrorDetails.DefaultRequestLimit,
+            LargeWrites = isLimitSet ? null : new LargeWriteWarning(),
             MaxOutstandingRequests = reader.Int("max-outstanding-requests", 1, 1_000_000),
         };
     }
@@ -93,6 +97,12 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
 
     /// <summary>The size limit of a request, as ZooKeeper's protocol encodes it.</summary>
     public int MaxRequestBytes { get; init; } = int.MaxValue;
+
+    /// <summary>
+    /// Null if <see cref="MaxRequestBytes"/> applies to all clients. Otherwise it limits only the client port, and
+    /// other clients have the limit of a transaction.
+    /// </summary>
+    public LargeWriteWarning? LargeWrites { get; init; }
 
     /// <summary>Bounds the writes in flight of all Akka clients; null for no bound.</summary>
     public WriteBudget? AkkaWrites { get; init; }

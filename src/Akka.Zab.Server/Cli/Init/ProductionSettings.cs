@@ -55,6 +55,9 @@ internal sealed record ProductionSettings(string Id, string Secret, string Admin
               # Hard limits from "zab quota" refuse writes.
               enforce-quota = on
 
+              # One size limit for all clients, so that none writes far more than ZooKeeper clients can read.
+              client-port.max-request = 1048575b
+
               # There is no plaintext port. Clients need a certificate from the CA; its subject is their id in the ACL scheme x509.
               client-port {
                 enabled = off
