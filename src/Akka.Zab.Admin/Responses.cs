@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Akka.Zab.Admin;
 
-/// <summary>Writes complete responses, with a Content-Length and without a body for HEAD.</summary>
+/// <summary>Writes complete responses, with a Content-Length and without a body for HEAD or 304.</summary>
 internal static class Responses
 {
     public const string Json = "application/json; charset=utf-8";
@@ -25,6 +25,7 @@ internal static class Responses
     public static async Task WriteAsync(this HttpContext http, int status, string contentType, ReadOnlyMemory<byte> body)
     {
         http.Response.StatusCode = status;
+        if (status == StatusCodes.Status304NotModified) return;
         http.Response.ContentType = contentType;
         http.Response.ContentLength = body.Length;
         if (!HttpMethods.IsHead(http.Request.Method)) await http.Response.Body.WriteAsync(body, http.RequestAborted).ConfigureAwait(false);

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Akka.Zab.Admin.Pipeline;
 using Akka.Zab.Admin.Security;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
@@ -18,13 +19,21 @@ internal sealed class ZnodeEndpoints(CallerSessions sessions)
     static readonly TimeSpan _historyTimeout = TimeSpan.FromMinutes(1);
     static readonly JsonWriterOptions _options = new() { Indented = true, Encoder = ZnodeJson.Encoder };
 
-    /// <summary>A response: its status, and a function that writes the properties of its JSON object.</summary>
-    readonly record struct Answer(int Status, Action<Utf8JsonWriter> Write);
+    /// <summary>A response: its status, a function that writes its JSON properties, and its ETag's stat.</summary>
+    readonly record struct Answer(int Status, Action<Utf8JsonWriter> Write, Stat? Stat = null);
 
     /// <summary>Executes a request for the znode at <paramref name="path"/>, until <paramref name="limit"/> is cancelled.</summary>
     delegate Task<Answer> Operation(HttpRequest request, Caller caller, string path, CancellationTokenSource limit);
 
-    public Task GetAsync(HttpContext http) => RunAsync(http, (request, caller, path, limit) =>
+    public Task GetAsync(HttpContext http) => RunAsync(http, async (request, caller, path, limit) =>
+    {
+        var answer = await ReadAsync(request, caller, path, limit).ConfigureAwait(false);
+        return Preconditions.Refusal(request, answer.Stat) is { } status
+            ? Error(status, Preconditions.Failed) with { Stat = answer.Stat }
+            : answer;
+    });
+
+    Task<Answer> ReadAsync(HttpRequest request, Caller caller, string path, CancellationTokenSource limit)
     {
         var query = request.Query.WithoutFalse("acl", "children", "diff", "history", "recursive");
         return PastReads.For(query, path) is { } past ? GetPastAsync(past, caller, limit)
@@ -32,7 +41,7 @@ internal sealed class ZnodeEndpoints(CallerSessions sessions)
             : query.ContainsKey("children")
                 ? GetChildrenAsync(new ZnodeQuery(query, "children", "after", "limit", "since", "wait", "at"), caller, path, limit)
                 : GetDataAsync(new ZnodeQuery(query, "since", "wait", "at"), caller, path, limit);
-    });
+    }
 
     public Task PostAsync(HttpContext http) => RunAsync(http, (request, caller, path, limit) =>
         CreateAsync(request, new ZnodeQuery(request.Query.WithoutFalse("sequential"), "sequential"), caller, path, limit.Token));
@@ -41,7 +50,7 @@ internal sealed class ZnodeEndpoints(CallerSessions sessions)
         SetAsync(request, new ZnodeQuery(request.Query, "version"), caller, path, limit.Token));
 
     public Task DeleteAsync(HttpContext http) => RunAsync(http, (request, caller, path, limit) =>
-        DeleteAsync(new ZnodeQuery(request.Query, "version"), caller, path, limit.Token));
+        DeleteAsync(request, new ZnodeQuery(request.Query, "version"), caller, path, limit.Token));
 
     public static Task MethodNotAllowedAsync(HttpContext http) =>
         WriteAsync(http, Error(StatusCodes.Status405MethodNotAllowed, "A znode takes GET, POST, PUT and DELETE."));
@@ -51,6 +60,7 @@ internal sealed class ZnodeEndpoints(CallerSessions sessions)
 
     static Task WriteAsync(HttpContext http, Answer answer)
     {
+        if (answer.Stat is { } stat) http.Response.Headers.ETag = Preconditions.TagOf(stat);
         var body = new MemoryStream();
         using (var writer = new Utf8JsonWriter(body, _options))
         {
@@ -76,6 +86,10 @@ internal sealed class ZnodeEndpoints(CallerSessions sessions)
         catch (HistoryUnavailableException e)
         {
             return Error(PastReads.StatusOf(e.Reason), e.Message);
+        }
+        catch (NodeExistsException e) when (http.Request.Headers.IfNoneMatch.Contains("*"))
+        {
+            return Error(StatusCodes.Status412PreconditionFailed, e.Message);
         }
         catch (ZabException e)
         {
@@ -127,7 +141,7 @@ internal sealed class ZnodeEndpoints(CallerSessions sessions)
                 ZnodeJson.Write(writer, page.Names);
                 writer.WriteBoolean("more", page.More);
                 ZnodeJson.Add(writer, page.Stat);
-            });
+            }, page.Stat);
         });
     }
 
@@ -140,12 +154,14 @@ internal sealed class ZnodeEndpoints(CallerSessions sessions)
             writer.WriteString("path", path);
             AclJson.Add(writer, reply.Acl);
             writer.WriteNumber("aclVersion", reply.Stat.AclVersion);
-        });
+        }, reply.Stat);
     });
 
     async Task<Answer> CreateAsync(HttpRequest request, ZnodeQuery query, Caller caller, string path, CancellationToken cancellationToken)
     {
         var body = await BodyAsync(request, cancellationToken).ConfigureAwait(false);
+        if (request.Headers.IfMatch.Count > 0)
+            return Error(StatusCodes.Status412PreconditionFailed, "If-Match cannot hold for a new znode. Use PUT.");
         var mode = query.Has("sequential") ? CreateMode.PersistentSequential : CreateMode.Persistent;
         return await sessions.UseAsync(caller, async zab =>
         {
@@ -160,22 +176,51 @@ internal sealed class ZnodeEndpoints(CallerSessions sessions)
         var version = query.Int("version", 0, int.MaxValue, -1);
         if (body.HasData == (body.Acl is not null))
             throw new FormatException("PUT sets either the data or the ACL, because each has its own version. Send exactly one of them.");
-        return await sessions.UseAsync(caller, async zab => Done(
+        return await ChangeAsync(request, caller, path, version, body.Acl is not null, async (zab, expected) => Done(
             StatusCodes.Status200OK, path,
             body.Acl is { } acl
-                ? await zab.SetAclAsync(path, acl, version, cancellationToken).ConfigureAwait(false)
-                : await zab.SetDataAsync(path, body.Data, version, cancellationToken).ConfigureAwait(false))).ConfigureAwait(false);
+                ? await zab.SetAclAsync(path, acl, expected, cancellationToken).ConfigureAwait(false)
+                : await zab.SetDataAsync(path, body.Data, expected, cancellationToken).ConfigureAwait(false)),
+            cancellationToken).ConfigureAwait(false);
     }
 
-    Task<Answer> DeleteAsync(ZnodeQuery query, Caller caller, string path, CancellationToken cancellationToken)
+    Task<Answer> DeleteAsync(
+        HttpRequest request, ZnodeQuery query, Caller caller, string path, CancellationToken cancellationToken)
     {
         var version = query.Int("version", 0, int.MaxValue, -1);
-        return sessions.UseAsync(caller, async zab =>
+        return ChangeAsync(request, caller, path, version, setsAcl: false, async (zab, expected) =>
         {
-            await zab.DeleteAsync(path, version, cancellationToken).ConfigureAwait(false);
+            await zab.DeleteAsync(path, expected, cancellationToken).ConfigureAwait(false);
             return new Answer(StatusCodes.Status200OK, writer => writer.WriteString("path", path));
-        });
+        }, cancellationToken);
     }
+
+    /// <summary>Runs a write if the request's conditions hold, with the version for which they were checked.</summary>
+    Task<Answer> ChangeAsync(
+        HttpRequest request, Caller caller, string path, int version, bool setsAcl,
+        Func<ZabClient, int, Task<Answer>> write, CancellationToken cancellationToken) =>
+        sessions.UseAsync(caller, async zab =>
+        {
+            if (!Preconditions.AreGiven(request)) return await write(zab, version).ConfigureAwait(false);
+            while (true)
+            {
+                // A replica that is behind could still show a znode that has been recreated since.
+                var stat = await zab.Unordered.ExistsAsync(path, ReadConsistency.Linearizable, false, cancellationToken)
+                    .ConfigureAwait(false) ?? throw new NoNodeException(path);
+                var current = setsAcl ? stat.AclVersion : stat.Version;
+                if (Preconditions.Refusal(request, stat, current) is { } status)
+                    return Error(status, Preconditions.Failed);
+                if (version >= 0 && version != current) throw new BadVersionException(path);
+                try
+                {
+                    return await write(zab, current).ConfigureAwait(false);
+                }
+                catch (BadVersionException)
+                {
+                    // Another write came first. A condition such as "*" may still hold.
+                }
+            }
+        });
 
     /// <summary>Returns the <c>since</c> zxid of a long poll and extends the timeout to <c>wait</c>; null for a plain read.</summary>
     static long? Wait(ZnodeQuery query, CancellationTokenSource limit)
@@ -218,13 +263,13 @@ internal sealed class ZnodeEndpoints(CallerSessions sessions)
         writer.WriteString("path", path);
         ZnodeJson.Add(writer, data);
         ZnodeJson.Add(writer, stat);
-    });
+    }, stat);
 
     static Answer Done(int status, string path, Stat stat) => new(status, writer =>
     {
         writer.WriteString("path", path);
         ZnodeJson.Add(writer, stat);
-    });
+    }, stat);
 
     static Answer Error(int status, string message) => new(status, writer => writer.WriteString("error", message));
 

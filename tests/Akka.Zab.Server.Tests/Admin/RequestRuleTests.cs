@@ -43,16 +43,21 @@ public sealed class RequestRuleTests
     }
 
     [Fact]
-    public async Task A_conditional_request_is_refused_and_changes_nothing()
+    public async Task A_request_whose_condition_fails_changes_nothing()
     {
         await using var server = await AdminServer.StartAsync();
         await server.SendAsync("POST /znodes/a", new { text = "old" });
+        const string past = "Sat, 01 Jan 2000 00:00:00 GMT";
         string[] requests = ["PUT /znodes/a", "DELETE /znodes/a", "POST /znodes/a/b", "GET /znodes/a", "GET /commands/srst", "GET /metrics"];
 
-        foreach (var header in new[] { ("If-Match", "\"7\""), ("If-None-Match", "*"), ("If-Unmodified-Since", "Sat, 01 Jan 2000 00:00:00 GMT") })
-            foreach (var request in requests) Assert.Equal((request, 400), (request, (await server.SendAsync(request, new { text = "new" }, header)).Status));
+        foreach (var request in requests) await AssertFailsAsync(request, ("If-Match", "\"7\""));
+        foreach (var header in new[] { ("If-None-Match", "*"), ("If-Unmodified-Since", past) })
+            foreach (var request in requests[..2]) await AssertFailsAsync(request, header);
 
         Assert.Contains("\"old\"", (await server.AskAsync("/znodes/a", ("If-None-Match", "\"cached\""))).Text);
+
+        async Task AssertFailsAsync(string request, (string, string) header) => Assert.Equal(
+            (request, 412), (request, (await server.SendAsync(request, new { text = "new" }, header)).Status));
     }
 
     [Fact]
