@@ -34,6 +34,8 @@ internal sealed class EnsembleSession
         var tls = _connection.Tls(parsed);
         options = (options ?? new() { ConnectTimeout = DefaultTimeout }) with
         {
+            // Commands end during an outage, so that a script learns of it.
+            ExpireSessionLocally = true,
             Tls = tls?.CreateOptions(),
             Sasl = _connection.Sasl(parsed),
             Credentials = _connection.Digest(parsed) is { } login ? [new AddAuth("digest", Encoding.UTF8.GetBytes(login))] : [],
