@@ -18,8 +18,8 @@ public sealed class DevSmokeTests : IDisposable
         string[] servers = [.. Enumerable.Range(clientPort, 3).Select(port => $"127.0.0.1:{port}")];
         using var dev = ZabProcess.CommandFor(
         [
-            "dev", "--data", _folder, "--client-port", $"{clientPort}", "--admin-port", "0",
-            "--remote-port", $"{FreePorts.InARow(3)}",
+            "dev", "--data", _folder, "--client-port", $"{clientPort}", "--http-port", "0",
+            "--akka-port", $"{FreePorts.InARow(3)}",
             // A busy machine must cause neither an election nor an expiry.
             "--set", "akka.zab.sync-limit=60", "--set", "akka.zab.session-timeout.min=40s",
         ]).Start();
