@@ -192,7 +192,7 @@ internal sealed class SettingsReader(Config config, string section)
             _ => value.ToString(),
         };
         text = text.ReplaceLineEndings(" ").Trim();
-        return text.Length == 0 ? "empty" : text.Length > 80 ? text[..80] + "..." : text;
+        return text.Length == 0 ? "empty" : text.Length > 300 ? text[..300] + "..." : text;
     }
 
     private static void RefuseUnknownKeys(Config given, Config reference, string path, ReadOnlySpan<string> open)

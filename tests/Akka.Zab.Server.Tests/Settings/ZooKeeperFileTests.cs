@@ -29,8 +29,9 @@ public sealed class ZooKeeperFileTests : IDisposable
     [Fact]
     public void Without_myid_the_server_id_must_be_set()
     {
-        var file = _files.Write("zoo.cfg", $"dataDir={_files.Folder}\nserver.1=a:2888:3888\nserver.2=b:2888:3888\n");
-        Assert.Contains($"there is no file {_files.Folder}/myid", FolderOfFiles.Refusal(file));
+        var data = Path.Combine(_files.Folder, "a-long-name-that-the-message-must-show-whole");
+        var file = _files.Write("zoo.cfg", $"dataDir={data}\nserver.1=a:2888:3888\nserver.2=b:2888:3888\n");
+        Assert.Contains($"there is no file {data}/myid", FolderOfFiles.Refusal(file));
         Assert.Equal(2, FolderOfFiles.Read(file, "akka.zab.server-id=2").Settings.ServerId);
     }
 
