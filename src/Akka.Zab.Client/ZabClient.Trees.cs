@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Akka.Zab.Client.Recipes;
 
 namespace Akka.Zab.Client;
 
@@ -177,13 +178,32 @@ public sealed partial class ZabClient
             }
             catch (ConnectionLossException)
             {
-                // The next server may be behind the one that took the request.
-                await SyncAsync(cancellation).ConfigureAwait(false);
-                var done = id is { } known
-                    ? await FindAsync(request, known, cancellation).ConfigureAwait(false)
-                    : await JudgeAsync(request, before, cancellation).ConfigureAwait(false);
-                if (done is not null) return done;
+                try
+                {
+                    if (await FindOutcomeAsync(this, cancellation).ConfigureAwait(false) is { } done) return done;
+                }
+                catch (SessionExpiredException) when (create.Mode == CreateMode.EphemeralSequential)
+                {
+                    // The session may be kept through the outage, with a znode whose name the caller does not know.
+                    _hub.Outage.Defer(DeleteLaterAsync());
+                    throw;
+                }
             }
+        }
+
+        async Task<CreatedReply?> FindOutcomeAsync(ZabClient zab, CancellationToken cancellationToken)
+        {
+            // The next server may be behind the one that took the request.
+            await zab.SyncAsync(cancellationToken).ConfigureAwait(false);
+            return id is { } known
+                ? await zab.FindAsync(request, known, cancellationToken).ConfigureAwait(false)
+                : await zab.JudgeAsync(request, before, cancellationToken).ConfigureAwait(false);
+        }
+
+        async Task DeleteLaterAsync()
+        {
+            if (await FindOutcomeAsync(Persistent, CancellationToken.None).ConfigureAwait(false) is { } created)
+                await NameHold.DeleteOwnAsync(this, created.Path, created.Stat.CreatedZxid).ConfigureAwait(false);
         }
     }
 

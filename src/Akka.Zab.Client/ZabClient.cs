@@ -107,6 +107,13 @@ public sealed partial class ZabClient : IAsyncDisposable
             ? step.WaitAsync(cancellationToken)
             : _hub.Outage.WaitAsync(step, path, cancellationToken);
 
+    /// <summary>Waits in the same way for a step that has its own cancellation, and returns its result.</summary>
+    internal async Task<T> WaitForAsync<T>(Task<T> step, string path)
+    {
+        await WaitForAsync(step, path, CancellationToken.None).ConfigureAwait(false);
+        return await step.ConfigureAwait(false);
+    }
+
     private ZabClient View(bool isPersistent) =>
         new(_host, new ClientContext(_options, _calls, _hub, Telemetry), isUnordered: true, isPersistent);
 

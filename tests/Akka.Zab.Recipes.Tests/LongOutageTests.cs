@@ -1,6 +1,9 @@
+using System.Text;
 using System.Threading.Channels;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
+using Akka.Zab.Recipes.Tests.Locking;
+using Akka.Zab.Recipes.Tests.Processes;
 using Akka.Zab.TestKit;
 using Microsoft.Extensions.Time.Testing;
 
@@ -100,27 +103,115 @@ public sealed class LongOutageTests : IAsyncLifetime, IDisposable
         Assert.Equal("/a", (await next).Path);
     }
 
-    [Theory, InlineData("queue"), InlineData("barrier"), InlineData("mutex")]
+    [Theory, InlineData("queue"), InlineData("barrier")]
     public async Task A_wait_for_another_client_continues(string kind)
     {
-        var hold = await new ZabMutex(_other, "/mutex").AcquireAsync(Token);
         await new ZabBarrier(_other, "/barrier").CloseAsync(Token);
-        var line = new WaitingLine(_zab, "/mutex");
-        var waiting = kind switch
-        {
-            "queue" => new ZabQueue(_zab, "/queue").TakeAsync(Token),
-            "barrier" => new ZabBarrier(_zab, "/barrier").WaitAsync(Token),
-            _ => line.WaitAsync(await line.JoinAsync(LockRules.Exclusive, "", [], Token), new Deadline(Token)),
-        };
+        var waiting = kind == "queue"
+            ? new ZabQueue(_zab, "/queue").TakeAsync(Token)
+            : new ZabBarrier(_zab, "/barrier").WaitAsync(Token);
 
         await OutageAsync();
         await RecoverAsync();
         Assert.False(waiting.IsCompleted);
-        await hold.DisposeAsync();
         await new ZabBarrier(_other, "/barrier").OpenAsync(Token);
         await new ZabQueue(_other, "/queue").EnqueueAsync([1]);
 
         await waiting;
+    }
+
+    [Theory, InlineData("mutex"), InlineData("read"), InlineData("semaphore")]
+    public async Task A_queued_attempt_to_lock_ends_like_a_call_and_leaves_no_node(string recipe)
+    {
+        await using var cache = await ZnodeCache.StartAsync(_zab, "/a", Token);
+        await LockRecipes.AcquireAsync(_other, LockRecipes.BlockerOf(recipe), "/l", Token);
+        var waiting = LockRecipes.AcquireAsync(_zab, recipe, "/l", Token);
+        await UntilChildrenAsync(LockRecipes.NodesOf(recipe, "/l"), 2);
+        await _zab.SyncAsync();
+
+        await OutageAsync(() => waiting);
+        await RecoverAsync();
+
+        await UntilChildrenAsync(LockRecipes.NodesOf(recipe, "/l"), 1);
+    }
+
+    [Fact]
+    public async Task An_update_of_a_presence_ends_and_the_next_one_works()
+    {
+        var presence = new ZabPresence(_ => ValueTask.FromResult(_zab), "/a", [1]);
+        await using var cache = await ZnodeCache.StartAsync(_zab, "/a", Token);
+        await presence.WhenThereAsync(Token);
+
+        await OutageAsync(() => presence.SetDataAsync([2]));
+        await RecoverAsync();
+        await presence.SetDataAsync([3], Token);
+
+        Assert.Equal([3], (await _zab.GetDataAsync("/a")).Data!);
+    }
+
+    [Fact]
+    public async Task A_registration_that_is_still_listed_still_reports_its_health()
+    {
+        var (isHealthy, checks) = (true, new FakeTimeProvider());
+        var registration = await new ZabServiceRegistry(_zab, "/services", checks).RegisterAsync(
+            "orders", new("one", new Uri("http://h:80")), _ => Task.FromResult(isHealthy), TimeSpan.FromSeconds(1));
+
+        await OutageAsync();
+        await RecoverAsync();
+        isHealthy = false;
+        checks.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.True(registration.Lost.IsCancellationRequested);
+        await _other.WatchDataAsync("/services/orders/one", Token).FirstAsync(static znode => znode.Stat?.Version == 1);
+    }
+
+    [Theory, InlineData("/protected"), InlineData("/queue/sent")]
+    public async Task An_ephemeral_znode_whose_reply_was_lost_before_the_outage_is_deleted(string parent)
+    {
+        await using var proxy = FaultyProxy.Start(_ensemble.ConnectionString);
+        await using var zab = _zab = await ZabClient.ConnectAsync(
+            $"127.0.0.1:{proxy.Port}", Options with { MaxRetryPause = TimeSpan.FromMilliseconds(200) });
+        await _other.CreatePathAsync(parent);
+        await _other.CreatePathAsync("/queue/items");
+        await using var cache = await ZnodeCache.StartAsync(zab, "/a", Token);
+        var lost = proxy.LoseReply(reply =>
+        {
+            if (reply.AsSpan().IndexOf(Encoding.UTF8.GetBytes(parent)) < 0) return false;
+            proxy.Become(Fault.Reset);
+            return true;
+        });
+        var call = parent == "/protected"
+            ? zab.CreateAsync("/protected/n-", [], new CreateOptions
+            {
+                Mode = CreateMode.EphemeralSequential,
+                Protected = true,
+            })
+            : new ZabQueue(zab, "/queue").EnqueueAsync([]);
+        await lost.WaitAsync(Token);
+        await UntilChildrenAsync(parent, 1);
+
+        await OutageAsync(() => call);
+        proxy.Become(Fault.None);
+        await RecoverAsync();
+
+        await UntilChildrenAsync(parent, 0);
+    }
+
+    [Fact]
+    public async Task A_join_that_was_cancelled_while_disconnected_can_be_repeated()
+    {
+        var group = new ZabGroup(_zab, "/group");
+        await group.JoinAsync("other");
+        _ensemble.Partition(_zab);
+        using var giveUp = new CancellationTokenSource();
+        var first = group.JoinAsync("one", cancellation: giveUp.Token);
+        await giveUp.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
+
+        var second = group.JoinAsync("one", cancellation: Token);
+        await RecoverAsync();
+
+        Assert.True((await second).IsHeld);
     }
 
     [Fact]
@@ -190,10 +281,13 @@ public sealed class LongOutageTests : IAsyncLifetime, IDisposable
         Assert.Equal(ConnectionState.Expired, _zab.State);
     }
 
-    private async Task OutageAsync()
+    private async Task UntilChildrenAsync(string path, int count) =>
+        await _other.WatchChildrenAsync(path, Token).FirstAsync(children => (children?.Names.Count ?? 0) == count);
+
+    private async Task OutageAsync(Func<Task>? start = null)
     {
         _ensemble.Partition(_zab);
-        var call = _zab.SyncAsync();
+        var call = start?.Invoke() ?? _zab.SyncAsync();
         await AdvanceAsync(SessionTimeout, () => call.IsCompleted);
         await Assert.ThrowsAsync<SessionExpiredException>(() => call);
     }

@@ -72,7 +72,7 @@ public sealed class NameHold : Hold
         }
         catch (Exception e) when (e is ZabException or OperationCanceledException)
         {
-            DeleteOwnAsync(zab, path, createdZxid).Forget();
+            zab.Hub.Outage.Defer(DeleteOwnAsync(zab, path, createdZxid));
             throw;
         }
     }
@@ -98,14 +98,9 @@ public sealed class NameHold : Hold
             await zab.WaitForAsync(creating, path, cancellation).ConfigureAwait(false);
             return (await creating.ConfigureAwait(false)).Stat.CreatedZxid;
         }
-        catch (SessionExpiredException)
+        catch (Exception e) when (e is SessionExpiredException or OperationCanceledException)
         {
             zab.Hub.Outage.Defer(DeleteLaterAsync());
-            throw;
-        }
-        catch (OperationCanceledException)
-        {
-            DeleteLaterAsync().Forget();
             throw;
         }
 

@@ -14,11 +14,9 @@ internal sealed class PermitSet(ZabClient zab, string path, int permits, Func<st
 
     /// <summary>Reads the permits. The oldest one that states their number decides it, so that a newcomer cannot fail others.</summary>
     /// <exception cref="InvalidOperationException">The holders use another number of permits.</exception>
-    public async Task<List<WaitNode>> ReadAsync(CancellationToken cancellationToken) =>
-        Checked(await Nodes.ReadAsync(cancellationToken).ConfigureAwait(false));
-
-    private List<WaitNode> Checked(List<WaitNode> nodes)
+    public async Task<List<WaitNode>> ReadAsync(CancellationToken cancellationToken, bool watch = false)
     {
+        var nodes = await Nodes.ReadAsync(cancellationToken, watch).ConfigureAwait(false);
         var stated = nodes.Select(NodeTags.PermitsOf).FirstOrDefault(static count => count is not null) ?? permits;
         return stated == permits
             ? nodes
@@ -51,16 +49,16 @@ internal sealed class PermitSet(ZabClient zab, string path, int permits, Func<st
     {
         // The parent is often deleted between two holders. Its first child has none before it, so no listing is needed.
         if (!wait && permit.Sequence == 0) return true;
-        var queued = wait ? new WaitingLine(zab.Persistent, path, parse) : Nodes;
         using var listener = zab.Hub.Listen(path);
         while (true)
         {
             var isLast = !wait || deadline.IsExpired;
-            var nodes = Checked(await queued.ReadAsync(deadline.Token, watch: !isLast).ConfigureAwait(false));
+            var nodes = await ReadAsync(deadline.Token, watch: !isLast).ConfigureAwait(false);
             if (!nodes.Contains(permit)) throw Nodes.Deleted(permit);
             if (nodes.Count <= permits) return true;
             if (isLast) return false;
-            if (!await deadline.WithinAsync(listener.NextAsync(deadline.WaitToken).AsTask()).ConfigureAwait(false))
+            var changed = deadline.WithinAsync(listener.NextAsync(deadline.WaitToken).AsTask());
+            if (!await zab.WaitForAsync(changed, path).ConfigureAwait(false))
                 await zab.SyncAsync(deadline.Token).ConfigureAwait(false);
         }
     }

@@ -34,6 +34,9 @@ internal sealed class SessionSource
     /// <summary>Returns the current client, for a call that must not be repeated.</summary>
     public ValueTask<ZabClient> GetAsync(CancellationToken cancellationToken) => _clients(cancellationToken);
 
+    /// <summary>Keeps a single client's session through outages, until the result is disposed.</summary>
+    public IDisposable? Use() => _only?.Hub.Outage.Use();
+
     /// <summary>Waits for a recipe's first load, which an outage ends like a call.</summary>
     public Task WaitForLoadAsync(Task loaded, string path, CancellationToken cancellationToken) =>
         _only?.WaitForAsync(loaded, path, cancellationToken) ?? loaded.WaitAsync(cancellationToken);

@@ -15,7 +15,7 @@ internal sealed record Turn(WaitNode WaitNode, long Zxid, QueueListing? Listing 
 /// <param name="parse">Recognises the nodes among its children; null for <see cref="WaitNode.Parse"/>.</param>
 internal sealed class WaitingLine(ZabClient zab, string path, Func<string, WaitNode?>? parse = null)
 {
-    // An outage ends joining and reading like the caller's other calls. A node that is queued waits through it.
+    // An outage ends a wait like the caller's other calls. Creating and deleting a node must not stop halfway.
     private readonly ZabClient _caller = zab ?? throw new ArgumentNullException(nameof(zab));
     private readonly ZabClient _zab = zab.Persistent;
     private readonly Func<string, WaitNode?> _parse = parse ?? WaitNode.Parse;
@@ -134,20 +134,20 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, WaitN
         {
             using var listener = _zab.Hub.Listen(at);
             // Exists would leave a watch on a missing znode forever.
-            if (await _zab.TryReadAsync<DataReply>(new GetData(at, Watch: true), deadline.Token).ConfigureAwait(false) is null)
+            var read = new GetData(at, Watch: true);
+            if (await _caller.TryReadAsync<DataReply>(read, deadline.Token).ConfigureAwait(false) is null)
                 return NodeChange.AlreadyGone;
             var next = listener.NextAsync(deadline.WaitToken).AsTask();
-            if (await deadline.WithinAsync(next).ConfigureAwait(false))
+            if (await _caller.WaitForAsync(deadline.WithinAsync(next), path).ConfigureAwait(false))
                 return await next.ConfigureAwait(false) is { Type: WatchEventType.NodeDeleted } ? NodeChange.Deleted : NodeChange.Other;
         }
         // The absence of an event proves nothing: the server may be unreachable, or cut off from its leader.
-        await _zab.SyncAsync(deadline.Token).ConfigureAwait(false);
+        await _caller.SyncAsync(deadline.Token).ConfigureAwait(false);
         return await ExistsAsync(node, deadline.Token).ConfigureAwait(false) ? NodeChange.None : NodeChange.AlreadyGone;
     }
 
     private async Task<(Outcome, QueueListing?)> WaitAsync(QueueCache cache, WaitNode mine, bool hasMarker, int? sortKey, Deadline deadline)
     {
-        using var use = _zab.Hub.Outage.Use();
         cache.Add(mine);
         for (var mustList = false; ;)
         {
@@ -155,7 +155,7 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, WaitN
             QueueListing? listing = null;
             if (mustList || !cache.TryFindBlocker(mine, out var blocker))
             {
-                listing = await cache.ListAsync(deadline.Token).ConfigureAwait(false);
+                listing = await _caller.WaitForAsync(cache.ListAsync(deadline.Token), path).ConfigureAwait(false);
                 if (!listing.Has(mine)) throw Deleted(mine);
                 blocker = LockRules.SharedOrExclusive(listing.Line, mine);
                 if (blocker is not null && wasExpired) return (Outcome.TimedOut, null);
@@ -164,7 +164,7 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, WaitN
             if (blocker is null)
             {
                 if (listing is null && !await ExistsAsync(mine, deadline.Token).ConfigureAwait(false)) throw Deleted(mine);
-                await Hold.EnsureAliveAsync(_zab, deadline.Token).ConfigureAwait(false);
+                await Hold.EnsureAliveAsync(_caller, deadline.Token).ConfigureAwait(false);
                 return (Outcome.Turn, listing);
             }
             var wasListed = listing is not null;
@@ -175,7 +175,7 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, WaitN
             if (change != NodeChange.Other) cache.Remove(blocker);
             // One stale node in the cache suggests more, and finding them one by one would delay the hand-off.
             mustList = change == NodeChange.AlreadyGone && !wasListed
-                && !await cache.TryPruneAsync(mine, deadline.Token).ConfigureAwait(false);
+                && !await _caller.WaitForAsync(cache.TryPruneAsync(mine, deadline.Token), path).ConfigureAwait(false);
         }
     }
 
@@ -185,7 +185,7 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, WaitN
 
     /// <summary>True if the node exists.</summary>
     public async Task<bool> ExistsAsync(WaitNode node, CancellationToken cancellation) =>
-        await _zab.TryReadAsync<StatReply>(new Exists(PathOf(node)), cancellation).ConfigureAwait(false) is not null;
+        await _caller.TryReadAsync<StatReply>(new Exists(PathOf(node)), cancellation).ConfigureAwait(false) is not null;
 
     private async Task<Turn> CreateAsync(string stem, byte[] data)
     {

@@ -96,7 +96,13 @@ public sealed class ZabElection
         Func<Hold, CancellationToken, Task> work, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(work);
-        return StandAgainAsync(LeadAsync, WorkAsync, cancellation);
+        return RunAsync();
+
+        async Task RunAsync()
+        {
+            using var use = _source.Use();
+            await StandAgainAsync(LeadAsync, WorkAsync, cancellation).ConfigureAwait(false);
+        }
 
         async Task WorkAsync(Hold lead, CancellationToken stop)
         {

@@ -206,7 +206,8 @@ public sealed class ZabPresence : IAsyncDisposable
                 .ConfigureAwait(false);
             return true;
         }
-        catch (Exception e) when (e is NoNodeException or SessionExpiredException)
+        catch (ZabException e)
+            when (e is NoNodeException || (e is SessionExpiredException && !ZabSessions.IsAlive(znode.Client)))
         {
             await there.Next.ConfigureAwait(false);
             return false;

@@ -74,9 +74,18 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
             }
             catch (ZabException e) when (e.Error == ZabError.ConnectionLoss)
             {
-                await zab.SyncAsync(cancellation).ConfigureAwait(false);
-                if (await zab.Unordered.ExistsAsync(receipt, false, cancellation)
-                    .ConfigureAwait(false) is not null) break;
+                try
+                {
+                    await zab.SyncAsync(cancellation).ConfigureAwait(false);
+                    if (await zab.Unordered.ExistsAsync(receipt, false, cancellation)
+                        .ConfigureAwait(false) is not null) break;
+                }
+                catch (SessionExpiredException)
+                {
+                    // The session may be kept through the outage.
+                    Hold.DeleteAsync(zab, receipt).Forget();
+                    throw;
+                }
             }
         }
         Hold.DeleteAsync(zab, receipt).Forget();

@@ -50,7 +50,7 @@ public sealed class ZabServiceRegistry(ZabClient zab, string path, TimeProvider?
         var membership = await group.JoinAsync(instance.Id, Write(instance), cancellation).ConfigureAwait(false);
         return new ServiceRegistration(
             (data, cancelled) => group.UpdateAsync(membership, data, cancelled), membership, membership.Lost, instance,
-            health, interval ?? TimeSpan.FromSeconds(5), _time);
+            health, interval ?? TimeSpan.FromSeconds(5), _time, zab.Hub.Ended.Task);
     }
 
     /// <summary>The instances of a service, in ordinal order of their ids.</summary>
@@ -130,7 +130,8 @@ public sealed class ServiceRegistration : IAsyncDisposable
 {
     private readonly Func<byte[], CancellationToken, Task> _say;
     private readonly IAsyncDisposable _listed;
-    private readonly CancellationTokenSource _stop;
+    private readonly CancellationTokenSource _stop = new();
+    private readonly Task? _ended;
     private readonly SemaphoreSlim _one = new(1);
     private readonly bool _isChecked;
     private readonly Task _checking;
@@ -139,25 +140,30 @@ public sealed class ServiceRegistration : IAsyncDisposable
 
     /// <param name="say">Changes the data that the list has of it.</param>
     /// <param name="listed">Disposed of, it is off the list.</param>
-    /// <param name="lost">Cancelled when it is off the list for good.</param>
+    /// <param name="lost">Cancelled when it may be off the list.</param>
     /// <param name="instance">What the list has of it.</param>
     /// <param name="health">Asked again and again whether it can serve; null if it always can.</param>
     /// <param name="interval">How often it is asked.</param>
     /// <param name="time">The clock.</param>
+    /// <param name="ended">Ends the health checks. A lost registration may still be listed, so it needs them.</param>
     internal ServiceRegistration(
         Func<byte[], CancellationToken, Task> say, IAsyncDisposable listed, CancellationToken lost,
-        ServiceInstance instance, Func<CancellationToken, Task<bool>>? health, TimeSpan interval, TimeProvider time)
+        ServiceInstance instance, Func<CancellationToken, Task<bool>>? health, TimeSpan interval, TimeProvider time,
+        Task? ended = null)
     {
         _say = say;
         _listed = listed;
         Lost = lost;
         _said = instance;
-        _stop = CancellationTokenSource.CreateLinkedTokenSource(lost);
+        _ended = ended;
         _isChecked = health is not null;
         _checking = health is null ? Task.CompletedTask : CheckAsync(health, interval, time);
     }
 
-    /// <summary>Cancelled when the registration is lost because its session has ended.</summary>
+    /// <summary>
+    /// Cancelled like <see cref="Hold.Lost"/>. If the session survives, the instance stays listed and its health is
+    /// checked until you dispose it.
+    /// </summary>
     public CancellationToken Lost { get; }
 
     /// <summary>Updates the registered instance.</summary>
@@ -214,13 +220,17 @@ public sealed class ServiceRegistration : IAsyncDisposable
         using var timer = new PeriodicTimer(interval, time);
         try
         {
-            while (await timer.WaitForNextTickAsync(_stop.Token).ConfigureAwait(false))
+            while (await timer.WaitForNextTickAsync(_stop.Token).ConfigureAwait(false) && _ended?.IsCompleted != true)
             {
                 var healthy = await ZabServiceRegistry.IsHealthyAsync(health, _stop.Token).ConfigureAwait(false);
                 if (healthy == _said.Healthy) continue;
                 try
                 {
                     await SayAsync(said => said with { Healthy = healthy }, _stop.Token).ConfigureAwait(false);
+                }
+                catch (NoNodeException) when (Lost.IsCancellationRequested)
+                {
+                    return;
                 }
                 catch (ZabException)
                 {

@@ -26,6 +26,8 @@ internal static class Contender
             ConnectTimeout = TimeSpan.FromSeconds(10),
             AttemptTimeout = TimeSpan.FromMilliseconds(500),
         };
+        // The tests wait for every attempt to end during an outage, which an election outlasts by default.
+        if (arguments[0] == "election") options = options with { ExpireSessionLocally = true };
         new Thread(static () =>
         {
             while (Console.ReadLine() is not null) Interlocked.Increment(ref _starvations);
