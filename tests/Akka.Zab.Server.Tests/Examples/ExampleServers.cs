@@ -16,6 +16,9 @@ internal sealed partial class ExampleServers : IAsyncDisposable
     /// <summary>The servers' environment variables.</summary>
     public Dictionary<string, string> Environment { get; } = [];
 
+    /// <summary>The folder of the example files. A release needs its own, because it refuses later keys.</summary>
+    public string Examples { get; init; } = Repository.Hocon;
+
     /// <summary>The folder that stands in for a pod's mounted secret.</summary>
     public string SecretsFolder => _folder;
 
@@ -76,7 +79,7 @@ internal sealed partial class ExampleServers : IAsyncDisposable
     /// <summary>Returns an example file, adapted to this server and machine.</summary>
     public string Read(string example, int server)
     {
-        var text = File.ReadAllText(Path.Combine(Repository.Hocon, example));
+        var text = File.ReadAllText(Path.Combine(Examples, example));
         if (example.EndsWith(".yaml", StringComparison.Ordinal)) text = ReadPod(text, server);
         text = OthersPort().Replace(text, place =>
         {
@@ -98,7 +101,7 @@ internal sealed partial class ExampleServers : IAsyncDisposable
     {
         var folder = Directory.CreateDirectory(Path.Combine(_folder, $"{server}")).FullName;
         // Some examples include others from the same folder.
-        foreach (var file in Directory.GetFiles(Repository.Hocon, "*.conf"))
+        foreach (var file in Directory.GetFiles(Examples, "*.conf"))
             File.WriteAllText(Path.Combine(folder, Path.GetFileName(file)), Read(Path.GetFileName(file), server));
         var given = Path.Combine(folder, Path.ChangeExtension(example, ".conf"));
         if (!File.Exists(given)) File.WriteAllText(given, Read(example, server));

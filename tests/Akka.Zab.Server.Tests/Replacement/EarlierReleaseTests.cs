@@ -6,18 +6,27 @@ namespace Akka.Zab.Server.Tests.Replacement;
 
 /// <summary>A rolling upgrade from 0.2, which holds no connections. A variable names its <c>zab.dll</c>.</summary>
 [Trait("Tier", "System")]
-public class EarlierReleaseTests
+public sealed class EarlierReleaseTests : IDisposable
 {
     const string Variable = "ZAB_EARLIER_PROGRAM";
     const string Example = "three-servers.conf";
 
     static readonly string? _earlier = Environment.GetEnvironmentVariable(Variable);
 
+    readonly string _folder = Directory.CreateTempSubdirectory("zab-release-").FullName;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
     [OptInFact(Variable)]
     public async Task Connections_are_held_only_once_the_leader_is_upgraded_and_no_write_is_lost()
     {
         int[] ids = [1, 2, 3];
-        await using var servers = new ExampleServers { Environment = { ["ZAB_SECRET"] = "a secret of the ensemble" } };
+        await ReleasedProgram.CheckOutAsync("2e507a0", _folder);
+        await using var servers = new ExampleServers
+        {
+            Examples = Path.Combine(_folder, "hocon"),
+            Environment = { ["ZAB_SECRET"] = "a secret of the ensemble" },
+        };
         foreach (var id in ids) servers.StartBuild(Example, id, _earlier!);
         await using var writer = new SteadyWriter(await servers.ConnectAsync(new() { SessionTimeout = TimeSpan.FromSeconds(40) }), "w");
         var leader = await LeaderAsync();

@@ -119,7 +119,7 @@ internal sealed class NextVersion : IDisposable
                 .. references.Select(file => $"-reference:\"{file}\""),
                 .. Directory.GetFiles(sources, "*.cs", SearchOption.AllDirectories).Select(file => $"\"{file}\""),
             ]);
-        await new Command(Command.DotNetHost, Compiler(), "-noconfig", $"@{arguments}").OutputAsync();
+        await new Command(Command.DotNetHost, Compiler(), "-noconfig", "-shared", $"@{arguments}").OutputAsync();
     }
 
     /// <summary>Finds the C# compiler of the newest SDK next to the runtime.</summary>

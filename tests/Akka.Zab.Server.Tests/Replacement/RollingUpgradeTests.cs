@@ -20,7 +20,11 @@ public sealed class RollingUpgradeTests : IDisposable
     {
         int[] ids = [1, 2, 3];
         var released = await ReleasedProgram.BuildAsync("f43046f", _folder);
-        await using var servers = new ExampleServers { Environment = { ["ZAB_SECRET"] = "a secret of the ensemble" } };
+        await using var servers = new ExampleServers
+        {
+            Examples = Path.Combine(_folder, "hocon"),
+            Environment = { ["ZAB_SECRET"] = "a secret of the ensemble" },
+        };
         foreach (var id in ids) servers.StartBuild(Example, id, released);
         foreach (var id in ids) Assert.Contains("0.0.0-released", await ReportAsync(id));
         var options = new ZabClientOptions { SessionTimeout = TimeSpan.FromSeconds(40) };
