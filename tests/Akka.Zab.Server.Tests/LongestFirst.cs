@@ -8,7 +8,7 @@ namespace Akka.Zab.Server.Tests;
 internal sealed class LongestFirst : ITestCollectionOrderer
 {
     static readonly string[] _longest =
-        ["builds", ".ClusterMembership.", "UnderKills", ".Replacement.", ".BackToBack.", ".Compatibility.", "Ensemble"];
+        ["builds", ".Replacement.", ".ClusterMembership.", "UnderKills", ".BackToBack.", ".Compatibility.", "Ensemble"];
 
     public IEnumerable<ITestCollection> OrderTestCollections(IEnumerable<ITestCollection> testCollections) =>
         testCollections
