@@ -46,6 +46,7 @@ public sealed class MemberTests : IDisposable
 
     /// <summary>The metrics sample of src/docs/develop/embedding.md.</summary>
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_members_metrics_go_to_the_collector_of_its_application()
     {
         using var collector = new MetricsCollector();

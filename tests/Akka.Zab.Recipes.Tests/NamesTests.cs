@@ -90,6 +90,7 @@ public class NamesTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeS
     }
 
     [Theory, MemberData(nameof(OverTheWire))]
+    [Trait("Tier", "System")]
     public async Task Connections_that_break_cost_numbers_but_no_name_is_left_behind(Via via)
     {
         await RootAsync(via);

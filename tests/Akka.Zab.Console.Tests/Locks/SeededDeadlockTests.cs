@@ -3,6 +3,7 @@ using Akka.Zab.Pages.Locks;
 namespace Akka.Zab.Pages.Tests.Locks;
 
 /// <summary>Compares the deadlock finder, which reads znodes, with a brute-force model that knows only who requested what.</summary>
+[Trait("Tier", "System")]
 public sealed class SeededDeadlockTests
 {
     [Fact]

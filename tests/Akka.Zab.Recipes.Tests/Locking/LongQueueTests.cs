@@ -17,6 +17,7 @@ public class LongQueueTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, T
     [Theory]
     [InlineData("mutex", 1), InlineData("mutex", 3), InlineData("read", 1), InlineData("upgradeable", 1)]
     [InlineData("election", 1), InlineData("semaphore", 1)]
+    [Trait("Tier", "System")]
     public async Task Each_waiter_costs_the_same_however_many_there_are(string recipe, int clients)
     {
         var direct = await Client(Via.Wire);

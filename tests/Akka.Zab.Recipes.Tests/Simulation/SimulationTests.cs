@@ -18,7 +18,16 @@ public class SimulationTests
 
     public static TheoryData<string> Scenarios => [.. Simulations.All.Keys];
 
+    [Fact]
+    public async Task The_first_seed_of_every_scenario_runs_clean()
+    {
+        var (exitCode, output) = await RunAsync(string.Join(',', Simulations.All.Keys), First, 1, Seconds);
+        Assert.True(exitCode == 0, output);
+        Assert.Equal(Simulations.All.Count, output.Split(": ok").Length - 1);
+    }
+
     [Theory, MemberData(nameof(Scenarios))]
+    [Trait("Tier", "System")]
     public async Task Nothing_is_broken_lost_or_left_behind_whatever_goes_wrong(string scenario)
     {
         var (exitCode, output) = await RunAsync(scenario, First, Seeds, Seconds);
@@ -26,6 +35,7 @@ public class SimulationTests
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_seed_is_a_run()
     {
         var (_, once) = await RunAsync("mutex", First, 3, 10);

@@ -33,7 +33,7 @@ internal static class Simulations
         return (line, [.. stage.World.LastSteps, stage.World.Failure?.ToString() ?? ""], stage.World.Failure is null);
     }
 
-    /// <summary>The program: <c>simulate SCENARIO FIRST COUNT SECONDS [trace]</c>.</summary>
+    /// <summary>The program: <c>simulate SCENARIO,... FIRST COUNT SECONDS [trace]</c>.</summary>
     public static int RunSeeds(string[] arguments)
     {
         ThreadPool.GetMaxThreads(out var threads, out _);
@@ -48,9 +48,10 @@ internal static class Simulations
         var count = int.Parse(arguments[2], CultureInfo.InvariantCulture);
         var seconds = int.Parse(arguments[3], CultureInfo.InvariantCulture);
         var failed = 0;
-        for (var seed = first; seed < first + count; seed++)
+        var runs = arguments[0].Split(',').SelectMany(_ => Enumerable.Range(first, count), ValueTuple.Create);
+        foreach (var (scenario, seed) in runs)
         {
-            var (line, steps, ok) = Run(arguments[0], seed, seconds);
+            var (line, steps, ok) = Run(scenario, seed, seconds);
             Console.WriteLine(line);
             if (ok && arguments.Length < 5) continue;
             if (!ok) failed++;

@@ -27,6 +27,7 @@ public sealed class InspectionTests(InProcessServer server) : IClassFixture<InPr
     [InlineData("2e507a0-single.tar.br")]
     [InlineData("f43046f-ensemble.tar.br")]
     [InlineData("f43046f-single.tar.br")]
+    [Trait("Tier", "System")]
     public async Task Data_of_a_release_is_read_whole_and_stays_unchanged(string archive)
     {
         var expected = await ReleasedData.UnpackAsync(archive, _folder);

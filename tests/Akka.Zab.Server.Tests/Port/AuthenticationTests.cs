@@ -11,6 +11,7 @@ using Akka.Zab.Remoting;
 namespace Akka.Zab.Server.Tests.Port;
 
 /// <summary>A peer's address is trusted only after its connection has authenticated it.</summary>
+[Trait("Tier", "System")]
 public sealed class AuthenticationTests : IAsyncLifetime
 {
     const string AkkasTransport = """akka.remote.dot-netty.tcp.transport-class = "Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote" """;

@@ -39,6 +39,7 @@ public class EnsembleTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
+    [Trait("Tier", "System")]
     public void Whatever_crashes_is_cut_off_and_gets_lost_no_delivered_write_is_ever_undone(int seed)
     {
         // Every other run keeps so little in memory that learners need the journal, and every fourth so little in the
@@ -119,6 +120,7 @@ public class EnsembleTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
+    [Trait("Tier", "System")]
     public void A_snapshot_whose_link_breaks_resumes_where_it_stopped(int seed)
     {
         var settings = Forgetful with { SnapshotChunksInFlight = 2 };

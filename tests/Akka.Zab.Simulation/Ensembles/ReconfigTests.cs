@@ -47,6 +47,7 @@ public class ReconfigTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
+    [Trait("Tier", "System")]
     public void All_three_servers_are_replaced_under_load_and_nothing_is_lost(int seed)
     {
         using var ensemble = Serving(seed);
@@ -200,6 +201,7 @@ public class ReconfigTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
+    [Trait("Tier", "System")]
     public void Whatever_crashes_and_is_cut_off_while_the_ensemble_changes_no_delivered_write_is_ever_undone(int seed)
     {
         var settings = new WorldOptions().Peers;

@@ -4,6 +4,7 @@ using Xunit.Abstractions;
 
 namespace Akka.Zab.Simulation.Mutations;
 
+[Trait("Tier", "System")]
 public class MutationTests(ITestOutputHelper output)
 {
     /// <summary>

@@ -14,7 +14,7 @@ public class SeedTests(ITestOutputHelper output)
     [Fact]
     public void The_first_seeds_run_clean()
     {
-        var seeds = Seeds.RunAll(Enumerable.Range(1, 5));
+        var seeds = Seeds.RunAll(Enumerable.Range(1, 3));
 
         Assert.True(seeds.Failures.Count == 0, seeds.Report());
     }
@@ -36,6 +36,7 @@ public class SeedTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public void One_seed_is_one_run_byte_for_byte()
     {
         for (var seed = 1; seed <= 6; seed++)

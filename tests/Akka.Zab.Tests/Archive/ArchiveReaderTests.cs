@@ -17,6 +17,7 @@ public sealed class ArchiveReaderTests : IDisposable
     public void Dispose() => member.Dispose();
 
     [Fact]
+    [Trait("Tier", "System")]
     public void Random_writes_give_the_same_tree_and_subtrees_at_every_zxid()
     {
         var compared = 0;

@@ -7,6 +7,7 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Tests.History;
 
 /// <summary>Incremental snapshots: what is written when the store has the previous snapshot.</summary>
+[Trait("Tier", "System")]
 public class SavedPartsTests
 {
     private readonly SavedParts saved = new(3);

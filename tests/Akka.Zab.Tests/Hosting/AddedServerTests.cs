@@ -9,6 +9,7 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Tests.Hosting;
 
 /// <summary>A member whose settings name only itself, as those of an added server without <c>join</c> do.</summary>
+[Trait("Tier", "System")]
 public class AddedServerTests
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);

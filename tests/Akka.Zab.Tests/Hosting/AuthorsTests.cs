@@ -17,6 +17,7 @@ public sealed class AuthorsTests
     private static readonly byte[] Credentials = Encoding.UTF8.GetBytes($"alice:{Password}");
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task Authors_reach_every_server_and_survive_restarts_catching_up_and_a_leader_change()
     {
         using var ensemble = new LocalEnsemble { Size = 4 };

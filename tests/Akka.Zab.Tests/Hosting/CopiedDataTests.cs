@@ -10,6 +10,7 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Tests.Hosting;
 
 /// <summary>The procedures of the manual's backup page, run with three members and their files.</summary>
+[Trait("Tier", "System")]
 public sealed class CopiedDataTests : IDisposable
 {
     private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(60);

@@ -4,6 +4,7 @@ using Akka.Zab.Client;
 namespace Akka.Zab.Tests.Hosting;
 
 /// <summary>All servers got new addresses while the ensemble was down.</summary>
+[Trait("Tier", "System")]
 public class MovedServersTests() : EnsembleTestKit("reconfig = on")
 {
     [Fact]

@@ -54,6 +54,7 @@ public sealed class OneServerTests : IDisposable
     [InlineData("", "journal")]
     [InlineData("akka.zab.journal.tag-write-mode = Both", "journal")]
     [InlineData("akka.zab.journal.default.journal.table-name = mine", "mine")]
+    [Trait("Tier", "System")]
     public async Task The_journal_may_have_tables_of_ones_own(string hocon, string table)
     {
         for (var run = 0; run < 2; run++)

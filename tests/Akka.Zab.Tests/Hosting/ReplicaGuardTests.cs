@@ -7,6 +7,7 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Tests.Hosting;
 
 /// <summary>Three members notice a replica that diverges, and a tree that reaches the memory limit of one of them.</summary>
+[Trait("Tier", "System")]
 public sealed class ReplicaGuardTests : IDisposable
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);

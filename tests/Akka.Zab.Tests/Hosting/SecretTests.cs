@@ -5,6 +5,7 @@ using Akka.Zab.Remoting;
 namespace Akka.Zab.Tests.Hosting;
 
 /// <summary>Servers that prove to each other that they know the secret, over TCP on loopback.</summary>
+[Trait("Tier", "System")]
 public sealed class SecretTests : IDisposable
 {
     private const string Secret = "secret = \"a secret of the ensemble\"";

@@ -41,6 +41,7 @@ public sealed class StorageCheckTests(CrashImage image, ITestOutputHelper output
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public void A_flipped_bit_in_the_log_is_found_without_the_mark_and_the_files_stay_as_they_are()
     {
         var folder = image.Folder();
@@ -129,6 +130,7 @@ public sealed class StorageCheckTests(CrashImage image, ITestOutputHelper output
 
     /// <summary>CORRUPTION_FLIPS sets the number of cases. Most are aimed at headers and the schema, which no checksum covers.</summary>
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_flipped_bit_is_found_or_harmless()
     {
         var cases = int.Parse(Environment.GetEnvironmentVariable("CORRUPTION_FLIPS") ?? "40", CultureInfo.InvariantCulture);

@@ -9,6 +9,7 @@ using Akka.Zab.Tests.Journal;
 namespace Akka.Zab.Tests.Hosting;
 
 /// <summary>What real members do with damaged files.</summary>
+[Trait("Tier", "System")]
 public sealed class StorageRepairTests(CrashImage image) : IClassFixture<CrashImage>
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);

@@ -7,6 +7,7 @@ using Akka.Zab.History;
 namespace Akka.Zab.Tests.Journal;
 
 /// <summary>The journal contract of Akka.Persistence, run against both plug-ins.</summary>
+[Trait("Tier", "System")]
 public sealed class JournalContractTests : JournalTestKit
 {
     [Theory, CombinatorialPlugIns]

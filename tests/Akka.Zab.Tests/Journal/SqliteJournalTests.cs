@@ -8,6 +8,7 @@ using Microsoft.Data.Sqlite;
 namespace Akka.Zab.Tests.Journal;
 
 /// <summary>The member's SQLite journal and that of Akka.Persistence.Sql read and write the same tables.</summary>
+[Trait("Tier", "System")]
 public sealed class SqliteJournalTests : JournalTestKit
 {
     [Theory]

@@ -9,6 +9,7 @@ using Microsoft.Data.Sqlite;
 namespace Akka.Zab.Tests.Journal;
 
 /// <summary>The member's SQLite snapshot store and that of Akka.Persistence.Sql read and write the same table.</summary>
+[Trait("Tier", "System")]
 public sealed class SqliteSnapshotsTests : IDisposable
 {
     private static readonly DateTime Noon = new(2026, 12, 24, 12, 0, 0, DateTimeKind.Utc);

@@ -58,6 +58,7 @@ public sealed class WireTests : ActorTest
     [InlineData(Frame + 1)]
     [InlineData(10 * Frame)]
     [InlineData(20 << 20)]
+    [Trait("Tier", "System")]
     public void A_message_of_any_size_arrives_whole(int bytes)
     {
         var sender = new PartSender(ServerMessageRegistry.Messages, Link) { Frame = Frame };

@@ -89,6 +89,7 @@ public sealed class HistoryClientTests(OneServer server) : IClassFixture<OneServ
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task A_large_result_is_streamed_beside_other_requests_and_ends_with_the_connection()
     {
         await using var zab = await Ensemble.ConnectAsync();

@@ -6,6 +6,7 @@ using Akka.Zab.Client.Remoting;
 namespace Akka.Zab.Tests.Remoting;
 
 /// <summary>Two actor systems connect to each other at the same time, after one of them has restarted.</summary>
+[Trait("Tier", "System")]
 public sealed class DeafSystemTests : IAsyncLifetime
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);

@@ -4,6 +4,7 @@ using Akka.Configuration;
 namespace Akka.Zab.Tests.Remoting;
 
 /// <summary>Two actor systems, each on this transport or on Akka.NET's own, with TLS and without.</summary>
+[Trait("Tier", "System")]
 public sealed class PairingTests : IDisposable
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);

@@ -8,6 +8,7 @@ using Google.Protobuf;
 namespace Akka.Zab.Tests.Remoting;
 
 /// <summary>The transport alone, over loopback: framing, slow peers and invalid input.</summary>
+[Trait("Tier", "System")]
 public sealed class SocketTransportTests : IAsyncLifetime
 {
     private const int Smallest = 32000;

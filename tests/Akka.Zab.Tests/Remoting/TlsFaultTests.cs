@@ -11,6 +11,7 @@ namespace Akka.Zab.Tests.Remoting;
 /// A failed TLS handshake, on either side, fails one connection and logs why. Other connections and the actor system are
 /// unaffected.
 /// </summary>
+[Trait("Tier", "System")]
 public sealed class TlsFaultTests : IAsyncLifetime
 {
     private readonly Authority _ours = new("CN=Ours");

@@ -11,6 +11,7 @@ namespace Akka.Zab.Tests.Remoting;
 /// <summary>
 /// A client in an application on DotNetty, which shuts the actor system down when an outbound TLS handshake fails.
 /// </summary>
+[Trait("Tier", "System")]
 public sealed class TlsProbeTests : IDisposable
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);

@@ -6,6 +6,7 @@ using Akka.Zab.Tests.Hosting;
 namespace Akka.Zab.Tests.Sessions;
 
 /// <summary>A server with little memory has less in flight with each Akka client.</summary>
+[Trait("Tier", "System")]
 public sealed class ClientWindowTests() : EnsembleTestKit("memory.available = 160MiB, tick-time = 2s")
 {
     [Fact]

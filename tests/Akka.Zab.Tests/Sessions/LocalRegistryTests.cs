@@ -17,9 +17,13 @@ public class LocalRegistryTests : RegistryTestKit
     {
         Start(local: true);
         Serve();
+        var client = CreateTestProbe();
         for (var i = 0; i < 1000; i++)
         {
-            var (client, connected) = Open();
+            Registry.Tell(
+                new AttachClient(new Connect(0, [], 5000, 0), new ActorSink(client, ActorRefs.Nobody), "client"));
+            Attached();
+            var connected = client.ExpectMsg<Connected>();
             if (i % 2 == 0)
             {
                 connected.Session.Tell(new ClientRequests([new NumberedRequest(1, new CloseSession())]));

@@ -59,6 +59,7 @@ public sealed class RemoteClientTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task Values_of_any_size_round_trip()
     {
         var frame = FrameSize.Of(_application);
@@ -93,6 +94,7 @@ public sealed class RemoteClientTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task Many_concurrent_calls_all_get_their_results()
     {
         await using var zab = await ConnectAsync(_application);

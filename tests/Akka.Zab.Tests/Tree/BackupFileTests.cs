@@ -49,6 +49,7 @@ public class BackupFileTests
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public void Every_changed_byte_and_every_truncation_is_refused()
     {
         var file = Compress(TreeOf(values: 2, bytes: 10));

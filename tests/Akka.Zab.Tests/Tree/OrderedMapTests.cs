@@ -17,6 +17,7 @@ public class OrderedMapTests
     ];
 
     [Fact]
+    [Trait("Tier", "System")]
     public void Every_version_holds_what_was_put_in() => Generators.Holds(
         Arb.From(
             Gen.Sized(size => Gen.Choose(0, Shapes.Length).SelectMany(shape => Gen.Choose(-1, 1).SelectMany(direction =>
@@ -69,6 +70,7 @@ public class OrderedMapTests
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
+    [Trait("Tier", "System")]
     public void Whole_ranges_come_and_go(int seed)
     {
         var random = new Random(seed);

@@ -57,6 +57,7 @@ public class SnapshotPartsTests
     [Theory]
     [InlineData(200, 20_000)]
     [InlineData(50_000, 100)]
+    [Trait("Tier", "System")]
     public void Distinct_acls_do_not_make_a_part_too_large(int letters, int znodes)
     {
         var edits = new Edits();

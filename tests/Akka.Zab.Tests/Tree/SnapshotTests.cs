@@ -144,6 +144,7 @@ public class SnapshotTests
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public void A_chunk_that_is_nonsense_under_a_right_checksum_is_refused()
     {
         var edits = new Edits();

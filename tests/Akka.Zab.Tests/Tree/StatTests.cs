@@ -137,6 +137,7 @@ public class StatTests
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public void A_hundred_thousand_children_are_listed_in_order_and_deleted()
     {
         const int Many = 100_000;

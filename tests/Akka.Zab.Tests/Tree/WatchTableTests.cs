@@ -135,6 +135,7 @@ public class WatchTableTests
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public void A_hundred_thousand_watches_on_one_path_and_of_one_connection_are_dropped_one_by_one()
     {
         const int Many = 100_000;
@@ -157,6 +158,7 @@ public class WatchTableTests
 
     /// <summary>What src/README.md says that a watch costs, with some room; what is allocated counts, garbage too.</summary>
     [Fact]
+    [Trait("Tier", "System")]
     public void A_hundred_thousand_watches_take_some_ten_megabytes_and_fire_each_once()
     {
         const int Many = 100_000;

@@ -225,6 +225,7 @@ public sealed class UndoTests(UndoTests.Server server) : IClassFixture<UndoTests
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task More_than_a_request_holds_is_restored_in_several_transactions()
     {
         await CreateAsync("");

@@ -148,6 +148,7 @@ public class ClientConnectionTests : ConnectionTestKit
     [Theory]
     [InlineData(101, 2000, 60)]
     [InlineData(105, 40_000, 600)]
+    [Trait("Tier", "System")]
     public async Task A_setWatches_may_be_longer_than_any_request_and_is_answered_once(int type, int count, int length)
     {
         var (client, sink) = await ConnectedAsync(new ConnectionLimits(MaxFrame: 1000, MaxRequestBytes: 32 << 20));

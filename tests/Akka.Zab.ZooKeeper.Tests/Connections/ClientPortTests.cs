@@ -251,6 +251,7 @@ public class ClientPortTests : ActorTest
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Tier", "System")]
     public async Task A_client_that_takes_nothing_leaves_its_place_when_its_session_has_ended(bool isSecure)
     {
         using var certificates = new Authority();
@@ -273,6 +274,7 @@ public class ClientPortTests : ActorTest
     }
 
     [Fact]
+    [Trait("Tier", "System")]
     public async Task Who_does_not_finish_the_handshake_of_TLS_counts_and_is_closed_after_a_while()
     {
         using var certificates = new Authority();

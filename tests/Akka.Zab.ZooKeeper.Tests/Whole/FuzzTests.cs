@@ -14,6 +14,7 @@ namespace Akka.Zab.ZooKeeper.Tests.Whole;
 /// them a live session with an ephemeral znode, a watch and credentials, which notices nothing. <c>ZAB_FUZZ_FRAMES</c> says how many frames (a million for a
 /// release), <c>ZAB_FUZZ_SEED</c> which; without it two fixed seeds and a random one, which is printed.
 /// </summary>
+[Trait("Tier", "System")]
 public sealed class FuzzTests(ITestOutputHelper output) : IDisposable
 {
     const int LongestFrame = 64 * 1024;
