@@ -54,7 +54,8 @@ public sealed class ServerProcesses : IAsyncDisposable, IAsyncLifetime
     public static Task<ServerProcesses> StartAsync(params string[] more) => StartAsync(new ServerProcesses(), more);
 
     /// <summary>Starts another copy of the program.</summary>
-    public static Task<ServerProcesses> StartWithAsync(string program, params string[] more) => StartAsync(new ServerProcesses { _program = program }, more);
+    public static Task<ServerProcesses> StartWithAsync(string program, params string[] more) =>
+        StartAsync(new ServerProcesses { _program = program }, more);
 
     /// <summary>Starts it with its HTTP ports, which the others do without.</summary>
     public static Task<ServerProcesses> StartWithHttpAsync(params string[] more) =>
@@ -78,7 +79,10 @@ public sealed class ServerProcesses : IAsyncDisposable, IAsyncLifetime
     public async Task RestartAsync(params string[] more)
     {
         string[] arguments =
-            ["dev", "--data", Folder, "--client-port", $"{_clientPort}", "--remote-port", $"{_remotePort}", "--admin-port", $"{(_hasHttp ? HttpPort : 0)}", .. more];
+        [
+            "dev", "--data", Folder, "--client-port", $"{_clientPort}", "--remote-port", $"{_remotePort}",
+            "--admin-port", $"{(_hasHttp ? HttpPort : 0)}", .. more,
+        ];
         _dev = _program is null ? ZabProcess.Start(arguments) : ZabProcess.StartProgram(_program, arguments);
         await _dev.LineAsync("ready: ");
     }

@@ -10,6 +10,7 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Server.Tests.Admin;
 
 /// <summary>The authors of writes that arrive on the client port and the HTTP port.</summary>
+[Trait("Tier", "System")]
 public class AuthorTests
 {
     [Fact]

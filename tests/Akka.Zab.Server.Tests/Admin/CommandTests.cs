@@ -7,6 +7,7 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Server.Tests.Admin;
 
 /// <summary>The commands of ZooKeeper's AdminServer.</summary>
+[Trait("Tier", "System")]
 public class CommandTests
 {
     [Theory]

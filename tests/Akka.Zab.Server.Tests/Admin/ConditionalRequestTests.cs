@@ -1,5 +1,6 @@
 namespace Akka.Zab.Server.Tests.Admin;
 
+[Trait("Tier", "System")]
 public sealed class ConditionalRequestTests : IAsyncLifetime
 {
     const string Past = "Sat, 01 Jan 2000 00:00:00 GMT", Future = "Fri, 01 Jan 2100 00:00:00 GMT";

@@ -5,6 +5,7 @@ using Akka.Zab.Admin.Security;
 namespace Akka.Zab.Server.Tests.Admin;
 
 /// <summary>Requests that the port refuses: from other sites, too many, too large, or without TLS.</summary>
+[Trait("Tier", "System")]
 public class GuardTests
 {
     [Theory]

@@ -7,6 +7,7 @@ using Akka.Zab.Sessions;
 namespace Akka.Zab.Server.Tests.Admin;
 
 /// <summary>Commands, metrics, pages and four-letter words list only names that the caller could list itself.</summary>
+[Trait("Tier", "System")]
 public sealed class HiddenNameTests
 {
     static readonly Acl[] _private = [new(Permissions.All, "digest", DigestId.Of("alice:pw"u8))];

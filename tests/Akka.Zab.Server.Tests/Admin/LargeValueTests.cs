@@ -4,6 +4,7 @@ using Akka.Zab.Client;
 
 namespace Akka.Zab.Server.Tests.Admin;
 
+[Trait("Tier", "System")]
 public sealed class LargeValueTests
 {
     [Fact]

@@ -9,6 +9,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Akka.Zab.Server.Tests.Admin;
 
 /// <summary>TLS and logins on a secure port.</summary>
+[Trait("Tier", "System")]
 public sealed class LoginTests : IDisposable
 {
     readonly Authority _authority = new();
@@ -91,7 +92,6 @@ public sealed class LoginTests : IDisposable
     }
 
     [ToolFact]
-    [Trait("Tier", "System")]
     public async Task Logging_out_reaches_every_tab_and_makes_the_browser_forget_the_password()
     {
         var chromium = ConsoleTests.FindBrowser();
@@ -165,7 +165,6 @@ public sealed class LoginTests : IDisposable
 
     /// <summary>Covers the page's live connection as well as its prerendering.</summary>
     [ToolFact]
-    [Trait("Tier", "System")]
     public async Task A_browser_logs_in_with_a_password_or_a_certificate()
     {
         var chromium = ConsoleTests.FindBrowser();

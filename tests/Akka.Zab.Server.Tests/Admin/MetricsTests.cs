@@ -3,6 +3,7 @@ using Akka.Zab.Client;
 
 namespace Akka.Zab.Server.Tests.Admin;
 
+[Trait("Tier", "System")]
 public class MetricsTests
 {
     /// <summary>Names in the expressions of ZooKeeper's example alert rules and of Grafana's dashboard 10465.</summary>

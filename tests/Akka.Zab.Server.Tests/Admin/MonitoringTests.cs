@@ -10,6 +10,7 @@ using Akka.Zab.Server.Tests.Settings;
 namespace Akka.Zab.Server.Tests.Admin;
 
 /// <summary>The alert rules and the dashboard in <c>hocon/</c>, and the metrics that they need.</summary>
+[Trait("Tier", "System")]
 public sealed class MonitoringTests : IDisposable
 {
     static readonly string _rules = Path.Combine(Repository.Hocon, "alerts.yml");
@@ -103,7 +104,6 @@ public sealed class MonitoringTests : IDisposable
     }
 
     [ToolFact]
-    [Trait("Tier", "System")]
     public async Task Promtool_objects_only_to_names_that_ZooKeeper_and_dotnet_chose()
     {
         var check = Promtool("check", "metrics");
@@ -116,7 +116,6 @@ public sealed class MonitoringTests : IDisposable
     }
 
     [ToolFact]
-    [Trait("Tier", "System")]
     public async Task Promtool_accepts_the_rules_and_the_queries_of_the_dashboard()
     {
         var rules = DashboardQueries.Select((expr, index) => new { record = $"panel{index}", expr });
@@ -125,7 +124,6 @@ public sealed class MonitoringTests : IDisposable
     }
 
     [ToolFact]
-    [Trait("Tier", "System")]
     public async Task Each_fault_fires_exactly_its_alerts()
     {
         Assert.Equal(RuleFields("alert"), _faults.SelectMany(fault => fault.Alerts).Distinct().Select(name => $"Zab{name}"));

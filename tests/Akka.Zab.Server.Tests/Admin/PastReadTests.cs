@@ -5,6 +5,7 @@ using Akka.Zab.Client;
 namespace Akka.Zab.Server.Tests.Admin;
 
 /// <summary>History over HTTP.</summary>
+[Trait("Tier", "System")]
 public sealed class PastReadTests(PastReadTests.DeletedApp app) : IClassFixture<PastReadTests.DeletedApp>
 {
     [Fact]

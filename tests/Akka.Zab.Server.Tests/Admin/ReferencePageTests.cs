@@ -8,6 +8,7 @@ using Akka.Zab.Server.Tests.Examples;
 namespace Akka.Zab.Server.Tests.Admin;
 
 /// <summary>The tables of the HTTP and metrics reference pages, compared with what the code publishes.</summary>
+[Trait("Tier", "System")]
 public sealed partial class ReferencePageTests
 {
     [Fact]

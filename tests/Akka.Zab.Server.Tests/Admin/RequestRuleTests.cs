@@ -8,6 +8,7 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Akka.Zab.Server.Tests.Admin;
 
 /// <summary>Rules that hold for all requests: size, capacity, conditional headers and boolean parameters.</summary>
+[Trait("Tier", "System")]
 public sealed class RequestRuleTests
 {
     sealed class Connection : DefaultConnectionContext

@@ -14,6 +14,7 @@ using Microsoft.AspNetCore.Components.Authorization;
 namespace Akka.Zab.Server.Tests.Admin;
 
 /// <summary>What each role may do on the HTTP port and in the console, and what is logged.</summary>
+[Trait("Tier", "System")]
 public sealed class RoleTests
 {
     static readonly string _settings = $$"""

@@ -13,6 +13,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Akka.Zab.Server.Tests.Admin;
 
 /// <summary>The route table of the HTTP port: which policy each route has, and how paths and methods match.</summary>
+[Trait("Tier", "System")]
 public sealed class RouteTests
 {
     static readonly string _superuser = $"akka.zab.acl.super-digest = \"{DigestId.Of("root:secret"u8)}\"";

@@ -7,6 +7,7 @@ using Akka.Zab.Sessions;
 namespace Akka.Zab.Server.Tests.Admin;
 
 /// <summary>A failure has a failure status, except where clients of ZooKeeper's AdminServer rely on 200.</summary>
+[Trait("Tier", "System")]
 public class StatusCodeTests
 {
     static readonly (string Name, string Value) _login = ("Authorization", "digest root:secret");

@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.Components.Authorization;
 namespace Akka.Zab.Server.Tests.Admin;
 
 /// <summary>Console actions under the user's permissions.</summary>
+[Trait("Tier", "System")]
 public class VisitorTests
 {
     sealed class AnonymousUser : AuthenticationStateProvider

@@ -7,6 +7,7 @@ using Akka.Zab.Sessions;
 namespace Akka.Zab.Server.Tests.Admin;
 
 /// <summary>Znodes as JSON.</summary>
+[Trait("Tier", "System")]
 public sealed class ZnodeTests : IAsyncLifetime
 {
     AdminServer _server = null!;

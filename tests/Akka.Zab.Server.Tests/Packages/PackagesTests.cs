@@ -60,7 +60,8 @@ public sealed class PackagesTests : IDisposable
         await DotNet.RunAsync(
             _folder, _environment,
             "tool", "install", "Akka.Zab.Server", "--tool-path", tools, "--add-source", Source);
-        await using var ensemble = await ServerProcesses.StartWithAsync(Path.Combine(tools, "zab"), "--set", "akka.zab.system-name=orders");
+        await using var ensemble = await ServerProcesses.StartWithAsync(
+            Path.Combine(tools, "zab"), "--set", "akka.zab.system-name=orders");
 
         // The lock program is also trimmed, which the client supports over the ZooKeeper protocol.
         Save("lock.cs", SampleTests.LockPage, ensemble.Hosts);

@@ -22,7 +22,8 @@ public sealed class RemoteClientTests : IAsyncLifetime
     public RemoteClientTests() => _server = System("zab", $$"""
         akka.extensions = ["Akka.Zab.ZabExtensionProvider, Akka.Zab"]
         {{LossyTransport.Setting}}
-        akka.zab { tick-time = 200ms, data-dir = "{{_folder}}", session-timeout.max = 10m, client-port.max-request = 4MiB }
+        akka.zab { tick-time = 200ms, data-dir = "{{_folder}}", session-timeout.max = 10m }
+        akka.zab.client-port.max-request = 4MiB
         """);
 
     private string Server => ((ExtendedActorSystem)_server).Provider.DefaultAddress.ToString();
@@ -176,7 +177,8 @@ public sealed class RemoteClientTests : IAsyncLifetime
     public async Task A_client_of_protocol_version_1_is_served_without_sequence_numbers()
     {
         using var client = Inbox.Create(_application);
-        client.Send(await _application.ActorSelection($"{Server}/user/zab/clients").ResolveOne(TestTimeout), new Connect(0, [], 600_000, 0));
+        var gateway = await _application.ActorSelection($"{Server}/user/zab/clients").ResolveOne(TestTimeout);
+        client.Send(gateway, new Connect(0, [], 600_000, 0));
         var connected = Assert.IsType<Connected>(await client.ReceiveAsync(TestTimeout));
         Assert.Equal((1, 0L), (connected.Version, connected.Link));
         client.Send(connected.Session, new ClientRequests([new NumberedRequest(1, new Exists("/none")), new NumberedRequest(2, new Exists("/"))]));

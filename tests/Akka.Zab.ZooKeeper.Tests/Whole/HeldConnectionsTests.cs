@@ -51,8 +51,10 @@ public sealed class HeldConnectionsTests
         foreach (var id in ids) servers.Start(id);
         var first = await servers.ElectedAsync();
         var second = (first % 3) + 1;
-        await using var admin = await ZabClient.ConnectAsync($"{servers.ClientPort(first)}", new() { SessionTimeout = TimeSpan.FromMinutes(30) });
-        await using var load = await PipelinedLoad.StartAsync([.. ids.Select(id => servers.Servers[id])], remote: servers.Servers[4]);
+        await using var admin = await ZabClient.ConnectAsync(
+            $"{servers.ClientPort(first)}", new() { SessionTimeout = TimeSpan.FromMinutes(30) });
+        await using var load = await PipelinedLoad.StartAsync(
+            [.. ids.Select(id => servers.Servers[id])], remote: servers.Servers[4]);
 
         await admin.TransferLeadershipAsync(second);
         Assert.Equal(second, await servers.ElectedAsync(except: first));

@@ -50,7 +50,8 @@ internal sealed class SetupFiles
     public void Write()
     {
         var unused = UnusedFolder.Find(_folder) ?? throw new RefusedException(
-            $"{_folder} is not an empty folder. 'zab init' never replaces keys or secrets: choose another folder with --output.");
+            $"{_folder} is not an empty folder. 'zab init' never replaces keys or secrets: "
+            + "choose another folder with --output.");
         try
         {
             OwnerOnly.CreateFolder(_folder);
