@@ -40,6 +40,8 @@ public sealed class FuzzTests(ITestOutputHelper output) : IDisposable
             $$"""
               akka.zab {
                 client-port.max-request = 64KiB, four-letter-words = ["*"], extended-types = on
+                # A TLS connection that its client has half closed can stay until its session expires.
+                session-timeout { min = 1s, max = 60s }
                 # A login that fails must not end the connections that keep going.
                 sasl { users = [{ name = bob, password = secret }], allow-failed = on }
               }
