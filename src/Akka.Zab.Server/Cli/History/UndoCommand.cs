@@ -127,7 +127,8 @@ internal sealed class UndoCommand
             var advice = e.Error switch
             {
                 ZabError.NoAuth => "Log in with --auth or --sasl, and run",
-                ZabError.MarshallingError => "Give that limit with --max-request to",
+                ZabError.MarshallingError =>
+                    "If one value exceeds it, raise it on all servers. Give the limit with --max-request to",
                 _ => "For a new preview, run",
             };
             throw new RefusedException($"{TerminalText.Escape(e.Message)} {advice}: {request.Again(plan)}");
