@@ -1,6 +1,7 @@
 using Akka.Configuration;
 using Akka.Zab.Client;
 using Akka.Zab.Hosting;
+using Akka.Zab.Offline;
 
 namespace Akka.Zab;
 

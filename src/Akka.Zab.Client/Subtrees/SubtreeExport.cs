@@ -12,7 +12,7 @@ public sealed class SubtreeExport : IDisposable
     /// <summary>Takes znodes in any order, and keeps them in memory.</summary>
     internal SubtreeExport(string root, List<ExportedZnode> znodes)
     {
-        znodes.Sort(static (left, right) => SubtreePaths.Compare(left.Path, right.Path));
+        znodes.Sort(static (left, right) => ZnodePath.Compare(left.Path, right.Path));
         (Root, Znodes) = (root, znodes);
     }
 
@@ -53,8 +53,8 @@ public sealed class SubtreeExport : IDisposable
     {
         ArgumentNullException.ThrowIfNull(client);
         ArgumentNullException.ThrowIfNull(path);
-        SubtreePaths.Check(path);
-        if (SubtreePaths.IsReserved(path, client)) throw SubtreePaths.ReservedError(path);
+        ZnodePath.Check(path);
+        if (ZnodePath.IsReserved(path, client)) throw ZnodePath.ReservedError(path);
         await client.SyncAsync(cancellationToken).ConfigureAwait(false);
 
         try
@@ -133,7 +133,7 @@ public sealed class SubtreeExport : IDisposable
         var query = new HistoryQuery(HistoryQueryKind.Tree, path, [null]);
         await foreach (var znode in HistoryStream.ReadAsync(client, query, cancellationToken).Cast<PastZnode>().ConfigureAwait(false))
         {
-            if (SubtreePaths.IsReserved(znode.Path, client)) continue;
+            if (ZnodePath.IsReserved(znode.Path, client)) continue;
             if (znode.IsHidden) throw ZabException.For(ZabError.NoAuth, znode.Path);
             var type = znode.Mode switch
             {
@@ -151,7 +151,7 @@ public sealed class SubtreeExport : IDisposable
         var previous = "";
         foreach (var znode in znodes)
         {
-            if (SubtreePaths.Compare(previous, znode.Path) > 0) return false;
+            if (ZnodePath.Compare(previous, znode.Path) > 0) return false;
             previous = znode.Path;
         }
         return true;

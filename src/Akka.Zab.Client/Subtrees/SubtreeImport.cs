@@ -34,7 +34,7 @@ public sealed class SubtreeImport
         ArgumentNullException.ThrowIfNull(client);
         ArgumentNullException.ThrowIfNull(export);
         var root = to ?? export.Root;
-        SubtreePaths.Check(root);
+        ZnodePath.Check(root);
         var import = new SubtreeImport(client, export, root);
         foreach (var znode in export.Znodes) import.Check(znode);
         await client.SyncAsync(cancellationToken).ConfigureAwait(false);
@@ -93,11 +93,11 @@ public sealed class SubtreeImport
         return new Create(step.Path, step.Source.Data, acl, mode) { TimeToLiveMs = step.Source.TimeToLiveMs };
     }
 
-    private string PathOf(ExportedZnode znode) => SubtreePaths.Move(znode.Path, _export.Root, _root);
+    private string PathOf(ExportedZnode znode) => ZnodePath.Move(znode.Path, _export.Root, _root);
 
     private void Check(ExportedZnode znode)
     {
-        if (SubtreePaths.IsReserved(PathOf(znode), _client)) throw SubtreePaths.ReservedError(PathOf(znode));
+        if (ZnodePath.IsReserved(PathOf(znode), _client)) throw ZnodePath.ReservedError(PathOf(znode));
         if (znode.Type != ZnodeType.Ephemeral && znode.Acl.Select(ImportAcls.FaultOf).FirstOrDefault(static fault => fault is not null) is { } cause)
             throw ZabException.For(ZabError.InvalidAcl, znode.Path).Because(cause);
     }
@@ -119,7 +119,7 @@ public sealed class SubtreeImport
             var (znode, decision) = pending.Dequeue();
             // In depth-first order, a parent is directly followed by its first child.
             if (previous is not null && _decisions[count - 1].Action == ImportAction.Create
-                && SubtreePaths.IsWithin(znode.Path, previous.Path) && !ImportAcls.LetsAnyoneCreate(previous.Acl))
+                && ZnodePath.IsWithin(znode.Path, previous.Path) && !ImportAcls.LetsAnyoneCreate(previous.Acl))
             {
                 _decisions[count - 1] = new(ImportAction.Create, AclVersion: 0);
             }
@@ -146,7 +146,7 @@ public sealed class SubtreeImport
 
     private async Task FindMissingAncestorsAsync(CancellationToken cancellationToken)
     {
-        for (var path = SubtreePaths.Parent(_root); path != "/"; path = SubtreePaths.Parent(path))
+        for (var path = ZnodePath.Parent(_root); path != "/"; path = ZnodePath.Parent(path))
         {
             if (await _client.Unordered.CallAsync(new Exists(path), cancellationToken)
                 .ConfigureAwait(false) is not ErrorReply { Error: ZabError.NoNode }) return;

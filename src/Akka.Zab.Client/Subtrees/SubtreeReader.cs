@@ -60,8 +60,8 @@ internal sealed class SubtreeReader(ZabClient client, string root)
             for (var count = 0; count < PageSize; count++)
             {
                 if (!await names.MoveNextAsync().ConfigureAwait(false)) return result;
-                var child = SubtreePaths.Child(path, names.Current);
-                if (!SubtreePaths.IsReserved(child, client)) result.Next.Add(new Entry(child, null));
+                var child = ZnodePath.Child(path, names.Current);
+                if (!ZnodePath.IsReserved(child, client)) result.Next.Add(new Entry(child, null));
             }
             result.Next.Add(new Entry(path, names));
         }

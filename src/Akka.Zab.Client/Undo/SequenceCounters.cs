@@ -1,5 +1,4 @@
 using System.Globalization;
-using Akka.Zab.Client.Subtrees;
 
 namespace Akka.Zab.Client;
 
@@ -22,7 +21,7 @@ internal static class SequenceCounters
     {
         var byPath = steps.ToDictionary(static step => step.Path);
         var children = rows.Where(static row => row is { Path: not "/", Before: { IsHidden: false, Stat.EphemeralOwner: 0 } })
-            .ToLookup(static row => SubtreePaths.Parent(row.Path), static row => row.Path);
+            .ToLookup(static row => ZnodePath.Parent(row.Path), static row => row.Path);
         bool IsCreated(string path) => byPath.TryGetValue(path, out var step) && step.Actions.HasFlag(UndoActions.Create);
 
         var left = MaxAdvance;

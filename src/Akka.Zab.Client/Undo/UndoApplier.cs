@@ -81,9 +81,9 @@ internal sealed class UndoApplier(ZabClient client, UndoPlan plan, IProgress<int
     {
         // The children of a znode that is still missing are missing too.
         var paths = transactions.SelectMany(Operations)
-            .SelectMany(static write => write is Create create ? [SubtreePaths.Parent(create.Path), create.Path] : new[] { RequestValidation.PathOf(write)! })
+            .SelectMany(static write => write is Create create ? [ZnodePath.Parent(create.Path), create.Path] : new[] { RequestValidation.PathOf(write)! })
             .Distinct()
-            .Where(path => !_written.Contains(path) && !IsStillMissing(SubtreePaths.Parent(path)));
+            .Where(path => !_written.Contains(path) && !IsStillMissing(ZnodePath.Parent(path)));
         await client.SyncAsync(cancellationToken).ConfigureAwait(false);
         foreach (var chunk in paths.Chunk(SubtreeExport.Window))
         {

@@ -56,13 +56,13 @@ internal sealed class UndoPlanner
         return $"{what} by zxid 0x{change.Zxid:x}{(change.Identities.Count > 0 ? $" ({string.Join(", ", change.Identities)})" : "")}.";
     }
 
-    private static Comparer<string> TreeOrder { get; } = Comparer<string>.Create(SubtreePaths.Compare);
+    private static Comparer<string> TreeOrder { get; } = Comparer<string>.Create(ZnodePath.Compare);
 
     private void Decide(ZnodeDifference row)
     {
         var (path, kind, then, now) = row;
         var isKept = then is null && _input is { Transaction: null, Options.NewZnodes: NewZnodes.Keep };
-        if (_input.Chroot is null && SubtreePaths.IsWithin(path, SubtreePaths.Reserved))
+        if (_input.Chroot is null && ZnodePath.IsWithin(path, ZnodePath.Reserved))
             _skipped.Add(new(path, UndoReason.Reserved, "It belongs to the ensemble."));
         else if (now is { Stat.EphemeralOwner: not 0 } && then is null or { Stat.EphemeralOwner: not 0 })
             _skipped.Add(new(path, UndoReason.Ephemeral, $"It is an ephemeral znode of session 0x{now.Stat.EphemeralOwner:x}."));
@@ -97,7 +97,7 @@ internal sealed class UndoPlanner
         }
         else
         {
-            var parent = SubtreePaths.Parent(now.Path);
+            var parent = ZnodePath.Parent(now.Path);
             _deletedChildren[parent] = _deletedChildren.GetValueOrDefault(parent) + 1;
             if (policy == NewZnodes.Refuse) _conflicts.Add(created);
             else Add(new UndoStep(now.Path, UndoActions.Delete, now, null));
@@ -133,7 +133,7 @@ internal sealed class UndoPlanner
     private void Add(UndoStep step)
     {
         if (step.Actions == UndoActions.None) return;
-        if (step.Actions.HasFlag(UndoActions.Create)) _parentsOfCreated.Add(SubtreePaths.Parent(step.Path));
+        if (step.Actions.HasFlag(UndoActions.Create)) _parentsOfCreated.Add(ZnodePath.Parent(step.Path));
         if (_input.Transaction is { } zxid && !FinishesAcl(step, zxid) && (LaterChange(step.Path) ?? ModifiedAfter(step.Current, zxid)) is { } later)
             _conflicts.Add(later);
         else if ((step.Actions & (UndoActions.Create | UndoActions.SetAcl)) != 0 && step.Restored is { IsAclRedacted: true } then && then.Acl.Any(ImportAcls.IsMasked))

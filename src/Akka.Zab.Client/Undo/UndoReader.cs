@@ -12,7 +12,7 @@ internal sealed class UndoReader(ZabClient client, UndoOptions options, Cancella
 
     public async Task<UndoInput> ReadPathAsync(string path, HistoryPoint point)
     {
-        SubtreePaths.Check(path);
+        ZnodePath.Check(path);
         await client.SyncAsync(cancellationToken).ConfigureAwait(false);
         var input = await StartAsync(point).ConfigureAwait(false);
         var rows = await DiffAsync(path, options.Recursive, input, static _ => true).ConfigureAwait(false);
@@ -146,11 +146,11 @@ internal sealed class UndoReader(ZabClient client, UndoOptions options, Cancella
     private static List<string> RootsOf(HashSet<string> paths)
     {
         var roots = paths.Where(path => !AncestorsOf(path).Any(paths.Contains)).ToList();
-        return roots.Count <= MaxRoots ? roots : [AncestorsOf(roots[0]).First(ancestor => roots.All(root => SubtreePaths.IsWithin(root, ancestor)))];
+        return roots.Count <= MaxRoots ? roots : [AncestorsOf(roots[0]).First(ancestor => roots.All(root => ZnodePath.IsWithin(root, ancestor)))];
     }
 
     private static IEnumerable<string> AncestorsOf(string path)
     {
-        while (path != "/") yield return path = SubtreePaths.Parent(path);
+        while (path != "/") yield return path = ZnodePath.Parent(path);
     }
 }

@@ -39,7 +39,7 @@ internal static class UndoTransactions
         // Deletes follow the creates, or the ensemble could remove a container that is empty between two transactions.
         foreach (var step in steps.Where(static step => step.CounterAdvance > 0))
         {
-            var placeholder = SubtreePaths.Child(step.Path, SequenceCounters.Placeholder);
+            var placeholder = ZnodePath.Child(step.Path, SequenceCounters.Placeholder);
             units.AddRange(Enumerable.Repeat<WriteRequest[]>([new Create(placeholder, null, Acl.ReadOnly), new Delete(placeholder)], step.CounterAdvance));
         }
         units.AddRange(steps.Reverse().Where(static step => step.Actions == UndoActions.Delete)
@@ -53,8 +53,8 @@ internal static class UndoTransactions
         var needs = new Dictionary<string, Permissions>();
         foreach (var (path, actions, _, _) in steps)
         {
-            if (actions.HasFlag(UndoActions.Create)) Need(SubtreePaths.Parent(path), Permissions.Create);
-            if (actions.HasFlag(UndoActions.Delete)) Need(SubtreePaths.Parent(path), Permissions.Delete);
+            if (actions.HasFlag(UndoActions.Create)) Need(ZnodePath.Parent(path), Permissions.Create);
+            if (actions.HasFlag(UndoActions.Delete)) Need(ZnodePath.Parent(path), Permissions.Delete);
             if (actions.HasFlag(UndoActions.SetData)) Need(path, Permissions.Write);
             if (actions.HasFlag(UndoActions.AdvanceCounter)) Need(path, Permissions.Create | Permissions.Delete);
         }

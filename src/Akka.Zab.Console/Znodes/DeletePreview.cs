@@ -1,5 +1,4 @@
 using Akka.Zab.Client;
-using Akka.Zab.Client.Subtrees;
 using Akka.Zab.Pages.Ensemble;
 using Akka.Zab.Pages.Frame;
 using Akka.Zab.Tree;
@@ -24,12 +23,12 @@ internal sealed record DeletePreview(IReadOnlyList<(string Path, Stat Stat)> Zno
         DeletePreview refuse(string reason) => new([], [reason], tree.Zxid);
 
         // A single znode of a quota can be deleted, as with any client.
-        if (PathRules.IsReserved(root) || (SubtreePaths.IsWithin(root, SubtreePaths.Reserved) && tree.StatOf(root) is { ChildCount: > 0 }))
+        if (PathRules.IsReserved(root) || (ZnodePath.IsWithin(root, ZnodePath.Reserved) && tree.StatOf(root) is { ChildCount: > 0 }))
             return refuse($"{root} belongs to the ensemble.");
         if (!PathRules.IsValid(root) || tree.Read(new Exists(root)) is ErrorReply { Error: ZabError.NoNode }) return refuse($"{root} does not exist.");
 
         var (znodes, obstacles, waiting, count) = (new List<(string, Stat)>(), new List<string>(), new Stack<string>([root]), 1);
-        if (!tree.May(SubtreePaths.Parent(root), Permissions.Delete)) obstacles.Add(NoDelete(SubtreePaths.Parent(root)));
+        if (!tree.May(ZnodePath.Parent(root), Permissions.Delete)) obstacles.Add(NoDelete(ZnodePath.Parent(root)));
         while (waiting.TryPop(out var path))
         {
             if (tree.StatOf(path) is not { } stat)
@@ -42,7 +41,7 @@ internal sealed record DeletePreview(IReadOnlyList<(string Path, Stat Stat)> Zno
             if ((count += stat.ChildCount) > MaxZnodes)
                 return refuse($"The subtree has more than {Display.Number(MaxZnodes)} znodes. Delete it in parts, or from the command line.");
             if (!tree.May(path, Permissions.Delete)) obstacles.Add(NoDelete(path));
-            foreach (var name in tree.NamesIn(path).Reverse()) waiting.Push(SubtreePaths.Child(path, name));
+            foreach (var name in tree.NamesIn(path).Reverse()) waiting.Push(ZnodePath.Child(path, name));
         }
         return new DeletePreview(znodes, obstacles, tree.Zxid);
     }

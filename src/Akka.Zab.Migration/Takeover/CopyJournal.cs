@@ -1,6 +1,7 @@
 using Akka.Configuration;
 using Akka.Zab.History;
 using Akka.Zab.Hosting;
+using Akka.Zab.Offline;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Migration;

@@ -1,5 +1,5 @@
 using System.Text;
-using Akka.Zab.Client.Subtrees;
+using Akka.Zab.Client;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Migration;
@@ -35,11 +35,11 @@ internal sealed class TxnTranslator(TreeEdit edit, TreeDigest digest)
 
     private static string[] ChangedBy(Txn txn) => txn switch
     {
-        CreateTxn create => [create.Path, SubtreePaths.Parent(create.Path)],
-        DeleteTxn delete => [delete.Path, SubtreePaths.Parent(delete.Path)],
+        CreateTxn create => [create.Path, ZnodePath.Parent(create.Path)],
+        DeleteTxn delete => [delete.Path, ZnodePath.Parent(delete.Path)],
         SetDataTxn set => [set.Path],
         SetAclTxn set => [set.Path],
-        CloseSessionTxn close => [.. close.Ephemerals.Union(close.Ephemerals.Select(SubtreePaths.Parent))],
+        CloseSessionTxn close => [.. close.Ephemerals.Union(close.Ephemerals.Select(ZnodePath.Parent))],
         _ => [],
     };
 

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Akka.Zab.Hosting;
+using Akka.Zab.Offline;
 using Akka.Zab.Protocol;
 using Akka.Zab.Tree;
 

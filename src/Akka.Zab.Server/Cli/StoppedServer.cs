@@ -2,6 +2,7 @@ using System.CommandLine;
 using Akka.Configuration;
 using Akka.Zab.History;
 using Akka.Zab.Hosting;
+using Akka.Zab.Offline;
 using Akka.Zab.Server.Configuration;
 
 namespace Akka.Zab.Server.Cli;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Akka.Zab.Hosting;
+using Akka.Zab.Offline;
 
 namespace Akka.Zab.Server.Cli;
 

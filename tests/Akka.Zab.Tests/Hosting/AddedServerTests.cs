@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Client;
 using Akka.Zab.Hosting;
+using Akka.Zab.Offline;
 using Akka.Zab.Replica;
 using Akka.Zab.Tree;
 

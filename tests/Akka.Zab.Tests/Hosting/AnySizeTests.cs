@@ -2,6 +2,7 @@ using System.Text;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Codecs;
 using Akka.Zab.Hosting;
+using Akka.Zab.Offline;
 using Akka.Zab.Protocol;
 using Akka.Zab.Tests.Remoting;
 using Akka.Zab.Tree;

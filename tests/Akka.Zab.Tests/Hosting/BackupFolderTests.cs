@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Zab.Archive;
 using Akka.Zab.Client;
 using Akka.Zab.Hosting;
+using Akka.Zab.Offline;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Tests.Hosting;

@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Zab.Client;
 using Akka.Zab.History;
 using Akka.Zab.Hosting;
+using Akka.Zab.Offline;
 using Akka.Zab.Protocol;
 using Akka.Zab.Replica;
 using Akka.Zab.Tree;

@@ -7,6 +7,7 @@ using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
 using Akka.Zab.History;
 using Akka.Zab.Hosting;
+using Akka.Zab.Offline;
 using Akka.Zab.Protocol;
 using Akka.Zab.Replica;
 using Akka.Zab.Tree;

@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Akka.Zab.Client;
 using Akka.Zab.History;
 using Akka.Zab.Hosting;
+using Akka.Zab.Offline;
 using Akka.Zab.Tests.Journal;
 
 namespace Akka.Zab.Tests.Hosting;

@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Text.Json;
 using Akka.Zab.Admin.Znodes;
 using Akka.Zab.Client;
-using Akka.Zab.Client.Subtrees;
 using Akka.Zab.Server.Cli.Output;
 using Akka.Zab.Server.Cli.Znodes;
 using Akka.Zab.Tree;
@@ -80,7 +79,7 @@ internal static class AclCommand
         return await SubtreeListing.BelowAsync(client, root, Denied, stop).Where(IsIncluded).ToListAsync(stop);
 
         // Write permission on /zookeeper/config would let a client change the members.
-        bool IsIncluded(string path) => root != PathRules.Root || !SubtreePaths.IsReserved(path, client);
+        bool IsIncluded(string path) => root != PathRules.Root || !ZnodePath.IsReserved(path, client);
 
         void Denied(string path)
         {

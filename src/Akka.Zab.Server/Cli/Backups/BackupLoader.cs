@@ -1,5 +1,6 @@
 using Akka.Zab.Client;
 using Akka.Zab.Hosting;
+using Akka.Zab.Offline;
 using Akka.Zab.Server.Cli.Output;
 using Akka.Zab.Tree;
 

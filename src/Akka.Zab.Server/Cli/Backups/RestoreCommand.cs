@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using Akka.Zab.Client;
 using Akka.Zab.Hosting;
+using Akka.Zab.Offline;
 using Akka.Zab.Server.Cli.Output;
 using Akka.Zab.Tree;
 

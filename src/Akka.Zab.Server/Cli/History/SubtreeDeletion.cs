@@ -1,5 +1,4 @@
 using Akka.Zab.Client;
-using Akka.Zab.Client.Subtrees;
 using Akka.Zab.Server.Cli.Output;
 
 namespace Akka.Zab.Server.Cli.History;
@@ -77,7 +76,7 @@ internal sealed class DeletedRoots(string listed)
         if (change.Operation != HistoryOperation.Delete) return;
         for (var path = change.Path; path != "/";)
         {
-            path = SubtreePaths.Parent(path);
+            path = ZnodePath.Parent(path);
             if (!_roots.TryGetValue((change.SessionId, path), out var known)) continue;
             _roots[(change.SessionId, path)] = (known.Root, known.Descendants + 1);
             return;

@@ -1,5 +1,6 @@
 using Akka.Zab.Archive;
 using Akka.Zab.Hosting;
+using Akka.Zab.Offline;
 using Akka.Zab.Server.Cli.Backups;
 using Akka.Zab.Tree;
 

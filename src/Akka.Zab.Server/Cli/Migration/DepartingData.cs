@@ -1,6 +1,7 @@
 using Akka.Zab.Client;
 using Akka.Zab.History;
 using Akka.Zab.Hosting;
+using Akka.Zab.Offline;
 using Akka.Zab.Protocol;
 using Akka.Zab.Server.Cli.Inspection;
 using Akka.Zab.Tree;

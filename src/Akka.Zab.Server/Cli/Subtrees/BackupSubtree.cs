@@ -12,7 +12,7 @@ internal static class BackupSubtree
     public static Task<SubtreeExport> ReadAsync(string backup, HistoryPoint? at, string root, ProgressLine line)
     {
         if (PathSyntax.Describe(root) is { } fault) throw new RefusedException($"{root}: {fault}");
-        if (SubtreePaths.IsWithin(root, SubtreePaths.Reserved)) throw new RefusedException(SubtreePaths.ReservedError(root).Message);
+        if (ZnodePath.IsWithin(root, ZnodePath.Reserved)) throw new RefusedException(ZnodePath.ReservedError(root).Message);
         // The history is written in the background, so its end need not be the server's latest state.
         if (at is null && File.Exists(Path.Combine(backup, "journal.db")))
             throw new RefusedException($"{backup} is a data folder. To export from its history, add --at.");
@@ -37,9 +37,9 @@ internal static class BackupSubtree
         {
             var znode = walk.Current;
             paths.RemoveRange(walk.Depth, paths.Count - walk.Depth);
-            var path = walk.Depth == 0 ? root : SubtreePaths.Child(paths[^1], znode.Head.NameString);
+            var path = walk.Depth == 0 ? root : ZnodePath.Child(paths[^1], znode.Head.NameString);
             paths.Add(path);
-            if (SubtreePaths.IsWithin(path, SubtreePaths.Reserved)) continue;
+            if (ZnodePath.IsWithin(path, ZnodePath.Reserved)) continue;
             var head = znode.Head.Unpack();
             var type = head switch
             {

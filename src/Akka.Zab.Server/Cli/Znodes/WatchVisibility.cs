@@ -1,6 +1,5 @@
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
-using Akka.Zab.Client.Subtrees;
 
 namespace Akka.Zab.Server.Cli.Znodes;
 
@@ -30,7 +29,7 @@ internal sealed class WatchVisibility(ZabClient client, string root)
         {
             while (path.Length > root.Length)
             {
-                path = SubtreePaths.Parent(path);
+                path = ZnodePath.Parent(path);
                 if (!readable.Contains(path) && !denied.Contains(path)) (await IsReadableAsync(path, stop) ? readable : denied).Add(path);
                 if (denied.Contains(path)) return false;
             }

@@ -1,6 +1,6 @@
 using Akka.Zab.Client;
 
-namespace Akka.Zab.Hosting;
+namespace Akka.Zab.Offline;
 
 /// <summary>A timeline that has a requested point, and the point's zxid in it.</summary>
 internal sealed record RestorePoint(BackupTimeline Timeline, long Zxid)

@@ -1,9 +1,10 @@
 using System.Globalization;
 using Akka.Zab.Archive;
 using Akka.Zab.Client;
+using Akka.Zab.Hosting;
 using Akka.Zab.Tree;
 
-namespace Akka.Zab.Hosting;
+namespace Akka.Zab.Offline;
 
 /// <summary>One timeline of one server's archive. Its extent is not empty.</summary>
 internal sealed record BackupTimeline(string Folder, ArchiveReader Reader, ArchiveExtent Extent)

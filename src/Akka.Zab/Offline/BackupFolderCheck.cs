@@ -1,7 +1,7 @@
 using Akka.Zab.Archive;
 using Akka.Zab.Tree;
 
-namespace Akka.Zab.Hosting;
+namespace Akka.Zab.Offline;
 
 /// <summary>Reads every file of a <see cref="BackupFolder"/>, to find its damage and what can be restored in spite of it.</summary>
 internal sealed class BackupFolderCheck

@@ -2,7 +2,7 @@ using Akka.Zab.Archive;
 using Akka.Zab.Client;
 using Akka.Zab.Tree;
 
-namespace Akka.Zab.Hosting;
+namespace Akka.Zab.Offline;
 
 /// <summary>A state that was read from a backup.</summary>
 /// <param name="Tree">The state.</param>

@@ -1,9 +1,10 @@
 using Akka.Configuration;
 using Akka.Zab.History;
+using Akka.Zab.Hosting;
 using Akka.Zab.Protocol;
 using Akka.Zab.Tree;
 
-namespace Akka.Zab.Hosting;
+namespace Akka.Zab.Offline;
 
 /// <summary>What the journal of a stopped server records.</summary>
 /// <param name="LastZxid">The last transaction in its history; 0 if it has none.</param>

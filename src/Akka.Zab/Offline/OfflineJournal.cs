@@ -1,10 +1,11 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.History;
+using Akka.Zab.Hosting;
 using Akka.Zab.Replica;
 using Akka.Zab.Tree;
 
-namespace Akka.Zab.Hosting;
+namespace Akka.Zab.Offline;
 
 /// <summary>The journal and snapshots of a server whose peer does not run, in an actor system without ports. For one writer.</summary>
 internal sealed class OfflineJournal : IAsyncDisposable

@@ -1,7 +1,7 @@
-namespace Akka.Zab.Client.Subtrees;
+namespace Akka.Zab.Client;
 
-/// <summary>Path arithmetic for exports and imports. All arguments are valid absolute paths.</summary>
-internal static class SubtreePaths
+/// <summary>Path arithmetic. All arguments are valid absolute paths.</summary>
+internal static class ZnodePath
 {
     /// <summary>The ensemble's own subtree, which is neither exported nor imported.</summary>
     public const string Reserved = "/zookeeper";
