@@ -8,13 +8,18 @@ internal static class OwnerOnly
 {
     private const UnixFileMode ReadWrite = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    /// <summary>Creates a folder with mode 0700; an existing one keeps its mode.</summary>
+    /// <summary>Durably creates a folder with mode 0700; an existing one keeps its mode.</summary>
     public static void CreateFolder(string path)
     {
+        List<string> missing = [];
+        var folder = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+        for (; folder is not null && !Directory.Exists(folder); folder = Path.GetDirectoryName(folder))
+            missing.Add(folder);
         if (OperatingSystem.IsWindows())
             Directory.CreateDirectory(path);
         else
             Directory.CreateDirectory(path, ReadWrite | UnixFileMode.UserExecute);
+        missing.ForEach(DurableFiles.SyncParent);
     }
 
     /// <summary>Opens a file without buffering; a new one gets mode 0600.</summary>

@@ -46,7 +46,7 @@ internal static class ZooKeeperFolder
             // The deletion fails unless the folder is empty, so data that has appeared in the meantime stays.
             if (Directory.Exists(data))
                 Directory.Delete(data);
-            Directory.Move(temporary, data);
+            DurableFiles.MoveFolder(temporary, data);
             return Path.Combine(data, snapshot);
         }
         catch

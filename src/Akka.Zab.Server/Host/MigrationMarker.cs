@@ -11,9 +11,13 @@ internal sealed class MigrationMarker(string folder)
     public bool IsComplete => File.Exists(_complete) && !IsFollowing;
 
     /// <summary>Marks the folder before the first write.</summary>
-    public void Begin() => OwnerOnly.CreateFile(_following);
+    public void Begin()
+    {
+        OwnerOnly.CreateFile(_following);
+        DurableFiles.SyncFolder(folder);
+    }
 
-    public void Complete() => File.Move(_following, _complete, overwrite: true);
+    public void Complete() => DurableFiles.Move(_following, _complete);
 
     /// <summary>Refuses a copy that may lack ZooKeeper's last writes. Servers that all have one would elect a leader.</summary>
     public void RefuseIncomplete()

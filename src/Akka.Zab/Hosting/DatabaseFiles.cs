@@ -48,7 +48,7 @@ internal sealed record DatabaseFiles(string Journal, string Snapshots)
     /// Moves each file into a new folder beside it. The journal is moved last, so that an interruption does not leave snapshots
     /// without a journal, which the next start would report as new damage.
     /// </summary>
-    public void MoveTo(string name) => SetAside(name, static (from, to) => File.Move(from, to));
+    public void MoveTo(string name) => SetAside(name, DurableFiles.Move);
 
     /// <summary>Copies the files into a new folder beside each.</summary>
     public void CopyTo(string name) => SetAside(name, static (from, to) => File.Copy(from, to));

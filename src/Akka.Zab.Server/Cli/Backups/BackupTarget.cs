@@ -24,11 +24,11 @@ internal sealed class BackupTarget : IDisposable
     /// <summary>The temporary file, without buffering.</summary>
     public FileStream Temporary { get; }
 
-    /// <summary>Replaces the target atomically.</summary>
+    /// <summary>Replaces the target atomically and durably.</summary>
     public void Commit()
     {
         Temporary.Dispose();
-        File.Move(Temporary.Name, _path, overwrite: true);
+        DurableFiles.Move(Temporary.Name, _path);
     }
 
     public void Dispose()
