@@ -8,20 +8,13 @@ namespace Akka.Zab.Admin.Znodes;
 /// </summary>
 internal static class AclJson
 {
-    static readonly (char Letter, Permissions Permission)[] _letters =
-    [
-        ('c', Permissions.Create), ('d', Permissions.Delete), ('r', Permissions.Read), ('w', Permissions.Write),
-        ('a', Permissions.Admin),
-    ];
-
     public static void Add(Utf8JsonWriter writer, IReadOnlyList<Acl> acl)
     {
         writer.WriteStartArray("acl");
         foreach (var entry in acl)
         {
             writer.WriteStartObject();
-            writer.WriteString("permissions", string.Concat(
-                _letters.Where(letter => (entry.Permissions & letter.Permission) != 0).Select(static letter => letter.Letter)));
+            writer.WriteString("permissions", PermissionText.Format(entry.Permissions));
             writer.WriteString("scheme", entry.Scheme);
             writer.WriteString("id", entry.Id);
             writer.WriteEndObject();
@@ -41,13 +34,8 @@ internal static class AclJson
             && value.ValueKind == JsonValueKind.String ? value.GetString() : null;
         if (text("permissions") is not { } letters || text("scheme") is not { } scheme || text("id") is not { } id)
             throw new FormatException("An entry of \"acl\" must have permissions, scheme and id.");
-        var permissions = Permissions.None;
-        foreach (var letter in letters)
-        {
-            var found = _letters.FirstOrDefault(known => known.Letter == letter).Permission;
-            if (found == Permissions.None) throw new FormatException($"\"permissions\" takes the letters c, d, r, w and a, not \"{letter}\".");
-            permissions |= found;
-        }
-        return new Acl(permissions, scheme, id);
+        if (PermissionText.Parse(letters) is { } permissions) return new Acl(permissions, scheme, id);
+        var unknown = letters.Except(PermissionText.ShellOrder).First();
+        throw new FormatException($"\"permissions\" takes the letters c, d, r, w and a, not \"{unknown}\".");
     }
 }

@@ -10,9 +10,6 @@ internal static class ExportFormat
     public const string Name = "zab-export";
     public const int Version = 1;
 
-    /// <summary>The letters of the permissions, in the order of their bits.</summary>
-    public const string PermissionLetters = "rwcda";
-
     private const int FlushBytes = 64 * 1024;
 
     /// <summary>The names of the types, in the order of <see cref="ZnodeType"/>.</summary>
@@ -56,8 +53,8 @@ internal static class ExportFormat
         json.WriteStartArray("acl");
         foreach (var entry in znode.Acl)
         {
-            var letters = PermissionLetters.Where((_, bit) => ((int)entry.Permissions & (1 << bit)) != 0);
-            json.WriteStringValue($"{entry.Scheme}:{entry.Id}:{string.Concat(letters)}");
+            var letters = PermissionText.Format(entry.Permissions, PermissionText.BitOrder);
+            json.WriteStringValue($"{entry.Scheme}:{entry.Id}:{letters}");
         }
         json.WriteEndArray();
         json.WriteEndObject();

@@ -125,13 +125,13 @@ internal static class ExportReader
     {
         // An id may contain colons, but a scheme and the permissions cannot.
         var (first, last) = (text.IndexOf(':', StringComparison.Ordinal), text.LastIndexOf(':'));
-        var bits = text[(last + 1)..].Select(letter => ExportFormat.PermissionLetters.IndexOf(letter, StringComparison.Ordinal)).ToArray();
-        if (first < 1 || last <= first + 1 || bits.Contains(-1))
+        if (first < 1 || last <= first + 1 || PermissionText.Parse(text[(last + 1)..]) is not { } permissions)
         {
             throw Invalid(
-                path, $"The ACL entry \"{JsonEncodedText.Encode(text)}\" is not SCHEME:ID:PERMISSIONS, with letters from {ExportFormat.PermissionLetters}.");
+                path, $"The ACL entry \"{JsonEncodedText.Encode(text)}\" is not SCHEME:ID:PERMISSIONS, "
+                + $"with letters from {PermissionText.BitOrder}.");
         }
-        return new Acl((Permissions)bits.Aggregate(0, static (all, bit) => all | (1 << bit)), text[..first], text[(first + 1)..last]);
+        return new Acl(permissions, text[..first], text[(first + 1)..last]);
     }
 
     private static string? UnknownField(Dictionary<string, JsonElement>? others) =>

@@ -28,6 +28,6 @@ internal sealed record AclText(string Who, string What, string Entry)
             _ => entry.Id,
         };
         var id = entry.Scheme == "digest" ? who : entry.Id;
-        return new AclText(who, what, $"{entry.Scheme}:{id}:{string.Concat(given.Select(static one => one.Letter))}");
+        return new AclText(who, what, $"{entry.Scheme}:{id}:{PermissionText.Format(entry.Permissions)}");
     }
 }

@@ -157,14 +157,6 @@ internal sealed class AuditLog(ILoggingAdapter log, string superDigest = "")
     private static string TextOf(Acl entry)
     {
         var id = entry.Scheme == Identities.Digest ? Secret.UserOf(entry.Id) : entry.Id;
-        var letters = string.Concat("cdrwa".Where(letter => entry.Permissions.HasFlag(letter switch
-        {
-            'c' => Permissions.Create,
-            'd' => Permissions.Delete,
-            'r' => Permissions.Read,
-            'w' => Permissions.Write,
-            _ => Permissions.Admin,
-        })));
-        return $"{entry.Scheme}:{id}:{letters}";
+        return $"{entry.Scheme}:{id}:{PermissionText.Format(entry.Permissions)}";
     }
 }

@@ -9,11 +9,7 @@ namespace Akka.Zab.Server.Cli.Acls;
 /// <summary>ACLs in the syntax of zkCli's <c>setAcl</c>: <c>scheme:id:permissions</c>, separated by commas or line breaks.</summary>
 internal static partial class AclSyntax
 {
-    const string Letters = "cdrwa";
-    const string LettersByBit = "rwcda";
-
-    public static string Format(Acl entry) =>
-        $"{entry.Scheme}:{entry.Id}:{string.Concat(Letters.Where(letter => entry.Permissions.HasFlag(PermissionOf(letter))))}";
+    public static string Format(Acl entry) => $"{entry.Scheme}:{entry.Id}:{PermissionText.Format(entry.Permissions)}";
 
     /// <exception cref="RefusedException">An entry is invalid. The message does not repeat it, because it may have a password.</exception>
     public static IReadOnlyList<Acl> Parse(string text) => [.. Separator().Split(text.Trim()).Select(ParseEntry)];
@@ -23,8 +19,9 @@ internal static partial class AclSyntax
         var (first, last) = (text.IndexOf(':'), text.LastIndexOf(':'));
         if (first == last) throw Invalid("write SCHEME:ID:PERMISSIONS, such as world:anyone:r");
         var (scheme, id, letters) = (text[..first], text[(first + 1)..last], text[(last + 1)..].TrimEnd());
-        if (!letters.All(Letters.Contains)) throw Invalid("it must end with permissions, which are the letters c, d, r, w and a");
-        return new Acl(letters.Aggregate(Permissions.None, static (all, letter) => all | PermissionOf(letter)), scheme, scheme switch
+        var permissions = PermissionText.Parse(letters)
+            ?? throw Invalid("it must end with permissions, which are the letters c, d, r, w and a");
+        return new Acl(permissions, scheme, scheme switch
         {
             Identities.World => id == "anyone" ? id : throw Invalid("the only id of the scheme world is anyone"),
             // Servers ignore this id, and people put a password there.
@@ -44,8 +41,6 @@ internal static partial class AclSyntax
 
         RefusedException Invalid(string why) => new($"Entry {index + 1} of the ACL is invalid: {why}", ExitCode.Usage);
     }
-
-    static Permissions PermissionOf(char letter) => (Permissions)(1 << LettersByBit.IndexOf(letter));
 
     // A comma within a subject is escaped, or is followed by "TYPE=".
     [GeneratedRegex(@"(?:(?<!\\),|\n)\s*(?=\w+:)")]

@@ -39,5 +39,5 @@ internal static class ZnodePrint
     /// <summary>Formats an ACL entry as ZooKeeper's CLI does, but without a password hash.</summary>
     public static string Entry(Acl entry) =>
         $"{entry.Scheme}:{(entry.Scheme == "digest" ? entry.Id.Split(':')[0] + ":x" : entry.Id)}:"
-        + string.Concat("rwcda".Where((_, bit) => ((int)entry.Permissions & (1 << bit)) != 0));
+        + PermissionText.Format(entry.Permissions, PermissionText.BitOrder);
 }
