@@ -28,13 +28,18 @@ public sealed class BackupFileInfo
 /// <summary>The result of checking a folder of backups.</summary>
 public sealed class BackupFolderInfo
 {
-    internal BackupFolderInfo(IReadOnlyList<RestorableRange> ranges, IReadOnlyList<string> damage) => (Ranges, Damage) = (ranges, damage);
+    internal BackupFolderInfo(
+        IReadOnlyList<RestorableRange> ranges, IReadOnlyList<string> damage, IReadOnlyList<string>? warnings = null) =>
+        (Ranges, Damage, Warnings) = (ranges, damage, warnings ?? []);
 
     /// <summary>The intact ranges, by server, and for each server oldest first.</summary>
     public IReadOnlyList<RestorableRange> Ranges { get; }
 
     /// <summary>One message for each fault that was found; empty if the folder is intact.</summary>
     public IReadOnlyList<string> Damage { get; }
+
+    /// <summary>Findings that are not damage, such as unrelated histories or a server outside the quorum.</summary>
+    public IReadOnlyList<string> Warnings { get; }
 }
 
 /// <summary>A range in which every point can be restored. Both ends are included.</summary>

@@ -9,11 +9,14 @@ internal sealed class ArchiveHealth(ArchiveSettings settings, Action<LogLevel, s
     public static readonly TimeSpan StallTimeout = TimeSpan.FromMinutes(1);
 
     private long failures;
-    private int isFailing;
+    private string? failure;
     private volatile Contents contents = new(0, null, null);
 
     /// <summary>The number of failed or stalled attempts to write.</summary>
     public long Failures => Interlocked.Read(ref failures);
+
+    /// <summary>The reason for the current failure; null while writing works.</summary>
+    public string? Failure => Volatile.Read(ref failure);
 
     /// <summary>The size of the archive's files.</summary>
     public long Bytes => contents.Bytes;
@@ -32,13 +35,13 @@ internal sealed class ArchiveHealth(ArchiveSettings settings, Action<LogLevel, s
     public void Failed(string reason)
     {
         Interlocked.Increment(ref failures);
-        if (Interlocked.Exchange(ref isFailing, 1) == 0)
+        if (Interlocked.Exchange(ref failure, reason) is null)
             Log(LogLevel.WarningLevel, $"writing failed, and will be retried; clients are still served. {reason}");
     }
 
     public void Succeeded()
     {
-        if (Interlocked.Exchange(ref isFailing, 0) == 1)
+        if (Interlocked.Exchange(ref failure, null) is not null)
             Log(LogLevel.InfoLevel, "writing works again.");
     }
 

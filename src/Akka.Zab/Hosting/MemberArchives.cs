@@ -26,6 +26,9 @@ internal sealed class MemberArchives : IDisposable
             archive is null ? null : new ArchiveWorker(archive, (level, message) => log.Log(level, cause: null, "{0}", message));
     }
 
+    /// <summary>The writers of the archives that are switched on.</summary>
+    public ArchiveWorker[] Workers => _workers;
+
     /// <summary>The queues that the replica fills.</summary>
     public ArchiveFeed[] Feeds { get; }
 
