@@ -63,7 +63,8 @@ public sealed class SubtreeExport : IDisposable
         }
         catch (HistoryUnavailableException)
         {
-            var walked = await CollectAsync(new SubtreeReader(client, path).ReadAsync(cancellationToken)).ConfigureAwait(false);
+            var found = SubtreeWalker.WalkAsync(client, path, WalkDetail.Data, skipsReserved: true, cancellationToken);
+            var walked = await CollectAsync(found.Select(Convert)).ConfigureAwait(false);
             walked.IsWalked = true;
             return walked;
         }
@@ -134,16 +135,29 @@ public sealed class SubtreeExport : IDisposable
         await foreach (var znode in HistoryStream.ReadAsync(client, query, cancellationToken).Cast<PastZnode>().ConfigureAwait(false))
         {
             if (ZnodePath.IsReserved(znode.Path, client)) continue;
-            if (znode.IsHidden) throw ZabException.For(ZabError.NoAuth, znode.Path);
-            var type = znode.Mode switch
-            {
-                CreateMode.Ephemeral => ZnodeType.Ephemeral,
-                CreateMode.Container => ZnodeType.Container,
-                CreateMode.PersistentWithTtl => ZnodeType.TimeToLive,
-                _ => ZnodeType.Persistent,
-            };
-            yield return new ExportedZnode(znode.Path, znode.Data, znode.Acl, type, (long)(znode.TimeToLive?.TotalMilliseconds ?? 0));
+            yield return Convert(znode);
         }
+    }
+
+    internal static ExportedZnode Convert(PastZnode znode)
+    {
+        if (znode.IsHidden) throw ZabException.For(ZabError.NoAuth, znode.Path);
+        var type = znode.Mode switch
+        {
+            CreateMode.Ephemeral => ZnodeType.Ephemeral,
+            CreateMode.Container => ZnodeType.Container,
+            CreateMode.PersistentWithTtl => ZnodeType.TimeToLive,
+            _ => ZnodeType.Persistent,
+        };
+        var timeToLiveMs = (long)(znode.TimeToLive?.TotalMilliseconds ?? 0);
+        return new ExportedZnode(znode.Path, znode.Data, znode.Acl, type, timeToLiveMs);
+    }
+
+    private static ExportedZnode Convert(WalkedZnode znode)
+    {
+        if (znode.IsDenied) throw ZabException.For(ZabError.NoAuth, znode.Path);
+        var type = znode.Stat.EphemeralOwner == 0 ? ZnodeType.Unknown : ZnodeType.Ephemeral;
+        return new ExportedZnode(znode.Path, znode.Data, znode.Acl!.Acl, type);
     }
 
     private static bool IsSorted(ZnodeSpool znodes)

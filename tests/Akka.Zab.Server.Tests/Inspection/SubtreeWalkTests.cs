@@ -1,4 +1,5 @@
 using Akka.Zab.Client;
+using Akka.Zab.Client.Subtrees;
 using Akka.Zab.Server.Cli.Inspection;
 using Akka.Zab.Tree;
 
@@ -13,10 +14,35 @@ public sealed class SubtreeWalkTests
     public async Task A_server_without_pages_is_asked_for_all_children()
     {
         var sizes = new List<SubtreeSize>();
-        await new SubtreeWalk(
+        var walker = new SubtreeWalker(
             request => Task.FromResult(request is GetChildrenPage ? new ErrorReply(ZabError.Unimplemented) : ZnodeTree.Empty.Read(request)),
-            sizes.Add).RunAsync("/");
+            WalkDetail.Stat);
+        await SubtreeWalk.SumAsync(walker.WalkAsync("/"), sizes.Add);
         Assert.Equal(["/", "/zookeeper", "/zookeeper/config", "/zookeeper/quota"], sizes.Select(size => size.Path).Order(StringComparer.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    [InlineData(int.MaxValue)]
+    public async Task The_order_is_depth_first_even_if_pages_end_during_the_walk(int pages)
+    {
+        string[] paths = ["/a", .. Enumerable.Range(1000, 1200).Select(i => $"/a/{i}"), "/a-b"];
+        var edit = ZnodeTree.Empty.Edit();
+        foreach (var path in paths.Append("/a-b/hidden"))
+            edit.ApplyUnanswered(new(new(edit.LastZxid + 1, 0, 0, 0), new CreateTxn(path, [1], Acl.Open, 0, 1)));
+        var tree = edit.Commit();
+
+        var walker = new SubtreeWalker(read => Task.FromResult(Answer(read)), WalkDetail.Data, skipsReserved: true);
+        var found = await walker.WalkAsync("/").ToListAsync();
+
+        Assert.Equal(["/", .. paths], found.Select(znode => znode.Path));
+        Assert.Equal("/a-b", Assert.Single(found, znode => znode.IsDenied).Path);
+        Assert.All(found[1..^1], znode => Assert.True(znode is { Data: [1], Acl.Acl.Count: 1 }));
+
+        Reply Answer(ReadRequest read) => read.Path == "/a-b" ? new ErrorReply(ZabError.NoAuth)
+            : read is GetChildrenPage && pages-- <= 0 ? new ErrorReply(ZabError.Unimplemented)
+            : tree.Read(read);
     }
 
     [Fact]
@@ -33,10 +59,10 @@ public sealed class SubtreeWalkTests
         // Without a synchronization context, the walk continues within SetResult.
         await Task.Run(async () =>
         {
-            var walk = new SubtreeWalk(Send, sizes.Add).RunAsync("/a");
+            var walk = SubtreeWalk.SumAsync(new SubtreeWalker(Send, WalkDetail.Stat).WalkAsync("/a"), sizes.Add);
             for (; sent.Count > 0; roundTrips++)
             {
-                Assert.InRange(sent.Count, 1, SubtreeWalk.MaxInFlight);
+                Assert.InRange(sent.Count, 1, SubtreeWalker.MaxInFlight);
                 var round = sent.ToArray();
                 sent.Clear();
                 foreach (var (request, pending) in round)

@@ -107,7 +107,8 @@ public sealed class ExportImportTests(InProcessServer server) : IClassFixture<In
         using var original = new SubtreeExport(_root, znodes);
         await (await SubtreeImport.PlanAsync(Client, original)).ApplyAsync();
 
-        Assert.Equal(original.Znodes.Select(znode => znode.Path), await new SubtreeReader(Client, _root).ReadAsync(default).Select(znode => znode.Path).ToListAsync());
+        var walk = SubtreeWalker.WalkAsync(Client, _root, WalkDetail.Data, skipsReserved: true, default);
+        Assert.Equal(original.Znodes.Select(znode => znode.Path), await walk.Select(znode => znode.Path).ToListAsync());
         using var file = new MemoryStream();
         using (var read = await SubtreeExport.ReadAsync(Client, _root)) await read.SaveAsync(file);
         file.Position = 0;

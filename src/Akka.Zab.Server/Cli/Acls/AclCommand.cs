@@ -2,9 +2,9 @@ using System.CommandLine;
 using System.Text.Json;
 using Akka.Zab.Admin.Znodes;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Subtrees;
 using Akka.Zab.Server.Cli.Output;
 using Akka.Zab.Server.Cli.Znodes;
-using Akka.Zab.Tree;
 
 namespace Akka.Zab.Server.Cli.Acls;
 
@@ -25,24 +25,18 @@ internal static class AclCommand
             await client.SyncAsync(stop);
             var isRecursive = request.Line.GetValue(recursive);
             var unreadable = 0;
-            await PrintAsync(request.Path);
+            Print(request.Path, await client.GetAclAsync(request.Path, stop));
             if (!isRecursive) return;
-            await foreach (var path in SubtreeListing.BelowAsync(client, request.Path, _ => unreadable++, stop))
+            var znodes = SubtreeWalker.WalkAsync(client, request.Path, WalkDetail.Acl, skipsReserved: false, stop);
+            await foreach (var znode in znodes)
             {
-                try
-                {
-                    await PrintAsync(path);
-                }
-                catch (Exception e) when (e is NoNodeException or NoAuthException)
-                {
-                    // The znode was deleted meanwhile, or the walk counts it as unreadable.
-                }
+                if (znode is { Depth: > 0, Acl: { } reply }) Print(znode.Path, reply);
+                if (znode.IsDenied) unreadable++;
             }
             if (unreadable > 0) throw new RefusedException($"The list is incomplete: no permission to read {unreadable} of the subtrees.");
 
-            async Task PrintAsync(string path)
+            void Print(string path, AclReply reply)
             {
-                var reply = await client.GetAclAsync(path, stop);
                 var entries = reply.Acl.Select(AclSyntax.Format).Select(TerminalText.Escape);
                 if (request.Json) ZnodePrint.Print(writer => Write(writer, path, reply.Stat, () => AclJson.Add(writer, reply.Acl)), indented: !isRecursive);
                 else Console.WriteLine(isRecursive ? $"{TerminalText.Escape(path)}\t{string.Join(',', entries)}" : string.Join(Environment.NewLine, entries));
@@ -76,15 +70,15 @@ internal static class AclCommand
     {
         await client.SyncAsync(stop);
         if (version != -1 && (await client.GetAclAsync(root, stop)).Stat.AclVersion != version) throw ZabException.For(ZabError.BadVersion, root);
-        return await SubtreeListing.BelowAsync(client, root, Denied, stop).Where(IsIncluded).ToListAsync(stop);
-
+        List<string> below = [];
         // Write permission on /zookeeper/config would let a client change the members.
-        bool IsIncluded(string path) => root != PathRules.Root || !ZnodePath.IsReserved(path, client);
-
-        void Denied(string path)
+        await foreach (var znode in SubtreeWalker.WalkAsync(client, root, WalkDetail.Stat, skipsReserved: true, stop))
         {
-            if (IsIncluded(path)) throw new RefusedException($"No permission to list the children of {path}. Nothing was changed.");
+            if (znode.IsDenied)
+                throw new RefusedException($"No permission to list the children of {znode.Path}. Nothing was changed.");
+            if (znode.Depth > 0) below.Add(znode.Path);
         }
+        return below;
     }
 
     /// <summary>Sets the root's ACL last, so that its version still holds when a failed command is repeated.</summary>

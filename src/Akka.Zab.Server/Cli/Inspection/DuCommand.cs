@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Subtrees;
 using Akka.Zab.Server.Cli.Output;
 using Akka.Zab.Server.Cli.Znodes;
 
@@ -27,7 +28,8 @@ internal static class DuCommand
             await client.ExistsAsync(request.Path, ReadConsistency.Linearizable, cancellation: stop);
             using (var progress = new ProgressLine())
             {
-                await new SubtreeWalk(read => client.CallAsync(read, stop), size =>
+                var znodes = SubtreeWalker.WalkAsync(client, request.Path, WalkDetail.Stat, skipsReserved: false, stop);
+                await SubtreeWalk.SumAsync(znodes, size =>
                 {
                     if (++count % 1024 == 0) progress.Report($"{count} znodes");
                     if (size.IsDenied) denied.Add(size);
@@ -35,7 +37,7 @@ internal static class DuCommand
                     if (size.Depth == 0 || size.Depth > levels) return;
                     byZnodes.Add(size);
                     byBytes.Add(size);
-                }).RunAsync(request.Path);
+                });
             }
 
             if (request.Json) PrintJson(total, byZnodes, byBytes, denied);

@@ -1,4 +1,5 @@
 using Akka.Zab.Client;
+using Akka.Zab.Client.Subtrees;
 
 namespace Akka.Zab.Server.Cli.Inspection;
 
@@ -11,113 +12,37 @@ namespace Akka.Zab.Server.Cli.Inspection;
 /// <param name="IsDenied">True if the znode itself could not be read.</param>
 internal sealed record SubtreeSize(string Path, int Depth, long Znodes, long Bytes, long Unreadable, bool IsDenied);
 
-/// <summary>
-/// Measures every subtree below a znode with pipelined reads. The walk is depth-first and lists children in pages, so its
-/// memory depends on the depth of the tree and not on the number of znodes.
-/// </summary>
-/// <param name="call">Sends a request.</param>
-/// <param name="measured">Receives each subtree, after those within it.</param>
-internal sealed class SubtreeWalk(Func<ReadRequest, Task<Reply>> call, Action<SubtreeSize> measured)
+/// <summary>Measures every subtree of a walk, in memory that depends only on the depth of the tree.</summary>
+internal static class SubtreeWalk
 {
-    public const int MaxInFlight = 128;
-    const int PageSize = 500;
-
-    readonly Stack<(Subtree Subtree, ReadRequest Request)> _waiting = new();
-
+    /// <param name="znodes">The walk.</param>
+    /// <param name="measured">Receives each subtree, after those within it.</param>
     /// <exception cref="ZabException">A read failed, or the start of the walk is missing or unreadable.</exception>
-    public async Task RunAsync(string path)
+    public static async Task SumAsync(IAsyncEnumerable<WalkedZnode> znodes, Action<SubtreeSize> measured)
     {
-        var inFlight = new Queue<(Subtree Subtree, ReadRequest Request, Task<Reply> Reply)>();
-        Schedule(new Subtree(path, null), new Exists(path));
-        while (_waiting.Count + inFlight.Count > 0)
+        var open = new Stack<SubtreeSize>();
+        await foreach (var znode in znodes)
         {
-            while (inFlight.Count < MaxInFlight && _waiting.TryPop(out var next)) inFlight.Enqueue((next.Subtree, next.Request, call(next.Request)));
-            var (subtree, request, reply) = inFlight.Dequeue();
-            Handle(subtree, request, await reply);
-            Complete(subtree);
+            if (znode is { Depth: 0, IsDenied: true }) throw new NoAuthException(znode.Path);
+            CloseDownTo(znode.Depth);
+            open.Push(new(znode.Path, znode.Depth, 1, znode.Stat.DataLength, znode.IsDenied ? 1 : 0, znode.IsDenied));
         }
-    }
+        CloseDownTo(0);
 
-    void Handle(Subtree subtree, ReadRequest request, Reply reply)
-    {
-        switch (reply)
+        void CloseDownTo(int depth)
         {
-            case StatReply { Stat: var stat }:
-                (subtree.Znodes, subtree.Bytes) = (1, stat.DataLength);
-                if (stat.ChildCount > 0) Schedule(subtree, new GetChildrenPage(subtree.Path, null, PageSize));
-                break;
-            case ChildrenPageReply page:
-                if (page is { More: true, Names: [.., var last] }) Schedule(subtree, new GetChildrenPage(subtree.Path, last, PageSize));
-                ScheduleChildren(subtree, page.Names);
-                break;
-            case ErrorReply { Error: ZabError.Unimplemented } when request is GetChildrenPage { After: null }:
-                Schedule(subtree, new GetChildren(subtree.Path)); // a server without pages
-                break;
-            case ChildrenReply all:
-                ScheduleChildren(subtree, all.Names);
-                break;
-            case ErrorReply { Error: ZabError.NoNode } when subtree.Parent is not null:
-                break; // deleted meanwhile
-            case ErrorReply { Error: ZabError.NoAuth } when subtree.Parent is not null:
-                subtree.Znodes = Math.Max(subtree.Znodes, 1);
-                subtree.Unreadable++;
-                subtree.IsDenied = true;
-                break;
-            case ErrorReply { Error: ZabError.NoNode }:
-                throw new NoNodeException(request.Path);
-            case ErrorReply { Error: ZabError.NoAuth }:
-                throw new NoAuthException(request.Path);
-            case ErrorReply { Error: var error }:
-                throw new RefusedException($"{request.Path} could not be read: {error}.");
+            while (open.Count > depth)
+            {
+                var size = open.Pop();
+                measured(size);
+                if (!open.TryPop(out var parent)) return;
+                open.Push(parent with
+                {
+                    Znodes = parent.Znodes + size.Znodes,
+                    Bytes = parent.Bytes + size.Bytes,
+                    Unreadable = parent.Unreadable + size.Unreadable,
+                });
+            }
         }
-    }
-
-    void ScheduleChildren(Subtree parent, IReadOnlyList<string> names)
-    {
-        parent.Pending += names.Count;
-        foreach (var name in names)
-        {
-            var path = parent.Path == "/" ? $"/{name}" : $"{parent.Path}/{name}";
-            Schedule(new Subtree(path, parent), new Exists(path));
-        }
-    }
-
-    void Schedule(Subtree subtree, ReadRequest request)
-    {
-        subtree.Pending++;
-        _waiting.Push((subtree, request));
-    }
-
-    void Complete(Subtree answered)
-    {
-        for (var subtree = answered; --subtree.Pending == 0; subtree = subtree.Parent)
-        {
-            if (subtree.Znodes > 0)
-                measured(new SubtreeSize(subtree.Path, subtree.Depth, subtree.Znodes, subtree.Bytes, subtree.Unreadable, subtree.IsDenied));
-            if (subtree.Parent is null) return;
-            subtree.Parent.Znodes += subtree.Znodes;
-            subtree.Parent.Bytes += subtree.Bytes;
-            subtree.Parent.Unreadable += subtree.Unreadable;
-        }
-    }
-
-    sealed class Subtree(string path, Subtree? parent)
-    {
-        public string Path => path;
-
-        public Subtree? Parent => parent;
-
-        public int Depth { get; } = parent is null ? 0 : parent.Depth + 1;
-
-        /// <summary>Unanswered requests and unfinished children.</summary>
-        public int Pending { get; set; }
-
-        public long Znodes { get; set; }
-
-        public long Bytes { get; set; }
-
-        public long Unreadable { get; set; }
-
-        public bool IsDenied { get; set; }
     }
 }

@@ -1,6 +1,6 @@
 using System.Text;
 using Akka.Zab.Client;
-using Akka.Zab.Server.Cli.Znodes;
+using Akka.Zab.Client.Subtrees;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Server.Cli.Quotas;
@@ -33,9 +33,10 @@ internal sealed class QuotaStore
         var quotas = new List<QuotaReport>();
         // A caller who may read no quota gets an error, not an empty list.
         await ReadAsync(PathRules.Quota);
-        await foreach (var znode in SubtreeListing.BelowAsync(_client, PathRules.Quota, static _ => { }, _stop))
+        var znodes = SubtreeWalker.WalkAsync(_client, PathRules.Quota, WalkDetail.Stat, skipsReserved: false, _stop);
+        await foreach (var znode in znodes.Skip(1))
         {
-            if (!QuotaRules.IsLimits(znode, out var limited)) continue;
+            if (!QuotaRules.IsLimits(znode.Path, out var limited)) continue;
             var path = limited.ToString();
             try
             {

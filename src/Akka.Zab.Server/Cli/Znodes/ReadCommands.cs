@@ -1,8 +1,10 @@
 using System.CommandLine;
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using Akka.Zab.Admin.Znodes;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
+using Akka.Zab.Client.Subtrees;
 using Akka.Zab.Server.Cli.History;
 
 namespace Akka.Zab.Server.Cli.Znodes;
@@ -45,7 +47,7 @@ internal static class ReadCommands
         {
             await client.SyncAsync(stop);
             var names = request.Line.GetValue(at) is { } point ? await AtOption.ListAsync(client, request.Path, point, request.Line.GetValue(recursive), stop)
-                : request.Line.GetValue(recursive) ? SubtreeListing.BelowAsync(client, request.Path, denied: null, stop)
+                : request.Line.GetValue(recursive) ? DescendantsAsync(client, request.Path, stop)
                 : (await client.GetChildrenAsync(request.Path, cancellation: stop)).Names.Order(StringComparer.Ordinal).ToAsyncEnumerable();
             if (request.Json)
             {
@@ -85,6 +87,16 @@ internal static class ReadCommands
         output.Write(data);
         // Redirected output gets the exact bytes.
         if (!Console.IsOutputRedirected && data is not [.., (byte)'\n']) output.WriteByte((byte)'\n');
+    }
+
+    static async IAsyncEnumerable<string> DescendantsAsync(
+        ZabClient client, string root, [EnumeratorCancellation] CancellationToken stop)
+    {
+        await foreach (var znode in SubtreeWalker.WalkAsync(client, root, WalkDetail.Stat, skipsReserved: false, stop))
+        {
+            if (znode.Depth > 0) yield return znode.Path;
+            if (znode.IsDenied) throw ZabException.For(ZabError.NoAuth, znode.Path);
+        }
     }
 
     static string Text(Stat stat) => $"""
