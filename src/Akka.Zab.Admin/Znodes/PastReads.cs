@@ -15,6 +15,7 @@ internal sealed class PastReads
     readonly ZnodeQuery _query;
     readonly string _path;
     readonly TimeZoneInfo _zone;
+    readonly HistoryJson _json;
 
     PastReads(IQueryCollection query, string path, params ReadOnlySpan<string> known)
     {
@@ -22,6 +23,7 @@ internal sealed class PastReads
         _zone = _query.Text("zone") is not { } name ? TimeZoneInfo.Utc
             : TimeZoneInfo.TryFindSystemTimeZoneById(name, out var zone) ? zone
             : throw new FormatException("\"zone\" must be a time zone that the server knows, such as UTC or Europe/Berlin.");
+        _json = new HistoryJson(_zone);
     }
 
     /// <summary>Runs a query, and returns a function that writes the properties of the response.</summary>
@@ -50,8 +52,8 @@ internal sealed class PastReads
         return writer =>
         {
             AddHeader(writer);
-            Add(writer, "at", znode.At);
-            AddContents(writer, znode);
+            _json.Add(writer, "at", znode.At);
+            _json.Add(writer, znode);
         };
     }
 
@@ -63,7 +65,7 @@ internal sealed class PastReads
         return writer =>
         {
             AddHeader(writer);
-            Add(writer, "at", children.At);
+            _json.Add(writer, "at", children.At);
             writer.WritePropertyName("names");
             ZnodeJson.Write(writer, names.Take(limit));
             writer.WriteBoolean("more", names.Count > limit);
@@ -97,10 +99,8 @@ internal sealed class PastReads
         return writer =>
         {
             AddHeader(writer);
-            Add(writer, "oldest", range.Oldest);
-            writer.WriteStartArray("changes");
-            foreach (var change in changes) Write(writer, change);
-            writer.WriteEndArray();
+            _json.Add(writer, "oldest", range.Oldest);
+            HistoryJson.AddArray(writer, "changes", changes, change => _json.Add(writer, change));
             writer.WriteBoolean("more", next is not null);
             if (next is not null) writer.WriteString("next", $"0x{next:x}");
             if (warning is not null) writer.WriteString("warning", warning);
@@ -109,14 +109,14 @@ internal sealed class PastReads
 
     async Task<Action<Utf8JsonWriter>> DiffAsync(ZabClient zab, CancellationToken cancellationToken)
     {
-        var (after, limit) = (SortKey(_query.Text("after") ?? ""), PageSize());
+        var (after, limit) = (_query.Text("after") ?? "", PageSize());
         var ends = await zab.ResolvePointsAsync(
             [Required("from"), Point("to") ?? HistoryPoint.FromTime(DateTimeOffset.MaxValue)], cancellationToken).ConfigureAwait(false);
         var (page, bytes, more) = (new List<ZnodeDifference>(), 0L, false);
         await foreach (var difference in zab.DiffAsync(
             _path, HistoryPoint.FromZxid(ends[0].Zxid), HistoryPoint.FromZxid(ends[1].Zxid), cancellationToken).ConfigureAwait(false))
         {
-            if (string.CompareOrdinal(SortKey(difference.Path), after) <= 0) continue;
+            if (ZnodePath.Compare(difference.Path, after) <= 0) continue;
             more = page.Count >= limit || bytes >= MaxPageBytes;
             if (more) break;
             page.Add(difference);
@@ -125,83 +125,17 @@ internal sealed class PastReads
         return writer =>
         {
             AddHeader(writer);
-            Add(writer, "from", ends[0]);
-            Add(writer, "to", ends[1]);
-            writer.WriteStartArray("differences");
-            foreach (var difference in page) Write(writer, difference);
-            writer.WriteEndArray();
+            _json.Add(writer, "from", ends[0]);
+            _json.Add(writer, "to", ends[1]);
+            HistoryJson.AddArray(writer, "differences", page, difference => _json.Add(writer, difference));
             writer.WriteBoolean("more", more);
         };
-    }
-
-    /// <summary>Orders paths as a diff does, with <c>/a/b</c> before <c>/a-b</c>.</summary>
-    static string SortKey(string path) => path.Replace('/', '\0');
-
-    static string NameOf<T>(T value) where T : struct, Enum => JsonNamingPolicy.CamelCase.ConvertName(value.ToString());
-
-    static void AddContents(Utf8JsonWriter writer, PastZnode znode)
-    {
-        ZnodeJson.Add(writer, znode.Data);
-        ZnodeJson.Add(writer, znode.Stat);
-        AclJson.Add(writer, znode.Acl);
-        writer.WriteNumber("aclVersion", znode.Stat.AclVersion);
-    }
-
-    static void Write(Utf8JsonWriter writer, ZnodeDifference difference)
-    {
-        writer.WriteStartObject();
-        writer.WriteString("path", difference.Path);
-        writer.WritePropertyName("kinds");
-        ZnodeJson.Write(writer, Enum.GetValues<ZnodeDifferences>().Where(kind => (difference.Kind & kind) != 0).Select(NameOf));
-        foreach (var (name, side) in new[] { ("before", difference.Before), ("after", difference.After) })
-        {
-            if (side is not { IsHidden: false }) continue;
-            writer.WriteStartObject(name);
-            AddContents(writer, side);
-            writer.WriteEndObject();
-        }
-        writer.WriteEndObject();
-    }
-
-    void Write(Utf8JsonWriter writer, HistoryChange change)
-    {
-        writer.WriteStartObject();
-        AddPosition(writer, change.Zxid, change.Time);
-        writer.WriteString("operation", NameOf(change.Operation));
-        writer.WriteString("path", change.Path);
-        if (change.SessionId != 0) writer.WriteString("session", $"0x{change.SessionId:x}");
-        if (change.IsAuthorHidden)
-        {
-            writer.WriteBoolean("authorHidden", true);
-        }
-        else
-        {
-            writer.WriteString("address", change.Address);
-            writer.WritePropertyName("identities");
-            ZnodeJson.Write(writer, change.Identities);
-        }
-        if (change.Version is { } version) writer.WriteNumber("version", version);
-        if (change.DataLength is { } bytes) writer.WriteNumber("bytes", bytes);
-        writer.WriteEndObject();
     }
 
     void AddHeader(Utf8JsonWriter writer)
     {
         writer.WriteString("path", _path);
         writer.WriteString("zone", _zone.Id);
-    }
-
-    void Add(Utf8JsonWriter writer, string name, HistoryPosition position)
-    {
-        writer.WriteStartObject(name);
-        AddPosition(writer, position.Zxid, position.Time);
-        writer.WriteEndObject();
-    }
-
-    void AddPosition(Utf8JsonWriter writer, long zxid, DateTimeOffset time)
-    {
-        writer.WriteString("zxid", $"0x{zxid:x}");
-        writer.WriteString("time", TimeZoneInfo.ConvertTime(time, _zone));
     }
 
     int PageSize() => _query.Int("limit", 1, MaxPage, DefaultPage);

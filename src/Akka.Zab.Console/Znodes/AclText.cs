@@ -8,11 +8,11 @@ namespace Akka.Zab.Pages.Znodes;
 /// <param name="Entry">The entry in the syntax of ZooKeeper's shell.</param>
 internal sealed record AclText(string Who, string What, string Entry)
 {
-    /// <summary>Each permission with its letter and its description.</summary>
-    public static readonly (Permissions Permission, char Letter, string Word)[] All =
+    /// <summary>Each permission with its description.</summary>
+    public static readonly (Permissions Permission, string Word)[] All =
     [
-        (Permissions.Create, 'c', "create children"), (Permissions.Delete, 'd', "delete children"), (Permissions.Read, 'r', "read"),
-        (Permissions.Write, 'w', "write"), (Permissions.Admin, 'a', "change permissions"),
+        (Permissions.Create, "create children"), (Permissions.Delete, "delete children"), (Permissions.Read, "read"),
+        (Permissions.Write, "write"), (Permissions.Admin, "change permissions"),
     ];
 
     public static AclText Of(Acl entry)

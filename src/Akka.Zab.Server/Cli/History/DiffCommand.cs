@@ -40,13 +40,7 @@ internal static class DiffCommand
                 writer.WriteString("zone", TimeZoneInfo.Local.Id);
                 HistoryPrint.Write(writer, "from", first);
                 HistoryPrint.Write(writer, "to", second);
-                HistoryPrint.Write(writer, "differences", all, row =>
-                {
-                    writer.WriteString("path", row.Path);
-                    ZnodePrint.Write(writer, "kinds", HistoryPrint.Names(row.Kind));
-                    HistoryPrint.Write(writer, "before", row.Before);
-                    HistoryPrint.Write(writer, "after", row.After);
-                });
+                HistoryPrint.Write(writer, "differences", all, row => HistoryPrint.Json.Add(writer, row));
                 writer.WriteEndObject();
             });
             return;

@@ -39,6 +39,8 @@ internal static class HistoryCommand
             throw new RefusedException("--since is later than --until. Swap them.", ExitCode.Usage);
         await client.SyncAsync(stop);
         var range = await client.GetHistoryRangeAsync(stop);
+        var (since, warning) = Retained(options.Since, range);
+        options = options with { Since = since };
         var roots = new DeletedRoots(request.Path);
         var changes = new List<HistoryChange>();
         var (count, hasMore) = (0, false);
@@ -61,15 +63,34 @@ internal static class HistoryCommand
 
         if (request.Json)
         {
-            ZnodePrint.Print(writer => Write(writer, changes, hasMore, range.Oldest, deletions));
+            ZnodePrint.Print(writer => Write(writer, changes, hasMore, range.Oldest, deletions, warning));
             return;
         }
 
         if (count == 0) Console.Error.WriteLine($"No changes were found.{(options.Recursive ? "" : " -R includes those of descendants.")}");
         Console.Error.WriteLine($"Times are in {HistoryPrint.Zone(range.Newest.Time)}.");
         if (hasMore) Console.Error.WriteLine($"These are the newest {count} changes; --limit 0 lists all.");
+        else if (warning is not null) Console.Error.WriteLine(warning);
         else if (options.Since is null) Console.Error.WriteLine($"This server's history reaches back to {HistoryPrint.Point(null, range.Oldest)}.");
         foreach (var deletion in deletions) Console.Error.WriteLine($"{deletion} To bring it back:{Environment.NewLine}  {deletion.UndoCommand}");
+    }
+
+    /// <summary>Moves a start that the history lacks to the next point that it has, with a sentence about it.</summary>
+    static (HistoryPoint? Since, string? Warning) Retained(HistoryPoint? since, HistoryRange range)
+    {
+        // Nothing is missing before the first transaction of an ensemble.
+        if (IsBefore(range.Oldest)) return (null, range.Oldest.Zxid == 0 ? null : Warning(range.Oldest));
+        foreach (var gap in range.Gaps)
+        {
+            if (!IsBefore(gap.Before) && IsBefore(gap.After))
+                return (HistoryPoint.FromZxid(gap.After.Zxid), Warning(gap.After));
+        }
+        return (since, null);
+
+        bool IsBefore(HistoryPosition position) => since?.Time < position.Time || since?.Zxid < position.Zxid;
+
+        static string Warning(HistoryPosition start) => "This server's history is shorter than --since asks for: "
+            + $"changes up to {HistoryPrint.Point(null, start)} are not listed.";
     }
 
     /// <summary>Formats a change. The columns have fixed widths, so that each row can be printed as it arrives.</summary>
@@ -87,33 +108,22 @@ internal static class HistoryCommand
 
     static string Name(HistoryOperation operation) => HistoryPrint.Names(operation).Single();
 
-    static void Write(Utf8JsonWriter writer, List<HistoryChange> changes, bool hasMore, HistoryPosition oldest, List<SubtreeDeletion> deletions)
+    static void Write(
+        Utf8JsonWriter writer, List<HistoryChange> changes, bool hasMore, HistoryPosition oldest,
+        List<SubtreeDeletion> deletions, string? warning)
     {
         writer.WriteStartObject();
         writer.WriteString("zone", TimeZoneInfo.Local.Id);
         HistoryPrint.Write(writer, "oldest", oldest);
-        HistoryPrint.Write(writer, "changes", changes, change => Add(writer, change));
+        HistoryPrint.Write(writer, "changes", changes, change => HistoryPrint.Json.Add(writer, change));
         writer.WriteBoolean("more", hasMore);
+        if (warning is not null) writer.WriteString("warning", warning);
         HistoryPrint.Write(writer, "deletions", deletions, deletion =>
         {
-            Add(writer, deletion.Last);
+            HistoryPrint.Json.Add(writer, deletion.Last);
             writer.WriteNumber("znodes", deletion.Count);
             writer.WriteString("undoTo", HistoryPrint.Zxid(deletion.First.Zxid - 1));
         });
         writer.WriteEndObject();
-    }
-
-    static void Add(Utf8JsonWriter writer, HistoryChange change)
-    {
-        writer.WriteString("time", change.Time.ToLocalTime());
-        writer.WriteString("zxid", HistoryPrint.Zxid(change.Zxid));
-        writer.WriteString("operation", Name(change.Operation));
-        writer.WriteString("path", change.Path);
-        writer.WriteString("session", change.SessionId == 0 ? null : $"0x{change.SessionId:x}");
-        writer.WriteString("address", change.Address);
-        ZnodePrint.Write(writer, "identities", change.Identities);
-        if (change.IsAuthorHidden) writer.WriteBoolean("authorHidden", true);
-        if (change.Version is { } version) writer.WriteNumber("version", version);
-        if (change.DataLength is { } bytes) writer.WriteNumber("bytes", bytes);
     }
 }

@@ -13,6 +13,9 @@ internal static class HistoryPrint
 {
     static readonly TimeSpan _progressInterval = TimeSpan.FromMilliseconds(250);
 
+    public static HistoryJson Json { get; } =
+        new(TimeZoneInfo.Local) { AclEntry = ZnodePrint.Entry, WritesAbsentFields = true };
+
     public static string Zxid(long zxid) => $"0x{zxid:x}";
 
     public static string Time(DateTimeOffset time) => time.ToLocalTime().ToString("yyyy-MM-dd HH:mm:ss.fff", CultureInfo.InvariantCulture);
@@ -26,7 +29,7 @@ internal static class HistoryPrint
     /// <summary>Shows how a point was understood: the time that was asked for, and the state that it names.</summary>
     public static string Point(HistoryPoint? asked, HistoryPosition found) => $"{TimeAndZone(asked?.Time ?? found.Time)}, zxid {Zxid(found.Zxid)}";
 
-    public static string Count(int count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
+    public static string Count(long count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
 
     /// <summary>Formats identities so that none can imitate the text after it.</summary>
     public static string Identities(HistoryChange change) => change switch
@@ -44,39 +47,13 @@ internal static class HistoryPrint
         acl ? $"ACL {TerminalText.Escape($"{string.Join(',', from.Acl.Select(ZnodePrint.Entry))} -> {string.Join(',', to.Acl.Select(ZnodePrint.Entry))}")}" : null,
     }.OfType<string>());
 
-    public static void Write(Utf8JsonWriter writer, string name, HistoryPosition position)
-    {
-        writer.WriteStartObject(name);
-        writer.WriteString("zxid", Zxid(position.Zxid));
-        writer.WriteString("time", position.Time.ToLocalTime());
-        writer.WriteEndObject();
-    }
+    public static void Write(Utf8JsonWriter writer, string name, HistoryPosition position) =>
+        Json.Add(writer, name, position);
 
-    public static void Write(Utf8JsonWriter writer, string name, PastZnode? znode)
-    {
-        if (znode is not { IsHidden: false }) return;
-        writer.WriteStartObject(name);
-        ZnodeJson.Add(writer, znode.Data);
-        ZnodeJson.Add(writer, znode.Stat);
-        ZnodePrint.Write(writer, "acl", znode.Acl.Select(ZnodePrint.Entry));
-        writer.WriteEndObject();
-    }
+    public static void Write<T>(Utf8JsonWriter writer, string name, IEnumerable<T> items, Action<T> addProperties) =>
+        HistoryJson.AddArray(writer, name, items, addProperties);
 
-    /// <summary>Writes an array with one object for each item.</summary>
-    public static void Write<T>(Utf8JsonWriter writer, string name, IEnumerable<T> items, Action<T> addProperties)
-    {
-        writer.WriteStartArray(name);
-        foreach (var item in items)
-        {
-            writer.WriteStartObject();
-            addProperties(item);
-            writer.WriteEndObject();
-        }
-        writer.WriteEndArray();
-    }
-
-    /// <summary>Returns the names of an enum's flags as JSON has them.</summary>
-    public static IEnumerable<string> Names(Enum flags) => flags.ToString().Split(", ").Select(JsonNamingPolicy.CamelCase.ConvertName);
+    public static IEnumerable<string> Names(Enum flags) => HistoryJson.Names(flags);
 
     /// <summary>Shows the elapsed time while a server reads its history, which reports no progress of its own.</summary>
     public static async Task<T> WithProgressAsync<T>(Task<T> query)

@@ -1,4 +1,5 @@
 using System.Text;
+using Akka.Zab.Client;
 
 namespace Akka.Zab.Tree;
 
@@ -10,11 +11,12 @@ namespace Akka.Zab.Tree;
 /// <param name="depth">How many levels of descendants are included.</param>
 internal sealed class SubtreeFilter(string path, int depth = int.MaxValue)
 {
-    private readonly string prefix = path == PathRules.Root ? "" : path;
+    private readonly string root = path;
+    private readonly int prefixLength = path == PathRules.Root ? 0 : path.Length;
     private readonly byte[][] names = [.. path.Split('/', StringSplitOptions.RemoveEmptyEntries).Select(Encoding.UTF8.GetBytes)];
 
-    public bool Includes(string other) => other == PathRules.Root || IsWithin(prefix, other)
-        || (IsWithin(other, prefix) && other.AsSpan(prefix.Length).Count('/') <= depth);
+    public bool Includes(string other) => ZnodePath.IsWithin(root, other)
+        || (ZnodePath.IsWithin(other, root) && other.AsSpan(prefixLength).Count('/') <= depth);
 
     /// <summary>Decides on a child of an included znode.</summary>
     /// <param name="level">The number of names in the child's path; 0 for the root.</param>
@@ -24,9 +26,6 @@ internal sealed class SubtreeFilter(string path, int depth = int.MaxValue)
 
     /// <summary>Applies the next transaction to a filtered tree. Changes of znodes that the tree lacks have no effect.</summary>
     public void Apply(TreeEdit edit, in LoggedTxn txn) => edit.ApplyUnanswered(txn with { Body = Select(txn.Body) });
-
-    private static bool IsWithin(string path, string root) =>
-        path.StartsWith(root, StringComparison.Ordinal) && (path.Length == root.Length || path[root.Length] == '/');
 
     private Txn Select(Txn body) => body switch
     {
