@@ -1,5 +1,4 @@
 using Akka.Zab.Client;
-using Akka.Zab.Hosting;
 using Akka.Zab.Offline;
 
 namespace Akka.Zab;

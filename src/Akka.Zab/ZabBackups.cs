@@ -1,6 +1,5 @@
 using Akka.Configuration;
 using Akka.Zab.Client;
-using Akka.Zab.Hosting;
 using Akka.Zab.Offline;
 
 namespace Akka.Zab;
@@ -18,11 +17,18 @@ public static class ZabBackups
     public static Task<BackupFileInfo> VerifyFileAsync(string path, IProgress<long>? progress = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(path);
-        return Task.Run(() => new BackupFileInfo(BackupSource.Verify(path, Reporter(progress, cancellationToken))), cancellationToken);
+        return ReadAsync(
+            path, source => new BackupFileInfo(source.VerifyFile()), read => progress?.Report(read), cancellationToken);
     }
 
     /// <summary>Checks every file of a folder, and finds the ranges that can be restored. Servers may write to it meanwhile.</summary>
-    /// <param name="path">The folder of <c>akka.zab.backup.folder</c>, one server's subfolder of it, or a server's history folder.</param>
+    /// <remarks>
+    /// The databases of a stopped server's data folder are checked in a temporary copy, and their tree is loaded. Those
+    /// of a running server are not checked, as <see cref="BackupFolderInfo.Warnings"/> then says.
+    /// </remarks>
+    /// <param name="path">
+    /// The folder of <c>akka.zab.backup.folder</c>, one server's subfolder of it, or a server's history or data folder.
+    /// </param>
     /// <param name="progress">Receives the number of bytes read so far.</param>
     /// <param name="cancellationToken">Cancels the check.</param>
     /// <returns>The ranges, and any damage. Damage does not throw, because other parts of the folder may be intact.</returns>
@@ -30,7 +36,7 @@ public static class ZabBackups
     public static Task<BackupFolderInfo> VerifyFolderAsync(string path, IProgress<long>? progress = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(path);
-        return Task.Run(() => BackupFolderCheck.Run(BackupFolder.Open(path), Reporter(progress, cancellationToken)), cancellationToken);
+        return ReadAsync(path, source => source.Verify().ToInfo(), read => progress?.Report(read), cancellationToken);
     }
 
     /// <summary>
@@ -40,7 +46,9 @@ public static class ZabBackups
     /// <param name="config">The member's configuration, with its <c>akka.zab</c> settings.</param>
     /// <param name="path">A backup file, or a folder as for <see cref="VerifyFolderAsync"/>.</param>
     /// <param name="options">The point to restore, and how far to skip ahead; null for the defaults.</param>
-    /// <param name="cancellationToken">Cancels the restore. Empty the data folder before you try again.</param>
+    /// <param name="cancellationToken">
+    /// Cancels the restore. The member does not start on its incomplete files: empty the data folder, and try again.
+    /// </param>
     /// <exception cref="BackupException">The backup is missing or damaged, or lacks the point. Nothing was changed.</exception>
     /// <exception cref="ConfigurationException">
     /// A setting is invalid, the member is running, has data or has no vote, a jump is too large, or its database cannot be written.
@@ -55,10 +63,11 @@ public static class ZabBackups
         ArgumentOutOfRangeException.ThrowIfNegative(options.EpochJump ?? 0, nameof(options));
         ArgumentOutOfRangeException.ThrowIfNegative(options.SequenceJump, nameof(options));
         var read = 0L;
-        var backup = await Task.Run(
-            () => BackupSource.Load(path, options.At, bytes => options.Progress?.Report(read = bytes), cancellationToken),
+        var backup = await ReadAsync(
+            path, source => source.TreeAt(options.At), bytes => options.Progress?.Report(read = bytes),
             cancellationToken).ConfigureAwait(false);
-        var stored = await StoredData.OpenAsync(config, cancellation: cancellationToken).ConfigureAwait(false);
+        var stored = await StoredData.OpenAsync(config, installs: true, cancellation: cancellationToken)
+            .ConfigureAwait(false);
         await using (stored.ConfigureAwait(false))
         {
             stored.Progress = written => options.Progress?.Report(read + written);
@@ -68,11 +77,16 @@ public static class ZabBackups
         }
     }
 
-    private static Action<long> Reporter(IProgress<long>? progress, CancellationToken cancellationToken) => bytes =>
-    {
-        cancellationToken.ThrowIfCancellationRequested();
-        progress?.Report(bytes);
-    };
+    private static Task<T> ReadAsync<T>(
+        string path, Func<StoredSource, T> read, Action<long> progress, CancellationToken cancellationToken) =>
+        Task.Run(
+            () =>
+            {
+                using var source = StoredSource.Open(path, cancellation: cancellationToken);
+                source.BytesRead = progress;
+                return read(source);
+            },
+            cancellationToken);
 }
 
 /// <summary>A backup is missing or damaged, or does not have the requested point.</summary>

@@ -7,6 +7,7 @@ public partial class FoldersTests
 {
     private static readonly Dictionary<string, string[]> MayUse = new()
     {
+        ["Offline"] = ["Hosting", "Protocol", "History", "Replica", "Archive", "Tree", "Journal"],
         ["Hosting"] = ["Sessions", "Queries", "Remoting", "Protocol", "History", "Replica", "Archive", "Tree", "Journal", "Metrics"],
         ["Remoting"] = ["Protocol"],
         ["Sessions"] = ["Queries", "Protocol", "Replica", "Tree", "Metrics"],
@@ -38,6 +39,21 @@ public partial class FoldersTests
     [Fact]
     public void Every_folder_has_a_dependency_rule() => Assert.Equal(
         MayUse.Keys.Order(), Directory.GetDirectories(Source()).Select(Path.GetFileName).Except(["bin", "obj"]).Order());
+
+    [Fact]
+    public void Commands_open_no_database_and_apply_no_transaction()
+    {
+        string[] forbidden =
+        [
+            "Microsoft.Data.Sqlite", "Npgsql", "Akka.Zab.Journal", "journal.db", "FolderCopy", "BackupSource",
+            "TreeEdit", ".Edit(", ".Replay(",
+        ];
+        var commands = Path.Combine(Source(), "..", "Akka.Zab.Server", "Cli");
+        Assert.Empty(
+            from file in Directory.EnumerateFiles(commands, "*.cs", SearchOption.AllDirectories)
+            from name in forbidden.Where(File.ReadAllText(file).Contains)
+            select $"{Path.GetFileName(file)} uses {name}");
+    }
 
     private static string Source()
     {

@@ -29,7 +29,8 @@ internal sealed class CopyJournal(OfflineJournal journal, ZabSettings settings, 
             SnapshotAfterBytes = Math.Min(settings.History.SnapshotAfterBytes, SnapshotAfterBytes),
             KeepJournalBytes = KeepJournalBytes,
         };
-        var (journal, recovered) = await OfflineJournal.OpenAsync(settings with { History = history }, config, salvages: false, cancellationToken)
+        var (journal, recovered) = await OfflineJournal.OpenAsync(
+            settings with { History = history }, config, salvages: false, installs: false, cancellationToken)
             .ConfigureAwait(false);
         return new CopyJournal(journal, settings, recovered.CurrentEpoch, recovered.Batches.LastOrDefault()?.LastZxid ?? recovered.Tree.LastZxid)
         {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Akka.Zab.Hosting;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Migration;
@@ -17,7 +18,7 @@ internal static class ZooKeeperFolder
             return $"Give ZooKeeper's dataDir, {Path.GetDirectoryName(full)}. The command creates {FileFormat.Folder} in it.";
         if (!Directory.Exists(full))
             return Path.GetDirectoryName(full) is { } parent && !Directory.Exists(parent) ? $"The folder {parent} does not exist. Create it first." : null;
-        if (File.Exists(Path.Combine(full, "journal.db")))
+        if (DataFolder.HasJournal(full))
             return $"{folder} is the data folder of an Akka.Zab server. Give ZooKeeper a folder of its own.";
         var data = Path.Combine(full, FileFormat.Folder);
         return Directory.Exists(data) && Directory.EnumerateFileSystemEntries(data).Any()

@@ -72,16 +72,19 @@ internal sealed class StoppedServer
     /// <param name="prepare">Runs before the data folder is touched.</param>
     /// <param name="change">The change.</param>
     /// <param name="salvages">As in <see cref="StoredData.OpenAsync"/>.</param>
-    public static async Task ChangeAsync(ServerPlan plan, Action<UnusedFolder?> prepare, Func<StoredData, ZabSettings, Task> change, bool salvages = false)
+    /// <param name="installs">As in <see cref="StoredData.OpenAsync"/>.</param>
+    public static async Task ChangeAsync(
+        ServerPlan plan, Action<UnusedFolder?> prepare, Func<StoredData, ZabSettings, Task> change,
+        bool salvages = false, bool installs = false)
     {
         var unused = UnusedFolder.Find(plan.Settings.DataFolder);
         var isIncomplete = false;
         try
         {
             prepare(unused);
-            await using var stored = await StoredData.OpenAsync(plan.Config, salvages);
+            await using var stored = await StoredData.OpenAsync(plan.Config, salvages, installs);
             // A server may have used the folder while the command prepared, and its files must stay.
-            isIncomplete = stored.History.LastZxid == 0 || !File.Exists(Path.Combine(plan.Settings.DataFolder, "journal.db"));
+            isIncomplete = stored.History.LastZxid == 0 || !DataFolder.HasJournal(plan.Settings.DataFolder);
             await change(stored, plan.Settings);
             isIncomplete = false;
         }
@@ -95,6 +98,9 @@ internal sealed class StoppedServer
         }
         finally
         {
+            // The marker of a failed restore stays if it guards a database outside the folder.
+            if (RestoreMarker.IsIn(plan.Settings.DataFolder))
+                isIncomplete = plan.Settings is { Journal.ConnectionString: "", Snapshots.ConnectionString: "" };
             if (isIncomplete) unused?.Reset();
         }
     }

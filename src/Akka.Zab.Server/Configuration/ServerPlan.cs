@@ -150,7 +150,7 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
     {
         const string log = "version-2";
         var folder = Settings.DataFolder;
-        if (!Directory.Exists(Path.Combine(folder, log)) || File.Exists(Path.Combine(folder, "journal.db"))) return null;
+        if (!Directory.Exists(Path.Combine(folder, log)) || DataFolder.HasJournal(folder)) return null;
         return Given.WithLocation(
             $"The folder {folder} of akka.zab.data-dir holds data of Apache ZooKeeper ({log}), which Akka.Zab cannot use. "
             + "Nothing was changed there. Choose another folder, for example with --data. 'zab migrate follow' moves the data there while "

@@ -48,8 +48,7 @@ internal sealed class JournalReplayer(TreeEdit tree, long committed) : UntypedAc
             return;
         }
 
-        foreach (ref readonly var txn in TxnCodec.Decode(batch).AsSpan())
-            tree.ApplyUnanswered(txn);
+        tree.Replay(batch);
     }
 
     private void End(object outcome)

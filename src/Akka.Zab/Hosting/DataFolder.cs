@@ -9,6 +9,10 @@ internal sealed class DataFolder : IDisposable
     /// <summary>The name of the file by which the folder is held.</summary>
     public const string LockFile = "lock";
 
+    public const string JournalName = "journal.db";
+    public const string SnapshotsName = "snapshots.db";
+    public const string MarkName = "high-water-mark";
+
     private readonly FileStream _lock;
 
     private DataFolder(string path, FileStream held)
@@ -20,12 +24,12 @@ internal sealed class DataFolder : IDisposable
     /// <summary>The folder, absolute.</summary>
     public string Path { get; }
 
-    public string Journal => System.IO.Path.Combine(Path, "journal.db");
+    public string Journal => System.IO.Path.Combine(Path, JournalName);
 
-    public string Snapshots => System.IO.Path.Combine(Path, "snapshots.db");
+    public string Snapshots => System.IO.Path.Combine(Path, SnapshotsName);
 
     /// <summary>The file of the <see cref="HighWaterMark"/>.</summary>
-    public string Mark => System.IO.Path.Combine(Path, "high-water-mark");
+    public string Mark => System.IO.Path.Combine(Path, MarkName);
 
     /// <summary>
     /// Makes the folder if it is not there, and takes hold of it: the operating system lets go when the process ends,
@@ -61,6 +65,9 @@ internal sealed class DataFolder : IDisposable
                 $"The folder {path} of akka.zab.data-dir is in use by another server.");
         }
     }
+
+    /// <summary>True if a path is a folder with a server's journal.</summary>
+    public static bool HasJournal(string path) => File.Exists(System.IO.Path.Combine(path, JournalName));
 
     // SQLite would open them to read only, and the first write would fail. Nobody else has them open: the folder is held.
     private void RefuseForeignFiles()
@@ -109,7 +116,8 @@ internal sealed class DataFolder : IDisposable
     {
         foreach (var folder in Directory.GetDirectories(Path)) Directory.Delete(folder, recursive: true);
         foreach (var file in Directory.GetFiles(Path))
-            if (System.IO.Path.GetFileName(file) != LockFile) File.Delete(file);
+            if (System.IO.Path.GetFileName(file) is not (LockFile or RestoreMarker.Name)) File.Delete(file);
+        RestoreMarker.Remove(this);
     }
 
     /// <summary>Lets go of the folder.</summary>

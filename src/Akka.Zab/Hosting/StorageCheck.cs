@@ -103,22 +103,14 @@ internal sealed class StorageCheck(ZabSettings settings, Config config, Database
     private string? CheckJournal(ReadOnlyDatabase database)
     {
         DataOwner.Verify(database.Connection, settings.ServerId);
-        var firstRow = 0L;
-        foreach (var row in JournalRows.Read(database.Connection, config.GetConfig(settings.Journal.Key), persistenceId))
-        {
-            // Deletion marks only rows at the beginning.
-            if (firstRow > 0 && (row.Number != lastRow + 1 || row.IsDeleted))
-                return $"row {lastRow + 1} of the journal is missing";
-            lastRow = row.Number;
-            if (row.IsDeleted)
-                continue;
-            if (row.Serializer != HistorySerializer.Id || !HistorySerializer.IsIntact(row.Bytes, row.Manifest))
-                return $"row {row.Number} of the journal has a wrong checksum";
-            firstRow = firstRow == 0 ? row.Number : firstRow;
-            state.Apply(Parse(row), row.Number, keep: false);
-        }
-
-        if (lastRow > 0 && firstRow != 1 && state.Snapshot.Number == 0)
+        var scan = new JournalScan(
+            JournalRows.Read(database.Connection, config.GetConfig(settings.Journal.Key), persistenceId));
+        foreach (var stored in scan.Events())
+            state.Apply(stored, scan.LastRow, keep: false);
+        lastRow = scan.LastRow;
+        if (scan.Damage is not null)
+            return scan.Damage;
+        if (lastRow > 0 && scan.FirstRow != 1 && state.Snapshot.Number == 0)
             return "the first rows of the journal are missing";
         try
         {
@@ -128,18 +120,6 @@ internal sealed class StorageCheck(ZabSettings settings, Config config, Database
         catch (InvariantViolatedException violated)
         {
             return $"the journal contradicts itself ({violated.Message.TrimEnd('.')})";
-        }
-    }
-
-    private static HistoryEvent Parse(StoredRow row)
-    {
-        try
-        {
-            return (HistoryEvent)HistorySerializer.Read(row.Bytes, row.Manifest);
-        }
-        catch (UnreadableRowException unknownKind)
-        {
-            throw new UnverifiableException(unknownKind);
         }
     }
 

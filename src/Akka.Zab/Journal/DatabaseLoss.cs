@@ -79,7 +79,7 @@ internal static class DatabaseLoss
     {
         while ((e is AggregateException several ? several.InnerExceptions[^1] : e.InnerException) is { } inner)
             e = inner;
-        return e is PostgresException answer ? answer.MessageText : e.Message;
+        return e is PostgresException answer ? answer.MessageText : e.Message.TrimEnd('.');
     }
 
     // The disk is full, or another connection is writing. SQLite has rolled the transaction back.

@@ -104,7 +104,7 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
                 log.Warning(
                     "The journal {0} cannot be written now: {1}. No write is acknowledged until it can. Retrying " +
                     "every second. If the disk is full, free some space.",
-                    DataSource, e.Message);
+                    DataSource, e.Message.TrimEnd('.'));
             return false;
         }
         catch (Exception e)
@@ -247,7 +247,7 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
             if (!isLogged)
                 log.Warning(
                     "The journal {0} cannot be read now: {1}. Retrying every second. If the disk is full, free some space.",
-                    DataSource, e.Message);
+                    DataSource, e.Message.TrimEnd('.'));
             return false;
         }
     }

@@ -31,6 +31,12 @@ internal sealed class OfflineJournal : IAsyncDisposable
     /// <summary>A sentence about rows that the journal has lost; null if it is intact.</summary>
     public string? Damage { get; private init; }
 
+    /// <summary>True if an earlier restore had left its marker.</summary>
+    public bool WasIncomplete { get; private init; }
+
+    /// <summary>True once a write has been started.</summary>
+    public bool IsChanged => lastCommand > 0;
+
     /// <summary>Receives the number of bytes of snapshots that are written so far, on any thread.</summary>
     public Action<long>? Progress { get; set; }
 
@@ -38,20 +44,31 @@ internal sealed class OfflineJournal : IAsyncDisposable
     /// <param name="settings">The server's settings.</param>
     /// <param name="config">The configuration of the server's actor system.</param>
     /// <param name="salvages">True to fall back to files that were moved aside as damaged, if there is no other history.</param>
+    /// <param name="installs">True if the caller installs a tree: see <see cref="RestoreMarker"/>.</param>
     /// <param name="cancellationToken">Cancels the read.</param>
     /// <exception cref="ConfigurationException">The data cannot be used or belongs to another server, or the server is running.</exception>
     public static async Task<(OfflineJournal Journal, Recovered Recovered)> OpenAsync(
-        ZabSettings settings, Config config, bool salvages, CancellationToken cancellationToken)
+        ZabSettings settings, Config config, bool salvages, bool installs, CancellationToken cancellationToken)
     {
         var folder = DataFolder.Open(settings.DataFolder);
         ActorSystem? system = null;
         try
         {
+            var wasIncomplete = RestoreMarker.IsIn(folder.Path);
+            if (!installs)
+                RestoreMarker.Refuse(folder);
             // Opening the database would checkpoint a damaged write-ahead log away.
             var damage = StorageRepair.BeforeChange(settings, config, folder, salvages);
+            // A database that exists already is marked only once it is known to be empty.
+            if (installs && settings.Journal.ConnectionString.Length == 0 && !File.Exists(folder.Journal))
+                RestoreMarker.Create(folder);
             system = ActorSystem.Create("zab-vote", ConfigurationFactory.ParseString(OfflineConfig)
                 .WithFallback(config).WithFallback(MemberSystem.Configuration(settings, folder)));
-            var journal = new OfflineJournal(folder, system, system.ActorOf(OfflinePeer.Props(settings.History))) { Damage = damage };
+            var journal = new OfflineJournal(folder, system, system.ActorOf(OfflinePeer.Props(settings.History)))
+            {
+                Damage = damage,
+                WasIncomplete = wasIncomplete,
+            };
             return (journal, await journal.AskAsync<Recovered>(new OpenHistory(), JournalTimeout, cancellationToken).ConfigureAwait(false));
         }
         catch

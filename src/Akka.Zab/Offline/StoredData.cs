@@ -56,14 +56,17 @@ internal sealed class StoredData : IAsyncDisposable
     /// <summary>Locks the data folder of a server, and reads its journal.</summary>
     /// <param name="config">The configuration of the server's actor system.</param>
     /// <param name="salvages">True to fall back to files that were moved aside as damaged, if there is no other history.</param>
+    /// <param name="installs">True for a restore or an import, which may follow one that did not finish.</param>
     /// <param name="cancellation">Cancels the read.</param>
     /// <exception cref="ConfigurationException">
     /// The data cannot be used or belongs to another server, or the server is running.
     /// </exception>
-    public static async Task<StoredData> OpenAsync(Config config, bool salvages = false, CancellationToken cancellation = default)
+    public static async Task<StoredData> OpenAsync(
+        Config config, bool salvages = false, bool installs = false, CancellationToken cancellation = default)
     {
         var settings = ZabSettings.Read(config);
-        var (journal, recovered) = await OfflineJournal.OpenAsync(settings, config, salvages, cancellation).ConfigureAwait(false);
+        var (journal, recovered) = await OfflineJournal.OpenAsync(settings, config, salvages, installs, cancellation)
+            .ConfigureAwait(false);
         return new StoredData(settings, journal, recovered);
     }
 
@@ -111,9 +114,11 @@ internal sealed class StoredData : IAsyncDisposable
     /// <exception cref="ConfigurationException">
     /// The server has a history or cannot lead, the snapshot is empty, or the jump is impossible; nothing was changed.
     /// </exception>
-    public async Task<int> RestoreAsync(ZnodeTree tree, Jump jump, CancellationToken cancellation = default)
+    public Task<int> RestoreAsync(ZnodeTree tree, Jump jump, CancellationToken cancellation = default) =>
+        WithMarkerAsync(tree, () => WriteRestoredAsync(tree, jump, cancellation));
+
+    private async Task<int> WriteRestoredAsync(ZnodeTree tree, Jump jump, CancellationToken cancellation)
     {
-        RequireInstallable(tree);
         RequireLeader(Wiring.Ensemble(settings));
         RequireOtherMembers(Membership.Recorded(tree));
         var current = Math.Max(Zxid.Epoch(tree.LastZxid), recovered.CurrentEpoch);
@@ -132,9 +137,13 @@ internal sealed class StoredData : IAsyncDisposable
     /// <param name="highestEpoch">The highest epoch in ZooKeeper's files.</param>
     /// <param name="cancellation">Cancels the wait.</param>
     /// <exception cref="ConfigurationException">The server has a history or no members, or the tree is empty; nothing was changed.</exception>
-    public async Task<int> ImportAsync(ZnodeTree tree, int currentEpoch, int highestEpoch, CancellationToken cancellation = default)
+    public Task<int> ImportAsync(
+        ZnodeTree tree, int currentEpoch, int highestEpoch, CancellationToken cancellation = default) =>
+        WithMarkerAsync(tree, () => WriteImportedAsync(tree, currentEpoch, highestEpoch, cancellation));
+
+    private async Task<int> WriteImportedAsync(
+        ZnodeTree tree, int currentEpoch, int highestEpoch, CancellationToken cancellation)
     {
-        RequireInstallable(tree);
         var members = Wiring.Ensemble(settings);
         RequireMembers(members);
         var current = Math.Max(Math.Max(currentEpoch, Zxid.Epoch(tree.LastZxid)), recovered.CurrentEpoch);
@@ -165,6 +174,24 @@ internal sealed class StoredData : IAsyncDisposable
     {
         if (members == Ensemble.Unknown)
             throw new ConfigurationException("The settings name no members for the new ensemble. Set akka.zab.members instead of akka.zab.join.");
+    }
+
+    /// <summary>Keeps servers from starting until a tree is installed whole, or refused without a change.</summary>
+    private async Task<int> WithMarkerAsync(ZnodeTree tree, Func<Task<int>> install)
+    {
+        try
+        {
+            RequireInstallable(tree);
+            RestoreMarker.Create(journal.Folder);
+            var epoch = await install().ConfigureAwait(false);
+            RestoreMarker.Remove(journal.Folder);
+            return epoch;
+        }
+        catch (ConfigurationException) when (!journal.IsChanged && !journal.WasIncomplete)
+        {
+            RestoreMarker.Remove(journal.Folder);
+            throw;
+        }
     }
 
     private void RequireInstallable(ZnodeTree tree)

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Akka.Zab.Archive;
 using Akka.Zab.Client;
-using Akka.Zab.Server.Cli.Backups;
+using Akka.Zab.Offline;
 using Akka.Zab.Server.Cli.Inspection;
 using Akka.Zab.Server.Tests.Released;
 using Akka.Zab.Server.Tests.Znodes;
@@ -73,7 +73,7 @@ public sealed class InspectionTests(InProcessServer server) : IClassFixture<InPr
         await using var client = await ZabClient.ConnectAsync(server.Address);
         await client.AddAuthAsync("digest", "alice:secret"u8.ToArray());
         await client.CreateAsync("/private", "a\n\u001b[2J"u8.ToArray(), acl: [new Acl(Permissions.All, "digest", "bob:c2VjcmV0")]);
-        Assert.Contains("in use by a running server", Assert.Throws<RefusedException>(() => FolderCopy.Of(server.Folder, _ => { })).Message);
+        Assert.Contains("in use by a running server", Assert.Throws<BackupException>(() => FolderCopy.Of(server.Folder, _ => { })).Message);
         // The files of an idle server are those that a crash would leave. Another process copies them, to keep SQLite's locks.
         await server.RunAsync($"cp -r '{server.Folder}' '{Data}'");
         Assert.NotEqual(0, new FileInfo(Path.Combine(Data, "journal.db-wal")).Length);
@@ -97,7 +97,8 @@ public sealed class InspectionTests(InProcessServer server) : IClassFixture<InPr
         await File.WriteAllBytesAsync(compressed, [.. SnapshotFile.Compress(edit.Commit(), DateTimeOffset.UnixEpoch).SelectMany(part => part)]);
 
         Assert.Equal("value", await ZabAsync(0, "inspect", plain, "--get", "/a"));
-        var summary = InspectionSummary.OfBackup(BackupLoader.Load(compressed, null));
+        using var source = StoredSource.Open(compressed);
+        var summary = InspectionSummary.OfBackup(source.TreeAt(null));
         Assert.Equal((3, 5L), ((int)summary.Json["epoch"]!, (long)summary.Json["tree"]!["znodes"]!));
         Assert.EndsWith("taken 1970-01-01T00:00:00.000Z", summary.Lines[0]);
     }
@@ -114,7 +115,8 @@ public sealed class InspectionTests(InProcessServer server) : IClassFixture<InPr
         Assert.Equal([0x100000002, 0x100000003], InspectedArchive.Batches(_folder, Assert.Fail).Select(batch => batch.LastZxid));
         Assert.Equal(before, Hashes());
 
-        Assert.True(InspectedArchive.IsAt(_folder));
+        using var source = StoredSource.Open(_folder);
+        Assert.Equal(SourceKind.Archive, source.Kind);
         var segment = Directory.GetFiles(_folder, "*.segment", SearchOption.AllDirectories).Single();
         var bytes = await File.ReadAllBytesAsync(segment);
         bytes[bytes.AsSpan().IndexOf("/a"u8)] ^= 1;
@@ -122,7 +124,7 @@ public sealed class InspectionTests(InProcessServer server) : IClassFixture<InPr
         Assert.Contains(segment, Assert.Throws<InvalidDataException>(() => InspectedArchive.Batches(_folder, Assert.Fail).Count()).Message);
         var backup = Directory.GetFiles(_folder, "*.zab", SearchOption.AllDirectories).Single();
         await File.WriteAllBytesAsync(backup, (await File.ReadAllBytesAsync(backup))[..^20]);
-        Assert.Contains(backup, (string?)InspectionSummary.OfArchive(InspectedArchive.Check(_folder, default)).Json["damage"]);
+        Assert.Contains(backup, (string?)InspectionSummary.OfArchive(source.Verify().Archive).Json["damage"]);
     }
 
     [Fact]
@@ -166,7 +168,7 @@ public sealed class InspectionTests(InProcessServer server) : IClassFixture<InPr
     public void Other_folders_are_refused_with_the_cause(string entry, string cause)
     {
         File.WriteAllText(Path.Combine(_folder, entry), "");
-        Assert.Contains(cause, Assert.Throws<RefusedException>(() => FolderCopy.Of(_folder, _ => { })).Message);
+        Assert.Contains(cause, Assert.Throws<BackupException>(() => FolderCopy.Of(_folder, _ => { })).Message);
     }
 
     [Fact]

@@ -92,7 +92,7 @@ public sealed class ToZooKeeperTests : IDisposable
         await ReleasedData.UnpackAsync("2e507a0-single.tar.br", _folder);
         var data = Path.Combine(_folder, "1");
 
-        var departing = DepartingData.OfServer(data, _ => { });
+        var departing = DepartingData.OfServer(data);
         var (exitCode, output) = await ZabProcess.RunAsync("migrate", "to-zookeeper", Target, "--data", data);
 
         Assert.True(exitCode == 0, output);
@@ -105,7 +105,7 @@ public sealed class ToZooKeeperTests : IDisposable
 
         await File.WriteAllBytesAsync(Path.Combine(data, "snapshots.db"), new byte[8192]);
         File.Delete(Path.Combine(data, "snapshots.db-wal"));
-        Assert.Contains("is damaged", Assert.Throws<RefusedException>(() => DepartingData.OfServer(data, _ => { })).Message);
+        Assert.Contains("is damaged", Assert.Throws<RefusedException>(() => DepartingData.OfServer(data)).Message);
     }
 
     [Fact]

@@ -35,7 +35,12 @@ internal static class BackupCommand
             await session.RunAsync(parsed, client => DownloadAsync(client, target.Temporary, stop.Token), stop.Token, Timeout.InfiniteTimeSpan);
             target.Temporary.Flush(flushToDisk: true);
             target.Temporary.Position = 0;
-            var summary = VerifyCommand.Check(progress => SnapshotFile.Verify(target.Temporary, progress), stop.Token);
+            using var line = new ProgressLine();
+            var summary = SnapshotFile.Verify(target.Temporary, bytes =>
+            {
+                stop.Token.ThrowIfCancellationRequested();
+                line.Report($"Verifying: {bytes >> 20} MiB");
+            });
             target.Commit();
             return summary;
         }

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using Akka.Zab.Client;
-using Akka.Zab.Hosting;
 using Akka.Zab.Offline;
+using Akka.Zab.Server.Cli.History;
 using Akka.Zab.Server.Cli.Output;
 using Akka.Zab.Tree;
 
@@ -11,7 +11,7 @@ namespace Akka.Zab.Server.Cli.Backups;
 /// <summary><c>zab restore</c>.</summary>
 internal sealed class RestoreCommand
 {
-    public const string SourceDescription =
+    const string SourceDescription =
         "File from 'zab backup' or /commands/snapshot, folder of scheduled backups, or a stopped server's history folder.";
 
     readonly Argument<string> _source = new("SOURCE") { Description = SourceDescription };
@@ -48,25 +48,28 @@ internal sealed class RestoreCommand
         var skipped = 0;
         try
         {
-            await _server.ChangeAsync(
-                parsed,
-                _ => backup = Load(path, at, signals.Token),
+            await StoppedServer.ChangeAsync(
+                _server.Plan(parsed),
+                _ => backup = Load(path, at),
                 async (stored, settings) =>
                 {
                     if (!asJson) StoppedServer.Describe(stored, settings);
+                    if (stored.History.LastZxid == 0 && SingleServerWarning(backup.Tree, settings) is { } warning)
+                    {
+                        SourceCommand.Warn([warning]);
+                        backup = backup with { Warnings = [.. backup.Warnings, warning] };
+                    }
                     using var line = new ProgressLine();
                     stored.Progress = bytes => line.Report($"Writing: {bytes >> 20} MiB");
                     skipped = await stored.RestoreAsync(backup.Tree, _jump.Read(parsed), signals.Token);
-                    if (SingleServerWarning(backup.Tree, settings) is { } warning)
-                        backup = backup with { Warnings = [.. backup.Warnings, warning] };
-                });
+                },
+                installs: true);
         }
         catch (OperationCanceledException)
         {
             throw new RefusedException("The restore was interrupted. Run it again, on an empty data folder.");
         }
 
-        foreach (var warning in backup.Warnings) Console.Error.WriteLine($"warning: {warning}");
         // Times are shown with the offset in which the point was given.
         var offset = at?.Time?.Offset ?? TimeZoneInfo.Local.GetUtcOffset(backup.Time ?? DateTimeOffset.UtcNow);
         if (asJson) PrintJson(backup, at, offset, skipped, _jump.Notes(parsed, skipped));
@@ -86,34 +89,23 @@ internal sealed class RestoreCommand
         : HistoryPoint.TryParse(text, DateTimeOffset.UtcNow, TimeZoneInfo.Local, out var point, out var error) ? point
         : throw new RefusedException($"--at: {error}", ExitCode.Usage);
 
-    static LoadedBackup Load(string path, HistoryPoint? at, CancellationToken stop)
+    static LoadedBackup Load(string path, HistoryPoint? at)
     {
-        // The history is written in the background, so after a crash the journal may have later writes.
-        if (at is null && File.Exists(Path.Combine(path, "journal.db")))
-        {
-            throw new RefusedException(
-                $"{path} is a data folder. To continue with all its data, put it in place and run 'zab begin'. "
-                + "To restore an earlier point of its history, add --at.");
-        }
-        using var line = new ProgressLine();
-        try
-        {
-            var backup = BackupSource.Load(path, at, bytes => line.Report($"Reading: {bytes >> 20} MiB"), stop);
-            StoppedServer.RequireWorkingMemory();
-            return backup;
-        }
-        catch (BackupException e)
-        {
-            throw new RefusedException(e.Message);
-        }
+        const string hint = "To continue with all its data, put it in place and run 'zab begin'. "
+            + "To restore an earlier point of its history, add --at.";
+        var backup = SourceCommand.TreeAt(path, at, hint);
+        StoppedServer.RequireWorkingMemory();
+        SourceCommand.Warn(backup.Warnings);
+        return backup;
     }
 
     static void Print(LoadedBackup backup, HistoryPoint? at, TimeSpan offset, IEnumerable<string> notes)
     {
         var tree = backup.Tree;
         Console.WriteLine(
-            $"Restored {tree.Count} znodes, as of transaction {Zxid.Text(tree.LastZxid)}. The snapshot's {tree.SessionCount} sessions "
-            + $"end when the ensemble starts, and its {tree.EphemeralCount} ephemeral znodes are deleted.");
+            $"Restored {tree.Count} znodes, as of transaction {Zxid.Text(tree.LastZxid)}. When the ensemble starts, "
+            + $"it ends the snapshot's {HistoryPrint.Count(tree.SessionCount, "session")} "
+            + $"and deletes its {HistoryPrint.Count(tree.EphemeralCount, "ephemeral znode")}.");
         Console.WriteLine($"source   {backup.Source}");
         if (at?.Time is { } asked) Console.WriteLine($"asked    {BackupFolder.Text(asked, offset)}");
         if (backup.Time is { } time) Console.WriteLine($"reached  {BackupFolder.Text(time, offset)}\nzone     {Zone(time, offset)}");

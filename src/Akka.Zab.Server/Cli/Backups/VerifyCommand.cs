@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using Akka.Zab.Hosting;
 using Akka.Zab.Offline;
 using Akka.Zab.Server.Cli.Output;
 using Akka.Zab.Tree;
@@ -12,7 +11,10 @@ internal static class VerifyCommand
 {
     public static Command Create()
     {
-        var source = new Argument<string>("SOURCE") { Description = RestoreCommand.SourceDescription };
+        var source = new Argument<string>("SOURCE")
+        {
+            Description = "A backup file, a folder of scheduled backups, or a server's history or data folder.",
+        };
         var json = JsonOutput.Option();
         var command = new Command(
             "verify",
@@ -20,32 +22,19 @@ internal static class VerifyCommand
             + "Needs no server.\nExample: zab verify zab.backup") { source, json };
         command.SetAction(parsed =>
         {
-            var path = parsed.GetRequiredValue(source);
-            if (Directory.Exists(path))
-                Print(path, Check(progress => BackupFolderCheck.Run(BackupFolder.Open(path), progress)), parsed.GetValue(json));
-            else
-                Print(path, "Verified", Check(progress => BackupSource.Verify(path, progress)), parsed.GetValue(json));
+            var (path, asJson) = (parsed.GetRequiredValue(source), parsed.GetValue(json));
+            SourceCommand.Run(path, stored =>
+            {
+                if (stored.Kind == SourceKind.BackupFile)
+                {
+                    var file = stored.VerifyFile();
+                    return () => Print(path, "Verified", file, asJson);
+                }
+                var check = stored.Verify();
+                return () => Print(path, check, asJson);
+            });
         });
         return command;
-    }
-
-    /// <summary>Runs a check with a progress line.</summary>
-    /// <exception cref="RefusedException">The backup is missing or damaged.</exception>
-    public static T Check<T>(Func<Action<long>, T> check, CancellationToken stop = default)
-    {
-        using var line = new ProgressLine();
-        try
-        {
-            return check(bytes =>
-            {
-                stop.ThrowIfCancellationRequested();
-                line.Report($"Verifying: {bytes >> 20} MiB");
-            });
-        }
-        catch (BackupException e)
-        {
-            throw new RefusedException(e.Message);
-        }
     }
 
     public static void Print(string path, string outcome, BackupSummary backup, bool asJson)
@@ -82,8 +71,10 @@ internal static class VerifyCommand
         ["lastTime"] = Utc(range.LastTime),
     };
 
-    static void Print(string path, BackupFolderInfo folder, bool asJson)
+    static void Print(string path, SourceCheck check, bool asJson)
     {
+        var folder = check.ToInfo();
+        SourceCommand.Warn(folder.Warnings);
         if (asJson)
         {
             JsonOutput.Print(new JsonObject
@@ -91,18 +82,31 @@ internal static class VerifyCommand
                 ["folder"] = path,
                 ["ranges"] = new JsonArray([.. folder.Ranges.Select(ToJson)]),
                 ["damage"] = new JsonArray([.. folder.Damage.Select(fault => JsonValue.Create(fault))]),
+                ["warnings"] = new JsonArray([.. folder.Warnings.Select(warning => JsonValue.Create(warning))]),
+                ["databases"] = check.Unchecked is not null ? "unchecked"
+                    : check.Databases is null ? null
+                    : check.DatabaseDamage is null ? "intact" : "damaged",
             });
-        }
-        else if (folder.Ranges.Count == 0)
-        {
-            Console.WriteLine($"Nothing in {path} can be restored.");
         }
         else
         {
-            if (folder.Damage.Count == 0) Console.WriteLine($"Verified {path}");
-            Console.WriteLine($"These ranges can be restored (times in UTC):{BackupFolder.Describe(folder.Ranges, TimeSpan.Zero)}");
+            foreach (var line in Lines(path, check, folder)) Console.WriteLine(line);
         }
         if (folder.Damage.Count > 0) throw new RefusedException($"{path} is damaged:\n  {string.Join("\n  ", folder.Damage)}");
+    }
+
+    static IEnumerable<string> Lines(string path, SourceCheck check, BackupFolderInfo folder)
+    {
+        var tree = check.DatabaseDamage is null ? check.Tree : null;
+        if (tree is null && folder.Ranges.Count == 0)
+            yield return $"Nothing in {path} can be restored.";
+        else if (folder.Damage.Count == 0)
+            yield return check.Unchecked is null ? $"Verified {path}" : $"Verified only the history of {path}";
+        if (tree is not null)
+            yield return $"The databases are intact: {tree.Count} znodes as of {Zxid.Text(tree.LastZxid)}.";
+        var ranges = BackupFolder.Describe(folder.Ranges, TimeSpan.Zero);
+        if (folder.Ranges.Count > 0) yield return $"These ranges can be restored (times in UTC):{ranges}";
+        else if (tree is not null) yield return "There is no history from which an earlier point can be restored.";
     }
 
     static string Utc(DateTimeOffset time) => BackupFolder.Text(time, TimeSpan.Zero);

@@ -2,11 +2,9 @@ using System.Buffers;
 using System.CommandLine;
 using System.Text;
 using System.Text.Json;
-using Akka.Configuration;
 using Akka.Zab.Admin.Znodes;
-using Akka.Zab.Archive;
 using Akka.Zab.Client;
-using Akka.Zab.Hosting;
+using Akka.Zab.Offline;
 using Akka.Zab.Server.Cli.Backups;
 using Akka.Zab.Server.Cli.History;
 using Akka.Zab.Server.Cli.Output;
@@ -46,95 +44,73 @@ internal static class InspectCommand
         if ((request.List ?? request.Get) is { } path && !PathRules.IsValid(path))
             throw new RefusedException($"'{TerminalText.Escape(path)}' is not an absolute znode path, such as /config.", ExitCode.Usage);
         if (request is { At: not null, List: null, Get: null }) throw new RefusedException("--at needs --ls or --get.", ExitCode.Usage);
-        try
-        {
-            if (!Directory.Exists(request.Source)) InspectBackup(request);
-            else if (request.At is not null || InspectedArchive.IsAt(request.Source)) InspectArchive(request);
-            else InspectFolder(request);
-            return ExitCode.Ok;
-        }
-        catch (OperationCanceledException)
-        {
-            throw new RefusedException("Interrupted.");
-        }
-        catch (OutOfMemoryException)
-        {
-            throw new RefusedException("The tree does not fit in the memory of this process. Raise its memory limit or DOTNET_GCHeapHardLimit.");
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException or UnverifiableException
-            or BackupException or NotArchivedException or ConfigurationException or InvariantViolatedException)
-        {
-            throw new RefusedException($"{request.Source}: {e.Message}");
-        }
+        SourceCommand.Run(request.Source, source =>
+            request.Transactions ? ReadTransactions(request, source)
+            : source.Kind == SourceKind.BackupFile || request.At is not null ? ReadBackup(request, source)
+            : (request.List ?? request.Get) is not { } znode ? ReadSummary(request, source)
+            : source.Kind == SourceKind.Archive ? ReadBackup(request, source)
+            : ReadLatest(request, source, znode));
+        return ExitCode.Ok;
     }
 
-    static void InspectBackup(Request request)
+    static Action ReadTransactions(Request request, StoredSource source)
     {
-        if (!File.Exists(request.Source)) throw new RefusedException($"\"{request.Source}\" does not exist.");
-        if (Path.GetFileName(request.Source) is "journal.db" or "snapshots.db")
-            throw new RefusedException($"{request.Source} is only a part of a server's data. Give the folder that contains it.");
-        if (request.Transactions) throw new RefusedException("A backup has a tree, but no transactions. --transactions needs a folder.");
-        var backup = BackupLoader.Load(request.Source, request.At);
-        if ((request.List ?? request.Get) is { } path) PrintZnode(request, backup.Tree, path);
-        else Print(request, InspectionSummary.OfBackup(backup));
+        if (source.Kind == SourceKind.BackupFile)
+            throw new RefusedException("A backup has a tree, but no transactions. --transactions needs a folder.");
+        var transactions = source.Transactions(static note => Console.Error.WriteLine($"note: {note}"));
+        return () =>
+        {
+            if (source.Kind == SourceKind.DataFolder) SourceCommand.Warn(source.Databases().Warnings());
+            PrintTransactions(transactions, request.Json);
+            if (source.DatabaseDamage is { } damage) throw new RefusedException(damage);
+        };
     }
 
-    static void InspectArchive(Request request)
+    static Action ReadBackup(Request request, StoredSource source)
     {
-        if ((request.List ?? request.Get) is { } path)
+        var backup = source.TreeAt(request.At);
+        return () =>
         {
-            PrintZnode(request, BackupLoader.Load(request.Source, request.At).Tree, path);
-        }
-        else if (request.Transactions)
-        {
-            var batches = InspectedArchive.Batches(request.Source, static note => Console.Error.WriteLine($"note: {note}"));
-            PrintTransactions(batches, committed: long.MaxValue, request.Json, CancellationToken.None);
-        }
-        else
-        {
-            var archive = InspectedArchive.Check(request.Source, CancellationToken.None);
-            Print(request, InspectionSummary.OfArchive(archive));
-            if (archive.Damage.Count > 0) throw new RefusedException($"{request.Source} is damaged. The ranges above are intact.");
-        }
+            SourceCommand.Describe(backup, request.At);
+            if ((request.List ?? request.Get) is { } path) PrintZnode(request, backup.Tree, path);
+            else Print(request, InspectionSummary.OfBackup(backup));
+        };
     }
 
-    static void InspectFolder(Request request)
+    static Action ReadSummary(Request request, StoredSource source)
     {
-        // A signal cancels the work instead of ending the process, so that the copy is deleted.
-        using var signal = new StopSignals();
-        using var progress = new ProgressLine();
-        using var copy = FolderCopy.Of(request.Source, Report);
-        var folder = new InspectedFolder(copy, Report);
-        var tree = request.Transactions ? null : folder.ReadTree();
-        progress.Dispose();
-        var damage = folder.Damage is null ? null : $"The data in {request.Source} is damaged: {folder.Damage}.";
-        if (request.Transactions)
+        // Unlike a verification, the summary of a data folder cannot do without the databases.
+        var folder = source.Kind == SourceKind.DataFolder ? source.Databases() : null;
+        var check = source.Verify();
+        return () =>
         {
-            PrintTransactions(folder.Batches(), folder.Committed, request.Json, signal.Token);
-        }
-        else if ((request.List ?? request.Get) is not { } path)
+            SourceCommand.Warn(check.ToInfo().Warnings);
+            Print(request, folder is null
+                ? InspectionSummary.OfArchive(check.Archive)
+                : InspectionSummary.OfFolder(folder.ServerId, folder, check.Tree, check.Archive));
+            if (check.DatabaseDamage is { } damage) throw new RefusedException(damage);
+            if (InspectionSummary.DamageOf(check.Archive) is not { } fault) return;
+            throw new RefusedException(folder is null
+                ? $"{request.Source} is damaged. The ranges above are intact."
+                : $"The history is damaged, but the server's current data is intact. {fault}");
+        };
+    }
+
+    static Action ReadLatest(Request request, StoredSource source, string path)
+    {
+        var tree = source.LatestTree() ?? throw new RefusedException(source.DatabaseDamage!);
+        var (folder, damage) = (source.Databases(), source.DatabaseDamage);
+        return () =>
         {
-            var history = InspectedArchive.CheckHistory(request.Source, signal.Token);
-            Print(request, InspectionSummary.OfFolder(copy.ServerId, folder, tree, history));
-            if (InspectionSummary.DamageOf(history) is { } fault) damage ??= $"The history is damaged, but the server's current data is intact. {fault}";
-        }
-        else if (tree is not null)
-        {
+            SourceCommand.Warn(folder.Warnings());
             var exists = tree.TryGet(path, out var znode);
             if (!exists && damage is not null)
                 throw new RefusedException($"{damage} The readable tree, as of {Zxid.Text(tree.LastZxid)}, has no {path}.");
             if (exists && Math.Max(znode.Stat.ModifiedZxid, znode.Stat.ChildrenZxid) > folder.Committed && damage is null)
                 Console.Error.WriteLine($"note: the last change of {path} or its children is not recorded as committed.");
             PrintZnode(request, tree, path);
-        }
-
-        if (damage is not null) throw new RefusedException(damage);
-
-        void Report(string text)
-        {
-            signal.Token.ThrowIfCancellationRequested();
-            progress.Report(text);
-        }
+            if (damage is not null) throw new RefusedException(damage);
+        };
     }
 
     static void Print(Request request, InspectionSummary summary)
@@ -160,16 +136,14 @@ internal static class InspectCommand
         else ReadCommands.Print(data ?? []);
     }
 
-    static void PrintTransactions(IEnumerable<TxnBatch> batches, long committed, bool json, CancellationToken stop)
+    static void PrintTransactions(IEnumerable<StoredTxn> transactions, bool json)
     {
         var closed = OutputReader.WatchForClose();
         using var output = new BufferedStream(Console.OpenStandardOutput(), 1 << 16);
         var line = new ArrayBufferWriter<byte>();
         using var writer = new Utf8JsonWriter(line, new JsonWriterOptions { Encoder = ZnodeJson.Encoder });
-        foreach (var (txn, author) in batches.SelectMany(static batch => TxnCodec.Decode(batch).Zip(AuthorCodec.Decode(batch))).TakeWhile(_ => !closed.IsCancellationRequested))
+        foreach (var (txn, author, isCommitted) in transactions.TakeWhile(_ => !closed.IsCancellationRequested))
         {
-            stop.ThrowIfCancellationRequested();
-            var isCommitted = txn.Header.Zxid <= committed;
             if (json)
             {
                 TransactionPrint.Write(writer, txn, author, isCommitted);

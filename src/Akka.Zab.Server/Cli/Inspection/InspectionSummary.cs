@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Akka.Zab.History;
-using Akka.Zab.Hosting;
 using Akka.Zab.Offline;
 using Akka.Zab.Server.Cli.Backups;
 using Akka.Zab.Tree;

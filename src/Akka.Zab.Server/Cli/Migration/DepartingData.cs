@@ -1,9 +1,8 @@
 using Akka.Zab.Client;
 using Akka.Zab.History;
-using Akka.Zab.Hosting;
 using Akka.Zab.Offline;
 using Akka.Zab.Protocol;
-using Akka.Zab.Server.Cli.Inspection;
+using Akka.Zab.Server.Cli.Backups;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Server.Cli.Migration;
@@ -20,28 +19,26 @@ internal sealed record DepartingData(ZnodeTree Tree, string Source, int LastEpoc
         + "Unless nothing was written after it, stop every client before you start ZooKeeper.";
 
     /// <summary>Reads a stopped server's whole history: a write is acknowledged before the journal records its commit.</summary>
-    public static DepartingData OfServer(string path, Action<string> progress)
+    public static DepartingData OfServer(string path) => SourceCommand.Read(path, source =>
     {
-        if (!Directory.Exists(path)) throw new RefusedException($"The data folder {path} does not exist.");
-        using var copy = FolderCopy.Of(path, progress);
-        var folder = new InspectedFolder(copy, progress);
-        var tree = folder.Damage is null ? folder.ReadTree() : null;
+        if (source.Kind != SourceKind.DataFolder)
+            throw new RefusedException($"{path} is not a server's data folder. Give a backup with --from.");
+        var folder = source.Databases();
+        var tree = folder.Damage is null ? source.LatestTree() : null;
         if (tree is null || folder.Damage is not null)
-            throw new RefusedException($"The data in {path} is damaged: {folder.Damage}. Use another server, or a backup with --from.");
+            throw new RefusedException($"{source.DatabaseDamage} Use another server, or a backup with --from.");
         if (tree.LastZxid == 0) throw new RefusedException($"{path} has no transactions. Use the server with the highest zxid.");
         if (folder.State.Vote.With(tree.LastZxid) == VoteState.Lost)
             throw new RefusedException($"The server of {path} has lost data and has not caught up, so it may lack acknowledged writes. Use another server.");
         // A server that was restored and has not run since still has the sessions of its backup.
         string[] warnings = folder.State.Vote == VoteState.Begins ? [$"The server awaits a forced recovery, so treat its data as a backup. {Stale}"] : [];
-        return new DepartingData(tree, path, Math.Max(folder.State.AcceptedEpoch, Zxid.Epoch(tree.LastZxid)), folder.UncommittedCount, warnings);
-    }
+        var epoch = Math.Max(folder.State.AcceptedEpoch, Zxid.Epoch(tree.LastZxid));
+        return new DepartingData(tree, path, epoch, folder.UncommittedCount, [.. folder.Warnings(), .. warnings]);
+    });
 
-    public static DepartingData OfBackup(string path, HistoryPoint? at, Action<string> progress)
+    public static DepartingData OfBackup(string path, HistoryPoint? at)
     {
-        // The history is written in the background, so its end need not be the server's latest state.
-        if (at is null && File.Exists(Path.Combine(path, "journal.db")))
-            throw new RefusedException($"{path} is a data folder. Give it with --data, or add --at for a point of its history.");
-        var backup = BackupSource.Load(path, at, bytes => progress($"Reading the backup: {bytes >> 20} MiB"), CancellationToken.None);
+        var backup = SourceCommand.TreeAt(path, at, "Give it with --data, or add --at for a point of its history.");
         if (backup.Tree.LastZxid == 0) throw new RefusedException($"The state in {path} is empty: it is from before the first transaction.");
         return new DepartingData(backup.Tree, backup.Source, Zxid.Epoch(backup.Tree.LastZxid), null, [.. backup.Warnings, Stale]);
     }

@@ -57,7 +57,8 @@ internal sealed class FromFilesCommand
                 stored.Progress = bytes => line.Report($"Writing: {bytes >> 20} MiB");
                 var current = data.Histories.First(history => history.Source == data.Chosen).CurrentEpoch;
                 skipped = await stored.ImportAsync(data.Tree, (int)current, (int)data.HighestEpoch, stop);
-            });
+            },
+            installs: true);
         return skipped + 1;
     }
 

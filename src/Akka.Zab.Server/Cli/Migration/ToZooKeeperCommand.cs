@@ -1,8 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using Akka.Configuration;
 using Akka.Zab.Client;
-using Akka.Zab.Hosting;
 using Akka.Zab.Migration;
 using Akka.Zab.Protocol;
 using Akka.Zab.Server.Cli.Backups;
@@ -55,10 +53,11 @@ internal sealed class ToZooKeeperCommand
         try
         {
             if (ZooKeeperFolder.Obstacle(target) is { } obstacle) throw new RefusedException(obstacle);
-            var data = read(Report);
+            var data = read();
             var epoch = data.NextEpoch(parsed.GetValue(_jump), DateTimeOffset.UtcNow);
             var needs = ZooKeeperNeeds.Of(data.Tree);
             if (needs.Obstacle is not null) throw new RefusedException(needs.Obstacle);
+            SourceCommand.Warn(data.Warnings.Concat(needs.Warnings).Select(TerminalText.Escape));
             var snapshot = ZooKeeperFolder.Write(data.Tree, epoch, target, count => Report($"Writing: {count:N0} of {data.Tree.Count:N0} znodes"));
             result = new Result(data, needs, epoch, snapshot);
         }
@@ -70,14 +69,12 @@ internal sealed class ToZooKeeperCommand
         {
             throw StoppedServer.TooLarge();
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException or UnverifiableException
-            or BackupException or ConfigurationException or InvariantViolatedException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
         {
             throw new RefusedException($"Nothing was written to {target}. {e.Message}");
         }
 
         line.Dispose();
-        foreach (var warning in result.Warnings) Console.Error.WriteLine($"warning: {TerminalText.Escape(warning)}");
         if (parsed.GetValue(_json)) PrintJson(result);
         else Print(result, target);
 
@@ -89,7 +86,7 @@ internal sealed class ToZooKeeperCommand
     }
 
     /// <summary>Checks the command line, and returns the function that reads the source that it names.</summary>
-    Func<Action<string>, DepartingData> Source(ParseResult parsed, string target)
+    Func<DepartingData> Source(ParseResult parsed, string target)
     {
         var (config, data, sets) = (parsed.GetValue(_config), parsed.GetValue(_data), parsed.GetValue(_sets) ?? []);
         var (from, at) = (parsed.GetValue(_from), parsed.GetValue(_at));
@@ -99,9 +96,9 @@ internal sealed class ToZooKeeperCommand
             : sets.Length > 0 && config is null ? "--set needs --config."
             : null;
         if (mistake is not null) throw new RefusedException(mistake, ExitCode.Usage);
-        if (from is not null) return progress => DepartingData.OfBackup(from, at, progress);
+        if (from is not null) return () => DepartingData.OfBackup(from, at);
         var folder = config is null ? data! : DataFolderOf(ServerPlan.Read(new ServerOptions(config, data, sets, Log: null, UntilInputEnds: false)).Settings);
-        return progress => DepartingData.OfServer(folder, progress);
+        return () => DepartingData.OfServer(folder);
     }
 
     /// <summary>If the settings name another database, the files in the data folder are at best left over from an earlier time.</summary>

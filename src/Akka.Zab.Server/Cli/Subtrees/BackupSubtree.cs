@@ -1,5 +1,6 @@
 using Akka.Zab.Client;
 using Akka.Zab.Client.Subtrees;
+using Akka.Zab.Queries;
 using Akka.Zab.Server.Cli.Backups;
 using Akka.Zab.Server.Cli.Output;
 using Akka.Zab.Tree;
@@ -13,42 +14,21 @@ internal static class BackupSubtree
     {
         if (PathSyntax.Describe(root) is { } fault) throw new RefusedException($"{root}: {fault}");
         if (ZnodePath.IsWithin(root, ZnodePath.Reserved)) throw new RefusedException(ZnodePath.ReservedError(root).Message);
-        // The history is written in the background, so its end need not be the server's latest state.
-        if (at is null && File.Exists(Path.Combine(backup, "journal.db")))
-            throw new RefusedException($"{backup} is a data folder. To export from its history, add --at.");
-        var tree = BackupLoader.Load(backup, at).Tree;
-        if (!tree.TryGet(root, out var top)) throw new RefusedException($"{root}: The znode is not in {backup} as of {Zxid.Text(tree.LastZxid)}.");
+        var loaded = SourceCommand.TreeAt(backup, at, "To export from its history, add --at.");
+        SourceCommand.Describe(loaded, at);
+        var tree = loaded.Tree;
+        if (!tree.TryGet(root, out _)) throw new RefusedException($"{root}: The znode is not in {backup} as of {Zxid.Text(tree.LastZxid)}.");
         var progress = new CountProgress(line, "Znodes read");
         return SubtreeExport.FillAsync(znodes =>
         {
-            foreach (var znode in Walk(root, top))
+            var position = new HistoryPosition(tree.LastZxid, loaded.Time ?? default);
+            foreach (var (path, znode, _) in ZnodePair.Walk(root, tree, null, int.MaxValue, static _ => true, default))
             {
-                znodes.Add(znode);
+                if (ZnodePath.IsWithin(path, ZnodePath.Reserved)) continue;
+                znodes.Add(SubtreeExport.Convert(HistoryAccess.Show(path, znode!.Value, position, HistoryAccess.Full)));
                 progress.Report(znodes.Count);
             }
             return Task.FromResult(root);
         });
-    }
-
-    static IEnumerable<ExportedZnode> Walk(string root, Znode top)
-    {
-        List<string> paths = [];
-        for (var walk = new ZnodeWalk(top); walk.MoveNext();)
-        {
-            var znode = walk.Current;
-            paths.RemoveRange(walk.Depth, paths.Count - walk.Depth);
-            var path = walk.Depth == 0 ? root : ZnodePath.Child(paths[^1], znode.Head.NameString);
-            paths.Add(path);
-            if (ZnodePath.IsWithin(path, ZnodePath.Reserved)) continue;
-            var head = znode.Head.Unpack();
-            var type = head switch
-            {
-                { EphemeralOwner: not 0 } => ZnodeType.Ephemeral,
-                { Lifetime: HeadStat.Container } => ZnodeType.Container,
-                { Lifetime: > 0 } => ZnodeType.TimeToLive,
-                _ => ZnodeType.Persistent,
-            };
-            yield return new ExportedZnode(path, znode.Data, znode.Acl ?? Acl.Open, type, Math.Max(0, head.Lifetime));
-        }
     }
 }

@@ -11,11 +11,7 @@ internal static class ForcedRecovery
     {
         var edit = tree.Edit();
         foreach (var batch in batches)
-        {
-            foreach (var txn in TxnCodec.Decode(batch))
-                edit.ApplyUnanswered(txn);
-        }
-
+            edit.Replay(batch);
         return edit.Commit();
     }
 

@@ -3,7 +3,7 @@ using Akka.Zab.Hosting;
 using Akka.Zab.Journal;
 using Microsoft.Data.Sqlite;
 
-namespace Akka.Zab.Server.Cli.Inspection;
+namespace Akka.Zab.Offline;
 
 /// <summary>
 /// A private, temporary copy of a stopped server's databases. Even a read-only SQLite connection creates and rewrites the
@@ -11,16 +11,17 @@ namespace Akka.Zab.Server.Cli.Inspection;
 /// </summary>
 internal sealed class FolderCopy : IDisposable
 {
-    const string Journal = "journal.db";
-    const string Snapshots = "snapshots.db";
-    const string MarkFile = "high-water-mark";
+    private const string Journal = DataFolder.JournalName;
+    private const string Snapshots = DataFolder.SnapshotsName;
+    private const string MarkFile = DataFolder.MarkName;
 
-    static readonly string[] _names = [Journal, Journal + "-wal", Journal + "-shm", Snapshots, Snapshots + "-wal", Snapshots + "-shm"];
+    private static readonly string[] _names =
+        [Journal, Journal + "-wal", Journal + "-shm", Snapshots, Snapshots + "-wal", Snapshots + "-shm"];
 
-    readonly string _source;
-    readonly string _folder = CreateFolder();
+    private readonly string _source;
+    private readonly string _folder = CreateFolder();
 
-    FolderCopy(string source) => _source = source;
+    private FolderCopy(string source) => _source = source;
 
     public DatabaseFiles Files => new(Path.Combine(_folder, Journal), Path.Combine(_folder, Snapshots));
 
@@ -32,13 +33,29 @@ internal sealed class FolderCopy : IDisposable
 
     public MarkValue? Mark { get; private set; }
 
-    /// <exception cref="RefusedException">The server is running, or the folder has no SQLite data of a server.</exception>
+    /// <summary>True if a restore into the folder did not finish.</summary>
+    public bool IsIncomplete => RestoreMarker.IsIn(_source);
+
+    /// <summary>True if a folder has a file of either database.</summary>
+    public static bool HasDatabases(string folder) => _names.Any(name => File.Exists(Path.Combine(folder, name)));
+
+    /// <summary>True if a server holds the folder.</summary>
+    public static bool IsInUse(string folder)
+    {
+        if (!File.Exists(Path.Combine(folder, DataFolder.LockFile))) return false;
+        using var held = TryLock(folder);
+        return held is null;
+    }
+
+    /// <exception cref="BackupException">The server is running, or the folder has no SQLite data of a server.</exception>
     public static FolderCopy Of(string source, Action<string> progress)
     {
         // Listing the folder reports a missing permission, which File.Exists hides.
         var entries = Directory.GetFileSystemEntries(source).Select(static entry => Path.GetFileName(entry)).ToHashSet();
-        if (!entries.Overlaps(_names)) throw new RefusedException($"{source} {WhyNoData(entries)}");
-        using var held = entries.Contains(DataFolder.LockFile) ? Lock(source) : null;
+        if (!entries.Overlaps(_names)) throw new BackupException($"{source} {WhyNoData(entries)}");
+        using var held = !entries.Contains(DataFolder.LockFile) ? null : TryLock(source) ?? throw new BackupException(
+            $"{source} is in use by a running server. "
+            + "Stop the server, or inspect a backup or the server's history folder.");
         var copy = new FolderCopy(source);
         try
         {
@@ -54,7 +71,7 @@ internal sealed class FolderCopy : IDisposable
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
-    static string CreateFolder()
+    private static string CreateFolder()
     {
         try
         {
@@ -62,11 +79,11 @@ internal sealed class FolderCopy : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new RefusedException($"The databases are read from a copy, but {Path.GetTempPath()} cannot be written. Set TMPDIR to another folder.");
+            throw new BackupException($"The databases are read from a copy, but {Path.GetTempPath()} cannot be written. Set TMPDIR to another folder.");
         }
     }
 
-    static string WhyNoData(HashSet<string> entries) =>
+    private static string WhyNoData(HashSet<string> entries) =>
         entries.Contains("version-2") || entries.Any(IsZooKeeperFile) ? "holds data of Apache ZooKeeper, which this command cannot read. 'zab migrate check' reads it."
         : entries.Contains("PG_VERSION") ? "is a data folder of PostgreSQL. Only SQLite data and backups can be inspected."
         : entries.Contains(DataFolder.LockFile) || entries.Contains(MarkFile)
@@ -75,10 +92,10 @@ internal sealed class FolderCopy : IDisposable
         : $"is not a server's data folder: it has no {Journal}."
             + (entries.Contains("1") ? " The folder of 'zab dev' has a subfolder for each server." : "");
 
-    static bool IsZooKeeperFile(string name) => name.Split('.') is ["log" or "snapshot", var zxid] && zxid.All(char.IsAsciiHexDigit);
+    private static bool IsZooKeeperFile(string name) => name.Split('.') is ["log" or "snapshot", var zxid] && zxid.All(char.IsAsciiHexDigit);
 
     /// <summary>Takes a shared lock, which keeps a server from starting during the copy.</summary>
-    static FileStream Lock(string source)
+    private static FileStream? TryLock(string source)
     {
         try
         {
@@ -86,11 +103,11 @@ internal sealed class FolderCopy : IDisposable
         }
         catch (IOException)
         {
-            throw new RefusedException($"{source} is in use by a running server. Stop the server, or inspect a backup or the server's history folder.");
+            return null;
         }
     }
 
-    static int? OwnerOf(string file)
+    private static int? OwnerOf(string file)
     {
         try
         {
@@ -103,7 +120,7 @@ internal sealed class FolderCopy : IDisposable
         }
     }
 
-    void Fill(HashSet<string> entries, Action<string> progress)
+    private void Fill(HashSet<string> entries, Action<string> progress)
     {
         foreach (var name in _names.Where(entries.Contains)) Copy(name, progress);
         var mark = Path.Combine(_source, MarkFile);
@@ -122,7 +139,7 @@ internal sealed class FolderCopy : IDisposable
     }
 
     /// <summary>Copies the content only: <see cref="File.Copy(string, string)"/> would keep a read-only mode.</summary>
-    void Copy(string name, Action<string> progress)
+    private void Copy(string name, Action<string> progress)
     {
         using var from = File.OpenRead(Path.Combine(_source, name));
         using var to = File.Create(Path.Combine(_folder, name));

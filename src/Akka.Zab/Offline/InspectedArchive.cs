@@ -1,29 +1,10 @@
-using Akka.Zab.Archive;
-using Akka.Zab.Hosting;
-using Akka.Zab.Offline;
-using Akka.Zab.Server.Cli.Backups;
 using Akka.Zab.Tree;
 
-namespace Akka.Zab.Server.Cli.Inspection;
+namespace Akka.Zab.Offline;
 
 /// <summary>Reads a folder of scheduled backups or a history folder. Its files are read in place, also while a server writes them.</summary>
 internal static class InspectedArchive
 {
-    /// <summary>True if the folder has the archive of one server, or a subfolder with one for each server.</summary>
-    public static bool IsAt(string folder) =>
-        Directory.EnumerateDirectories(folder, "server-*").Prepend(folder).Any(static candidate => ArchiveRun.List(candidate).Count > 0);
-
-    /// <summary>Reads every file, and returns the intact ranges and the damage.</summary>
-    public static BackupFolderInfo Check(string folder, CancellationToken stop) =>
-        VerifyCommand.Check(progress => BackupFolderCheck.Run(BackupFolder.Open(folder), progress), stop);
-
-    /// <summary>Like <see cref="Check"/>, for the history in a data folder, which may have none.</summary>
-    public static BackupFolderInfo CheckHistory(string dataFolder, CancellationToken stop)
-    {
-        var history = Path.Combine(dataFolder, HistoryArchive.FolderName);
-        return ArchiveReader.Timelines(history).Count > 0 ? Check(history, stop) : new BackupFolderInfo([], []);
-    }
-
     /// <summary>The batches of the timeline with the latest point, oldest first.</summary>
     /// <param name="path">The folder.</param>
     /// <param name="note">Receives a sentence for each gap.</param>

@@ -5,18 +5,18 @@ using Akka.Zab.Journal;
 using Akka.Zab.Tree;
 using Microsoft.Data.Sqlite;
 
-namespace Akka.Zab.Server.Cli.Inspection;
+namespace Akka.Zab.Offline;
 
 /// <summary>Reads a server's history from a copy of its files. A damaged journal is read up to its first bad row.</summary>
 internal sealed class InspectedFolder
 {
-    readonly FolderCopy _copy;
-    readonly Action<string> _progress;
-    readonly ZabSettings _settings;
+    private readonly FolderCopy _copy;
+    private readonly Action<string> _progress;
+    private readonly ZabSettings _settings;
 
     // The batches that were neither truncated nor replaced, oldest first.
-    readonly List<JournalRow> _batches = [];
-    bool _startsFromEmptyTree;
+    private readonly List<JournalRow> _batches = [];
+    private bool _startsFromEmptyTree;
 
     /// <param name="copy">The files.</param>
     /// <param name="progress">Is called often; may throw to cancel the work.</param>
@@ -29,11 +29,15 @@ internal sealed class InspectedFolder
         var check = Task.Run(() => new StorageCheck(_settings, ZabSettings.Reference, copy.Files).Run(copy.Mark));
         while (Task.WaitAny([check], TimeSpan.FromMilliseconds(250)) < 0) progress("Verifying the files");
         Damage = check.GetAwaiter().GetResult()?.Reason;
+        if (copy.IsIncomplete) Damage = RestoreMarker.Reason;
         ReadJournal();
     }
 
     /// <summary>A clause about the first damage that was found; null if there is none.</summary>
     public string? Damage { get; private set; }
+
+    /// <inheritdoc cref="FolderCopy.ServerId"/>
+    public int? ServerId => _copy.ServerId;
 
     public JournalState State { get; } = new();
 
@@ -47,7 +51,19 @@ internal sealed class InspectedFolder
 
     public long UncommittedCount => _batches.Sum(batch => Math.Max(0, batch.LastZxid - Math.Max(batch.FirstZxid - 1, Committed)));
 
-    string PersistenceId => _settings.History.PersistenceId;
+    private string PersistenceId => _settings.History.PersistenceId;
+
+    /// <summary>Sentences about what files without damage may still lack.</summary>
+    public IEnumerable<string> Warnings()
+    {
+        if (Damage is not null) yield break;
+        if (State.LastZxid == 0)
+            yield return "The journal has no transactions.";
+        else if (State.Vote.With(State.LastZxid) == VoteState.Lost)
+            yield return "The server has lost data and has not caught up, so it may lack acknowledged writes.";
+        if (ReadOnlyDatabase.IsEmpty(_copy.Files.Snapshots))
+            yield return $"{DataFolder.SnapshotsName} is missing or empty. The journal is complete without it.";
+    }
 
     /// <summary>The journal's batches that end after a zxid, in order.</summary>
     public IEnumerable<TxnBatch> Batches(long after = 0)
@@ -71,11 +87,10 @@ internal sealed class InspectedFolder
             if ((snapshot.Number == 0 ? ZnodeTree.Empty : ReadSnapshot(snapshot)) is not { } tree) continue;
             if (!JournalContinues(snapshot)) return tree;
             var edit = tree.Edit();
-            var count = 0L;
-            foreach (var txn in Batches(after: tree.LastZxid).SelectMany(static batch => TxnCodec.Decode(batch)).Where(txn => txn.Header.Zxid > tree.LastZxid))
+            foreach (var batch in Batches(after: tree.LastZxid))
             {
-                edit.ApplyUnanswered(txn);
-                if (++count % 1024 == 0) _progress($"Applying transactions: {count}");
+                edit.Replay(batch, after: tree.LastZxid);
+                _progress($"Applying transactions: {Zxid.Text(batch.LastZxid)}");
             }
             return edit.Commit();
         }
@@ -83,7 +98,7 @@ internal sealed class InspectedFolder
     }
 
     /// <summary>The snapshot that the server would load, then the substitutes for a damaged one. Number 0 is the empty tree.</summary>
-    IEnumerable<SnapshotRef> StartingPoints()
+    private IEnumerable<SnapshotRef> StartingPoints()
     {
         if (State.Snapshot.Number > 0 || Damage is null) yield return State.Snapshot;
         Damage ??= $"snapshot {State.Snapshot.Number} cannot be read";
@@ -93,10 +108,10 @@ internal sealed class InspectedFolder
         foreach (var earlier in State.Earlier.Prepend(newest).Where(static snapshot => snapshot.Number > 0).Distinct()) yield return earlier;
     }
 
-    bool JournalContinues(SnapshotRef snapshot) => snapshot == State.Snapshot || snapshot.Number == 0
+    private bool JournalContinues(SnapshotRef snapshot) => snapshot == State.Snapshot || snapshot.Number == 0
         || _batches.Exists(batch => batch.LastZxid == snapshot.Zxid || batch.FirstZxid == snapshot.Zxid + 1);
 
-    ZnodeTree? ReadSnapshot(SnapshotRef snapshot) => WithSnapshots(find =>
+    private ZnodeTree? ReadSnapshot(SnapshotRef snapshot) => WithSnapshots(find =>
     {
         var parts = 0;
         return EarlyTree.Read(SnapshotNames.For(PersistenceId, snapshot.Number), snapshot, find, () =>
@@ -107,7 +122,7 @@ internal sealed class InspectedFolder
     });
 
     /// <summary>Reads from the snapshot store; returns the default value if what is read is missing or damaged.</summary>
-    T? WithSnapshots<T>(Func<FindRow, T> read)
+    private T? WithSnapshots<T>(Func<FindRow, T> read)
     {
         try
         {
@@ -122,7 +137,7 @@ internal sealed class InspectedFolder
         }
     }
 
-    IEnumerable<StoredRow> Rows()
+    private IEnumerable<StoredRow> Rows()
     {
         using var database = ReadOnlyDatabase.Open(_copy.Files.Journal);
         if (database is null) yield break;
@@ -130,30 +145,28 @@ internal sealed class InspectedFolder
             yield return row;
     }
 
-    void ReadJournal()
+    private void ReadJournal()
     {
-        var last = 0L;
+        var scan = new JournalScan(Rows());
         try
         {
-            foreach (var row in Rows().SkipWhile(static row => row.IsDeleted))
+            foreach (var stored in scan.Events())
             {
-                if (row.IsDeleted || (last > 0 && row.Number != last + 1)) return;
-                Apply((HistoryEvent)HistorySerializer.Read(row.Bytes, row.Manifest), row.Number);
-                last = row.Number;
-                if (last % 256 == 0) _progress($"Reading the journal: row {last}");
+                Apply(stored, scan.LastRow);
+                if (scan.LastRow % 256 == 0) _progress($"Reading the journal: row {scan.LastRow}");
             }
         }
-        catch (Exception e) when (e is SqliteException or UnreadableRowException)
+        catch (Exception e) when (e is SqliteException or UnverifiableException)
         {
-            Damage ??= $"the journal cannot be read after row {last} ({e.Message.TrimEnd('.')})";
+            Damage ??= $"the journal cannot be read after row {scan.LastRow} ({e.Message.TrimEnd('.')})";
             return;
         }
 
-        if (last == 0 && _copy.HasJournalRows)
-            throw new RefusedException("The journal is not in its default table. Only data with the default table names can be inspected.");
+        if (scan.LastRow == 0 && _copy.HasJournalRows)
+            throw new BackupException("The journal is not in its default table. Only data with the default table names can be inspected.");
     }
 
-    void Apply(HistoryEvent stored, long row)
+    private void Apply(HistoryEvent stored, long row)
     {
         State.Apply(stored, row, keep: false);
         _startsFromEmptyTree |= row == 1;
