@@ -36,6 +36,7 @@ public readonly record struct HistoryPoint
     /// Parses a point as people type it, in any culture: <c>now</c>, <c>10m</c>, <c>1h30m</c>, <c>10 minutes ago</c>,
     /// <c>14:05</c> (the most recent such time), <c>yesterday 14:05</c>, <c>2026-12-27 14:05</c>, a date (its midnight),
     /// ISO 8601 with or without an offset, or a zxid such as <c>0x10000002a</c> or <c>4294967338</c>.
+    /// It also reads <c>2:05 pm</c>, and times as the server's log, the commands and the console show them.
     /// </summary>
     /// <param name="text">The text.</param>
     /// <param name="now">The current time, from which durations and days are counted back.</param>

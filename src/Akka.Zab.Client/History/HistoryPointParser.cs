@@ -20,11 +20,18 @@ internal static partial class HistoryPointParser
     public static HistoryPoint Parse(string text, DateTimeOffset now, TimeZoneInfo zone)
     {
         text = text.Trim();
+        if (text is ['[', .. var logged, ']']) text = logged;
         try
         {
             if (text.Length <= MaxLength)
             {
                 if (ParseZxid(text) is { } zxid) return HistoryPoint.FromZxid(zxid);
+                if (TimeWithZxidPattern().Match(text) is { Success: true, Groups: var both }
+                    && ParseTime(both["time"].Value, now, TimeZoneInfo.Utc) is not null
+                    && ParseZxid(both["zxid"].Value) is { } exact)
+                {
+                    return HistoryPoint.FromZxid(exact);
+                }
                 if (ParseAge(text) is { } age) return HistoryPoint.FromTime(TimeZoneInfo.ConvertTime(now - age, zone));
                 if (ParseTime(text, now, zone) is { } time) return HistoryPoint.FromTime(time);
             }
@@ -74,10 +81,24 @@ internal static partial class HistoryPointParser
     {
         var match = TimePattern().Match(text);
         if (!match.Success) match = BasicTimePattern().Match(text);
+        if (!match.Success) match = UnixDatePattern().Match(text);
         if (!match.Success || text.Length == 0) return null;
         var parts = match.Groups;
         int Number(string name) => parts[name].Success ? int.Parse(parts[name].ValueSpan, Invariant) : 0;
 
+        // Only the log writes the month first, and its times would be hours off in the local zone.
+        if (parts["logged"].Success && !parts["offset"].Success)
+        {
+            throw new FormatException(
+                $"{Quote(text)} is ambiguous. Copy a time from the log with its Z, as in \"12/27/2026 14:05:00.000Z\". "
+                + Examples);
+        }
+        var hour = Number("hour");
+        if (parts["half"].Success)
+        {
+            if (hour is 0 or > 12) return null;
+            hour = (hour % 12) + (parts["half"].Value is "p" or "P" ? 12 : 0);
+        }
         if (parts["offset"].Success)
         {
             var offset = new TimeSpan(Number("offsetHour"), Number("offsetMinute"), 0) * (parts["sign"].Value == "-" ? -1 : 1);
@@ -85,13 +106,24 @@ internal static partial class HistoryPointParser
         }
 
         var ticks = long.Parse(parts["fraction"].Value.PadRight(7, '0').AsSpan(0, 7), Invariant);
-        var clock = new TimeOnly(Number("hour"), Number("minute"), Number("second")).ToTimeSpan() + TimeSpan.FromTicks(ticks);
+        var clock = new TimeOnly(hour, Number("minute"), Number("second")).ToTimeSpan() + TimeSpan.FromTicks(ticks);
         var today = TimeZoneInfo.ConvertTime(now, zone).Date;
-        var day = parts["year"].Success ? new DateTime(Number("year"), Number("month"), Number("day"))
+        var month = parts["monthName"].Success
+            ? Array.IndexOf(Months.Split('|'), parts["monthName"].Value.ToLowerInvariant()) + 1
+            : Number("month");
+        var day = parts["year"].Success ? new DateTime(Number("year"), month, Number("day"))
+            : parts["day"].Success ? MostRecent(month, Number("day"), today)
             : parts["today"].Success ? today
             : parts["yesterday"].Success || IsAhead(today + clock, now, zone) ? today.AddDays(-1)
             : today;
         return Resolve(day + clock, zone);
+    }
+
+    // A date from the console is in UTC, where it may already be tomorrow.
+    private static DateTime MostRecent(int month, int day, DateTime today)
+    {
+        var latest = today.AddDays(1);
+        return new DateTime(latest.Year - ((month, day).CompareTo((latest.Month, latest.Day)) > 0 ? 1 : 0), month, day);
     }
 
     /// <summary>True if the clocks of the zone have not yet shown a time, not even in an hour that they repeat.</summary>
@@ -122,15 +154,21 @@ internal static partial class HistoryPointParser
         $"\"{string.Concat(text.Take(MaxLength).Select(c => char.IsControl(c) ? '?' : c))}\"";
 
     // The last form is how the console shows a zxid.
-    [GeneratedRegex(@"^(0x(?<hex>[0-9a-f]+)|(?<decimal>[0-9]+)|(?<epoch>[0-9]+)·(?<counter>[0-9][0-9,]*))\z", Options)]
+    [GeneratedRegex(
+        @"^(zxid )?(0x(?<hex>[0-9a-f]+)|(?<decimal>[0-9]+)|(?<epoch>[0-9]+)·(?<counter>[0-9][0-9,]*))\z", Options)]
     private static partial Regex ZxidPattern();
 
     [GeneratedRegex(@"^-?((?<count>[0-9]+(\.[0-9]+)?) *(?<unit>[a-z]+) *)+( ago)?\z", Options)]
     private static partial Regex AgePattern();
 
-    [GeneratedRegex(
-        @"^(((?<year>[0-9]{4})-(?<month>[0-9]{2})-(?<day>[0-9]{2})|(?<today>today)|(?<yesterday>yesterday))(\z|(T| +)(?=[0-9])))?"
-        + @"((?<hour>[0-9]{1,2}):(?<minute>[0-9]{2})(:(?<second>[0-9]{2})" + Fraction + ")?" + Offset + @")?\z", Options)]
+    [GeneratedRegex(@"^(?<time>.+?)(, (?<zxid>zxid \S+)| \((?<zxid>zxid \S+)\))\z", Options)]
+    private static partial Regex TimeWithZxidPattern();
+
+    // The four-letter word dump and date(1) write the year last.
+    [GeneratedRegex("^" + Weekday + MonthName + " +" + Day + " " + Clock + Offset + " " + Year + @"\z", Options)]
+    private static partial Regex UnixDatePattern();
+
+    [GeneratedRegex("^(" + Date + @"(\z|(T|,? +)(?=[0-9])))?(" + Clock + Offset + @")?\z", Options)]
     private static partial Regex TimePattern();
 
     [GeneratedRegex(
@@ -140,6 +178,28 @@ internal static partial class HistoryPointParser
 
     private const string Fraction = "([.,](?<fraction>[0-9]+))?";
 
+    private const string Months = "jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec";
+    private const string MonthName = "(?<monthName>" + Months + ")";
+    private const string Weekday = "((mon|tue|wed|thu|fri|sat|sun),? )?";
+    private const string Year = "(?<year>[0-9]{4})";
+    private const string Day = "(?<day>[0-9]{1,2})";
+
+    // The forms are those of the commands, the text log, the console and journalctl.
+    private const string Date =
+        "(" + Weekday + Year + "-(?<month>[0-9]{2})-(?<day>[0-9]{2})"
+        + "|(?<logged>(?<month>[0-9]{2})/(?<day>[0-9]{2})/" + Year + ")"
+        + "|" + Weekday + "(" + Day + " " + MonthName + "|" + MonthName + " +" + Day + ")(,? " + Year + ")?"
+        + "|(?<today>today)|(?<yesterday>yesterday))";
+
+    private const string HalfOfDay = @"(\s*(?<half>[ap])(m|\.m\.))";
+
+    private const string Clock =
+        "(?<hour>[0-9]{1,2})(:(?<minute>[0-9]{2})(:(?<second>[0-9]{2})" + Fraction + ")?" + HalfOfDay + "?"
+        + "|" + HalfOfDay + ")";
+
+    private const string SignedOffset = "(?<sign>[+-])(?<offsetHour>[0-9]{2})(:?(?<offsetMinute>[0-5][0-9]))?";
+
+    // The commands name the zone before its offset: Europe/Berlin (UTC+01:00).
     private const string Offset =
-        "( *(?<offset>Z|UTC|(UTC)?(?<sign>[+-])(?<offsetHour>[0-9]{2})(:?(?<offsetMinute>[0-5][0-9]))?))?";
+        "(?<offset> *(Z|UTC|GMT|(UTC)?" + SignedOffset + @")| +([a-z/].* )?\(UTC" + SignedOffset + @"\))?";
 }
