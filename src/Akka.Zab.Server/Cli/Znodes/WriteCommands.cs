@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Akka.Zab.Admin.Znodes;
 using Akka.Zab.Client;
+using Akka.Zab.Server.Cli.Acls;
 
 namespace Akka.Zab.Server.Cli.Znodes;
 
@@ -11,23 +12,63 @@ internal static class WriteCommands
     {
         var sequential = new Option<bool>("--sequential", "-s") { Description = "Append a unique, increasing number to the name." };
         var parents = new Option<bool>("--parents", "-p") { Description = "Create missing parents, too." };
+        var acl = new Option<string?>("--acl")
+        {
+            Description = "ACL of the znode and of the parents that -p creates, as for \"zab acl set\". Default: open.",
+            HelpName = "SCHEME:ID:PERMISSIONS,...",
+        };
+        var value = new ValueArgument(isRequired: false);
         var command = new ZnodeCommand("create", "Creates a znode and prints its path.", "zab create -p /config/port 8080");
         command.Command.Options.Add(sequential);
         command.Command.Options.Add(parents);
-        return command.Writes(new ValueArgument(isRequired: false), async (client, request, data, stop) =>
+        command.Command.Options.Add(acl);
+        command.Command.Arguments.Add(value.Argument);
+        return command.Writes(Read, async (client, request, create, stop) =>
         {
-            var created = await client.CreateAsync(
-                request.Path,
-                data,
-                new CreateOptions
-                {
-                    Mode = request.Line.GetValue(sequential) ? CreateMode.PersistentSequential : CreateMode.Persistent,
-                    Parents = request.Line.GetValue(parents) ? MissingParents.Create : default,
-                },
-                stop);
+            var mode = request.Line.GetValue(sequential) ? CreateMode.PersistentSequential : CreateMode.Persistent;
+            var missing = request.Line.GetValue(parents) ? MissingParents.Create : default;
+            var options = new CreateOptions { Mode = mode, Acl = create.Acl, Parents = missing };
+            var created = await CreateAsync(client, request.Path, create.Data, options, stop);
             if (request.Json) ZnodePrint.Print(writer => ZnodeJson.Write(writer, created.Path, created.Stat));
             else Console.WriteLine(created.Path);
         });
+
+        (IReadOnlyList<Acl>? Acl, byte[] Data) Read(ParseResult parsed) =>
+            (parsed.GetValue(acl) is { } text ? AclSyntax.Parse(text) : null, value.Read(parsed));
+    }
+
+    /// <summary>
+    /// Creates a znode. Missing parents get its ACL, because anyone can replace the child of an open parent. They are
+    /// part of its transaction, so that a refusal leaves no locked parent behind.
+    /// </summary>
+    public static async Task<CreatedReply> CreateAsync(
+        ZabClient client, string path, byte[] data, CreateOptions options, CancellationToken stop)
+    {
+        if (options.Acl is null || options.Parents == MissingParents.Refuse)
+            return await client.CreateAsync(path, data, options, stop);
+        var missing = new Stack<string>();
+        while (true)
+        {
+            var transaction = client.Transaction();
+            foreach (var parent in missing) transaction.Create(parent, [], acl: options.Acl);
+            try
+            {
+                await transaction.Create(path, data, out var created, options.Mode, options.Acl).CommitAsync(stop);
+                return created.Value;
+            }
+            catch (ZabMultiException e)
+            {
+                var top = missing.FirstOrDefault(path);
+                if (e.Error == ZabError.NoNode && top.LastIndexOf('/') > 0) missing.Push(ZnodePath.Parent(top));
+                else if (e.Error == ZabError.NodeExists && missing.Count > 0) missing.Pop();
+                else if (e is { Error: ZabError.NoAuth, Operation: > 0 }) throw LockedOut(top);
+                else throw;
+            }
+        }
+
+        static RefusedException LockedOut(string parent) => new(
+            $"The missing parent {parent} would get the same ACL, which does not let you create its children. Nothing "
+            + "was created. Give yourself the permission c, or create the parents first.");
     }
 
     public static Command Set()
