@@ -45,7 +45,8 @@ internal sealed class SocketTransport : Akka.Remote.Transport.Transport
         _settings = TransportSettings.Read(config);
         var log = Logging.GetLogger(system, this);
         _log = new LimitedLog(log, TimeProvider.System);
-        if (_settings.Tls) _tls = new Tls(TlsSettings.Read(config.GetConfig("ssl"), system.Settings), log);
+        if (_settings.Tls)
+            _tls = new Tls(TlsSettings.Read(config.GetConfig("ssl"), system.Settings), log, _settings.PublicHostname);
         _flushWait = system.Settings.Config.GetTimeSpan("akka.remote.flush-wait-on-shutdown", TimeSpan.FromSeconds(2));
         SchemeIdentifier = _settings.Scheme;
         MaximumPayloadBytes = _settings.MaxFrame - Frames.Header - Envelope;

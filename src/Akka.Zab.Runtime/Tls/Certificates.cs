@@ -1,4 +1,4 @@
-using System.Globalization;
+using System.Diagnostics.CodeAnalysis;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -10,7 +10,8 @@ namespace Akka.Zab.Client.Remoting;
 
 /// <summary>
 /// The certificate and chain that this process presents on a port. A renewed certificate is used from the next connection on;
-/// if it is unusable, the previous one stays. The log reports each certificate and its expiry.
+/// if it is unusable, out of date or for another host, the previous one stays.
+/// The log reports each certificate and its expiry.
 /// </summary>
 internal sealed class Certificates
 {
@@ -18,7 +19,6 @@ internal sealed class Certificates
     private const string ClientUse = "1.3.6.1.5.5.7.3.2";
     private const string AnyUse = "2.5.29.37.0";
 
-    private static readonly TimeSpan ExpiryWarning = TimeSpan.FromDays(30);
     private static readonly TimeSpan ScanTimeout = TimeSpan.FromSeconds(30);
 
     private readonly Lock _lock = new();
@@ -30,6 +30,7 @@ internal sealed class Certificates
     private readonly TimeProvider _time;
     private OwnCertificate? _loaded;
     private SslStreamCertificateContext? _context;
+    private (OwnCertificate Own, SslStreamCertificateContext Context)? _candidate;
 
     /// <param name="own">Returns the current certificate, as <see cref="TlsSettings.Own"/> does.</param>
     /// <param name="port">The name of the port in log messages.</param>
@@ -41,6 +42,12 @@ internal sealed class Certificates
         (_own, _port, _asClient, _log, _time) = (own, port, asClient, log, time);
         _limited = new LimitedLog(log, time);
     }
+
+    /// <summary>The names and addresses that the settings give this port. A renewal must not lose one.</summary>
+    public IReadOnlyList<string> Hosts { get; init; } = [];
+
+    /// <summary>Why the last call of <see cref="Current"/> kept the old certificate; null if it did not.</summary>
+    public string? Refusal { get; private set; }
 
     /// <summary>Loads the certificate, and schedules a daily check of its expiry.</summary>
     /// <exception cref="ConfigurationException">The certificate cannot be used.</exception>
@@ -76,19 +83,16 @@ internal sealed class Certificates
             try
             {
                 var own = _own();
-                if (_context is null || !ReferenceEquals(own, _loaded))
-                {
-                    RefuseWrongUse(own.Certificate);
-                    _context = SslStreamCertificateContext.Create(own.Certificate, own.Others, offline: true);
-                    _loaded = own;
-                    LogExpiry(onlyIfSoon: false);
-                }
+                if (_context is null || !ReferenceEquals(own, _loaded)) Load(own);
+                Refusal = null;
             }
             catch (Exception e) when (e is ConfigurationException or InvalidOperationException or CryptographicException
                 or ArgumentException or NotSupportedException)
             {
                 if (_context is null) throw e as ConfigurationException ?? new ConfigurationException(e.Message, e);
-                _limited.Warn("renewal", $"A new certificate for {_port} cannot be used, and the old one stays: {e.Message}");
+                Refusal = e.Message;
+                _limited.Warn(
+                    Refusal, $"A new certificate for {_port} cannot be used, and the old one stays: {Refusal}");
             }
             return _context;
         }
@@ -96,6 +100,23 @@ internal sealed class Certificates
 
     /// <summary>The chain certificates stored with this one, which may also complete a peer's chain.</summary>
     public X509Certificate2Collection Others => _loaded?.Others ?? [];
+
+    // A refused certificate is judged again for each connection, because it may become valid, or the old one expire.
+    [MemberNotNull(nameof(_context))]
+    private void Load(OwnCertificate own)
+    {
+        RefuseWrongUse(own.Certificate);
+        if (_candidate is null || !ReferenceEquals(_candidate.Value.Own, own))
+            _candidate = (own, SslStreamCertificateContext.Create(own.Certificate, own.Others, offline: true));
+        var next = _candidate.Value.Context;
+        if (_context is not null && CertificateRules.RefuseRenewal(
+            CertificateRules.ChainOf(_context), CertificateRules.ChainOf(next), Hosts, _time.GetUtcNow()) is { } why)
+        {
+            throw new ConfigurationException($"{why}. Replace it before the next restart, which would use it.");
+        }
+        (_loaded, _context) = (own, next);
+        LogExpiry(onlyIfSoon: false);
+    }
 
     private void RefuseWrongUse(X509Certificate2 certificate)
     {
@@ -116,9 +137,9 @@ internal sealed class Certificates
     {
         if (_loaded is not { Certificate: var certificate }) return;
         var left = certificate.NotAfter.ToUniversalTime() - _time.GetUtcNow().UtcDateTime;
-        var until = certificate.NotAfter.ToUniversalTime().ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
+        var until = CertificateRules.Text(certificate.NotAfter);
         if (left <= TimeSpan.Zero) _log.Warning("{0} of {1} has expired, on {2}: peers refuse it.", Name(certificate), _port, until);
-        else if (left < ExpiryWarning)
+        else if (left < CertificateRules.ExpiryWarning)
             _log.Warning("{0} of {1} expires in {2} days, on {3}.", Name(certificate), _port, (int)left.TotalDays, until);
         else if (!onlyIfSoon) _log.Info("{0} of {1} is valid until {2}.", Name(certificate), _port, until);
     }

@@ -20,14 +20,17 @@ internal sealed class Tls
     private readonly ILoggingAdapter _log;
 
     /// <exception cref="ConfigurationException">A setting is wrong; the message names it.</exception>
-    public Tls(TlsSettings settings, ILoggingAdapter log)
+    public Tls(TlsSettings settings, ILoggingAdapter log, params string[] hosts)
     {
         if (settings.Own is null)
             throw new ConfigurationException(
                 $"{TransportSettings.Path}.enable-ssl is on, but {TlsSettings.Path}.certificate.path is empty.");
         _settings = settings;
         _log = log;
-        _certificates = new Certificates(settings.Own, "remoting", settings.Mutual, log, TimeProvider.System);
+        _certificates = new Certificates(settings.Own, "remoting", settings.Mutual, log, TimeProvider.System)
+        {
+            Hosts = hosts,
+        };
         _trust = new Trust(
             TlsSettings.Path, settings.Authorities, settings.Revoked, new LimitedLog(log, TimeProvider.System), settings.AuthoritiesPassword);
     }
@@ -107,7 +110,7 @@ internal sealed class Tls
     }
 
     // The validation callback is synchronous, so DNS is asked only for a trusted certificate with another name.
-    private static bool MatchesResolved(X509Certificate2 certificate, string host)
+    public static bool MatchesResolved(X509Certificate2 certificate, string host)
     {
         try
         {

@@ -24,6 +24,13 @@ internal sealed class TlsPorts
         where expiry is not null
         select (port.Key, expiry.Value);
 
+    /// <summary>The ports that kept their old certificate when they last read the new one, and why.</summary>
+    public IEnumerable<(string Port, string Reason)> Refusals =>
+        from port in _ports
+        let reason = port.Value.Own.Refusal
+        where reason is not null
+        select (port.Key, reason);
+
     public static TlsPorts Of(ActorSystem system) => BySystem.GetValue(system, static _ => new TlsPorts());
 
     /// <summary>Registers a port whose certificate has been loaded.</summary>

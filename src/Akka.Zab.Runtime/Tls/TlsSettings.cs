@@ -55,10 +55,10 @@ internal sealed record TlsSettings
 
     /// <summary>Reads the section.</summary>
     /// <param name="ssl">The section; null for none.</param>
-    /// <param name="system">The actor system's settings, which hold the application's setup.</param>
+    /// <param name="system">The actor system's settings, which hold the application's setup; null for none.</param>
     /// <param name="isForServingOnly">True if the caller never uses the certificate as a client certificate.</param>
     /// <exception cref="ConfigurationException">A setting is wrong; the message names it.</exception>
-    public static TlsSettings Read(Config? ssl, Settings system, bool isForServingOnly = false)
+    public static TlsSettings Read(Config? ssl, Settings? system, bool isForServingOnly = false)
     {
         ssl ??= ConfigurationFactory.Empty;
         var mutual = ssl.GetBoolean("require-mutual-authentication", true);
@@ -74,7 +74,7 @@ internal sealed record TlsSettings
             MatchResolvedNames = ssl.GetBoolean("match-resolved-names", false),
             Revoked = ssl.GetString("revoked", ""),
         };
-        var setup = system.Setup.Get<DotNettySslSetup>();
+        var setup = system?.Setup.Get<DotNettySslSetup>() ?? default;
         if (!setup.HasValue)
         {
             var certificate = ssl.GetConfig("certificate") ?? ConfigurationFactory.Empty;

@@ -22,7 +22,7 @@ internal static class CheckCommand
 
     static int Run(ServerOptions options)
     {
-        var check = ServerCheck.Of(GivenSettings.Read(options));
+        var check = CertificateCheck.AddTo(ServerCheck.Of(GivenSettings.Read(options)), DateTimeOffset.UtcNow);
         if (check.Plan is { } plan)
         {
             Console.WriteLine(ServerSummary.Name(plan.Settings));

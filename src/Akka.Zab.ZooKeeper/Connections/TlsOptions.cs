@@ -35,7 +35,11 @@ internal sealed class TlsOptions(
         if (read is null)
             throw new ConfigurationException(
                 $"akka.zab.client-port.tls is on, but {TlsSettings.Path}.certificate.path is empty.");
-        var certificates = new Certificates(read, port, asClient: false, log, TimeProvider.System);
+        var self = system.HasExtension<Zab>() ? Zab.Get(system).Settings.Self : null;
+        var certificates = new Certificates(read, port, asClient: false, log, TimeProvider.System)
+        {
+            Hosts = HostsOf(self, settings.Host),
+        };
         await certificates.StartAsync(system.Scheduler).ConfigureAwait(false);
         var limited = new LimitedLog(log, TimeProvider.System);
         var trust = new Trust(
@@ -43,6 +47,14 @@ internal sealed class TlsOptions(
             limited, settings.AuthoritiesPassword);
         TlsPorts.Of(system).Add(port == ClientPortName ? "client" : "http", certificates, trust);
         return new TlsOptions(certificates, trust, settings.ClientCertificates, ssl.SuppressValidation, limited);
+    }
+
+    /// <summary>Returns the hosts under which clients may reach a port, as far as the settings tell.</summary>
+    public static string[] HostsOf(MemberSettings? self, string listenHost)
+    {
+        var client = self?.Client ?? "";
+        string[] hosts = [client[..Math.Max(0, client.LastIndexOf(':'))], self?.Address?.Host ?? "", listenHost];
+        return [.. hosts.Except(["", "0.0.0.0", "::", "[::]"])];
     }
 
     /// <summary>What the server's end of a handshake takes.</summary>

@@ -1,8 +1,10 @@
+using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using Akka.Zab.Client;
 using Akka.Zab.Server.Cli.Connections;
+using Akka.Zab.Server.Tests.Admin;
 
 namespace Akka.Zab.Server.Tests.Operation;
 
@@ -46,14 +48,28 @@ public sealed class CommandTlsTests(SecuredServer server) : IClassFixture<Secure
         await FailsAsync(valid with { Authorities = [other.Certificate] }, "untrusted CA \"CN=Root\"");
         await FailsAsync(valid with { Authorities = null }, "with --ca");
         await FailsAsync(valid with { ServerName = "zab9" }, "is for 127.0.0.1, not for the name zab9");
-        server.Present(server.Authority.Sign("CN=old", _yesterday));
-        try
+    }
+
+    [Fact]
+    [Trait("Tier", "System")]
+    public async Task An_expired_server_certificate_is_named_and_does_not_replace_its_successor()
+    {
+        var (authority, port) = (server.Authority, FreePorts.Of(1)[0]);
+        var (expired, tls) = (authority.Sign("CN=old", _yesterday), Tls(authority.Sign("CN=client")));
+        await using var other = await AdminServer.StartAsync($$"""
+            akka.zab.client-port.tls {
+              enabled = on, host = "127.0.0.1", port = {{port}}, client-certificates = none
+              certificate { path = "{{authority.File(expired, "other.p12")}}", password = {{Authority.Password}} }
+            }
+            """);
+        await FailsAsync(tls, "its certificate \"CN=old\" expired on", $"127.0.0.1:{port}");
+
+        var elsewhere = authority.Sign("CN=elsewhere", IPAddress.Parse("127.0.0.2"), null, []);
+        foreach (var renewed in (X509Certificate2[])[authority.Sign("CN=new"), expired, elsewhere])
         {
-            await FailsAsync(valid, "its certificate \"CN=old\" expired on");
-        }
-        finally
-        {
-            server.Present(server.Authority.Sign("CN=server"));
+            authority.File(renewed, "other.p12");
+            await using var stream = await authority.DialAsync(new IPEndPoint(IPAddress.Loopback, port), null);
+            Assert.Equal("CN=new", stream.RemoteCertificate!.Subject);
         }
     }
 
@@ -77,8 +93,9 @@ public sealed class CommandTlsTests(SecuredServer server) : IClassFixture<Secure
 
     ClientTls Tls(X509Certificate2 own) => new([server.Authority.Certificate], SslStreamCertificateContext.Create(own, null, offline: true));
 
-    async Task FailsAsync(ClientTls? tls, string cause) => Assert.Contains(
-        cause, (await Assert.ThrowsAsync<RefusedException>(() => ConnectAsync(server.Secure, tls).WaitAsync(TimeSpan.FromMinutes(1)))).Message);
+    async Task FailsAsync(ClientTls? tls, string cause, string? address = null) => Assert.Contains(
+        cause, (await Assert.ThrowsAsync<RefusedException>(
+            () => ConnectAsync(address ?? server.Secure, tls).WaitAsync(TimeSpan.FromMinutes(1)))).Message);
 
     // Without a timeout, only the diagnosis can end the attempt.
     static Task<ZabClient> ConnectAsync(string servers, ClientTls? tls) => SessionConnector.ConnectAsync(

@@ -1,4 +1,3 @@
-using System.Security.Cryptography.X509Certificates;
 using Akka.Zab.Client;
 using Akka.Zab.Server.Tests.Admin;
 
@@ -27,8 +26,9 @@ public sealed class SecuredServer : IAsyncLifetime
     {
         var admin = Authority.Sign("CN=admin,O=Example");
         (CaFile, AdminFile) = (Authority.PemFile(), Authority.File(admin, "admin.p12"));
+        var own = Authority.File(Authority.Sign("CN=server"));
         _server = await AdminServer.StartAsync($$"""
-            akka.remote.dot-netty.tcp.ssl.certificate { path = "{{Present(Authority.Sign("CN=server"))}}", password = {{Authority.Password}} }
+            akka.remote.dot-netty.tcp.ssl.certificate { path = "{{own}}", password = {{Authority.Password}} }
             akka.zab {
               client-port.tls { enabled = on, host = "127.0.0.1", port = {{_port}}, authorities = "{{CaFile}}" }
               acl.super-certificate = "CN=admin,O=Example"
@@ -37,9 +37,6 @@ public sealed class SecuredServer : IAsyncLifetime
             """);
         Admin = await ZabClient.ConnectAsync(Secure, new ZabClientOptions { Tls = Authority.ClientOptions(admin) });
     }
-
-    /// <summary>Replaces the server's certificate, and returns its file.</summary>
-    public string Present(X509Certificate2 certificate) => Authority.File(certificate);
 
     /// <summary>Runs a bash script and returns what it prints. <c>$ZAB</c> is anonymous, and <c>admin</c> is the superuser over TLS.</summary>
     public async Task<string> RunAsync(string script, int exitCode = 0)

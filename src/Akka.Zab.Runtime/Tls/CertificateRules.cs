@@ -1,0 +1,88 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
+
+namespace Akka.Zab.Client.Remoting;
+
+/// <summary>Judges the dates and host names of a process's own certificate. Findings lack the final period.</summary>
+internal static class CertificateRules
+{
+    /// <summary>How long before an expiry the warnings begin.</summary>
+    public static readonly TimeSpan ExpiryWarning = TimeSpan.FromDays(30);
+
+    /// <summary>Returns a certificate and the intermediate CAs that are sent with it.</summary>
+    public static X509Certificate2[] ChainOf(SslStreamCertificateContext context) =>
+        [context.TargetCertificate, .. context.IntermediateCertificates];
+
+    /// <summary>Describes the first certificate that is expired or not yet valid; null if there is none.</summary>
+    public static string? OutOfDate(IEnumerable<X509Certificate2> chain, DateTimeOffset now) => chain
+        .Select(one => one.NotAfter < now ? $"{Certificates.Name(one)} expired on {Text(one.NotAfter)}"
+            : one.NotBefore > now ? $"{Certificates.Name(one)} is not valid before {Text(one.NotBefore)}"
+            : null)
+        .FirstOrDefault(static finding => finding is not null);
+
+    /// <summary>Like <see cref="OutOfDate"/>, but also describes a certificate that expires soon.</summary>
+    public static string? DateWarning(IReadOnlyCollection<X509Certificate2> chain, DateTimeOffset now) =>
+        OutOfDate(chain, now)
+        ?? (chain.MinBy(static one => one.NotAfter) is { } first && first.NotAfter - now < ExpiryWarning
+            ? $"{Certificates.Name(first)} expires in {Days(first.NotAfter - now)}, on {Text(first.NotAfter)}"
+            : null);
+
+    /// <summary>Returns why a new certificate must not replace the current one; null if it may.</summary>
+    /// <param name="current">The certificate in use, followed by its chain.</param>
+    /// <param name="renewed">The new certificate, followed by its chain.</param>
+    /// <param name="hosts">The names and addresses that the settings give this process.</param>
+    /// <param name="now">The current time.</param>
+    public static string? RefuseRenewal(
+        X509Certificate2[] current, X509Certificate2[] renewed, IReadOnlyList<string> hosts, DateTimeOffset now)
+    {
+        var (old, next) = (current[0], renewed[0]);
+        if (OutOfDate([old], now) is not null) return null;
+        var added = renewed.ExceptBy(current.Select(static one => one.Thumbprint), static one => one.Thumbprint);
+        if (OutOfDate(added, now) is { } outOfDate) return outOfDate;
+        if (hosts.FirstOrDefault(host => Matches(old, host) && !Matches(next, host)) is { } lost)
+            return NotFor(next, [lost]);
+        if (hosts.Any(host => Matches(next, host) && !(IsLoopback(host) && Matches(old, host)))) return null;
+
+        // Only the current certificate tells which names clients use. Those of all servers may include localhost.
+        var names = NamesOf(old);
+        if (!names.All(IsLoopback) && !NamesOf(next).All(IsLoopback)) names.RemoveAll(IsLoopback);
+        var isSameHost = names.Count == 0 || names.Exists(name => Matches(next, name))
+            || NamesOf(next).Exists(name => !IsLoopback(name) && Matches(old, name));
+        return isSameHost ? null : NotFor(next, names);
+    }
+
+    /// <summary>True if a certificate is valid for a host name, a wildcard or an IP address.</summary>
+    public static bool Matches(X509Certificate2 certificate, string host) =>
+        Uri.CheckHostName(host) == UriHostNameType.Unknown
+            ? NamesOf(certificate).Contains(host, StringComparer.OrdinalIgnoreCase)
+            : certificate.MatchesHostname(host.Trim('[', ']'));
+
+    /// <summary>Says that a certificate lacks these hosts.</summary>
+    public static string NotFor(X509Certificate2 certificate, IEnumerable<string> hosts) =>
+        $"{Certificates.Name(certificate)} is for another host: it names "
+        + $"{List(NamesOf(certificate).DefaultIfEmpty("none"))}, not {List(hosts)}";
+
+    public static bool IsLoopback(string host) => IPAddress.TryParse(host, out var address)
+        ? IPAddress.IsLoopback(address)
+        : host.Equals("localhost", StringComparison.OrdinalIgnoreCase);
+
+    public static string Days(TimeSpan left) =>
+        left.Days switch { 0 => "less than a day", 1 => "1 day", var days => $"{days} days" };
+
+    public static string Text(DateTimeOffset time) =>
+        time.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
+
+    /// <summary>Returns the alternative names, or else the common name if it looks like a host's.</summary>
+    private static List<string> NamesOf(X509Certificate2 certificate)
+    {
+        if (certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().FirstOrDefault() is { } names)
+            return [.. names.EnumerateDnsNames(), .. names.EnumerateIPAddresses().Select(static one => $"{one}")];
+        var common = certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false);
+        return IsLoopback(common) || (common.Contains('.') && !common.Contains(' ')) ? [common] : [];
+    }
+
+    private static string List(IEnumerable<string> names) =>
+        string.Concat(string.Join(" or ", names.Take(10)).Select(static c => char.IsControl(c) ? '?' : c));
+}
