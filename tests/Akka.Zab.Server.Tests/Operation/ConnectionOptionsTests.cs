@@ -13,6 +13,7 @@ public sealed class ConnectionOptionsTests : IDisposable
     const string Password = "hunter2";
 
     readonly Authority _authority = new();
+    readonly StringWriter _errors = new();
     readonly string _folder;
 
     public ConnectionOptionsTests()
@@ -35,7 +36,11 @@ public sealed class ConnectionOptionsTests : IDisposable
         void Write(string name, string text) => File.WriteAllText(Path.Combine(_folder, name), $"{text}\n".ReplaceLineEndings("\r\n"), Encoding.Unicode);
     }
 
-    public void Dispose() => _authority.Dispose();
+    public void Dispose()
+    {
+        _authority.Dispose();
+        _errors.Dispose();
+    }
 
     [Fact]
     public void Every_command_that_connects_has_the_connection_options()
@@ -66,6 +71,32 @@ public sealed class ConnectionOptionsTests : IDisposable
     [InlineData("ZAB_CERT_PASSWORD=secret --cert ~/p12")]
     [InlineData("ZAB_CERT_PASSWORD=wrong --cert ~/crt --key ~/encrypted --cert-password-file ~/password")]
     public void A_client_certificate_is_read(string line) => Assert.Equal("CN=client", Read(line).Tls!.Certificate!.TargetCertificate.Subject);
+
+    [Theory]
+    [InlineData(31, "^$")]
+    [InlineData(5.5, "^warning: .* expires in 5 days, on .*/soon")]
+    [InlineData(-1, "^warning: .* expired on ")]
+    public void A_command_warns_before_its_certificate_expires(double days, string warning)
+    {
+        _authority.File(_authority.Sign("CN=client", DateTimeOffset.UtcNow.AddDays(days)), "soon");
+
+        Read("ZAB_CERT_PASSWORD=secret --cert ~/soon");
+
+        Assert.Matches(warning, $"{_errors}");
+    }
+
+    [Theory]
+    [InlineData("admin/password", 8, "admin")]
+    [InlineData("monitoring/password", 48, "prometheus")]
+    [InlineData("secrets/copy", 48, "admin")]
+    public void A_password_file_of_zab_init_is_a_login(string file, int length, string user)
+    {
+        var password = new string('a', length);
+        Directory.CreateDirectory(Path.Combine(_folder, Path.GetDirectoryName(file)!));
+        File.WriteAllText(Path.Combine(_folder, file), $"{password}\n");
+
+        Assert.Equal($"{user}:{password}", Read($"--auth-file ~/{file}").Digest);
+    }
 
     [Fact]
     public void Logins_come_from_files_before_variables()
@@ -121,6 +152,7 @@ public sealed class ConnectionOptionsTests : IDisposable
         var command = new RootCommand();
         foreach (var option in options.All) command.Options.Add(option);
         var parsed = command.Parse([.. words[false]]);
+        parsed.InvocationConfiguration.Error = _errors;
         return (options.Tls(parsed), options.Digest(parsed), options.Sasl(parsed));
     }
 }

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Remoting;
+using Akka.Zab.Server.Cli.Init;
 using Akka.Zab.Server.Configuration;
 
 namespace Akka.Zab.Server.Cli.Connections;
@@ -28,7 +30,10 @@ internal sealed class ConnectionOptions(Func<string, string?>? environment = nul
     readonly Option<string?> _auth = Text(
         "--auth", "user:password", "Log in with the digest scheme, for example as the superuser (akka.zab.acl.super-digest). Default: ZAB_AUTH.");
 
-    readonly Option<string?> _authFile = Text("--auth-file", "FILE", "File with the value of --auth, which keeps it out of the process list.");
+    readonly Option<string?> _authFile = Text(
+        "--auth-file", "FILE",
+        "File with the value of --auth, which keeps it out of the process list, or a password file of \"zab init\".");
+
     readonly Option<string?> _sasl = Text("--sasl", "user:password", "Log in with SASL, as a user of akka.zab.sasl. Default: ZAB_SASL.");
     readonly Option<string?> _saslFile = Text("--sasl-file", "FILE", "File with the value of --sasl.");
 
@@ -37,7 +42,7 @@ internal sealed class ConnectionOptions(Func<string, string?>? environment = nul
     /// <summary>Returns the connection string.</summary>
     public string Servers(ParseResult parsed) => parsed.GetValue(_servers) ?? Variable("ZAB_SERVERS") ?? DevServers;
 
-    /// <summary>Returns the TLS settings; null for plaintext.</summary>
+    /// <summary>Returns the TLS settings; null for plaintext. Warns of a certificate that expires soon.</summary>
     /// <exception cref="RefusedException">The options contradict each other, or a file cannot be used.</exception>
     public ClientTls? Tls(ParseResult parsed)
     {
@@ -50,10 +55,16 @@ internal sealed class ConnectionOptions(Func<string, string?>? environment = nul
         if (cert is null && (key ?? parsed.GetValue(_passwordFile)) is not null)
             throw new RefusedException("A private key or its password needs a certificate. Name it with --cert or ZAB_CERT.");
         if ((ca ?? cert ?? name) is null && !(parsed.GetValue(_tls) ?? IsOn("ZAB_TLS"))) return null;
-        return new ClientTls(
+        var tls = new ClientTls(
             ca is null ? null : TlsFiles.ReadAuthorities(ca),
             cert is null ? null : TlsFiles.ReadCertificate(cert, key, ReadSecret(parsed, _passwordFile) ?? Variable("ZAB_CERT_PASSWORD")),
             name);
+        if (tls.Certificate is { } own
+            && CertificateRules.DateWarning(CertificateRules.ChainOf(own), DateTimeOffset.UtcNow) is { } warning)
+        {
+            parsed.InvocationConfiguration.Error.WriteLine($"warning: {warning}. Replace {cert}.");
+        }
+        return tls;
 
         string? Value(Option<string?> option, string variable) => parsed.GetValue(option) switch
         {
@@ -66,6 +77,8 @@ internal sealed class ConnectionOptions(Func<string, string?>? environment = nul
     /// <exception cref="RefusedException">The login is given twice, is malformed, or cannot be read.</exception>
     public string? Digest(ParseResult parsed) => Login(parsed, _auth, _authFile, "ZAB_AUTH") switch
     {
+        ({ } text, _) when parsed.GetValue(_authFile) is { } file && SetupFiles.UserOf(file, text) is { } user =>
+            $"{user}:{text}",
         // The scheme accepts any text, and so does the released option.
         ({ } text, var source) when source != _auth.Name && !text.Contains(':') => throw Malformed(source),
         var (text, _) => text,

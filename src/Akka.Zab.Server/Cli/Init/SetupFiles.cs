@@ -11,6 +11,8 @@ namespace Akka.Zab.Server.Cli.Init;
 /// <summary>Generates the files of <c>zab init</c>. Each subfolder has only what its recipient needs.</summary>
 internal sealed class SetupFiles
 {
+    const int SecretLength = 48;
+
     readonly Dictionary<string, byte[]> _files = [];
     readonly string _folder;
 
@@ -45,6 +47,19 @@ internal sealed class SetupFiles
             """);
     }
 
+    /// <summary>
+    /// Returns the user of a password file, which has no name in it because Prometheus reads it as it is; null for
+    /// other files. A generated password that was copied elsewhere counts as the superuser's.
+    /// </summary>
+    public static string? UserOf(string file, string content) =>
+        Path.GetFullPath(file).Split(Path.DirectorySeparatorChar) switch
+        {
+            _ when content.Length == 0 || content.Contains(':') => null,
+            [.., "monitoring", "password"] => SetupPlan.Monitor,
+            [.., "admin", "password"] => SetupPlan.Admin,
+            _ => content.Length == SecretLength && content.All(char.IsAsciiHexDigitLower) ? SetupPlan.Admin : null,
+        };
+
     /// <summary>Writes the files, readable by their owner only.</summary>
     /// <exception cref="RefusedException">The folder is not empty or cannot be written, and is as it was.</exception>
     public void Write()
@@ -78,7 +93,7 @@ internal sealed class SetupFiles
         return settings;
     }
 
-    static string NewSecret() => RandomNumberGenerator.GetHexString(48, lowercase: true);
+    static string NewSecret() => RandomNumberGenerator.GetHexString(SecretLength, lowercase: true);
 
     /// <summary>Adds a password file, and returns the login as the HOCON value USER:HASH.</summary>
     string AddLogin(string folder, string user)
