@@ -2,6 +2,9 @@ using Akka.Zab.Client;
 
 namespace Akka.Zab.Pages.History;
 
+/// <summary>The znodes of a large subtree that differ, but are not listed.</summary>
+internal sealed record OmittedRows(string Path, int Count);
+
 /// <summary>A znode that differs from then. It keeps no data, because a comparison may have thousands.</summary>
 /// <param name="Path">The znode.</param>
 /// <param name="Kind">What differs.</param>
@@ -12,6 +15,9 @@ public sealed record ChangeRow(string Path, ZnodeDifferences Kind, HistoryPositi
 
     /// <summary>The last change that explains the difference; null if it is unknown.</summary>
     public HistoryChange? Last { get; init; }
+
+    /// <summary>What this row stands for, if it is the newest of a large subtree.</summary>
+    internal OmittedRows? More { get; init; }
 
     /// <summary>The zxid and time of the last change; null if they are unknown.</summary>
     public HistoryPosition? At => Last is { } last ? new HistoryPosition(last.Zxid, last.Time) : Written;

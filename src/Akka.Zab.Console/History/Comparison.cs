@@ -13,11 +13,20 @@ public sealed record Comparison(string Path, Moment Then, HistoryPosition Now, I
     /// <summary>The maximum number of rows of each sort: changes, queue entries, and znodes that could not be compared.</summary>
     public const int MaxRows = 10_000;
 
-    /// <summary>The number of changes that are searched at once for the authors of all rows.</summary>
+    /// <summary>The number of newest changes that supply the times and authors of rows.</summary>
     const int MaxSearched = 20_000;
 
-    /// <summary>True if more znodes differ than <see cref="Rows"/> has, apart from queue entries.</summary>
+    /// <summary>The share of one transaction in <see cref="MaxSearched"/>; it may delete a whole subtree.</summary>
+    const int MaxPerTransaction = 1_000;
+
+    /// <summary>How long each of the two queries is read before the page shows what it has.</summary>
+    static readonly TimeSpan _readTime = TimeSpan.FromSeconds(20);
+
+    /// <summary>True if the time ran out before all znodes were compared.</summary>
     public bool IsCut { get; init; }
+
+    /// <summary>The number of znodes that differ, apart from queue entries, whether or not they are listed.</summary>
+    internal int Changes { get; init; }
 
     /// <summary>The number of queue entries that differ, including those beyond <see cref="MaxRows"/>.</summary>
     public int QueueEntries { get; init; }
@@ -29,7 +38,11 @@ public sealed record Comparison(string Path, Moment Then, HistoryPosition Now, I
     public bool HasGap { get; init; }
 
     /// <summary>True if every difference is in <see cref="Rows"/>.</summary>
-    public bool IsComplete => !IsCut && QueueEntries <= MaxRows && Hidden <= MaxRows;
+    public bool IsComplete => !IsCut && Rows.Count == Changes + QueueEntries + Hidden;
+
+    /// <summary>Counts the changes that are neither listed nor part of a listed subtree.</summary>
+    internal int Unlisted(bool withQueues) =>
+        Changes + (withQueues ? QueueEntries : 0) - Find("", withQueues).Sum(static row => 1 + (row.More?.Count ?? 0));
 
     /// <summary>Returns the changes whose path contains the text.</summary>
     public List<ChangeRow> Find(string text, bool withQueues) =>
@@ -37,7 +50,7 @@ public sealed record Comparison(string Path, Moment Then, HistoryPosition Now, I
 
     internal Heading Heading(bool withQueues, DateTimeOffset now, bool isStale = false)
     {
-        var count = Rows.Count(static row => row is { IsChange: true, IsQueueEntry: false }) + (withQueues ? QueueEntries : 0);
+        var count = Changes + (withQueues ? QueueEntries : 0);
         var what = count == 0 ? "Nothing differs" : $"{(IsCut ? "More than " : "")}{Display.Count(count, "znode differs", "znodes differ")}";
         var queues = withQueues || QueueEntries == 0
             ? ""
@@ -53,25 +66,39 @@ public sealed record Comparison(string Path, Moment Then, HistoryPosition Now, I
     /// <param name="then">The moment.</param>
     /// <param name="now">The state that it was compared with.</param>
     /// <param name="differences">The differences between the two.</param>
-    /// <param name="changes">The changes between the two, newest first. They are read only as far as needed.</param>
-    public static async Task<Comparison> OfAsync(
-        string path, Moment then, HistoryPosition now, IAsyncEnumerable<ZnodeDifference> differences, IAsyncEnumerable<HistoryChange> changes)
+    /// <param name="changes">The changes between the two, newest first.</param>
+    /// <param name="time">The clock that limits the reading.</param>
+    internal static async Task<Comparison> OfAsync(
+        string path, Moment then, HistoryPosition now, IAsyncEnumerable<ZnodeDifference> differences,
+        IAsyncEnumerable<HistoryChange> changes, TimeProvider time)
     {
-        var rows = new Dictionary<string, ChangeRow>(StringComparer.Ordinal);
-        var (ordinary, entries, hidden) = (0, 0, 0);
+        var (newest, hasGap) = await ReadNewestAsync(changes, time).ConfigureAwait(false);
+        var (ordinary, entries, unreadable) = (new NewestRows(path), new NewestRows(path), new List<ChangeRow>());
+        var (start, hidden, isCut) = ((long?)null, 0, false);
         await foreach (var difference in differences.ConfigureAwait(false))
         {
+            // The time counts from the first result, before which the server loads the past tree.
+            isCut = time.GetElapsedTime(start ??= time.GetTimestamp()) > _readTime;
+            if (isCut) break;
             var row = ChangeRow.Of(difference);
-            if ((!row.IsChange ? ++hidden : row.IsQueueEntry ? ++entries : ++ordinary) <= MaxRows) rows.Add(row.Path, row);
-            if (ordinary > MaxRows) break;
+            if (row.IsChange)
+            {
+                var last = newest[row.Path].FirstOrDefault(row.IsExplainedBy);
+                (row.IsQueueEntry ? entries : ordinary).Add(row with { Last = last });
+            }
+            else if (++hidden <= MaxRows)
+            {
+                unreadable.Add(row);
+            }
         }
-        var hasGap = !await TryAddAuthorsAsync(rows, changes).ConfigureAwait(false);
-        return new Comparison(path, then, now, [.. rows.Values.OrderByDescending(static row => row.At?.Zxid).ThenBy(static row => row.Path, StringComparer.Ordinal)])
+        ChangeRow[] rows = [.. NewestRows.Sort([.. ordinary.Finish(), .. entries.Finish(), .. unreadable])];
+        return new Comparison(path, then, now, rows)
         {
-            IsCut = ordinary > MaxRows,
-            QueueEntries = entries,
+            IsCut = isCut,
+            Changes = ordinary.Count,
+            QueueEntries = entries.Count,
             Hidden = hidden,
-            HasGap = hasGap,
+            HasGap = hasGap && rows.Any(static row => row is { IsChange: true, Last: null }),
         };
     }
 
@@ -79,9 +106,10 @@ public sealed record Comparison(string Path, Moment Then, HistoryPosition Now, I
     public static Task<Comparison> ReadAsync(ZabClient zab, string path, Moment then, HistoryPosition now, CancellationToken cancellationToken)
     {
         var until = HistoryPoint.FromZxid(now.Zxid);
+        var options = new HistoryOptions { Recursive = true, Since = then.Exact, Until = until };
         return OfAsync(
             path, then, now, zab.DiffAsync(path, then.Exact, until, cancellationToken),
-            zab.ReadHistoryAsync(path, new HistoryOptions { Recursive = true, Since = then.Exact, Until = until, Limit = MaxSearched }, cancellationToken));
+            zab.ReadHistoryAsync(path, options, cancellationToken), TimeProvider.System);
     }
 
     /// <summary>Searches for the last change of a row that was not among the newest changes; null if there is none.</summary>
@@ -89,24 +117,23 @@ public sealed record Comparison(string Path, Moment Then, HistoryPosition Now, I
         await zab.ReadHistoryAsync(row.Path, new HistoryOptions { Since = Then.Exact, Until = HistoryPoint.FromZxid((row.Written ?? Now).Zxid) }, cancellationToken)
             .FirstOrDefaultAsync(row.IsExplainedBy, cancellationToken).ConfigureAwait(false);
 
-    /// <returns>False if the search ended at a gap.</returns>
-    static async Task<bool> TryAddAuthorsAsync(Dictionary<string, ChangeRow> rows, IAsyncEnumerable<HistoryChange> changes)
+    /// <summary>Returns the newest changes by path, and whether they end at a gap.</summary>
+    static async Task<(ILookup<string, HistoryChange> Changes, bool HasGap)> ReadNewestAsync(
+        IAsyncEnumerable<HistoryChange> changes, TimeProvider time)
     {
-        var missing = rows.Values.Count(static row => row.IsChange);
-        if (missing == 0) return true;
+        var (kept, start, hasGap) = (new List<HistoryChange>(), time.GetTimestamp(), false);
         try
         {
             await foreach (var change in changes.ConfigureAwait(false))
             {
-                if (!rows.TryGetValue(change.Path, out var row) || row is not { IsChange: true, Last: null } || !row.IsExplainedBy(change)) continue;
-                rows[change.Path] = row with { Last = change };
-                if (--missing == 0) break;
+                if (kept.Count < MaxPerTransaction || kept[^MaxPerTransaction].Zxid != change.Zxid) kept.Add(change);
+                if (kept.Count == MaxSearched || time.GetElapsedTime(start) > _readTime) break;
             }
-            return true;
         }
         catch (HistoryUnavailableException e) when (e.Reason == HistoryUnavailableReason.Gap)
         {
-            return false;
+            hasGap = true;
         }
+        return (kept.ToLookup(static change => change.Path, StringComparer.Ordinal), hasGap);
     }
 }

@@ -38,10 +38,42 @@ public class ComparisonTests
     [Fact]
     public async Task An_endless_difference_is_cut()
     {
-        var comparison = await CompareAsync(Enumerable.Range(0, int.MaxValue).Select(static n => Differs($"/n{n}", ZnodeDifferences.Created)), Changes());
+        var endless = Enumerable.Range(0, int.MaxValue).Select(static n => Created($"/n{n}", n));
+
+        var comparison = await CompareAsync(endless, Changes(), millisecondsPerRow: 2);
 
         Assert.Equal("More than 10,000 znodes differ from 14:00", comparison.Heading(withQueues: false, _then).Title);
         Assert.False(comparison.IsComplete);
+    }
+
+    [Fact]
+    public async Task A_large_deleted_subtree_is_one_row_between_older_and_newer_changes()
+    {
+        string[] big = ["/big", .. Enumerable.Range(0, 21_000).Select(static n => $"/big/{n / 50}/n{n}")];
+        var deletes = big.Select(static path => (8L, HistoryOperation.Delete, path));
+
+        var comparison = await CompareAsync(
+            big.Concat(["/big-old", "/new"]).Select(static path => Differs(path, ZnodeDifferences.Deleted)),
+            Changes([(9, HistoryOperation.Delete, "/new"), .. deletes, (7, HistoryOperation.Delete, "/big-old")]));
+
+        Assert.Equal(
+            [("/new", 9, null), ("/big", 8, new OmittedRows("/big", 21_000)), ("/big-old", 7, null)],
+            comparison.Rows.Select(static row => (row.Path, row.At!.Value.Zxid, row.More)));
+        Assert.StartsWith("21,003 znodes", comparison.Heading(withQueues: false, _then).Title);
+    }
+
+    [Theory]
+    [InlineData("/", 5, 0)]
+    [InlineData("/app", 5, 0)]
+    [InlineData("/app/big", 10_000, 11_000)]
+    public async Task A_large_subtree_keeps_its_newest_rows(string compared, int listed, int unlisted)
+    {
+        var big = Enumerable.Range(1, 21_000).Select(static n => Created($"/app/big/n{n}", n));
+
+        var comparison = await CompareAsync(big, Changes(), compared);
+
+        Assert.Equal("/app/big/n21000", comparison.Rows[0].Path);
+        Assert.Equal((listed, unlisted), (comparison.Rows.Count, comparison.Unlisted(withQueues: false)));
     }
 
     [Fact]
@@ -104,7 +136,22 @@ public class ComparisonTests
     static IEnumerable<HistoryChange> Changes(params (long Zxid, HistoryOperation Operation, string Path)[] changes) =>
         changes.Select(static change => new HistoryChange(change.Zxid, _then, change.Operation, change.Path));
 
-    static Task<Comparison> CompareAsync(IEnumerable<ZnodeDifference> differences, IEnumerable<HistoryChange> changes) => Comparison.OfAsync(
-        "/", new Moment(HistoryPoint.FromTime(_then), new HistoryPosition(5, _then)), new HistoryPosition(9, _then),
-        differences.ToAsyncEnumerable(), changes.ToAsyncEnumerable());
+    static ZnodeDifference Created(string path, long zxid) => new(
+        path, ZnodeDifferences.Created, null,
+        new PastZnode(path, new HistoryPosition(zxid, _then)) { Stat = default(Stat) with { ModifiedZxid = zxid } });
+
+    static Task<Comparison> CompareAsync(
+        IEnumerable<ZnodeDifference> differences, IEnumerable<HistoryChange> changes, string path = "/",
+        int millisecondsPerRow = 0) => Comparison.OfAsync(
+        path, new Moment(HistoryPoint.FromTime(_then), new HistoryPosition(5, _then)), new HistoryPosition(9, _then),
+        differences.ToAsyncEnumerable(), changes.ToAsyncEnumerable(), new SteppingClock(millisecondsPerRow));
+
+    sealed class SteppingClock(int milliseconds) : TimeProvider
+    {
+        long _now;
+
+        public override long TimestampFrequency => 1000;
+
+        public override long GetTimestamp() => _now += milliseconds;
+    }
 }
