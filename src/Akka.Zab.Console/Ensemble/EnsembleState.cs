@@ -39,6 +39,19 @@ internal sealed record EnsembleState(
     /// <summary>The servers whose journal is stalled.</summary>
     public IEnumerable<ServerView> Stalled => Servers.Where(static server => server.IsStalled);
 
+    /// <summary>The warnings of the servers that are up, urgent ones first. Equal warnings are listed once.</summary>
+    public IEnumerable<(ServerWarning Warning, int[] Servers)> Warnings =>
+        from server in Servers
+        where server.IsUp
+        from warning in server.Last?.Warnings ?? []
+        group server.Id by warning into same
+        orderby same.Key.IsUrgent descending
+        select (same.Key, same.ToArray());
+
+    /// <summary>The icon and colour of the status in the header: ok, warn or bad.</summary>
+    public string Tone => HasNoQuorum ? "bad"
+        : Up < Servers.Length || Leader == 0 || Stalled.Any() || Warnings.Any() ? "warn" : "ok";
+
     public int Up => Servers.Count(static server => server.IsUp);
 
     /// <summary>True if too few voters are up.</summary>

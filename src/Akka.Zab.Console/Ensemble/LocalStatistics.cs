@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Akka.Zab.Admin;
 using Akka.Zab.Admin.Metrics;
+using Akka.Zab.Client.Remoting;
+using Akka.Zab.Hosting;
 using Akka.Zab.Protocol;
 using Akka.Zab.Replica;
 using Akka.Zab.ZooKeeper.Words;
@@ -16,6 +18,9 @@ internal sealed class LocalStatistics(PortContext context)
     static readonly TimeSpan _diskInterval = TimeSpan.FromSeconds(30);
     static readonly TimeSpan _timeout = TimeSpan.FromSeconds(1);
 
+    readonly DateTimeOffset _started = DateTimeOffset.UtcNow;
+
+    ServerWarning[] _warnings = [];
     (long Used, long Size, DateTimeOffset At) _disk;
 
     /// <summary>The p99 request latency of the last interval, in milliseconds; null if there were no requests.</summary>
@@ -34,6 +39,7 @@ internal sealed class LocalStatistics(PortContext context)
         (P99, P50) = (Quantiles.Read(latency, 0.99), Quantiles.Read(latency, 0.5));
         Flush = Quantiles.Read(context.Metrics.TakeLatest("fsynctime"), 0.99);
         if (DateTimeOffset.UtcNow - _disk.At > _diskInterval) _disk = MeasureDisk(context.Member.Settings.DataFolder);
+        _warnings = [.. ReadCondition().Warnings(DateTimeOffset.UtcNow)];
     }
 
     /// <summary>Returns the current statistics; null if the member does not respond.</summary>
@@ -54,6 +60,7 @@ internal sealed class LocalStatistics(PortContext context)
             LeadsForMs = (long)peer.LeadsFor.TotalMilliseconds,
             JournalStalledForMs = (long)(peer.JournalStalledFor?.TotalMilliseconds ?? 0),
             Lags = peer.Lags,
+            Warnings = _warnings,
         }, server);
     }
 
@@ -86,6 +93,23 @@ internal sealed class LocalStatistics(PortContext context)
                 one.SessionId, one.Remote, (long)(now - one.OpenedAt).TotalMilliseconds, watches.GetValueOrDefault(one.SessionId)))],
             [.. expiry.Buckets.SelectMany(bucket => bucket.Sessions.Select(session => new SessionDue(
                 session, (long)(bucket.Due - now).TotalMilliseconds))).Take(MaxClients)]);
+    }
+
+    ServerCondition ReadCondition()
+    {
+        var (archives, ports) = (context.Member.Archives.Workers, TlsPorts.Of(context.System));
+        var backups = archives.FirstOrDefault(static archive => archive.Settings.IsBackup);
+        return new ServerCondition
+        {
+            BackupFailure = backups?.Health.Failure,
+            HistoryFailure = archives.FirstOrDefault(static archive => !archive.Settings.IsBackup)?.Health.Failure,
+            BackedUp = backups is null ? null : backups.Health.Newest ?? _started,
+            BackupPeriod = backups?.Settings.Every ?? default,
+            Certificates = [.. ports.OwnExpiry],
+            Authorities = [.. ports.AuthorityExpiry],
+            RefusedRenewals = [.. ports.Refusals],
+            DamagedFiles = StorageRepair.LastSetAside(context.Member.Settings),
+        };
     }
 
     static long Microseconds(double? milliseconds) => milliseconds is { } value ? (long)(value * 1000) : -1;

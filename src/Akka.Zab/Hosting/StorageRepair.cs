@@ -75,6 +75,20 @@ internal static class StorageRepair
         mark.Reset(new MarkValue(1));
     });
 
+    /// <summary>Returns the newest folder of damaged files that is still there; null if none can be found.</summary>
+    public static string? LastSetAside(ZabSettings settings)
+    {
+        var folder = Path.GetDirectoryName(DatabaseFiles.NamedFile(settings.Journal)) ?? settings.DataFolder;
+        try
+        {
+            return Directory.GetDirectories(folder, $"{AsidePrefix}*").Max(StringComparer.Ordinal);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>If all servers were damaged, what is readable in their old files is the best history there is.</summary>
     private static string? Salvage(ZabSettings settings, Config config, DataFolder folder)
     {

@@ -21,6 +21,27 @@ internal sealed class ClientPageChecks(IPage page, Uri address)
         await Expect(watches).ToContainTextAsync($"No answer from server {down}.");
         await watches.Locator("a").ClickAsync();
         await Expect(watches.Locator("a")).ToHaveTextAsync("/zookeeper");
+        await ExpectSessionsToFitAsync();
+    }
+
+    /// <summary>Measures a copy of the table with long values, because Blazor owns the original.</summary>
+    async Task ExpectSessionsToFitAsync()
+    {
+        foreach (var width in (int[])[821, 1181, 1360, 1440, page.ViewportSize!.Width])
+        {
+            await page.SetViewportSizeAsync(width, page.ViewportSize.Height);
+            var overflow = await page.Locator("#sessions").EvaluateAsync<int>("""
+                table => {
+                    const copy = table.parentNode.appendChild(table.cloneNode(true));
+                    ['orders-'.repeat(9), '[fd00:1111:2222:3333:4444:5555:6666:7777]:54321', '1', '59 min 59 s']
+                        .forEach((text, i) => copy.rows[1].cells[i].firstElementChild.textContent = text);
+                    const overflow = copy.offsetWidth - table.parentNode.clientWidth;
+                    copy.remove();
+                    return overflow;
+                }
+                """);
+            Assert.True(overflow <= 0, $"At {width} px, the table is {overflow} px wider than its box.");
+        }
     }
 
     /// <summary>Deadlocks two clients on a lock and a semaphore, and expects the button to wake both.</summary>

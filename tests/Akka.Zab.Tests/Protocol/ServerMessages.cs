@@ -51,7 +51,7 @@ internal static class ServerMessages
         new ServerStatistics(1, ServerRole.Leading, 2, 3, true, 4, 5, 6)
         {
             LatencyP99 = 7, LatencyP50 = 8, Memory = 9, MemoryLimit = 10, Disk = 11, DiskSize = 12, LeadsForMs = 13,
-            Lags = [new LearnerLag(14, 15)], JournalStalledForMs = 16,
+            Lags = [new LearnerLag(14, 15)], JournalStalledForMs = 16, Warnings = [new("a", "b", true)],
         },
         new GetClients(1, "/a", 2),
         new ServerClients(1, [new ConnectedClient(2, "10.0.0.1:3", 4, 5)], [new SessionDue(6, 7)])

@@ -103,6 +103,8 @@ internal static class ServerMessageRegistry
                 LeadsForMs = f.Int64(m.LeadsForMs),
                 Lags = f.List(m.Lags, static (f, lag) => f.Group(lag, static (f, lag) => new LearnerLag(f.Int32(lag.Server), f.Int64(lag.Txns)))),
                 JournalStalledForMs = f.Int64(m.JournalStalledForMs),
+                Warnings = f.List(m.Warnings, static (f, one) => f.Group(one, static (f, one) => new ServerWarning(
+                    f.Text(one.Title), f.Text(one.Detail), f.Flag(one.IsUrgent)))),
             }),
         Of<GetClients>("tell-clients/1", (f, m) => new(f.Int32(m.Asker), f.TextOrNull(m.WatchedPath), f.Int64(m.WatchingSession))),
         Of<ServerClients>("clients/1", (f, m) => new(

@@ -45,4 +45,13 @@ internal sealed record ServerStatistics(
 
     /// <summary>On the leader: how far each learner's journal is behind.</summary>
     public IReadOnlyList<LearnerLag> Lags { get; init; } = [];
+
+    /// <summary>What needs an operator's attention; empty if nothing does, or the server does not say.</summary>
+    public IReadOnlyList<ServerWarning> Warnings { get; init; } = [];
 }
+
+/// <summary>A warning for the console. It is text, so that a server can show those of a later release.</summary>
+/// <param name="Title">What is wrong, without the server's id or a final period.</param>
+/// <param name="Detail">The values, and what to do.</param>
+/// <param name="IsUrgent">True if something has already stopped working.</param>
+internal readonly record struct ServerWarning(string Title, string Detail, bool IsUrgent = false);

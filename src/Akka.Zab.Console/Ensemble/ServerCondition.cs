@@ -1,0 +1,86 @@
+using Akka.Zab.Client.Remoting;
+using Akka.Zab.Protocol;
+
+namespace Akka.Zab.Pages.Ensemble;
+
+/// <summary>The state of a server's backups, certificates and files, which can be bad while it serves.</summary>
+internal sealed record ServerCondition
+{
+    const int MaxReasonLength = 400;
+
+    /// <summary>Extra time for writing a backup, which matters with a short period.</summary>
+    static readonly TimeSpan _grace = TimeSpan.FromSeconds(10);
+
+    /// <summary>Why scheduled backups cannot be written; null if they can, or are off.</summary>
+    public string? BackupFailure { get; init; }
+
+    /// <summary>The same for the history.</summary>
+    public string? HistoryFailure { get; init; }
+
+    /// <summary>When the backups were last current, or else the server's start; null if they are off.</summary>
+    public DateTimeOffset? BackedUp { get; init; }
+
+    public TimeSpan BackupPeriod { get; init; }
+
+    public IReadOnlyList<(string Port, DateTime Expiry)> Certificates { get; init; } = [];
+
+    public IReadOnlyList<(string Port, DateTime Expiry)> Authorities { get; init; } = [];
+
+    public IReadOnlyList<(string Port, string Reason)> RefusedRenewals { get; init; } = [];
+
+    /// <summary>The folder with the files that a repair has set aside; null if there is none.</summary>
+    public string? DamagedFiles { get; init; }
+
+    /// <summary>Lists what needs attention. The texts name fixed times, so that they do not move the page.</summary>
+    public IEnumerable<ServerWarning> Warnings(DateTimeOffset now)
+    {
+        if (BackupFailure is not null)
+        {
+            yield return new("Backups are failing", Reason(BackupFailure), IsUrgent: true);
+        }
+        else if (BackedUp is { } last && now - last > (BackupPeriod * 1.5) + _grace)
+        {
+            yield return new(
+                "Backups are out of date",
+                $"There has been no current backup since {Display.Time(last, now)}, and one is due every "
+                + $"{Display.Duration(BackupPeriod)}. Check that the server is in the quorum, and read its log.");
+        }
+        if (HistoryFailure is not null) yield return new("The history cannot be written", Reason(HistoryFailure));
+        foreach (var (when, detail, isOver) in Expiring(Certificates, now))
+            yield return new($"The certificate {when}", $"{detail} Replace its file; no restart is needed.", isOver);
+        foreach (var (when, detail, _) in Expiring(Authorities, now))
+            yield return new($"A trusted CA {when}", $"{detail} Replace it, or remove it if it is unused.");
+        foreach (var ports in RefusedRenewals.GroupBy(static one => one.Reason, static one => one.Port))
+        {
+            yield return new(
+                "A new certificate was refused", $"The old one stays on {Named(ports)}. {Reason(ports.Key)}");
+        }
+        if (DamagedFiles is not null)
+        {
+            yield return new(
+                "Damaged files needed a repair",
+                $"They are kept in {DamagedFiles}. Check the disk. Once you know that the ensemble has its data, "
+                + "delete that folder to clear this warning.");
+        }
+    }
+
+    static IEnumerable<(string When, string Detail, bool IsOver)> Expiring(
+        IEnumerable<(string Port, DateTime Expiry)> all, DateTimeOffset now) =>
+        from one in all
+        group one.Port by one.Expiry into ports
+        let left = ports.Key - now
+        where left < CertificateRules.ExpiryWarning
+        orderby left
+        select (
+            left < TimeSpan.Zero ? "has expired" : $"expires in {CertificateRules.Days(left)}",
+            $"It is used on {Named(ports)}, and valid until {CertificateRules.Text(ports.Key)}.",
+            left < TimeSpan.Zero);
+
+    static string Named(IEnumerable<string> ports)
+    {
+        string[] names = [.. ports.Order(StringComparer.Ordinal).Select(static port => port == "http" ? "HTTP" : port)];
+        return $"the {Display.List(names)} port{(names.Length == 1 ? "" : "s")}";
+    }
+
+    static string Reason(string text) => Display.Shorten(text, MaxReasonLength);
+}

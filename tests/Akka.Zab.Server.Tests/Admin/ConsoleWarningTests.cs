@@ -1,0 +1,29 @@
+namespace Akka.Zab.Server.Tests.Admin;
+
+[Trait("Tier", "System")]
+public sealed class ConsoleWarningTests
+{
+    [Fact]
+    public async Task The_first_page_shows_failing_backups_an_expiring_certificate_and_a_repair()
+    {
+        using var authority = new Authority();
+        var file = authority.File(authority.Sign("CN=server", DateTimeOffset.UtcNow.AddDays(5.5)));
+        var damaged = Directory.CreateDirectory($"{file}-data/damaged-20260101T000000Z");
+        await using var server = await AdminServer.StartAsync(
+            $$"""
+            akka.zab { data-dir = "{{damaged.Parent}}", backup.folder = "{{file}}/not-a-folder" }
+            akka.zab.client-port.tls {
+              enabled = on, host = "127.0.0.1", port = 0
+              certificate { path = "{{file}}", password = {{Authority.Password}} }
+            }
+            """,
+            hasPages: true);
+
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        string page;
+        while (!(page = (await server.AskAsync("/", ("Accept", "text/html"))).Text).Contains("3 warnings"))
+            await Task.Delay(500, timeout.Token);
+
+        Assert.Matches($"(?s)Backups are failing.*expires in 5 days.*{damaged.Name}", page);
+    }
+}
