@@ -13,7 +13,10 @@ public static class BackupExtensions
     /// </summary>
     /// <remarks>After an exception the written bytes are incomplete: discard them. A client takes one backup at a time.</remarks>
     /// <param name="client">The client.</param>
-    /// <param name="destination">Receives the backup. It is flushed and left open, and its exceptions are passed on.</param>
+    /// <param name="destination">
+    /// Receives the backup. It is flushed and left open, and its exceptions are passed on. A <see cref="FileStream"/>
+    /// is also synced to disk, with its folder.
+    /// </param>
     /// <param name="progress">Receives the number of bytes written so far.</param>
     /// <param name="cancellationToken">Cancels the backup.</param>
     /// <returns>The zxid of the last transaction in the backup.</returns>
@@ -54,6 +57,8 @@ public static class BackupExtensions
             }
             if (reply is not BackupReply end) throw Failure((ErrorReply)reply);
             await destination.FlushAsync(cancellationToken).ConfigureAwait(false);
+            if (destination is FileStream { CanSeek: true } file)
+                await Task.Run(() => DurableFiles.Sync(file), CancellationToken.None).ConfigureAwait(false);
             return end.Zxid;
         }
     }

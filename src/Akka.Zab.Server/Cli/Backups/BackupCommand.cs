@@ -33,7 +33,6 @@ internal static class BackupCommand
         {
             using var target = new BackupTarget(path);
             await session.RunAsync(parsed, client => DownloadAsync(client, target.Temporary, stop.Token), stop.Token, Timeout.InfiniteTimeSpan);
-            target.Temporary.Flush(flushToDisk: true);
             target.Temporary.Position = 0;
             using var line = new ProgressLine();
             var summary = SnapshotFile.Verify(target.Temporary, bytes =>

@@ -26,6 +26,14 @@ internal static class DurableFiles
         SyncParent(to);
     }
 
+    /// <summary>Syncs an open file and its name. A stream that was made from a handle may have no name.</summary>
+    public static void Sync(FileStream file)
+    {
+        file.Flush(flushToDisk: true);
+        if (File.Exists(file.Name))
+            SyncParent(file.Name);
+    }
+
     /// <summary>Makes the creation or deletion of a file or folder durable.</summary>
     public static void SyncParent(string path) =>
         SyncFolder(Path.GetDirectoryName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)))!);
