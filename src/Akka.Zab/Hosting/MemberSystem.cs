@@ -83,7 +83,6 @@ internal static class MemberSystem
             try
             {
                 using var folder = DataFolder.Open(settings.DataFolder);
-                RestoreMarker.Refuse(folder);
                 StorageRepair.BeforeStart(settings, config, folder);
                 folder.OpenMark(settings.ServerId).Dispose();
                 return Configuration(settings, folder);
@@ -109,7 +108,6 @@ internal static class MemberSystem
         var early = system.Settings.Setup.Get<EarlyTreeSetup>();
         try
         {
-            RestoreMarker.Refuse(folder);
             if (!early.HasValue)
                 StorageRepair.BeforeStart(settings, system.Settings.Config, folder);
         }

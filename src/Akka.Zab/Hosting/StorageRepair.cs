@@ -25,6 +25,7 @@ internal static class StorageRepair
     /// <exception cref="ConfigurationException">The files cannot be used.</exception>
     public static void BeforeStart(ZabSettings settings, Config config, DataFolder folder) => folder.Access(() =>
     {
+        RestoreMarker.Refuse(folder);
         if (FindDamage(settings, config, folder) is not var (files, damage))
             return;
         if (!CanCatchUp(settings))

@@ -47,7 +47,7 @@ internal sealed class FolderCopy : IDisposable
         return held is null;
     }
 
-    /// <exception cref="BackupException">The server is running, or the folder has no SQLite data of a server.</exception>
+    /// <exception cref="BackupException">The server is running, or the folder has no SQLite data.</exception>
     public static FolderCopy Of(string source, Action<string> progress)
     {
         // Listing the folder reports a missing permission, which File.Exists hides.
@@ -79,7 +79,9 @@ internal sealed class FolderCopy : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new BackupException($"The databases are read from a copy, but {Path.GetTempPath()} cannot be written. Set TMPDIR to another folder.");
+            throw new BackupException(
+                $"The databases are read from a copy, but {Path.GetTempPath()} cannot be written. "
+                + "Set TMPDIR to another folder.");
         }
     }
 
@@ -92,7 +94,8 @@ internal sealed class FolderCopy : IDisposable
         : $"is not a server's data folder: it has no {Journal}."
             + (entries.Contains("1") ? " The folder of 'zab dev' has a subfolder for each server." : "");
 
-    private static bool IsZooKeeperFile(string name) => name.Split('.') is ["log" or "snapshot", var zxid] && zxid.All(char.IsAsciiHexDigit);
+    private static bool IsZooKeeperFile(string name) =>
+        name.Split('.') is ["log" or "snapshot", var zxid] && zxid.All(char.IsAsciiHexDigit);
 
     /// <summary>Takes a shared lock, which keeps a server from starting during the copy.</summary>
     private static FileStream? TryLock(string source)

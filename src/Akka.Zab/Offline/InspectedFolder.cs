@@ -163,7 +163,8 @@ internal sealed class InspectedFolder
         }
 
         if (scan.LastRow == 0 && _copy.HasJournalRows)
-            throw new BackupException("The journal is not in its default table. Only data with the default table names can be inspected.");
+            throw new BackupException(
+                "The journal is not in its default table. Only data with the default table names can be inspected.");
     }
 
     private void Apply(HistoryEvent stored, long row)

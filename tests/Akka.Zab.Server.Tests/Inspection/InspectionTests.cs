@@ -73,7 +73,8 @@ public sealed class InspectionTests(InProcessServer server) : IClassFixture<InPr
         await using var client = await ZabClient.ConnectAsync(server.Address);
         await client.AddAuthAsync("digest", "alice:secret"u8.ToArray());
         await client.CreateAsync("/private", "a\n\u001b[2J"u8.ToArray(), acl: [new Acl(Permissions.All, "digest", "bob:c2VjcmV0")]);
-        Assert.Contains("in use by a running server", Assert.Throws<BackupException>(() => FolderCopy.Of(server.Folder, _ => { })).Message);
+        var refusal = Assert.Throws<BackupException>(() => FolderCopy.Of(server.Folder, _ => { }));
+        Assert.Contains("in use by a running server", refusal.Message);
         // The files of an idle server are those that a crash would leave. Another process copies them, to keep SQLite's locks.
         await server.RunAsync($"cp -r '{server.Folder}' '{Data}'");
         Assert.NotEqual(0, new FileInfo(Path.Combine(Data, "journal.db-wal")).Length);

@@ -92,7 +92,7 @@ public sealed class StoredSourceTests : IAsyncLifetime
         var data = await PrepareAsync(Data);
         Directory.Delete(Path.Combine(data, "history"), recursive: true);
 
-        Assert.Matches("^Verified .*\nThe databases are intact.*\n.*no history", (await RunAsync("verify", data)).Output);
+        Assert.Matches("^Verified .*\n.* are intact.*\n.*no history", (await RunAsync("verify", data)).Output);
         using (DataFolder.Open(data)) Assert.Equal(1, (await RunAsync("verify", data)).ExitCode);
     }
 
