@@ -1,5 +1,4 @@
 using Akka.Zab.Client;
-using Akka.Zab.Server.Cli.Znodes;
 
 namespace Akka.Zab.Server.Tests.Operation;
 
@@ -11,7 +10,7 @@ public sealed class CreateWithAclTests(SecuredServer server) : IClassFixture<Sec
     {
         await server.CreateAsync("/app");
 
-        var path = await server.RunAsync("ZAB_AUTH=bob:pw $ZAB create -p -s /app/a/b/key- secret --acl auth::cr");
+        var path = (await CreateAsync("-s /app/a/b/key- secret --acl auth::cr --auth bob:pw")).Output.TrimEnd();
 
         Assert.Equal("/app/a/b/key-0000000000", path);
         Assert.Equal(Acl.Open, (await server.Admin.GetAclAsync("/app")).Acl);
@@ -25,14 +24,11 @@ public sealed class CreateWithAclTests(SecuredServer server) : IClassFixture<Sec
     [Fact]
     public async Task An_ACL_that_locks_the_caller_out_of_a_new_parent_creates_nothing()
     {
-        await using var client = await ZabClient.ConnectAsync(server.Plain);
-        var options = new CreateOptions { Acl = Acl.ReadOnly, Parents = MissingParents.Create };
-        Task CreateAsync(string path) => WriteCommands.CreateAsync(client, path, [], options, default);
+        Assert.Contains("parent /locked ", (await CreateAsync("/locked/key --acl world:anyone:r")).Errors);
 
-        var refusal = await Assert.ThrowsAsync<RefusedException>(() => CreateAsync("/locked/key"));
-
-        Assert.Contains("parent /locked ", refusal.Message);
-        await CreateAsync("/locked");
-        await Assert.ThrowsAnyAsync<ZabException>(() => CreateAsync("/locked"));
+        Assert.Null(await server.Admin.ExistsAsync("/locked"));
     }
+
+    Task<(int ExitCode, string Output, string Errors)> CreateAsync(string line) =>
+        InProcessCommand.RunAsync(["create", "-p", .. line.Split(' '), "--servers", server.Plain]);
 }

@@ -19,7 +19,7 @@ public sealed class CertificateCheckTests
     [InlineData("elsewhere", "akka.zab.admin { port = 1, secure = on }", "^warning .* another host")]
     [InlineData("foreign", "", "^warning .* is not trusted.*CN=Other")]
     [InlineData("foreign", $"{Ssl}.suppress-validation = on", "^$")]
-    public void A_certificate_that_others_would_refuse_is_reported(string kind, string more, string expected)
+    public async Task A_certificate_that_others_would_refuse_is_reported(string kind, string more, string expected)
     {
         using var files = new FolderOfFiles();
         using var root = new Authority();
@@ -45,5 +45,6 @@ public sealed class CertificateCheckTests
 
         var lines = check.Problems.Select(one => $"error {one}").Concat(check.Warnings.Select(one => $"warning {one}"));
         Assert.Matches(expected, string.Join('\n', lines));
+        Assert.Equal(check.Problems.Count, (await InProcessCommand.RunAsync("check", file)).ExitCode);
     }
 }

@@ -41,7 +41,7 @@ internal static class WriteCommands
     /// Creates a znode. Missing parents get its ACL, because anyone can replace the child of an open parent. They are
     /// part of its transaction, so that a refusal leaves no locked parent behind.
     /// </summary>
-    public static async Task<CreatedReply> CreateAsync(
+    static async Task<CreatedReply> CreateAsync(
         ZabClient client, string path, byte[] data, CreateOptions options, CancellationToken stop)
     {
         if (options.Acl is null || options.Parents == MissingParents.Refuse)
