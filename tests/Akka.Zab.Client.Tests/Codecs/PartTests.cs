@@ -29,7 +29,9 @@ public class PartTests
         Assert.Equal(parts, _postbox.Arrived.Count);
         Assert.All(_postbox.Arrived, part => Assert.InRange(Messages.Write(part).Length, 1, FrameSize.Least - 1024));
         if (parts == 1) Assert.Same(message, _postbox.Arrived[0]);
-        else Assert.Equal(Messages.Write(message), Messages.Write(Assert.Single(Assemble())));
+        var arrived = Assert.IsType<SetData>(Assert.Single(parts == 1 ? _postbox.Arrived : Assemble()));
+        Assert.Equal(message, arrived with { Data = message.Data });
+        Assert.Equal(message.Data, arrived.Data);
     }
 
     [Fact]
