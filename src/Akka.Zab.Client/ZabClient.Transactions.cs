@@ -10,7 +10,9 @@ public sealed partial class ZabClient
     /// Executes operations as one atomic transaction. <see cref="Transaction"/> offers a builder for this.
     /// </summary>
     /// <param name="operations">
-    /// <see cref="Create"/>, <see cref="Delete"/>, <see cref="SetData"/>, <see cref="Check"/>.
+    /// <see cref="Create"/>, <see cref="Delete"/>, <see cref="SetData"/>, <see cref="Check"/>. With Akka.Zab 0.4 on
+    /// all servers, also <see cref="SetAcl"/>, <see cref="CheckAbsent"/>, <see cref="CheckUnchanged"/> and
+    /// <see cref="RaiseSequence"/>.
     /// </param>
     /// <param name="cancellation">Cancels the wait.</param>
     /// <returns>An answer for each operation, in order.</returns>
@@ -33,6 +35,27 @@ public sealed partial class ZabClient
                 : ErrorDetails.CauseOf(failed, reply.Error));
     }
 
+    /// <summary>
+    /// Runs a write only if its znode's data and ACL are still those of a stat. Older servers, and a write too large
+    /// for a multi, have only the write's own version check.
+    /// </summary>
+    /// <exception cref="BadVersionException">The znode has changed.</exception>
+    internal async Task<Reply> WriteIfUnchangedAsync(WriteRequest write, Stat seen, CancellationToken cancellationToken)
+    {
+        var path = RequestValidation.PathOf(write)!;
+        var guarded = new Multi([new CheckUnchanged(path, seen, IgnoreChildren: true), write]);
+        var reply = await CallAsync(guarded, cancellationToken).ConfigureAwait(false);
+        // Setting an ACL needs no READ permission, but the check does.
+        if (reply is ErrorReply { Error: ZabError.Unimplemented or ZabError.MarshallingError }
+            or MultiReply { Results: [ErrorReply { Error: ZabError.NoAuth }, _] })
+        {
+            reply = await CallAsync(write, cancellationToken).ConfigureAwait(false);
+        }
+        if (reply is MultiReply multi)
+            reply = multi.Error == ZabError.Ok ? multi.Results[1] : new ErrorReply(multi.Error);
+        return reply is ErrorReply error ? throw error.ToException(path) : reply;
+    }
+
     /// <summary>Several reads of one state of the tree.</summary>
     /// <param name="operations">
     /// <see cref="GetData"/> and <see cref="GetChildren"/> requests; they set no watches.
@@ -47,7 +70,7 @@ public sealed partial class ZabClient
         return (await Ask<MultiReply>(new MultiRead(operations), null, cancellation).ConfigureAwait(false)).Results;
     }
 
-    private static WriteRequest? FailedOperation(Multi multi, MultiReply reply)
+    internal static WriteRequest? FailedOperation(Multi multi, MultiReply reply)
     {
         for (var i = 0; i < reply.Results.Count && i < multi.Operations.Count; i++)
             if (reply.Results[i] is ErrorReply { Error: var error } && error == reply.Error) return multi.Operations[i];

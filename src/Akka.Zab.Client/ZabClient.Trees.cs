@@ -100,8 +100,7 @@ public sealed partial class ZabClient
     }
 
     /// <summary>
-    /// Deletes a znode and optionally its descendants, children first. A recursive delete is not atomic: others can see
-    /// it partly done, and znodes that they create meanwhile are deleted too.
+    /// Deletes a znode and optionally its descendants, as <see cref="ZnodeExtensions.DeleteTreeAsync"/> does.
     /// </summary>
     /// <param name="path">The znode's absolute path; not the root.</param>
     /// <param name="recursive">Whether to delete the descendants too.</param>
@@ -267,6 +266,19 @@ public sealed partial class ZabClient
     /// <returns>Whether there was anything to delete.</returns>
     internal async Task<bool> DeleteSubtreeAsync(string path, CancellationToken cancellation)
     {
+        for (var mayBeDone = false; ; mayBeDone = true)
+        {
+            if (await CallAsync(new DeleteTree(path), cancellation).ConfigureAwait(false) is not ErrorReply refusal)
+                return true;
+            if (refusal.Error == ZabError.NoNode) return mayBeDone;
+            if (refusal.Error is ZabError.NotEmpty or ZabError.Unimplemented)
+                return await DeleteOneByOneAsync(path, cancellation).ConfigureAwait(false) || mayBeDone;
+            if (refusal.Error != ZabError.ConnectionLoss) throw refusal.ToException(path);
+        }
+    }
+
+    private async Task<bool> DeleteOneByOneAsync(string path, CancellationToken cancellation)
+    {
         var found = false;
         while (true)
         {
@@ -276,7 +288,7 @@ public sealed partial class ZabClient
                 found = true;
                 var parent = path.Length == 1 ? path : path + '/';
                 foreach (var chunk in names.Chunk(DeletesAtOnce))
-                    await Task.WhenAll(chunk.Select(name => DeleteSubtreeAsync(parent + name, cancellation)))
+                    await Task.WhenAll(chunk.Select(name => DeleteOneByOneAsync(parent + name, cancellation)))
                         .ConfigureAwait(false);
                 await DeleteAsync(path, -1, cancellation).ConfigureAwait(false);
                 return true;

@@ -109,6 +109,46 @@ public sealed class ZabTransaction
     /// <returns>This transaction.</returns>
     public ZabTransaction Check(string path, int version = -1) => Add(new Check(path, version), null);
 
+    /// <summary>Fail the transaction if a znode exists. Needs Akka.Zab 0.4 on all servers.</summary>
+    /// <param name="path">The znode's absolute path. Its parent need not exist.</param>
+    /// <returns>This transaction.</returns>
+    public ZabTransaction CheckAbsent(string path) => Add(new CheckAbsent(path), null);
+
+    /// <summary>
+    /// Fail the transaction if a znode's data, ACL or list of children has changed. Unlike <see cref="Check"/>, it
+    /// also fails if the znode was deleted and created again. Needs READ, and Akka.Zab 0.4 on all servers.
+    /// </summary>
+    /// <param name="path">The znode's absolute path.</param>
+    /// <param name="stat">The stat that was read.</param>
+    /// <param name="ignoreChildren">True to accept that children were created or deleted.</param>
+    /// <returns>This transaction.</returns>
+    public ZabTransaction CheckUnchanged(string path, Stat stat, bool ignoreChildren = false) =>
+        Add(new CheckUnchanged(path, stat, ignoreChildren), null);
+
+    /// <summary>
+    /// Set a znode's ACL, which applies to the following operations. Needs ADMIN, and Akka.Zab 0.4 on all servers.
+    /// </summary>
+    /// <param name="path">The znode's absolute path.</param>
+    /// <param name="acl">The new ACL; not empty.</param>
+    /// <param name="version">The expected version of the ACL, or -1 for any.</param>
+    /// <returns>This transaction.</returns>
+    public ZabTransaction SetAcl(string path, IReadOnlyList<Acl> acl, int version = -1) =>
+        Add(new SetAcl(path, acl, version), null);
+
+    /// <summary>
+    /// Raise the counter that numbers a znode's sequential children. A higher counter stays. Needs ADMIN, unless this
+    /// transaction creates the znode, and Akka.Zab 0.4 on all servers.
+    /// </summary>
+    /// <param name="path">The parent's absolute path.</param>
+    /// <param name="next">The lowest number of the next sequential child; 0 or more.</param>
+    /// <returns>This transaction.</returns>
+    /// <exception cref="ArgumentOutOfRangeException">The number is negative.</exception>
+    public ZabTransaction RaiseSequence(string path, int next)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(next);
+        return Add(new RaiseSequence(path, next), null);
+    }
+
     /// <summary>Commits all operations atomically.</summary>
     /// <param name="cancellation">Cancels the wait; the write may still be applied.</param>
     /// <exception cref="ZabMultiException">
@@ -119,6 +159,7 @@ public sealed class ZabTransaction
     /// The transaction may have been applied, completely or not at all, and is not retried. To find out, include a
     /// create of a uniquely named znode.
     /// </exception>
+    /// <exception cref="UnimplementedException">A server lacks one of the operations; nothing was changed.</exception>
     /// <exception cref="InvalidOperationException">A commit was already attempted.</exception>
     /// <exception cref="ZabException">Any of the common errors listed on <see cref="ZabClient"/>.</exception>
     public async Task CommitAsync(CancellationToken cancellation = default)

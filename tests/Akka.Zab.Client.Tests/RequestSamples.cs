@@ -15,8 +15,15 @@ internal static class RequestSamples
         new MultiRead([new GetData("/a"), new GetChildren("/b")]),
         new Create("/a", [1], [Entry], CreateMode.PersistentSequentialWithTtl) { TimeToLiveMs = 5 }, new Delete("/a", 3),
         new SetData("/a", [1, 2, 3], 4), new SetAcl("/a", [Entry, Entry], 5), new Check("/a", 1),
-        new Multi([new Check("/a", 1), new Delete("/b"), new Create("/c", null, Acl.Open)]), new Sync("/") { Confirmed = true },
+        new Multi(
+        [
+            new Check("/a", 1), new Delete("/b"), new Create("/c", null, Acl.Open), new SetAcl("/a", [Entry], 2),
+            new RaiseVersion("/a", 3, true), new CheckAccess("/a", Permissions.Write, 4), new CheckQuota("/a", 5, 6),
+        ]),
+        new Sync("/") { Confirmed = true },
         new CloseSession(), new Ping(), new AddAuth("digest", [1]), new SaslLogin([1]), new WhoAmI(),
         new Refused(ZabError.Unimplemented), new Reconfigure("a", "b", "c", 4), new TransferLeadership(2),
+        new CheckAbsent("/a"), new CheckUnchanged("/a", new Stat(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11), true),
+        new RaiseSequence("/a", 7), new DeleteTree("/a") { UnchangedSince = 3 },
     ];
 }

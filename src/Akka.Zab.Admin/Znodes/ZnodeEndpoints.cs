@@ -176,11 +176,9 @@ internal sealed class ZnodeEndpoints(CallerSessions sessions)
         var version = query.Int("version", 0, int.MaxValue, -1);
         if (body.HasData == (body.Acl is not null))
             throw new FormatException("PUT sets either the data or the ACL, because each has its own version. Send exactly one of them.");
-        return await ChangeAsync(request, caller, path, version, body.Acl is not null, async (zab, expected) => Done(
-            StatusCodes.Status200OK, path,
-            body.Acl is { } acl
-                ? await zab.SetAclAsync(path, acl, expected, cancellationToken).ConfigureAwait(false)
-                : await zab.SetDataAsync(path, body.Data, expected, cancellationToken).ConfigureAwait(false)),
+        return await ChangeAsync(
+            request, caller, path, version,
+            expected => body.Acl is { } acl ? new SetAcl(path, acl, expected) : new SetData(path, body.Data, expected),
             cancellationToken).ConfigureAwait(false);
     }
 
@@ -188,32 +186,38 @@ internal sealed class ZnodeEndpoints(CallerSessions sessions)
         HttpRequest request, ZnodeQuery query, Caller caller, string path, CancellationToken cancellationToken)
     {
         var version = query.Int("version", 0, int.MaxValue, -1);
-        return ChangeAsync(request, caller, path, version, setsAcl: false, async (zab, expected) =>
-        {
-            await zab.DeleteAsync(path, expected, cancellationToken).ConfigureAwait(false);
-            return new Answer(StatusCodes.Status200OK, writer => writer.WriteString("path", path));
-        }, cancellationToken);
+        return ChangeAsync(request, caller, path, version, expected => new Delete(path, expected), cancellationToken);
     }
 
-    /// <summary>Runs a write if the request's conditions hold, with the version for which they were checked.</summary>
+    static Answer Changed(string path, Reply reply) => reply switch
+    {
+        ErrorReply error => throw error.ToException(path),
+        StatReply set => Done(StatusCodes.Status200OK, path, set.Stat),
+        _ => new Answer(StatusCodes.Status200OK, writer => writer.WriteString("path", path)),
+    };
+
+    /// <summary>Runs a write if the request's conditions hold, in the state for which they were checked.</summary>
     Task<Answer> ChangeAsync(
-        HttpRequest request, Caller caller, string path, int version, bool setsAcl,
-        Func<ZabClient, int, Task<Answer>> write, CancellationToken cancellationToken) =>
+        HttpRequest request, Caller caller, string path, int version, Func<int, WriteRequest> write,
+        CancellationToken cancellationToken) =>
         sessions.UseAsync(caller, async zab =>
         {
-            if (!Preconditions.AreGiven(request)) return await write(zab, version).ConfigureAwait(false);
+            var plain = write(version);
+            if (!Preconditions.AreGiven(request))
+                return Changed(path, await zab.CallAsync(plain, cancellationToken).ConfigureAwait(false));
             while (true)
             {
                 // A replica that is behind could still show a znode that has been recreated since.
                 var stat = await zab.Unordered.ExistsAsync(path, ReadConsistency.Linearizable, false, cancellationToken)
                     .ConfigureAwait(false) ?? throw new NoNodeException(path);
-                var current = setsAcl ? stat.AclVersion : stat.Version;
+                var current = plain is SetAcl ? stat.AclVersion : stat.Version;
                 if (Preconditions.Refusal(request, stat, current) is { } status)
                     return Error(status, Preconditions.Failed);
                 if (version >= 0 && version != current) throw new BadVersionException(path);
                 try
                 {
-                    return await write(zab, current).ConfigureAwait(false);
+                    return Changed(path, await zab.WriteIfUnchangedAsync(write(current), stat, cancellationToken)
+                        .ConfigureAwait(false));
                 }
                 catch (BadVersionException)
                 {

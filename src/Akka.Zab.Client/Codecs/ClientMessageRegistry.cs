@@ -23,6 +23,7 @@ internal static class ClientMessageRegistry
         {
             ReadOnly = f.Flag(m.ReadOnly), LastZxidSeen = f.Int64(m.LastZxidSeen), Version = f.Int32(m.Version),
             Frame = f.Int32(m.Frame), Link = f.Int64(m.Link), LongestRequest = f.Int32(m.LongestRequest), Window = f.Int32(m.Window),
+            MaxRequest = f.Int32(m.MaxRequest),
         }),
         Of<ConnectRefused>("connect-refused/1", (f, m) => new(f.Choice(m.Reason))),
         Of<ClientRequests>("requests/1", (f, m) => new((NumberedRequest[])f.List(m.Requests, Request))
@@ -53,6 +54,15 @@ internal static class ClientMessageRegistry
         Of<SetData>("set-data/1", (f, m) => new(f.Text(m.Path), f.BytesOrNull(m.Data), f.Int32(m.Version))),
         Of<SetAcl>("set-acl/1", (f, m) => new(f.Text(m.Path), f.List(m.Acl, Entry), f.Int32(m.Version))),
         Of<Check>("check/1", (f, m) => new(f.Text(m.Path), f.Int32(m.Version))),
+        Of<CheckAbsent>("check-absent/1", (f, m) => new(f.Text(m.Path))),
+        Of<CheckUnchanged>("check-unchanged/1", (f, m) =>
+            new(f.Text(m.Path), f.Group(m.Stat, Stat), f.Flag(m.IgnoreChildren))),
+        Of<CheckAccess>("check-access/1", (f, m) =>
+            new(f.Text(m.Path), f.Choice(m.Permissions), f.Int64(m.ExistsSince))),
+        Of<CheckQuota>("check-quota/1", (f, m) => new(f.Text(m.Path), f.Int64(m.Znodes), f.Int64(m.Bytes))),
+        Of<RaiseSequence>("raise-sequence/1", (f, m) => new(f.Text(m.Path), f.Int32(m.Next))),
+        Of<RaiseVersion>("raise-version/1", (f, m) => new(f.Text(m.Path), f.Int32(m.Version), f.Flag(m.IsOfAcl))),
+        Of<DeleteTree>("delete-tree/1", (f, m) => new(f.Text(m.Path)) { UnchangedSince = f.Int64(m.UnchangedSince) }),
         Of<Multi>("multi/1", (f, m) => new(f.List(m.Operations, Message))),
         Of<Sync>("sync/1", (f, m) => new(f.Text(m.Path)) { Confirmed = f.Flag(m.Confirmed) }),
         Of<CloseSession>("close-session/1", (_, _) => new()),

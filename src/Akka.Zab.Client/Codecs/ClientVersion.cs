@@ -15,7 +15,10 @@ internal static class ClientVersion
     /// <summary>The first version with <see cref="ReadBackup"/> and <see cref="ReadHistory"/>. An earlier server would drop them.</summary>
     public const int Backups = 3;
 
-    public const int Newest = Backups;
+    /// <summary>The first version with <see cref="ExtendedWrites"/>.</summary>
+    public const int Extended = 4;
+
+    public const int Newest = Extended;
 
     /// <summary>The highest version that this server has in common with a client; 0 if there is none.</summary>
     public static int InCommon(Connect client) =>

@@ -39,6 +39,7 @@ internal sealed class Chroot
         Check check => check with { Path = Into(check.Path) },
         Sync sync => sync with { Path = Into(sync.Path) },
         Multi multi => new Multi(Array.ConvertAll(multi.Operations.ToArray(), write => (WriteRequest)Into(write))),
+        IExtendedWrite write => write.At(Into(write.Path)),
         _ => request,
     };
 

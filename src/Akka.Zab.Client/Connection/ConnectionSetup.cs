@@ -8,6 +8,8 @@ internal sealed class ConnectionSetup
     private long? _watchesSince;
     private int _watchPartsInFlight;
 
+    public IReadOnlyList<AddAuth> Credentials => _credentials;
+
     /// <summary>
     /// Records the zxid from which watches are restored. Replies to a login or to credentials can carry a later zxid
     /// than the watches have reported, and the connection may be lost again right after them.

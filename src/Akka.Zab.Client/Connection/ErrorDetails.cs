@@ -24,6 +24,13 @@ internal static class ErrorDetails
     /// <summary>The likely cause of a server's error code; null if the code says it all.</summary>
     public static string? CauseOf(Request request, ZabError error, int? requestLimit = null) => error switch
     {
+        ZabError.Unimplemented when ExtendedWrites.AreIn(request) => NotExtended.Detail,
+        ZabError.NoAuth when request is DeleteTree =>
+            "Nothing was deleted. That needs DELETE permission on its parent, and READ and DELETE on each znode of "
+            + "the subtree that has children.",
+        ZabError.NotEmpty when request is DeleteTree =>
+            Invariant($"Nothing was deleted: one transaction deletes at most {DeleteTree.MaxZnodes:N0} znodes ")
+            + Invariant($"with {DeleteTree.MaxPathBytes >> 20} MiB of paths."),
         ZabError.Unimplemented when HasTimeToLive(request) =>
             "Znodes with a time to live are switched off on the servers. Set akka.zab.extended-types = on there "
             + "(extendedTypesEnabled=true in a zoo.cfg).",
@@ -52,6 +59,12 @@ internal static class ErrorDetails
                 + Invariant($"The connection was lost after a request of {bytes:N0} bytes. ZooKeeper closes it if a request ")
                 + Invariant($"exceeds jute.maxbuffer, {DefaultRequestLimit:N0} bytes by default."),
         };
+
+    public static ErrorReply NotExtended { get; } = new(ZabError.Unimplemented)
+    {
+        Detail = "Nothing was changed. CheckAbsent, CheckUnchanged, RaiseSequence, DeleteTree and SetAcl in a "
+            + "transaction need Akka.Zab 0.4 or later on all servers. Apache ZooKeeper does not have them.",
+    };
 
     public static ErrorReply ReadOvertaken { get; } = new(ZabError.ConnectionLoss)
     {

@@ -7,7 +7,7 @@ namespace Akka.Zab.Client;
 internal sealed class LostWrites
 {
     private const string Config = "/zookeeper/config";
-    private const string Quotas = "/zookeeper/quota";
+    private const string Quotas = ZnodePath.Quotas;
     private const string QuotaUsage = "/zookeeper_stats";
 
     // A sequence number has ten characters, or eleven with its sign after an overflow.
@@ -15,6 +15,7 @@ internal sealed class LostWrites
 
     // The znodes whose existence, data, ACL or children may have changed. Each of these shows in the stat.
     private readonly HashSet<string> _changed = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _deletedTrees = new(StringComparer.Ordinal);
     private readonly HashSet<string> _sequentialPrefixes = new(StringComparer.Ordinal);
     private readonly HashSet<string> _changedCounts = new(StringComparer.Ordinal);
     private readonly HashSet<string> _changedUsage = new(StringComparer.Ordinal);
@@ -44,6 +45,13 @@ internal sealed class LostWrites
                 // Counting descendants needs permission on this znode only.
                 _changedCounts.Add(set.Path);
                 break;
+            case DeleteTree { Path: ['/', ..] } delete:
+                _deletedTrees.Add(delete.Path);
+                AddCreatedOrDeleted(delete.Path);
+                break;
+            case RaiseSequence or RaiseVersion:
+                _changed.Add(((IExtendedWrite)request).Path);
+                break;
             case Multi { Operations: { } operations }:
                 foreach (var operation in operations) Add(operation);
                 break;
@@ -59,6 +67,8 @@ internal sealed class LostWrites
         // A persistent watch misses events during any reconnect, and its reply says nothing about the tree.
         AddWatch => false,
         MultiRead multi => multi.Operations?.Any(MayAffect) == true,
+        GetEphemerals when _deletedTrees.Count > 0 => true,
+        ReadRequest { Path: ['/', ..] path } when _deletedTrees.Count > 0 && IsInDeletedTree(path) => true,
         GetEphemerals { Prefix: { } prefix } => _ephemerals.Any(ephemeral => MayStartWith(ephemeral, prefix)),
         GetAllChildrenNumber { Path: { } path } => _changedCounts.Contains(path) || IsSequential(path),
         ReadRequest { Path: { } path } => _changed.Contains(path) || IsSequential(path) || IsChangedUsage(path),
@@ -69,19 +79,24 @@ internal sealed class LostWrites
         znode.Path.StartsWith(prefix, StringComparison.Ordinal)
         || (znode.IsSequential && prefix.StartsWith(znode.Path, StringComparison.Ordinal));
 
-    private static string ParentOf(string path) => path[..Math.Max(1, path.LastIndexOf('/'))];
-
     private static void AddWithAncestors(HashSet<string> paths, string path)
     {
         paths.Add(path);
-        while (path != "/") paths.Add(path = ParentOf(path));
+        while (path != "/") paths.Add(path = ZnodePath.Parent(path));
     }
 
     private void AddCreatedOrDeleted(string path)
     {
-        _changed.Add(ParentOf(path));
+        _changed.Add(ZnodePath.Parent(path));
         AddWithAncestors(_changedCounts, path);
         AddWithAncestors(_changedUsage, path);
+    }
+
+    private bool IsInDeletedTree(string path)
+    {
+        if (ZnodePath.IsWithin(path, Quotas)) return true;
+        while (path != "/" && !_deletedTrees.Contains(path)) path = ZnodePath.Parent(path);
+        return path != "/";
     }
 
     private bool IsSequential(string path) =>

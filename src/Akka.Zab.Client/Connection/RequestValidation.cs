@@ -11,6 +11,9 @@ internal static class RequestValidation
     public static ErrorReply? Check(Request request)
     {
         ThrowIfIncomplete(request);
+        // A server would close the connection for an unknown request.
+        if (request is IExtendedWrite && ExtendedWrites.NeedsMulti(request))
+            return new ErrorReply(ZabError.Unimplemented) { Detail = "It is allowed only within a transaction." };
         return FaultOf(request) is { } fault ? new ErrorReply(ZabError.BadArguments) { Detail = fault } : null;
     }
 
@@ -30,6 +33,7 @@ internal static class RequestValidation
         SetAcl set => set.Path,
         Check check => check.Path,
         Sync sync => sync.Path,
+        IExtendedWrite write => write.Path,
         _ => null,
     };
 
@@ -50,7 +54,7 @@ internal static class RequestValidation
                 ArgumentNullException.ThrowIfNull(auth.Scheme, "scheme");
                 ArgumentNullException.ThrowIfNull(auth.Credentials, "credentials");
                 break;
-            case ReadRequest or Create or SetData or Delete or SetAcl or Client.Check or Sync:
+            case ReadRequest or Create or SetData or Delete or SetAcl or Client.Check or Sync or IExtendedWrite:
                 ArgumentNullException.ThrowIfNull(PathOf(request), "path");
                 if (request is Create create) ThrowIfIncomplete(create.Acl);
                 else if (request is SetAcl set) ThrowIfIncomplete(set.Acl);

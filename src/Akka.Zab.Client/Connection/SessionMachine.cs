@@ -350,6 +350,8 @@ internal sealed class SessionMachine
             var isSync = reply is SyncReply;
             _hub.Lease.Confirmed(sentAt, isSync, attached.Renewals.Confirmed(sentAt, now, isSync));
         }
+        if (request is WhoAmI)
+            (_hub.RequestLimit, _hub.Credentials) = (attached.Connection.RequestLimit ?? 0, [.. _setup.Credentials]);
         call.Complete(ErrorDetails.Explain(request, _chroot?.OutOf(reply) ?? reply, attached.Connection.RequestLimit));
     }
 

@@ -38,6 +38,12 @@ internal sealed class WatchHub(TimeProvider time)
     /// <summary>The session that was opened last.</summary>
     public long SessionId { get; set; }
 
+    /// <summary>The server's request limit at the last <see cref="WhoAmI"/>, in bytes; 0 if it is unknown.</summary>
+    public int RequestLimit { get; set; }
+
+    /// <summary>The connection's credentials at the last <see cref="WhoAmI"/>.</summary>
+    public AddAuth[] Credentials { get; set; } = [];
+
     /// <summary>The time for which the session certainly lives.</summary>
     public SessionLease Lease { get; } = new(time);
 

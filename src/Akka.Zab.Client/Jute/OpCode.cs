@@ -42,6 +42,16 @@ internal enum OpCode
     Confirm = 1004,
     ReadBackup = 1005,
     ReadHistory = 1006,
+    DeleteTree = 1007,
+
+    // These are allowed only within a multi.
+    CheckAbsent = 1008,
+    CheckUnchanged = 1009,
+    SetAclInMulti = 1010,
+    RaiseSequence = 1011,
+    RaiseVersion = 1012,
+    CheckAccess = 1013,
+    CheckQuota = 1014,
 }
 
 /// <summary>How client and server find out that they have more in common than ZooKeeper's protocol.</summary>

@@ -158,7 +158,8 @@ public sealed record Delete(string Path, int Version = -1) : WriteRequest;
 public sealed record SetData(string Path, byte[]? Data, int Version = -1) : WriteRequest;
 
 /// <summary>
-/// Set a znode's ACL. Needs ADMIN; not allowed in a <see cref="Multi"/>. Answered by <see cref="StatReply"/>.
+/// Set a znode's ACL. Needs ADMIN; within a <see cref="Multi"/>, also Akka.Zab 0.4 on all servers. Answered by
+/// <see cref="StatReply"/>.
 /// </summary>
 /// <param name="Path">The znode's absolute path.</param>
 /// <param name="Acl">The new ACL; not empty.</param>

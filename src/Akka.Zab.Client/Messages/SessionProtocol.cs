@@ -65,6 +65,9 @@ public sealed record Connected(long SessionId, byte[] Secret, int TimeoutMs, IAc
     /// <summary>The longest request that the server takes, in bytes.</summary>
     internal int LongestRequest { get; init; }
 
+    /// <summary>The server's <c>max-request</c> in bytes, if that applies to this client; otherwise 0.</summary>
+    internal int MaxRequest { get; init; }
+
     /// <summary>How many bytes may be in flight in each direction, given the server's memory; 0 if the server does not say.</summary>
     internal int Window { get; init; }
 

@@ -6,7 +6,16 @@ internal static class ZnodePath
     /// <summary>The ensemble's own subtree, which is neither exported nor imported.</summary>
     public const string Reserved = "/zookeeper";
 
+    /// <summary>The quota of a znode is stored below this path, followed by its own.</summary>
+    public const string Quotas = "/zookeeper/quota";
+
     public static string Parent(string path) => path[..Math.Max(1, path.LastIndexOf('/'))];
+
+    /// <summary>Returns the ancestors of a path, nearest first.</summary>
+    public static IEnumerable<string> Ancestors(string path)
+    {
+        while (path != "/") yield return path = Parent(path);
+    }
 
     public static string Child(string path, string name) => path == "/" ? path + name : $"{path}/{name}";
 

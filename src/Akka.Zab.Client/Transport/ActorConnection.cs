@@ -26,7 +26,8 @@ internal sealed class ActorConnection(IActorContext context, Connected connected
     public bool IsDetached { get; private set; }
 
     // The server takes messages of up to twice the size of its largest transaction.
-    public int? RequestLimit => connected.LongestRequest > 0 ? connected.LongestRequest / 2 : null;
+    public int? RequestLimit => connected.MaxRequest > 0 ? connected.MaxRequest
+        : connected.LongestRequest > 0 ? connected.LongestRequest / 2 : null;
 
     /// <summary>
     /// Watches a session in this process. A remote watch that times out would quarantine the server for good, and after a
@@ -45,6 +46,8 @@ internal sealed class ActorConnection(IActorContext context, Connected connected
         bytes = 0;
         if (request.Operation is ReadBackup or ReadHistory && connected.Version < ClientVersion.Backups)
             return new ErrorReply(ZabError.Unimplemented);
+        if (connected.Version < ClientVersion.Extended && ExtendedWrites.AreIn(request.Operation))
+            return ErrorDetails.NotExtended;
         try
         {
             bytes = _link?.Measure(request.Operation) ?? 0;

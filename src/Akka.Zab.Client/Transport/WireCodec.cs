@@ -6,7 +6,8 @@ namespace Akka.Zab.Client.Transport;
 /// <summary>Encodes the requests of one connection, and matches the frames that come back with them.</summary>
 /// <param name="hasExtensions">True if the server has Akka.Zab's extensions; any other closes the connection at one.</param>
 /// <param name="requestLimit">The largest request that the server accepts, in bytes; null if it has not said.</param>
-internal sealed class WireCodec(bool hasExtensions, int? requestLimit)
+/// <param name="hasExtendedWrites">True if the server understands <see cref="ExtendedWrites"/>.</param>
+internal sealed class WireCodec(bool hasExtensions, int? requestLimit, bool hasExtendedWrites)
 {
     private readonly Queue<Pending> _pending = new();
 
@@ -22,6 +23,7 @@ internal sealed class WireCodec(bool hasExtensions, int? requestLimit)
     public ErrorReply? TryWrite(IBufferWriter<byte> output, NumberedRequest request, out long bytes)
     {
         bytes = 0;
+        if (!hasExtendedWrites && ExtendedWrites.AreIn(request.Operation)) return ErrorDetails.NotExtended;
         if (!WireRequests.Has(request.Operation, hasExtensions)) return new ErrorReply(ZabError.Unimplemented);
         var writer = new JuteWriter(output);
         try

@@ -188,7 +188,7 @@ internal sealed class WireConnection(
             End(machine, DisconnectReason.SessionExpired, "it refused the session");
             return true;
         }
-        _codec = new WireCodec(answer.HasExtensions, answer.RequestLimit);
+        _codec = new WireCodec(answer.HasExtensions, answer.RequestLimit, answer.HasExtendedWrites);
         var grant = new SessionGrant(
             answer.SessionId, answer.Secret, answer.TimeoutMs, answer.IsReadOnly, connect.LastZxidSeen);
         host.Offer(grant with { AskedAt = _askedAt, IsRenewedBySync = answer.HasExtensions }, this);

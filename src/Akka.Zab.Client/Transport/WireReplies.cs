@@ -10,7 +10,8 @@ internal static class WireReplies
 
     /// <summary>The answer to the handshake. A timeout of 0 says that the session is not, or no longer, valid.</summary>
     public sealed record HandshakeAnswer(
-        bool HasExtensions, int TimeoutMs, long SessionId, byte[] Secret, bool IsReadOnly, int? RequestLimit);
+        bool HasExtensions, int TimeoutMs, long SessionId, byte[] Secret, bool IsReadOnly, int? RequestLimit,
+        bool HasExtendedWrites);
 
     /// <summary>Reads the answer to the handshake; null if the frame is none.</summary>
     public static HandshakeAnswer? Handshake(ReadOnlySpan<byte> frame)
@@ -19,7 +20,8 @@ internal static class WireReplies
         var hasExtensions = reader.ReadInt() == Extensions.Version;
         var answer = new HandshakeAnswer(
             hasExtensions, reader.ReadInt(), reader.ReadLong(), reader.ReadBuffer() ?? [], reader.Remaining > 0 && reader.ReadBool(),
-            hasExtensions && reader.Remaining >= sizeof(int) ? reader.ReadInt() : null);
+            hasExtensions && reader.Remaining >= sizeof(int) ? reader.ReadInt() : null,
+            hasExtensions && reader.Remaining > 0 && reader.ReadBool());
         return reader.Malformed ? null : answer;
     }
 

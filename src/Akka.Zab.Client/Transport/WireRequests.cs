@@ -70,6 +70,7 @@ internal static class WireRequests
         ResumeWatch => OpCode.ResumeWatch,
         ReadBackup => OpCode.ReadBackup,
         ReadHistory => OpCode.ReadHistory,
+        IExtendedWrite write => ExtendedWriteCodec.CodeOf(write),
         _ => OpCode.Error,
     };
 
@@ -84,6 +85,14 @@ internal static class WireRequests
 
     /// <summary>The size of a request's frame in bytes, or somewhat more if it has text.</summary>
     public static int MaxSize(Request request) => Header + Size(request);
+
+    /// <summary>The exact size of a request's frame in bytes, for which it is encoded.</summary>
+    public static int ExactSize(Request request)
+    {
+        var writer = new JuteWriter(new ArrayBufferWriter<byte>());
+        Write(ref writer, new NumberedRequest(0, request));
+        return (int)writer.Written - sizeof(int);
+    }
 
     /// <summary>Writes one frame.</summary>
     public static void Write(ref JuteWriter writer, in NumberedRequest request)
@@ -124,7 +133,8 @@ internal static class WireRequests
                 Versioned(ref writer, check.Path, check.Version);
                 break;
             case Multi multi:
-                foreach (var write in multi.Operations) Part(ref writer, Code(write), write);
+                foreach (var write in multi.Operations)
+                    Part(ref writer, write is SetAcl ? OpCode.SetAclInMulti : Code(write), write);
                 writer.MultiHeader((int)OpCode.Error, true, AnyVersion);
                 break;
             case MultiRead multi:
@@ -200,6 +210,9 @@ internal static class WireRequests
             case TransferLeadership transfer:
                 writer.Int(transfer.To);
                 break;
+            case IExtendedWrite write:
+                ExtendedWriteCodec.Write(ref writer, write);
+                break;
         }
     }
 
@@ -266,6 +279,7 @@ internal static class WireRequests
         ReadBackup => 12,
         ReadHistory read => 12 + JuteWriter.Size(read.Arguments),
         TransferLeadership => 4,
+        IExtendedWrite write => ExtendedWriteCodec.MaxSize(write),
         _ => 0,
     };
 

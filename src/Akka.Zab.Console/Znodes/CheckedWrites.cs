@@ -7,12 +7,12 @@ namespace Akka.Zab.Pages.Znodes;
 internal static class CheckedWrites
 {
     public static Task<string?> TrySetDataAsync(this Visitor visitor, string path, Stat seen, byte[] data) =>
-        TryAsync(visitor, path, seen, $"data since version {seen.Version}", zab => zab.SetDataAsync(path, data, seen.Version));
+        TryAsync(visitor, path, seen, $"data since version {seen.Version}", new SetData(path, data, seen.Version));
 
     public static Task<string?> TrySetAclAsync(this Visitor visitor, string path, Stat seen, IReadOnlyList<Acl> acl) =>
-        TryAsync(visitor, path, seen, $"ACL since version {seen.AclVersion}", zab => zab.SetAclAsync(path, acl, seen.AclVersion));
+        TryAsync(visitor, path, seen, $"ACL since version {seen.AclVersion}", new SetAcl(path, acl, seen.AclVersion));
 
-    static async Task<string?> TryAsync(Visitor visitor, string path, Stat seen, string what, Func<ZabClient, Task> write)
+    static async Task<string?> TryAsync(Visitor visitor, string path, Stat seen, string what, WriteRequest write)
     {
         string? conflict = null;
         var error = await visitor.TryAsync(async zab =>
@@ -21,7 +21,8 @@ internal static class CheckedWrites
             {
                 // A recreated znode counts its versions from 0 again, so the version check alone could pass.
                 await zab.SyncAsync();
-                if ((await zab.GetAclAsync(path)).Stat.CreatedZxid == seen.CreatedZxid) await write(zab);
+                var now = (await zab.GetAclAsync(path)).Stat;
+                if (now.CreatedZxid == seen.CreatedZxid) await zab.WriteIfUnchangedAsync(write, now, default);
                 else conflict = "deleted this znode and created it again";
             }
             catch (ZabException e) when (e.Error is ZabError.BadVersion or ZabError.NoNode)

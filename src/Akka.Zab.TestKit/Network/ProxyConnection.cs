@@ -68,7 +68,8 @@ internal sealed class ProxyConnection(ClientNetwork network, Socket client) : ID
         }
 
         if (network.BeforeWrite is { } beforeWrite && operation is OpCode.Create or OpCode.Create2 or OpCode.CreateContainer
-            or OpCode.CreateTtl or OpCode.Delete or OpCode.SetData or OpCode.SetAcl or OpCode.Multi)
+            or OpCode.CreateTtl or OpCode.Delete or OpCode.SetData or OpCode.SetAcl or OpCode.Multi
+            or OpCode.DeleteTree)
         {
             await beforeWrite(Session).ConfigureAwait(false);
         }

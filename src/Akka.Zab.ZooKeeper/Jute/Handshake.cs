@@ -48,7 +48,7 @@ internal static class ConnectResponse
 
     /// <summary>
     /// The session is open. A client that knows the extensions is also told the longest request, in bytes, unless that is 0;
-    /// earlier releases of the client ignore it.
+    /// then, that this server has <see cref="ExtendedWrites"/>. Earlier releases of the client ignore both.
     /// </summary>
     public static void Accept(
         IBufferWriter<byte> output, Connected connected, bool knowsReadOnly, bool knowsExtensions = false, int maxRequest = 0)
@@ -65,13 +65,17 @@ internal static class ConnectResponse
         bool readOnly = false, int version = 0, int maxRequest = 0)
     {
         var writer = new JuteWriter(output);
-        writer.Begin(25 + password.Length);
+        writer.Begin(26 + password.Length);
         writer.Int(version);
         writer.Int(timeout);
         writer.Long(session);
         writer.Buffer(password);
         if (knowsReadOnly) writer.Bool(readOnly);
-        if (maxRequest > 0) writer.Int(maxRequest);
+        if (maxRequest > 0)
+        {
+            writer.Int(maxRequest);
+            writer.Bool(true);
+        }
         writer.End();
         writer.Flush();
     }

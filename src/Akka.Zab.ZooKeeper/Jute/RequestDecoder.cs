@@ -104,6 +104,7 @@ internal static class RequestDecoder
         OpCode.Confirm => new Sync(body.ReadRequiredString()) { Confirmed = true },
         OpCode.ReadBackup => new ReadBackup(body.ReadLong(), body.ReadInt()),
         OpCode.ReadHistory => new ReadHistory(body.ReadLong(), body.ReadInt(), body.ReadBuffer() ?? []),
+        OpCode.DeleteTree => ExtendedWriteCodec.Read(type, ref body)!,
         OpCode.Sasl => new SaslLogin(body.ReadBuffer() ?? []),
         // Also what only servers say to each other, and a check outside a multi.
         _ => _unknown,
@@ -245,12 +246,19 @@ internal static class RequestDecoder
                 OpCode.Delete => DecodeDelete(ref body),
                 OpCode.SetData => DecodeSetData(ref body),
                 OpCode.Check => DecodeCheck(ref body),
-                _ => null,
+                OpCode.SetAclInMulti => DecodeSetAcl(ref body),
+                _ => ExtendedWriteCodec.Read(type, ref body),
             };
             if (operation is null || body.Malformed) return Noted(_malformed, shapes, ReplyShape.Bare);
             operations.Add(operation);
-            types.Add(operation is Create create && (type != OpCode.Create || create.Mode == CreateMode.Container)
-                ? OpCode.Create2 : type);
+            types.Add(operation switch
+            {
+                Create create when type != OpCode.Create || create.Mode == CreateMode.Container => OpCode.Create2,
+                // An extension is answered as the operation of ZooKeeper that has the same result.
+                SetAcl or RaiseVersion => OpCode.SetData,
+                IExtendedWrite => OpCode.Check,
+                _ => type,
+            });
         }
         shapes.AddMulti(types);
         return new Multi(operations);

@@ -42,7 +42,7 @@ internal static class ConnectionAnswers
     public static string NameOf(int operation) => (OpCode)operation switch
     {
         OpCode.Create or OpCode.Create2 or OpCode.CreateContainer or OpCode.CreateTtl => "CREA",
-        OpCode.Delete => "DELE",
+        OpCode.Delete or OpCode.DeleteTree => "DELE",
         OpCode.Exists => "EXIS",
         OpCode.GetData => "GETD",
         OpCode.SetData => "SETD",

@@ -105,6 +105,11 @@ internal sealed class AuditLog(ILoggingAdapter log, string superDigest = "")
             Delete delete => ("delete", delete.Path, "", ""),
             SetData set => ("setData", set.Path, "", ""),
             SetAcl set => ("setAcl", set.Path, "", string.Join(',', set.Acl.Select(TextOf))),
+            DeleteTree delete => ("deleteTree", delete.Path, "", ""),
+            RaiseSequence raise => ("raiseSequence", raise.Path, "", ""),
+            RaiseVersion raise => ("raiseVersion", raise.Path, "", ""),
+            // Clients send this to find out whether the servers have extended writes.
+            Multi { Operations: [CheckAbsent] } => null,
             Multi => ("multiOperation", "", "", ""),
             Reconfigure => ("reconfig", "", "", ""),
             TransferLeadership => ("transferLeadership", "", "", ""),

@@ -1,4 +1,3 @@
-using System.Text;
 using Akka.Zab.Client;
 using Akka.Zab.Tree;
 
@@ -8,12 +7,7 @@ namespace Akka.Zab.Sessions;
 internal static class DigestId
 {
     /// <summary><c>user:</c> and the base64 of the SHA-1 of the whole, as ZooKeeper computes it.</summary>
-    public static string Of(ReadOnlySpan<byte> credentials)
-    {
-        var colon = credentials.IndexOf((byte)':');
-        var user = Encoding.UTF8.GetString(colon < 0 ? credentials : credentials[..colon]);
-        return user + ":" + Secret.DigestOf(credentials);
-    }
+    public static string Of(ReadOnlySpan<byte> credentials) => DigestHash.IdOf(credentials);
 
     /// <summary>True if an id has the user of a configured id, but another password.</summary>
     public static bool IsWrongPassword(string configured, string id) =>

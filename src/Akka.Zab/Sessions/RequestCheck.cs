@@ -1,6 +1,4 @@
-using System.Buffers;
 using Akka.Zab.Client;
-using Akka.Zab.Client.Jute;
 using Akka.Zab.Client.Transport;
 using Akka.Zab.Tree;
 
@@ -25,7 +23,7 @@ internal static class RequestCheck
         MultiRead multi => VerdictOnReads(multi.Operations),
         ReadRequest read => read.Path is null ? ZabError.MarshallingError : ZabError.Ok,
         // A check by itself would be a write that changes nothing: ZooKeeper refuses it since 3.9.
-        Check => ZabError.Unimplemented,
+        _ when ExtendedWrites.NeedsMulti(request) => ZabError.Unimplemented,
         Multi multi => VerdictOnParts(multi.Operations),
         Sync sync => sync.Path is null ? ZabError.MarshallingError : ZabError.Ok,
         WriteRequest write => VerdictOnWrite(write),
@@ -42,11 +40,7 @@ internal static class RequestCheck
     {
         if (request is SetWatches or GetEphemerals { Prefix: null } || WireRequests.MaxSize(request) <= limit) return null;
         // The estimate counts three bytes for each character, so only the encoding gives the exact size.
-        var frame = new ArrayBufferWriter<byte>();
-        var writer = new JuteWriter(frame);
-        WireRequests.Write(ref writer, new NumberedRequest(0, request));
-        writer.Flush();
-        var bytes = frame.WrittenCount - sizeof(int);
+        var bytes = WireRequests.ExactSize(request);
         return bytes > limit ? ErrorDetails.TooLarge(bytes, limit) : null;
     }
 
@@ -59,6 +53,7 @@ internal static class RequestCheck
         SetData set => set.Path is null ? ZabError.MarshallingError : ZabError.Ok,
         Delete delete => delete.Path is null ? ZabError.MarshallingError : ZabError.Ok,
         Check check => check.Path is null ? ZabError.MarshallingError : ZabError.Ok,
+        IExtendedWrite extended => extended.Path is null ? ZabError.MarshallingError : ZabError.Ok,
         CloseSession or Reconfigure or TransferLeadership => ZabError.Ok,
         OpenSession or ReattachSession => ZabError.Unimplemented,
         _ => ZabError.Unimplemented,
@@ -77,7 +72,7 @@ internal static class RequestCheck
         if (parts is null) return ZabError.MarshallingError;
         for (var i = 0; i < parts.Count; i++)
         {
-            if (parts[i] is not (Create or SetData or Delete or Check)) return ZabError.MarshallingError;
+            if (!ExtendedWrites.IsOperation(parts[i])) return ZabError.MarshallingError;
             // What is merely not legal is the answer to that part, and the leader gives it.
             if (VerdictOnWrite(parts[i]) != ZabError.Ok) return ZabError.MarshallingError;
         }

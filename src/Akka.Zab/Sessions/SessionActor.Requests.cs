@@ -19,6 +19,7 @@ internal sealed partial class SessionActor
     private readonly int _maxInFlight;
     private readonly WriteBudget.Account? _writesInFlight;
     private readonly Dictionary<long, WriteRequest>? _audited;
+    private HashSet<long>? _treeDeletes;
     private long _lastWrite;
     private BackupCursor? _backup;
     private ConnectionQueries? _queries;
@@ -96,6 +97,7 @@ internal sealed partial class SessionActor
                 if (_writesInFlight?.TryTake(requestId, write) == false) return new ErrorReply(ZabError.ThrottledOp);
                 _writes.Add(new NumberedWrite(requestId, write));
                 _lastWrite = requestId;
+                if (write is DeleteTree) (_treeDeletes ??= []).Add(requestId);
                 _audited?.Add(requestId, write);
                 return null;
             case AddAuth auth:
@@ -147,6 +149,8 @@ internal sealed partial class SessionActor
             if (result.RequestId == _lastWrite) _lastWrite = 0;
             _writesInFlight?.Release(result.RequestId);
             var reply = (Reply)result.Content;
+            // The replica knows a subtree delete only as a multi of deletes.
+            if (_treeDeletes?.Remove(result.RequestId) == true && reply is MultiReply) reply = DoneReply.Instance;
             if (reply is ErrorReply { Error: ZabError.SessionMoved })
             {
                 end = DisconnectReason.SessionMoved;

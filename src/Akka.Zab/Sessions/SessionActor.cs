@@ -327,6 +327,7 @@ internal sealed partial class SessionActor : UntypedActor
             LastZxidSeen = _request.LastZxidSeen,
             Version = ClientVersion.InCommon(_request),
             Window = _settings.AkkaWindow,
+            MaxRequest = _settings.LargeWrites is null ? _settings.MaxRequestBytes : 0,
         });
     }
 

@@ -14,7 +14,7 @@ internal sealed class NextVersion : IDisposable
 
     static readonly Change[] _changes =
     [
-        new("LinkMessages.cs", "int Current = 7;", "int Current = 8;"),
+        new("LinkMessages.cs", "int Current = 8;", "int Current = 9;"),
         new(
             "LinkMessages.cs",
             "public int RecordedSince { get; init; }",
@@ -43,7 +43,7 @@ internal sealed class NextVersion : IDisposable
         new(
             "Following.cs",
             "join.Complete();",
-            """join.Complete(); if (join.Version >= 8) link.Send(new Greeting(link.Id, link.Next(), "good day"));"""),
+            """join.Complete(); if (join.Version >= 9) link.Send(new Greeting(link.Id, link.Next(), "good day"));"""),
         new(
             "Leading.cs",
             "case PeerPong pong:",

@@ -34,8 +34,9 @@ public class EveryRequestTests
     public void The_port_decodes_what_the_client_encodes(string kind)
     {
         var request = Sample(kind);
-        // A refusal is never sent, and a check only as part of a transaction.
-        if (request is Refused or Check) return;
+        // A refusal is never sent.
+        if (request is Refused) return;
+        if (ExtendedWrites.NeedsMulti(request)) request = new Multi([(WriteRequest)request]);
         Assert.True(WireRequests.Has(request, extended: true));
         var output = new ArrayBufferWriter<byte>();
         var writer = new JuteWriter(output);

@@ -1,10 +1,10 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Akka.Zab.Client;
 using Akka.Zab.Server.Cli.Output;
 using Akka.Zab.Server.Configuration;
 using Akka.Zab.Server.Configuration.Hocon;
-using Akka.Zab.Tree;
 
 namespace Akka.Zab.Server.Cli.Init;
 
@@ -100,7 +100,7 @@ internal sealed class SetupFiles
     {
         var password = NewSecret();
         Add($"{folder}/password", password + "\n");
-        return HoconWriter.Quote($"{user}:{Secret.DigestOf(Encoding.UTF8.GetBytes($"{user}:{password}"))}");
+        return HoconWriter.Quote(DigestHash.IdOf(Encoding.UTF8.GetBytes($"{user}:{password}")));
     }
 
     void AddPem(string name, X509Certificate2 certificate) => Add(name, $"{certificate.ExportCertificatePem()}\n{PrivateCa.KeyPem(certificate)}");

@@ -35,6 +35,7 @@ internal static class TransactionPrint
         DeleteTxn => "delete",
         SetDataTxn => "setData",
         SetAclTxn => "setAcl",
+        SetSequenceTxn => "raiseSequence",
         CheckTxn => "check",
         MultiTxn => "multi",
         OpenSessionTxn => "createSession",
@@ -56,6 +57,7 @@ internal static class TransactionPrint
         DeleteTxn delete => $" {TerminalText.Escape(delete.Path)}",
         SetDataTxn set => $" {TerminalText.Escape(set.Path)} {TerminalText.Preview(set.Data)} version {set.Version}",
         SetAclTxn set => $" {TerminalText.Escape(set.Path)} {Text(set.Acl)}",
+        SetSequenceTxn set => $" {TerminalText.Escape(set.Path)} to {set.Creations}",
         MultiTxn multi => $" {string.Join("; ", multi.Parts.Select(Text))}",
         OpenSessionTxn open => $" timeout {open.TimeoutMs} ms",
         CloseSessionTxn { Ephemerals.Length: > 0 } close => $" deletes {string.Join(", ", close.Ephemerals.Select(TerminalText.Escape))}",
@@ -87,6 +89,10 @@ internal static class TransactionPrint
             case SetAclTxn set:
                 writer.WriteString("path", set.Path);
                 ZnodePrint.Write(writer, "acl", set.Acl.Select(ZnodePrint.Entry));
+                break;
+            case SetSequenceTxn set:
+                writer.WriteString("path", set.Path);
+                writer.WriteNumber("next", set.Creations);
                 break;
             case MultiTxn multi:
                 writer.WriteStartArray("operations");

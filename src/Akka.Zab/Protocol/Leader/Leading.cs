@@ -54,7 +54,8 @@ internal sealed class Leading : PeerRole
             heartbeats = new LeaderHeartbeats(peer, term, bootstrap, learners, sessions, transfer, times);
         changes = new MembershipChanges(peer, term, bootstrap, learners, broadcast, batcher, answers, transfer);
         treeLimit = new TreeLimit(Self, Settings.Rules.MaxBytes);
-        writes = new WriteProcessor(peer, term, broadcast, batcher, answers, sessions, changes, treeLimit, early);
+        writes = new WriteProcessor(
+            peer, term, broadcast, batcher, answers, sessions, changes, treeLimit, early, learners);
         digests = new LeaderDigests(peer, learners.All, early);
         onLinkMessage = Receive;
     }

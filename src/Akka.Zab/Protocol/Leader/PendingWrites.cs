@@ -169,6 +169,8 @@ internal sealed class PendingWrites(long maxBytes = long.MaxValue)
                 return BytesOfWrite + (check.Path?.Length ?? 0);
             case Sync sync:
                 return BytesOfWrite + (sync.Path?.Length ?? 0);
+            case IExtendedWrite write:
+                return BytesOfWrite + (write.Path?.Length ?? 0);
             default:
                 return BytesOfWrite;
         }

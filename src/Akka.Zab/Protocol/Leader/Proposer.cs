@@ -79,6 +79,12 @@ internal sealed class Proposer(
     /// <summary>Records who asked for each transaction; null if batches have no authors.</summary>
     public AuthorRecorder? Authors { get; init; }
 
+    /// <summary>
+    /// True while an older server is connected. One that is down does not count: it can apply the transactions when
+    /// it returns, because they are stored in the format that it knows.
+    /// </summary>
+    public bool RefusesExtendedWrites { get; set; }
+
     /// <summary>The last transaction that was made; answers are released after it.</summary>
     public long Last { get; private set; } = tree.LastZxid;
 
@@ -156,6 +162,12 @@ internal sealed class Proposer(
         if (Admit(write) is var error and not ZabError.Ok)
         {
             answer = new ErrorReply(error);
+            return WriteOutcome.Answered;
+        }
+
+        if (RefusesExtendedWrites && ExtendedWrites.AreIn(write.Operation))
+        {
+            answer = new ErrorReply(ZabError.Unimplemented);
             return WriteOutcome.Answered;
         }
 
@@ -269,7 +281,7 @@ internal sealed class Proposer(
         answer = prepared.Answer;
         if (prepared.Txn is not { } body)
             return false;
-        if (Add(header, body, write.Who, body is CloseSessionTxn ? int.MaxValue : maxBytes))
+        if (Add(header, body, write.Who, write.Operation is CloseSession or DeleteTree ? int.MaxValue : maxBytes))
             return true;
         answer = new ErrorReply(ZabError.MarshallingError);
         return false;

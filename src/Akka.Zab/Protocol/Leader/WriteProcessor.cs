@@ -10,7 +10,7 @@ namespace Akka.Zab.Protocol;
 /// </summary>
 internal sealed class WriteProcessor(
     Peer peer, LeaderTerm term, Broadcast broadcast, WriteBatcher batcher, ConfirmedAnswers answers, SessionTracker sessions,
-    MembershipChanges changes, TreeLimit treeLimit, EarlyCommitOffers early) : PeerComponent(peer)
+    MembershipChanges changes, TreeLimit treeLimit, EarlyCommitOffers early, LearnerSet learners) : PeerComponent(peer)
 {
     private const int MaxReapedAtOnce = 10_000;
 
@@ -75,6 +75,7 @@ internal sealed class WriteProcessor(
     {
         var time = Peer.WallClock;
         proposer.LimitTree(treeLimit.Lowest.Bytes);
+        proposer.RefusesExtendedWrites = learners.LowestVersion < ProtocolVersion.WithExtendedWrites;
         var touched = 0L;
         while (proposer.BatchBytes < Settings.MaxBatchBytes && proposer.Counter < Settings.LastCounter
             && batcher.Pending.TryTake(out var write))

@@ -33,7 +33,7 @@ internal sealed class Following : PeerRole
         afterDurable = new AfterDurable(History, OnBatchDurable);
         join = new LeaderJoin(peer, link, afterDurable);
         watch = Settings.Failover is { } times ? new LeaderWatch(peer, link, join, times) : null;
-        forwarder = new WriteForwarder(peer, link);
+        forwarder = new WriteForwarder(peer, link, join);
         early = new EarlyQuorum(Self, leader, Membership);
         peerAcks = new PeerAcknowledgements(peer);
         ensemble = Membership.Active;

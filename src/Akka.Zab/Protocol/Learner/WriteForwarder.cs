@@ -5,7 +5,7 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Protocol;
 
 /// <summary>Forwards the writes of this server's clients to the leader in batches, and delivers the leader's replies.</summary>
-internal sealed class WriteForwarder(Peer peer, LeaderLink link) : PeerComponent(peer)
+internal sealed class WriteForwarder(Peer peer, LeaderLink link, LeaderJoin join) : PeerComponent(peer)
 {
     private static readonly Func<long, long, long, Reply, Answer> MakeAnswer =
         static (session, request, after, reply) => new Answer(session, request, after, reply);
@@ -15,7 +15,7 @@ internal sealed class WriteForwarder(Peer peer, LeaderLink link) : PeerComponent
     private readonly RequestEncoder batch = new();
 
     // The writes that this server has refused, and whose placeholders are in flight.
-    private readonly HashSet<(long Session, long Request)> oversized = [];
+    private readonly Dictionary<(long Session, long Request), ZabError> refused = [];
 
     // Writes forwarded since the last message from the leader. Every write causes one, whatever its outcome.
     private int inFlight;
@@ -35,7 +35,14 @@ internal sealed class WriteForwarder(Peer peer, LeaderLink link) : PeerComponent
             var needsNoIdentity = write.Operation is CloseSession or Sync;
             if (!needsNoIdentity && identityBytes + PendingWrites.SizeOf(write.Operation) > Settings.MaxTransactionBytes)
             {
-                RefuseOversized(writes, write.RequestId);
+                // The leader would refuse it too, and meanwhile it would delay all others on the link.
+                Refuse(writes, write.RequestId, ZabError.MarshallingError);
+                continue;
+            }
+
+            if (join.Version < ProtocolVersion.WithExtendedWrites && ExtendedWrites.AreIn(write.Operation))
+            {
+                Refuse(writes, write.RequestId, ZabError.Unimplemented);
                 continue;
             }
 
@@ -67,20 +74,20 @@ internal sealed class WriteForwarder(Peer peer, LeaderLink link) : PeerComponent
         Answer[] answers = [.. AnswerCodec.Decode(forwarded.Bytes, MakeAnswer)];
         foreach (ref var answer in answers.AsSpan())
         {
-            if (oversized.Remove((answer.SessionId, answer.RequestId)) && answer.Reply is SyncReply)
-                answer = answer with { Reply = new ErrorReply(ZabError.MarshallingError) };
+            if (refused.Remove((answer.SessionId, answer.RequestId), out var error) && answer.Reply is SyncReply)
+                answer = answer with { Reply = new ErrorReply(error) };
         }
 
         Context.Replica.Tell(new DeliverAnswers(answers), Peer.Me);
     }
 
     /// <summary>
-    /// The leader would refuse the write too, and meanwhile it would delay all others on the link. A sync goes in its
-    /// place, so that the refusal keeps its order among the session's writes, and so do the reads that follow it.
+    /// Forwards a sync in place of a write, so that the refusal keeps its order among the session's writes, and so do
+    /// the reads that follow it.
     /// </summary>
-    private void RefuseOversized(SubmitWrites writes, long request)
+    private void Refuse(SubmitWrites writes, long request, ZabError error)
     {
-        oversized.Add((writes.SessionId, request));
+        refused[(writes.SessionId, request)] = error;
         batch.Add(writes.SessionId, request, Placeholder, null, writes.Local);
     }
 

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Akka.Zab.Client;
 
 namespace Akka.Zab.Tree;
 
@@ -26,17 +27,6 @@ internal static class Secret
             return "";
         // Credentials without a colon become the name as a whole. Then the name has the id's hash, unless it was invalid UTF-8.
         var user = id[..colon];
-        return user.Contains('\uFFFD') || id[(colon + 1)..] == DigestOf(Encoding.UTF8.GetBytes(user)) ? "" : user;
-    }
-
-    /// <summary>The hash in a digest id: the base64 of the SHA-1 of <c>user:password</c>, as ZooKeeper computes it.</summary>
-    public static string DigestOf(ReadOnlySpan<byte> credentials)
-    {
-        Span<byte> hash = stackalloc byte[SHA1.HashSizeInBytes];
-        // SHA-1 is what ZooKeeper's ACLs are written with; nothing here rests on its collision resistance.
-#pragma warning disable CA5350
-        SHA1.HashData(credentials, hash);
-#pragma warning restore CA5350
-        return Convert.ToBase64String(hash);
+        return user.Contains('\uFFFD') || id == DigestHash.IdOf(Encoding.UTF8.GetBytes(user)) ? "" : user;
     }
 }

@@ -1,4 +1,6 @@
+using System.Buffers;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Jute;
 
 namespace Akka.Zab.Tree;
 
@@ -27,6 +29,7 @@ internal static class RequestCodec
     private const byte SetAclKind = 10;
     private const byte ReconfigureKind = 11;
     private const byte TransferLeadershipKind = 12;
+    private const byte ExtendedKind = 13;
 
     /// <summary>
     /// The requests, in order, each made into what the caller keeps by (session, number, request, who, local).
@@ -127,6 +130,9 @@ internal static class RequestCodec
                 writer.Byte(ReattachSessionKind);
                 WriteSession(writer, reattach.SessionId, reattach.Secret, reattach.TimeoutMs);
                 break;
+            case IExtendedWrite extended:
+                WriteExtended(writer, extended);
+                break;
             default:
                 throw new ArgumentException($"There is no format for a {request.GetType().Name}.");
         }
@@ -139,11 +145,32 @@ internal static class RequestCodec
         writer.Count(multi.Operations.Count);
         for (var i = 0; i < multi.Operations.Count; i++)
         {
-            if (multi.Operations[i] is Create or Delete or SetData or Check)
+            if (ExtendedWrites.IsOperation(multi.Operations[i]))
                 Write(writer, multi.Operations[i]);
             else
                 writer.Byte(MultiKind);
         }
+    }
+
+    private static void WriteExtended(ByteWriter writer, IExtendedWrite write)
+    {
+        var bytes = new ArrayBufferWriter<byte>();
+        var body = new JuteWriter(bytes);
+        body.BeginPiece(ExtendedWriteCodec.MaxSize(write));
+        ExtendedWriteCodec.Write(ref body, write);
+        body.Flush();
+        writer.Byte(ExtendedKind);
+        writer.Signed((int)ExtendedWriteCodec.CodeOf(write));
+        writer.Bytes(true, bytes.WrittenSpan);
+    }
+
+    private static WriteRequest ReadExtended(ref ByteReader reader)
+    {
+        var code = (OpCode)reader.SignedInt();
+        var body = new JuteReader(reader.BytesNotNull());
+        return ExtendedWriteCodec.Read(code, ref body) is { } write && !body.Malformed
+            ? write
+            : throw reader.Fault($"the operation {code} is unknown or malformed");
     }
 
     private static void WriteSession(ByteWriter writer, long sessionId, byte[] secret, int timeoutMs)
@@ -164,7 +191,8 @@ internal static class RequestCodec
         SetDataKind => new SetData(reader.String()!, reader.Bytes(), reader.SignedInt()),
         CheckKind => new Check(reader.String()!, reader.SignedInt()),
         MultiKind => inMulti ? new Multi([]) : ReadMulti(ref reader),
-        SetAclKind when !inMulti => new SetAcl(reader.String()!, AclCodec.Read(ref reader), reader.SignedInt()),
+        ExtendedKind => ReadExtended(ref reader),
+        SetAclKind => new SetAcl(reader.String()!, AclCodec.Read(ref reader), reader.SignedInt()),
         SyncKind when !inMulti => new Sync(reader.String()!),
         CloseSessionKind when !inMulti => new CloseSession(),
         ReconfigureKind when !inMulti =>

@@ -80,8 +80,9 @@ internal static class TxnCodec
             return;
         }
 
-        writer.Count(multi.Parts.Length);
-        foreach (var part in multi.Parts)
+        var parts = StoredSequence.Expand(multi.Parts);
+        writer.Count(parts.Length);
+        foreach (var part in parts)
         {
             if (part is MultiTxn)
                 throw new ArgumentException("A multi cannot hold a multi.");
@@ -177,7 +178,7 @@ internal static class TxnCodec
         var parts = new Txn[reader.Count()];
         for (var i = 0; i < parts.Length; i++)
             parts[i] = ReadBody(ref reader, reader.Byte());
-        return new MultiTxn(parts);
+        return new MultiTxn(StoredSequence.Collapse(parts));
     }
 
     private static Txn ReadBody(ref ByteReader reader, byte kind) => kind switch

@@ -43,7 +43,7 @@ internal static class Preparation
 
         if (request is OpenSession open)
             return Open(head, open, header);
-        if (request is Check)
+        if (ExtendedWrites.NeedsMulti(request))
             return Refuse(ZabError.Unimplemented);
         if (!local && !head.TryGetSession(header.SessionId, out _))
             return Refuse(ZabError.SessionExpired);
@@ -91,21 +91,24 @@ internal static class Preparation
     {
         foreach (var operation in multi.Operations)
         {
-            if (operation is not (Create or Delete or SetData or Check))
+            if (!ExtendedWrites.IsOperation(operation))
                 return Refuse(ZabError.MarshallingError);
         }
 
         var parts = new Txn[multi.Operations.Count];
         var bytes = 0L;
+        // ZooKeeper refuses a smaller value while the usage stays above the quota, which would block a restore.
+        var mayShrink = rules.EnforceQuota && ExtendedWrites.AreIn(multi);
         TreeEdit.Savepoint? before = rules.EnforceQuota || !AreIndependent(multi.Operations) ? head.Save() : null;
         try
         {
             for (var i = 0; i < parts.Length; i++)
             {
                 Txn? part = null;
+                var own = mayShrink && Shrinks(head, multi.Operations[i]) ? rules with { EnforceQuota = false } : rules;
                 var error = local && LocalRules.MakesEphemeral(multi.Operations[i])
                     ? ZabError.EphemeralOnLocalSession
-                    : Single(head, multi.Operations[i], header, who, rules, out part);
+                    : Single(head, multi.Operations[i], header, who, own, out part);
                 if (error != ZabError.Ok)
                     return new Prepared(null, FailedMulti(parts.Length, i, error));
                 parts[i] = part!;
@@ -153,6 +156,10 @@ internal static class Preparation
         };
     }
 
+    private static bool Shrinks(TreeEdit head, WriteRequest operation) => operation is SetData set
+        && PathRules.IsValid(set.Path) && head.TryGet(set.Path, out var znode)
+        && (set.Data?.Length ?? 0) < znode.DataInPlace.Length;
+
     private static MultiReply FailedMulti(int count, int failed, ZabError error)
     {
         var results = new Reply[count];
@@ -173,6 +180,7 @@ internal static class Preparation
             SetData set => Setting(head, set, who, rules, out txn),
             SetAcl set => SettingAcl(head, set, who, rules, out txn),
             Check check => Checking(head, check, who, rules, out txn),
+            IExtendedWrite write => new ExtendedPreparation(head, header.Zxid, who, rules).Validate(write, out txn),
             _ => ZabError.Unimplemented,
         };
     }
@@ -304,5 +312,5 @@ internal static class Preparation
     private static bool Matches(int expected, int actual) => expected == -1 || expected == actual;
 
     // -1 stands for "any" in requests, so no version is ever -1 by counting.
-    private static int NextVersion(int version) => version == -2 ? 0 : unchecked(version + 1);
+    internal static int NextVersion(int version) => version == -2 ? 0 : unchecked(version + 1);
 }

@@ -58,6 +58,11 @@ internal sealed record ReadmitTxn(long Link, long EnsembleId) : Txn;
 /// <param name="AclVersion">The new version of its ACL.</param>
 internal sealed record SetAclTxn(string Path, IReadOnlyList<Acl> Acl, int AclVersion) : Txn;
 
+/// <summary>Within a <see cref="MultiTxn"/>: a znode's sequence counter is set.</summary>
+/// <param name="Path">The znode.</param>
+/// <param name="Creations">As <see cref="CreateTxn.ParentCreations"/>.</param>
+internal sealed record SetSequenceTxn(string Path, int Creations) : Txn;
+
 /// <summary>
 /// Within a <see cref="MultiTxn"/>, in the place of a check that held: changes nothing, but has an answer.
 /// </summary>

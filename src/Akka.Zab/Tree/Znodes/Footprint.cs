@@ -47,6 +47,8 @@ internal static class Footprint
                 return set.Data?.Length ?? 0;
             case SetAclTxn set:
                 return OfParent + Of(set.Acl);
+            case SetSequenceTxn:
+                return OfParent;
             case MultiTxn multi:
                 var bytes = 0L;
                 foreach (var part in multi.Parts)

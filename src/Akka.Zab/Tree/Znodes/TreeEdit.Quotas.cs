@@ -28,6 +28,13 @@ internal sealed partial class TreeEdit
     internal bool IsForbiddenToSet(string path, int bytes) => state.Quotas.Count > 0
         && IsForbidden(path, new QuotaUsage(0, bytes - (TryGet(path, out var znode) ? znode.DataInPlace.Length : 0)));
 
+    /// <summary>True if the path's own quota has a hard limit that forbids this change.</summary>
+    internal bool IsForbiddenAt(string path, in QuotaUsage more)
+    {
+        ref readonly var quota = ref state.Quotas.Find(new PathProbe(path));
+        return !Unsafe.IsNullRef(in quota) && quota.Limits.Forbids(quota.Usage, more);
+    }
+
     /// <summary>Counts what all quotas of a tree count; of one that was put together from a snapshot.</summary>
     internal void RestoreQuotas()
     {
@@ -60,9 +67,10 @@ internal sealed partial class TreeEdit
         state.Quotas.Add(new Quota(owner, limits, usage), new PathProbe(path), token);
     }
 
-    private bool TryGet(string path, out Znode znode)
+    /// <summary>Finds the znode of a valid path. It is good until the next change.</summary>
+    internal bool TryGet(string path, out Znode znode)
     {
-        var bytes = PathBytes.Of(path, stackalloc byte[PathBytes.OnStack]);
+        var bytes = PathBytes.Of(path.Length == 1 ? "" : path, stackalloc byte[PathBytes.OnStack]);
         ref readonly var found = ref TreeState.Find(ref state.Root, bytes);
         znode = Unsafe.IsNullRef(in found) ? default : found;
         return !Unsafe.IsNullRef(in found);

@@ -148,6 +148,7 @@ internal sealed partial class TreeEdit
         CreateTxn create => Create(header, create, answered),
         SetDataTxn set => SetData(header, set, answered),
         SetAclTxn set => SetAcl(set, answered),
+        SetSequenceTxn set => SetSequence(header, set),
         ReconfigTxn reconfig => Reconfigure(header, reconfig, answered),
         DeleteTxn delete => Delete(header, delete.Path),
         MultiTxn multi => ChangeAll(header, multi, answered),
@@ -183,10 +184,7 @@ internal sealed partial class TreeEdit
                 EphemeralOwner = create.EphemeralOwner,
                 Lifetime = create.Lifetime,
             };
-            if (SequenceCounter.IsNearOverflow(create.ParentCreations) != SequenceCounter.IsNearOverflow(parent.Creations))
-                IndexCounter(create);
-            parent.Creations = create.ParentCreations;
-            parent.ChildrenZxid = header.Zxid;
+            SetCounter(parent, PathRules.ParentOf(create.Path), create.ParentCreations, header.Zxid);
             var znode = AclRules.IsOpen(create.Acl)
                 ? Znode.Leaf(name, stat, create.Data)
                 : new Znode(
@@ -214,13 +212,26 @@ internal sealed partial class TreeEdit
             create.Data?.Length ?? 0, 0, header.Zxid));
     }
 
-    private void IndexCounter(CreateTxn create)
+    private DoneReply SetSequence(in TxnHeader header, SetSequenceTxn set)
     {
-        var parent = new EphemeralPath(PathRules.ParentOf(create.Path) is { IsEmpty: false } path ? path.ToString() : "/");
-        if (SequenceCounter.IsNearOverflow(create.ParentCreations))
-            state.NearOverflow.Add(parent, parent, token);
+        var path = PathBytes.Of(set.Path.Length == 1 ? "" : set.Path, stackalloc byte[PathBytes.OnStack]);
+        ref var znode = ref FindForChange(path);
+        if (!Unsafe.IsNullRef(in znode))
+            SetCounter(OwnParent(ref znode), set.Path, set.Creations, header.Zxid);
+        return DoneReply.Instance;
+    }
+
+    private void SetCounter(Parent parent, ReadOnlySpan<char> path, int creations, long zxid)
+    {
+        var wasNearOverflow = SequenceCounter.IsNearOverflow(parent.Creations);
+        (parent.Creations, parent.ChildrenZxid) = (creations, zxid);
+        if (SequenceCounter.IsNearOverflow(creations) == wasNearOverflow)
+            return;
+        var key = new EphemeralPath(path.IsEmpty ? "/" : path.ToString());
+        if (wasNearOverflow)
+            state.NearOverflow.Remove(key, token);
         else
-            state.NearOverflow.Remove(parent, token);
+            state.NearOverflow.Add(key, key, token);
     }
 
     private Reply? SetData(in TxnHeader header, SetDataTxn set, bool answered)
