@@ -23,6 +23,12 @@ internal enum HistoryQueryKind
 
     /// <summary>From and to. Differences, parents first.</summary>
     Diff = 7,
+
+    /// <summary>Since. Deleted znodes in their last state, without data and ACL, oldest first. New in 0.4.</summary>
+    Deleted = 8,
+
+    /// <summary>As <see cref="Deleted"/>, with data and ACL.</summary>
+    DeletedWithData = 9,
 }
 
 /// <summary>The arguments of a history query.</summary>
@@ -44,6 +50,7 @@ internal sealed record HistoryQuery(
         HistoryQueryKind.Changes or HistoryQueryKind.Diff => Points.Count == 2,
         HistoryQueryKind.Transaction => Points is [{ Zxid: not null }],
         HistoryQueryKind.Tree or HistoryQueryKind.Children => Points.Count == 1,
+        HistoryQueryKind.Deleted or HistoryQueryKind.DeletedWithData => Points.Count == 1,
         _ => false,
     };
 }

@@ -10,6 +10,7 @@ internal sealed class ChangeQuery(QueryContext context, PathScope scope)
     private const int MaxNarrowTimelines = 3;
 
     private readonly List<PermissionTimeline> _timelines = [];
+    private readonly LastAcls _lastAcls = new(context, scope);
 
     /// <summary>Returns the changes after one point and up to another, newest first.</summary>
     public IEnumerable<HistoryChange> Between(HistoryPoint? since, HistoryPoint? until)
@@ -51,7 +52,8 @@ internal sealed class ChangeQuery(QueryContext context, PathScope scope)
         var visibility = access.Decide(change, scope.Path, path => ThenAndNow(path, change.Zxid));
         if (visibility == ChangeVisibility.Hidden) return null;
         // The parent's ACL shows that a znode was created, but only its own shows its size.
-        if (change.Operation == HistoryOperation.Create && !(access.Granted(acl) & access.Now(context.Now, change.Path)).HasFlag(Permissions.Read))
+        if (change.Operation == HistoryOperation.Create
+            && !(access.Granted(acl) & _lastAcls.Since(change.Path, change.Zxid)).HasFlag(Permissions.Read))
             change = change with { DataLength = null };
         return visibility == ChangeVisibility.Full
             ? change with { Address = author?.Address, Identities = author?.Identities ?? [] }
@@ -60,7 +62,7 @@ internal sealed class ChangeQuery(QueryContext context, PathScope scope)
 
     private Permissions ThenAndNow(string path, long zxid)
     {
-        var now = context.Access.Now(context.Now, path);
+        var now = _lastAcls.Since(path, zxid);
         if (now == Permissions.None || HasSameAclSince(path, zxid)) return now;
         _timelines.RemoveAll(timeline => !timeline.Covers(zxid));
         var found = _timelines.Find(timeline => timeline.Scope.Includes(path));

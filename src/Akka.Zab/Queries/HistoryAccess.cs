@@ -61,7 +61,8 @@ internal sealed record HistoryAccess(Identities Who, long SessionId, bool DenyOp
         }
         // A creation or deletion changes the parent's list of children. Any other change shows only in the znode itself.
         if (change.Operation != HistoryOperation.Create && !change.IsDeletion) granted = permissions(change.Path);
-        else if (change.Path == top && (granted = permissions(ParentOf(top))) != Full) granted |= permissions(top);
+        else if (change.Path == top && (granted = permissions(ZnodePath.Parent(top))) != Full)
+            granted |= permissions(top);
 
         if (!granted.HasFlag(Permissions.Read)) return ChangeVisibility.Hidden;
         return granted == Full || change.SessionId == SessionId ? ChangeVisibility.Full : ChangeVisibility.WithoutAuthor;
@@ -87,8 +88,6 @@ internal sealed record HistoryAccess(Identities Who, long SessionId, bool DenyOp
             TimeToLive = lifetime > 0 ? TimeSpan.FromMilliseconds(lifetime) : null,
         };
     }
-
-    public static string ParentOf(string path) => path[..Math.Max(1, path.LastIndexOf('/'))];
 
     /// <summary>Returns the ancestors of a path from <paramref name="top"/> down to its parent; none for top itself.</summary>
     private static IEnumerable<string> Ancestors(string path, string top)

@@ -24,6 +24,8 @@ internal sealed record QueryContext(ArchiveReader Archive, ZnodeTree Now, Histor
         HistoryQueryKind.Transaction => Changes(query).Of(query.Points[0]!.Value.Zxid!.Value),
         HistoryQueryKind.Tree => new TreeQuery(this, query.Path).Znodes(query.Points[0], query.Depth),
         HistoryQueryKind.Children => new TreeQuery(this, query.Path).Children(query.Points[0]),
+        HistoryQueryKind.Deleted or HistoryQueryKind.DeletedWithData =>
+            new DeletionQuery(this, ScopeOf(query), query.Kind != HistoryQueryKind.Deleted).After(query.Points[0]),
         _ => new TreeQuery(this, query.Path).Differences(query.Points[0], query.Points[1]),
     };
 
@@ -46,5 +48,11 @@ internal sealed record QueryContext(ArchiveReader Archive, ZnodeTree Now, Histor
         return Memory.Reserve(bytes * copies, Cancellation);
     }
 
-    private ChangeQuery Changes(HistoryQuery query) => new(this, new PathScope(query.Path, query.Depth > 0));
+    /// <summary>Returns a tree of a zxid that has at least a subtree and its ancestors.</summary>
+    public ZnodeTree SubtreeAt(long zxid, string path, int depth) =>
+        zxid == Now.LastZxid ? Now : Archive.SubtreeAt(zxid, path, depth, Cancellation);
+
+    private static PathScope ScopeOf(HistoryQuery query) => new(query.Path, query.Depth > 0);
+
+    private ChangeQuery Changes(HistoryQuery query) => new(this, ScopeOf(query));
 }

@@ -62,14 +62,22 @@ internal sealed class TreeQuery(QueryContext context, string path)
     /// <summary>Returns each pair with the permissions that hold in both trees and now, and skips what is below unreadable ones.</summary>
     private IEnumerable<(ZnodePair Pair, Permissions Granted)> Walk(ZnodeTree first, ZnodeTree? second, int depth)
     {
-        var (access, isReadable) = (context.Access, true);
+        var (lastAcls, isReadable) = (new LastAcls(context, new PathScope(path, depth > 0)), true);
+        Permissions Granted(ZnodeTree? tree, string at, Znode? znode) =>
+            tree is null || znode is null ? HistoryAccess.Full
+            : at == path && lastAcls.IsHiddenByAncestor(tree, at) ? Permissions.None
+            : context.Access.Granted(znode.Value.Acl) & lastAcls.Since(at, tree.LastZxid);
+
         foreach (var pair in ZnodePair.Walk(path, first, second, depth, _ => isReadable, context.Cancellation))
         {
-            var granted = access.Who.IsSuper ? HistoryAccess.Full : access.Now(context.Now, pair.Path);
-            if (pair.First is { } before) granted &= access.Granted(before.Acl);
-            if (pair.Second is { } after) granted &= access.Granted(after.Acl);
+            var granted = Granted(first, pair.Path, pair.First) & Granted(second, pair.Path, pair.Second);
             isReadable = granted.HasFlag(Permissions.Read);
-            if (!isReadable && pair.Path == path) throw new NoAuthException().Because("The ACL that the znode had then does not permit reading it.");
+            if (!isReadable && pair.Path == path)
+            {
+                throw new NoAuthException().Because(
+                    "The ACL that the znode had then, or when it was deleted, does not permit reading it."
+                    + (lastAcls.HasGap ? " A gap in this server's history may hide that ACL; try another." : ""));
+            }
             yield return (pair, granted);
         }
     }
@@ -80,6 +88,5 @@ internal sealed class TreeQuery(QueryContext context, string path)
 
     private int CopiesFor(HistoryPosition at) => at.Zxid == context.Now.LastZxid ? 0 : 1;
 
-    private ZnodeTree TreeAt(HistoryPosition at, int depth) =>
-        at.Zxid == context.Now.LastZxid ? context.Now : context.Archive.SubtreeAt(at.Zxid, path, depth, context.Cancellation);
+    private ZnodeTree TreeAt(HistoryPosition at, int depth) => context.SubtreeAt(at.Zxid, path, depth);
 }

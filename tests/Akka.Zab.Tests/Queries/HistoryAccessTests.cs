@@ -71,6 +71,44 @@ public sealed class HistoryAccessTests : IDisposable
         Assert.DoesNotContain(_history.TreeAt("/app/dir", then, Alice), static znode => znode.IsHidden);
     }
 
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public void The_last_ACL_of_a_deleted_znode_still_hides_its_past(bool isRecreated, bool isAclInGap)
+    {
+        _history.Add(Create("/a"));
+        _history.Add(Create("/a/child"));
+        var then = _history.Add(Set("/a", "secret"));
+        _history.Add(new SetAclTxn("/a", Only("alice"), 1), isRecorded: !isAclInGap);
+        if (isAclInGap) _history.StartRun();
+        _history.Add(new MultiTxn([new DeleteTxn("/a/child"), new DeleteTxn("/a")]));
+        if (isRecreated) _history.Add(Create("/a"));
+        else Assert.Throws<NoAuthException>(() => _history.TreeAt("/a/child", then, Bob));
+
+        Assert.Throws<NoAuthException>(() => _history.TreeAt("/a", then, Bob));
+        Assert.True(_history.Diff("/", then, Bob).Single().Before!.IsHidden);
+        Assert.Null(_history.Changes("/", Bob, until: HistoryPoint.FromZxid(then)).Single().DataLength);
+        HistoryQuery deleted = new(HistoryQueryKind.DeletedWithData, "/", [null]);
+        Assert.True(_history.Run(deleted, Bob).Cast<PastZnode>().Single().IsHidden);
+        Assert.Equal("secret"u8.ToArray(), _history.Run(deleted, Alice).Cast<PastZnode>().Last().Data);
+        Assert.Equal("secret"u8.ToArray(), _history.TreeAt("/a", then, Alice)[0].Data);
+    }
+
+    [Fact]
+    public void Only_the_superuser_reads_a_znode_that_was_deleted_during_a_gap()
+    {
+        var then = _history.Add(new MultiTxn([Create("/before"), Create("/during"), Create("/after")]));
+        _history.Add(new DeleteTxn("/before"));
+        _history.Add(new DeleteTxn("/during"), isRecorded: false);
+        _history.StartRun();
+        _history.Add(new DeleteTxn("/after"));
+
+        Assert.Equal("/during", _history.TreeAt("/", then, Bob).Single(static znode => znode.IsHidden).Path);
+        Assert.Contains("gap", Assert.Throws<NoAuthException>(() => _history.TreeAt("/during", then, Bob)).Message);
+        Assert.Single(_history.TreeAt("/during", then, Super));
+    }
+
     [Fact]
     public void Recreating_a_znode_does_not_open_its_past()
     {
