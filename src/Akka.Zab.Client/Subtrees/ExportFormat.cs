@@ -47,6 +47,7 @@ internal static class ExportFormat
         json.WriteString("path", znode.Path);
         json.WriteString("type", TypeNames[(int)znode.Type]);
         if (znode.Type == ZnodeType.TimeToLive) json.WriteNumber("ttlMs", znode.TimeToLiveMs);
+        if (znode.Sequence > 0) json.WriteNumber("sequence", znode.Sequence);
         if (znode.Data is null) json.WriteNull("text");
         else if (Utf8.IsValid(znode.Data)) json.WriteString("text", znode.Data.AsSpan());
         else json.WriteBase64String("base64", znode.Data);

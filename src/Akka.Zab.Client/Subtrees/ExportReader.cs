@@ -113,12 +113,14 @@ internal static class ExportReader
         if (type < 0) throw Invalid(path, $"\"type\" must be one of {string.Join(", ", ExportFormat.TypeNames)}.");
         if (type == ZnodeType.TimeToLive ? json.TtlMs is not (>= 1 and <= MaxTimeToLiveMs) : json.TtlMs is not null)
             throw Invalid(path, $"The type ttl, and no other, needs \"ttlMs\" from 1 to {MaxTimeToLiveMs}.");
+        if (json.Sequence < 0) throw Invalid(path, "\"sequence\" must be 0 or more.");
         if (json.HasText == (json.Base64 is not null))
             throw Invalid(path, "The znode needs either \"text\" or \"base64\". For null data, write \"text\": null.");
         if (json.Acl is not { Count: > 0 }) throw Invalid(path, "\"acl\" needs at least one entry, such as \"world:anyone:rwcda\".");
 
         var data = json.Text is null ? json.Base64 : Encoding.UTF8.GetBytes(json.Text);
-        return new ExportedZnode(path, data, [.. json.Acl.Select(entry => ToAcl(entry ?? "", path))], type, json.TtlMs ?? 0);
+        Acl[] acl = [.. json.Acl.Select(entry => ToAcl(entry ?? "", path))];
+        return new ExportedZnode(path, data, acl, type, json.TtlMs ?? 0) { Sequence = json.Sequence };
     }
 
     private static Acl ToAcl(string text, string path)
@@ -188,6 +190,8 @@ internal static class ExportReader
         public string? Type { get; set; }
 
         public long? TtlMs { get; set; }
+
+        public int Sequence { get; set; }
 
         public string? Text
         {

@@ -45,4 +45,7 @@ public sealed class ExportedZnode
 
     /// <summary>The time to live in milliseconds of a <see cref="ZnodeType.TimeToLive"/> znode; otherwise 0.</summary>
     public long TimeToLiveMs { get; }
+
+    /// <summary>Its sequence counter if that exceeds the number of its children; otherwise 0.</summary>
+    internal int Sequence { get; init; }
 }

@@ -1,3 +1,5 @@
+using Akka.Zab.Client.Restoring;
+
 namespace Akka.Zab.Client.Subtrees;
 
 /// <summary>What an import does with a znode.</summary>
@@ -47,17 +49,30 @@ public sealed class ImportStep
 /// <summary>All that a plan keeps in memory for one znode.</summary>
 /// <param name="Action">What the import does.</param>
 /// <param name="Reason">A few words for people, or null.</param>
-/// <param name="DataVersion">The version that was compared, if the data must be set.</param>
-/// <param name="AclVersion">The ACL version that was compared, if the ACL must be set. For a new znode, 0 means an interim ACL.</param>
-internal readonly record struct ImportDecision(ImportAction Action, string? Reason = null, int? DataVersion = null, int? AclVersion = null)
+/// <param name="Writes">The changes of the znode.</param>
+/// <param name="Current">The stat and the ACL that were compared, if the znode exists and is changed.</param>
+/// <param name="Sequence">The lowest value of its sequence counter afterwards.</param>
+/// <param name="NewChildren">The number of its children that the import creates.</param>
+internal readonly record struct ImportDecision(
+    ImportAction Action, string? Reason = null, UndoActions Writes = UndoActions.None, PastZnode? Current = null,
+    int Sequence = 0, int NewChildren = 0)
 {
-    /// <summary>Decides about a znode that exists and was read.</summary>
-    public static ImportDecision ForExisting(ExportedZnode source, DataReply data, AclReply acl, bool overwrite)
+    public static ImportDecision Create { get; } = new(ImportAction.Create, Writes: UndoActions.Create);
+
+    /// <summary>Decides about a znode that exists.</summary>
+    /// <param name="source">The exported znode.</param>
+    /// <param name="data">The current data; null if the client may not read it.</param>
+    /// <param name="acl">The current ACL.</param>
+    /// <param name="overwrite">False to make a difference a conflict.</param>
+    public static ImportDecision ForExisting(ExportedZnode source, DataReply? data, AclReply acl, bool overwrite)
     {
-        if (data.Stat.EphemeralOwner != 0) return new(ImportAction.Conflict, "an ephemeral znode has this path");
-        var sameData = (data.Data is null) == (source.Data is null) && data.Data.AsSpan().SequenceEqual(source.Data);
         var sameAcl = ImportAcls.AreSame(acl.Acl, source.Acl);
-        var difference = (sameData, sameAcl || ImportAcls.IsInterim(acl.Acl, source.Acl)) switch
+        var isInterim = !sameAcl && InterimAcl.Is(acl.Acl, source.Acl);
+        if (data is null && !isInterim) return new(ImportAction.Unreadable);
+        if (acl.Stat.EphemeralOwner != 0) return new(ImportAction.Conflict, "an ephemeral znode has this path");
+        var sameData = data is not null && (data.Data is null) == (source.Data is null)
+            && data.Data.AsSpan().SequenceEqual(source.Data);
+        var difference = (sameData || (isInterim && data?.Data is null), sameAcl || isInterim) switch
         {
             (true, true) => null,
             (false, true) => "data differs",
@@ -67,6 +82,8 @@ internal readonly record struct ImportDecision(ImportAction Action, string? Reas
         var action = difference is not null ? (overwrite ? ImportAction.Overwrite : ImportAction.Conflict)
             : sameAcl ? ImportAction.Unchanged
             : ImportAction.Finish;
-        return new(action, difference, sameData ? null : data.Stat.Version, sameAcl ? null : acl.Stat.AclVersion);
+        return new(
+            action, difference, (sameData ? 0 : UndoActions.SetData) | (sameAcl ? 0 : UndoActions.SetAcl),
+            new PastZnode("", default) { Stat = data?.Stat ?? acl.Stat, Acl = acl.Acl, IsHidden = data is null });
     }
 }

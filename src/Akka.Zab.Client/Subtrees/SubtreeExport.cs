@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Akka.Zab.Client.Restoring;
 
 namespace Akka.Zab.Client.Subtrees;
 
@@ -150,15 +151,21 @@ public sealed class SubtreeExport : IDisposable
             _ => ZnodeType.Persistent,
         };
         var timeToLiveMs = (long)(znode.TimeToLive?.TotalMilliseconds ?? 0);
-        return new ExportedZnode(znode.Path, znode.Data, znode.Acl, type, timeToLiveMs);
+        return new ExportedZnode(znode.Path, znode.Data, znode.Acl, type, timeToLiveMs)
+        {
+            Sequence = SequenceOf(znode.Stat),
+        };
     }
 
     private static ExportedZnode Convert(WalkedZnode znode)
     {
         if (znode.IsDenied) throw ZabException.For(ZabError.NoAuth, znode.Path);
         var type = znode.Stat.EphemeralOwner == 0 ? ZnodeType.Unknown : ZnodeType.Ephemeral;
-        return new ExportedZnode(znode.Path, znode.Data, znode.Acl!.Acl, type);
+        return new ExportedZnode(znode.Path, znode.Data, znode.Acl!.Acl, type) { Sequence = SequenceOf(znode.Stat) };
     }
+
+    private static int SequenceOf(Stat stat) =>
+        Counters.SequenceOf(stat) is var next && next > stat.ChildCount ? next : 0;
 
     private static bool IsSorted(ZnodeSpool znodes)
     {

@@ -1,3 +1,5 @@
+using Akka.Zab.Client.Restoring;
+
 namespace Akka.Zab.Client.Subtrees;
 
 /// <summary>The plan for writing a <see cref="SubtreeExport"/> into an ensemble. An import never deletes a znode.</summary>
@@ -8,9 +10,14 @@ public sealed class SubtreeImport
     private readonly string _root;
     private readonly ImportDecision[] _decisions;
     private readonly Stack<ImportStep> _ancestors = new();
+    private readonly ImportCounters _counters = new();
+    private Destination _destination = new();
 
     private SubtreeImport(ZabClient client, SubtreeExport export, string root) =>
         (_client, _export, _root, _decisions) = (client, export, root, new ImportDecision[export.Znodes.Count]);
+
+    /// <summary>Sentences for people about the sequence counters that the import cannot restore.</summary>
+    public IEnumerable<string> Warnings => _counters.Warnings;
 
     /// <summary>One step for each missing ancestor of the destination and for each exported znode, parents first.</summary>
     /// <remarks>Each enumeration reads the export again.</remarks>
@@ -37,9 +44,8 @@ public sealed class SubtreeImport
         ZnodePath.Check(root);
         var import = new SubtreeImport(client, export, root);
         foreach (var znode in export.Znodes) import.Check(znode);
-        await client.SyncAsync(cancellationToken).ConfigureAwait(false);
+        await import.ReadDestinationAsync(overwrite, cancellationToken).ConfigureAwait(false);
         await import.CompareAllAsync(overwrite, progress, cancellationToken).ConfigureAwait(false);
-        if (import._decisions[0].Action == ImportAction.Create) await import.FindMissingAncestorsAsync(cancellationToken).ConfigureAwait(false);
         return import;
     }
 
@@ -48,10 +54,10 @@ public sealed class SubtreeImport
     public int CountOf(ImportAction action) =>
         _decisions.Count(decision => decision.Action == action) + _ancestors.Count(step => step.Action == action);
 
-    /// <summary>Makes the planned changes. They are not atomic: after a failure, plan and apply again to complete them.</summary>
+    /// <summary>Makes the planned changes. After a failure, plan and apply again to complete them.</summary>
     /// <remarks>
-    /// A new parent whose ACL could keep the client from creating its children first gets additional entries for the client's
-    /// login, or else its IP address. The final ACLs are set last.
+    /// They are one transaction if they fit into a request and all servers run Akka.Zab 0.4 or later. Otherwise, a
+    /// znode whose ACL would stop the import has entries for the client's login, or else its address, meanwhile.
     /// </remarks>
     /// <param name="progress">Receives the number of writes completed so far.</param>
     /// <param name="cancellationToken">Cancels the import, which may leave it partly done.</param>
@@ -64,33 +70,56 @@ public sealed class SubtreeImport
         if (Steps.FirstOrDefault(static step => step.Action == ImportAction.Conflict) is { } conflict)
             throw new InvalidOperationException($"Nothing was imported, because of a conflict at {conflict.Path}: {conflict.Reason}.");
 
-        var interim = Steps.FirstOrDefault(static step => step.Decision is { Action: ImportAction.Create, AclVersion: not null }) is { } restricted
-            ? ImportAcls.InterimEntries(await _client.WhoAmIAsync(cancellationToken).ConfigureAwait(false), restricted.Path)
-            : [];
-        var contents = Steps.Select(Request? (step) => step.Decision switch
-        {
-            { Action: ImportAction.Create, AclVersion: null } => Creation(step, step.Source.Acl),
-            { Action: ImportAction.Create } => Creation(step, [.. step.Source.Acl, .. interim]),
-            { DataVersion: { } version } => new SetData(step.Path, step.Source.Data, version),
-            _ => null,
-        });
-        var acls = Steps.Select(static step => step.Decision.AclVersion is { } version ? new SetAcl(step.Path, step.Source.Acl, version) : null);
-
-        // No final ACL is sent before all other writes have succeeded, or it could lock out the import that repeats them.
+        var writes = Steps.Where(static step => step.Decision.Writes != UndoActions.None).Select(WriteOf);
+        var transactions = RestoreTransactions.Of(writes, _destination);
+        if (TransactionPacker.RequireSizes(transactions, _destination) > 1 && _destination.IsExtended)
+            transactions = RestoreChecks.Of(writes, _destination).Concat(transactions);
         var done = 0;
-        foreach (var writes in new[] { contents, acls })
-            await WritePipeline.SendAsync(_client, writes.OfType<Request>(), () => progress?.Report(++done), cancellationToken).ConfigureAwait(false);
+        await WritePipeline.SendAsync(_client, transactions, Report, cancellationToken).ConfigureAwait(false);
+
+        void Report(WriteRequest transaction)
+        {
+            foreach (var write in transaction is Multi multi ? multi.Operations : [transaction])
+                if (write is not IExtendedWrite) progress?.Report(++done);
+        }
     }
 
-    internal static Create Creation(ImportStep step, IReadOnlyList<Acl> acl)
+    private ZnodeWrite WriteOf(ImportStep step)
     {
-        var mode = step.Source.Type switch
+        var (source, decision) = (step.Source, step.Decision);
+        var wanted = new PastZnode(step.Path, default)
         {
-            ZnodeType.Container => CreateMode.Container,
-            ZnodeType.TimeToLive => CreateMode.PersistentWithTtl,
-            _ => CreateMode.Persistent,
+            Data = source.Data,
+            Acl = source.Acl,
+            Mode = source.Type switch
+            {
+                ZnodeType.Container => CreateMode.Container,
+                ZnodeType.TimeToLive => CreateMode.PersistentWithTtl,
+                _ => CreateMode.Persistent,
+            },
+            TimeToLive = TimeSpan.FromMilliseconds(source.TimeToLiveMs),
         };
-        return new Create(step.Path, step.Source.Data, acl, mode) { TimeToLiveMs = step.Source.TimeToLiveMs };
+        return new ZnodeWrite(step.Path, decision.Writes, decision.Current, wanted)
+        {
+            Counters = _counters.Of(step.Path, decision),
+            ForChildren = decision.NewChildren > 0 ? Permissions.Create : Permissions.None,
+        };
+    }
+
+    private async Task ReadDestinationAsync(bool overwrite, CancellationToken cancellationToken)
+    {
+        var setsAcls = overwrite || _export.Znodes.Any(static znode => !znode.Acl.SequenceEqual(Acl.Open));
+        _destination = await Destination.ReadAsync(_client, setsAcls, cancellationToken).ConfigureAwait(false);
+        await _client.SyncAsync(cancellationToken).ConfigureAwait(false);
+        await FindMissingAncestorsAsync(cancellationToken).ConfigureAwait(false);
+        if (!_destination.IsExtended)
+        {
+            // ZooKeeper does not announce its request limit.
+            _destination = _destination with { TransactionBytes = 0 };
+            return;
+        }
+        var paths = Steps.Select(static step => step.Path);
+        await _counters.ReadAsync(_client, paths.First(), paths, cancellationToken).ConfigureAwait(false);
     }
 
     private string PathOf(ExportedZnode znode) => ZnodePath.Move(znode.Path, _export.Root, _root);
@@ -105,7 +134,6 @@ public sealed class SubtreeImport
     private async Task CompareAllAsync(bool overwrite, IProgress<int>? progress, CancellationToken cancellationToken)
     {
         var pending = new Queue<(ExportedZnode Znode, Task<ImportDecision> Decision)>();
-        ExportedZnode? previous = null;
         var count = 0;
         foreach (var znode in _export.Znodes)
         {
@@ -113,19 +141,19 @@ public sealed class SubtreeImport
             pending.Enqueue((znode, CompareAsync(znode, overwrite, cancellationToken)));
         }
         while (pending.Count > 0) await CompleteOldestAsync().ConfigureAwait(false);
+        Add(null);
 
         async Task CompleteOldestAsync()
         {
             var (znode, decision) = pending.Dequeue();
-            // In depth-first order, a parent is directly followed by its first child.
-            if (previous is not null && _decisions[count - 1].Action == ImportAction.Create
-                && ZnodePath.IsWithin(znode.Path, previous.Path) && !ImportAcls.LetsAnyoneCreate(previous.Acl))
-            {
-                _decisions[count - 1] = new(ImportAction.Create, AclVersion: 0);
-            }
-            _decisions[count++] = await decision.ConfigureAwait(false);
-            previous = znode;
+            Add(new ImportStep(PathOf(znode), znode, await decision.ConfigureAwait(false)));
             progress?.Report(count);
+        }
+
+        void Add(ImportStep? step)
+        {
+            foreach (var (index, decision) in _counters.Add(count++, step, _destination))
+                _decisions[index] = decision.Writes == UndoActions.None ? decision with { Current = null } : decision;
         }
     }
 
@@ -134,14 +162,12 @@ public sealed class SubtreeImport
         if (source.Type == ZnodeType.Ephemeral) return new(ImportAction.Skip, "ephemeral");
         var path = PathOf(source);
         var data = await _client.Unordered.CallAsync(new GetData(path), cancellationToken).ConfigureAwait(false);
-        return data switch
-        {
-            ErrorReply { Error: ZabError.NoNode } => new(ImportAction.Create),
-            ErrorReply { Error: ZabError.NoAuth } => new(ImportAction.Unreadable),
-            _ => ImportDecision.ForExisting(
-                source, ZabClient.Expect<DataReply>(data, path),
-                await _client.Unordered.GetAclAsync(path, cancellationToken).ConfigureAwait(false), overwrite),
-        };
+        if (data is ErrorReply { Error: ZabError.NoNode }) return ImportDecision.Create;
+        var value = data is ErrorReply { Error: ZabError.NoAuth } ? null : ZabClient.Expect<DataReply>(data, path);
+        var acl = await _client.Unordered.CallAsync(new GetAcl(path), cancellationToken).ConfigureAwait(false);
+        return acl is ErrorReply { Error: ZabError.NoAuth }
+            ? new(ImportAction.Unreadable)
+            : ImportDecision.ForExisting(source, value, ZabClient.Expect<AclReply>(acl, path), overwrite);
     }
 
     private async Task FindMissingAncestorsAsync(CancellationToken cancellationToken)
@@ -150,7 +176,8 @@ public sealed class SubtreeImport
         {
             if (await _client.Unordered.CallAsync(new Exists(path), cancellationToken)
                 .ConfigureAwait(false) is not ErrorReply { Error: ZabError.NoNode }) return;
-            _ancestors.Push(new(path, new ExportedZnode(path, [], Acl.Open, ZnodeType.Persistent), new(ImportAction.Create, "missing parent")));
+            var decision = ImportDecision.Create with { Reason = "missing parent" };
+            _ancestors.Push(new(path, new ExportedZnode(path, [], Acl.Open, ZnodeType.Persistent), decision));
         }
     }
 }

@@ -25,6 +25,7 @@ internal sealed class ZnodeSpool : IReadOnlyCollection<ExportedZnode>, IDisposab
         _writer.Write(znode.Data.AsSpan());
         _writer.Write((byte)znode.Type);
         _writer.Write7BitEncodedInt64(znode.TimeToLiveMs);
+        _writer.Write7BitEncodedInt(znode.Sequence);
         _writer.Write7BitEncodedInt(znode.Acl.Count);
         foreach (var entry in znode.Acl)
         {
@@ -58,9 +59,10 @@ internal sealed class ZnodeSpool : IReadOnlyCollection<ExportedZnode>, IDisposab
         var path = reader.ReadString();
         var data = reader.ReadInt32() is >= 0 and var length ? reader.ReadBytes(length) : null;
         var (type, timeToLiveMs) = ((ZnodeType)reader.ReadByte(), reader.Read7BitEncodedInt64());
+        var sequence = reader.Read7BitEncodedInt();
         var acl = new Acl[reader.Read7BitEncodedInt()];
         for (var i = 0; i < acl.Length; i++) acl[i] = new((Permissions)reader.Read7BitEncodedInt(), reader.ReadString(), reader.ReadString());
-        return new ExportedZnode(path, data, acl, type, timeToLiveMs);
+        return new ExportedZnode(path, data, acl, type, timeToLiveMs) { Sequence = sequence };
     }
 
     /// <summary>Creates a file that only this user can read, and that does not outlive the process.</summary>

@@ -4,7 +4,8 @@ namespace Akka.Zab.Client;
 
 /// <summary>
 /// Restores an earlier state with new transactions: plan, show the plan, then apply it. Data, ACLs and znode types return;
-/// zxids, times and versions are new. Ephemeral znodes are never created, changed or deleted.
+/// zxids and times are new, and versions and sequence counters continue above their earlier values. Ephemeral znodes
+/// are never created, changed or deleted.
 /// </summary>
 [SuppressMessage("ApiDesign", "RS0026", Justification = "The required parameters tell the overloads apart.")]
 public static class UndoExtensions

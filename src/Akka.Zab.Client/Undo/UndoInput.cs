@@ -1,3 +1,5 @@
+using Akka.Zab.Client.Restoring;
+
 namespace Akka.Zab.Client;
 
 /// <summary>Everything that <see cref="UndoPlanner"/> decides from.</summary>
@@ -19,9 +21,18 @@ internal sealed record UndoInput(HistoryPosition To, HistoryPosition Now, IReadO
     /// <summary>By path, the first change after <see cref="Transaction"/>.</summary>
     public IReadOnlyDictionary<string, HistoryChange> LaterChanges { get; init; } = new Dictionary<string, HistoryChange>();
 
-    /// <summary>The client's identities.</summary>
-    public IReadOnlyList<Identity> Identities { get; init; } = [];
+    /// <summary>The servers and the client.</summary>
+    public Destination Destination { get; init; } = new();
 
-    /// <summary>The client's chroot; null if it has none.</summary>
-    public string? Chroot { get; init; }
+    /// <summary>By path, the counters of the znodes that were deleted after <see cref="To"/>.</summary>
+    public Dictionary<string, Counters> Deleted { get; } = [];
+
+    /// <summary>True if the history lacks a period after <see cref="To"/>.</summary>
+    public bool HasGap { get; init; }
+
+    /// <summary>True if the caller named a quota or a transaction, and not just a subtree that has quotas.</summary>
+    public bool RestoresQuotas { get; init; }
+
+    /// <summary>The latest change of a quota of the subtree, which the undo leaves as it is; null for none.</summary>
+    public HistoryChange? QuotaChange { get; init; }
 }

@@ -6,7 +6,7 @@ public enum NewZnodes
     /// <summary>They are conflicts.</summary>
     Refuse = 0,
 
-    /// <summary>They stay.</summary>
+    /// <summary>They stay, also those that reuse the name of a deleted znode.</summary>
     Keep = 1,
 
     /// <summary>They are deleted, except ephemeral znodes and their ancestors.</summary>
@@ -24,6 +24,13 @@ public sealed record UndoOptions
     /// <summary>What happens to znodes that were created since. An undo of a transaction deletes exactly those that it created.</summary>
     public NewZnodes NewZnodes { get; init; }
 
-    /// <summary>The servers' <c>akka.zab.client-port.max-request</c> in bytes, at least 1024. A larger undo takes several transactions.</summary>
+    /// <summary>The largest transaction in bytes, at least 1024. A lower limit of the server applies too.</summary>
     public int MaxRequestBytes { get; init; } = 1_048_575;
+
+    /// <summary>
+    /// True to bring back each znode that was deleted after the point as it was last, also one that was created after
+    /// the point. That reverses a recursive delete during which other clients wrote. Needs servers of 0.4 or later. An
+    /// undo of a transaction ignores this.
+    /// </summary>
+    public bool LastValues { get; init; }
 }

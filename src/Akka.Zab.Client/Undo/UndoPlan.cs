@@ -1,3 +1,5 @@
+using Akka.Zab.Client.Restoring;
+
 namespace Akka.Zab.Client;
 
 /// <summary>What an undo does with a znode.</summary>
@@ -19,7 +21,7 @@ public enum UndoActions
     /// <summary>Sets its earlier ACL.</summary>
     SetAcl = 8,
 
-    /// <summary>Advances its sequence counter past the numbers of its restored children.</summary>
+    /// <summary>Advances its sequence counter past all numbers that it had handed out.</summary>
     AdvanceCounter = 16,
 }
 
@@ -30,8 +32,7 @@ public enum UndoActions
 /// <param name="Restored">The znode as it was; null if it did not exist.</param>
 public sealed record UndoStep(string Path, UndoActions Actions, PastZnode? Current, PastZnode? Restored)
 {
-    /// <summary>How far the sequence counter is advanced.</summary>
-    internal int CounterAdvance { get; init; }
+    internal Counters Counters { get; init; }
 }
 
 /// <summary>Why an undo is refused, skips a znode, or cannot restore all of it.</summary>
@@ -55,7 +56,7 @@ public enum UndoReason
     /// <summary>The znode is in <c>/zookeeper</c>.</summary>
     Reserved = 5,
 
-    /// <summary>The sequence counter is too far behind the restored children to be advanced.</summary>
+    /// <summary>Sequence numbers or versions may be handed out again.</summary>
     CounterBehind = 6,
 }
 
@@ -98,6 +99,11 @@ public sealed class UndoPlan
     public int TransactionCount => Transactions.Count;
 
     internal IReadOnlyList<WriteRequest> Transactions { get; init; } = [];
+
+    /// <summary>The checks that precede the first of several transactions.</summary>
+    internal IEnumerable<WriteRequest> Checks { get; init; } = [];
+
+    internal Destination Destination { get; init; } = new();
 }
 
 /// <summary>An undo was refused or interrupted. The message says why, and whether anything was changed.</summary>

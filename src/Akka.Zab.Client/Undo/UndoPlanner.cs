@@ -1,3 +1,4 @@
+using Akka.Zab.Client.Restoring;
 using Akka.Zab.Client.Subtrees;
 
 namespace Akka.Zab.Client;
@@ -25,11 +26,15 @@ internal sealed class UndoPlanner
         foreach (var row in input.Differences.OrderByDescending(static row => row.Path, TreeOrder)) planner.Decide(row);
         foreach (var row in input.Ancestors.OrderByDescending(static row => row.Path, TreeOrder)) planner.DecideAncestor(row);
 
+        if (input.QuotaChange is { } quota) planner._warnings.Add(QuotaStays(quota, input.To));
+
         UndoStep[] steps =
         [
-            .. SequenceCounters.Advance(planner._steps, [.. input.Ancestors, .. input.Differences], planner._warnings)
+            .. UndoCounters.Restore(planner._steps, input, planner._warnings)
                 .OrderBy(static step => step.Path, TreeOrder),
         ];
+        var (writes, to) = (planner._conflicts.Count == 0 ? WritesOf(steps) : [], input.Destination);
+        WriteRequest[] transactions = [.. RestoreTransactions.Of(writes, to, input.Now.Zxid)];
         return new UndoPlan
         {
             To = input.To,
@@ -38,10 +43,23 @@ internal sealed class UndoPlanner
             Conflicts = Sorted(planner._conflicts),
             Skipped = Sorted(planner._skipped),
             Warnings = Sorted(planner._warnings),
-            Transactions = planner._conflicts.Count == 0 ? UndoTransactions.Of(steps, input) : [],
+            Transactions = transactions,
+            Checks = to.IsExtended && transactions.Length > 1 ? RestoreChecks.Of(writes, to) : [],
+            Destination = to,
         };
 
         static UndoNote[] Sorted(List<UndoNote> notes) => [.. notes.OrderBy(static note => note.Path, TreeOrder)];
+    }
+
+    /// <summary>Adds to each step the permissions that the steps of its children need.</summary>
+    public static ZnodeWrite[] WritesOf(IEnumerable<UndoStep> steps)
+    {
+        var writes = steps.Select(static step =>
+            new ZnodeWrite(step.Path, step.Actions, step.Current, step.Restored) { Counters = step.Counters });
+        var needs = writes.AggregateBy(
+                static write => ZnodePath.Parent(write.Path), Permissions.None, static (all, one) => all | one.OnParent)
+            .ToDictionary();
+        return [.. writes.Select(write => write with { ForChildren = needs.GetValueOrDefault(write.Path) })];
     }
 
     /// <summary>Says what a change did and who made it.</summary>
@@ -62,7 +80,7 @@ internal sealed class UndoPlanner
     {
         var (path, kind, then, now) = row;
         var isKept = then is null && _input is { Transaction: null, Options.NewZnodes: NewZnodes.Keep };
-        if (_input.Chroot is null && ZnodePath.IsWithin(path, ZnodePath.Reserved))
+        if (IsReserved(path) && !IsRestoredQuota(path))
             _skipped.Add(new(path, UndoReason.Reserved, "It belongs to the ensemble."));
         else if (now is { Stat.EphemeralOwner: not 0 } && then is null or { Stat.EphemeralOwner: not 0 })
             _skipped.Add(new(path, UndoReason.Ephemeral, $"It is an ephemeral znode of session 0x{now.Stat.EphemeralOwner:x}."));
@@ -74,8 +92,42 @@ internal sealed class UndoPlanner
             _conflicts.Add(Occupied(now));
         else if (then is null or { Stat.EphemeralOwner: not 0 })
             DecideNew(now!);
+        else if (now is null)
+            Add(new UndoStep(path, UndoActions.Create, null, then));
+        else if (_input.Transaction is null && IsAnotherZnode(kind, then, now))
+            DecideReusedName(kind, then, now);
         else
-            Add(new UndoStep(path, now is null ? UndoActions.Create : Overwrite(kind, then, now), now, then));
+            Add(new UndoStep(path, Overwrite(kind, then, now), now, then));
+    }
+
+    private bool IsReserved(string path) =>
+        _input.Destination.Chroot is null && ZnodePath.IsWithin(path, ZnodePath.Reserved);
+
+    private bool IsRestoredQuota(string path) =>
+        _input.RestoresQuotas && IsReserved(path) && ZnodePath.IsWithin(ZnodePath.Parent(path), ZnodePath.Quotas);
+
+    /// <summary>True if the znode was created again with other content, and not by an interrupted undo.</summary>
+    private static bool IsAnotherZnode(ZnodeDifferences kind, PastZnode then, PastZnode now) =>
+        kind.HasFlag(ZnodeDifferences.Recreated) && !InterimAcl.Is(now.Acl, then.Acl)
+        && (kind != ZnodeDifferences.Recreated || (then.Mode, then.TimeToLive) != (now.Mode, now.TimeToLive));
+
+    private void DecideReusedName(ZnodeDifferences kind, PastZnode then, PastZnode now)
+    {
+        UndoNote Note(string effect) => new(
+            now.Path, UndoReason.CreatedSince, $"It was created again by zxid 0x{now.Stat.CreatedZxid:x}{effect}")
+        {
+            Zxid = now.Stat.CreatedZxid,
+        };
+
+        if (_input.Options.NewZnodes == NewZnodes.Keep)
+        {
+            var what = kind.HasFlag(ZnodeDifferences.Acl) ? "data and ACL" : "data";
+            _warnings.Add(Note($", and stays. The history has the earlier znode's {what}, which is not restored."));
+            return;
+        }
+        if (_input.Options.NewZnodes == NewZnodes.Refuse && kind.HasFlag(ZnodeDifferences.Data) && now.Data is [_, ..])
+            _warnings.Add(Note(". The data of that new znode is overwritten."));
+        Add(new UndoStep(now.Path, Overwrite(kind, then, now), now, then));
     }
 
     private void DecideNew(PastZnode now)
@@ -120,11 +172,11 @@ internal sealed class UndoPlanner
         var isNeeded = _parentsOfCreated.Contains(path);
         if (kind.HasFlag(ZnodeDifferences.Hidden))
             _conflicts.Add(Hidden(path));
-        else if (then is not null && now is not null && ImportAcls.IsInterim(now.Acl, then.Acl))
-            Add(new UndoStep(path, UndoActions.SetAcl, now, then));
+        else if (then is not null && now is not null && InterimAcl.Is(now.Acl, then.Acl))
+            Add(new UndoStep(path, UndoActions.SetAcl | (IsWithheld(now, then) ? UndoActions.SetData : 0), now, then));
         else if (isNeeded && now is { Stat.EphemeralOwner: not 0 })
             _conflicts.Add(Occupied(now));
-        else if (isNeeded && now is null && _input.Transaction is not null)
+        else if (isNeeded && now is null && _input.Transaction is not null && !IsRestoredQuota(path))
             _conflicts.Add(LaterChange(path) ?? new(path, UndoReason.Changed, "It was deleted later."));
         else if (isNeeded && now is null)
             Add(new UndoStep(path, UndoActions.Create, null, then));
@@ -134,7 +186,8 @@ internal sealed class UndoPlanner
     {
         if (step.Actions == UndoActions.None) return;
         if (step.Actions.HasFlag(UndoActions.Create)) _parentsOfCreated.Add(ZnodePath.Parent(step.Path));
-        if (_input.Transaction is { } zxid && !FinishesAcl(step, zxid) && (LaterChange(step.Path) ?? ModifiedAfter(step.Current, zxid)) is { } later)
+        if (_input.Transaction is { } zxid && !FinishesAcl(step, zxid) && !IsQuotaFolder(step)
+            && (LaterChange(step.Path) ?? ModifiedAfter(step.Current, zxid)) is { } later)
             _conflicts.Add(later);
         else if ((step.Actions & (UndoActions.Create | UndoActions.SetAcl)) != 0 && step.Restored is { IsAclRedacted: true } then && then.Acl.Any(ImportAcls.IsMasked))
             _conflicts.Add(new(step.Path, UndoReason.Hidden, "Restoring its ACL needs the ADMIN permission, both then and now."));
@@ -144,8 +197,22 @@ internal sealed class UndoPlanner
 
     /// <summary>True if all that remains is the ACL that an interrupted undo had yet to set. Its own writes are no conflict.</summary>
     private static bool FinishesAcl(UndoStep step, long zxid) =>
-        step is { Actions: UndoActions.SetAcl, Current: { } now, Restored: { } then }
-        && (ImportAcls.IsInterim(now.Acl, then.Acl) || (now.Stat.CreatedZxid == zxid && now.Stat.AclVersion == 0));
+        step is { Current: { } now, Restored: { } then } && (InterimAcl.Is(now.Acl, then.Acl)
+            ? step.Actions == UndoActions.SetAcl || IsWithheld(now, then) || now.Stat.ModifiedZxid <= zxid
+            : step.Actions == UndoActions.SetAcl && now.Stat.CreatedZxid == zxid && now.Stat.AclVersion == 0);
+
+    private static bool IsWithheld(PastZnode now, PastZnode then) => now.Stat.DataLength == 0 && then.Data is [_, ..];
+
+    // Clients delete a quota's empty parents after its limits, in transactions of their own.
+    private bool IsQuotaFolder(UndoStep step) =>
+        step.Current is null && IsRestoredQuota(step.Path) && _parentsOfCreated.Contains(step.Path);
+
+    private static UndoNote QuotaStays(HistoryChange change, HistoryPosition to) => new(
+        ZnodePath.Parent(change.Path), UndoReason.Reserved,
+        $"This quota is not restored. {Describe(change)} To restore it too, undo this path to 0x{to.Zxid:x}.")
+    {
+        Zxid = change.Zxid,
+    };
 
     private UndoNote? LaterChange(string path) => _input.LaterChanges.TryGetValue(path, out var change)
         ? new(path, UndoReason.Changed, Describe(change)) { Zxid = change.Zxid }

@@ -1,3 +1,4 @@
+using Akka.Zab.Client.Restoring;
 using Akka.Zab.Client.Subtrees;
 
 namespace Akka.Zab.Client;
@@ -16,12 +17,22 @@ internal sealed class UndoReader(ZabClient client, UndoOptions options, Cancella
         await client.SyncAsync(cancellationToken).ConfigureAwait(false);
         var input = await StartAsync(point).ConfigureAwait(false);
         var rows = await DiffAsync(path, options.Recursive, input, static _ => true).ConfigureAwait(false);
+        if (options.LastValues) rows = await WithLastValuesAsync(path, rows, input).ConfigureAwait(false);
 
         // An empty plan would tell someone who mistyped the path that there is nothing to undo.
         if (rows.Count == 0 && await client.Unordered.CallAsync(new Exists(path), cancellationToken)
             .ConfigureAwait(false) is ErrorReply { Error: ZabError.NoNode })
             throw ZabException.For(ZabError.NoNode, path).Because($"The znode does not exist, and did not exist at zxid 0x{input.To.Zxid:x} either.");
-        return input with { Differences = rows, Ancestors = rows.Count == 0 ? [] : await AncestorsAsync(path, input).ConfigureAwait(false) };
+        var ancestors = rows.Count == 0 ? [] : await AncestorsAsync(path, input).ConfigureAwait(false);
+        await ReadCountersAsync(path, options.Recursive, rows, ancestors, input).ConfigureAwait(false);
+        var isQuota = ZnodePath.IsReserved(path, client);
+        return input with
+        {
+            Differences = rows,
+            Ancestors = ancestors,
+            RestoresQuotas = isQuota,
+            QuotaChange = isQuota ? null : await FindQuotaChangeAsync(path, input).ConfigureAwait(false),
+        };
     }
 
     public async Task<UndoInput> ReadTransactionAsync(long zxid)
@@ -32,13 +43,14 @@ internal sealed class UndoReader(ZabClient client, UndoOptions options, Cancella
         if (!transaction.IsComplete) return input with { IsTransactionHidden = true };
 
         var affected = transaction.Changes.Select(static change => change.Path).ToHashSet();
-        var above = affected.SelectMany(AncestorsOf).ToHashSet();
+        var above = affected.SelectMany(ZnodePath.Ancestors).ToHashSet();
         var rows = new List<ZnodeDifference>();
         var ancestors = new Dictionary<string, ZnodeDifference>();
         var later = new Dictionary<string, HistoryChange>();
         foreach (var root in RootsOf(affected))
         {
-            foreach (var row in await DiffAsync(root, above.Contains(root), input, IsRelevant).ConfigureAwait(false))
+            var inside = await DiffAsync(root, above.Contains(root), input, IsRelevant).ConfigureAwait(false);
+            foreach (var row in inside)
             {
                 if (affected.Contains(row.Path)) rows.Add(row);
                 else ancestors[row.Path] = row;
@@ -46,6 +58,7 @@ internal sealed class UndoReader(ZabClient client, UndoOptions options, Cancella
 
             var outside = await AncestorsAsync(root, input).ConfigureAwait(false);
             foreach (var row in outside) ancestors[row.Path] = row;
+            await ReadCountersAsync(root, above.Contains(root), inside, outside, input).ConfigureAwait(false);
             var since = new HistoryOptions
             {
                 Recursive = above.Contains(root) || outside.Count > 0,
@@ -57,7 +70,13 @@ internal sealed class UndoReader(ZabClient client, UndoOptions options, Cancella
                 if (affected.Contains(change.Path) || (above.Contains(change.Path) && change.IsDeletion)) later[change.Path] = change;
             }
         }
-        return input with { Differences = rows, Ancestors = [.. ancestors.Values], LaterChanges = later };
+        return input with
+        {
+            Differences = rows,
+            Ancestors = [.. ancestors.Values],
+            LaterChanges = later,
+            RestoresQuotas = true,
+        };
 
         bool IsRelevant(ZnodeDifference row) => affected.Contains(row.Path) || (above.Contains(row.Path) && (row.Kind & Replaced) != 0);
     }
@@ -66,11 +85,69 @@ internal sealed class UndoReader(ZabClient client, UndoOptions options, Cancella
     {
         var to = await client.ResolvePointAsync(point, cancellationToken).ConfigureAwait(false);
         var range = await client.GetHistoryRangeAsync(cancellationToken).ConfigureAwait(false);
+        var destination = await Destination.ReadAsync(client, needsIdentities: true, cancellationToken)
+            .ConfigureAwait(false);
         return new UndoInput(to, range.Newest, [], options)
         {
-            Identities = await client.WhoAmIAsync(cancellationToken).ConfigureAwait(false),
-            Chroot = client.ChrootPath,
+            Destination = destination with { TransactionBytes = options.MaxRequestBytes },
+            HasGap = range.Gaps.Any(gap => gap.After.Zxid > to.Zxid),
         };
+    }
+
+    private static HistoryQuery DeletedSince(HistoryQueryKind kind, string path, bool recursive, UndoInput input) =>
+        new(kind, path, [HistoryPoint.FromZxid(input.To.Zxid)], recursive ? int.MaxValue : 0);
+
+    /// <summary>A znode may have handed out more numbers between the point and its deletion.</summary>
+    private async Task ReadCountersAsync(
+        string root, bool recursive, List<ZnodeDifference> rows, List<ZnodeDifference> ancestors, UndoInput input)
+    {
+        var paths = rows.Concat(ancestors)
+            .Where(static row => (row.Kind & Replaced) != 0 && !row.Kind.HasFlag(ZnodeDifferences.Hidden))
+            .Select(static row => row.Path).ToHashSet();
+        if (!input.Destination.IsExtended) return;
+        var scopes = ancestors.Select(static row => row.Path).Where(paths.Contains);
+        foreach (var path in rows.Exists(row => paths.Contains(row.Path)) ? scopes.Append(root) : scopes)
+        {
+            var query = DeletedSince(HistoryQueryKind.Deleted, path, recursive && path == root, input);
+            await Counters.ReadAsync(client, query, paths.Contains, input.Deleted, cancellationToken)
+                .ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Replaces the earlier state of each deleted znode by its last, up to the deletion of the root.</summary>
+    private async Task<List<ZnodeDifference>> WithLastValuesAsync(
+        string root, List<ZnodeDifference> rows, UndoInput input)
+    {
+        if (!input.Destination.IsExtended)
+            throw new UnimplementedException().Because("Restoring the last values needs Akka.Zab 0.4 on all servers.");
+        if (rows.Exists(static row => row.Kind.HasFlag(ZnodeDifferences.Hidden))) return rows;
+        var byPath = rows.ToDictionary(static row => row.Path);
+        var query = DeletedSince(HistoryQueryKind.DeletedWithData, root, options.Recursive, input);
+        var deleted = HistoryStream.ReadAsync(client, query, cancellationToken).Cast<PastZnode>();
+        await foreach (var last in deleted.TakeWhile(last => last.At.Zxid <= input.Now.Zxid).ConfigureAwait(false))
+        {
+            var now = byPath.GetValueOrDefault(last.Path)?.After;
+            byPath[last.Path] = new(last.Path, last.IsHidden ? ZnodeDifferences.Hidden : Compare(last, now), last, now);
+            if (last.Path == root) break;
+        }
+        return [.. byPath.Values];
+    }
+
+    private async Task<HistoryChange?> FindQuotaChangeAsync(string path, UndoInput input)
+    {
+        if (client.ChrootPath is not null || !options.Recursive) return null;
+        try
+        {
+            var since = new HistoryOptions { Recursive = true, Since = HistoryPoint.FromZxid(input.To.Zxid) };
+            return await client.ReadHistoryAsync(ZnodePath.Quotas + path.TrimEnd('/'), since, cancellationToken)
+                .Where(static change => change.Path.EndsWith("/zookeeper_limits", StringComparison.Ordinal))
+                .FirstOrDefaultAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (ZabException e) when (e is NoAuthException or HistoryUnavailableException)
+        {
+            // The subtree can be restored without seeing its quotas.
+            return null;
+        }
     }
 
     private async Task<List<ZnodeDifference>> DiffAsync(string path, bool recursive, UndoInput input, Func<ZnodeDifference, bool> isRelevant)
@@ -123,7 +200,7 @@ internal sealed class UndoReader(ZabClient client, UndoOptions options, Cancella
     private async Task<List<ZnodeDifference>> AncestorsAsync(string root, UndoInput input)
     {
         var rows = new List<ZnodeDifference>();
-        foreach (var path in AncestorsOf(root))
+        foreach (var path in ZnodePath.Ancestors(root))
         {
             var reply = await client.Unordered.CallAsync(new GetAcl(path), cancellationToken).ConfigureAwait(false);
             if (reply is ErrorReply { Error: ZabError.NoAuth }) break;
@@ -145,12 +222,9 @@ internal sealed class UndoReader(ZabClient client, UndoOptions options, Cancella
 
     private static List<string> RootsOf(HashSet<string> paths)
     {
-        var roots = paths.Where(path => !AncestorsOf(path).Any(paths.Contains)).ToList();
-        return roots.Count <= MaxRoots ? roots : [AncestorsOf(roots[0]).First(ancestor => roots.All(root => ZnodePath.IsWithin(root, ancestor)))];
-    }
-
-    private static IEnumerable<string> AncestorsOf(string path)
-    {
-        while (path != "/") yield return path = ZnodePath.Parent(path);
+        var roots = paths.Where(path => !ZnodePath.Ancestors(path).Any(paths.Contains)).ToList();
+        return roots.Count <= MaxRoots
+            ? roots
+            : [ZnodePath.Ancestors(roots[0]).First(above => roots.All(root => ZnodePath.IsWithin(root, above)))];
     }
 }

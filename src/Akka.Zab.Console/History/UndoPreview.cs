@@ -41,7 +41,7 @@ internal sealed record UndoPreview(bool IsPossible, IReadOnlyList<string> Effect
     {
         bool has(UndoActions action) => step.Actions.HasFlag(action);
         if (has(UndoActions.Delete)) return has(UndoActions.Create) ? $"Deletes {name}, and creates it again as it was." : $"Deletes {name}.";
-        if (has(UndoActions.Create)) return $"Creates {name} again with the same data and permissions. Its version starts at 0.";
+        if (has(UndoActions.Create)) return $"Creates {name} again with the same data and permissions.";
         var permissions = has(UndoActions.SetAcl) ? $"Restores the permissions of {name}." : "";
         if (!has(UndoActions.SetData) || step is not { Current: { } current, Restored: { } restored })
             return permissions.Length > 0 ? permissions : $"Advances the sequence counter of {name}.";
@@ -51,6 +51,7 @@ internal sealed record UndoPreview(bool IsPossible, IReadOnlyList<string> Effect
             { Key.Length: > 0, Others: 0 } change => $"Removes {change.Key}",
             _ => $"Restores the data of {name}",
         };
-        return $"{what}, as version {current.Stat.Version + 1}. {permissions}".TrimEnd();
+        var version = Math.Max(current.Stat.Version + 1, step.Counters.Version);
+        return $"{what}, as version {version}. {permissions}".TrimEnd();
     }
 }

@@ -1,4 +1,5 @@
 using Akka.Zab.Client;
+using Akka.Zab.Client.Restoring;
 using Akka.Zab.Pages.Ensemble;
 using Akka.Zab.Pages.Frame;
 using Akka.Zab.Tree;
@@ -11,8 +12,7 @@ namespace Akka.Zab.Pages.Znodes;
 /// <param name="Zxid">The state of the tree that was read.</param>
 internal sealed record DeletePreview(IReadOnlyList<(string Path, Stat Stat)> Znodes, IReadOnlyList<string> Obstacles, long Zxid)
 {
-    /// <summary>The maximum size of a subtree. It bounds the preview's memory and the leader's time for the transaction.</summary>
-    public const int MaxZnodes = 10_000;
+    public const int MaxZnodes = DeleteTree.MaxZnodes;
 
     public long Bytes => Znodes.Sum(static znode => (long)znode.Stat.DataLength);
 
@@ -46,16 +46,38 @@ internal sealed record DeletePreview(IReadOnlyList<(string Path, Stat Stat)> Zno
         return new DeletePreview(znodes, obstacles, tree.Zxid);
     }
 
-    /// <summary>Plans the delete as an undo of the znodes' creation, which checks each znode and packs the deletes into transactions.</summary>
-    /// <returns>Null if there are obstacles.</returns>
-    public UndoPlan? Plan(int maxRequestBytes)
+    /// <summary>Deletes the previewed znodes, unless one has changed.</summary>
+    /// <returns>The conflict; null on success.</returns>
+    public async Task<string?> DeleteAsync(ZabClient zab, int maxRequestBytes)
     {
-        if (Obstacles.Count > 0) return null;
+        var root = Znodes[0].Path;
+        if (await zab.CallAsync(new DeleteTree(root) { UnchangedSince = Zxid }, default) is not ErrorReply refusal)
+            return null;
+        if (refusal.Error is ZabError.BadVersion or ZabError.NoNode) return Conflict(root, 0);
+        if (refusal.Error is not (ZabError.Unimplemented or ZabError.NotEmpty)) throw refusal.ToException(root);
+        try
+        {
+            await zab.ApplyUndoAsync(InParts(maxRequestBytes));
+            return null;
+        }
+        catch (UndoFailedException e) when (e.Error == ZabError.BadVersion)
+        {
+            return Conflict(e.Path, e.AppliedTransactions);
+        }
+    }
+
+    /// <summary>Plans the delete as an undo of the znodes' creation, for servers that cannot do it at once.</summary>
+    public UndoPlan InParts(int maxRequestBytes)
+    {
         var at = new HistoryPosition(Zxid, default);
         UndoStep[] steps = [.. Znodes.Select(znode => new UndoStep(znode.Path, UndoActions.Delete, new PastZnode(znode.Path, at) { Stat = znode.Stat }, null))];
-        var input = new UndoInput(at, at, [], new UndoOptions { MaxRequestBytes = maxRequestBytes });
-        return new UndoPlan { PlannedAt = at, Steps = steps, Transactions = UndoTransactions.Of(steps, input) };
+        var to = new Client.Restoring.Destination { RequestLimit = maxRequestBytes };
+        var transactions = RestoreTransactions.Of(UndoPlanner.WritesOf(steps), to);
+        return new UndoPlan { PlannedAt = at, Steps = steps, Transactions = [.. transactions] };
     }
+
+    static string Conflict(string? path, int applied) => $"{path} has changed since the preview. "
+        + $"{(applied == 0 ? "Nothing was" : "Only some znodes were")} deleted. Check the new preview above.";
 
     static string NoDelete(string parent) => $"The children of {parent} cannot be deleted: you lack DELETE permission on it.";
 }

@@ -15,7 +15,7 @@ public sealed class DeletePreviewTests
 
         Assert.Equal(3, preview.Bytes);
         Assert.Equal([("/a/b/e", Owner)], preview.Ephemerals.Select(static znode => (znode.Path, znode.Stat.EphemeralOwner)));
-        var multi = Assert.IsType<Multi>(Assert.Single(preview.Plan(1024)!.Transactions));
+        var multi = Assert.IsType<Multi>(Assert.Single(preview.InParts(1024).Transactions));
         Assert.Equal([new Delete("/a/b/e", 0), new Delete("/a/b", 3), new Delete("/a", 0)], multi.Operations);
     }
 
@@ -31,8 +31,7 @@ public sealed class DeletePreviewTests
         Assert.Equal(
             ["/a/closed cannot be listed: you lack READ permission on it.", "The children of /a/fixed cannot be deleted: you lack DELETE permission on it."],
             preview.Obstacles);
-        Assert.Null(preview.Plan(1024));
-        Assert.Null(DeletePreview.Of(tree, "/a/fixed/x").Plan(1024));
+        Assert.Single(DeletePreview.Of(tree, "/a/fixed/x").Obstacles);
     }
 
     [Theory]
@@ -50,7 +49,8 @@ public sealed class DeletePreviewTests
     {
         var tree = Of([Znode("/a"), Znode("/a/b"), .. Enumerable.Range(1, DeletePreview.MaxZnodes - 1).Select(static n => Znode($"/a/b/{n}"))]);
 
-        Assert.Contains("more than 10,000", Assert.Single(DeletePreview.Of(tree, "/a").Obstacles));
-        Assert.Equal(2, DeletePreview.Of(tree, "/a/b").Plan(300_000)!.TransactionCount);
+        Assert.Contains("more than 120,000", Assert.Single(DeletePreview.Of(tree, "/a").Obstacles));
+        Assert.Empty(DeletePreview.Of(tree, "/a/b").Obstacles);
+        Assert.Equal(2, DeletePreview.Of(Of(Znode("/a"), Znode("/a/b")), "/a").InParts(100).TransactionCount);
     }
 }

@@ -61,7 +61,10 @@ public sealed class HistoryOutputTests
         var deletion = await SubtreeDeletion.FindAsync(changes.ToAsyncEnumerable(), "/a", 9);
 
         Assert.Equal([changes[0]], roots.Largest);
-        Assert.Equal((3, "zab undo /a --to 0x5"), (deletion?.Count, deletion?.UndoCommand));
+        Assert.Equal((3, "zab undo /a --to 0x5 --last-values"), (deletion?.Count, deletion?.UndoCommand));
+        Assert.EndsWith("To include them: zab undo /a --to 0x3 --last-values", deletion!.Warning);
+        var alone = await SubtreeDeletion.FindAsync(changes[..3].ToAsyncEnumerable(), "/a", 9);
+        Assert.Equal(("zab undo /a --to 0x7", null), (alone!.UndoCommand, alone.Warning));
     }
 
     static HistoryChange Change(long zxid, HistoryOperation operation, string path) => new(zxid, DateTimeOffset.UnixEpoch, operation, path) { SessionId = 1 };

@@ -39,6 +39,8 @@ public sealed class RollingUpgradeTests : IDisposable
         var leader = ids.Single(id => reports[id - 1].Contains("Mode: leader", StringComparison.Ordinal));
         foreach (var id in (int[])[(leader % 3) + 1, leader, ((leader + 1) % 3) + 1])
         {
+            await Task.WhenAll(ids.Select(ReportAsync));
+            foreach (var other in ids) await RequirePlainWritesAsync(other);
             await servers.ReplaceAsync(Example, id, ZabProcess.Program, writer.SomeMoreAsync);
             Assert.Contains(ProgramVersion.Own, await ReportAsync(id));
             await writer.SomeMoreAsync();
@@ -53,6 +55,23 @@ public sealed class RollingUpgradeTests : IDisposable
             Assert.Empty(writer.Acknowledged.Except((await client.GetChildrenAsync("/")).Names));
             Assert.Equal(holder.SessionId, (await client.ExistsAsync(hold.Path))?.EphemeralOwner);
             Assert.Equal([1], (await client.GetDataAtAsync("/value", created)).Data!);
+            await client.Transaction().CheckAbsent("/tree").RaiseSequence("/value", id).CommitAsync();
+        }
+
+        // Until the last server is replaced, each one refuses the new operations, and the tools do without them.
+        async Task RequirePlainWritesAsync(int id)
+        {
+            await using var client = await servers.ConnectAsync(options, servers.ClientAddress(id));
+            var refused = await Assert.ThrowsAsync<UnimplementedException>(
+                () => client.Transaction().Create("/tree", []).CheckAbsent("/other").CommitAsync());
+            Assert.Contains("0.4", refused.Message);
+            await client.Transaction().Create("/tree", []).Create("/tree/a", [7], out var leaf).CommitAsync();
+            await client.DeleteTreeAsync("/tree");
+            var plan = await client.PlanUndoAsync("/tree", HistoryPoint.FromZxid(leaf.Value.Stat.CreatedZxid));
+            await client.ApplyUndoAsync(plan);
+            Assert.Equal(UndoReason.CounterBehind, Assert.Single(plan.Warnings).Reason);
+            Assert.Equal([7], (await client.GetDataAsync("/tree/a")).Data!);
+            await client.DeleteTreeAsync("/tree");
         }
 
         async Task<string> ReportAsync(int id)

@@ -66,7 +66,7 @@ public sealed class ExportImportTests(InProcessServer server) : IClassFixture<In
             new CreateTxn(_root, [], Acl.ReadOnly, 0, 1),
             new CreateTxn($"{_root}/container", [], Acl.Open, 0, 1, HeadStat.Container),
             new CreateTxn($"{_root}/ephemeral", [], Acl.Open, 7, 2),
-            new CreateTxn($"{_root}/ttl-0000000002", [], Acl.Open, 0, 3, 5000),
+            new CreateTxn($"{_root}/ttl-0000000002", [], Acl.Open, 0, 3, 5_000_000),
         ];
         foreach (var (i, txn) in history.Index()) tree.Apply(new LoggedTxn(new TxnHeader(Zxid.Of(1, 0) + i + 1, 0, 7, 0), txn));
         var folder = Directory.CreateTempSubdirectory("zab-test-");
@@ -84,12 +84,13 @@ public sealed class ExportImportTests(InProcessServer server) : IClassFixture<In
                 export.Znodes.Select(znode => znode.Type));
             using var report = JsonDocument.Parse(output);
             Assert.Equal(3, report.RootElement.GetProperty("counts").GetProperty("create").GetInt32());
-            Assert.Contains("Sequence counters are not imported", await File.ReadAllTextAsync($"{folder}/errors"));
+            Assert.Empty(await File.ReadAllTextAsync($"{folder}/errors"));
             Assert.Null(await Client.ExistsAsync(_root));
-            var creates = (await SubtreeImport.PlanAsync(Client, export)).Steps.Where(step => step.Action == ImportAction.Create);
+            await (await SubtreeImport.PlanAsync(Client, export)).ApplyAsync();
+            using var imported = await SubtreeExport.ReadAsync(Client, _root);
             Assert.Equal(
-                [(CreateMode.Persistent, 0L), (CreateMode.Container, 0L), (CreateMode.PersistentWithTtl, 5000L)],
-                creates.Select(step => SubtreeImport.Creation(step, Acl.Open)).Select(create => (create.Mode, create.TimeToLiveMs)));
+                [(ZnodeType.Persistent, 0L), (ZnodeType.Container, 0L), (ZnodeType.TimeToLive, 5_000_000L)],
+                imported.Znodes.Select(znode => (znode.Type, znode.TimeToLiveMs)));
         }
         finally
         {
@@ -148,7 +149,11 @@ public sealed class ExportImportTests(InProcessServer server) : IClassFixture<In
         await using var client = await ZabClient.ConnectAsync(server.Address);
         if (logsIn) await client.AddAuthAsync("digest", "importer:secret"u8.ToArray());
         var export = new SubtreeExport(
-            _root, [Znode("", Acl.ReadOnly), Znode("/a", Acl.ReadOnly), .. Enumerable.Range(0, 300).Select(i => Znode($"/a/{i}", Acl.ReadOnly))]);
+            _root,
+            [
+                Znode("", Acl.ReadOnly), Znode("/a", Acl.ReadOnly),
+                .. Enumerable.Range(0, 30).Select(i => Znode($"/a/{i}", Acl.ReadOnly, new byte[50_000])),
+            ]);
         using var interruption = new CancellationTokenSource();
 
         var first = await SubtreeImport.PlanAsync(client, export);
@@ -193,7 +198,28 @@ public sealed class ExportImportTests(InProcessServer server) : IClassFixture<In
         Assert.Equal(["/", "/zookeeper"], (await SubtreeExport.ReadAsync(chrooted, "/")).Znodes.Select(znode => znode.Path));
     }
 
-    ExportedZnode Znode(string name, IReadOnlyList<Acl> acl) => new(_root + name, [9], acl, ZnodeType.Persistent);
+    [Fact]
+    public async Task A_file_carries_sequence_counters_and_one_without_them_is_noted()
+    {
+        await Client.Transaction().Create(_root, []).RaiseSequence(_root, 50).CommitAsync();
+        using var file = new MemoryStream();
+        using (var read = await SubtreeExport.ReadAsync(Client, _root)) await read.SaveAsync(file);
+        file.Position = 0;
+        using var stated = await SubtreeExport.LoadAsync(file);
+        using var lacking = new SubtreeExport(
+            _root, [Znode("", Acl.Open), Znode("/n-0000000007", Acl.Open), Znode("/time-1798345000", Acl.Open)]);
+
+        foreach (var (export, next, warnings) in new[] { (stated, 50, 0), (lacking, 8, 1) })
+        {
+            var import = await SubtreeImport.PlanAsync(Client, export, $"{_root}/{next}");
+            await import.ApplyAsync();
+            var drawn = await Client.CreateAsync($"{_root}/{next}/", [], CreateMode.PersistentSequential);
+            Assert.Equal(($"{next:D10}", warnings), (drawn.Path[^10..], import.Warnings.Count()));
+        }
+    }
+
+    ExportedZnode Znode(string name, IReadOnlyList<Acl> acl, byte[]? data = null) =>
+        new(_root + name, data ?? [9], acl, ZnodeType.Persistent);
 
     sealed class Canceller(CancellationTokenSource source) : IProgress<int>
     {

@@ -221,7 +221,9 @@ public sealed class UndoTests(UndoTests.Server server) : IClassFixture<UndoTests
         Assert.InRange(runs, 4, 20);
         Assert.Equal(expected, await DumpAsync());
         await _zab.SetAclAsync($"{_root}/queue", Acl.Open);
-        Assert.EndsWith("item-0000000012", (await _zab.CreateAsync($"{_root}/queue/item-", [], CreateMode.PersistentSequential)).Path);
+        // The counter is back at 12 after the first transaction, and the three later creates advance it.
+        var next = await _zab.CreateAsync($"{_root}/queue/item-", [], CreateMode.PersistentSequential);
+        Assert.EndsWith("item-0000000015", next.Path);
     }
 
     [Fact]
@@ -238,24 +240,76 @@ public sealed class UndoTests(UndoTests.Server server) : IClassFixture<UndoTests
         var plan = await _zab.PlanUndoAsync(_root, then);
         await _zab.ApplyUndoAsync(plan);
 
-        Assert.Equal(3, plan.TransactionCount);
+        // The largest value fills a request, so its version is raised by the next.
+        Assert.Equal(4, plan.TransactionCount);
         Assert.Equal(expected, await DumpAsync());
     }
 
-    [Theory]
-    [InlineData("item-0000000000", 0, false)]
-    [InlineData("item-0000100000", 100_000, false)]
-    [InlineData("item-0000100001", 0, true)]
-    [InlineData("time-1798345000", 0, false)]
-    public void A_sequence_counter_is_advanced_up_to_a_limit(string child, int advance, bool warns)
+    [Fact]
+    public async Task Counters_continue_above_their_values_at_the_deletion()
     {
-        ZnodeDifference Deleted(string path, Stat stat) =>
-            new(path, ZnodeDifferences.Deleted, new PastZnode(path, default) { Acl = Acl.Open, Stat = stat }, null);
-        ZnodeDifference[] rows = [Deleted("/q", new Stat { ChildrenVersion = 399_999, ChildCount = 1 }), Deleted($"/q/{child}", default)];
+        await CreateAsync("", "/a");
+        var then = await NowAsync();
+        await _zab.Transaction().RaiseSequence(_root, 5_000_000).Set(_root, [1]).SetAcl(_root, Acl.Open).CommitAsync();
+        await _zab.DeleteAsync(_root, recursive: true);
 
-        var plan = UndoPlanner.Plan(new UndoInput(default, default, rows, new UndoOptions()));
+        var plan = await _zab.PlanUndoAsync($"{_root}/a", then);
+        await _zab.ApplyUndoAsync(plan);
 
-        Assert.Equal((advance, warns), (plan.Steps[0].CounterAdvance, plan.Warnings is [{ Reason: UndoReason.CounterBehind }]));
+        var stat = (await _zab.GetDataAsync(_root)).Stat;
+        Assert.Equal((2, 2, 1), (stat.Version, stat.AclVersion, plan.TransactionCount));
+        Assert.EndsWith("/0005000000", (await _zab.CreateAsync($"{_root}/", [], CreateMode.PersistentSequential)).Path);
+    }
+
+    [Fact]
+    public async Task A_new_znode_with_an_old_name_is_kept_on_request_and_never_overwritten_silently()
+    {
+        await CreateAsync("", "/a", "/b");
+        var then = await NowAsync();
+        await _zab.DeleteAsync(_root, recursive: true);
+        await CreateAsync("");
+        await ChangeAsync("create");
+
+        var overwriting = await _zab.PlanUndoAsync(_root, then);
+        var keeping = await _zab.PlanUndoAsync(_root, then, new() { NewZnodes = NewZnodes.Keep });
+
+        Assert.Equal([$"{_root}/b"], keeping.Steps.Select(step => step.Path));
+        Assert.All([keeping, overwriting], plan => Assert.Equal($"{_root}/a", Assert.Single(plan.Warnings).Path));
+    }
+
+    [Fact]
+    public async Task Writes_during_a_recursive_delete_return_with_the_last_values()
+    {
+        await CreateAsync("", "/a", "/b");
+        var then = await NowAsync();
+        await _zab.DeleteAsync($"{_root}/b");
+        await ChangeAsync("set");
+        await CreateAsync("/c");
+        await _zab.DeleteAsync(_root, recursive: true);
+
+        await _zab.ApplyUndoAsync(await _zab.PlanUndoAsync(_root, then, new() { LastValues = true }));
+
+        Assert.Equal(["a", "b", "c"], (await _zab.GetChildrenAsync(_root)).Names);
+        Assert.Equal([1], (await _zab.GetDataAsync($"{_root}/a")).Data!);
+    }
+
+    [Fact]
+    public async Task A_deleted_quota_is_restored_by_its_own_undo_and_named_by_that_of_its_subtree()
+    {
+        var quota = ZnodePath.Quotas + _root;
+        await CreateAsync("");
+        await _zab.Transaction().Create(quota, []).Create($"{quota}/zookeeper_limits", [.. "countHardLimit=1"u8])
+            .CommitAsync();
+        var then = await NowAsync();
+        await _zab.DeleteAsync($"{quota}/zookeeper_limits");
+        var zxid = await LastZxidAsync();
+        await _zab.DeleteAsync(quota);
+
+        Assert.Equal([(quota, UndoReason.Reserved)], Notes((await _zab.PlanUndoAsync(_root, then)).Warnings));
+        Assert.Equal(2, (await _zab.PlanUndoAsync(quota, then)).Steps.Count);
+        await _zab.ApplyUndoAsync(await _zab.PlanUndoAsync(zxid));
+
+        await Assert.ThrowsAsync<QuotaExceededException>(() => CreateAsync("/a"));
     }
 
     private static Acl Digest(string user, Permissions permissions) =>
@@ -310,7 +364,8 @@ public sealed class UndoTests(UndoTests.Server server) : IClassFixture<UndoTests
         public async Task InitializeAsync()
         {
             // The ensemble's own deletes would come between the zxids that the tests compare.
-            _ensemble = await TestEnsemble.StartAsync(1, "akka.zab { extended-types = on, container.check-interval = 1h }");
+            _ensemble = await TestEnsemble.StartAsync(
+                1, "akka.zab { extended-types = on, enforce-quota = on, container.check-interval = 1h }");
             Alice = await ConnectAsync("alice");
             Bob = await ConnectAsync("bob");
         }

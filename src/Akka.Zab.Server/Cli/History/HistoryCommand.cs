@@ -72,7 +72,11 @@ internal static class HistoryCommand
         if (hasMore) Console.Error.WriteLine($"These are the newest {count} changes; --limit 0 lists all.");
         else if (warning is not null) Console.Error.WriteLine(warning);
         else if (options.Since is null) Console.Error.WriteLine($"This server's history reaches back to {HistoryPrint.Point(null, range.Oldest)}.");
-        foreach (var deletion in deletions) Console.Error.WriteLine($"{deletion} To bring it back:{Environment.NewLine}  {deletion.UndoCommand}");
+        foreach (var deletion in deletions)
+        {
+            Console.Error.WriteLine($"{deletion} To bring it back:{Environment.NewLine}  {deletion.UndoCommand}");
+            if (deletion.Warning is { } omission) Console.Error.WriteLine($"warning: {omission}");
+        }
     }
 
     /// <summary>Moves a start that the history lacks to the next point that it has, with a sentence about it.</summary>
@@ -123,6 +127,8 @@ internal static class HistoryCommand
             HistoryPrint.Json.Add(writer, deletion.Last);
             writer.WriteNumber("znodes", deletion.Count);
             writer.WriteString("undoTo", HistoryPrint.Zxid(deletion.First.Zxid - 1));
+            writer.WriteBoolean("lastValues", deletion.HasWrites);
+            if (deletion.Warning is { } omission) writer.WriteString("warning", omission);
         });
         writer.WriteEndObject();
     }

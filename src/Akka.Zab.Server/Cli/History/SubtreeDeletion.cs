@@ -4,8 +4,8 @@ using Akka.Zab.Server.Cli.Output;
 namespace Akka.Zab.Server.Cli.History;
 
 /// <summary>
-/// A recursive delete, which is one transaction for each znode. It is recognised as consecutive deletes of one session within a
-/// subtree that end with the subtree's root.
+/// A recursive delete, which ZooKeeper's clients send as many transactions. It is recognised as consecutive deletes of
+/// one session within a subtree that end with the subtree's root.
 /// </summary>
 /// <param name="Last">The delete of the root.</param>
 /// <param name="First">The earliest delete.</param>
@@ -15,8 +15,22 @@ internal sealed record SubtreeDeletion(HistoryChange Last, HistoryChange First, 
     /// <summary>A longer pause separates two deletions by the same session.</summary>
     static readonly TimeSpan _maxPause = TimeSpan.FromSeconds(30);
 
+    /// <summary>How far before its start, and among how many changes, other deletes in the subtree are noted.</summary>
+    static readonly (TimeSpan Time, int Changes) _lookBack = (TimeSpan.FromMinutes(15), 100_000);
+
+    /// <summary>True if the subtree was written between the first delete and the last.</summary>
+    public bool HasWrites { get; init; }
+
+    /// <summary>The deletes shortly before it, which may belong to it: after a pause, or by another session.</summary>
+    public (int Count, long Zxid) Earlier { get; init; }
+
+    /// <summary>Says what <see cref="UndoCommand"/> leaves out; null for nothing.</summary>
+    public string? Warning => Earlier.Count == 0 ? null
+        : $"That leaves out {HistoryPrint.Count(Earlier.Count, "znode")} deleted there shortly before. "
+            + $"To include them: {Undo(Earlier.Zxid, lastValues: true)}";
+
     /// <summary>The command that restores the whole subtree.</summary>
-    public string UndoCommand => $"zab undo {TerminalText.ShellWord(Last.Path)} --to {HistoryPrint.Zxid(First.Zxid - 1)}";
+    public string UndoCommand => Undo(First.Zxid, HasWrites);
 
     /// <summary>Finds the deletion that ended with a transaction; null if that did not delete the znode.</summary>
     public static Task<SubtreeDeletion?> FindAsync(ZabClient client, string path, long zxid, CancellationToken stop) => FindAsync(
@@ -26,6 +40,7 @@ internal sealed record SubtreeDeletion(HistoryChange Last, HistoryChange First, 
     public static async Task<SubtreeDeletion?> FindAsync(IAsyncEnumerable<HistoryChange> changes, string path, long zxid)
     {
         SubtreeDeletion? found = null;
+        var (sawWrite, lookedBack) = (false, 0);
         try
         {
             await foreach (var change in changes)
@@ -35,14 +50,22 @@ internal sealed record SubtreeDeletion(HistoryChange Last, HistoryChange First, 
                     if (change.Zxid != zxid) break;
                     if (change.Path == path && change.Operation == HistoryOperation.Delete) found = new(change, change, 1);
                 }
-                else if (found.First.Time - change.Time > _maxPause || (change.Path == path && change.Operation == HistoryOperation.Create))
+                else if (found.First.Time - change.Time > _lookBack.Time || lookedBack == _lookBack.Changes
+                    || (change.Path == path && change.Operation == HistoryOperation.Create))
                 {
                     break;
                 }
-                else if (change.SessionId == found.Last.SessionId)
+                else
                 {
-                    if (change.Operation != HistoryOperation.Delete) break;
-                    found = found with { First = change, Count = found.Count + 1 };
+                    var isOwn = change.SessionId == found.Last.SessionId;
+                    var isDelete = change.Operation == HistoryOperation.Delete;
+                    sawWrite |= !change.IsDeletion;
+                    if (lookedBack > 0 || found.First.Time - change.Time > _maxPause || (isOwn && !isDelete))
+                        lookedBack++;
+                    if (!isDelete) continue;
+                    found = isOwn && lookedBack == 0
+                        ? new(found.Last, change, found.Count + found.Earlier.Count + 1) { HasWrites = sawWrite }
+                        : found with { Earlier = (found.Earlier.Count + 1, change.Zxid) };
                 }
             }
         }
@@ -52,6 +75,10 @@ internal sealed record SubtreeDeletion(HistoryChange Last, HistoryChange First, 
         }
         return found;
     }
+
+    string Undo(long first, bool lastValues) =>
+        $"zab undo {TerminalText.ShellWord(Last.Path)} --to {HistoryPrint.Zxid(first - 1)}"
+        + (lastValues ? " --last-values" : "");
 
     public override string ToString() =>
         $"{TerminalText.Escape(Last.Path)} was deleted{(Count > 1 ? $" with {HistoryPrint.Count(Count - 1, "descendant")}" : "")} "
@@ -81,6 +108,6 @@ internal sealed class DeletedRoots(string listed)
             _roots[(change.SessionId, path)] = (known.Root, known.Descendants + 1);
             return;
         }
-        if (!change.Path.EndsWith(SequenceCounters.Placeholder, StringComparison.Ordinal)) _roots.TryAdd((change.SessionId, change.Path), (change, 0));
+        _roots.TryAdd((change.SessionId, change.Path), (change, 0));
     }
 }

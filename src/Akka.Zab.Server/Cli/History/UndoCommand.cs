@@ -17,9 +17,14 @@ internal sealed class UndoCommand
     readonly Option<bool> _json = JsonOutput.Option();
     readonly EnsembleSession _session = new() { ReadsHistory = true };
 
+    readonly Option<bool> _lastValues = new("--last-values")
+    {
+        Description = "With a path: bring back each znode that was deleted after the point as it was last.",
+    };
+
     readonly Option<int> _maxRequest = new("--max-request")
     {
-        Description = "The servers' akka.zab.client-port.max-request. A larger undo takes several transactions.",
+        Description = "The largest transaction, if the servers allow it. A larger undo takes several.",
         HelpName = "BYTES",
         DefaultValueFactory = _ => new UndoOptions().MaxRequestBytes,
     };
@@ -32,7 +37,8 @@ internal sealed class UndoCommand
             "Reverses a transaction, or restores a deleted or overwritten subtree, after a preview. "
             + "Example: zab undo 0x10000002a, or zab undo /config --to 10m")
         {
-            undo._target, undo._to, undo._keepNew, undo._deleteNew, undo._dryRun, undo._yes, undo._maxRequest, undo._json,
+            undo._target, undo._to, undo._keepNew, undo._deleteNew, undo._lastValues, undo._dryRun, undo._yes,
+            undo._maxRequest, undo._json,
         };
         foreach (var option in undo._session.Options) command.Options.Add(option);
         command.SetAction((parsed, stop) =>
@@ -51,6 +57,7 @@ internal sealed class UndoCommand
         {
             NewZnodes = keep ? NewZnodes.Keep : delete ? NewZnodes.Delete : NewZnodes.Refuse,
             MaxRequestBytes = parsed.GetValue(_maxRequest),
+            LastValues = parsed.GetValue(_lastValues),
         };
         var isPath = target.StartsWith('/');
         var zxid = HistoryPoint.TryParse(target, DateTimeOffset.Now, TimeZoneInfo.Local, out var point, out _) ? point.Zxid : null;
@@ -62,6 +69,7 @@ internal sealed class UndoCommand
             (false, _) when zxid is null or 0 =>
                 $"{TerminalText.Quote(target)} is neither a zxid nor an absolute path. Write zab undo 0x10000002a, or zab undo /config --to 10m.",
             (false, _) when to is not null || keep || delete => "--to, --keep-new and --delete-new need a path instead of a zxid.",
+            (false, _) when options.LastValues => "--last-values needs a path instead of a zxid.",
             _ => null,
         };
         return error is null ? new Request(target, zxid, to, options) : throw new RefusedException(error, ExitCode.Usage);
@@ -76,6 +84,7 @@ internal sealed class UndoCommand
         var applies = plan.TransactionCount > 0 && !parsed.GetValue(_dryRun);
         var asks = applies && !parsed.GetValue(_yes);
         if (!json || asks) await PreviewAsync(json ? Console.Error : Console.Out, client, request, plan, stop);
+        else foreach (var warning in UndoPrint.Warnings(plan)) Console.Error.WriteLine(warning);
 
         var isApplied = false;
         try
@@ -127,8 +136,8 @@ internal sealed class UndoCommand
             var advice = e.Error switch
             {
                 ZabError.NoAuth => "Log in with --auth or --sasl, and run",
-                ZabError.MarshallingError =>
-                    "If one value exceeds it, raise it on all servers. Give the limit with --max-request to",
+                ZabError.MarshallingError => "Then run",
+                ZabError.QuotaExceeded => "Raise the quota with zab quota set, and run",
                 _ => "For a new preview, run",
             };
             throw new RefusedException($"{TerminalText.Escape(e.Message)} {advice}: {request.Again(plan)}");
@@ -142,6 +151,7 @@ internal sealed class UndoCommand
         public string Again(UndoPlan plan) => Zxid is { } zxid
             ? $"zab undo {HistoryPrint.Zxid(zxid)}"
             : $"zab undo {TerminalText.ShellWord(Target)} --to {HistoryPrint.Zxid(plan.To.Zxid)}"
+                + (Options.LastValues ? " --last-values" : "")
                 + Options.NewZnodes switch { NewZnodes.Keep => " --keep-new", NewZnodes.Delete => " --delete-new", _ => "" };
     }
 }

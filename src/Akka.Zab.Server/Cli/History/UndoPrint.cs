@@ -17,12 +17,15 @@ internal static class UndoPrint
         [
             .. plan.Steps.Select(step => Row(Verb(step), step.Path, Detail(step))),
             .. plan.Skipped.Select(note => Row("skip", note.Path, note.Message)),
-            .. plan.Warnings.Select(note => Row("warning", note.Path, note.Message)),
+            .. Warnings(plan),
             plan.TransactionCount == 0
                 ? "There is nothing to undo."
                 : $"In {HistoryPrint.Count(plan.TransactionCount, "transaction")}: {string.Join(", ", totals.Select(static total => $"{total.Key} {total.Value}"))}.",
         ];
     }
+
+    public static IEnumerable<string> Warnings(UndoPlan plan) =>
+        plan.Warnings.Select(static note => Row("warning", note.Path, note.Message));
 
     /// <summary>Says why a plan is refused, and what to do about each kind of conflict.</summary>
     public static string Refusal(UndoPlan plan) => string.Join(' ', plan.Conflicts.Select(static note => note.Reason switch
@@ -77,7 +80,7 @@ internal static class UndoPrint
         step.Current is { Stat: var stat } && (step.Actions & (UndoActions.SetData | UndoActions.Delete)) != 0
             ? $"last written by zxid {HistoryPrint.Zxid(stat.ModifiedZxid)}"
             : "",
-        step.CounterAdvance > 0 ? $"advances its sequence counter by {step.CounterAdvance}" : "",
+        step.Actions.HasFlag(UndoActions.AdvanceCounter) ? $"sequence counter {step.Counters.Sequence}" : "",
     }.Where(static part => part.Length > 0));
 
     static string Type(PastZnode znode) =>

@@ -10,8 +10,6 @@ namespace Akka.Zab.Server.Cli.Subtrees;
 /// <summary><c>zab import</c>.</summary>
 internal static class ImportCommand
 {
-    const int SequenceDigits = 10;
-
     public static Command Create()
     {
         var session = new EnsembleSession();
@@ -22,7 +20,7 @@ internal static class ImportCommand
         var json = JsonOutput.Option();
         var command = new Command(
             "import",
-            "Writes an exported subtree into the ensemble. It never deletes, skips ephemeral znodes, does not copy sequence counters, "
+            "Writes an exported subtree into the ensemble. It never deletes, skips ephemeral znodes, "
             + "and can be run again after an interruption. Example: zab import config.json --to /staging/config --dry-run")
         {
             file, to, dryRun, overwrite, json,
@@ -35,14 +33,15 @@ internal static class ImportCommand
             return await session.RunAsync(parsed, async client =>
             {
                 SubtreeImport import;
-                bool applies;
                 using (var line = new ProgressLine())
                 {
                     import = await SubtreeImport.PlanAsync(
                         client, export, parsed.GetValue(to), parsed.GetValue(overwrite), new CountProgress(line, "Znodes compared"), stop);
-                    applies = !parsed.GetValue(dryRun) && import.CountOf(ImportAction.Conflict) == 0;
-                    if (applies) await ApplyAsync(import, line, stop);
                 }
+                foreach (var warning in import.Warnings)
+                    Console.Error.WriteLine($"zab: warning: {TerminalText.Escape(warning)}");
+                var applies = !parsed.GetValue(dryRun) && import.CountOf(ImportAction.Conflict) == 0;
+                if (applies) await ApplyAsync(import, stop);
                 if (parsed.GetValue(json)) PrintJson(import, applies);
                 else PrintText(import, applies);
                 Conclude(import, parsed.GetValue(overwrite));
@@ -71,8 +70,9 @@ internal static class ImportCommand
         }
     }
 
-    static async Task ApplyAsync(SubtreeImport import, ProgressLine line, CancellationToken stop)
+    static async Task ApplyAsync(SubtreeImport import, CancellationToken stop)
     {
+        using var line = new ProgressLine();
         try
         {
             await import.ApplyAsync(new CountProgress(line, "Writes"), stop);
@@ -82,7 +82,6 @@ internal static class ImportCommand
             var hint = e.Error switch
             {
                 ZabError.NoAuth => " Log in with --auth or --sasl.",
-                ZabError.Unimplemented => " TTL znodes need akka.zab.extended-types = on.",
                 ZabError.BadVersion or ZabError.NodeExists => " Another client wrote it during the import.",
                 _ => "",
             };
@@ -119,7 +118,7 @@ internal static class ImportCommand
         json.WriteEndObject();
     });
 
-    /// <summary>Warns about sequential znodes, and fails unless the ensemble is known to match the file after the import.</summary>
+    /// <summary>Fails unless the ensemble is known to match the file after the import.</summary>
     static void Conclude(SubtreeImport import, bool overwrite)
     {
         if (import.CountOf(ImportAction.Conflict) is > 0 and var conflicts)
@@ -127,17 +126,9 @@ internal static class ImportCommand
             var hint = overwrite ? "Ephemeral znodes are never overwritten." : "Pass --overwrite to replace data and ACLs, or choose another path with --to.";
             throw new RefusedException($"Nothing was imported, because of {conflicts} conflicting {(conflicts == 1 ? "znode" : "znodes")}. {hint}");
         }
-        if (import.Steps.FirstOrDefault(step => step.Action == ImportAction.Create && LooksSequential(step.Path)) is { } sequential)
-        {
-            Console.Error.WriteLine(
-                $"zab: warning: Sequence counters are not imported, so new sequential znodes may collide with or sort before {sequential.Path}.");
-        }
         if (import.CountOf(ImportAction.Unreadable) > 0)
             throw new RefusedException("The unreadable znodes exist, but were neither compared nor changed. Log in with --auth or --sasl to check them.");
     }
-
-    static bool LooksSequential(string path) =>
-        path.Length > SequenceDigits && !path.AsSpan(path.Length - SequenceDigits).ContainsAnyExceptInRange('0', '9');
 
     static IEnumerable<ImportStep> Notable(SubtreeImport import) => import.Steps.Where(step => step.Action != ImportAction.Unchanged);
 

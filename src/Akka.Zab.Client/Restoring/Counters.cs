@@ -1,0 +1,33 @@
+namespace Akka.Zab.Client.Restoring;
+
+/// <summary>The lowest numbers with which a restored znode repeats none that its path has had.</summary>
+internal readonly record struct Counters(int Version, int AclVersion, int Sequence)
+{
+    /// <summary>Returns the numbers that follow those of a deleted znode. An ACL that was never set keeps 0.</summary>
+    public static Counters After(in Stat last) =>
+        new(Next(last.Version), last.AclVersion == 0 ? 0 : Next(last.AclVersion), SequenceOf(last));
+
+    /// <summary>The cversion counts creations and deletions, and the children are the difference of the two.</summary>
+    public static int SequenceOf(in Stat stat) => (int)(unchecked((uint)(stat.ChildrenVersion + stat.ChildCount)) / 2);
+
+    /// <summary>Adds the counters of the znodes that the history has seen deleted in a subtree.</summary>
+    /// <param name="client">A client of servers that have extended writes.</param>
+    /// <param name="query">A query of the kind <see cref="HistoryQueryKind.Deleted"/>.</param>
+    /// <param name="isWanted">Chooses the paths.</param>
+    /// <param name="found">Receives the counters by path.</param>
+    /// <param name="cancellationToken">Cancels the query.</param>
+    public static async Task ReadAsync(
+        ZabClient client, HistoryQuery query, Func<string, bool> isWanted, Dictionary<string, Counters> found,
+        CancellationToken cancellationToken)
+    {
+        var deleted = HistoryStream.ReadAsync(client, query, cancellationToken).Cast<PastZnode>();
+        await foreach (var znode in deleted.Where(znode => isWanted(znode.Path)).ConfigureAwait(false))
+            found[znode.Path] = found.GetValueOrDefault(znode.Path).Max(After(znode.Stat));
+    }
+
+    public Counters Max(Counters other) => new(
+        Math.Max(Version, other.Version), Math.Max(AclVersion, other.AclVersion), Math.Max(Sequence, other.Sequence));
+
+    // After an overflow, the lowest versions are those that were used longest ago.
+    private static int Next(int version) => Math.Max(0, unchecked(version + 1));
+}
