@@ -138,14 +138,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The newest backup is more than 9 hours old.
-          description: Read the log, and check the backup disk.
+          description: Read the log. Check the backup disk, and that the server is in the quorum.
 
       - alert: ZabBackupFailing
         expr: increase(zab_backup_failures_total[10m]) > 0
         labels: { severity: warning }
         annotations:
           summary: Scheduled backups fail.
-          description: Read the log, and check the backup disk.
+          description: Read the log. Check the backup disk, and that the server is in the quorum.
 
       - alert: ZabHistoryFailing
         expr: increase(zab_history_failures_total[10m]) > 0

@@ -27,4 +27,11 @@ internal sealed record ArchiveExtent(IReadOnlyList<ArchiveRange> Ranges, long By
 /// <param name="LastTime">The latest time at which that tree is known to have been current.</param>
 /// <param name="Bases">The stored trees, oldest first.</param>
 internal sealed record ArchiveRange(
-    long FirstZxid, DateTimeOffset FirstTime, long LastZxid, DateTimeOffset LastTime, IReadOnlyList<ArchiveFile> Bases);
+    long FirstZxid, DateTimeOffset FirstTime, long LastZxid, DateTimeOffset LastTime, IReadOnlyList<ArchiveFile> Bases)
+{
+    /// <summary>The ensemble at the end of the range; 0 if unknown, and for a standalone server.</summary>
+    public long EnsembleId { get; init; }
+
+    /// <summary>Why the ensemble may have had later writes, as a clause; null if nothing suggests it.</summary>
+    public string? Doubt { get; init; }
+}

@@ -2,20 +2,47 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Archive;
 
+/// <summary>Simultaneous readings of the monotonic clock, and of the wall clock in Unix milliseconds.</summary>
+internal readonly record struct Instant(long Timestamp, long WallClock)
+{
+    public static Instant Now(TimeProvider time) => new(time.GetTimestamp(), time.GetUtcNow().ToUnixTimeMilliseconds());
+}
+
+/// <summary>Whether the server is a member of a quorum, and since when that has been so.</summary>
+internal sealed record QuorumState(bool IsServing, Instant Since)
+{
+    /// <summary>Longer than an ordinary election or shutdown.</summary>
+    public static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
+
+    public TimeSpan Absence(TimeProvider time) => IsServing ? TimeSpan.Zero : time.GetElapsedTime(Since.Timestamp);
+
+    public bool IsCutOff(TimeProvider time) => Absence(time) >= Grace;
+}
+
 /// <summary>What the replica has committed since the writer's last step.</summary>
 /// <param name="Start">The tree before the batches.</param>
 /// <param name="Batches">The batches, without a gap.</param>
 /// <param name="Tree">The tree after them.</param>
 /// <param name="WasReset">True if <paramref name="Start"/> came from a recovery or a snapshot, and may be of another history.</param>
 /// <param name="Flushed">Completed by the writer once all this is readable; null if nobody waits.</param>
-internal sealed record ArchiveWork(ZnodeTree Start, List<TxnBatch> Batches, ZnodeTree Tree, bool WasReset, TaskCompletionSource? Flushed);
+internal sealed record ArchiveWork(ZnodeTree Start, List<TxnBatch> Batches, ZnodeTree Tree, bool WasReset, TaskCompletionSource? Flushed)
+{
+    /// <summary>When each batch was committed; null for those with which the server caught up.</summary>
+    public required List<Instant?> Arrivals { get; init; }
+
+    public required QuorumState Quorum { get; init; }
+
+    /// <summary>A moment at which the tree was the replica's.</summary>
+    public required Instant TakenAt { get; init; }
+}
 
 /// <summary>
 /// The bounded queue from the replica to the writer of an archive. The replica only passes references, and never waits for I/O.
 /// </summary>
 /// <param name="maxBytes">The size above which the queued batches are dropped.</param>
 /// <param name="wakeAfter">Asks the writer for a step within the given time.</param>
-internal sealed class ArchiveFeed(long maxBytes, Action<TimeSpan> wakeAfter)
+/// <param name="time">The clocks.</param>
+internal sealed class ArchiveFeed(long maxBytes, Action<TimeSpan> wakeAfter, TimeProvider time)
 {
     /// <summary>The longest time for which a batch waits for the writer.</summary>
     public static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(1);
@@ -29,6 +56,8 @@ internal sealed class ArchiveFeed(long maxBytes, Action<TimeSpan> wakeAfter)
     private readonly Lock gate = new();
     private readonly long wakeBytes = Math.Min(WakeBytes, maxBytes / 4);
     private List<TxnBatch> batches = [];
+    private List<Instant?> arrivals = [];
+    private volatile QuorumState quorum = new(false, Instant.Now(time));
     private ZnodeTree start = ZnodeTree.Empty, tree = ZnodeTree.Empty;
     private long bytes;
     private bool wasReset;
@@ -37,12 +66,14 @@ internal sealed class ArchiveFeed(long maxBytes, Action<TimeSpan> wakeAfter)
     // Until the server has served since its last reset, its tree may lack committed transactions that the archive has.
     private bool isCurrent;
 
+    public QuorumState Quorum => quorum;
+
     /// <summary>The replica has replaced its tree.</summary>
     public void Reset(ZnodeTree replacement)
     {
         lock (gate)
         {
-            (start, tree, batches, bytes) = (replacement, replacement, [], 0);
+            (start, tree, batches, arrivals, bytes) = (replacement, replacement, [], [], 0);
             (wasReset, isCurrent) = (true, false);
         }
     }
@@ -51,7 +82,12 @@ internal sealed class ArchiveFeed(long maxBytes, Action<TimeSpan> wakeAfter)
     public void ServingChanged(bool isServing)
     {
         lock (gate)
+        {
             isCurrent |= isServing;
+            if (isServing != quorum.IsServing)
+                quorum = new QuorumState(isServing, Instant.Now(time));
+        }
+
         wakeAfter(TimeSpan.Zero);
     }
 
@@ -62,17 +98,19 @@ internal sealed class ArchiveFeed(long maxBytes, Action<TimeSpan> wakeAfter)
         lock (gate)
         {
             before = bytes;
+            Instant? arrival = quorum.IsServing ? Instant.Now(time) : null;
             foreach (var batch in committed)
             {
                 if (batch.LastZxid <= tree.LastZxid)
                     continue;
                 batches.Add(batch);
+                arrivals.Add(arrival);
                 bytes += batch.Size + BatchOverhead;
             }
 
             (tree, after) = (result, bytes);
             if (bytes > maxBytes)
-                (start, batches, bytes) = (result, [], 0);
+                (start, batches, arrivals, bytes) = (result, [], [], 0);
         }
 
         if (before < wakeBytes && after >= wakeBytes)
@@ -105,8 +143,13 @@ internal sealed class ArchiveFeed(long maxBytes, Action<TimeSpan> wakeAfter)
         {
             if (!isCurrent)
                 return null;
-            var work = new ArchiveWork(start, batches, tree, wasReset, flushed);
-            (start, batches, bytes, wasReset, flushed) = (tree, [], 0, false, null);
+            var work = new ArchiveWork(start, batches, tree, wasReset, flushed)
+            {
+                Arrivals = arrivals,
+                Quorum = quorum,
+                TakenAt = Instant.Now(time),
+            };
+            (start, batches, arrivals, bytes, wasReset, flushed) = (tree, [], [], 0, false, null);
             return work;
         }
     }

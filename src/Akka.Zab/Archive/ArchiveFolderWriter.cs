@@ -24,21 +24,32 @@ internal sealed class ArchiveFolderWriter(string folder, long segmentBytes = Arc
     /// <summary>The end of the newest run; null until one is opened or started.</summary>
     public ArchivePoint? End { get; private set; }
 
+    /// <summary>The folder of the newest run.</summary>
+    public string RunFolder => run;
+
     /// <summary>The size of the segments after the newest base.</summary>
     public long BytesSinceBase { get; set; }
 
     /// <summary>True if data was written since the last <see cref="TakeUnsynced"/>.</summary>
     public bool HasUnsynced => unsynced.Count > 0;
 
-    /// <summary>Flushes files to disk. A file that retention has deleted is skipped.</summary>
-    public static void Sync(IEnumerable<string> paths)
+    /// <summary>Keeps other writers out of an archive until the result is disposed.</summary>
+    public static FileStream Lock(string folder) =>
+        OwnerOnly.Open(Path.Combine(folder, "lock"), FileMode.OpenOrCreate, FileShare.None);
+
+    /// <summary>Flushes files and their names to disk. A file that retention has deleted is skipped.</summary>
+    public static void Sync(IEnumerable<string> paths, Action? onProgress = null)
     {
+        var folders = new HashSet<string?>();
         foreach (var path in paths)
         {
+            onProgress?.Invoke();
             try
             {
                 using var file = new FileStream(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
                 file.Flush(flushToDisk: true);
+                if (folders.Add(Path.GetDirectoryName(path)))
+                    DurableFiles.SyncParent(path);
             }
             catch (IOException e) when (e is FileNotFoundException or DirectoryNotFoundException)
             {
@@ -48,8 +59,8 @@ internal sealed class ArchiveFolderWriter(string folder, long segmentBytes = Arc
 
     /// <summary>Removes what a crash has left incomplete, and continues after the last intact batch.</summary>
     /// <param name="onDamage">Receives the description of damage that was cut off.</param>
-    /// <returns>The newest base; null if the archive is empty.</returns>
-    public ArchiveFile? Open(Action<string>? onDamage = null)
+    /// <returns>The newest run; null if the archive is empty.</returns>
+    public ArchiveRun? Open(Action<string>? onDamage = null)
     {
         Dispose();
         var runs = ArchiveRun.List(folder);
@@ -69,7 +80,7 @@ internal sealed class ArchiveFolderWriter(string folder, long segmentBytes = Arc
         if (contents is null)
         {
             (End, startTime, BytesSinceBase) = (new ArchivePoint(from.Zxid, BatchChecksum.Unknown, 0), from.Time, 0);
-            return from;
+            return Remaining();
         }
 
         (End, startTime) = (contents.End, contents.LastTime);
@@ -79,7 +90,9 @@ internal sealed class ArchiveFolderWriter(string folder, long segmentBytes = Arc
         (segment.Position, segmentLength, segmentStart) = (contents.IntactBytes, contents.IntactBytes, recent[last].Zxid);
         BytesSinceBase = recent[..last].Sum(static file => file.Bytes) + segmentLength;
         unsynced.UnionWith(recent[..(last + 1)].Select(static file => file.Path));
-        return from;
+        return Remaining();
+
+        ArchiveRun Remaining() => newest with { Segments = [.. newest.Segments.Except(recent[(last + 1)..])] };
     }
 
     /// <summary>Starts a run, which becomes readable with its first base.</summary>

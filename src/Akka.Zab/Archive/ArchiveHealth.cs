@@ -8,9 +8,13 @@ internal sealed class ArchiveHealth(ArchiveSettings settings, Action<LogLevel, s
     /// <summary>How long one file operation may take before it counts as a failure.</summary>
     public static readonly TimeSpan StallTimeout = TimeSpan.FromMinutes(1);
 
-    private long failures;
+    private static readonly TimeSpan EvictionLogInterval = TimeSpan.FromHours(1);
+
+    private long failures, evictions;
+    private long? evictionLoggedAt;
+    private volatile BaseSchedule? newest;
     private string? failure;
-    private volatile Contents contents = new(0, null, null);
+    private volatile Contents contents = new(0, null);
 
     /// <summary>The number of failed or stalled attempts to write.</summary>
     public long Failures => Interlocked.Read(ref failures);
@@ -24,19 +28,23 @@ internal sealed class ArchiveHealth(ArchiveSettings settings, Action<LogLevel, s
     /// <summary>The time of the oldest base of the newest timeline; null if it has none.</summary>
     public DateTimeOffset? Oldest => contents.Oldest;
 
-    /// <summary>The time of the newest base of the newest timeline; null if it has none.</summary>
-    public DateTimeOffset? Newest => contents.Newest;
+    /// <summary>When the newest base was taken, by the present clock; null if there is none.</summary>
+    public DateTimeOffset? Newest => settings.Time.GetUtcNow() - newest?.Age(settings.Time);
+
+    /// <summary>How often files were deleted early, to leave room for the journal.</summary>
+    public long Evictions => Interlocked.Read(ref evictions);
 
     private string Subject => $"{(settings.IsBackup ? "Scheduled backups" : "History")} in {settings.Folder}";
 
     public void Log(LogLevel level, string message) => log(level, $"{Subject}: {message}");
 
     /// <summary>Counts a failure, and logs it unless it continues the previous one.</summary>
-    public void Failed(string reason)
+    public void Failed(
+        string reason, string summary = "writing failed, and will be retried; clients are still served.")
     {
         Interlocked.Increment(ref failures);
         if (Interlocked.Exchange(ref failure, reason) is null)
-            Log(LogLevel.WarningLevel, $"writing failed, and will be retried; clients are still served. {reason}");
+            Log(LogLevel.WarningLevel, $"{summary} {reason}");
     }
 
     public void Succeeded()
@@ -45,10 +53,25 @@ internal sealed class ArchiveHealth(ArchiveSettings settings, Action<LogLevel, s
             Log(LogLevel.InfoLevel, "writing works again.");
     }
 
+    public void Scheduled(BaseSchedule schedule) => newest = schedule;
+
+    /// <summary>Counts an early deletion. For backups it is a failure, because their retention is a promise.</summary>
+    public void Evicted(long bytes)
+    {
+        Interlocked.Increment(ref evictions);
+        if (settings.IsBackup)
+            Interlocked.Increment(ref failures);
+        if (evictionLoggedAt is { } at && settings.Time.GetElapsedTime(at) < EvictionLogInterval)
+            return;
+        evictionLoggedAt = settings.Time.GetTimestamp();
+        Log(LogLevel.WarningLevel, $"deleted the oldest {bytes} bytes early, to leave room for the journal. "
+            + (settings.IsBackup ? "Move akka.zab.backup.folder to another disk, or free space." : "Free disk space."));
+    }
+
     public void Listed(List<ArchiveRun> runs)
     {
         var bases = runs.Where(run => run.Timeline == runs[^1].Timeline).SelectMany(static run => run.Bases).ToArray();
-        contents = new Contents(runs.Sum(static run => run.Bytes), bases.FirstOrDefault()?.Time, bases.LastOrDefault()?.Time);
+        contents = new Contents(runs.Sum(static run => run.Bytes), bases.FirstOrDefault()?.Time);
     }
 
     /// <summary>Called by the writer's thread, as is <see cref="Listed"/>.</summary>
@@ -58,5 +81,5 @@ internal sealed class ArchiveHealth(ArchiveSettings settings, Action<LogLevel, s
     public ITimer WatchForStall() => settings.Time.CreateTimer(
         _ => Failed($"The disk has not responded for {StallTimeout.TotalSeconds:0} seconds."), null, StallTimeout, StallTimeout);
 
-    private sealed record Contents(long Bytes, DateTimeOffset? Oldest, DateTimeOffset? Newest);
+    private sealed record Contents(long Bytes, DateTimeOffset? Oldest);
 }

@@ -19,14 +19,23 @@ internal sealed class ArchiveReader
     // The end of a run is known only from the contents of its last segment.
     private readonly ConcurrentDictionary<ArchiveFile, RunEnd> ends = new();
 
+    // A run of release 0.3 has no clock file, so all its segments are read to find the steps.
+    private readonly ConcurrentDictionary<ArchiveFile, RunClock> scanned = new();
+
     /// <summary>Reads the newest timeline. A missing folder is an empty archive.</summary>
     public ArchiveReader(string folder) => this.folder = folder;
 
     private ArchiveReader(string folder, int timeline) => (this.folder, this.timeline) = (folder, timeline);
 
+    /// <summary>The timeline's number; null for whichever is the newest.</summary>
+    public int? Timeline => timeline;
+
     /// <summary>Returns a reader for each timeline, oldest first.</summary>
     public static IReadOnlyList<ArchiveReader> Timelines(string folder) =>
         [.. Readable(folder).Select(static run => run.Timeline).Distinct().Select(timeline => new ArchiveReader(folder, timeline))];
+
+    /// <summary>True if the timeline does not descend from the earlier ones: see <see cref="Lineage"/>.</summary>
+    public bool IsUnrelated() => Lineage.IsUnrelated(Runs(out _));
 
     public ArchiveExtent Extent()
     {
@@ -36,8 +45,7 @@ internal sealed class ArchiveReader
         {
             try
             {
-                var end = EndOf(run);
-                ranges.Add(new ArchiveRange(run.Bases[0].Zxid, FirstTimeOf(run), end.Zxid, end.Time, run.Bases));
+                ranges.Add(RangeOf(run));
             }
             catch (NotArchivedException)
             {
@@ -49,31 +57,45 @@ internal sealed class ArchiveReader
     }
 
     /// <summary>
-    /// Returns the last transaction at or before a time, by the leader's clock. If the clock was set back so that the time occurred
-    /// twice, the later occurrence counts. After the newest transaction of the newest timeline, returns that transaction.
+    /// Returns the last transaction at or before a time, by the leader's clock, and refuses a time that a step of that
+    /// clock has left without one meaning. After the end of the newest timeline, returns its last transaction.
     /// </summary>
-    public long ZxidAt(DateTimeOffset time, CancellationToken cancellationToken = default)
+    public long ZxidAt(DateTimeOffset time, CancellationToken cancellationToken = default) =>
+        Find(time, cancellationToken).Zxid;
+
+    /// <summary>Like <see cref="ZxidAt"/>, with the <see cref="TimeSearch.Offset"/>; null after the end.</summary>
+    public (long Zxid, TimeSpan? Offset) Find(DateTimeOffset time, CancellationToken cancellationToken)
     {
         var runs = Runs(out var isNewest);
-        var at = runs.FindLastIndex(run => FirstTimeOf(run) <= time);
-        if (at < 0 || ((at < runs.Count - 1 || !isNewest) && time > EndOf(runs[at]).Time))
-            throw Missing(runs, at, Text(time));
-        var run = runs[at];
-        var index = Array.FindLastIndex(run.Segments, segment => segment.Time <= time);
-        if (index < 0)
-            return run.Bases.Last(file => file.Time <= time).Zxid;
-        var segment = Read(run.Segments[index]);
-        if (segment.LastTime <= time)
-            segment.RequireComplete(run.Segments.ElementAtOrDefault(index + 1));
-        for (var i = segment.Count - 1; i >= 0; i--)
+        var ranges = runs.ConvertAll(RangeOf);
+        var search = new TimeSearch(time, ReadNext);
+        foreach (var (run, range) in runs.Zip(ranges))
+            search.Add(run, ClockOf(run, range.LastZxid, ReadNext), range, isLast: run == runs[^1]);
+        var candidates = search.Candidates;
+        if (search.HasOccurred && candidates is [var only])
+            return (only, search.Offset);
+        var at = ranges.FindLastIndex(range => range.FirstTime <= time || range.LastTime < time);
+        if (search.HasOccurred || (search.WasSkipped && at >= 0))
         {
-            cancellationToken.ThrowIfCancellationRequested();
-            var txns = TxnCodec.Decode(segment[i]);
-            if (Array.FindLastIndex(txns, txn => Segment.TimeOf(txn) <= time) is >= 0 and var last)
-                return txns[last].Header.Zxid;
+            var (reason, what) = search.HasOccurred
+                ? (NotArchivedReason.RepeatedTime, "may have shown it more than once: at")
+                : (NotArchivedReason.SkippedTime, "is not known to have shown it: it stepped near");
+            var message = $"{Text(time)} does not name one state. The leader's clock was changed, and {what} "
+                + $"{string.Join(" and ", candidates.Select(Zxid.Text))}. Give a zxid instead of the time; "
+                + "'zab history' and 'zab inspect' list the transactions.";
+            throw new NotArchivedException(reason, message) { Candidates = candidates };
         }
 
-        return run.Segments[index].Zxid;
+        if (at < 0 || at < runs.Count - 1 || !isNewest || time < ranges[at].LastTime)
+            throw Missing(runs, at, Text(time));
+        var end = EndOf(runs[at]);
+        return end.Damage is null ? (end.Zxid, null) : throw new InvalidDataException(end.Damage);
+
+        Segment ReadNext(ArchiveFile file)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return Read(file);
+        }
     }
 
     /// <summary>Returns the batches that end after a zxid, oldest first. Throws when it reaches a gap.</summary>
@@ -125,16 +147,23 @@ internal sealed class ArchiveReader
     }
 
     /// <summary>Returns the tree after the last transaction at or before a zxid.</summary>
-    public ZnodeTree TreeAt(long zxid, CancellationToken cancellationToken = default) => Replay(zxid, null, cancellationToken);
+    public ZnodeTree TreeAt(long zxid, CancellationToken cancellationToken = default) =>
+        TreeAt(zxid, null, null, cancellationToken).Tree;
 
-    /// <summary>Returns the part of <see cref="TreeAt"/> that a <see cref="SubtreeFilter"/> includes, and holds no more in memory.</summary>
+    /// <summary>Returns that tree with the time of its last transaction, or of its base if none was replayed.</summary>
+    /// <param name="zxid">The zxid.</param>
+    /// <param name="progress">Receives the number of bytes read so far.</param>
+    /// <param name="onSkipped">Receives the fault of each base that cannot be used.</param>
+    /// <param name="cancellationToken">Cancels the read.</param>
+    public (ZnodeTree Tree, DateTimeOffset Time) TreeAt(
+        long zxid, Action<long>? progress, Action<string>? onSkipped, CancellationToken cancellationToken) =>
+        Replay(zxid, null, progress, onSkipped, cancellationToken);
+
+    /// <summary>Returns the part of a tree that a <see cref="SubtreeFilter"/> includes, and loads no more.</summary>
     public ZnodeTree SubtreeAt(long zxid, string path, int depth = int.MaxValue, CancellationToken cancellationToken = default) =>
-        Replay(zxid, new SubtreeFilter(path, depth), cancellationToken);
+        Replay(zxid, new SubtreeFilter(path, depth), null, null, cancellationToken).Tree;
 
     private static List<ArchiveRun> Readable(string folder) => ArchiveRun.List(folder).FindAll(static run => run.Bases.Length > 0);
-
-    private static DateTimeOffset FirstTimeOf(ArchiveRun run) =>
-        run.Segments is [var first, ..] && first.Time < run.Bases[0].Time ? first.Time : run.Bases[0].Time;
 
     private static string Text(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
 
@@ -173,18 +202,21 @@ internal sealed class ArchiveReader
     }
 
     /// <summary>Loads the newest intact base at or before a zxid.</summary>
-    private static ZnodeTree LoadBase(ArchiveRun run, long zxid, SubtreeFilter? filter, CancellationToken cancellationToken)
+    private static (ZnodeTree Tree, ArchiveFile File) LoadBase(
+        ArchiveRun run, long zxid, SubtreeFilter? filter, Action<long> progress, Action<string>? onSkipped)
     {
         InvalidDataException? damage = null;
         for (var i = Array.FindLastIndex(run.Bases, file => file.Zxid <= zxid); i >= 0; i--)
         {
             try
             {
-                return IfRetained(run.Bases[i], Load);
+                return (IfRetained(run.Bases[i], Load), run.Bases[i]);
             }
-            catch (InvalidDataException e)
+            catch (Exception e) when (e is InvalidDataException or IOException or UnauthorizedAccessException)
             {
-                damage ??= new InvalidDataException($"{run.Bases[i].Path}: {e.Message}", e);
+                var fault = $"{run.Bases[i].Path}: {e.Message}";
+                onSkipped?.Invoke(fault);
+                damage ??= new InvalidDataException(fault, e);
             }
         }
 
@@ -194,16 +226,19 @@ internal sealed class ArchiveReader
         {
             using var stream = new FileStream(file.Path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
             var snapshot = new SnapshotReader { Filter = filter };
-            new SnapshotFileReader(stream, snapshot, _ => cancellationToken.ThrowIfCancellationRequested()).Read();
+            new SnapshotFileReader(stream, snapshot, progress).Read();
             return snapshot.Zxid == file.Zxid ? snapshot.Finish() : throw new InvalidDataException("Its zxid does not match its name.");
         }
     }
 
-    private ZnodeTree Replay(long zxid, SubtreeFilter? filter, CancellationToken cancellationToken)
+    private (ZnodeTree Tree, DateTimeOffset Time) Replay(
+        long zxid, SubtreeFilter? filter, Action<long>? progress, Action<string>? onSkipped,
+        CancellationToken cancellationToken)
     {
         var runs = Runs(out _);
         var run = runs[Locate(runs, zxid)];
-        var edit = LoadBase(run, zxid, filter, cancellationToken).Edit();
+        var (tree, start) = LoadBase(run, zxid, filter, Report, onSkipped);
+        var (edit, time, bytes) = (tree.Edit(), start.Time, start.Bytes);
         using var batches = Forwards(run, edit.LastZxid, cancellationToken).GetEnumerator();
         while (edit.LastZxid < zxid)
         {
@@ -212,15 +247,24 @@ internal sealed class ArchiveReader
             foreach (ref readonly var txn in TxnCodec.Decode(batches.Current).AsSpan())
             {
                 if (txn.Header.Zxid > zxid)
-                    return edit.Commit();
+                    return (edit.Commit(), time);
+                time = Segment.TimeOf(txn);
                 if (filter is null)
                     edit.ApplyUnanswered(txn);
                 else
                     filter.Apply(edit, txn);
             }
+
+            Report(bytes += batches.Current.Size);
         }
 
-        return edit.Commit();
+        return (edit.Commit(), time);
+
+        void Report(long read)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            progress?.Invoke(read);
+        }
     }
 
     private List<ArchiveRun> Runs(out bool isNewest)
@@ -243,15 +287,40 @@ internal sealed class ArchiveReader
         throw Missing(runs, at, $"Zxid {Zxid.Text(zxid)}");
     }
 
+    private RunClock ClockOf(ArchiveRun run, long lastZxid, Func<ArchiveFile, Segment> read) =>
+        run.Segments is [.., var last] && !File.Exists(Path.Combine(run.Path, RunClock.FileName))
+            ? scanned.GetOrAdd(last, _ => RunClock.Of(run, lastZxid, read))
+            : RunClock.Of(run, lastZxid, read);
+
+    /// <summary>Finds until when a run was current, which its last write alone does not show.</summary>
+    private ArchiveRange RangeOf(ArchiveRun run)
+    {
+        var (end, newest, clock) = (EndOf(run), run.Bases[^1], RunClock.Load(run.Path));
+        var hasLaterBase = clock is null && newest.Zxid == end.Zxid && newest.Time > end.Time;
+        // Release 0.3 took bases outside the quorum too, so they prove something only for a standalone server.
+        var until = hasLaterBase && end.EnsembleId == 0 ? newest.Time
+            : clock?.LastZxid == end.Zxid ? DateTimeOffset.FromUnixTimeMilliseconds(clock.Confirmed)
+            : end.Time;
+        var last = until > end.Time ? until : end.Time;
+        return new ArchiveRange(run.Bases[0].Zxid, run.FirstTime, end.Zxid, last, run.Bases)
+        {
+            EnsembleId = end.EnsembleId,
+            Doubt = clock is { IsCutOff: true } ? "its server then ran outside the quorum"
+                : clock?.LastZxid > end.Zxid ? $"it lacks the transactions up to {Zxid.Text(clock.LastZxid)}"
+                : hasLaterBase && end.EnsembleId != 0 ? "it does not record whether its server stayed in the quorum"
+                : null,
+        };
+    }
+
     private RunEnd EndOf(ArchiveRun run)
     {
         var newest = run.Bases[^1];
         if (run.Segments is not [.., var last])
-            return new RunEnd(newest.Zxid, newest.Time, null);
+            return new RunEnd(newest.Zxid, newest.Time, null, 0);
         if (!ends.TryGetValue(last, out var end))
         {
             var segment = Read(last);
-            end = new RunEnd(segment.LastZxid, segment.LastTime, segment.Damage);
+            end = new RunEnd(segment.LastZxid, segment.LastTime, segment.Damage, segment.Start?.EnsembleId ?? 0);
             if (ends.Count >= MaxCachedEnds)
                 ends.Clear();
             // A file that has grown since it was listed, or is about to be repaired, is not identified by its listed length.
@@ -259,9 +328,7 @@ internal sealed class ArchiveReader
                 ends[last] = end;
         }
 
-        return newest.Zxid > end.Zxid || (newest.Zxid == end.Zxid && newest.Time > end.Time)
-            ? end with { Zxid = newest.Zxid, Time = newest.Time }
-            : end;
+        return newest.Zxid > end.Zxid ? end with { Zxid = newest.Zxid, Time = newest.Time } : end;
     }
 
     /// <summary>Explains the absence of a point that is after the run at <paramref name="before"/>, and before the next.</summary>
@@ -271,16 +338,16 @@ internal sealed class ArchiveReader
             return new NotArchivedException(NotArchivedReason.Empty, "No history has been recorded.");
         if (before < 0)
             return new NotArchivedException(NotArchivedReason.TooOld, $"{point} is not retained: the history starts at {Start(runs[0])}.");
-        var end = EndOf(runs[before]);
-        var last = $"{Zxid.Text(end.Zxid)} ({Text(end.Time)})";
+        var end = RangeOf(runs[before]);
+        var last = $"{Zxid.Text(end.LastZxid)} ({Text(end.LastTime)})";
         return before == runs.Count - 1
             ? new NotArchivedException(NotArchivedReason.TooNew, $"{point} is after the end of the history, which is {last}.")
             : new NotArchivedException(
                 NotArchivedReason.Gap,
                 $"{point} is in a gap of the history, between {last} and {Start(runs[before + 1])}. Another server may have it.");
 
-        static string Start(ArchiveRun run) => $"{Zxid.Text(run.Bases[0].Zxid)} ({Text(FirstTimeOf(run))})";
+        static string Start(ArchiveRun run) => $"{Zxid.Text(run.Bases[0].Zxid)} ({Text(run.FirstTime)})";
     }
 
-    private sealed record RunEnd(long Zxid, DateTimeOffset Time, string? Damage);
+    private sealed record RunEnd(long Zxid, DateTimeOffset Time, string? Damage, long EnsembleId);
 }

@@ -1,55 +1,67 @@
 namespace Akka.Zab.Archive;
 
 /// <summary>Deletes the oldest bases of an archive, each with the segments up to the next base.</summary>
-internal static class ArchiveRetention
+internal sealed class ArchiveRetention(ArchiveSettings settings)
 {
-    /// <summary>Returns how many of the oldest bases have expired. The newest never has.</summary>
-    /// <param name="bases">The time of each base, and its size with that of its segments; oldest first.</param>
-    /// <param name="keep">How many bases are kept whatever their age.</param>
-    /// <param name="cutoff">Every point since this time stays restorable.</param>
-    /// <param name="excessBytes">How much must be freed, regardless of count and age.</param>
-    public static int CountExpired(IReadOnlyList<(DateTimeOffset Time, long Bytes)> bases, int keep, DateTimeOffset cutoff, long excessBytes)
-    {
-        var expired = Math.Max(0, bases.Count - keep);
-        while (expired > 0 && bases[expired].Time > cutoff)
-            expired--;
-        for (var i = 0; i < bases.Count - 1 && (i < expired || excessBytes > 0); i++)
-        {
-            excessBytes -= bases[i].Bytes;
-            expired = Math.Max(expired, i + 1);
-        }
+    private readonly BaseAges ages = new(settings.Folder, settings.Time);
 
-        return expired;
-    }
-
-    /// <summary>Deletes what has expired, in all timelines, and returns the runs that remain.</summary>
-    /// <param name="folder">The archive's folder.</param>
-    /// <param name="keep">How many bases are kept whatever their age.</param>
-    /// <param name="cutoff">Every point since this time stays restorable.</param>
-    /// <param name="maxBytes">The size limit, which takes precedence.</param>
-    public static List<ArchiveRun> Apply(string folder, int keep, DateTimeOffset cutoff, long maxBytes)
-    {
-        var runs = ArchiveRun.List(folder);
-        var groups = runs.SelectMany(static run => run.Bases.Select((file, i) => (Run: run, Base: file, Segments: SegmentsOf(run, i)))).ToArray();
-        var expired = CountExpired(
-            [.. groups.Select(static group => (group.Base.Time, group.Base.Bytes + group.Segments.Sum(static file => file.Bytes)))],
-            keep, cutoff, runs.Sum(static run => run.Bytes) - maxBytes);
-        // The base goes first, because readers ignore segments that no base precedes.
-        foreach (var (run, file, segments) in groups[..expired])
-            Delete([file, .. segments], run.Path);
-        var abandoned = runs.SkipLast(1).Where(static run => run.Bases.Length == 0).ToArray();
-        foreach (var run in abandoned)
-            Delete(run.Segments, run.Path);
-        return expired + abandoned.Length == 0 ? runs : ArchiveRun.List(folder);
-    }
-
-    /// <summary>Deletes files, and their folder if that leaves it empty.</summary>
+    /// <summary>Deletes files of a run, and its folder if no base or segment remains.</summary>
     public static void Delete(IEnumerable<ArchiveFile> files, string folder)
     {
         foreach (var file in files)
             File.Delete(file.Path);
-        if (!Directory.EnumerateFileSystemEntries(folder).Any())
-            Directory.Delete(folder);
+        var rest = Directory.GetFileSystemEntries(folder);
+        if (!rest.All(static path => Path.GetFileName(path) is RunClock.FileName or Lineage.FileName))
+            return;
+        Array.ForEach(rest, File.Delete);
+        Directory.Delete(folder);
+    }
+
+    /// <summary>
+    /// Deletes what has expired. The newest base never has. A <see cref="Lineage.Contested"/> timeline does not expire
+    /// either: it only gives way to the size limit, last, and keeps its latest state.
+    /// </summary>
+    /// <param name="limitFor">Returns the size limit, which takes precedence, for the archive's present size.</param>
+    /// <returns>The runs that remain, and the bytes that were deleted only because the disk is short of room.</returns>
+    public (List<ArchiveRun> Runs, long Evicted) Apply(Func<long, long> limitFor)
+    {
+        var runs = ArchiveRun.List(settings.Folder);
+        var contested = Lineage.Contested(runs);
+        var age = ages.Of([.. runs.SelectMany(static run => run.Bases)]);
+        var groups = runs
+            .SelectMany(static run => run.Bases.Select((file, i) => (run, Files: SegmentsOf(run, i).Prepend(file))))
+            .Select((group, i) => (Run: group.run, group.Files, Age: age[i]))
+            .ToLookup(group => contested.Contains(group.Run.Timeline));
+        var ordinary = groups[false].ToArray();
+        var expired = Math.Max(0, ordinary.Length - settings.Keep);
+        while (expired > 0 && ordinary[expired].Age < settings.KeepFor)
+            expired--;
+        var spare = groups[true].GroupBy(static group => group.Run.Timeline).SelectMany(static all => all.SkipLast(1));
+        var bytes = runs.Sum(static run => run.Bytes);
+        var (limit, evicted, deleted) = (limitFor(bytes), 0L, 0);
+        // The empty base by which an unrelated timeline of release 0.3 is recognised may be about to go.
+        foreach (var run in runs.Where(run => contested.Count > 0 && run.Timeline > contested.Min()))
+        {
+            if (run.Bases.Length > 0)
+                Lineage.Mark(run.Path);
+        }
+
+        foreach (var (run, files, _) in ordinary.SkipLast(1).Concat(spare))
+        {
+            if (deleted >= expired && bytes <= limit)
+                break;
+            // The base goes first, because readers ignore segments that no base precedes.
+            Delete(files, run.Path);
+            var size = files.Sum(static file => file.Bytes);
+            evicted += deleted++ >= expired && bytes <= settings.MaxBytes ? size : 0;
+            bytes -= size;
+        }
+
+        var abandoned = runs.SkipLast(1).Where(static run => run.Bases.Length == 0).ToArray();
+        foreach (var run in abandoned)
+            Delete(run.Segments, run.Path);
+        ages.Save();
+        return (deleted + abandoned.Length == 0 ? runs : ArchiveRun.List(settings.Folder), evicted);
     }
 
     private static ArchiveFile[] SegmentsOf(ArchiveRun run, int index)

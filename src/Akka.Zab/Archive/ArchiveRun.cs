@@ -14,6 +14,17 @@ internal sealed record ArchiveRun(int Timeline, int Number, string Path, Archive
 {
     public long Bytes => Bases.Concat(Segments).Sum(static file => file.Bytes);
 
+    /// <summary>Since when the first base was current. A segment's name has the time of the write before it.</summary>
+    public DateTimeOffset FirstTime => (Array.Find(Segments, file => file.Zxid == Bases[0].Zxid) ?? Bases[0]).Time;
+
+    /// <summary>Reads the name of a run's folder; returns null for any other name.</summary>
+    public static (int Timeline, int Number)? Parse(string name) =>
+        name.Split('-') is ["timeline", var timelineText, "run", var numberText]
+        && int.TryParse(timelineText, NumberStyles.None, CultureInfo.InvariantCulture, out var timeline)
+        && int.TryParse(numberText, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? (timeline, number)
+            : null;
+
     public static string NameOf(int timeline, int number) =>
         string.Create(CultureInfo.InvariantCulture, $"timeline-{timeline}-run-{number}");
 
@@ -23,9 +34,7 @@ internal sealed record ArchiveRun(int Timeline, int Number, string Path, Archive
         var runs = new List<ArchiveRun>();
         foreach (var run in IfPresent(() => new DirectoryInfo(folder).GetDirectories()))
         {
-            if (run.Name.Split('-') is ["timeline", var timelineText, "run", var numberText]
-                && int.TryParse(timelineText, NumberStyles.None, CultureInfo.InvariantCulture, out var timeline)
-                && int.TryParse(numberText, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
+            if (Parse(run.Name) is var (timeline, number))
             {
                 // Retention deletes a base before its segments, so a base that still exists afterwards has all of them.
                 var files = ListFiles(run.FullName);

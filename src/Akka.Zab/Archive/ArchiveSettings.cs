@@ -39,6 +39,33 @@ internal sealed record ArchiveSettings(string Folder, TimeSpan Every, TimeSpan K
     /// <summary>Returns the free bytes on the disk of a folder.</summary>
     public Func<string, long> FreeBytes { get; init; } = MeasureFreeBytes;
 
+    /// <summary>Tells whether the backups are on the disk of the data folder.</summary>
+    public Func<bool> SharesDisk { get; init; } = static () => false;
+
+    /// <summary>The size to which the journal grows between snapshots.</summary>
+    public long JournalBytes { get; init; }
+
+    /// <summary>How long a server can take to notice that it is cut off from the quorum.</summary>
+    public TimeSpan CutOffDelay { get; init; }
+
+    /// <summary>True if two folders share their free space. Sizes show that also for bind mounts and volumes.</summary>
+    public static bool AreOnOneDisk(string folder, string other)
+    {
+        try
+        {
+            var (first, second) = (new DriveInfo(folder), new DriveInfo(other));
+            var (before, free, after) = (first.AvailableFreeSpace, second.AvailableFreeSpace, first.AvailableFreeSpace);
+            // Datasets of one pool differ in size, but have the same free space.
+            return first.TotalSize == second.TotalSize
+                ? Math.Abs(free - before) <= Math.Abs(after - before) + (1 << 20)
+                : free > 0 && (free == before || free == after);
+        }
+        catch (Exception e) when (e is IOException or ArgumentException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Reads <c>akka.zab.history</c>; returns null if the history is off.</summary>
     /// <exception cref="Configuration.ConfigurationException">A setting is wrong; the message names it.</exception>
     public static ArchiveSettings? ReadHistory(SettingsReader reader, string dataFolder, long maxQueueBytes)

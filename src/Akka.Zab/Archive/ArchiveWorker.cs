@@ -16,7 +16,7 @@ internal sealed class ArchiveWorker : IDisposable
     {
         Settings = settings;
         Health = new ArchiveHealth(settings, log);
-        Feed = new ArchiveFeed(settings.MaxQueueBytes, WakeAfter);
+        Feed = new ArchiveFeed(settings.MaxQueueBytes, WakeAfter, settings.Time);
         batchTimer = settings.Time.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         scheduleTimer = settings.Time.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
@@ -32,6 +32,7 @@ internal sealed class ArchiveWorker : IDisposable
         var writer = new ArchiveWriter(Settings, Feed, journal, Health, InBackground);
         thread = new Thread(() => Run(writer)) { IsBackground = true, Name = Settings.IsBackup ? "zab-backup" : "zab-history" };
         thread.Start();
+        Wake();
     }
 
     /// <summary>Writes the remaining batches and stops. It waits a few seconds at most, because the disk may hang.</summary>

@@ -16,9 +16,6 @@ internal sealed class ArchiveWriter(
     ArchiveSettings settings, ArchiveFeed feed, IArchiveJournal journal, ArchiveHealth health,
     Func<Func<BaseSchedule>, Task<BaseSchedule>> inBackground) : IDisposable
 {
-    /// <summary>The free space that an archive leaves on its disk, which may also hold the journal.</summary>
-    public const long ReservedBytes = 64 << 20;
-
     /// <summary>The pause after a failure.</summary>
     public static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(10);
 
@@ -29,6 +26,10 @@ internal sealed class ArchiveWriter(
 
     private readonly ArchiveFolderWriter files = new(settings.Folder, settings.SegmentBytes);
     private readonly List<TaskCompletionSource> waiting = [];
+    private readonly ArchiveRetention retention = new(settings);
+    private readonly ArchiveSpace space = new(settings);
+    private readonly QuorumAbsence absence = new(settings, health);
+    private ClockRecorder? recorder;
     private FileStream? folderLock;
     private ITimer? watchdog;
 
@@ -37,6 +38,9 @@ internal sealed class ArchiveWriter(
     private (Task<BaseSchedule> Task, CancellationTokenSource Cancellation)? writing;
     private (string Reason, long At)? failure;
     private int failuresInRow;
+
+    // True if a readable run was written since the replica's last reset, which proves the same history.
+    private bool wasAttached;
     private long? cleanedAt, unsyncedSince;
     private long bytesAtCleanUp, bytesBeforeBase;
 
@@ -53,8 +57,11 @@ internal sealed class ArchiveWriter(
     public TimeSpan Step()
     {
         using var timer = watchdog = health.WatchForStall();
+        var untilCheck = absence.Check(feed.Quorum, isAttached: files.End is not null);
         if (feed.Take() is not { } work)
-            return Timeout.InfiniteTimeSpan;
+            return Min(untilCheck, LongestPause);
+        space.TreeBytes = work.Tree.Footprint;
+        wasAttached &= !work.WasReset;
         if (work.Flushed is not null)
             waiting.Add(work.Flushed);
         try
@@ -76,7 +83,7 @@ internal sealed class ArchiveWriter(
         }
 
         AnswerWaiting();
-        return UntilNextStep();
+        return Max(Min(untilCheck, UntilNextStep(work)), ShortestPause);
     }
 
     /// <summary>Writes the remaining batches, and closes the archive. What is lost here, the next start reads from the journal.</summary>
@@ -91,9 +98,10 @@ internal sealed class ArchiveWriter(
                 waiting.Add(work.Flushed);
             if (!work.WasReset && files.End?.Zxid == work.Start.LastZxid)
             {
-                Append(work.Batches, work.Tree.LastZxid);
+                Append(work.Batches, work.Tree.LastZxid, work.Arrivals);
                 if (settings.IsBackup)
                     ArchiveFolderWriter.Sync(files.TakeUnsynced());
+                recorder!.Observe(work, isLast: true);
             }
 
             if (writing is { Task: var task })
@@ -117,16 +125,16 @@ internal sealed class ArchiveWriter(
 
     private static TimeSpan Max(TimeSpan one, TimeSpan other) => other > one ? other : one;
 
-    private TimeSpan UntilNextStep()
+    private TimeSpan UntilNextStep(ArchiveWork work)
     {
         var next = CleanUpInterval;
-        if (writing is null && failure is not null)
+        if (writing is null && failure is not null && (files.End is null || work.Quorum.IsServing))
             next = Min(next, UntilRetry);
-        else if (writing is null && settings.IsBackup && schedule is not null)
-            next = Min(next, schedule.Remaining(settings, Time.GetUtcNow()));
+        else if (writing is null && settings.IsBackup && schedule is not null && work.Quorum.IsServing)
+            next = Min(next, schedule.Remaining(settings));
         if (unsyncedSince is { } since)
             next = Min(next, SyncDelay - Time.GetElapsedTime(since));
-        return Max(next, ShortestPause);
+        return next;
     }
 
     private void Write(ArchiveWork work)
@@ -141,10 +149,12 @@ internal sealed class ArchiveWriter(
             StartRun(work, journal.EnsembleId(), isNewTimeline: false);
         }
 
-        Append(work.Batches, work.Tree.LastZxid);
+        Append(work.Batches, work.Tree.LastZxid, work.Arrivals);
         if (writing is { Task.IsCompleted: true })
             EndBase();
-        if (writing is null && UntilRetry <= TimeSpan.Zero)
+        wasAttached |= schedule is not null;
+        // Outside the quorum the tree may be outdated, and a base would date it to the present.
+        if (writing is null && UntilRetry <= TimeSpan.Zero && work.Quorum.IsServing)
         {
             if (IsBaseDue(work.Tree))
                 BeginBase(work.Tree, Time.GetUtcNow());
@@ -153,6 +163,7 @@ internal sealed class ArchiveWriter(
         }
 
         SyncIfDue();
+        recorder!.Observe(work);
         CleanUpIfDue();
     }
 
@@ -162,18 +173,27 @@ internal sealed class ArchiveWriter(
         OwnerOnly.CreateFolder(settings.Folder);
         // The history is protected by the lock of the data folder.
         if (settings.IsBackup)
-            folderLock = OwnerOnly.Open(Path.Combine(settings.Folder, "lock"), FileMode.OpenOrCreate, FileShare.None);
-        var newest = files.Open(damage => health.Log(LogLevel.WarningLevel, $"{damage} The rest is replaced from the journal."));
+            folderLock = ArchiveFolderWriter.Lock(settings.Folder);
+        var run = files.Open(damage => health.Log(LogLevel.WarningLevel, $"{damage} The rest is replaced from the journal."));
+        if (run is not null)
+        {
+            var clock = RunClock.Of(run, files.End!.Value.Zxid, Segment.Read);
+            recorder = new ClockRecorder(settings, run.Path, clock, startsNow: false);
+        }
+
         CleanUp();
-        RequireSpace();
+        space.Require();
         var ensembleId = journal.EnsembleId();
-        if (files.End is not { } end || newest is null)
+        if (files.End is not { } end || run is null)
         {
             StartRun(work, ensembleId, isNewTimeline: false);
             return;
         }
 
         var continuity = ArchiveContinuity.Of(end, Find(work, end.Zxid), work.Tree.LastZxid, ensembleId);
+        if (continuity == Continuity.Diverged && wasAttached && end.Zxid < work.Start.LastZxid)
+            continuity = Continuity.Unproven;
+        var newest = run.Bases[^1];
         // No batch precedes a snapshot from the leader, so the trees are compared.
         if (continuity == Continuity.Unproven && newest.Zxid == end.Zxid && work.Start.LastZxid == end.Zxid
             && PendingBase.Holds(newest, work.Start))
@@ -183,7 +203,7 @@ internal sealed class ArchiveWriter(
 
         if (continuity == Continuity.Continues && CatchUp(work.Start.LastZxid))
         {
-            schedule = new BaseSchedule(newest, TimeSpan.Zero);
+            health.Scheduled(schedule = BaseSchedule.Resume(run, Time));
             files.SetEnsemble(ensembleId);
         }
         else
@@ -214,7 +234,10 @@ internal sealed class ArchiveWriter(
     {
         AbandonBase();
         // A backup is expected to be current, and a history to go back as far as it can.
-        var (tree, time) = (settings.IsBackup ? work.Tree : work.Start, Time.GetUtcNow());
+        var (tree, now) = (settings.IsBackup ? work.Tree : work.Start, Time.GetUtcNow());
+        var time = work.Quorum.IsServing
+            ? now
+            : DateTimeOffset.FromUnixTimeMilliseconds(work.Quorum.Since.WallClock) - settings.CutOffDelay;
         if (tree.LastZxid < work.Tree.LastZxid && Segment.TimeOf(TxnCodec.Decode(work.Batches[0])[0]) is var first && first < time)
             time = first;
         if (files.End is { Zxid: var end } && (isNewTimeline || end != tree.LastZxid))
@@ -226,23 +249,49 @@ internal sealed class ArchiveWriter(
 
         var known = Find(work, tree.LastZxid);
         var checksum = known.Zxid == tree.LastZxid ? known.Checksum : BatchChecksum.Unknown;
+        var clock = recorder?.Clock ?? new RunClock(tree.LastZxid, time.ToUnixTimeMilliseconds());
+        var isUnrelated = isNewTimeline
+            ? Lineage.StartsUnrelated(work.Start, journal, ArchiveRun.List(settings.Folder), clock.Last)
+            : files.End is not null && Lineage.IsMarked(files.RunFolder);
         files.StartRun(new ArchivePoint(tree.LastZxid, checksum, ensembleId), time, isNewTimeline);
+        if (isUnrelated)
+            Lineage.Mark(files.RunFolder);
+        if (isUnrelated && isNewTimeline)
+        {
+            health.Log(
+                LogLevel.WarningLevel,
+                "this server has started without the data that is archived here. If that data was lost, stop the "
+                + "servers and run 'zab restore'. Its timeline is kept until then, or until you delete it.");
+        }
+
+        clock.StartRun(tree.LastZxid, time.ToUnixTimeMilliseconds());
+        recorder = new ClockRecorder(settings, files.RunFolder, clock, startsNow: time == now);
         schedule = null;
         BeginBase(tree, time);
     }
 
     /// <summary>Writes those of the batches that follow the end of the archive, up to a zxid.</summary>
-    private void Append(IReadOnlyList<TxnBatch> batches, long lastZxid)
+    private void Append(IReadOnlyList<TxnBatch> batches, long lastZxid, List<Instant?>? arrivals = null)
     {
         watchdog?.Change(ArchiveHealth.StallTimeout, ArchiveHealth.StallTimeout);
-        if (batches.Count > 0)
-            RequireSpace();
+        if (batches.Sum(static batch => (long)batch.Size) is > 0 and var bytes && !space.Has(bytes))
+        {
+            CleanUp();
+            space.Require(bytes);
+        }
+
         var before = files.BytesSinceBase;
-        foreach (var batch in batches)
+        foreach (var (i, batch) in batches.Index())
         {
             if (batch.LastZxid <= files.End!.Value.Zxid || batch.LastZxid > lastZxid)
                 continue;
             files.Append(batch);
+            if (recorder!.Add(batch, arrivals?[i]) is { } step)
+            {
+                health.Log(LogLevel.InfoLevel, FormattableString.Invariant(
+                    $"the leader's clock appears to step by {step.Size / 1000.0:0.#} s after {Zxid.Text(step.Zxid)}."));
+            }
+
             if (files.End.Value.EnsembleId == 0 && TxnCodec.IsReadmit(batch))
                 files.SetEnsemble(((ReadmitTxn)TxnCodec.Decode(batch)[0].Body).EnsembleId);
         }
@@ -252,7 +301,7 @@ internal sealed class ArchiveWriter(
     }
 
     private bool IsBaseDue(ZnodeTree tree) => schedule is null || schedule.IsDue(
-        settings, Time.GetUtcNow(), tree.LastZxid == schedule.Last.Zxid ? 0 : files.BytesSinceBase, tree.Footprint, SizeLimit());
+        settings, tree.LastZxid == schedule.Last.Zxid ? 0 : files.BytesSinceBase, tree.Footprint, SizeLimit());
 
     private void BeginBase(ZnodeTree tree, DateTimeOffset time)
     {
@@ -271,9 +320,9 @@ internal sealed class ArchiveWriter(
         {
             cancellationToken.ThrowIfCancellationRequested();
             stall.Change(ArchiveHealth.StallTimeout, ArchiveHealth.StallTimeout);
-            RequireSpace();
+            space.Require();
         });
-        return new BaseSchedule(file, Time.GetElapsedTime(started));
+        return new BaseSchedule(file, Time.GetElapsedTime(started), started);
     }
 
     private void EndBase()
@@ -289,7 +338,7 @@ internal sealed class ArchiveWriter(
             return;
         }
 
-        schedule = task.GetAwaiter().GetResult();
+        health.Scheduled(schedule = task.GetAwaiter().GetResult());
         Succeed();
         if (settings.IsBackup)
             health.Log(LogLevel.InfoLevel, $"wrote and verified {Path.GetRelativePath(settings.Folder, schedule.Last.Path)} ({schedule.Last.Bytes} bytes).");
@@ -331,20 +380,17 @@ internal sealed class ArchiveWriter(
 
     private void CleanUp()
     {
-        health.Listed(ArchiveRetention.Apply(settings.Folder, settings.Keep, Time.GetUtcNow() - settings.KeepFor, SizeLimit()));
+        space.Locate();
+        var (runs, evicted) = retention.Apply(space.Limit);
+        health.Listed(runs);
+        if (evicted > 0)
+            health.Evicted(evicted);
+        if (runs is [.., { Bases: [var oldest, ..] }])
+            recorder?.Clock.Steps.RemoveAll(step => step.Zxid < oldest.Zxid);
         (cleanedAt, bytesAtCleanUp) = (Time.GetTimestamp(), health.Bytes);
     }
 
-    /// <summary>The history takes at most a quarter of the space that the journal and the snapshots could grow into.</summary>
-    private long SizeLimit() => settings.IsBackup
-        ? settings.MaxBytes
-        : Math.Min(settings.MaxBytes, (settings.FreeBytes(settings.Folder) / 4) + (health.Bytes / 4));
-
-    private void RequireSpace()
-    {
-        if (settings.FreeBytes(settings.Folder) < ReservedBytes)
-            throw new IOException($"The disk is full: less than {ReservedBytes >> 20} MiB are free.");
-    }
+    private long SizeLimit() => space.Limit(health.Bytes);
 
     private void Succeed()
     {
@@ -378,7 +424,7 @@ internal sealed class ArchiveWriter(
     private void Close()
     {
         AbandonBase();
-        (schedule, unsyncedSince) = (null, null);
+        (schedule, unsyncedSince, recorder) = (null, null, null);
         try
         {
             using (folderLock)

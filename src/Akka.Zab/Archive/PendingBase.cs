@@ -28,12 +28,7 @@ internal sealed record PendingBase(ZnodeTree Tree, DateTimeOffset Time, string P
     /// <param name="onProgress">Called between the steps; an exception abandons the file.</param>
     public ArchiveFile Write(bool verifies, Action onProgress)
     {
-        foreach (var segment in Unsynced)
-        {
-            onProgress();
-            ArchiveFolderWriter.Sync([segment]);
-        }
-
+        ArchiveFolderWriter.Sync(Unsynced, onProgress);
         var partial = Path + ArchiveFile.PartialExtension;
         try
         {
@@ -53,9 +48,7 @@ internal sealed record PendingBase(ZnodeTree Tree, DateTimeOffset Time, string P
             if (verifies)
                 Verify(partial, onProgress);
             onProgress();
-            File.Move(partial, Path, overwrite: true);
-            // On journaling file systems this also makes the new name durable, before older bases are deleted.
-            ArchiveFolderWriter.Sync([Path]);
+            DurableFiles.Move(partial, Path);
             return new ArchiveFile(Tree.LastZxid, Time, Path, bytes);
         }
         finally

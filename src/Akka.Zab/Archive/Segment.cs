@@ -83,6 +83,16 @@ internal sealed class Segment
     public static DateTimeOffset TimeOf(in LoggedTxn txn) =>
         DateTimeOffset.FromUnixTimeMilliseconds(Math.Clamp(txn.Header.Time, 0, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()));
 
+    /// <summary>The time of a batch's first transaction, in Unix milliseconds, without decoding the batch.</summary>
+    public static long StampOf(ReadOnlySpan<byte> batch)
+    {
+        var reader = new ByteReader(batch[TxnCodec.ChecksumEnd..], "batch of transactions");
+        // The count, the zxid and the kind precede the time.
+        reader.Count();
+        reader.Take(sizeof(long) + 1);
+        return Math.Clamp(reader.Signed(), 0, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds());
+    }
+
     public static void WriteHeader(ByteWriter writer, ArchivePoint after)
     {
         var start = writer.Length;
@@ -108,6 +118,10 @@ internal sealed class Segment
         writer.PutUInt32(checksums, Checksum.Crc32C(writer.Written[(start + RecordHeaderBytes)..]));
         writer.PutUInt32(checksums + sizeof(uint), Checksum.Crc32C(writer.Written[start..(checksums + sizeof(uint))]));
     }
+
+    /// <summary>Returns the end of a batch, and the time of its first transaction.</summary>
+    public (long LastZxid, long Time) StampOf(int index) =>
+        (entries[index].LastZxid, StampOf(bytes.AsSpan(entries[index].Offset, entries[index].BatchBytes)));
 
     /// <summary>Returns the position of the first batch that ends after a zxid; <see cref="Count"/> if there is none.</summary>
     public int IndexAfter(long zxid) => entries.FindIndex(entry => entry.LastZxid > zxid) is >= 0 and var index ? index : Count;

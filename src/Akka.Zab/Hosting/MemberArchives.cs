@@ -15,6 +15,7 @@ internal sealed class MemberArchives : IDisposable
 
     public MemberArchives(ZabSettings settings, Meter meter, ILoggingAdapter log)
     {
+        var isAlone = settings is { Members.Count: <= 1, Reconfigurable: false };
         var history = Create(settings.HistoryArchive);
         var backups = Create(settings.Backups);
         _workers = [.. new[] { history, backups }.OfType<ArchiveWorker>()];
@@ -23,7 +24,14 @@ internal sealed class MemberArchives : IDisposable
         Measure(meter, history, backups);
 
         ArchiveWorker? Create(ArchiveSettings? archive) =>
-            archive is null ? null : new ArchiveWorker(archive, (level, message) => log.Log(level, cause: null, "{0}", message));
+            archive is null ? null : new ArchiveWorker(
+                archive with
+                {
+                    CutOffDelay = isAlone ? TimeSpan.Zero : settings.Peer.Tick * (settings.Peer.SyncLimit + 1),
+                    JournalBytes = settings.History.SnapshotAfterBytes + settings.History.KeepJournalBytes,
+                    SharesDisk = () => ArchiveSettings.AreOnOneDisk(archive.Folder, settings.DataFolder),
+                },
+                (level, message) => log.Log(level, cause: null, "{0}", message));
     }
 
     /// <summary>The writers of the archives that are switched on.</summary>
@@ -65,6 +73,12 @@ internal sealed class MemberArchives : IDisposable
         meter.CreateObservableCounter(
             "zab.history.failures", () => Value(history?.Health.Failures), description: "Failed or stalled attempts to write the history.");
         meter.CreateObservableGauge("zab.history.bytes", () => Value(history?.Health.Bytes), description: "The size of the history.");
+        meter.CreateObservableCounter(
+            "zab.backup.evictions", () => Value(backups?.Health.Evictions),
+            description: "Early deletions of scheduled backups, to leave room for the journal.");
+        meter.CreateObservableCounter(
+            "zab.history.evictions", () => Value(history?.Health.Evictions),
+            description: "Early deletions of history, to leave room for the journal.");
 
         static Measurement<long>[] Value(long? value) => value is { } known ? [new(known)] : [];
 

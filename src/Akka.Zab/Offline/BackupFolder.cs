@@ -9,6 +9,17 @@ namespace Akka.Zab.Offline;
 /// <summary>One timeline of one server's archive. Its extent is not empty.</summary>
 internal sealed record BackupTimeline(string Folder, ArchiveReader Reader, ArchiveExtent Extent)
 {
+    public int Number => Reader.Timeline ?? 0;
+
+    /// <summary>The ensemble; 0 if unknown, and for a standalone server.</summary>
+    public long EnsembleId => Extent.Ranges[^1].EnsembleId;
+
+    /// <summary>True if the timeline does not descend from earlier ones.</summary>
+    public bool IsUnrelated { get; } = Reader.IsUnrelated();
+
+    /// <summary>The source that selects this timeline: the folder of one of its runs.</summary>
+    public string Selector => Path.GetDirectoryName(Extent.Ranges[^1].Bases[0].Path)!;
+
     /// <summary>Describes the damage at which a range ends, since the extent covers only the intact part; null if there is none.</summary>
     public string? DamageAfter(ArchiveRange range)
     {
@@ -33,17 +44,20 @@ internal sealed record BackupFolder(string Path, IReadOnlyList<BackupTimeline> T
     /// <summary>True for the exceptions that a missing, unreadable or damaged file causes.</summary>
     public static bool IsFault(Exception e) => e is IOException or UnauthorizedAccessException or InvalidDataException or NotArchivedException;
 
-    /// <summary>Lists the archives of a folder. A data folder stands for its history.</summary>
+    /// <summary>Lists the archives. A data folder stands for its history, a run for its timeline.</summary>
     /// <exception cref="BackupException">The folder is missing or unreadable, or has no backups.</exception>
     public static BackupFolder Open(string path)
     {
         if (!Directory.Exists(path)) throw new BackupException($"The folder {path} does not exist.");
         var (timelines, damage) = (new List<BackupTimeline>(), new List<string>());
-        foreach (var folder in Archives(path))
+        var named = new DirectoryInfo(path);
+        var chosen = ArchiveRun.Parse(named.Name)?.Timeline;
+        foreach (var folder in chosen is null ? Archives(path) : [named.Parent!.FullName])
         {
             Try(folder, () =>
             {
-                foreach (var reader in ArchiveReader.Timelines(folder))
+                var readers = ArchiveReader.Timelines(folder);
+                foreach (var reader in readers.Where(reader => chosen is null || reader.Timeline == chosen))
                 {
                     Try(folder, () =>
                     {

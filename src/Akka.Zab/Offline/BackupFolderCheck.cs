@@ -24,7 +24,11 @@ internal sealed class BackupFolderCheck
                 check.Check(timeline, range);
         }
 
-        return new BackupFolderInfo(check.ranges, [.. folder.Damage.Concat(check.damage).Distinct()]);
+        var histories = Histories.Current(folder.Timelines);
+        List<string> warnings = [.. histories.Select(static one => Staleness.Of(one, TimeSpan.Zero)).OfType<string>()];
+        if (histories.Length > 1)
+            warnings.Add(Histories.Conflict(folder, histories, "Retention keeps them all."));
+        return new BackupFolderInfo(check.ranges, [.. folder.Damage.Concat(check.damage).Distinct()], warnings);
     }
 
     /// <summary>A restorable range starts at an intact base, and ends before the first damaged transaction after it.</summary>

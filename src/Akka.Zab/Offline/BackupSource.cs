@@ -8,7 +8,7 @@ namespace Akka.Zab.Offline;
 /// <param name="Tree">The state.</param>
 /// <param name="Time">The time of its last transaction, or of the backup file if none was replayed; null if the file has none.</param>
 /// <param name="Source">The file, or the folder of the server whose backups were used.</param>
-/// <param name="Warnings">The damage that the read did without, and whether the point lay after the last recorded write.</param>
+/// <param name="Warnings">The damage that the read did without, and what the source cannot know.</param>
 internal sealed record LoadedBackup(ZnodeTree Tree, DateTimeOffset? Time, string Source, IReadOnlyList<string> Warnings);
 
 /// <summary>Reads a state from a backup file, or from a folder of backups and the transactions between them.</summary>
@@ -39,56 +39,50 @@ internal static class BackupSource
         var offset = at?.Time?.Offset ?? TimeSpan.Zero;
         List<string> faults = [.. folder.Damage];
         List<string> warnings = [];
-        // An idle ensemble records nothing, so a past time after the end is the latest point, unless writes were lost.
-        if (at?.Time is { } asked && asked <= DateTimeOffset.UtcNow
-            && folder.Ranges().Max(static range => (DateTimeOffset?)range.LastTime) is { } end && asked > end)
-        {
-            at = null;
-            warnings.Add(
-                $"The folder has no write after {BackupFolder.Text(end, offset)}, so its latest point is used. "
-                + "That is the requested state only if the ensemble was idle since then.");
-        }
-
-        // The timeline that cannot be listed may be the latest one.
-        var points = at is null && faults.Count > 0 ? [] : RestorePoint.Find(folder, at, faults, cancellation);
+        var points = RestorePoint.Find(folder, at, faults, warnings, cancellation);
         if (points.Length == 0)
             faults.AddRange(folder.Timelines.SelectMany(static timeline => timeline.Extent.Ranges.Select(timeline.DamageAfter)).OfType<string>());
         foreach (var point in points)
         {
-            if (at is null && point.Timeline.DamageAfter(point.Timeline.Extent.Ranges[^1]) is { } damage)
+            if (point.IsLatest && point.Timeline.DamageAfter(point.Timeline.Extent.Ranges[^1]) is { } damage)
             {
                 faults.Add(damage);
                 continue;
             }
 
-            foreach (var start in point.Timeline.Extent.RangeOf(point.Zxid)!.Bases.Where(file => file.Zxid <= point.Zxid).Reverse())
+            (ZnodeTree Tree, DateTimeOffset Time) state;
+            try
             {
-                (ZnodeTree Tree, DateTimeOffset Time) state;
-                try
-                {
-                    state = Replay(point, start, Report, cancellation);
-                }
-                catch (BackupException e)
-                {
-                    faults.Add(e.Message);
-                    continue;
-                }
-                catch (Exception e) when (BackupFolder.IsFault(e))
-                {
-                    // An earlier base would need the same transactions.
-                    faults.Add(e.Message);
-                    break;
-                }
-
-                if (!Zxid.Names(point.Zxid, state.Tree.LastZxid))
-                    throw new BackupException(Zxid.NoTransaction(point.Zxid));
-                warnings.InsertRange(0, faults.Select(static fault => $"{fault} Other files were used instead."));
-                return new LoadedBackup(state.Tree, state.Time, point.Timeline.Folder, warnings);
+                state = point.Timeline.Reader.TreeAt(point.Zxid, progress, faults.Add, cancellation);
             }
+            catch (Exception e) when (BackupFolder.IsFault(e))
+            {
+                faults.Add(e.Message);
+                continue;
+            }
+
+            if (!Zxid.Names(point.Zxid, state.Tree.LastZxid))
+                throw new BackupException(Zxid.NoTransaction(point.Zxid));
+            if (point.IsLatest
+                && Staleness.Of([.. points.Select(static one => one.Timeline)], offset, state.Tree) is { } stale)
+            {
+                warnings.Add(stale);
+            }
+
+            warnings.InsertRange(
+                0, faults.Distinct().Select(static fault => $"{fault} Other files were used instead."));
+            return new LoadedBackup(state.Tree, state.Time, point.Timeline.Folder, warnings);
         }
 
         if (faults.Count == 0)
-            throw new BackupException($"{RestorePoint.Absence(folder, at!.Value)} It has these ranges:{BackupFolder.Describe(folder.Ranges(), offset)}");
+        {
+            var histories = Histories.Current(folder.Timelines);
+            throw new BackupException(
+                $"{RestorePoint.Absence(folder, at!.Value)} It has these ranges:"
+                + BackupFolder.Describe(folder.Ranges(), offset)
+                + (histories.Length > 1 ? $"\n{Histories.Conflict(folder, histories, "None has that point.")}" : ""));
+        }
+
         var intact = BackupFolderCheck.Run(folder, Report).Ranges;
         throw new BackupException(
             $"{(at is null ? "The latest point" : $"The point {at}")} cannot be restored. {string.Join(' ', faults.Distinct())} "
@@ -114,30 +108,6 @@ internal static class BackupSource
         }
 
         throw new InvalidDataException($"The transactions up to {Zxid.Text(last)} are incomplete.");
-    }
-
-    private static (ZnodeTree Tree, DateTimeOffset Time) Replay(
-        RestorePoint point, ArchiveFile start, Action<long> progress, CancellationToken cancellation)
-    {
-        var snapshot = new SnapshotReader();
-        var summary = Read(start.Path, snapshot, progress);
-        if (summary.Zxid != start.Zxid)
-            throw new BackupException($"{start.Path} has the state of {Zxid.Text(summary.Zxid)}, not that of its name.");
-        var (edit, time, bytes) = (snapshot.Finish().Edit(), start.Time, summary.Bytes);
-        foreach (var batch in BatchesBetween(point.Timeline.Reader, start.Zxid, point.Zxid, cancellation))
-        {
-            foreach (var txn in TxnCodec.Decode(batch))
-            {
-                if (txn.Header.Zxid <= start.Zxid || txn.Header.Zxid > point.Zxid)
-                    continue;
-                edit.ApplyUnanswered(txn);
-                time = DateTimeOffset.FromUnixTimeMilliseconds(txn.Header.Time);
-            }
-
-            progress(bytes += batch.Size);
-        }
-
-        return (edit.Commit(), time);
     }
 
     private static BackupSummary Read(string path, SnapshotReader snapshot, Action<long> progress)

@@ -1,3 +1,4 @@
+using Akka.Zab.Archive;
 using Akka.Zab.Client;
 
 namespace Akka.Zab.Offline;
@@ -5,32 +6,32 @@ namespace Akka.Zab.Offline;
 /// <summary>A timeline that has a requested point, and the point's zxid in it.</summary>
 internal sealed record RestorePoint(BackupTimeline Timeline, long Zxid)
 {
+    private static readonly TimeSpan NotableOffset = TimeSpan.FromSeconds(1);
+
+    /// <summary>True if the point stands for the end of the history, so that damage after it matters.</summary>
+    public bool IsLatest { get; init; }
+
     /// <summary>Finds the timelines that can restore a point. They all lead to the same zxid, so each can replace a damaged one.</summary>
     /// <param name="folder">The timelines.</param>
     /// <param name="at">The point; null for the latest.</param>
     /// <param name="faults">Receives the reasons why timelines could not be searched.</param>
     /// <param name="cancellation">Cancels the search.</param>
-    public static RestorePoint[] Find(BackupFolder folder, HistoryPoint? at, List<string> faults, CancellationToken cancellation)
-    {
-        var found = new List<RestorePoint>();
-        foreach (var timeline in folder.Timelines)
-        {
-            try
-            {
-                if (ZxidIn(timeline, at, cancellation) is { } zxid) found.Add(new RestorePoint(timeline, zxid));
-            }
-            catch (Exception e) when (BackupFolder.IsFault(e))
-            {
-                faults.Add(e.Message);
-            }
-        }
+    /// <exception cref="BackupException">The point has several meanings.</exception>
+    public static RestorePoint[] Find(
+        BackupFolder folder, HistoryPoint? at, List<string> faults, CancellationToken cancellation) =>
+        Find(folder, at, faults, [], cancellation);
 
-        // Zxids may start again with a new timeline, so only the times tell which one is later. Among servers that recorded the
-        // same period, the highest zxid is that of the one that lagged least.
-        var current = found.Where(point => !found.Any(other => other != point && Supersedes(other.Timeline, point.Timeline))).ToList();
-        if (current.Count == 0) current = found;
-        var best = current.Select(static point => point.Zxid).DefaultIfEmpty().Max();
-        return [.. current.Where(point => point.Zxid == best)];
+    /// <summary>Finds them in the same way, and adds a warning for what the folder cannot know.</summary>
+    public static RestorePoint[] Find(
+        BackupFolder folder, HistoryPoint? at, List<string> faults, List<string> warnings,
+        CancellationToken cancellation)
+    {
+        if (at?.Time is { } time)
+            return AtTime(folder, time, faults, warnings, cancellation);
+        if (at?.Zxid is not { } zxid)
+            return Latest(folder, warnings, cancellation);
+        var having = folder.Timelines.Where(timeline => timeline.Extent.RangeOf(zxid) is not null).ToArray();
+        return [.. Histories.Choose(folder, having, warnings, cancellation).Select(one => new RestorePoint(one, zxid))];
     }
 
     /// <summary>Explains why no timeline has a point.</summary>
@@ -45,15 +46,101 @@ internal sealed record RestorePoint(BackupTimeline Timeline, long Zxid)
             : $"{name} is in a gap, for which {folder.Path} has no record.";
     }
 
-    private static bool Supersedes(BackupTimeline later, BackupTimeline earlier) => later.Extent.FirstTime > earlier.Extent.LastTime;
-
-    private static long? ZxidIn(BackupTimeline timeline, HistoryPoint? at, CancellationToken cancellation) => at switch
+    private static RestorePoint[] Latest(BackupFolder folder, List<string> warnings, CancellationToken cancellation)
     {
-        // After the end of a timeline nothing is known: its server may have stopped recording while the ensemble went on.
-        { Time: { } time } => timeline.Extent.Ranges.Any(range => range.FirstTime <= time && time <= range.LastTime)
-            ? timeline.Reader.ZxidAt(time, cancellation)
-            : null,
-        { Zxid: { } zxid } => timeline.Extent.RangeOf(zxid) is null ? null : zxid,
-        _ => timeline.Extent.LastZxid,
-    };
+        // The timeline that cannot be listed may be the latest one.
+        if (folder.Damage.Count > 0)
+            return [];
+        var history = Histories.Choose(folder, folder.Timelines, warnings, cancellation);
+        // Release 0.3 did not mark an empty start, but a restore raises the zxids.
+        var best = Histories.Longest(history);
+        if (!best.IsUnrelated && !Lineage.IsRecovered(best.Extent.FirstZxid) && folder.Timelines.LastOrDefault(other =>
+            other.Folder == best.Folder && other.Number < best.Number
+            && other.Extent.LastZxid > best.Extent.FirstZxid) is { } earlier)
+        {
+            warnings.Add(Histories.Conflict(folder, [[earlier], history], "The later one is used."));
+        }
+
+        return Furthest(
+            [.. history.Select(static one => new RestorePoint(one, one.Extent.LastZxid) { IsLatest = true })]);
+    }
+
+    private static RestorePoint[] AtTime(
+        BackupFolder folder, DateTimeOffset time, List<string> faults, List<string> warnings,
+        CancellationToken cancellation)
+    {
+        var (found, offset) = (new List<RestorePoint>(), TimeSpan.Zero);
+        var current = Histories.Current(folder.Timelines);
+        string? skipped = null;
+        foreach (var timeline in folder.Timelines)
+        {
+            try
+            {
+                // After the end nothing is known: the server may have stopped recording while the ensemble went on.
+                if (timeline.Reader.Find(time, cancellation) is not (var zxid, { } own))
+                    continue;
+                found.Add(new RestorePoint(timeline, zxid));
+                offset = own > offset ? own : offset;
+            }
+            catch (NotArchivedException e)
+            {
+                if (e.Reason == NotArchivedReason.RepeatedTime)
+                    throw new BackupException($"{timeline.Selector}: {e.Message}", e);
+                if (e.Reason == NotArchivedReason.SkippedTime && current.Any(history => history.Contains(timeline)))
+                    skipped = $"{timeline.Selector}: {e.Message}";
+            }
+            catch (Exception e) when (BackupFolder.IsFault(e))
+            {
+                faults.Add(e.Message);
+            }
+        }
+
+        if (found.Count == 0)
+        {
+            return skipped is null
+                ? AfterTheEnd(folder, current, time, warnings, cancellation)
+                : throw new BackupException(skipped);
+        }
+
+        var histories = Histories.Group(found.ConvertAll(static point => point.Timeline));
+        if (histories.Length > 1
+            && (found.DistinctBy(static point => point.Zxid).Count() > 1
+                || found.DistinctBy(static point => point.Timeline.Folder).Count() < found.Count))
+        {
+            throw new BackupException(Histories.Conflict(folder, histories, "Each of them has that time."));
+        }
+
+        var points = Furthest(found);
+        if (Array.FindIndex(current, history => history.Contains(points[0].Timeline)) > 0)
+            warnings.Add(Histories.Conflict(folder, current, $"That time is in {points[0].Timeline.Selector}."));
+        if (offset > NotableOffset || skipped is not null)
+        {
+            warnings.Add(
+                "The leader's clock was changed during this history, and the time is read as that clock showed it. "
+                + "If the clock was wrong then, give a zxid instead.");
+        }
+
+        return points;
+    }
+
+    /// <summary>A past time after the end is the latest point, unless writes were lost.</summary>
+    private static RestorePoint[] AfterTheEnd(
+        BackupFolder folder, BackupTimeline[][] current, DateTimeOffset time, List<string> warnings,
+        CancellationToken cancellation)
+    {
+        var end = current.SelectMany(static all => all).Max(static one => (DateTimeOffset?)one.Extent.LastTime);
+        if (end is null || time <= end || time > DateTimeOffset.UtcNow)
+            return [];
+        warnings.Add(
+            $"The folder has no write after {BackupFolder.Text(end.Value, time.Offset)}, so its latest point is used. "
+            + "That is the requested state only if the ensemble was idle since then.");
+        return Latest(folder, warnings, cancellation);
+    }
+
+    /// <summary>Among servers that recorded one history, the highest zxid is of the one that lagged least.</summary>
+    private static RestorePoint[] Furthest(List<RestorePoint> points)
+    {
+        var best = points.Max(static point => point.Zxid);
+        return [.. points.Where(point => point.Zxid == best)];
+    }
 }

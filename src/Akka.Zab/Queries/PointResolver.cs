@@ -47,8 +47,21 @@ internal sealed class PointResolver(ArchiveReader archive, long present, Cancell
     }
 
     /// <summary>Returns the zxid after which a listing starts. Nothing is missing before the first transaction of an ensemble.</summary>
-    public long StartOfListing(HistoryPoint? since) =>
-        since is null || (Extent.FirstZxid == 0 && since.Value.Time < Extent.FirstTime) ? Extent.FirstZxid : Resolve(since).Zxid;
+    public long StartOfListing(HistoryPoint? since)
+    {
+        try
+        {
+            return since is null ? Extent.FirstZxid : Widest(since, Enumerable.Min);
+        }
+        catch (HistoryUnavailableException e)
+            when (e.Reason == HistoryUnavailableReason.NotRetained && Extent.FirstZxid == 0)
+        {
+            return 0;
+        }
+    }
+
+    /// <summary>Returns the zxid with which a listing ends.</summary>
+    public long EndOfListing(HistoryPoint? until) => Widest(until, Enumerable.Max);
 
     /// <summary>Returns the batch that has a transaction.</summary>
     /// <exception cref="HistoryUnavailableException">The archive does not have the transaction, or there was none.</exception>
@@ -87,12 +100,21 @@ internal sealed class PointResolver(ArchiveReader archive, long present, Cancell
 
     private static HistoryPosition LastOf(ArchiveRange range) => new(range.LastZxid, range.LastTime);
 
-    private long ZxidAt(DateTimeOffset time)
+    /// <summary>A listing is how users find the zxid for an ambiguous time, so it covers every meaning.</summary>
+    private long Widest(HistoryPoint? point, Func<IEnumerable<long>, long> choose) =>
+        Resolve(point?.Time is { } time ? HistoryPoint.FromZxid(ZxidAt(time, choose)) : point).Zxid;
+
+    private long ZxidAt(DateTimeOffset time, Func<IEnumerable<long>, long>? choose = null)
     {
-        if (time >= Extent.LastTime) return present;
         try
         {
-            return Math.Min(present, archive.ZxidAt(time, cancellationToken));
+            return archive.Find(time, cancellationToken) is (var zxid, not null) ? Math.Min(present, zxid) : present;
+        }
+        catch (NotArchivedException e) when (e.Candidates.Count > 0)
+        {
+            return choose is null
+                ? throw new HistoryUnavailableException(HistoryUnavailableReason.Gap, e.Message)
+                : Math.Min(present, choose(e.Candidates));
         }
         catch (NotArchivedException e) when (e.Reason is NotArchivedReason.TooOld or NotArchivedReason.Gap)
         {

@@ -212,7 +212,7 @@ public sealed class ArchiveWriterTests
 
     [Theory]
     [InlineData(1 << 20, long.MaxValue, 1 << 20)]
-    [InlineData(1 << 30, ArchiveWriter.ReservedBytes, ArchiveWriter.ReservedBytes / 3)]
+    [InlineData(1 << 30, ArchiveSpace.ReservedBytes, ArchiveSpace.ReservedBytes / 3)]
     [Trait("Tier", "System")]
     public void The_size_stays_within_the_limit_and_a_share_of_the_disk(long maxBytes, long freeBytes, long expected)
     {

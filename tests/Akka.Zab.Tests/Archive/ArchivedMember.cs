@@ -19,7 +19,7 @@ internal sealed class ArchivedMember : IArchiveJournal, IDisposable
     {
         var settings = new ArchiveSettings(Path.Combine(root, "archive"), TimeSpan.FromHours(1), TimeSpan.FromHours(4))
         {
-            Time = Clock,
+            Time = new SteppedClock(this),
             FreeBytes = _ => FreeBytes(),
         };
         Settings = change?.Invoke(settings) ?? settings;
@@ -51,6 +51,9 @@ internal sealed class ArchivedMember : IArchiveJournal, IDisposable
     /// <summary>The difference between the leader's clock and this member's.</summary>
     public TimeSpan Skew { get; set; }
 
+    /// <summary>The difference between this member's wall clock and the true time of <see cref="Clock"/>.</summary>
+    public TimeSpan ClockError { get; set; }
+
     public ArchiveFile[] Bases => [.. ArchiveRun.List(Settings.Folder).SelectMany(static run => run.Bases)];
 
     public ArchiveFile[] Segments => [.. ArchiveRun.List(Settings.Folder).SelectMany(static run => run.Segments)];
@@ -62,7 +65,7 @@ internal sealed class ArchivedMember : IArchiveJournal, IDisposable
         foreach (var (request, session) in requests)
         {
             var header = new TxnHeader(
-                nextZxid, (Clock.GetUtcNow() + Skew).ToUnixTimeMilliseconds(), (request as OpenSession)?.SessionId ?? session, 0);
+                nextZxid, (Clock.GetUtcNow() + ClockError + Skew).ToUnixTimeMilliseconds(), (request as OpenSession)?.SessionId ?? session, 0);
             if (Preparation.Prepare(edit, request, header, Identities.None).Txn is not { } body)
                 continue;
             encoder.Add(new LoggedTxn(header, body));
@@ -102,14 +105,14 @@ internal sealed class ArchivedMember : IArchiveJournal, IDisposable
     public void Kill() => writer.Dispose();
 
     /// <summary>Starts a process that has recovered the tree at a zxid, and commits the rest of its journal again.</summary>
-    public void Start(long? recovered = null)
+    public void Start(long? recovered = null, bool joins = true)
     {
-        Feed = new ArchiveFeed(Settings.MaxQueueBytes, static _ => { });
+        Feed = new ArchiveFeed(Settings.MaxQueueBytes, static _ => { }, Settings.Time);
         Health = new ArchiveHealth(Settings, (level, message) => Warnings.AddRange(level == LogLevel.WarningLevel ? [message] : []));
         writer = new ArchiveWriter(Settings, Feed, this, Health, RunNow);
         Feed.Reset(recovered is { } zxid ? Trees[zxid] : Tree);
         Feed.Committed([.. journal], Tree);
-        Feed.ServingChanged(isServing: true);
+        Feed.ServingChanged(joins);
     }
 
     /// <summary>Replaces the member's data by a snapshot, as a leader or a restore does.</summary>
@@ -119,6 +122,45 @@ internal sealed class ArchivedMember : IArchiveJournal, IDisposable
         (Tree, journalStart) = (tree, tree.LastZxid);
         Feed.Reset(tree);
         Feed.ServingChanged(isServing: true);
+    }
+
+    /// <summary>Starts a process with another data folder: an empty one, or one that was restored.</summary>
+    public void Replace(ZnodeTree tree)
+    {
+        Kill();
+        Install(tree);
+        nextZxid = Zxid.Of(Math.Max(1, Zxid.Epoch(tree.LastZxid)), 1);
+        Ensemble += Ensemble == 0 ? 0 : 1;
+        Start();
+    }
+
+    /// <summary>Commits one request in an open session, and archives it.</summary>
+    public long Run(WriteRequest request)
+    {
+        Commit((new OpenSession(1, [1], 4000), 1), (request, 1));
+        Step();
+        return Tree.LastZxid;
+    }
+
+    /// <summary>Commits a transaction as it is.</summary>
+    public void Commit(Txn body)
+    {
+        var txn = new LoggedTxn(new TxnHeader(nextZxid++, Clock.GetUtcNow().ToUnixTimeMilliseconds(), 0, 0), body);
+        var (edit, encoder) = (Tree.Edit(), new BatchEncoder());
+        encoder.Add(txn);
+        edit.ApplyUnanswered(txn);
+        journal.Add(encoder.Finish());
+        Feed.Committed([journal[^1]], Tree = Trees[txn.Header.Zxid] = edit.Commit());
+    }
+
+    /// <summary>Deletes the files that release 0.3 did not write.</summary>
+    public void Downgrade()
+    {
+        foreach (var file in Directory.GetFiles(Settings.Folder, "*", SearchOption.AllDirectories))
+        {
+            if (Path.GetFileName(file) is RunClock.FileName or Lineage.FileName or "ages")
+                File.Delete(file);
+        }
     }
 
     /// <summary>Loses the transactions after a zxid, so that different ones get the same zxids.</summary>
@@ -155,5 +197,17 @@ internal sealed class ArchivedMember : IArchiveJournal, IDisposable
         var task = new Task<BaseSchedule>(write);
         task.RunSynchronously();
         return task;
+    }
+
+    private sealed class SteppedClock(ArchivedMember member) : TimeProvider
+    {
+        public override long TimestampFrequency => member.Clock.TimestampFrequency;
+
+        public override DateTimeOffset GetUtcNow() => member.Clock.GetUtcNow() + member.ClockError;
+
+        public override long GetTimestamp() => member.Clock.GetTimestamp();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            member.Clock.CreateTimer(callback, state, dueTime, period);
     }
 }

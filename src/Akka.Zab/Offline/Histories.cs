@@ -1,0 +1,81 @@
+using Akka.Zab.Archive;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Offline;
+
+/// <summary>Sorts the timelines of all servers into histories, and chooses one where that is safe.</summary>
+internal static class Histories
+{
+    /// <summary>Returns the histories that no other has replaced, each as the timelines that recorded it.</summary>
+    public static BackupTimeline[][] Current(IReadOnlyList<BackupTimeline> timelines)
+    {
+        var current = timelines.Where(earlier => !timelines.Any(later => Replaces(later, earlier))).ToArray();
+        // Wrong clocks can make two timelines replace each other.
+        return Group(current.Length > 0 ? current : timelines);
+    }
+
+    /// <summary>Groups timelines by ensemble. Two timelines of one server are never the same history.</summary>
+    public static BackupTimeline[][] Group(IReadOnlyList<BackupTimeline> timelines) =>
+    [
+        .. timelines
+            .GroupBy(one => (one.EnsembleId, timelines.Count(other =>
+                other.Folder == one.Folder && other.EnsembleId == one.EnsembleId && other.Number > one.Number)))
+            .Select(static history => history.ToArray()),
+    ];
+
+    /// <summary>Returns the only current history, or the only one with data.</summary>
+    /// <exception cref="BackupException">Several have data.</exception>
+    public static BackupTimeline[] Choose(
+        BackupFolder folder, IReadOnlyList<BackupTimeline> timelines, List<string>? warnings,
+        CancellationToken cancellation)
+    {
+        var histories = Current(timelines);
+        if (histories.Length <= 1)
+            return histories.SingleOrDefault([]);
+        if (Array.FindAll(histories, history => HasData(Longest(history), cancellation)) is not [var only])
+            throw new BackupException(Conflict(folder, histories, "It cannot tell which one you want."));
+        warnings?.Add(Conflict(folder, histories, $"Only {Longest(only).Selector} has znodes, so it is used."));
+        return only;
+    }
+
+    /// <summary>Lists unrelated histories, and says how to select one.</summary>
+    public static string Conflict(BackupFolder folder, BackupTimeline[][] histories, string outcome) =>
+        $"{folder.Path} has {histories.Length} unrelated histories, as after a start with an empty data folder. "
+        + $"{outcome} To select one, give its folder as the source:"
+        + BackupFolder.Describe(
+            histories.Select(Longest).Select(static one => new RestorableRange(
+                one.Selector, one.Extent.FirstZxid, one.Extent.FirstTime, one.Extent.LastZxid, one.Extent.LastTime)),
+            TimeSpan.Zero);
+
+    public static BackupTimeline Longest(IEnumerable<BackupTimeline> history) =>
+        history.MaxBy(static timeline => (timeline.Extent.LastZxid, timeline.Extent.LastTime))!;
+
+    private static bool Replaces(BackupTimeline later, BackupTimeline earlier)
+    {
+        if (later.Folder == earlier.Folder)
+            return later.Number > earlier.Number && !later.IsUnrelated;
+        if (later.EnsembleId != 0 && later.EnsembleId == earlier.EnsembleId)
+            return false;
+        // Only times order the timelines of different servers. A forced recovery may continue its timeline.
+        var (next, previous) = (later.Extent, earlier.Extent);
+        return Lineage.IsRecovered(next.LastZxid) && Zxid.Epoch(next.LastZxid) > Zxid.Epoch(previous.LastZxid)
+            ? next.LastTime > previous.FirstTime
+            : !later.IsUnrelated && next.FirstTime > previous.LastTime && (later.Number > 1 || later.EnsembleId == 0);
+    }
+
+    private static bool HasData(BackupTimeline timeline, CancellationToken cancellation)
+    {
+        try
+        {
+            if (!timeline.IsUnrelated || timeline.DamageAfter(timeline.Extent.Ranges[^1]) is not null)
+                return true;
+            var top = timeline.Reader.SubtreeAt(timeline.Extent.LastZxid, "/", depth: 1, cancellation);
+            return Lineage.CreationTimes(top).Any() || (top.TryGet("/", out var root) && root.Stat.DataLength > 0);
+        }
+        catch (Exception e) when (BackupFolder.IsFault(e))
+        {
+            // Damage must not make another history look like the only one.
+            return true;
+        }
+    }
+}

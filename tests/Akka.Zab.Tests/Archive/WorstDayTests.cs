@@ -1,0 +1,293 @@
+using Akka.Zab.Archive;
+using Akka.Zab.Client;
+using Akka.Zab.Offline;
+using Akka.Zab.Protocol;
+using Akka.Zab.Queries;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Tests.Archive;
+
+/// <summary>Backups after an empty start, outside the quorum, with a wrong clock, and on a small disk.</summary>
+[Trait("Tier", "System")]
+public sealed class WorstDayTests : IDisposable
+{
+    private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1), Hour = TimeSpan.FromHours(1);
+
+    private readonly string folder = Directory.CreateTempSubdirectory("zab-backups-").FullName;
+
+    public void Dispose() => Directory.Delete(folder, recursive: true);
+
+    [Fact]
+    public void A_gap_after_an_empty_start_does_not_release_the_data()
+    {
+        using var server = Server(ensemble: 0);
+        server.Run(new Create("/orders", [], Acl.Open));
+        server.Replace(ZnodeTree.Empty);
+        server.Step(Minute);
+        server.Run(new Create("/new", [], Acl.Open));
+        server.Write();
+        server.Install(server.Tree);
+        server.Step(Minute);
+
+        Assert.Contains("timeline-1-run-1", Assert.Throws<BackupException>(() => Load()).Message);
+    }
+
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(1, true)]
+    [InlineData(3, false)]
+    public void Empty_starts_neither_hide_nor_expire_the_data_until_it_is_restored(int count, bool isOldRelease)
+    {
+        var servers = Enumerable.Range(1, count).Select(id => Server(id, ensemble: count - 1)).ToList();
+        servers.ForEach(static server => server.Run(new Create("/orders", [1], Acl.Open)));
+        var real = servers[0].Tree;
+        Replace(ZnodeTree.Empty);
+        Replace(ZnodeTree.Empty);
+        if (isOldRelease)
+            servers[0].Downgrade();
+        Assert.Equal(real.Digest(), Load().Tree.Digest());
+        Assert.Contains("3 unrelated histories", Assert.Single(Load().Warnings));
+
+        servers.ForEach(static server => server.Run(new Create("/new", [], Acl.Open)));
+        Age();
+        servers[0].FreeBytes = static () => 0;
+        servers[0].Step(Minute);
+        servers[0].FreeBytes = static () => long.MaxValue;
+        var selector = Path.Combine(folder, "server-1", "timeline-1-run-1");
+        Assert.Contains(selector, Assert.Throws<BackupException>(() => Load()).Message);
+        Assert.Equal(real.Digest(), BackupSource.Load(selector, null, null, default).Tree.Digest());
+
+        Replace(ForcedRecovery.Restart(real, 70_000_000, 0, null, false));
+        Assert.Equal((servers[0].Tree.Digest(), 0), (Load().Tree.Digest(), Load().Warnings.Count));
+        Age();
+        Assert.False(Directory.Exists(selector));
+        servers.ForEach(static server => server.Dispose());
+
+        void Age()
+        {
+            for (var i = 0; i < 3; i++)
+                servers.ForEach(static server => server.Step(5 * Hour));
+        }
+
+        void Replace(ZnodeTree tree) => servers.ForEach(server =>
+        {
+            server.Replace(tree);
+            server.Step(Minute);
+            server.Run(new CloseSession());
+        });
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_idle_server_stays_current_and_one_outside_the_quorum_does_not(bool restarts)
+    {
+        using var server = Server();
+        var written = server.Run(new Create("/a", [], Acl.Open));
+        server.Step(Hour);
+        var idle = server.Clock.GetUtcNow();
+        server.Step(Minute);
+        Assert.Equal((written, idle), (Load(idle).Tree.LastZxid, server.Health.Newest));
+        Assert.Empty(Load(idle).Warnings.Concat(Load().Warnings));
+
+        var unnoticed = server.Clock.GetUtcNow();
+        server.Feed.ServingChanged(isServing: false);
+        if (restarts)
+        {
+            server.Kill();
+            server.Start(joins: false);
+        }
+
+        server.Step(2 * Hour);
+        Assert.Equal((idle, 1), (server.Health.Newest, server.Health.Failures));
+        Assert.Contains("outside the quorum", Assert.Single(Load().Warnings));
+        Assert.Throws<BackupException>(() => Load(unnoticed));
+
+        server.Feed.ServingChanged(isServing: true);
+        server.Step();
+        Assert.Equal((server.Clock.GetUtcNow(), null), (server.Health.Newest, server.Health.Failure));
+        Assert.Empty(Load().Warnings);
+        server.Downgrade();
+        Assert.Contains("does not record whether", Assert.Single(Load().Warnings));
+    }
+
+    [Fact]
+    public void The_backups_of_a_stopped_server_name_the_one_that_continued()
+    {
+        using ArchivedMember stopped = Server(1), running = Server(2);
+        running.Run(new Create("/a", [], Acl.Open));
+
+        var backup = BackupSource.Load(stopped.Settings.Folder, null, null, default);
+
+        Assert.Contains("server-2 continues to", Assert.Single(backup.Warnings));
+        Assert.Empty(Load().Warnings);
+    }
+
+    [Theory]
+    [InlineData(-24, "own")]
+    [InlineData(24, "own")]
+    [InlineData(-24, "leader")]
+    [InlineData(24, "leader")]
+    [InlineData(-24, "restart")]
+    [InlineData(24, "restart")]
+    [InlineData(-24, "old release")]
+    [InlineData(24, "old release")]
+    public void A_clock_step_and_its_correction_leave_earlier_times_alone(int hours, string kind)
+    {
+        using var server = Server();
+        var good = Write(server);
+        var before = server.Clock.GetUtcNow() + (Minute / 2);
+        Write(server);
+        foreach (var error in new[] { hours * Hour, TimeSpan.Zero })
+        {
+            (server.Skew, server.ClockError) = kind == "leader" ? (error, TimeSpan.Zero) : (TimeSpan.Zero, error);
+            if (kind == "restart")
+            {
+                server.Kill();
+                server.Start();
+            }
+
+            Write(server);
+            if (kind == "old release")
+                server.Downgrade();
+            Assert.Equal(good, Load(before).Tree.LastZxid);
+            Assert.Equal(good, Points(server).Resolve(HistoryPoint.FromTime(before)).Zxid);
+        }
+
+        var (after, time) = (Write(server), server.Clock.GetUtcNow());
+        // Across a restart a step forward looks like downtime, in which that time would have passed already.
+        if (hours > 0 && kind == "restart")
+            Assert.Contains(Zxid.Text(after), Assert.Throws<BackupException>(() => Load(time)).Message);
+        else
+            Assert.Equal(after, Load(time).Tree.LastZxid);
+    }
+
+    [Fact]
+    public void A_time_that_occurred_twice_is_refused_with_its_zxids_and_a_listing_covers_both()
+    {
+        using var server = Server();
+        var (first, time) = (Write(server), server.Clock.GetUtcNow() + (Minute / 2));
+        Write(server);
+        server.ClockError = -2 * Minute;
+        var second = Write(server);
+        Write(server);
+
+        var (points, point) = (Points(server), HistoryPoint.FromTime(time));
+        var both = $"{Zxid.Text(first)} and {Zxid.Text(second)}";
+        Assert.Contains(both, Assert.Throws<BackupException>(() => Load(time)).Message);
+        Assert.Contains(both, Assert.Throws<HistoryUnavailableException>(() => points.Resolve(point)).Message);
+        Assert.Equal((first, second), (points.StartOfListing(point), points.EndOfListing(point)));
+    }
+
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    [InlineData(false, true)]
+    public void A_step_forward_deletes_nothing_and_bases_continue_after_its_correction(bool isBackup, bool restarts)
+    {
+        using var server = new ArchivedMember(settings => settings with { IsBackup = isBackup });
+        Pass(hours: 2);
+        var bases = server.Bases;
+        foreach (var error in new[] { 9000 * Hour, TimeSpan.Zero })
+        {
+            server.ClockError = error;
+            if (restarts)
+            {
+                server.Kill();
+                server.Start();
+            }
+
+            Pass(hours: 1);
+            Assert.Empty(bases.Except(server.Bases));
+        }
+
+        Pass(hours: 6);
+        Assert.Equal((5, server.Clock.GetUtcNow()), (server.Bases.Length, server.Bases[^1].Time));
+
+        void Pass(int hours)
+        {
+            for (var i = 0; i < hours; i++)
+            {
+                server.Write();
+                server.Step(Hour);
+            }
+        }
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Backups_give_way_only_on_the_disk_of_the_journal(bool isShared)
+    {
+        using var server = new ArchivedMember(
+            settings => settings with { IsBackup = true, SharesDisk = () => isShared });
+        for (var i = 0; i < 3; i++)
+        {
+            server.Write(100_000);
+            server.Step(Hour);
+        }
+
+        server.FreeBytes = () => ArchiveSpace.ReservedBytes + 250_000 - server.Reader.Extent().Bytes;
+        server.Run(new Create("/a", [], Acl.Open));
+
+        Assert.Equal(isShared ? (1, 1) : (3, 0), (server.Bases.Length, (int)server.Health.Evictions));
+        Assert.Contains(isShared ? "room for the journal" : "The disk is full", Assert.Single(server.Warnings));
+        Assert.Equal(isShared, server.Reader.Extent().LastZxid == server.Tree.LastZxid);
+    }
+
+    [Theory]
+    [InlineData(100, 700, 0, 400)]
+    [InlineData(10_000, 0, 100, 8576)]
+    [InlineData(100, 200, 200, 68)]
+    public void Backups_leave_half_of_the_room_or_what_the_tree_needs(long free, long own, long tree, long limit)
+    {
+        var space = new ArchiveSpace(new ArchiveSettings(folder, Hour, Hour)
+        {
+            IsBackup = true,
+            SharesDisk = static () => true,
+            FreeBytes = _ => free << 20,
+        });
+        space.Locate();
+        space.TreeBytes = tree << 20;
+
+        Assert.Equal(limit << 20, space.Limit(own << 20));
+    }
+
+    [Fact]
+    public void A_transaction_larger_than_the_queue_and_a_segment_is_archived()
+    {
+        using var server = new ArchivedMember(static settings => settings with { MaxQueueBytes = 1 << 20 });
+        server.Step();
+        string[] paths = [.. Enumerable.Range(0, 100_000).Select(static i => $"/{i:d40}")];
+        server.Commit(new MultiTxn([.. paths.Select(static (path, i) => new CreateTxn(path, [], Acl.Open, 0, i + 1))]));
+        server.Commit(new MultiTxn([.. paths.Select(static path => new DeleteTxn(path))]));
+        server.Step();
+
+        server.AssertHasEveryTree(server.Tree.LastZxid);
+    }
+
+    private static PointResolver Points(ArchivedMember server) => new(server.Reader, server.Tree.LastZxid, default);
+
+    private static long Write(ArchivedMember server)
+    {
+        server.Step(Minute);
+        return server.Run(new SetData("/", [1], -1));
+    }
+
+    private ArchivedMember Server(int id = 1, long ensemble = 7)
+    {
+        var server = new ArchivedMember(settings => settings with
+        {
+            Folder = Path.Combine(folder, $"server-{id}"),
+            IsBackup = true,
+            SharesDisk = static () => true,
+            CutOffDelay = TimeSpan.FromSeconds(10),
+        });
+        server.Ensemble = ensemble;
+        server.Step();
+        return server;
+    }
+
+    private LoadedBackup Load(DateTimeOffset? at = null) =>
+        BackupSource.Load(folder, at is { } time ? HistoryPoint.FromTime(time) : null, null, default);
+}
