@@ -20,13 +20,13 @@ internal static class Lineage
     public static bool IsRecovered(long zxid) =>
         Zxid.Epoch(zxid) >= RecoveredEpoch || (zxid != 0 && Zxid.Counter(zxid) == 0);
 
-    /// <summary>Returns the creation times of the root's children, except <c>/zookeeper</c>.</summary>
+    /// <summary>Returns the creation times of the root's persistent children, except <c>/zookeeper</c>.</summary>
     public static IEnumerable<long> CreationTimes(ZnodeTree tree)
     {
         tree.TryGet("/", out var root);
         foreach (var name in ZnodeTree.NamesOfChildren(root))
         {
-            if (name != "zookeeper" && tree.TryGet($"/{name}", out var child))
+            if (name != "zookeeper" && tree.TryGet($"/{name}", out var child) && child.Stat.EphemeralOwner == 0)
                 yield return child.Stat.CreatedTime;
         }
     }

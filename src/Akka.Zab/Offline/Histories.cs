@@ -34,7 +34,7 @@ internal static class Histories
             return histories.SingleOrDefault([]);
         if (Array.FindAll(histories, history => HasData(Longest(history), cancellation)) is not [var only])
             throw new BackupException(Conflict(folder, histories, "It cannot tell which one you want."));
-        warnings?.Add(Conflict(folder, histories, $"Only {Longest(only).Selector} has znodes, so it is used."));
+        warnings?.Add(Conflict(folder, histories, $"Only {Longest(only).Selector} has data, so it is used."));
         return only;
     }
 

@@ -17,7 +17,7 @@ internal sealed class ChangeQuery(QueryContext context, PathScope scope)
     {
         context.RequireReadNow(scope.Path);
         var points = context.Points;
-        var (after, last) = (points.StartOfListing(since), points.Resolve(until).Zxid);
+        var (after, last) = (points.StartOfListing(since), points.EndOfListing(until));
         foreach (var batch in points.Backwards(last, after).Where(scope.MayBeIn))
         {
             var (txns, authors) = (TxnCodec.Decode(batch), AuthorCodec.Decode(batch));

@@ -65,7 +65,8 @@ internal sealed class ArchivedMember : IArchiveJournal, IDisposable
         foreach (var (request, session) in requests)
         {
             var header = new TxnHeader(
-                nextZxid, (Clock.GetUtcNow() + ClockError + Skew).ToUnixTimeMilliseconds(), (request as OpenSession)?.SessionId ?? session, 0);
+                nextZxid, (Settings.Time.GetUtcNow() + Skew).ToUnixTimeMilliseconds(),
+                (request as OpenSession)?.SessionId ?? session, 0);
             if (Preparation.Prepare(edit, request, header, Identities.None).Txn is not { } body)
                 continue;
             encoder.Add(new LoggedTxn(header, body));

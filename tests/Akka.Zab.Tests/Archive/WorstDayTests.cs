@@ -43,6 +43,7 @@ public sealed class WorstDayTests : IDisposable
         var real = servers[0].Tree;
         Replace(ZnodeTree.Empty);
         Replace(ZnodeTree.Empty);
+        servers.ForEach(static server => server.Run(new Create("/lock", [], Acl.Open, CreateMode.Ephemeral)));
         if (isOldRelease)
             servers[0].Downgrade();
         Assert.Equal(real.Digest(), Load().Tree.Digest());
