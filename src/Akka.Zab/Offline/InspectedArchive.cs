@@ -7,12 +7,14 @@ internal static class InspectedArchive
 {
     /// <summary>The batches of the timeline with the latest point, oldest first.</summary>
     /// <param name="path">The folder.</param>
-    /// <param name="note">Receives a sentence for each gap.</param>
+    /// <param name="note">Receives a sentence for each gap, and for what the folder cannot know.</param>
     public static IEnumerable<TxnBatch> Batches(string path, Action<string> note)
     {
         var folder = BackupFolder.Open(path);
         if (folder.Damage.Count > 0) throw new InvalidDataException(string.Join(' ', folder.Damage));
-        var timeline = RestorePoint.Find(folder, null, [], CancellationToken.None)[0].Timeline;
+        List<string> warnings = [];
+        var timeline = RestorePoint.Find(folder, null, [], warnings, CancellationToken.None)[0].Timeline;
+        warnings.ForEach(note);
         if (folder.Timelines.Count > 1) note($"these are the transactions of the latest timeline in {timeline.Folder}.");
         foreach (var (i, range) in timeline.Extent.Ranges.Index())
         {

@@ -15,13 +15,9 @@ internal sealed record RestorePoint(BackupTimeline Timeline, long Zxid)
     /// <param name="folder">The timelines.</param>
     /// <param name="at">The point; null for the latest.</param>
     /// <param name="faults">Receives the reasons why timelines could not be searched.</param>
+    /// <param name="warnings">Receives what the folder cannot know.</param>
     /// <param name="cancellation">Cancels the search.</param>
     /// <exception cref="BackupException">The point has several meanings.</exception>
-    public static RestorePoint[] Find(
-        BackupFolder folder, HistoryPoint? at, List<string> faults, CancellationToken cancellation) =>
-        Find(folder, at, faults, [], cancellation);
-
-    /// <summary>Finds them in the same way, and adds a warning for what the folder cannot know.</summary>
     public static RestorePoint[] Find(
         BackupFolder folder, HistoryPoint? at, List<string> faults, List<string> warnings,
         CancellationToken cancellation)
