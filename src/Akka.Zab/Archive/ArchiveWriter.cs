@@ -57,8 +57,9 @@ internal sealed class ArchiveWriter(
     public TimeSpan Step()
     {
         using var timer = watchdog = health.WatchForStall();
+        var work = feed.Take();
         var untilCheck = absence.Check(feed.Quorum, isAttached: files.End is not null);
-        if (feed.Take() is not { } work)
+        if (work is null)
             return Min(untilCheck, LongestPause);
         space.TreeBytes = work.Tree.Footprint;
         wasAttached &= !work.WasReset;

@@ -9,7 +9,7 @@ internal sealed class QuorumAbsence(ArchiveSettings settings, ArchiveHealth heal
 
     private QuorumState? marked;
     private long? reportedAt;
-    private bool hasListed;
+    private bool hasListed, hasMarked;
 
     /// <summary>Reports an absence, and returns the time until the next check.</summary>
     /// <param name="quorum">The server's state.</param>
@@ -18,9 +18,12 @@ internal sealed class QuorumAbsence(ArchiveSettings settings, ArchiveHealth heal
     {
         var (time, absence) = (settings.Time, quorum.Absence(settings.Time));
         var marks = absence >= QuorumState.Grace && marked != quorum;
-        if (settings.IsBackup && !isAttached && (marks || !hasListed))
+        // A slow start must leave no doubt on a run that the server then does not continue.
+        hasMarked &= !isAttached;
+        var unmarks = hasMarked && quorum.IsServing;
+        if (settings.IsBackup && !isAttached && (marks || unmarks || !hasListed))
         {
-            Inspect(marks);
+            Inspect(isCutOff: marks || unmarks ? marks : null);
             (marked, hasListed) = (marks ? quorum : marked, true);
         }
 
@@ -36,7 +39,7 @@ internal sealed class QuorumAbsence(ArchiveSettings settings, ArchiveHealth heal
             : ReportInterval;
     }
 
-    private void Inspect(bool marks)
+    private void Inspect(bool? isCutOff)
     {
         try
         {
@@ -46,11 +49,11 @@ internal sealed class QuorumAbsence(ArchiveSettings settings, ArchiveHealth heal
             health.Listed(runs);
             if (health.Newest is null)
                 health.Scheduled(BaseSchedule.Resume(run, settings.Time));
-            if (!marks)
+            if (isCutOff is not { } value)
                 return;
             using var folderLock = ArchiveFolderWriter.Lock(settings.Folder);
             var clock = RunClock.Of(run, lastZxid: 0, Segment.Read);
-            clock.IsCutOff = true;
+            (hasMarked, clock.IsCutOff) = (value && !clock.IsCutOff, value);
             clock.Save(run.Path, syncs: true);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)

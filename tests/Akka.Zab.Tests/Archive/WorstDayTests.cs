@@ -73,6 +73,9 @@ public sealed class WorstDayTests : IDisposable
         void Replace(ZnodeTree tree) => servers.ForEach(server =>
         {
             server.Replace(tree);
+            server.Start(joins: false);
+            server.Step(Minute);
+            server.Feed.ServingChanged(isServing: true);
             server.Step(Minute);
             server.Run(new CloseSession());
         });
