@@ -36,9 +36,10 @@ internal static class TransactionPacker
         if (operations.Count > 0) yield return Transaction([.. operations, .. atEnd]);
     }
 
-    /// <summary>True if the operations fit into one transaction.</summary>
+    /// <summary>True if the operations fit into one request, even if that exceeds the wanted size.</summary>
     public static bool Fit(IEnumerable<WriteRequest?> operations, Destination to) =>
-        FixedBytes + SizeOf(operations, to) <= to.TransactionBytes;
+        FixedBytes + SizeOf(operations, to)
+        <= (to.RequestLimit < int.MaxValue ? to.RequestLimit : to.TransactionBytes);
 
     /// <summary>Checks that the server accepts the size of each transaction, and returns their number.</summary>
     /// <exception cref="ZabException">A value exceeds the server's request limit.</exception>

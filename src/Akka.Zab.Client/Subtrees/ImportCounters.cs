@@ -1,4 +1,3 @@
-using System.Globalization;
 using Akka.Zab.Client.Restoring;
 
 namespace Akka.Zab.Client.Subtrees;
@@ -9,12 +8,12 @@ namespace Akka.Zab.Client.Subtrees;
 /// </summary>
 internal sealed class ImportCounters
 {
-    private const int Digits = 10;
+    private const string Hidden = "ACLs hide the history there; versions may be repeated too";
 
     private readonly Dictionary<string, Counters> _deleted = [];
     private readonly Dictionary<string, (string First, int Count)> _behind = [];
     private readonly Stack<Parent> _open = new();
-    private bool _lacksHistory;
+    private bool _hasGap, _startsAtZero = true;
 
     /// <summary>One sentence for each cause by which sequence numbers may be repeated.</summary>
     public IEnumerable<string> Warnings => _behind.Select(static pair =>
@@ -24,6 +23,9 @@ internal sealed class ImportCounters
     public Counters Of(string path, ImportDecision decision) =>
         _deleted.GetValueOrDefault(path).Max(new Counters(0, 0, decision.Sequence));
 
+    public void Warn(string parent, string cause) =>
+        _behind[cause] = _behind.TryGetValue(cause, out var known) ? (known.First, known.Count + 1) : (parent, 1);
+
     /// <summary>Reads the history of the paths, which are within a root.</summary>
     public async Task ReadAsync(
         ZabClient client, string root, IEnumerable<string> paths, CancellationToken cancellationToken)
@@ -32,15 +34,19 @@ internal sealed class ImportCounters
         var hashes = new Lazy<HashSet<int>>(() => [.. paths.Select(StringComparer.Ordinal.GetHashCode)]);
         try
         {
-            await Counters.ReadAsync(
+            var range = await client.GetHistoryRangeAsync(cancellationToken).ConfigureAwait(false);
+            (_hasGap, _startsAtZero) = (range.Gaps.Count > 0, range.Oldest.Zxid == 0);
+            var hidden = await Counters.ReadAsync(
                     client, new HistoryQuery(HistoryQueryKind.Deleted, root, [null]),
                     path => hashes.Value.Contains(StringComparer.Ordinal.GetHashCode(path)), _deleted,
                     cancellationToken)
                 .ConfigureAwait(false);
+            if (hidden is not null) Warn(hidden, Hidden);
         }
         catch (ZabException e) when (e is HistoryUnavailableException or NoAuthException or ThrottledException)
         {
-            _lacksHistory = true;
+            if (e is NoAuthException) Warn(root, Hidden);
+            else _hasGap = true;
         }
     }
 
@@ -66,20 +72,19 @@ internal sealed class ImportCounters
         decision = decision with { Sequence = stated > 0 ? stated : parent.Next, NewChildren = parent.NewChildren };
         var isNew = decision.Action == ImportAction.Create;
         if (!isNew && decision.Current is null) return decision;
-        if (isNew && _lacksHistory && decision.Sequence > 0)
-            Warn("the history cannot show which ones were handed out there after the export");
+        var mayBeUnseen = _hasGap || (!_startsAtZero && !_deleted.ContainsKey(path));
         var reached = (isNew ? 0L : Counters.SequenceOf(decision.Current!.Stat)) + parent.NewChildren;
+        if (mayBeUnseen && path == parent.Step.Source.Path && decision.Sequence > (isNew ? 0 : reached))
+            Warn(path, "the history does not show which ones were handed out after the export");
         if (Of(path, decision).Sequence <= reached) return decision;
 
-        if (!to.IsExtended) Warn("raising a counter needs Akka.Zab 0.4 on all servers");
-        else if (!isNew && !to.Grants(decision.Current!.Acl, Permissions.Admin)) Warn("raising a counter needs ADMIN");
-        else decision = decision with { Writes = decision.Writes | UndoActions.AdvanceCounter };
+        if (to.IsExtended && (isNew || to.Grants(decision.Current!.Acl, Permissions.Admin)))
+            decision = decision with { Writes = decision.Writes | UndoActions.AdvanceCounter };
+        else
+            Warn(path, $"raising a counter needs {(to.IsExtended ? "ADMIN" : "Akka.Zab 0.4 on all servers")}");
         if (to.IsExtended && stated == 0 && parent.Next > parent.Children && !_deleted.ContainsKey(path))
-            Warn("the file lacks the counter, which is raised only past the imported names");
+            Warn(path, "the file lacks the counter, which is raised only past the imported names");
         return decision;
-
-        void Warn(string cause) =>
-            _behind[cause] = _behind.TryGetValue(cause, out var known) ? (known.First, known.Count + 1) : (path, 1);
     }
 
     private sealed record Parent(int Index, ImportStep Step)
@@ -88,19 +93,15 @@ internal sealed class ImportCounters
 
         public int NewChildren { get; private set; }
 
-        /// <summary>The number after the highest in a child's name.</summary>
+        /// <summary>The number after the highest in a new child's name.</summary>
         public int Next { get; private set; }
 
         public void Add(ImportStep child)
         {
             Children++;
             if (child.Action == ImportAction.Create) NewChildren++;
-            // Without a leading zero, the digits are more likely a Unix time.
-            if (child.Path.AsSpan(Math.Max(0, child.Path.Length - Digits)) is ['0', ..] digits
-                && int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
-            {
-                Next = Math.Max(Next, number + 1);
-            }
+            if (child.Action is ImportAction.Create or ImportAction.Skip)
+                Next = Math.Max(Next, Counters.NumberIn(child.Path) + 1);
         }
     }
 }

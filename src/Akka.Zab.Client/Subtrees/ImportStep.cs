@@ -72,7 +72,10 @@ internal readonly record struct ImportDecision(
         if (acl.Stat.EphemeralOwner != 0) return new(ImportAction.Conflict, "an ephemeral znode has this path");
         var sameData = data is not null && (data.Data is null) == (source.Data is null)
             && data.Data.AsSpan().SequenceEqual(source.Data);
-        var difference = (sameData || (isInterim && data?.Data is null), sameAcl || isInterim) switch
+        // The import has withheld the value, or created it unreadably, and nobody has set it since.
+        var isUnfinished = isInterim && data?.Data is null
+            && (acl.Stat.DataLength == 0 || acl.Stat.ModifiedZxid == acl.Stat.CreatedZxid);
+        var difference = (sameData || isUnfinished, sameAcl || isInterim) switch
         {
             (true, true) => null,
             (false, true) => "data differs",

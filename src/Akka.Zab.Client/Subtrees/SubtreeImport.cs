@@ -46,6 +46,8 @@ public sealed class SubtreeImport
         foreach (var znode in export.Znodes) import.Check(znode);
         await import.ReadDestinationAsync(overwrite, cancellationToken).ConfigureAwait(false);
         await import.CompareAllAsync(overwrite, progress, cancellationToken).ConfigureAwait(false);
+        if (Counters.NumberIn(root) >= 0 && import._decisions[0].Action == ImportAction.Create)
+            import._counters.Warn(ZnodePath.Parent(root), "the file has a sequential znode without that parent");
         return import;
     }
 

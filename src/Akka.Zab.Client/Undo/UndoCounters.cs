@@ -30,12 +30,15 @@ internal static class UndoCounters
             }
             else if (counters.Sequence > reached)
             {
-                Warn(path, $"Its sequence numbers from {reached} to {counters.Sequence - 1} will be handed out again. "
-                    + $"Raising its counter needs {(to.IsExtended ? "the ADMIN permission" : "0.4 on all servers")}.");
+                Warn(path, $"Its sequence numbers from {reached} to {counters.Sequence - 1} will be handed out again, "
+                    + "and a create fails where a restored child has the name. To raise its counter, repeat the undo "
+                    + (to.IsExtended ? "with the ADMIN permission." : "once all servers run 0.4."));
             }
             if (step.Actions != UndoActions.None) byPath[path] = step with { Counters = counters };
         }
 
+        foreach (var path in input.HiddenDeletions)
+            Warn(path, "Znodes below it may repeat versions and sequence numbers, which its ACL hid at the time.");
         if (created is [.., var top] && (input.HasGap || !to.IsExtended))
         {
             Warn(top.Path, "Restored znodes may repeat earlier versions and sequence numbers, because "

@@ -27,6 +27,9 @@ internal sealed record UndoInput(HistoryPosition To, HistoryPosition Now, IReadO
     /// <summary>By path, the counters of the znodes that were deleted after <see cref="To"/>.</summary>
     public Dictionary<string, Counters> Deleted { get; } = [];
 
+    /// <summary>Znodes below which an ACL has hidden deletions after <see cref="To"/>.</summary>
+    public List<string> HiddenDeletions { get; } = [];
+
     /// <summary>True if the history lacks a period after <see cref="To"/>.</summary>
     public bool HasGap { get; init; }
 

@@ -106,10 +106,11 @@ internal sealed class UndoPlanner
     private bool IsRestoredQuota(string path) =>
         _input.RestoresQuotas && IsReserved(path) && ZnodePath.IsWithin(ZnodePath.Parent(path), ZnodePath.Quotas);
 
-    /// <summary>True if the znode was created again with other content, and not by an interrupted undo.</summary>
+    /// <summary>True if the znode was created again with other content or as another item of a queue.</summary>
     private static bool IsAnotherZnode(ZnodeDifferences kind, PastZnode then, PastZnode now) =>
         kind.HasFlag(ZnodeDifferences.Recreated) && !InterimAcl.Is(now.Acl, then.Acl)
-        && (kind != ZnodeDifferences.Recreated || (then.Mode, then.TimeToLive) != (now.Mode, now.TimeToLive));
+        && (kind != ZnodeDifferences.Recreated || (then.Mode, then.TimeToLive) != (now.Mode, now.TimeToLive)
+            || (now.Stat.Version == 0 && Counters.NumberIn(now.Path) >= 0));
 
     private void DecideReusedName(ZnodeDifferences kind, PastZnode then, PastZnode now)
     {

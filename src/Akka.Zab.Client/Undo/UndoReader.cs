@@ -105,12 +105,14 @@ internal sealed class UndoReader(ZabClient client, UndoOptions options, Cancella
             .Where(static row => (row.Kind & Replaced) != 0 && !row.Kind.HasFlag(ZnodeDifferences.Hidden))
             .Select(static row => row.Path).ToHashSet();
         if (!input.Destination.IsExtended) return;
+        HashSet<string> wanted = [.. paths, .. paths.Select(ZnodePath.Parent).Distinct().SelectMany(WithAncestors)];
         var scopes = ancestors.Select(static row => row.Path).Where(paths.Contains);
         foreach (var path in rows.Exists(row => paths.Contains(row.Path)) ? scopes.Append(root) : scopes)
         {
             var query = DeletedSince(HistoryQueryKind.Deleted, path, recursive && path == root, input);
-            await Counters.ReadAsync(client, query, paths.Contains, input.Deleted, cancellationToken)
+            var hidden = await Counters.ReadAsync(client, query, wanted.Contains, input.Deleted, cancellationToken)
                 .ConfigureAwait(false);
+            if (hidden is not null) input.HiddenDeletions.Add(hidden);
         }
     }
 
@@ -120,6 +122,11 @@ internal sealed class UndoReader(ZabClient client, UndoOptions options, Cancella
     {
         if (!input.Destination.IsExtended)
             throw new UnimplementedException().Because("Restoring the last values needs Akka.Zab 0.4 on all servers.");
+        if (input.HasGap)
+        {
+            throw new HistoryUnavailableException(
+                HistoryUnavailableReason.Gap, "A gap in this server's history may hide the last values. Ask another.");
+        }
         if (rows.Exists(static row => row.Kind.HasFlag(ZnodeDifferences.Hidden))) return rows;
         var byPath = rows.ToDictionary(static row => row.Path);
         var query = DeletedSince(HistoryQueryKind.DeletedWithData, root, options.Recursive, input);
@@ -219,6 +226,8 @@ internal sealed class UndoReader(ZabClient client, UndoOptions options, Cancella
         }
         return rows;
     }
+
+    private static IEnumerable<string> WithAncestors(string path) => ZnodePath.Ancestors(path).Append(path);
 
     private static List<string> RootsOf(HashSet<string> paths)
     {

@@ -47,9 +47,14 @@ internal sealed record DeletePreview(IReadOnlyList<(string Path, Stat Stat)> Zno
     }
 
     /// <summary>Deletes the previewed znodes, unless one has changed.</summary>
+    /// <param name="zab">The user's session.</param>
+    /// <param name="now">The current tree. Only this shows a changed ACL, which has no zxid.</param>
+    /// <param name="maxRequestBytes">The server's request limit.</param>
     /// <returns>The conflict; null on success.</returns>
-    public async Task<string?> DeleteAsync(ZabClient zab, int maxRequestBytes)
+    public async Task<string?> DeleteAsync(ZabClient zab, VisibleTree now, int maxRequestBytes)
     {
+        if (Znodes.LastOrDefault(znode => now.StatOf(znode.Path) != znode.Stat).Path is { } changed)
+            return Conflict(changed, 0);
         var root = Znodes[0].Path;
         if (await zab.CallAsync(new DeleteTree(root) { UnchangedSince = Zxid }, default) is not ErrorReply refusal)
             return null;

@@ -7,6 +7,7 @@ namespace Akka.Zab.Queries;
 internal sealed class DeletionQuery(QueryContext context, PathScope scope, bool withData)
 {
     private readonly LastAcls _lastAcls = new(context, scope);
+    private readonly HashSet<string> _closed = [];
 
     // A stat counts the children, so they are needed too.
     private int Depth => scope.IsRecursive ? int.MaxValue : 1;
@@ -24,6 +25,8 @@ internal sealed class DeletionQuery(QueryContext context, PathScope scope, bool 
             foreach (var znode in first < last ? Between(first, last) : []) yield return znode;
         }
     }
+
+    private static bool CanRead(Permissions granted) => granted.HasFlag(Permissions.Read);
 
     private IEnumerable<PastZnode> Between(long after, long last)
     {
@@ -53,8 +56,13 @@ internal sealed class DeletionQuery(QueryContext context, PathScope scope, bool 
     {
         if (!scope.Includes(path) || !edit.TryGet(path, out var znode) || znode.Head.IsEphemeral) return null;
         var above = ZnodePath.Ancestors(path).TakeWhile(one => scope.Includes(one) || !context.Now.TryGet(one, out _));
-        if (!context.Access.Who.IsSuper && !above.All(one => Granted(one).HasFlag(Permissions.Read))) return null;
-        if (path == scope.Path && !Granted(path).HasFlag(Permissions.Read)) return null;
+        if (!context.Access.Who.IsSuper && above.LastOrDefault(one => !CanRead(Granted(one))) is { } closed)
+        {
+            // The caller learns that the list is incomplete, but not below a znode that it still cannot read.
+            return scope.Includes(closed) && CanRead(context.Access.Now(context.Now, closed)) && _closed.Add(closed)
+                ? new PastZnode(closed, default) { IsHidden = true }
+                : null;
+        }
         var at = new HistoryPosition(header.Zxid, HistoryCodec.TimeOf(header.Time));
         var shown = HistoryAccess.Show(path, znode, at, Granted(path));
         return withData ? shown : shown with { Data = null, Acl = [] };

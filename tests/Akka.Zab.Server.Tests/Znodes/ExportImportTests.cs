@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Restoring;
 using Akka.Zab.Client.Subtrees;
 using Akka.Zab.Server.Tests.Admin;
 using Akka.Zab.Tree;
@@ -216,6 +217,29 @@ public sealed class ExportImportTests(InProcessServer server) : IClassFixture<In
             var drawn = await Client.CreateAsync($"{_root}/{next}/", [], CreateMode.PersistentSequential);
             Assert.Equal(($"{next:D10}", warnings), (drawn.Path[^10..], import.Warnings.Count()));
         }
+    }
+
+    [Fact]
+    public void A_value_that_was_set_under_an_interim_ACL_is_a_conflict()
+    {
+        Acl[] own = [new(Permissions.All, "sasl", "app")];
+        var interim = InterimAcl.Of(own, new Destination { Identities = [new Identity("ip", "10.0.0.1")] }, _root);
+        ImportAction Decide(Stat stat) =>
+            ImportDecision.ForExisting(Znode("", own), null, new AclReply(interim, stat), overwrite: false).Action;
+
+        Assert.Equal(ImportAction.Finish, Decide(default));
+        Assert.Equal(ImportAction.Conflict, Decide(new Stat { DataLength = 1, ModifiedZxid = 5 }));
+    }
+
+    [Fact]
+    public async Task An_import_warns_if_ACLs_hide_the_counters_of_deleted_znodes()
+    {
+        await Client.Transaction().Create(_root, [], acl: [new(Permissions.All, "sasl", "app")]).Delete(_root)
+            .CommitAsync();
+
+        var import = await SubtreeImport.PlanAsync(Client, new SubtreeExport(_root, [Znode("", Acl.Open)]));
+
+        Assert.Contains("ACLs hide", Assert.Single(import.Warnings));
     }
 
     ExportedZnode Znode(string name, IReadOnlyList<Acl> acl, byte[]? data = null) =>

@@ -24,8 +24,13 @@ internal sealed record SubtreeDeletion(HistoryChange Last, HistoryChange First, 
     /// <summary>The deletes shortly before it, which may belong to it: after a pause, or by another session.</summary>
     public (int Count, long Zxid) Earlier { get; init; }
 
+    /// <summary>True if the search for its start ended at a gap in the history.</summary>
+    public bool ReachesGap { get; init; }
+
     /// <summary>Says what <see cref="UndoCommand"/> leaves out; null for nothing.</summary>
-    public string? Warning => Earlier.Count == 0 ? null
+    public string? Warning =>
+        ReachesGap ? "This server's history has a gap before that. Znodes deleted during or before it are left out."
+        : Earlier.Count == 0 ? null
         : $"That leaves out {HistoryPrint.Count(Earlier.Count, "znode")} deleted there shortly before. "
             + $"To include them: {Undo(Earlier.Zxid, lastValues: true)}";
 
@@ -72,6 +77,7 @@ internal sealed record SubtreeDeletion(HistoryChange Last, HistoryChange First, 
         catch (HistoryUnavailableException e) when (e.Reason == HistoryUnavailableReason.Gap)
         {
             // The deletes after the gap are all that this server can undo.
+            found = found is null ? null : found with { ReachesGap = true };
         }
         return found;
     }

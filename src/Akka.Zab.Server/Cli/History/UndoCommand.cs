@@ -65,6 +65,7 @@ internal sealed class UndoCommand
         {
             _ when options.MaxRequestBytes < UndoOptions.MinRequestBytes => $"--max-request must be at least {UndoOptions.MinRequestBytes}.",
             _ when keep && delete => "--keep-new and --delete-new exclude each other.",
+            _ when options.LastValues && delete => "--last-values and --delete-new exclude each other.",
             (true, null) => $"A path needs --to TIME|ZXID. To find the point: zab history -R {TerminalText.ShellWord(target)}",
             (false, _) when zxid is null or 0 =>
                 $"{TerminalText.Quote(target)} is neither a zxid nor an absolute path. Write zab undo 0x10000002a, or zab undo /config --to 10m.",
