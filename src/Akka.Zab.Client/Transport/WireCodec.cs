@@ -7,7 +7,7 @@ namespace Akka.Zab.Client.Transport;
 /// <param name="hasExtensions">True if the server has Akka.Zab's extensions; any other closes the connection at one.</param>
 /// <param name="requestLimit">The largest request that the server accepts, in bytes; null if it has not said.</param>
 /// <param name="hasExtendedWrites">True if the server understands <see cref="ExtendedWrites"/>.</param>
-internal sealed class WireCodec(bool hasExtensions, int? requestLimit, bool hasExtendedWrites)
+internal sealed class WireCodec(bool hasExtensions, int? requestLimit, bool hasExtendedWrites = false)
 {
     private readonly Queue<Pending> _pending = new();
 

@@ -36,6 +36,8 @@ internal sealed class QueryCursor : IDisposable
         HistoryCodec.Write(_pipe.Writer, record);
         var flush = _pipe.Writer.FlushAsync(Ended);
         if (!flush.IsCompletedSuccessfully) flush.AsTask().GetAwaiter().GetResult();
+        // A flush that is cancelled before it is awaited also counts as completed.
+        Ended.ThrowIfCancellationRequested();
     }
 
     /// <summary>Marks the end of the result. Never call it for a result that was cut short.</summary>

@@ -13,11 +13,13 @@ internal static class BackupSubtree
     public static Task<SubtreeExport> ReadAsync(string backup, HistoryPoint? at, string root, ProgressLine line)
     {
         if (PathSyntax.Describe(root) is { } fault) throw new RefusedException($"{root}: {fault}");
-        if (ZnodePath.IsWithin(root, ZnodePath.Reserved)) throw new RefusedException(ZnodePath.ReservedError(root).Message);
+        if (ZnodePath.IsWithin(root, ZnodePath.Reserved))
+            throw new RefusedException(ZnodePath.ReservedError(root).Message);
         var loaded = SourceCommand.TreeAt(backup, at, "To export from its history, add --at.");
         SourceCommand.Describe(loaded, at);
         var tree = loaded.Tree;
-        if (!tree.TryGet(root, out _)) throw new RefusedException($"{root}: The znode is not in {backup} as of {Zxid.Text(tree.LastZxid)}.");
+        if (!tree.TryGet(root, out _))
+            throw new RefusedException($"{root}: The znode is not in {backup} as of {Zxid.Text(tree.LastZxid)}.");
         var progress = new CountProgress(line, "Znodes read");
         return SubtreeExport.FillAsync(znodes =>
         {
