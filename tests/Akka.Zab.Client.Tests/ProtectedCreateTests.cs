@@ -107,6 +107,13 @@ public class ProtectedCreateTests : ClientTestKit
     {
         var client = await Connect();
         var deleting = client.DeleteAsync("/a", recursive: true);
+        Assert.Equal(new DeleteTree("/a"), Sent().Operation);
+        Reconnect();
+        Answer(Receive(1), new ErrorReply(ZabError.NoNode));
+        await deleting;
+
+        deleting = client.DeleteAsync("/a", recursive: true);
+        Answer(Receive(1), new ErrorReply(ZabError.NotEmpty)); // too large for one transaction
         Answer(Receive(1), new ChildrenReply([], default));
         Assert.Equal(new Delete("/a"), Sent().Operation);
         Reconnect();

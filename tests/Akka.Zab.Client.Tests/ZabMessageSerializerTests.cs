@@ -25,6 +25,7 @@ public class ZabMessageSerializerTests : ActorTest
         new ClientRequests([.. RequestSamples.All.Select((request, xid) => new NumberedRequest(xid, request))]),
         new ClientOutputs([.. Replies.Select((reply, xid) => new ClientOutput(xid, 7, reply))]),
         .. RequestSamples.All,
+        .. RequestSamples.All.OfType<Multi>().Single().Operations.OfType<IExtendedWrite>().Cast<Request>(),
         .. Replies,
     ];
 

@@ -31,6 +31,20 @@ public sealed class BackupCommandTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
+    public async Task A_backup_of_an_ensemble_that_lost_its_data_keeps_the_later_one()
+    {
+        var later = new Tree.ZnodeTree(Tree.ZnodeTree.Empty.State with { LastZxid = 0x500000001 });
+        byte[] bytes = [.. Tree.SnapshotFile.Compress(later, DateTimeOffset.UnixEpoch).SelectMany(part => part)];
+        await File.WriteAllBytesAsync(Target, bytes);
+        await using var empty = await Admin.AdminServer.StartAsync("");
+        string[] backup = ["backup", Target, "--servers", empty.Clients];
+
+        Assert.Contains("warning", (await InProcessCommand.RunAsync(backup)).Errors);
+        Assert.Empty((await InProcessCommand.RunAsync(backup)).Errors);
+        Assert.Equal(bytes, await File.ReadAllBytesAsync($"{Target}.0x500000001"));
+    }
+
+    [Fact]
     public async Task A_backup_replaces_the_old_file_only_if_it_succeeds_and_can_be_restored()
     {
         await using (var server = ZabProcess.Start(Line("server", "data")))

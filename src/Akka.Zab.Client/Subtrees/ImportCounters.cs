@@ -72,7 +72,9 @@ internal sealed class ImportCounters
         decision = decision with { Sequence = stated > 0 ? stated : parent.Next, NewChildren = parent.NewChildren };
         var isNew = decision.Action == ImportAction.Create;
         if (!isNew && decision.Current is null) return decision;
-        var mayBeUnseen = _hasGap || (!_startsAtZero && !_deleted.ContainsKey(path));
+        // A complete history that never had the znode is that of another ensemble, or of one that has lost its data.
+        var looksSequential = parent.Next > 0 || parent.Children == 0;
+        var mayBeUnseen = _hasGap || (!_deleted.ContainsKey(path) && (!_startsAtZero || looksSequential));
         var reached = (isNew ? 0L : Counters.SequenceOf(decision.Current!.Stat)) + parent.NewChildren;
         if (mayBeUnseen && path == parent.Step.Source.Path && decision.Sequence > (isNew ? 0 : reached))
             Warn(path, "the history does not show which ones were handed out after the export");

@@ -32,7 +32,7 @@ internal readonly record struct WalkedZnode(string Path, int Depth)
 /// <param name="skipsReserved">True to leave out <c>/zookeeper</c> in a walk of <c>/</c>.</param>
 internal sealed class SubtreeWalker(Func<ReadRequest, Task<Reply>> call, WalkDetail detail, bool skipsReserved = false)
 {
-    public const int MaxInFlight = 128;
+    public const int MaxInFlight = 256;
     private const int PageSize = 500;
 
     // The known znodes that were not returned yet, in depth-first order.
@@ -40,7 +40,7 @@ internal sealed class SubtreeWalker(Func<ReadRequest, Task<Reply>> call, WalkDet
     private readonly Queue<(LinkedListNode<Entry> Node, Task<Reply> Reply)> _inFlight = new();
 
     /// <summary>How many znodes are read ahead: fewer with data, which may be large.</summary>
-    private int Window => detail == WalkDetail.Data ? MaxInFlight : 4 * MaxInFlight;
+    private int Window => detail == WalkDetail.Data ? MaxInFlight / 2 : 2 * MaxInFlight;
 
     /// <summary>Walks a subtree with a client's permissions.</summary>
     public static IAsyncEnumerable<WalkedZnode> WalkAsync(
@@ -64,7 +64,7 @@ internal sealed class SubtreeWalker(Func<ReadRequest, Task<Reply>> call, WalkDet
                 continue;
             }
             // Refilling in batches saves a scan of the window for every reply.
-            if (_inFlight.Count <= MaxInFlight * 7 / 8) ReadAhead();
+            if (_inFlight.Count <= Math.Min(Window, MaxInFlight) * 3 / 4) ReadAhead();
             var (node, reply) = _inFlight.Dequeue();
             node.Value.Request = Handle(node, await reply.ConfigureAwait(false));
             node.Value.IsSent = false;

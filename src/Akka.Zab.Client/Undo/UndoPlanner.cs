@@ -186,6 +186,8 @@ internal sealed class UndoPlanner
     private void Add(UndoStep step)
     {
         if (step.Actions == UndoActions.None) return;
+        if (step is { Current: null, Restored.Data: null or [] } && IsRestoredQuota(step.Path) && !IsQuotaFolder(step))
+            _warnings.Add(new(step.Path, UndoReason.Reserved, "It has no quota: its limits were deleted earlier."));
         if (step.Actions.HasFlag(UndoActions.Create)) _parentsOfCreated.Add(ZnodePath.Parent(step.Path));
         if (_input.Transaction is { } zxid && !FinishesAcl(step, zxid) && !IsQuotaFolder(step)
             && (LaterChange(step.Path) ?? ModifiedAfter(step.Current, zxid)) is { } later)

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Subtrees;
 using Akka.Zab.Migration;
 using Akka.Zab.Protocol;
 using Akka.Zab.Server.Cli.Migration;
@@ -83,6 +84,23 @@ public sealed class ToZooKeeperTests : IDisposable
             while (await client.ExistsAsync(path) is not null) await Task.Delay(50, limit.Token);
         Assert.NotNull(await client.ExistsAsync("/lock"));
         Assert.Matches(@"zk_digest_mismatches_count\s+0\n", await FourLetterClient.AskAsync(endpoint, "mntr"));
+        await UseToolsAsync(client, $"{endpoint}");
+    }
+
+    /// <summary>Import, the recursive delete and the commands do without our extensions of the protocol.</summary>
+    static async Task UseToolsAsync(ZabClient client, string servers)
+    {
+        ExportedZnode parent = new("/p", [1], Acl.ReadOnly, ZnodeType.Persistent) { Sequence = 9 };
+        using var export = new SubtreeExport(parent.Path, [parent, new("/p/c", [2], Acl.Open, parent.Type)]);
+        var import = await SubtreeImport.PlanAsync(client, export, "/imported");
+        await import.ApplyAsync();
+
+        Assert.Contains("needs Akka.Zab 0.4", Assert.Single(import.Warnings));
+        Assert.Equal(Acl.ReadOnly, (await client.GetAclAsync("/imported")).Acl);
+        Assert.Equal(0, (await InProcessCommand.RunAsync("stat", "/imported/c", "--servers", servers)).ExitCode);
+        await Assert.ThrowsAsync<UnimplementedException>(() => client.Transaction().CheckAbsent("/x").CommitAsync());
+        await client.DeleteAsync("/queue", recursive: true);
+        Assert.Null(await client.ExistsAsync("/queue"));
     }
 
     [Fact]

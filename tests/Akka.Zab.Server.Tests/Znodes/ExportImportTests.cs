@@ -85,7 +85,7 @@ public sealed class ExportImportTests(InProcessServer server) : IClassFixture<In
                 export.Znodes.Select(znode => znode.Type));
             using var report = JsonDocument.Parse(output);
             Assert.Equal(3, report.RootElement.GetProperty("counts").GetProperty("create").GetInt32());
-            Assert.Empty(await File.ReadAllTextAsync($"{folder}/errors"));
+            Assert.Contains("may be handed out again", await File.ReadAllTextAsync($"{folder}/errors"));
             Assert.Null(await Client.ExistsAsync(_root));
             await (await SubtreeImport.PlanAsync(Client, export)).ApplyAsync();
             using var imported = await SubtreeExport.ReadAsync(Client, _root);

@@ -90,7 +90,8 @@ public sealed class HistoryAccessTests : IDisposable
         Assert.True(_history.Diff("/", then, Bob).Single().Before!.IsHidden);
         Assert.Null(_history.Changes("/", Bob, until: HistoryPoint.FromZxid(then)).Single().DataLength);
         HistoryQuery deleted = new(HistoryQueryKind.DeletedWithData, "/", [null]);
-        Assert.True(_history.Run(deleted, Bob).Cast<PastZnode>().Single().IsHidden);
+        var seen = _history.Run(deleted, Bob).Cast<PastZnode>().Select(static znode => (znode.Path, znode.IsHidden));
+        Assert.Equal([("/a", true)], seen.Distinct());
         Assert.Equal("secret"u8.ToArray(), _history.Run(deleted, Alice).Cast<PastZnode>().Last().Data);
         Assert.Equal("secret"u8.ToArray(), _history.TreeAt("/a", then, Alice)[0].Data);
     }

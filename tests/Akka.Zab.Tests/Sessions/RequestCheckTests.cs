@@ -31,7 +31,8 @@ public class RequestCheckTests
             new Multi([new Delete(null!)]), new AddAuth(null!, []), new AddAuth("digest", null!), new Create(null!, [], Acl.Open),
             new Multi([new Create("/a", [], null!)]), new GetAcl(null!), new SetAcl(null!, Acl.Open),
             new AddWatch("/a", (AddWatchMode)2), new RemoveWatches("/a", (WatchType)6), new CheckWatches("/a", 0),
-            new MultiRead(null!), new MultiRead([null!]), new MultiRead([new Exists("/a")]), new Multi([new SetAcl("/a", Acl.Open)]),
+            new MultiRead(null!), new MultiRead([null!]), new MultiRead([new Exists("/a")]),
+            new Multi([new DeleteTree("/a")]), new DeleteTree(null!), new Multi([new CheckAbsent(null!)]),
             new SetWatches(0, [], [], []) { Persistent = null! }, new SetWatches(0, [], [], []) { Recursive = [null!] },
         ];
         foreach (var request in broken) Assert.Equal(ZabError.MarshallingError, RequestCheck.Verdict(request));

@@ -306,6 +306,7 @@ public sealed class UndoTests(UndoTests.Server server) : IClassFixture<UndoTests
         await _zab.DeleteAsync(quota);
 
         Assert.Equal([(quota, UndoReason.Reserved)], Notes((await _zab.PlanUndoAsync(_root, then)).Warnings));
+        Assert.Contains("no quota", Assert.Single((await _zab.PlanUndoAsync(await LastZxidAsync())).Warnings).Message);
         Assert.Equal(2, (await _zab.PlanUndoAsync(quota, then)).Steps.Count);
         await _zab.ApplyUndoAsync(await _zab.PlanUndoAsync(zxid));
 

@@ -50,7 +50,7 @@ public class RequestDecoderTests
             var frame = Frame.Request(1, type);
             Assert.Equal(ZabError.MarshallingError, ErrorOf(type == 1001 ? frame : frame.String(null).String(null).Long(0)));
         }
-        Assert.Equal(ZabError.Unimplemented, ErrorOf(Frame.Request(1, 1007)));
+        Assert.Equal(ZabError.Unimplemented, ErrorOf(Frame.Request(1, 1015)));
     }
 
     [Theory]

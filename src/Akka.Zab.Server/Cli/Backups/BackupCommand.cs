@@ -40,6 +40,12 @@ internal static class BackupCommand
                 stop.Token.ThrowIfCancellationRequested();
                 line.Report($"Verifying: {bytes >> 20} MiB");
             });
+            if (target.KeepIfLater(summary.Zxid) is { } kept)
+            {
+                Console.Error.WriteLine(
+                    $"warning: {path} had a later state than the ensemble, which has lost its data or is another one. "
+                    + $"That backup is now {kept}.");
+            }
             target.Commit();
             return summary;
         }

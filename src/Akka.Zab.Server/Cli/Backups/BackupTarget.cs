@@ -1,3 +1,5 @@
+using Akka.Zab.Tree;
+
 namespace Akka.Zab.Server.Cli.Backups;
 
 /// <summary>A temporary file beside the path of a backup or an export, which either replaces that path or is deleted.</summary>
@@ -23,6 +25,27 @@ internal sealed class BackupTarget : IDisposable
 
     /// <summary>The temporary file, without buffering.</summary>
     public FileStream Temporary { get; }
+
+    /// <summary>Renames an existing backup of a later zxid, which may be the only copy, and returns its path.</summary>
+    public string? KeepIfLater(long zxid)
+    {
+        if (new FileInfo(_path) is not { Exists: true, Length: > 0 }) return null;
+        long? existing;
+        try
+        {
+            using var file = File.OpenRead(_path);
+            existing = SnapshotFile.PeekZxid(file);
+        }
+        catch (UnauthorizedAccessException)
+        {
+            // Replacing a file needs no permission to read it.
+            return null;
+        }
+        if (existing is not { } later || later <= zxid) return null;
+        var kept = $"{_path}.{Zxid.Text(later)}";
+        DurableFiles.Move(_path, kept);
+        return kept;
+    }
 
     /// <summary>Replaces the target atomically and durably.</summary>
     public void Commit()

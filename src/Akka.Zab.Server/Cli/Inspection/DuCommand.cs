@@ -24,8 +24,9 @@ internal static class DuCommand
             var denied = new Ranking(rows, static size => -size.Depth);
             var total = new SubtreeSize(request.Path, 0, 0, 0, 0, IsDenied: false);
             var count = 0L;
-            // This also validates the path.
-            await client.ExistsAsync(request.Path, ReadConsistency.Linearizable, cancellation: stop);
+            await client.SyncAsync(stop);
+            // This validates the path.
+            await client.ExistsAsync(request.Path, cancellation: stop);
             using (var progress = new ProgressLine())
             {
                 var znodes = SubtreeWalker.WalkAsync(client, request.Path, WalkDetail.Stat, skipsReserved: false, stop);

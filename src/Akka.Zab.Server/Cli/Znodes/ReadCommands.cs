@@ -19,9 +19,10 @@ internal static class ReadCommands
         command.Command.Options.Add(at);
         return command.Reads(async (client, request, stop) =>
         {
+            if (request.Line.GetValue(at) is null) await client.SyncAsync(stop);
             var reply = request.Line.GetValue(at) is { } point
                 ? await AtOption.GetAsync(client, request.Path, point, stop)
-                : await client.GetDataAsync(request.Path, ReadConsistency.Linearizable, cancellation: stop);
+                : await client.GetDataAsync(request.Path, cancellation: stop);
             if (request.Json) ZnodePrint.Print(writer => ZnodeJson.Write(writer, request.Path, reply.Data, reply.Stat));
             else Print(reply.Data ?? []);
         });
@@ -30,7 +31,8 @@ internal static class ReadCommands
     public static Command Stat() => new ZnodeCommand("stat", "Prints the versions, times and sizes of a znode.", "zab stat /config")
         .Reads(async (client, request, stop) =>
         {
-            var stat = await client.ExistsAsync(request.Path, ReadConsistency.Linearizable, cancellation: stop)
+            await client.SyncAsync(stop);
+            var stat = await client.ExistsAsync(request.Path, cancellation: stop)
                 ?? throw new NoNodeException(request.Path);
             if (request.Json) ZnodePrint.Print(writer => ZnodeJson.Write(writer, request.Path, stat));
             else Console.WriteLine(Text(stat));

@@ -99,7 +99,8 @@ internal static class WriteCommands
                 return;
             }
             // A subtree may take several transactions to delete, so the version is checked once, before the first.
-            if (expected != -1 && await client.ExistsAsync(request.Path, ReadConsistency.Linearizable, cancellation: stop) is { } stat
+            if (expected != -1) await client.SyncAsync(stop);
+            if (expected != -1 && await client.ExistsAsync(request.Path, cancellation: stop) is { } stat
                 && stat.Version != expected) throw ZabException.For(ZabError.BadVersion, request.Path);
             await client.DeleteAsync(request.Path, recursive: true, stop);
         });

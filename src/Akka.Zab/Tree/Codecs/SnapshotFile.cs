@@ -86,4 +86,14 @@ internal static class SnapshotFile
     /// <exception cref="InvalidDataException">The file has another format, or is damaged.</exception>
     public static BackupSummary Verify(Stream file, Action<long>? progress = null) =>
         new SnapshotFileReader(file, new SnapshotReader(buildsTree: false), progress).Read();
+
+    /// <summary>Reads only the zxid in the header of a compressed file; null for any other file.</summary>
+    public static long? PeekZxid(Stream file)
+    {
+        Span<byte> header = stackalloc byte[TimeAt];
+        return file.ReadAtLeast(header, header.Length, throwOnEndOfStream: false) == header.Length
+            && header.StartsWith(Magic) && header[Magic.Length] == CompressedVersion
+                ? BinaryPrimitives.ReadInt64LittleEndian(header[ZxidAt..])
+                : null;
+    }
 }
