@@ -30,6 +30,23 @@ internal sealed class LogFileReader(NumberedFile log, ReadMonitor monitor) : IDi
     /// <exception cref="ZooKeeperDataException">The log is damaged.</exception>
     public LogRecord? Read()
     {
+        var start = next;
+        try
+        {
+            return ReadNext();
+        }
+        catch (ZooKeeperDataException)
+        {
+            // A record that was unwritten when it was buffered looks damaged once later ones follow it. By then it is
+            // complete, so a second read from the disk decides.
+            file.Flush();
+            (next, fileLength) = (start, file.Length);
+            return ReadNext();
+        }
+    }
+
+    private LogRecord? ReadNext()
+    {
         if ((next == 0 && !TryReadHeader()) || !TryReadPayload(out var payload))
         {
             CheckEnd();

@@ -4,7 +4,8 @@ namespace Akka.Zab.Migration;
 
 /// <summary>Replays logs over a snapshot, and checks that no transaction is missing and that the digests agree.</summary>
 /// <param name="snapshot">Null to begin with the empty tree.</param>
-internal sealed class LogReplay(StoredSnapshot? snapshot, ReadMonitor monitor)
+/// <param name="ignoresDigest">True to warn of a digest that differs for no known reason, instead of failing.</param>
+internal sealed class LogReplay(StoredSnapshot? snapshot, ReadMonitor monitor, bool ignoresDigest = false)
 {
     private const string WhereLogsAre = "If ZooKeeper has a dataLogDir, give that folder as well, with --log-dir";
 
@@ -13,6 +14,9 @@ internal sealed class LogReplay(StoredSnapshot? snapshot, ReadMonitor monitor)
     // Before this zxid the tree may be ahead of the log, so digests may differ.
     private readonly long consistentFrom = Math.Max(snapshot?.NewestChange ?? 0, snapshot?.EndZxid ?? 0);
     private ZooKeeperDataException? mismatch;
+    private LoggedDigests digests;
+    private long lastDigest;
+    private long? firstWrong;
     private (string Path, long Offset, bool IsTorn)? logEnd;
 
     public StoredTree Tree { get; } = snapshot?.Tree ?? StoredTree.Initial();
@@ -41,15 +45,18 @@ internal sealed class LogReplay(StoredSnapshot? snapshot, ReadMonitor monitor)
             DigestChecked = Tree.Digest.Matches(digest.Value);
             if (!DigestChecked)
             {
-                throw new ZooKeeperDataException(
+                lastDigest = digest.Value;
+                mismatch = new ZooKeeperDataException(
                     snapshot.File.Path, digest.Offset,
                     "the znodes do not match the snapshot's digest, so clients wrote while it was taken. Give the "
                     + "server's data folder, which has the logs, or take a snapshot while no client writes");
+                ConcludeDigests(warnings);
             }
         }
 
         warnings.Add($"The snapshot was read without logs, so writes after zxid {Zxid.Text(LastZxid)} are missing. " + (DigestChecked
             ? "Its digest shows that its znodes are consistent."
+            : snapshot?.Digest is not null ? "Its znodes may be inconsistent."
             : "It has no digest: if clients wrote while it was taken, it may have only parts of those writes."));
     }
 
@@ -67,10 +74,12 @@ internal sealed class LogReplay(StoredSnapshot? snapshot, ReadMonitor monitor)
         ExpectReached(Snapshot, snapshot?.NewestChange);
         ExpectReached(Snapshot, snapshot?.EndZxid);
         ExpectReached(newestSnapshot?.Path, newestSnapshot?.Zxid);
-        if (mismatch is not null)
-            throw mismatch;
+        ConcludeDigests(warnings);
         if (logEnd is (var path, var offset, IsTorn: true))
-            warnings.Add($"{path} ends in an incomplete record at offset {offset}, as after a crash. That record was left out.");
+        {
+            warnings.Add($"{path} ends in an incomplete record at offset {offset}, as after a crash or while ZooKeeper "
+                + "writes. That record was left out.");
+        }
     }
 
     private (string Path, long Offset, bool IsTorn) Replay(NumberedFile log)
@@ -88,6 +97,7 @@ internal sealed class LogReplay(StoredSnapshot? snapshot, ReadMonitor monitor)
                 throw reader.Fault("the record depends on earlier transactions, so a snapshot or a log is missing");
             LastZxid = record.Zxid;
             Transactions++;
+            digests = digests.After(record, Tree.Digest);
             CheckSnapshotDigest();
             if (record.Digest is { } digest)
                 CheckDigest(digest, log.Path, reader.Offset);
@@ -120,7 +130,10 @@ internal sealed class LogReplay(StoredSnapshot? snapshot, ReadMonitor monitor)
     private void CheckSnapshotDigest()
     {
         if (snapshot?.Digest is { } digest && digest.Zxid == LastZxid)
+        {
+            digests = digests with { Agrees = Tree.Digest.Matches(digest.Value) };
             CheckDigest(digest.Value, snapshot.File.Path, digest.Offset);
+        }
     }
 
     private void CheckDigest(long expected, string file, long offset)
@@ -133,12 +146,37 @@ internal sealed class LogReplay(StoredSnapshot? snapshot, ReadMonitor monitor)
             return;
         }
 
+        lastDigest = expected;
+        if (MustMatch)
+            firstWrong ??= LastZxid;
+        if (digests.Agrees == true)
+            return;
         mismatch ??= new ZooKeeperDataException(
             file, offset,
             $"the tree at zxid {Zxid.Text(LastZxid)} does not match ZooKeeper's digest. A log is missing, or the files "
             + "are damaged or of different servers");
-        if (MustMatch)
-            throw mismatch;
+    }
+
+    /// <summary>Only the last digest describes the tree that is imported, so earlier ones cause no error.</summary>
+    private void ConcludeDigests(List<string> warnings)
+    {
+        if (mismatch is null)
+        {
+            if (firstWrong is { } zxid)
+            {
+                warnings.Add($"ZooKeeper logged a wrong digest at zxid {Zxid.Text(zxid)}, as it may when the root and "
+                    + "its children change together. The other digests confirm the tree.");
+            }
+            return;
+        }
+
+        var charset = DigestCharsets.Find(Tree.Digest, lastDigest, Tree.Walk());
+        DigestChecked = charset is not null;
+        warnings.Add(
+            DigestChecked ? $"ZooKeeper's digest matches with its JVM's charset, {charset}. The names are not affected."
+            : ignoresDigest ? $"{mismatch.Message} It is read anyway, because of --ignore-digest."
+            : throw new ZooKeeperDataException(
+                mismatch.File, mismatch.Offset, $"{mismatch.Problem}. To accept this tree, add --ignore-digest"));
     }
 
     /// <summary>Returns the error for a folder that has snapshots but no logs.</summary>

@@ -86,7 +86,7 @@ internal static class ZooKeeperReader
         if (snapshot is null && logs.Length == 0)
             throw damaged[0];
         warnings.AddRange(damaged.Select(static damage => $"A snapshot was skipped, and the logs replace it. {damage.Message}"));
-        var replay = new LogReplay(snapshot, monitor);
+        var replay = new LogReplay(snapshot, monitor, source.IgnoresDigest);
         if (source.LogFolder is null)
         {
             replay.RunWithoutLogs(warnings);
@@ -95,7 +95,8 @@ internal static class ZooKeeperReader
 
         try
         {
-            replay.Run(logs, snapshots.LastOrDefault(), warnings);
+            // A running server may have finished that snapshot, and begun another log, since the listing.
+            replay.Run(source.ListLogs(), snapshots.LastOrDefault(), warnings);
         }
         catch (ZooKeeperDataException e) when (damaged is [var damage, ..])
         {

@@ -9,6 +9,9 @@ internal sealed record ZooKeeperSource(string Name, string? SnapshotFolder, stri
     /// <summary>True if a zoo.cfg names the folders, which are therefore the server's own and not a copy.</summary>
     public bool IsInPlace { get; init; }
 
+    /// <summary>True if the operator accepts a tree that does not match its digest.</summary>
+    public bool IgnoresDigest { get; init; }
+
     /// <param name="path">A <c>dataDir</c>, its <c>version-2</c>, or a snapshot.</param>
     /// <param name="logPath">A <c>dataLogDir</c> or its <c>version-2</c>; null if the logs are beside the snapshots.</param>
     /// <exception cref="ZooKeeperDataException">A path does not exist, or has none of ZooKeeper's files.</exception>

@@ -66,6 +66,18 @@ internal sealed class StoredTree
 
     public byte[][] EphemeralsOf(long session) => ephemerals.TryGetValue(session, out var paths) ? [.. paths] : [];
 
+    /// <summary>Returns all znodes, in no particular order.</summary>
+    public IEnumerable<(byte[] Path, byte[]? Data, StoredStat Stat)> Walk()
+    {
+        var waiting = new Stack<(byte[] Path, StoredZnode Znode)>([([], Root)]);
+        while (waiting.TryPop(out var next))
+        {
+            yield return (next.Path, next.Znode.Data, next.Znode.Stat);
+            foreach (var (name, child) in next.Znode.Children ?? [])
+                waiting.Push(([.. next.Path, (byte)'/', .. name], child));
+        }
+    }
+
     public StoredZnode? Find(ReadOnlySpan<byte> path)
     {
         var znode = Root;

@@ -77,6 +77,64 @@ public sealed class ReaderFormatTests : IDisposable
             Assert.Contains("digest", Assert.Throws<ZooKeeperDataException>(files.Read).Message);
     }
 
+    [Theory]
+    [InlineData("iso-8859-1", (byte)'?')]
+    [InlineData("windows-1250", 0x80)]
+    public void A_digest_of_paths_in_another_charset_is_a_warning(string charset, byte euro)
+    {
+        long hashed = ZooKeeperDigest.Of([(byte)'/', 0xE4, euro], [], new StoredStat(5, 5, 0, 0, 0, 0, 0, 0, 5));
+        files.Snapshot("snapshot.5", [], [Znode(""), Znode("/ä€", 5)], [5L, 2, DigestOf("", 0) + hashed]);
+
+        Assert.Contains(files.Read().Warnings, warning => warning.Contains(charset));
+    }
+
+    [Theory]
+    [InlineData("/a", 7, 0, true)]
+    [InlineData("/", 7, 7, true)]
+    [InlineData("/", 7, 8, false)]
+    [InlineData("/a", 7, 7, false)]
+    public async Task A_wrong_digest_is_a_warning_only_if_it_is_explained(string path, int error, int last, bool isRead)
+    {
+        object[][] records = [Record(6, -10, 4000), Record(7, 5, path, "x", 1), Record(8, -10, 5000)];
+        files.Snapshot("snapshot.5", [], [Znode(""), Znode("/zookeeper"), Znode("/a", 5)]);
+        var (source, monitor) = (ZooKeeperSource.Resolve(files.Folder), new ReadMonitor(null, default));
+        foreach (var (i, offset) in ((int[])[0, error, last]).Index())
+        {
+            files.Log(records[..(i + 1)]);
+            var replay = new LogReplay(SnapshotParser.Read(source.ListSnapshots()[0], monitor), monitor, true);
+            replay.Run(source.ListLogs(), null, []);
+            records[i] = [.. records[i], 2, replay.Tree.Digest.Utf8 + offset];
+        }
+        files.Log(records);
+
+        var (code, output, errors) = await InProcessCommand.RunAsync("migrate", "check", files.Folder);
+
+        Assert.Equal(isRead ? 0 : 1, code);
+        Assert.Contains(isRead ? "wrong digest at zxid 0x7" : "add --ignore-digest", output + errors);
+        var forced = await InProcessCommand.RunAsync("migrate", "check", files.Folder, "--ignore-digest");
+        Assert.Equal(0, forced.ExitCode);
+    }
+
+    [Theory]
+    [InlineData(0, 400_000)]
+    [InlineData(30, 400_000)]
+    [InlineData(30, 0)]
+    public void A_log_that_grows_while_it_is_read_is_not_damaged(int writtenOfSecond, int padding)
+    {
+        var first = File.ReadAllBytes(files.Log(Record(1, -10, 4000))).Length;
+        var log = files.Log(Record(1, -10, 4000), Record(2, 5, "/", new byte[100_000], 1), Record(3, -10, 4000));
+        var whole = File.ReadAllBytes(log);
+        File.WriteAllBytes(log, [.. whole[..(first + writtenOfSecond)], .. new byte[padding]]);
+        using var reader = new LogFileReader(new NumberedFile(log, 1), new ReadMonitor(null, default));
+        Assert.Equal(1, reader.Read()!.Zxid);
+
+        using (var writer = new FileStream(log, FileMode.Open, FileAccess.Write, FileShare.ReadWrite))
+            writer.Write(whole);
+
+        // What lies beyond the length at the start is not read.
+        Assert.Equal(padding > 0 ? 2 : null, reader.Read()?.Zxid);
+    }
+
     [Fact]
     public void Owners_are_sessions_before_they_are_lifetimes()
     {

@@ -58,7 +58,7 @@ public sealed class ReaderSampleTests
     [Theory]
     [InlineData(false, "checksum")]
     [InlineData(true, "digest")]
-    public void A_flipped_bit_is_refused_with_file_and_offset(bool repairsChecksum, string cause)
+    public void A_flipped_bit_is_refused_unless_it_is_only_in_one_digest(bool repairsChecksum, string cause)
     {
         // The second record of the last log is a setACL, which ends in a digest.
         const int Offset = 65;
@@ -70,6 +70,14 @@ public sealed class ReaderSampleTests
         if (repairsChecksum)
             BinaryPrimitives.WriteInt64BigEndian(bytes.AsSpan(Offset), Adler32.Of(payload));
         File.WriteAllBytes(log, bytes);
+
+        if (repairsChecksum)
+        {
+            var data = Read(sample);
+            sample.AssertEqual(data.Tree);
+            Assert.Contains(data.Warnings, warning => warning.Contains(cause));
+            return;
+        }
 
         var error = Assert.Throws<ZooKeeperDataException>(() => Read(sample));
 

@@ -24,17 +24,29 @@ internal sealed class SourceOptions(string? description = null)
         HelpName = "DIR",
     };
 
-    /// <summary>Adds the argument and the option to a command.</summary>
+    readonly Option<bool> _ignoreDigest = new("--ignore-digest")
+    {
+        Description = "Accept a tree that does not match ZooKeeper's digest, with a warning. It may lack writes.",
+    };
+
+    /// <summary>Adds the argument and the options to a command.</summary>
     public Command AddTo(Command command)
     {
         command.Arguments.Add(_sources);
         command.Options.Add(_logs);
+        // A cut-over asks instead.
+        if (description is null) command.Options.Add(_ignoreDigest);
         return command;
     }
 
     /// <summary>Finds the files that the command line names.</summary>
     /// <exception cref="RefusedException">A source is missing, or is not ZooKeeper's.</exception>
-    public ZooKeeperFiles Resolve(ParseResult parsed) => Resolve(parsed.GetValue(_sources) ?? [], parsed.GetValue(_logs) ?? []);
+    public ZooKeeperFiles Resolve(ParseResult parsed)
+    {
+        var files = Resolve(parsed.GetValue(_sources) ?? [], parsed.GetValue(_logs) ?? []);
+        var ignores = parsed.GetValue(_ignoreDigest);
+        return files with { Sources = [.. files.Sources.Select(source => source with { IgnoresDigest = ignores })] };
+    }
 
     /// <inheritdoc cref="Resolve(ParseResult)"/>
     public static ZooKeeperFiles Resolve(string[] paths, string[] logs)
