@@ -44,6 +44,19 @@ public sealed class BackupCommandTests : IDisposable
         Assert.Equal(bytes, await File.ReadAllBytesAsync($"{Target}.0x500000001"));
     }
 
+    [ToolFact(Costs.SystemCalls.Strace)]
+    public async Task The_file_is_synced_before_it_is_renamed_and_its_folder_afterwards()
+    {
+        await using var server = await Admin.AdminServer.StartAsync("");
+        var trace = Path.Combine(_folder, "trace");
+
+        await ZabProcess.CommandFor(["backup", Target, "--servers", server.Clients])
+            .Under(Costs.SystemCalls.Strace, "-fy", "--seccomp-bpf", "-e", "trace=fsync,/^rename", "-o", trace)
+            .OutputAsync();
+
+        Assert.Matches(@"(?s)fsync\(\S+\.part>.*rename.*fsync\(\S+/backups>", await File.ReadAllTextAsync(trace));
+    }
+
     [Fact]
     public async Task A_backup_replaces_the_old_file_only_if_it_succeeds_and_can_be_restored()
     {
