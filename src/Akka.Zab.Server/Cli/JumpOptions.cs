@@ -39,9 +39,9 @@ internal sealed class JumpOptions
             yield return "They exceed those of the lost transactions only if the ensemble has used "
                 + $"at most {jump.Epochs} more epochs than this data.";
         }
-        if (jump.Epochs is null && skipped > EpochClock.At(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()))
+        if (jump.Epochs is null && EpochClock.Doubt(skipped, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()) is { } why)
         {
-            yield return $"warning: the data is ahead of this machine's clock, so {EpochClock.FallbackJump} epochs were skipped. "
+            yield return $"warning: {why} "
                 + "If this backup was restored before, start over with a larger --epoch-jump than the last time.";
         }
         yield return jump.SequenceNumbers == 0

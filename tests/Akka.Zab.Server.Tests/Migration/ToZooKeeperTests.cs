@@ -111,6 +111,7 @@ public sealed class ToZooKeeperTests : IDisposable
         var data = Path.Combine(_folder, "1");
 
         var departing = DepartingData.OfServer(data);
+        var clockEpoch = EpochClock.At(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
         var (exitCode, output) = await ZabProcess.RunAsync("migrate", "to-zookeeper", Target, "--data", data);
 
         Assert.True(exitCode == 0, output);
@@ -118,7 +119,8 @@ public sealed class ToZooKeeperTests : IDisposable
         Assert.Contains($"not recorded as committed: {departing.Uncommitted};", output);
         var read = ZooKeeperReader.Read([ZooKeeperSource.Resolve(Target)]);
         Assert.Equal(Describe(departing.Tree), Describe(read.Tree));
-        var epoch = departing.LastEpoch + 10_001;
+        var epoch = Zxid.Epoch(read.Tree.LastZxid);
+        Assert.InRange(epoch, clockEpoch + 1, EpochClock.At(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()));
         Assert.Equal((Zxid.Of(epoch, 0), epoch, epoch), (read.Tree.LastZxid, read.Histories[0].CurrentEpoch, read.Histories[0].AcceptedEpoch));
 
         await File.WriteAllBytesAsync(Path.Combine(data, "snapshots.db"), new byte[8192]);

@@ -45,15 +45,25 @@ internal sealed record DepartingData(ZnodeTree Tree, string Source, int LastEpoc
 
     /// <summary>
     /// The epoch in which ZooKeeper continues. It must be above every zxid that a client has seen, or ZooKeeper refuses that client.
-    /// A stopped server can have missed only a few elections, but a backup any number, and restores too.
+    /// Neither a backup nor a stopped server knows of the restores and moves that came after it.
     /// </summary>
     /// <param name="jump">How many epochs to skip; null for the default.</param>
     /// <param name="now">The wall clock.</param>
     public int NextEpoch(int? jump, DateTimeOffset now)
     {
-        var epoch = 1 + EpochClock.Skip(LastEpoch, now.ToUnixTimeMilliseconds(), jump ?? (Uncommitted is null ? null : EpochClock.FallbackJump));
+        var epoch = 1 + EpochClock.Skip(LastEpoch, now.ToUnixTimeMilliseconds(), jump);
         return epoch <= int.MaxValue - MessageCheck.MaxAhead
             ? (int)epoch
             : throw new RefusedException($"Epoch {epoch} would leave ZooKeeper too few epochs. Set a smaller --epoch-jump.");
+    }
+
+    /// <summary>Adds a warning if tokens are not known to rise in the epoch of <see cref="NextEpoch"/>.</summary>
+    public DepartingData WithEpochWarning(int? jump, DateTimeOffset now)
+    {
+        var epoch = NextEpoch(jump, now);
+        var doubt = jump is null
+            ? EpochClock.Doubt(epoch - 1, now.ToUnixTimeMilliseconds())
+            : "with --epoch-jump, fencing tokens rise only if no election, restore or move has reached that epoch.";
+        return doubt is null ? this : this with { Warnings = [.. Warnings, $"The new epoch is {epoch}: {doubt}"] };
     }
 }

@@ -25,7 +25,7 @@ internal sealed class ToZooKeeperCommand
     readonly Option<int?> _jump = JumpOptions.Count(
         "--epoch-jump",
         "Skip N epochs, so that ZooKeeper's zxids are above all that clients have seen. "
-        + $"Default: {EpochClock.FallbackJump} for a server's data; for a backup, up to the number of seconds since 2025.");
+        + "By default the epoch is the number of seconds since 2025, which also exceeds earlier moves and restores.");
 
     public static Command Create()
     {
@@ -54,12 +54,17 @@ internal sealed class ToZooKeeperCommand
         {
             if (ZooKeeperFolder.Obstacle(target) is { } obstacle) throw new RefusedException(obstacle);
             var data = read();
-            var epoch = data.NextEpoch(parsed.GetValue(_jump), DateTimeOffset.UtcNow);
+            var (jump, now) = (parsed.GetValue(_jump), DateTimeOffset.UtcNow);
+            var epoch = data.NextEpoch(jump, now);
+            data = data.WithEpochWarning(jump, now);
             var needs = ZooKeeperNeeds.Of(data.Tree);
             if (needs.Obstacle is not null) throw new RefusedException(needs.Obstacle);
             SourceCommand.Warn(data.Warnings.Concat(needs.Warnings).Select(TerminalText.Escape));
             var snapshot = ZooKeeperFolder.Write(data.Tree, epoch, target, count => Report($"Writing: {count:N0} of {data.Tree.Count:N0} znodes"));
             result = new Result(data, needs, epoch, snapshot);
+            // ZooKeeper's first leader takes the next epoch. Once the clock is there, any later step exceeds it.
+            var lead = EpochClock.TimeUntil(epoch + 1, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+            signals.Token.WaitHandle.WaitOne(lead);
         }
         catch (OperationCanceledException)
         {
