@@ -108,6 +108,7 @@ internal sealed class LocalStatistics(PortContext context)
             Certificates = [.. ports.OwnExpiry],
             Authorities = [.. ports.AuthorityExpiry],
             RefusedRenewals = [.. ports.Refusals],
+            FormerZooKeeper = MigrationAlarm.Of(context.System).Text,
             DamagedFiles = StorageRepair.LastSetAside(context.Member.Settings),
         };
     }

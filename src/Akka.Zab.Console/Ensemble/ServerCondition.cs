@@ -31,9 +31,14 @@ internal sealed record ServerCondition
     /// <summary>The folder with the files that a repair has set aside; null if there is none.</summary>
     public string? DamagedFiles { get; init; }
 
+    /// <summary>The evidence that ZooKeeper has run since a move; null if there is none.</summary>
+    public string? FormerZooKeeper { get; init; }
+
     /// <summary>Lists what needs attention. The texts name fixed times, so that they do not move the page.</summary>
     public IEnumerable<ServerWarning> Warnings(DateTimeOffset now)
     {
+        if (FormerZooKeeper is not null)
+            yield return new("ZooKeeper has run since the move", FormerZooKeeper, IsUrgent: true);
         if (BackupFailure is not null)
         {
             yield return new("Backups are failing", Reason(BackupFailure), IsUrgent: true);

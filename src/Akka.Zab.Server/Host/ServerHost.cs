@@ -61,6 +61,9 @@ internal static class ServerHost
             var knownNodes = new KnownNodes(plan.Settings.DataFolder);
             var inMemory = standby is null ? null : await standby.RunAsync(plan, stop).ConfigureAwait(false);
             new MigrationMarker(plan.Settings.DataFolder).RefuseIncomplete();
+            var watch = MigrationWatch.Open(plan.Settings, Console.WriteLine);
+            // A cut-over in this process has only just checked ZooKeeper, and its clients are waiting.
+            if (watch is not null && inMemory is null) await watch.CheckFirstStartAsync(stop).ConfigureAwait(false);
             using var export = MetricsExport.Start(plan.Settings);
             var server = await StartAsync(plan, cluster, knownNodes, inMemory, isFirst: true, stop).ConfigureAwait(false);
             standby?.OnStarted(server.WhenServingAsync(stop));
@@ -71,6 +74,7 @@ internal static class ServerHost
             while (true)
             {
                 var began = Stopwatch.GetTimestamp();
+                if (watch is not null) _ = server.WatchAsync(watch);
                 var end = server.EndAsync();
                 await Task.WhenAny(stopRequested.Task, end).ConfigureAwait(false);
                 if (stopRequested.Task.IsCompleted) return await StopAsync(server, signal.Reason).ConfigureAwait(false);

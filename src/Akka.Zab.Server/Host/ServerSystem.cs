@@ -86,6 +86,17 @@ internal sealed class ServerSystem
     /// <summary>Completes when the server first serves clients.</summary>
     public Task WhenServingAsync(CancellationToken stop) => Zab.Get(_system).WhenServingAsync(stop);
 
+    /// <summary>Watches the former ZooKeeper, at most until the member stops.</summary>
+    public async Task WatchAsync(MigrationWatch watch)
+    {
+        using var stop = new CancellationTokenSource();
+        var log = Logging.GetLogger(_system, nameof(MigrationWatch));
+        var watching = watch.RunAsync(MigrationAlarm.Of(_system), log, stop.Token);
+        await Task.WhenAny(watching, _stopped).ConfigureAwait(false);
+        await stop.CancelAsync().ConfigureAwait(false);
+        if (watching.Exception is { } e) log.Error(e, "The former ZooKeeper is no longer watched.");
+    }
+
     /// <summary>Completes when the actor system has terminated or must be restarted.</summary>
     /// <exception cref="RefusedException">The member has failed, which a new actor system does not fix.</exception>
     public async Task EndAsync()

@@ -27,6 +27,11 @@ internal static class HostGauges
         meter.CreateObservableGauge(
             "zab.ca.expiry_timestamp", () => Times(ports.AuthorityExpiry), "s", "When the first CA that a port trusts expires, in Unix time.");
 
+        var alarm = MigrationAlarm.Of(system);
+        meter.CreateObservableGauge(
+            "zab.migration.source_active", () => alarm.Text is null ? 0L : 1L,
+            description: "1 if the ZooKeeper that this server replaced runs, or has written since the move.");
+
         IEnumerable<Measurement<long>> Space(Func<DiskSpace, long> read) =>
             from disk in disks
             let space = disk.Measure()
