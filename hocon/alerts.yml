@@ -111,6 +111,13 @@ groups:
           summary: Less than 5% of a disk is free.
           description: Free space now.
 
+      - alert: ZabFormerZooKeeperActive
+        expr: zab_migration_source_active > 0
+        labels: { severity: critical }
+        annotations:
+          summary: ZooKeeper runs, or has written, after the move.
+          description: Stop and disable it; the server's log names it.
+
       - alert: ZabCertificateExpiresSoon
         expr: zab_certificate_expiry_timestamp_seconds - time() < 21 * 86400
         labels: { severity: warning }

@@ -25,6 +25,7 @@ public class WarningTests
             (good with { Certificates = [("http", now.AddDays(-1))] }, "The certificate has expired"),
             (good with { Authorities = [("a", now), ("b", now)] }, "A trusted CA expires in less than a day"),
             (good with { RefusedRenewals = [("a", "Old."), ("b", "Old.")] }, "A new certificate was refused"),
+            (good with { FormerZooKeeper = "It serves." }, "ZooKeeper has run since the move"),
             (good with { DamagedFiles = "damaged-1" }, "Damaged files needed a repair"),
         ];
 

@@ -22,7 +22,7 @@ public sealed class MonitoringTests : IDisposable
         fsync_threshold_exceed_count=1 zab_disk_free_bytes=16 zab_disk_size_bytes=100 zab_certificate_expiry_timestamp_seconds=1900000
         zab_ca_expiry_timestamp_seconds=5300000 zab_backup_age_seconds=22000 zab_backup_failures_total=1 zab_history_failures_total=1
         open_file_descriptor_count=79 max_file_descriptor_count=100 zab_watches_refused_total=1
-        zab_journal_stalled_seconds=0
+        zab_journal_stalled_seconds=0 zab_migration_source_active=0
         """);
 
     /// <summary>Changes to those series, and all alerts that fire after them.</summary>
@@ -44,6 +44,7 @@ public sealed class MonitoringTests : IDisposable
         ("fsync_threshold_exceed_count=0+1", ["SlowDisk"]),
         ("zab_disk_free_bytes=14", ["DiskLow"]),
         ("zab_disk_free_bytes=4", ["DiskLow", "DiskAlmostFull"]),
+        ("zab_migration_source_active=1", ["FormerZooKeeperActive"]),
         ("zab_certificate_expiry_timestamp_seconds=1800000", ["CertificateExpiresSoon"]),
         ("zab_certificate_expiry_timestamp_seconds=0", ["CertificateExpiresSoon", "CertificateExpiring"]),
         ("zab_ca_expiry_timestamp_seconds=5100000", ["CaExpiresSoon"]),
