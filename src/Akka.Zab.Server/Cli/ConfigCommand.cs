@@ -25,8 +25,10 @@ internal static class ConfigCommand
         var given = GivenSettings.Read(
             () => ZooKeeperFile.Read(text, file, new ServerIdentity(AssumesFirst: true)) with { ForServer = null },
             new ServerOptions(file, Data: null, Sets: [], Log: null, UntilInputEnds: false));
-        if (ServerCheck.Of(given).Problems is [var problem, ..]) throw new RefusedException(problem);
-        var comments = given.Notes.Prepend($"Converted from {Path.GetFileName(file)}, for \"zab server --config\".");
+        var check = ServerCheck.Of(given);
+        if (check is { Plan: null, Problems: [var problem, ..] }) throw new RefusedException(problem);
+        var comments = (check.Plan?.LostProtections ?? []).Select(lost => lost.Warning).Concat(given.Notes)
+            .Prepend($"Converted from {Path.GetFileName(file)}, for \"zab server --config\".");
         return string.Concat(comments.Select(comment => $"# {comment.ReplaceLineEndings(" ")}\n")) + HoconWriter.Write(given.Settings);
     }
 }

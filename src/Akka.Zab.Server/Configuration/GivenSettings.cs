@@ -12,6 +12,9 @@ namespace Akka.Zab.Server.Configuration;
 internal sealed partial record GivenSettings(
     SectionSetting Settings, IReadOnlyList<string> Problems, IReadOnlyList<string> Notes)
 {
+    /// <summary>The protections that ZooKeeper has with this file; empty for HOCON.</summary>
+    public IReadOnlyList<Protection> Protections { get; init; } = [];
+
     /// <summary>Reads the file and applies the command line.</summary>
     /// <exception cref="RefusedException">The input cannot be parsed, or has no Akka.Zab settings.</exception>
     public static GivenSettings Read(ServerOptions options) => Read(() => SettingsFile.Read(options.ConfigFile), options);
@@ -31,6 +34,15 @@ internal sealed partial record GivenSettings(
         {
             throw new RefusedException(e.Message);
         }
+    }
+
+    /// <summary>Adds a value for a setting, unless one was given.</summary>
+    public GivenSettings WithDefault(string name, string value, Location location)
+    {
+        Setting added = new TextSetting(location, value);
+        foreach (var part in Enumerable.Reverse(name.Split('.')))
+            added = new SectionSetting(location, new(StringComparer.Ordinal) { [part] = added });
+        return this with { Settings = Settings.Over((SectionSetting)added) };
     }
 
     /// <summary>Converts the settings to an Akka.NET configuration.</summary>
@@ -57,7 +69,10 @@ internal sealed partial record GivenSettings(
         if (options.Data is { } data) resolver.Add([DataFolder(data)]);
         var settings = resolver.Resolve();
         var values = new AkkaValues(resolver.Referred);
-        return new GivenSettings(values.Normalize(settings), values.Problems, [.. file.Notes, .. values.Warnings]);
+        return new GivenSettings(values.Normalize(settings), values.Problems, [.. file.Notes, .. values.Warnings])
+        {
+            Protections = file.Protections,
+        };
     }
 
     /// <summary>The effective server id; null if the settings are invalid, which planning the server reports.</summary>

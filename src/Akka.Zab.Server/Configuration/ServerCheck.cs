@@ -5,7 +5,7 @@ namespace Akka.Zab.Server.Configuration;
 
 /// <summary>The result of <c>zab check</c>: all errors and warnings for a server's settings.</summary>
 /// <param name="Given">The settings that were checked.</param>
-/// <param name="Plan">The validated configuration; null if there are errors.</param>
+/// <param name="Plan">The validated configuration; null if a setting is invalid.</param>
 /// <param name="Problems">The errors, each with its location.</param>
 /// <param name="Warnings">Problems that are specific to this machine, and settings that have no effect.</param>
 internal sealed record ServerCheck(
@@ -53,7 +53,10 @@ internal sealed record ServerCheck(
             warnings.AddRange(TlsStores.Faults(given.Settings).Select(given.WithLocation));
             if (plan.FindZooKeepersData() is { } foreign) warnings.Add($"{foreign} Until then, the server refuses to start.");
         }
-        return new ServerCheck(given, problems.Count == 0 ? plan : null, problems, warnings);
+        if (plan is null || problems.Count > 0) return new ServerCheck(given, null, problems, warnings);
+        problems.AddRange(plan.LostProtections.Where(lost => lost.FailsCheck).Select(lost => lost.Warning));
+        warnings.RemoveAll(problems.Contains);
+        return new ServerCheck(given, plan, problems, warnings);
     }
 
     static SectionSetting Without(SectionSetting settings, ReadOnlySpan<string> path)

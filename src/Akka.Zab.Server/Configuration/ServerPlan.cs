@@ -4,6 +4,8 @@ using Akka.Zab.Client;
 using Akka.Zab.Client.Remoting;
 using Akka.Zab.Hosting;
 using Akka.Zab.Server.Configuration.Hocon;
+using Akka.Zab.Server.Configuration.ZooCfg;
+using Akka.Zab.Server.Host;
 using Akka.Zab.ZooKeeper.Connections;
 using Akka.Zab.ZooKeeper.Words;
 
@@ -15,6 +17,8 @@ namespace Akka.Zab.Server.Configuration;
 /// <param name="Config">The configuration of its actor system, without Akka.NET's own defaults.</param>
 internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Config Config)
 {
+    public const string MaxNeverUsed = "akka.zab.container.max-never-used";
+
     const string Tcp = "akka.remote.dot-netty.tcp";
 
     readonly Config _whole = Config.WithFallback(KnownSettings.ToConfig());
@@ -81,12 +85,22 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
         var plan = new ServerPlan(given, settings, ServerConfig.Complete(config, settings));
         MemberSystem.Check(plan.Address, plan.Config, settings);
         plan.RefuseMissingCertificate();
-        return plan;
+        var folder = settings.DataFolder;
+        return MigrationSource.IsIn(folder) || new MigrationMarker(folder).IsComplete ? plan.ForMigratedData() : plan;
     }
+
+    /// <summary>Keeps containers that never had a child, as ZooKeeper does, unless the settings name a time.</summary>
+    public ServerPlan ForMigratedData() => GivenFiles.Text(Given.Settings, MaxNeverUsed) is null
+        ? Of(Given.WithDefault(MaxNeverUsed, "off", new Location("the data from ZooKeeper", 0, 0)))
+        : this;
+
+    /// <summary>The protections that ZooKeeper has with the same zoo.cfg, and this server lacks.</summary>
+    public IEnumerable<Protection> LostProtections => Given.Protections.Where(protection => !protection.IsKept(this));
 
     /// <summary>Valid settings that are probably mistakes.</summary>
     public IEnumerable<string> Warnings => MismatchedMembers.Concat(UnusedTlsSettings)
-        .Concat(MemoryWarnings.Find(Given.Settings, Settings.Memory.Available, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes));
+        .Concat(MemoryWarnings.Find(Given.Settings, Settings.Memory.Available, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes))
+        .Concat(LostProtections.Select(lost => lost.Warning));
 
     /// <summary>Members whose protocol or actor system name differs from this server's.</summary>
     IEnumerable<string> MismatchedMembers =>

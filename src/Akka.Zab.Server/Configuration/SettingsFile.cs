@@ -15,6 +15,9 @@ internal sealed record SettingsFile(string Name, IReadOnlyList<MemberSyntax> Mem
     /// <summary>Reads a zoo.cfg again for a server, on which its address and ports depend; null for HOCON.</summary>
     public Func<ServerIdentity, SettingsFile>? ForServer { get; init; }
 
+    /// <summary>The protections that ZooKeeper has with this file; empty for HOCON.</summary>
+    public IReadOnlyList<Protection> Protections { get; init; } = [];
+
     /// <summary>True if the file has Akka.Zab settings for a server.</summary>
     public bool HasServerSettings => Own.Any() && !IsForClients;
 

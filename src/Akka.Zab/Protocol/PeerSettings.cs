@@ -61,7 +61,10 @@ internal sealed record PeerSettings
         },
         DigestInterval = reader.MillisecondsOrOff("digest-interval", 100, 86_400_000) is { } ms ? TimeSpan.FromMilliseconds(ms) : null,
         ReapInterval = TimeOf(reader, "container.check-interval", 100, 86_400_000),
-        MaxNeverUsed = TimeOf(reader, "container.max-never-used", 1000, 86_400_000),
+        MaxNeverUsed = !reader.Is("container.max-never-used", "never")
+            && reader.MillisecondsOrOff("container.max-never-used", 1000, 86_400_000) is { } unusedMs
+            ? TimeSpan.FromMilliseconds(unusedMs)
+            : null,
     };
 
     /// <summary>True if the server keeps a history or scheduled backups, which need every transaction.</summary>
@@ -165,8 +168,8 @@ internal sealed record PeerSettings
     /// <summary>How often the leader looks for znodes whose time is over.</summary>
     public required TimeSpan ReapInterval { get; init; }
 
-    /// <summary>How long a container may wait for its first child.</summary>
-    public required TimeSpan MaxNeverUsed { get; init; }
+    /// <summary>How long a container may wait for its first child; null for no limit.</summary>
+    public required TimeSpan? MaxNeverUsed { get; init; }
 
     /// <summary>The number of an epoch's last transaction. Less than the format allows only in tests.</summary>
     public uint LastCounter { get; init; } = Zxid.LastCounter;

@@ -61,7 +61,14 @@ public sealed class MigrationReportTests
     public void Lines_of_a_zoo_cfg_that_have_no_counterpart_or_that_the_new_settings_lack_are_reported()
     {
         using var files = new FolderOfFiles();
-        var zooCfg = files.Write("zoo.cfg", $"dataDir={files.Folder}\nclientPort=2181\nforceSync=no\nenforceQuota=true\nextendedTypesEnabled=true\n");
+        var zooCfg = files.Write("zoo.cfg", $"""
+            dataDir={files.Folder}
+            clientPort=2181
+            forceSync=no
+            enforceQuota=true
+            extendedTypesEnabled=true
+            localSessionsEnabled=true
+            """);
         files.Write("version-2/log.1", "");
 
         var own = MigrationCheckCommand.ReadSettings(null, [], zooCfg);
@@ -69,9 +76,12 @@ public sealed class MigrationReportTests
         var invalid = MigrationCheckCommand.ReadSettings(null, ["akka.zab.tick-time=never"], null).Findings;
 
         Assert.True(own.Settings.Peer.Rules.EnforceQuota);
-        Assert.Contains("line 3: forceSync has no counterpart", Assert.Single(own.Findings).Text);
-        Assert.Equal("warning settings, warning settings", Summary(other));
-        Assert.Contains("akka.zab.enforce-quota", other[1].Text);
+        Assert.Contains("line 3: forceSync has no counterpart", own.Findings[0].Text);
+        const string rest = "warning protection, warning protection, warning local-sessions";
+        Assert.Equal($"warning settings, {rest}", Summary(own.Findings));
+        Assert.Equal($"warning settings, warning settings, warning settings, warning settings, {rest}", Summary(other));
+        Assert.Contains("akka.zab.container.max-never-used = off", other[1].Text);
+        Assert.Contains("akka.zab.enforce-quota", other[2].Text);
         Assert.Equal("error settings", Summary(invalid));
     }
 

@@ -1,4 +1,6 @@
 using Akka.Zab.Server.Configuration;
+using Akka.Zab.Server.Configuration.Hocon;
+using Akka.Zab.Server.Configuration.ZooCfg;
 
 namespace Akka.Zab.Server.Cli.Migration;
 
@@ -17,7 +19,34 @@ internal static class SettingsFindings
     public static IEnumerable<Finding> Of(GivenSettings given, string file, string? zooCfg)
     {
         var isSame = zooCfg is null || Path.GetFullPath(zooCfg) == Path.GetFullPath(file);
-        return given.Notes.Concat(isSame ? [] : Compare(zooCfg!, given, file)).Select(text => new Finding(Topic, text));
+        var notes = given.Notes.Concat(isSame ? [] : Compare(zooCfg!, given, file));
+        var lines = isSame ? null : ReadLines(zooCfg!);
+        var protections = given.Protections.Concat(lines is null ? [] : ZooKeeperProtections.Of(lines, zooCfg!));
+        var plan = ServerCheck.Of(given).Plan;
+
+        foreach (var note in notes) yield return new Finding(Topic, note);
+        var lost = protections.Where(one => plan is not null && !one.IsKept(plan)).DistinctBy(one => one.Loss);
+        foreach (var one in lost) yield return new Finding("protection", one.Warning);
+        if (lines?.Flag("localSessionsEnabled") ?? plan?.Settings.Sessions.LocalSessions ?? false)
+        {
+            yield return new Finding(
+                "local-sessions",
+                "ZooKeeper's local sessions (localSessionsEnabled) are not stored, so they will expire in the move. "
+                + "Their clients must open new sessions. Sessions with ephemeral znodes are global, and are kept.");
+        }
+    }
+
+    /// <summary>Returns null for an unreadable file, which <see cref="Compare"/> reports.</summary>
+    static IReadOnlyList<ZooKeeperLine>? ReadLines(string zooCfg)
+    {
+        try
+        {
+            return ZooKeeperFile.AllLines(TextFile.Read(zooCfg), zooCfg);
+        }
+        catch (Exception e) when (e is RefusedException or HoconException)
+        {
+            return null;
+        }
     }
 
     static IEnumerable<string> Compare(string zooCfg, GivenSettings given, string file)

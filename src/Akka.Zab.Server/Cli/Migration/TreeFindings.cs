@@ -46,6 +46,15 @@ internal static class TreeFindings
                 "ttl", static (in z) => z.Head.HasLifetime && z.Head.Unpack().Lifetime > 0, "TTL znodes",
                 "They are kept and expire, but clients can create new ones only with akka.zab.extended-types = on.");
         }
+        if (settings.Peer.MaxNeverUsed is not null)
+        {
+            yield return new(
+                "container", static (in z) => z.Head.HasLifetime && z.Head.Unpack().Lifetime == HeadStat.Container
+                    && z.ChildCount == 0 && z.Body is not Parent { Creations: not 0 },
+                "Containers that never had a child",
+                "To keep them, as ZooKeeper does, set akka.zab.container.max-never-used = off on every server. "
+                + "Otherwise a leader deletes them if it has a time there, joined empty, or was restored.");
+        }
         if (!settings.Peer.Rules.EnforceQuota)
         {
             yield return new(

@@ -11,7 +11,13 @@ internal sealed partial class ZooKeeperFile
     readonly List<Line> _lines;
     readonly ConvertedSettings _settings = new();
 
-    ZooKeeperFile(string file, List<Line> lines) => (_file, _lines) = (file, lines);
+    ZooKeeperFile(string file, List<Line> lines)
+    {
+        var exact = lines.Where(line => line.IsExact).Select(line => line.Key).ToHashSet();
+        var isHidden = lines.ToLookup(line => !line.IsExact && exact.Contains(line.Key));
+        (_file, _lines) = (file, [.. isHidden[false]]);
+        foreach (var line in isHidden[true]) _settings.Note(line, "is ignored: another line has ZooKeeper's spelling");
+    }
 
     /// <summary>True if the text is a zoo.cfg and not HOCON.</summary>
     public static bool IsOne(string text) => text.ReplaceLineEndings("\n") is var lines && Known().IsMatch(lines) && !Hocon().IsMatch(lines);
@@ -25,11 +31,18 @@ internal sealed partial class ZooKeeperFile
     {
         var read = new ZooKeeperFile(file, Lines(text, file));
         read.AddDynamicFile();
+        read.NormalizeValues();
+        read._settings.Set(new Location(file, 0, 0), ServerPlan.MaxNeverUsed, "off");
         foreach (var line in read._lines) read.Add(line);
+        read.AddRequiredSchemes();
         read.AddListeners(new ZooKeeperServers(read._lines, read._settings).Convert(identity));
         read.AddHttpPort();
         ZooKeeperTls.Convert(read._lines, read._settings);
-        return new SettingsFile(file, read._settings.Members, read._settings.Notes) { ForServer = other => Read(text, file, other) };
+        return new SettingsFile(file, read._settings.Members, read._settings.Notes)
+        {
+            ForServer = other => Read(text, file, other),
+            Protections = ZooKeeperProtections.Of(read._lines, file),
+        };
     }
 
     /// <summary>Returns <c>dataDir</c> and <c>dataLogDir</c>, also of a zoo.cfg whose other values cannot be converted.</summary>
@@ -49,12 +62,34 @@ internal sealed partial class ZooKeeperFile
         return [.. read._lines.GroupBy(line => line.Key, (_, lines) => lines.Last())];
     }
 
+    void NormalizeValues()
+    {
+        for (var i = 0; i < _lines.Count; i++)
+        {
+            var (value, note) = ZooKeeperValues.Read(_lines[i]);
+            if (note is not null) _settings.Note(_lines[i], note);
+            _lines[i] = _lines[i] with { Value = value };
+        }
+    }
+
+    void AddRequiredSchemes()
+    {
+        const string setting = "akka.zab.acl.required-schemes", sasl = "sessionRequireClientSASLAuth";
+        var isSaslOnly = _lines.Flag(sasl) == true;
+        if (isSaslOnly) _settings.Set(_lines.Get(sasl)!.Location, setting, (string[])["sasl"]);
+        if (_lines.Get("enforce.auth.schemes") is not { } schemes) return;
+        if (isSaslOnly) _settings.Note(schemes, $"is ignored, as in ZooKeeper, because {sasl} requires SASL");
+        else if (_lines.Flag("enforce.auth.enabled") == true)
+            _settings.Set(schemes.Location, setting, ZooKeeperKeys.Split(schemes.Value));
+        else _settings.Note(schemes, "requires no login without enforce.auth.enabled=true, as in ZooKeeper");
+    }
+
     void Add(Line line)
     {
         if (ZooKeeperServers.Reads(line) || ZooKeeperStore.Keys.Contains(line.Key)) return;
         if (!ZooKeeperKeys.All.TryGetValue(line.Key, out var key))
         {
-            _settings.Note(line, ZooKeeperKeys.Unsupported.GetValueOrDefault(line.Key, "has no counterpart in Akka.Zab"));
+            _settings.Note(line, ZooKeeperKeys.WhyIgnored(line.Key));
             return;
         }
         var supported = key.Nearest(line.Value);
@@ -136,8 +171,9 @@ internal sealed partial class ZooKeeperFile
             if (value is ['"', .., '"'] or ['\'', .., '\'']) throw new HoconException(location, $"remove the quotation marks around the value of {key}: zoo.cfg has none.");
             if (value.Contains(" #", StringComparison.Ordinal) && !Secrets.IsNamedIn(key))
                 throw new HoconException(location, $"a comment needs a line of its own: move the one after {key}.");
-            lines.RemoveAll(line => line.Key == key);
-            lines.Add(new Line(key, value, location));
+            var isExact = key == row[..separator] && !rows[i].Any(c => char.IsWhiteSpace(c) && !char.IsAscii(c));
+            lines.RemoveAll(line => line.Key == key && line.IsExact == isExact);
+            lines.Add(new Line(key, value, location) { IsExact = isExact });
         }
         return lines;
     }

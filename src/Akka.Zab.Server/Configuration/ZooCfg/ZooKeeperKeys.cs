@@ -25,6 +25,7 @@ internal static class ZooKeeperKeys
     const string Tls = $"{Port}.tls";
 
     const string Metrics = "has no counterpart: the HTTP port (admin.serverPort) serves /metrics";
+    const string Secret = "has no counterpart: servers authenticate each other with akka.zab.secret";
 
     /// <summary>The keys that have a counterpart.</summary>
     public static IReadOnlyDictionary<string, ZooKeeperKey> All { get; } = new Dictionary<string, ZooKeeperKey>
@@ -34,11 +35,12 @@ internal static class ZooKeeperKeys
         ["syncLimit"] = Number("akka.zab.sync-limit").Within(1, 1000),
         ["dataDir"] = Text("akka.zab.data-dir"),
         ["minSessionTimeout"] = Timeout("akka.zab.session-timeout.min"),
-        ["maxSessionTimeout"] = Timeout("akka.zab.session-timeout.max").Within(0, ExpiryQueue.LongestTimeoutMs),
+        ["maxSessionTimeout"] = Timeout("akka.zab.session-timeout.max")
+            .Within(long.MinValue, ExpiryQueue.LongestTimeoutMs),
         ["maxClientCnxns"] = Number($"{Port}.max-connections-per-address").Within(0, 1_000_000),
         ["maxCnxns"] = Number($"{Port}.max-connections").Within(0, 10_000_000),
         ["snapCount"] = Number("akka.zab.snapshot.every-transactions").Within(100, 1_000_000_000),
-        ["autopurge.snapRetainCount"] = Number("akka.zab.snapshot.keep").Within(1, 100),
+        ["autopurge.snapRetainCount"] = Number("akka.zab.snapshot.keep").Within(3, 100),
         ["jute.maxbuffer"] = new ZooKeeperKey(
             "a number of bytes", value => ParseNumber(value) is { } bytes ? [($"{Port}.max-request", $"{bytes}b")] : null).Within(1 << 10, 256 << 20),
         ["systemName"] = Text("akka.zab.system-name"),
@@ -50,17 +52,14 @@ internal static class ZooKeeperKeys
         ["enforceQuota"] = Flag("akka.zab.enforce-quota"),
         ["skipACL"] = Flag("akka.zab.acl.skip"),
         ["znode.container.checkIntervalMs"] = Time("akka.zab.container.check-interval").Within(100, 86_400_000),
-        ["znode.container.maxNeverUsedIntervalMs"] = Time("akka.zab.container.max-never-used"),
+        ["znode.container.maxNeverUsedIntervalMs"] = NeverUsed,
         ["4lw.commands.whitelist"] = Words,
         ["DigestAuthenticationProvider.enabled"] = Flag("akka.zab.acl.digest"),
         ["DigestAuthenticationProvider.superDigest"] = Text("akka.zab.acl.super-digest"),
         ["X509AuthenticationProvider.superUser"] = Text("akka.zab.acl.super-certificate"),
         ["admin.serverAddress"] = Text("akka.zab.admin.host"),
-        ["admin.rateLimiterIntervalInMS"] = Time("akka.zab.admin.snapshot-interval"),
+        ["admin.rateLimiterIntervalInMS"] = Time("akka.zab.admin.snapshot-interval").Within(0, 86_400_000),
         ["superUser"] = Texts("akka.zab.sasl.super-users"),
-        ["enforce.auth.schemes"] = Texts("akka.zab.acl.required-schemes"),
-        ["sessionRequireClientSASLAuth"] = new(
-            "true or false", value => ParseFlag(value) is { } flag ? flag ? [("akka.zab.acl.required-schemes", new[] { "sasl" })] : [] : null),
         ["allowSaslFailedClients"] = Flag("akka.zab.sasl.allow-failed"),
         ["kerberos.removeHostFromPrincipal"] = Flag("akka.zab.sasl.kerberos.remove-host"),
         ["kerberos.removeRealmFromPrincipal"] = Flag("akka.zab.sasl.kerberos.remove-realm"),
@@ -68,7 +67,7 @@ internal static class ZooKeeperKeys
         ["publicHostname"] = Text("akka.remote.dot-netty.tcp.public-hostname"),
         ["audit.enable"] = Flag("akka.zab.log.audit"),
         ["fsync.warningthresholdms"] = Time("akka.zab.log.slow-fsync").Within(1, 3_600_000),
-        ["ssl.quorum.hostnameVerification"] = new("true or false", value => ParseFlag(value) is null ? null : []),
+        ["ssl.quorum.hostnameVerification"] = CheckedFlag,
         ["ssl.clientAuth"] = new("need, want or none", value => value.ToLowerInvariant() switch
         {
             "need" => [($"{Tls}.client-certificates", "required")],
@@ -82,13 +81,16 @@ internal static class ZooKeeperKeys
         ["secureClientPort"] = PortNumber,
         ["secureClientPortAddress"] = Address,
         ["dynamicConfigFile"] = new("a file", _ => []),
-        ["quorumListenOnAllIPs"] = new("true or false", value => ParseFlag(value) is null ? null : []),
+        ["quorumListenOnAllIPs"] = CheckedFlag,
         // ZooKeeperFile combines these two.
         ["admin.serverPort"] = PortNumber,
-        ["admin.enableServer"] = new("true or false", value => ParseFlag(value) is null ? null : []),
+        ["admin.enableServer"] = CheckedFlag,
+        // ZooKeeperFile combines these three.
+        ["sessionRequireClientSASLAuth"] = CheckedFlag,
+        ["enforce.auth.enabled"] = CheckedFlag,
+        ["enforce.auth.schemes"] = new("a comma-separated list", _ => []),
         // These are validated, but need no setting.
-        ["enforce.auth.enabled"] = new("true or false", value => ParseFlag(value) is null ? null : []),
-        ["standaloneEnabled"] = new("true or false", value => ParseFlag(value) is null ? null : []),
+        ["standaloneEnabled"] = CheckedFlag,
         ["peerType"] = new("participant or observer", value => value is "participant" or "observer" ? [] : null),
         ["electionAlg"] = new("a number", value => IsNumber(value) ? [] : null),
         ["serverCnxnFactory"] = new("a class name", _ => []),
@@ -103,7 +105,9 @@ internal static class ZooKeeperKeys
         ["metricsProvider.className"] = Metrics,
         ["metricsProvider.httpHost"] = Metrics,
         ["metricsProvider.httpPort"] = Metrics,
-        ["quorum.auth.enableSasl"] = "has no counterpart: servers authenticate each other with akka.zab.secret",
+        ["quorum.auth.enableSasl"] = Secret,
+        ["quorum.auth.serverRequireSasl"] = Secret,
+        ["quorum.auth.learnerRequireSasl"] = Secret,
         ["ssl.quorum.clientAuth"] = "is not needed: with sslQuorum, both servers of a connection present certificates",
         ["ssl.hostnameVerification"] = "has no counterpart: a client's certificate need not name its host",
         ["globalOutstandingLimit"] = "has no counterpart; akka.zab.max-outstanding-requests is the limit for one connection",
@@ -112,6 +116,33 @@ internal static class ZooKeeperKeys
     /// <summary>Returns a known key in ZooKeeper's capitalization, and any other key unchanged.</summary>
     public static string NameOf(string key) =>
         All.Keys.Concat(Unsupported.Keys).Concat(ZooKeeperStore.Keys).FirstOrDefault(known => known.Equals(key, StringComparison.OrdinalIgnoreCase)) ?? key;
+
+    /// <summary>Explains a key that is not converted.</summary>
+    public static string WhyIgnored(string key) => Unsupported.GetValueOrDefault(key) ?? key switch
+    {
+        _ when IsProvider(key) => "has no counterpart: digest, ip and x509 are built in, and for SASL the users or "
+            + "the keytab of the JAAS file belong in akka.zab.sasl",
+        _ when key.StartsWith("superUser.", StringComparison.Ordinal) =>
+            "is not read: list all superusers in akka.zab.sasl.super-users",
+        _ => "has no counterpart in Akka.Zab",
+    };
+
+    public static bool IsProvider(string key) => key.StartsWith("authProvider", StringComparison.OrdinalIgnoreCase);
+
+    static ZooKeeperKey CheckedFlag => new("true or false", value => ParseFlag(value) is null ? null : []);
+
+    // 0 means never. A time above the setting's range means that too, so that no container is deleted early.
+    static ZooKeeperKey NeverUsed => new(
+        "a number of milliseconds",
+        value => IsNumber(value) ? [(ServerPlan.MaxNeverUsed, value == "0" ? "off" : $"{value}ms")] : null)
+    {
+        Nearest = value => ParseNumber(value) switch
+        {
+            > 86_400_000 => "0",
+            < 1000 and not 0 => "1000",
+            _ => value,
+        },
+    };
 
     static ZooKeeperKey PortNumber => new("a whole number", value => IsNumber(value) ? [] : null);
 
@@ -125,7 +156,8 @@ internal static class ZooKeeperKeys
 
     static bool IsWord(string word) => word == "*" || ServerPlan.KnownWords.Contains(word);
 
-    static string[] Split(string value) => value.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+    public static string[] Split(string value) =>
+        value.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
     static ZooKeeperKey Text(string path) => new("a non-empty string", value => value.Length > 0 ? [(path, value)] : null);
 
@@ -151,12 +183,12 @@ internal static class ZooKeeperKeys
         _ => null,
     };
 
-    /// <summary>Parses a decimal or hexadecimal number without a sign; returns null otherwise.</summary>
+    /// <summary>Parses a decimal or hexadecimal number; returns null otherwise.</summary>
     public static long? ParseNumber(string value)
     {
         var isHex = value.StartsWith("0x", StringComparison.OrdinalIgnoreCase);
         return long.TryParse(
-            isHex ? value.AsSpan(2) : value, isHex ? NumberStyles.AllowHexSpecifier : NumberStyles.None,
+            isHex ? value.AsSpan(2) : value, isHex ? NumberStyles.AllowHexSpecifier : NumberStyles.AllowLeadingSign,
             CultureInfo.InvariantCulture, out var number) ? number : null;
     }
 }

@@ -3,7 +3,11 @@ using Akka.Zab.Server.Configuration.Hocon;
 namespace Akka.Zab.Server.Configuration.ZooCfg;
 
 /// <summary>One <c>key=value</c> of a zoo.cfg or of its dynamic configuration file.</summary>
-internal sealed record ZooKeeperLine(string Key, string Value, Location Location);
+internal sealed record ZooKeeperLine(string Key, string Value, Location Location)
+{
+    /// <summary>False if the line has a prefix, capitalization or white space that ZooKeeper does not accept.</summary>
+    public bool IsExact { get; init; } = true;
+}
 
 /// <summary>Looks up the lines of a zoo.cfg.</summary>
 internal static class ZooKeeperLines

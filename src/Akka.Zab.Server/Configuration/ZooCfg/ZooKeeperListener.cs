@@ -26,7 +26,7 @@ internal sealed record ZooKeeperListener(ZooKeeperLine? Host, ZooKeeperLine Port
     static ZooKeeperListener? Merge(IReadOnlyList<ZooKeeperLine> lines, string key, ZooKeeperListener? inline)
     {
         var port = lines.Get(key);
-        // To ZooKeeper, 0 means that the port is not set. Here it would mean any free port.
+        // Files use 0 for "no port". ZooKeeper 3.9.4 then opens a random one, which no client could know.
         if (port is not null && Number(port) == "") port = null;
         var host = lines.Get($"{key}Address");
         if (host is not null) host = host with { Value = host.Value.Trim('[', ']') };

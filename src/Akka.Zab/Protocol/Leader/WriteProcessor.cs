@@ -38,7 +38,7 @@ internal sealed class WriteProcessor(
     {
         if (Proposer is null)
             return;
-        var maxNeverUsedMs = (long)Settings.MaxNeverUsed.TotalMilliseconds;
+        var maxNeverUsedMs = (long?)Settings.MaxNeverUsed?.TotalMilliseconds ?? long.MaxValue;
         foreach (var path in Proposer.FindDue(Peer.WallClock, maxNeverUsedMs, MaxReapedAtOnce))
             batcher.AddOwn(new Reap(path, maxNeverUsedMs));
         batcher.ScheduleFlush();

@@ -1,0 +1,111 @@
+using Akka.Zab.Server.Cli.Migration;
+using Akka.Zab.Server.Configuration.Hocon;
+
+namespace Akka.Zab.Server.Tests.Settings;
+
+/// <summary>A zoo.cfg means what it means to ZooKeeper 3.9.4, or the difference is reported.</summary>
+public sealed class ZooKeeperMeaningTests : IDisposable
+{
+    const string Limits = "maxClientCnxns=60\n4lw.commands.whitelist=srvr\n";
+    const string Peers = "server.1=a:2888:3888\nserver.2=b:2888:3888\n";
+    const string Tls = "secureClientPort=2281\nssl.keyStore.location=/k.p12\n";
+    const string QuorumTls =
+        "sslQuorum=true\nssl.quorum.keyStore.location=/k.p12\nssl.quorum.trustStore.location=/t.p12\n";
+    const string Secret = "secret=0123456789abcdef";
+    const string Schemes = "enforce.auth.schemes=digest\n";
+    const string Unused = "container.max-never-used";
+
+    readonly FolderOfFiles _files = new();
+
+    public void Dispose() => _files.Dispose();
+
+    [Theory]
+    [InlineData("skipACL = yes \t", "acl.skip", "on", null)]
+    [InlineData("skipACL=true", "acl.skip", "off", "enforced")]
+    [InlineData("skipACL=YES", "acl.skip", "off", "enforced")]
+    [InlineData("skipACL=yes\u00a0", "acl.skip", "off", "enforced")]
+    [InlineData("skipAcl=yes", "acl.skip", "off", "enforced")]
+    [InlineData("zookeeper.skipACL=yes", "acl.skip", "off", "enforced")]
+    [InlineData(Schemes, "acl.required-schemes", null, "no login")]
+    [InlineData(Schemes + "enforce.auth.enabled=false", "acl.required-schemes", null, "no login")]
+    [InlineData(Schemes + "enforce.auth.enabled=TRUE", "acl.required-schemes", "[digest]", null)]
+    [InlineData("sessionRequireClientSASLAuth=true\n" + Schemes, "acl.required-schemes", "[sasl]", "ignored")]
+    [InlineData("allowSaslFailedClients=yes", "sasl.allow-failed", "off", "is off")]
+    [InlineData("allowSaslFailedClients=True", "sasl.allow-failed", "on", null)]
+    [InlineData("DigestAuthenticationProvider.enabled=yes", "acl.digest", "off", "is off")]
+    [InlineData("kerberos.removeHostFromPrincipal=True", "sasl.kerberos.remove-host", "off", "is off")]
+    [InlineData("enforceQuota=yes", "enforce-quota", "on", "as false")]
+    [InlineData("audit.enable=true\nzookeeper.audit.enable=false", "log.audit", "on", "ignored")]
+    [InlineData("ssl.clientAuth=", "client-port.tls.client-certificates", "required", null)]
+    [InlineData("snapCount=0x1000", "snapshot.every-transactions", "4096", null)]
+    [InlineData("maxCnxns=0100", "client-port.max-connections", "64", null)]
+    [InlineData("admin.serverPort=#2000", "admin.port", "8192", "this machine")]
+    [InlineData("maxClientCnxns=-1", "client-port.max-connections-per-address", "0", "read as")]
+    [InlineData("maxSessionTimeout=-1", "session-timeout.max", "auto", null)]
+    [InlineData("tickTime=+500\npeerType=Participant", "tick-time", "500ms", null)]
+    [InlineData("autopurge.snapRetainCount=1", "snapshot.keep", "3", "read as")]
+    [InlineData("authProvider.1=org.apache.zookeeper.Sasl", "sasl", null, "akka.zab.sasl")]
+    [InlineData("", Unused, "off", null)]
+    [InlineData("znode.container.maxNeverUsedIntervalMs=0", Unused, "off", "Java property")]
+    [InlineData("znode.container.maxNeverUsedIntervalMs=5000", Unused, "5000ms", "Java property")]
+    [InlineData("znode.container.maxNeverUsedIntervalMs=604800000", Unused, "off", "read as")]
+    public void Values_are_read_as_ZooKeeper_reads_them(string lines, string key, string? expected, string? note)
+    {
+        var given = GivenSettings.Read(new ServerOptions(Write(lines), null, [], null, UntilInputEnds: false));
+
+        var value = given.Settings.Find($"akka.zab.{key}".Split('.'));
+        Assert.Equal(expected, value is ListSetting ? HoconWriter.Write(value) : (value as TextSetting)?.Text);
+        if (note is null) Assert.Empty(given.Notes);
+        else Assert.Contains(note, string.Concat(given.Notes));
+    }
+
+    [Theory]
+    [InlineData(Limits + Peers + "quorum.auth.serverRequireSasl=true", Secret, true)]
+    [InlineData(Limits + "enforce.auth.enabled=true", "acl.required-schemes=[digest]", true)]
+    [InlineData(Limits + Peers + QuorumTls, Secret)]
+    [InlineData(Limits + Peers + Tls + "clientPort=0", "acl.required-schemes=[x509]")]
+    [InlineData(Limits + Peers + "clientPortAddress=127.0.0.1", "acl.required-schemes=[digest]")]
+    [InlineData(Limits + Tls + "ssl.crl=true", "client-port.tls.revoked=/crl.pem")]
+    [InlineData(Limits + Tls + "ssl.enabledProtocols=TLSv1.3", "client-port.tls.enabled=off")]
+    [InlineData(Limits + Tls + "zookeeper.ssl.clientAuth=none", "client-port.tls.client-certificates=required")]
+    [InlineData(Limits + "admin.serverPort=9090\nadmin.forceHttps=true", "admin.secure=on")]
+    [InlineData(Limits + "admin.serverPort=9090\nadmin.snapshot.enabled=false", "admin.port=off")]
+    [InlineData(Limits + "DigestAuthenticationProvider.digestAlg=SHA3-256", "acl.digest=off")]
+    [InlineData("maxClientCnxns=0", "four-letter-words=[ruok]")]
+    [InlineData("4lw.commands.whitelist=", "client-port.max-connections-per-address=0")]
+    public void A_lost_protection_is_reported_until_it_is_replaced(string lines, string remedy, bool fails = false)
+    {
+        var file = Write(lines);
+        var plan = FolderOfFiles.Read(file);
+        var check = ServerCheck.Of(plan.Given);
+
+        var warning = Assert.Single(plan.Warnings);
+        Assert.StartsWith("LESS PROTECTED THAN ZOOKEEPER", warning);
+        Assert.Contains(warning, fails ? check.Problems : check.Warnings);
+        Assert.Contains(new Finding("protection", warning), SettingsFindings.Of(plan.Given, file, file));
+        Assert.Contains(warning, ConfigCommand.Convert(file));
+        Assert.Empty(FolderOfFiles.Read(file, $"akka.zab.{remedy}").LostProtections);
+    }
+
+    [Theory]
+    [InlineData("other", "", 300)]
+    [InlineData("other", $"{Unused} = never", null)]
+    [InlineData("migration-source", "", null)]
+    [InlineData("migration-complete", "", null)]
+    [InlineData("migration-source", $"{Unused} = 5m", 300)]
+    public void Migrated_data_keeps_unused_containers_by_default(string marker, string setting, int? seconds)
+    {
+        _files.Write(marker, "");
+
+        var plan = FolderOfFiles.Read(
+            _files.Write("zab.conf", $"akka.zab {{ {setting} }}"), $"akka.zab.data-dir={_files.Folder}");
+
+        Assert.Equal(seconds, (int?)ZabSettings.Read(plan.Config).Peer.MaxNeverUsed?.TotalSeconds);
+    }
+
+    string Write(string lines)
+    {
+        _files.Write("myid", "1");
+        return _files.Write("zoo.cfg", $"dataDir={_files.Folder}\nclientPort=2181\n{lines}\n");
+    }
+}
