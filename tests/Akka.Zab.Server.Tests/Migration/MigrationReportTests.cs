@@ -53,6 +53,12 @@ public sealed class MigrationReportTests
         Assert.Empty(TreeFindings.Of(tree, Settings($"{Superuser}, extended-types = on, enforce-quota = on")));
     }
 
+    [Theory]
+    [InlineData("", "warning container")]
+    [InlineData("container.max-never-used = off", "")]
+    public void An_unused_container_names_the_setting_that_keeps_it(string settings, string expected) =>
+        Assert.Equal(expected, Summary(Findings(settings, Create("/jobs", []) with { Lifetime = HeadStat.Container })));
+
     [Fact]
     public void A_soft_quota_needs_no_setting() => Assert.Empty(Findings(
         "", Create("/zookeeper/quota/a", []), Create("/zookeeper/quota/a/zookeeper_limits", Encoding.UTF8.GetBytes("count=5,bytes=-1"))));
