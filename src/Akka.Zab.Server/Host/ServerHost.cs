@@ -57,9 +57,10 @@ internal static class ServerHost
         {
             Console.WriteLine($"zab {ProgramVersion.Own}, {ServerSummary.Name(plan.Settings)}, on {ProgramVersion.Engine}");
             SocketThreads.Choose(plan.Settings);
-            var cluster = ClusterPlan.Of(plan);
             var knownNodes = new KnownNodes(plan.Settings.DataFolder);
             var inMemory = standby is null ? null : await standby.RunAsync(plan, stop).ConfigureAwait(false);
+            if (standby is not null) plan = plan.ForMigratedData();
+            var cluster = ClusterPlan.Of(plan);
             new MigrationMarker(plan.Settings.DataFolder).RefuseIncomplete();
             var watch = MigrationWatch.Open(plan.Settings, Console.WriteLine);
             // A cut-over in this process has only just checked ZooKeeper, and its clients are waiting.
