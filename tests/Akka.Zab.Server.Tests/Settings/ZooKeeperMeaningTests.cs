@@ -26,7 +26,7 @@ public sealed class ZooKeeperMeaningTests : IDisposable
     [InlineData("skipACL=yes\u00a0", "acl.skip", "off", "enforced")]
     [InlineData("skipAcl=yes", "acl.skip", "off", "enforced")]
     [InlineData("zookeeper.skipACL=yes", "acl.skip", "off", "enforced")]
-    [InlineData(Schemes, "acl.required-schemes", null, "no login")]
+    [InlineData(Schemes, "acl.required-schemes", "[digest]", "not in ZooKeeper")]
     [InlineData(Schemes + "enforce.auth.enabled=false", "acl.required-schemes", null, "no login")]
     [InlineData(Schemes + "enforce.auth.enabled=TRUE", "acl.required-schemes", "[digest]", null)]
     [InlineData("sessionRequireClientSASLAuth=true\n" + Schemes, "acl.required-schemes", "[sasl]", "ignored")]

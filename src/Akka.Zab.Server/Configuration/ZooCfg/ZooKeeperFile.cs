@@ -78,10 +78,13 @@ internal sealed partial class ZooKeeperFile
         var isSaslOnly = _lines.Flag(sasl) == true;
         if (isSaslOnly) _settings.Set(_lines.Get(sasl)!.Location, setting, (string[])["sasl"]);
         if (_lines.Get("enforce.auth.schemes") is not { } schemes) return;
+        var isEnabled = _lines.Flag("enforce.auth.enabled");
         if (isSaslOnly) _settings.Note(schemes, $"is ignored, as in ZooKeeper, because {sasl} requires SASL");
-        else if (_lines.Flag("enforce.auth.enabled") == true)
-            _settings.Set(schemes.Location, setting, ZooKeeperKeys.Split(schemes.Value));
-        else _settings.Note(schemes, "requires no login without enforce.auth.enabled=true, as in ZooKeeper");
+        else if (isEnabled == false) _settings.Note(schemes, "requires no login, because enforce.auth.enabled=false");
+        else _settings.Set(schemes.Location, setting, ZooKeeperKeys.Split(schemes.Value));
+        // Earlier releases required a login for this key alone, and an upgrade must not open a server.
+        if (!isSaslOnly && isEnabled is null)
+            _settings.Note(schemes, "requires a login here, but not in ZooKeeper; set enforce.auth.enabled to choose");
     }
 
     void Add(Line line)
