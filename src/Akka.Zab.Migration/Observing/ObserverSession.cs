@@ -41,15 +41,22 @@ internal sealed class ObserverSession(QuorumConnection connection, long known, A
     public bool IsSynchronised { get; private set; }
 
     /// <summary>Introduces the observer. It claims no epoch, because any learner's would raise that of a new leader.</summary>
-    public void Join(long id)
+    /// <returns>The first zxid of the leader's epoch.</returns>
+    public static long Introduce(QuorumConnection connection, long id)
     {
         var info = new byte[20];
         BinaryPrimitives.WriteInt64BigEndian(info, id);
         BinaryPrimitives.WriteInt32BigEndian(info.AsSpan(sizeof(long)), ProtocolVersion);
         connection.Send(PacketType.ObserverInfo, 0, info);
-        epochStart = connection.Receive() is { Type: PacketType.LeaderInfo } leader
+        return connection.Receive() is { Type: PacketType.LeaderInfo } leader
             ? leader.Zxid
             : throw new InvalidDataException("it did not answer as a leader");
+    }
+
+    /// <summary>Asks the leader for what follows the known history.</summary>
+    public void Join(long id)
+    {
+        epochStart = Introduce(connection, id);
         connection.Send(PacketType.AckEpoch, received, [0xFF, 0xFF, 0xFF, 0xFF]);
     }
 

@@ -24,7 +24,10 @@ internal sealed record ObserverStatus(DnsEndPoint? Leader, bool IsSynchronised =
 internal sealed class ZooKeeperObserver(ObserverSettings settings, Action<ObserverEvent> publish, Func<bool> isBackedUp)
 {
     // ZooKeeper counts acknowledgements by id, so this is far from any voter's.
-    private const long FirstId = 9_000_000_000_000;
+    public const long FirstId = 9_000_000_000_000;
+
+    private const string StandaloneAdvice =
+        "A standalone ZooKeeper cannot be followed: stop it, and use 'zab migrate from-files'";
 
     private static readonly TimeSpan ElectionPause = TimeSpan.FromMilliseconds(100);
 
@@ -35,6 +38,13 @@ internal sealed class ZooKeeperObserver(ObserverSettings settings, Action<Observ
     private volatile ZooKeeperEnsemble? ensemble = settings.Ensemble;
     private long resumeFrom = ObserverSession.NoHistory;
     private bool hasJoined;
+    private ZooKeeperEnsemble? announced;
+
+    /// <summary>Raised when the connection to a leader ends.</summary>
+    public event Action? StreamEnded;
+
+    /// <summary>Raised with the new voters when ZooKeeper's configuration changes.</summary>
+    public event Action<ZooKeeperEnsemble>? Reconfigured;
 
     public ObserverStatus Status => status;
 
@@ -42,7 +52,7 @@ internal sealed class ZooKeeperObserver(ObserverSettings settings, Action<Observ
     public ZooKeeperEnsemble? Ensemble => ensemble;
 
     /// <summary>Blocks until the token is cancelled.</summary>
-    /// <exception cref="MigrationException">ZooKeeper requires SASL.</exception>
+    /// <exception cref="MigrationException">ZooKeeper requires SASL, or is standalone.</exception>
     public void Run(CancellationToken cancellationToken)
     {
         while (!cancellationToken.IsCancellationRequested)
@@ -58,9 +68,10 @@ internal sealed class ZooKeeperObserver(ObserverSettings settings, Action<Observ
     }
 
     private static string NoLeader(IEnumerable<DnsEndPoint> servers) =>
-        $"nothing listens at {string.Join(", ", servers.Select(ZooKeeperVoter.Text))}. If ZooKeeper has a leader, give the quorum ports of all its servers";
+        $"nothing listens at {string.Join(", ", servers.Select(ZooKeeperVoter.Text))}. "
+        + "If ZooKeeper has a leader, give the quorum ports of all its servers. " + StandaloneAdvice;
 
-    private static bool IsConnectionError(Exception e) =>
+    public static bool IsConnectionError(Exception e) =>
         e is IOException or SocketException or InvalidDataException or AuthenticationException or ObjectDisposedException or OperationCanceledException;
 
     /// <summary>Follows a server until the connection ends. Returns the problem, unless it only means that the server does not lead.</summary>
@@ -77,7 +88,11 @@ internal sealed class ZooKeeperObserver(ObserverSettings settings, Action<Observ
             for (var configuration = ""; !isBackedUp(); session.Step())
             {
                 if (configuration != session.Configuration)
-                    ensemble = ZooKeeperEnsemble.Parse(configuration = session.Configuration, server.Host);
+                {
+                    Adopt(ZooKeeperEnsemble.Parse(session.Configuration, server.Host), isChange: configuration != "");
+                    configuration = session.Configuration;
+                }
+
                 status = new ObserverStatus(server, session.IsSynchronised, session.LeaderZxid);
             }
 
@@ -101,8 +116,21 @@ internal sealed class ZooKeeperObserver(ObserverSettings settings, Action<Observ
         {
             resumeFrom = session?.ResumeFrom ?? resumeFrom;
             if (status.Leader is not null)
+            {
+                StreamEnded?.Invoke();
                 status = new ObserverStatus(null);
+            }
         }
+    }
+
+    private void Adopt(ZooKeeperEnsemble? next, bool isChange)
+    {
+        // Leaders may spell the same addresses differently, so only the ids show a change between two connections.
+        if (next is not null && announced is not null && (isChange || !Ids(next).SequenceEqual(Ids(announced))))
+            Reconfigured?.Invoke(next);
+        ensemble = announced = next;
+
+        static IEnumerable<long> Ids(ZooKeeperEnsemble of) => of.Voters.Select(static voter => voter.Id);
     }
 
     private string WhyRejected(DnsEndPoint server, CancellationToken cancellationToken)
@@ -122,6 +150,8 @@ internal sealed class ZooKeeperObserver(ObserverSettings settings, Action<Observ
             // The server does not speak SASL either.
         }
 
+        if (ZooKeeperProbe.IsStandalone(server, cancellationToken))
+            throw new MigrationException($"{ZooKeeperVoter.Text(server)} is a standalone server. {StandaloneAdvice}.");
         return "it did not accept an observer. Check that this is a quorum port (the first port in server.N), and " + (settings.Tls is null
             ? "give --zoo-cfg if ZooKeeper uses TLS there (sslQuorum)"
             : "that it uses TLS and trusts the certificate in ssl.quorum.keyStore.location for this host");

@@ -6,7 +6,7 @@ namespace Akka.Zab.Migration;
 /// <param name="Name">The path as the user gave it.</param>
 internal sealed record ZooKeeperSource(string Name, string? SnapshotFolder, string? LogFolder, string? SnapshotFile)
 {
-    /// <summary>True if a zoo.cfg names the folders, which are therefore the server's own and not a copy.</summary>
+    /// <summary>True if a zoo.cfg names the folders. They may still be a copy.</summary>
     public bool IsInPlace { get; init; }
 
     /// <summary>True if the operator accepts a tree that does not match its digest.</summary>

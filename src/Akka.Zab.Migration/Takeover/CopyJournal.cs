@@ -34,7 +34,7 @@ internal sealed class CopyJournal(OfflineJournal journal, ZabSettings settings, 
             .ConfigureAwait(false);
         return new CopyJournal(journal, settings, recovered.CurrentEpoch, recovered.Batches.LastOrDefault()?.LastZxid ?? recovered.Tree.LastZxid)
         {
-            IsMember = recovered.Vote is VoteState.Held or VoteState.Begins || recovered.EnsembleId != 0,
+            IsMember = StoredData.IsMember(recovered),
         };
     }
 
@@ -73,7 +73,7 @@ internal sealed class CopyJournal(OfflineJournal journal, ZabSettings settings, 
     /// </summary>
     public async Task CompleteAsync(CutOverPlan plan, CancellationToken cancellationToken)
     {
-        if (plan.Committed.LastZxid != lastZxid)
+        if (plan.ReplacesCopy || plan.Committed.LastZxid != lastZxid)
             await InstallAsync(plan.Committed, cancellationToken).ConfigureAwait(false);
         HistoryCommand[] commands =
         [

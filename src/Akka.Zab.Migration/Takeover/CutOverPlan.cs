@@ -12,6 +12,9 @@ namespace Akka.Zab.Migration;
 internal sealed record CutOverPlan(
     TreeCopy Basis, ZnodeTree Committed, TxnBatch[] Tail, int CurrentEpoch, int AcceptedEpoch, LogTail? Taken, IReadOnlyList<string> Risks)
 {
+    /// <summary>True if <see cref="Committed"/> must be stored even if the copy has the same zxid.</summary>
+    public bool ReplacesCopy { get; init; }
+
     /// <summary>Picks the latest history as ZooKeeper's election would, and decides whether it can lack an acknowledged write.</summary>
     /// <param name="copy">What the leader has sent.</param>
     /// <param name="tails">The logs that could be read.</param>
@@ -35,13 +38,21 @@ internal sealed record CutOverPlan(
         var since = $"zxid {Zxid.Text(lastZxid)}" + (last is null ? "" : $" ({DateTimeOffset.FromUnixTimeMilliseconds(last.Time):u})");
         if (WhyIncomplete(tails, stopped, records, coverage) is { } reason)
             risks.Add($"Writes that ZooKeeper acknowledged after {since} may be lost, including those that took or released locks. {reason}");
-        if (final.DigestsAgree == false)
+        if (final.HasUnexplainedDigest())
         {
             risks.Add($"The tree at {since} does not match ZooKeeper's digest, so earlier changes may be lost. "
                 + "'zab migrate check' shows whether ZooKeeper's files match it.");
         }
 
         var accepted = tails.Select(static tail => (int)tail.History.AcceptedEpoch).Append(current).Max();
+        // No transaction deletes orphans, so the result is stored as a snapshot, as by an import from files.
+        if (final.MayHaveOrphans)
+        {
+            var whole = batches.Length == 0 ? committed : final.Tree;
+            if (OrphanedEphemerals.Delete(whole) is var cleaned && cleaned.Count < whole.Count)
+                return new CutOverPlan(copy, cleaned, [], current, accepted, taken, risks) { ReplacesCopy = true };
+        }
+
         return new CutOverPlan(copy, committed, batches, current, accepted, taken, risks);
     }
 
@@ -58,10 +69,12 @@ internal sealed record CutOverPlan(
                 : shortfall;
         }
 
-        // One server may lag behind the leader, but files that were copied before it stopped look the same.
-        return tails.Length == 0 || Array.Exists(tails, static tail => tail.ReachesCopy) || tails is [{ History.Source.IsInPlace: true }]
-            ? null
-            : "The logs end before the last transaction that the leader sent, so they may have been copied before ZooKeeper stopped. "
-                + "Copy them again, or give the zoo.cfg of a server on this machine.";
+        long[] final = [.. tails.Where(static tail => tail.IsFinal).Select(static tail => tail.ServerId!.Value)];
+        if (coverage.Shortfall(final) is null)
+            return null;
+        var suspect = tails.First(static tail => !tail.IsFinal);
+        var sign = suspect.ReachesCopy ? "were not seen in use" : "end before the leader's last transaction";
+        return $"The logs of {suspect.History.Source.Name} {sign}, and may have been copied before ZooKeeper stopped. "
+            + "Copy the data of all ZooKeeper servers into new folders now, and give those as SOURCE.";
     }
 }

@@ -9,6 +9,11 @@ namespace Akka.Zab.Migration;
 /// <param name="CopyZxid">The copy's last transaction. A leader that has not written yet labels its snapshot with a later zxid.</param>
 internal sealed record LogTail(SourceHistory History, long? ServerId, IReadOnlyList<LogRecord> Records, bool ReachesCopy, long CopyZxid)
 {
+    public Finality Finality { get; init; }
+
+    /// <summary>True if the files have all that their server acknowledged, provided that it is stopped.</summary>
+    public bool IsFinal => Finality == Finality.Own || (Finality == Finality.UnlessBehind && ReachesCopy);
+
     /// <exception cref="ZooKeeperDataException">A log is missing or damaged, or is of another ensemble.</exception>
     public static LogTail Read(ZooKeeperSource source, TreeCopy copy, CancellationToken cancellationToken)
     {

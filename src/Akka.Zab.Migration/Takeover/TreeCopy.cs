@@ -1,4 +1,5 @@
 using System.Text;
+using Akka.Zab.Offline;
 using Akka.Zab.Protocol;
 using Akka.Zab.Tree;
 
@@ -16,38 +17,64 @@ internal sealed record TreeCopy(ZnodeTree Tree, TreeDigest Digest, LogRecord? La
     /// <summary>The last epoch whose initial history the copy includes.</summary>
     public int Epoch { get => Math.Max(field, Zxid.Epoch(Tree.LastZxid)); init; }
 
+    /// <summary>True if the tree has had ephemeral znodes without an open session.</summary>
+    public bool MayHaveOrphans { get; private init; }
+
+    private LoggedDigests Logged { get; init; } = new() { Agrees = DigestsAgree };
+
     /// <summary>Converts a snapshot, and records the new ensemble's members in it.</summary>
     /// <exception cref="InvalidDataException">The snapshot has an unknown ACL or an invalid path.</exception>
     public static TreeCopy Of(ObserverEvent.Snapshot snapshot, Ensemble members, List<string> warnings, ReadMonitor monitor)
     {
         var digest = snapshot.Tree.Digest;
         TreeConversion.ResetConfiguration(snapshot.Tree, warnings);
-        // Deleting them would make the copy depend on when it began.
-        foreach (var owner in snapshot.Tree.Owners.Where(owner => !snapshot.Tree.Sessions.ContainsKey(owner)).Take(1))
+        // Deleting them now would make the copy depend on when it began.
+        long[] closed = [.. snapshot.Tree.Owners.Where(owner => !snapshot.Tree.Sessions.ContainsKey(owner))];
+        if (closed is [var first, ..])
         {
-            warnings.Add($"ZooKeeper has ephemeral znodes without an open session, such as {Encoding.UTF8.GetString(snapshot.Tree.EphemeralsOf(owner)[0])}. "
-                + "They stay until a client deletes them.");
+            var example = Encoding.UTF8.GetString(snapshot.Tree.EphemeralsOf(first)[0]);
+            warnings.Add($"The cut-over leaves out ephemeral znodes without an open session, such as {example}.");
         }
 
         var tree = TreeConversion.Build(snapshot.Tree, snapshot.Zxid, monitor);
-        var edit = tree.Edit();
-        // The header is the same on every server. With reconfiguration on, the first leader adds the client addresses.
-        ForcedRecovery.ReplaceMembers(edit, new TxnHeader(1, 0, 0, 0), tree, members, reconfigurable: false);
-        return new TreeCopy(edit.Commit(), digest, snapshot.Last, snapshot.Last?.Digest is { } expected ? digest.Matches(expected) : null);
+        bool? agrees = snapshot.Last?.Digest is { } expected ? digest.Matches(expected) : null;
+        return new TreeCopy(StoredData.WithImportedMembers(tree, members), digest, snapshot.Last, agrees)
+        {
+            MayHaveOrphans = closed.Length > 0,
+        };
     }
+
+    /// <summary>True if the digests differ, and not because of the JVM's charset. It may walk the tree.</summary>
+    public bool HasUnexplainedDigest() => DigestsAgree == false
+        && (Last?.Digest is not { } expected || DigestCharsets.Find(Digest, expected, NonAsciiZnodes()) is null);
 
     /// <summary>Returns the copy after the records, and one batch for each: all servers must end their batches at the same zxids.</summary>
     public (TreeCopy Copy, TxnBatch[] Batches) After(IReadOnlyList<LogRecord> records, BatchEncoder encoder)
     {
-        var (translator, agree) = (new TxnTranslator(Tree.Edit(), Digest), DigestsAgree);
+        var (translator, logged) = (new TxnTranslator(Tree.Edit(), Digest), Logged);
         var batches = new TxnBatch[records.Count];
         foreach (var (index, record) in records.Index())
         {
             encoder.Add(translator.Apply(record));
             batches[index] = encoder.Finish();
-            agree = record.Digest is { } expected ? translator.Digest.Matches(expected) : agree;
+            logged = logged.After(record, translator.Digest);
         }
 
-        return (new TreeCopy(translator.Commit(), translator.Digest, records.LastOrDefault() ?? Last, agree) { Epoch = Epoch }, batches);
+        var next = new TreeCopy(translator.Commit(), translator.Digest, records.LastOrDefault() ?? Last, logged.Agrees)
+        {
+            Epoch = Epoch,
+            Logged = logged,
+            MayHaveOrphans = MayHaveOrphans || translator.CreatedOrphan,
+        };
+        return (next, batches);
+    }
+
+    private IEnumerable<(byte[] Path, byte[]? Data, StoredStat Stat)> NonAsciiZnodes()
+    {
+        for (var walk = new PathWalk(Tree); walk.MoveNext();)
+        {
+            if (!Ascii.IsValid(walk.Path))
+                yield return (walk.Path.ToArray(), walk.Current.Data, StoredStat.Of(walk.Current));
+        }
     }
 }

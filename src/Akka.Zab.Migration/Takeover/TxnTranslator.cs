@@ -12,6 +12,9 @@ internal sealed class TxnTranslator(TreeEdit edit, TreeDigest digest)
 {
     public TreeDigest Digest => digest;
 
+    /// <summary>True if an ephemeral znode was created for a session that is not open.</summary>
+    public bool CreatedOrphan { get; private set; }
+
     public ZnodeTree Commit() => edit.Commit();
 
     /// <summary>Applies the next record. A failed write becomes a transaction without effect, because it has taken a zxid.</summary>
@@ -64,6 +67,7 @@ internal sealed class TxnTranslator(TreeEdit edit, TreeDigest digest)
     {
         var path = PathOf(create.Path);
         var lifetime = create.Owner == session ? 0 : StoredOwner.LifetimeOf(create.Owner);
+        CreatedOrphan |= lifetime == 0 && create.Owner != 0 && !edit.Glance().TryGetSession(create.Owner, out _);
         return new CreateTxn(
             path, TreeConversion.DataToStore(path, create.Data), create.Acl, lifetime == 0 ? create.Owner : 0, create.ParentCreations, lifetime);
     }

@@ -5,6 +5,7 @@ internal sealed class MigrationMarker(string folder)
 {
     readonly string _following = Path.Combine(folder, "migration-following");
     readonly string _complete = Path.Combine(folder, "migration-complete");
+    readonly string _ownFolders = Path.Combine(folder, "migration-folders");
 
     public bool IsFollowing => File.Exists(_following);
 
@@ -17,6 +18,17 @@ internal sealed class MigrationMarker(string folder)
         DurableFiles.SyncFolder(folder);
     }
 
+    /// <summary>Notes the identity of a folder that ZooKeeper was seen to use, for an import from files.</summary>
+    public void AddOwnFolder(string identity)
+    {
+        if (IsOwnFolder(identity)) return;
+        OwnerOnly.CreateFile(_ownFolders);
+        File.AppendAllLines(_ownFolders, [identity]);
+    }
+
+    public bool IsOwnFolder(string? identity) =>
+        File.Exists(_ownFolders) && File.ReadLines(_ownFolders).Contains(identity);
+
     public void Complete() => DurableFiles.Move(_following, _complete);
 
     /// <summary>Refuses a copy that may lack ZooKeeper's last writes. Servers that all have one would elect a leader.</summary>
@@ -24,7 +36,8 @@ internal sealed class MigrationMarker(string folder)
     {
         if (!IsFollowing) return;
         throw new RefusedException(
-            $"The folder {folder} holds a copy of ZooKeeper's data that has not been cut over. Run 'zab migrate follow' again. "
+            $"The folder {folder} holds a copy of ZooKeeper's data that has not been cut over. "
+            + "Run 'zab migrate follow' again, or 'zab migrate from-files' if ZooKeeper has stopped. "
             + "If a majority of the new servers already serves, empty the folder instead: this server then catches up from them.", ExitCode.DataError);
     }
 }

@@ -141,6 +141,32 @@ internal sealed class StoredData : IAsyncDisposable
         ZnodeTree tree, int currentEpoch, int highestEpoch, CancellationToken cancellation = default) =>
         WithMarkerAsync(tree, () => WriteImportedAsync(tree, currentEpoch, highestEpoch, cancellation));
 
+    /// <summary>Imports as <see cref="ImportAsync"/> does, in place of a copy of ZooKeeper's data.</summary>
+    public Task<int> ReplaceCopyAsync(
+        ZnodeTree tree, int currentEpoch, int highestEpoch, CancellationToken cancellation = default) =>
+        WriteImportedAsync(tree, currentEpoch, highestEpoch, cancellation);
+
+    /// <summary>Returns the stored tree, unless there is none or the server has ever been a member.</summary>
+    public ZnodeTree? ReadCopy() => History.LastZxid == 0 || IsMember(recovered)
+        ? null
+        : ForcedRecovery.Replay(recovered.Tree, recovered.Batches);
+
+    /// <summary>True if a journal is a member's, and not an unfinished copy of ZooKeeper's data.</summary>
+    public static bool IsMember(Recovered journal) =>
+        journal.Vote is VoteState.Held or VoteState.Begins || journal.EnsembleId != 0;
+
+    /// <summary>
+    /// Records the new members in a tree from ZooKeeper, in the same way whenever and however it was copied. Without
+    /// them, the server would take itself for a standalone one that grows, and let empty servers vote.
+    /// </summary>
+    public static ZnodeTree WithImportedMembers(ZnodeTree tree, Ensemble members)
+    {
+        var edit = tree.Edit();
+        // With reconfiguration on, the first leader adds the client addresses.
+        ForcedRecovery.ReplaceMembers(edit, new TxnHeader(1, 0, 0, 0), tree, members, reconfigurable: false);
+        return edit.Commit();
+    }
+
     private async Task<int> WriteImportedAsync(
         ZnodeTree tree, int currentEpoch, int highestEpoch, CancellationToken cancellation)
     {
@@ -153,11 +179,9 @@ internal sealed class StoredData : IAsyncDisposable
         // ZooKeeper's clients see the zxid 0 of an epoch without writes, and are refused by a server that is behind it. The time is 0,
         // because servers that import the same history must get the same tree.
         var header = new TxnHeader(Math.Max(tree.LastZxid, Zxid.Of(current, 0)), 0, 0, 0);
-        var edit = tree.Edit();
+        var edit = WithImportedMembers(tree, members).Edit();
         if (header.Zxid > tree.LastZxid)
             edit.ApplyUnanswered(new LoggedTxn(header, CheckTxn.Instance));
-        // Without recorded members, the server would take itself for a standalone one that grows, and let empty servers vote.
-        ForcedRecovery.ReplaceMembers(edit, header, tree, members, settings.Reconfigurable);
 
         await InstallAsync(edit.Commit(), current, new Jump(), cancellation).ConfigureAwait(false);
         await journal.WriteAsync(new AcceptEpoch(journal.Next(), epoch), cancellation).ConfigureAwait(false);

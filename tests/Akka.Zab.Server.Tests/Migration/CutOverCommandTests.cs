@@ -10,12 +10,12 @@ namespace Akka.Zab.Server.Tests.Migration;
 public sealed class CutOverCommandTests
 {
     [Fact]
-    public async Task The_cut_over_asks_without_the_logs_and_serves_their_tail_with_them()
+    public async Task The_cut_over_asks_with_an_earlier_copy_of_the_logs_and_serves_the_tail_of_a_final_one()
     {
         using var leader = new ScriptedLeader();
         using var zooKeeper = new HandwrittenFiles();
         using var files = new FolderOfFiles();
-        zooKeeper.Log(Create(1, 1), Create(1, 2), Create(1, 3));
+        zooKeeper.Log(Create(1, 1), Create(1, 2));
         zooKeeper.Write("myid", "1"u8.ToArray());
         zooKeeper.Write("currentEpoch", "2"u8.ToArray());
         var port = FreePorts.One();
@@ -32,16 +32,24 @@ public sealed class CutOverCommandTests
             Assert.DoesNotContain("warm-up failed", server.Output);
             leader.Dispose();
 
-            await using var withoutLogs = ZabProcess.Start("migrate", "cut-over", "--data", data, "--wait");
-            Assert.Contains("after zxid 0x100000002", await withoutLogs.LineAsync("may be lost"));
-            withoutLogs.Type("no\n");
-            Assert.Equal(1, await withoutLogs.ExitAsync());
+            await using var early = ZabProcess.Start("migrate", "cut-over", zooKeeper.Folder, "--data", data, "--wait");
+            Assert.Contains("after zxid 0x100000002", await early.LineAsync("may be lost"));
+            early.Type("no\n");
+            Assert.Equal(1, await early.ExitAsync());
             Assert.Contains("has not been cut over", (await ZabProcess.RunAsync("server", "--config", config, "--data", data)).Output);
 
+            zooKeeper.Log(Create(1, 1), Create(1, 2), Create(1, 3));
             var (exitCode, output) = await ZabProcess.RunAsync("migrate", "cut-over", zooKeeper.Folder, "--data", data);
             Assert.True(exitCode == 0, output);
             await AssertServesAsync(port);
         }
+
+        using var second = new ScriptedLeader();
+        var again = ZabProcess.RunAsync([.. follow[..2], ZooKeeperVoter.Text(second.QuorumPort), .. follow[3..^1]]);
+        await second.ServeAsync(LeaderInfo(3));
+        var repeated = ZabProcess.RunAsync("migrate", "cut-over", "--data", data);
+        foreach (var (code, said) in await Task.WhenAll(again, repeated))
+            Assert.True(code == 1 && said.Contains("an earlier move"), said);
 
         await using var restarted = ZabProcess.Start(follow);
         await FourLetterClient.WaitUntilServingAsync(port);

@@ -15,6 +15,7 @@ public sealed class CutOverPlanTests : IDisposable
     readonly List<HandwrittenFiles> _folders = [];
     TreeCopy _copy = CopyAt(At(1, 2), Create(1, 2));
     int _newVoters = 3;
+    FolderEvidence _evidence = new() { WasInUse = true };
     long[] _stopped = [1, 2, 3];
 
     public void Dispose() => _folders.ForEach(folder => folder.Dispose());
@@ -64,13 +65,55 @@ public sealed class CutOverPlanTests : IDisposable
         Assert.Equal((2, 0, 0), (plan.CurrentEpoch, plan.Tail.Length, plan.Risks.Count));
     }
 
-    [Fact]
-    public void Logs_that_end_before_the_copy_are_suspect_unless_they_are_in_place()
+    [Theory]
+    [InlineData(true, "", true, true)]
+    [InlineData(null, "", false, false)]
+    [InlineData(false, "configured grew", false, false)]
+    [InlineData(false, "copied-after", true, false)]
+    [InlineData(null, "grew", true, false)]
+    [InlineData(null, "configured", true, false)]
+    [InlineData(null, "configured grew", true, true)]
+    [InlineData(null, "configured down", true, true)]
+    [InlineData(null, "down", false, false)]
+    public void Logs_count_only_with_evidence_that_they_are_final(bool? used, string seen, bool ifLevel, bool ifBehind)
     {
-        var lagging = Server(1, 1, Create(1, 1));
+        _evidence = new FolderEvidence
+        {
+            WasInUse = used,
+            IsConfiguredHere = seen.Contains("configured"),
+            KeptUp = seen.Contains("grew"),
+            WasAlwaysDown = seen.Contains("down"),
+            IsCopiedAfterStop = seen.Contains("copied-after"),
+        };
 
-        Assert.Contains("copied before ZooKeeper stopped", Assert.Single(Plan(lagging).Risks));
-        Assert.Empty(Plan(lagging with { IsInPlace = true }).Risks);
+        Assert.Equal(ifLevel, Plan(Server(1, 1, Create(1, 2))).Risks is []);
+        Assert.Equal(ifBehind, Plan(Server(1, 1, Create(1, 1)) with { IsInPlace = true }).Risks is []);
+        Assert.Equal(ifBehind, Plan(Server(2, 1, Create(1, 1)), Server(3, 1, Create(1, 2))).Risks is []);
+    }
+
+    [Theory]
+    [InlineData("aaaa", new[] { 1, 2, 3, 4 }, true)]
+    [InlineData("abcd", new[] { 1, 2, 3, 4 }, false)]
+    [InlineData("aaaa", new[] { 9, 9, 9, 9 }, false)]
+    [InlineData("aaaaaa", new[] { 1, 2, 2, 4, 4, 6 }, false)]
+    public void Only_a_log_that_grows_with_the_stream_has_kept_up(string files, int[] ends, bool keptUp)
+    {
+        var growth = default(LogPace);
+        foreach (var (index, end) in ends.Index()) growth = growth.After($"{files[index]}", end, streamed: index + 1);
+
+        Assert.Equal(keptUp, growth.KeptUp);
+    }
+
+    [Fact]
+    public void Ephemerals_without_a_session_are_left_out_as_in_an_import_from_files()
+    {
+        _copy = TreeCopy.Of(new(StoredTree.Initial(), At(1, 0), null, 1), Ensemble.Unknown, [], new(null, default));
+        var source = Server(1, 1, Record(At(1, 1), 1, "/orphan", "", OpenAcl, true, 1), Create(1, 2));
+
+        var plan = Plan(source);
+
+        Assert.True(plan.ReplacesCopy);
+        Assert.Equal(TreeCopyTests.Hash(ZooKeeperReader.Read([source]).Tree), TreeCopyTests.Hash(plan.Committed));
     }
 
     [Fact]
@@ -120,6 +163,7 @@ public sealed class CutOverPlanTests : IDisposable
     CutOverPlan Plan(params ZooKeeperSource[] sources)
     {
         var next = new Ensemble([.. Enumerable.Range(1, _newVoters).Select(id => new Member(id, MemberRole.Participant) { Host = "h", Port = id })]);
-        return CutOverPlan.Of(_copy, [.. sources.Select(source => LogTail.Read(source, _copy, default))], new LogCoverage(_old, next, 1), _stopped);
+        var tails = sources.Select(one => LogTail.Read(one, _copy, default) with { Finality = _evidence.Finality });
+        return CutOverPlan.Of(_copy, [.. tails], new LogCoverage(_old, next, 1), _stopped);
     }
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Text;
 using static Akka.Zab.Server.Tests.Migration.HandwrittenFiles;
 
 namespace Akka.Zab.Server.Tests.Migration;
@@ -48,6 +49,14 @@ internal sealed class ScriptedLeader : IDisposable
         _learner?.Dispose();
         _learner = await _quorum.AcceptSocketAsync().WaitAsync(TimeSpan.FromSeconds(60));
         await _learner.SendAsync(Encode(packets));
+    }
+
+    /// <summary>Answers the next connection with a text, and closes it.</summary>
+    public async Task AnswerAsync(string text)
+    {
+        using var client = await _quorum.AcceptSocketAsync().WaitAsync(TimeSpan.FromSeconds(60));
+        await client.ReceiveAsync(new byte[1024]);
+        await client.SendAsync(Encoding.UTF8.GetBytes(text));
     }
 
     /// <summary>Returns all that the learner has sent, once it has closed the connection.</summary>

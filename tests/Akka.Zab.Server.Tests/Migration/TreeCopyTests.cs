@@ -33,6 +33,7 @@ public sealed class TreeCopyTests
         }).ToArray();
 
         Assert.Equal(results[0], results[1]);
+        Assert.Equal(Hash(ZooKeeperReader.Read([sample.Source]).Tree), results[0].Item1);
     }
 
     [Fact]
@@ -55,7 +56,7 @@ public sealed class TreeCopyTests
         while (reader.Read() is { } record) yield return record;
     }
 
-    static long Hash(ZnodeTree tree)
+    internal static long Hash(ZnodeTree tree)
     {
         using var hasher = new TreeHasher(tree);
         while (true)

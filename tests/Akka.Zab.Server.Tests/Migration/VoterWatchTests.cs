@@ -25,11 +25,13 @@ public sealed class VoterWatchTests
         var watch = new VoterWatch();
 
         Assert.StartsWith("ZooKeeper can still commit", await ObjectionAsync(watch, 1, 2, 3));
+        Assert.Null(watch.StoppedAt);
         one.Dispose();
         two.Dispose();
         Assert.Contains("Running: server 3", await ObjectionAsync(watch));
         three.Dispose();
         Assert.Null(await ObjectionAsync(watch));
+        Assert.NotNull(watch.StoppedAt);
 
         Assert.StartsWith("It is not known", await ObjectionAsync(new VoterWatch(), 1));
         Assert.Null(await ObjectionAsync(new VoterWatch(), 1, 3));

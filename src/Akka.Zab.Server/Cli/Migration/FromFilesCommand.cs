@@ -1,9 +1,12 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using Akka.Zab.Migration;
+using Akka.Zab.Protocol;
 using Akka.Zab.Server.Cli.Backups;
 using Akka.Zab.Server.Cli.Output;
 using Akka.Zab.Server.Configuration;
+using Akka.Zab.Server.Host;
+using Akka.Zab.Tree;
 
 namespace Akka.Zab.Server.Cli.Migration;
 
@@ -20,6 +23,7 @@ internal sealed class FromFilesCommand
         var command = import._sources.AddTo(import._server.Command(
             "from-files",
             "Imports the data of a stopped ZooKeeper, with its sessions, into the empty data folder of one server. "
+            + "It also completes the copy of a 'zab migrate follow' that has ended. "
             + "Run it for every server, before any of them starts. ZooKeeper's files are not changed.\n"
             + "Example: zab migrate from-files zoo.cfg --config zoo.cfg --data /var/lib/zab",
             import._json));
@@ -56,7 +60,13 @@ internal sealed class FromFilesCommand
                 using var line = new ProgressLine();
                 stored.Progress = bytes => line.Report($"Writing: {bytes >> 20} MiB");
                 var current = data.Histories.First(history => history.Source == data.Chosen).CurrentEpoch;
-                skipped = await stored.ImportAsync(data.Tree, (int)current, (int)data.HighestEpoch, stop);
+                var (marker, highest) = (new MigrationMarker(plan.Settings.DataFolder), (int)data.HighestEpoch);
+                skipped = marker.IsFollowing && stored.ReadCopy() is { } copy
+                    ? await stored.ReplaceCopyAsync(Complete(copy, data, marker), (int)current, highest, stop)
+                    : await stored.ImportAsync(data.Tree, (int)current, highest, stop);
+                var last = data.Histories.Max(history => history.LastZxid);
+                SourceRecorder.Of(files.Sources, files.ZooCfg, null, last).Save(plan.Settings.DataFolder);
+                if (marker.IsFollowing) marker.Complete();
             },
             installs: true);
         return skipped + 1;
@@ -81,6 +91,18 @@ internal sealed class FromFilesCommand
         }
     }
 
+    static ZnodeTree Complete(ZnodeTree copy, ZooKeeperData data, MigrationMarker marker)
+    {
+        try
+        {
+            return StoredCopy.Complete(copy, data, marker.IsOwnFolder(FileIdentity.Of(data.Chosen.LogFolder)?.Id));
+        }
+        catch (MigrationException e)
+        {
+            throw new RefusedException($"{e.Message} Nothing was written.");
+        }
+    }
+
     async Task RunAsync(ParseResult parsed)
     {
         var (files, plan, asJson) = (_sources.Resolve(parsed), _server.Plan(parsed), parsed.GetValue(_json));
@@ -96,6 +118,8 @@ internal sealed class FromFilesCommand
             throw new RefusedException("The import was interrupted. Run it again, on an empty data folder.");
         }
 
+        if (EpochClock.Doubt(epoch - 1, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()) is { } doubt)
+            Console.Error.WriteLine($"warning: {doubt}");
         var steps = NextSteps(report.Data, plan.Settings);
         if (asJson)
         {

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Akka.Zab.Offline;
 using Akka.Zab.Server.Configuration;
 using Akka.Zab.Server.Host;
 
@@ -46,6 +47,12 @@ internal sealed class CutOverCommand
             : throw new RefusedException("Give the --data or the --config of 'zab migrate follow'.", ExitCode.Usage));
         if (new MigrationMarker(folder).IsComplete)
         {
+            if ((FolderCopy.IsInUse(folder) ? FindZooKeeper(folder) : "No server runs on it.") is { } sign)
+            {
+                throw new RefusedException(
+                    $"The folder {folder} was cut over in an earlier move. {sign} To move again, run 'zab migrate "
+                    + "follow' with an empty folder. To serve the earlier data, run 'zab server' without ZooKeeper.");
+            }
             Console.WriteLine("This server has already been cut over. 'zab status' shows whether it serves.");
             return;
         }
@@ -54,8 +61,9 @@ internal sealed class CutOverCommand
         try
         {
             using var channel = ControlPort.Connect(folder) ?? throw new RefusedException(
-                $"No 'zab migrate follow' is running on the folder {folder}. Start it while ZooKeeper runs, or use 'zab migrate from-files'.");
-            channel.Send(request);
+                $"No 'zab migrate follow' is running on the folder {folder}. Start it while ZooKeeper runs. "
+                + "If ZooKeeper has stopped, 'zab migrate from-files' completes the copy in this folder.");
+            channel.Send(request with { IsConfirmed = parsed.GetValue(_yes) });
             Converse(channel, parsed.GetValue(_yes));
             Console.WriteLine(NextSteps);
         }
@@ -68,6 +76,20 @@ internal sealed class CutOverCommand
             throw new RefusedException("'zab migrate follow' closed the connection; see its output. " + (new MigrationMarker(folder).IsComplete
                 ? "This server has been cut over: start it with 'zab server'."
                 : "Start it again if it has ended."));
+        }
+    }
+
+    /// <summary>Returns a sentence if ZooKeeper runs at an address that is still watched.</summary>
+    static string? FindZooKeeper(string folder)
+    {
+        try
+        {
+            var probes = MigrationSource.Load(folder).Source.Ports.Select(port => port.ProbeAsync(default));
+            return Task.WhenAll(probes).GetAwaiter().GetResult().OfType<string>().FirstOrDefault();
+        }
+        catch (IOException)
+        {
+            return null;
         }
     }
 

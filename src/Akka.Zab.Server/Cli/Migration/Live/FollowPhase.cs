@@ -1,8 +1,10 @@
 using System.Net;
+using System.Net.Security;
 using Akka.Zab.History;
 using Akka.Zab.Hosting;
 using Akka.Zab.Migration;
 using Akka.Zab.Server.Configuration;
+using Akka.Zab.Server.Configuration.Hocon;
 using Akka.Zab.Server.Host;
 using Akka.Zab.Tree;
 
@@ -22,7 +24,7 @@ internal sealed class FollowPhase(IReadOnlyList<DnsEndPoint> servers, string con
     {
         var (settings, marker) = (plan.Settings, new MigrationMarker(plan.Settings.DataFolder));
         // A service manager restarts the same command line after the cut-over.
-        if (marker.IsComplete) return AlreadyCutOver();
+        if (marker.IsComplete) return AlreadyCutOver(settings, stop);
         zooCfg ??= SourceOptions.ReadZooCfg(configFile) is null ? null : configFile;
         var quorum = zooCfg is null ? null : new QuorumSettings(zooCfg);
         var timeout = TimeSpan.FromMilliseconds(Math.Max((double)settings.TickMs * settings.Peer.InitLimit, _minTimeout.TotalMilliseconds));
@@ -35,17 +37,41 @@ internal sealed class FollowPhase(IReadOnlyList<DnsEndPoint> servers, string con
         if ((journal.LastZxid != 0 || journal.IsMember) && !marker.IsFollowing)
             throw new RefusedException($"The folder {settings.DataFolder} has data already, which the copy would replace. Give an empty one with --data.");
         // The journal is ahead of the marker if the process died in the middle of the cut-over.
-        var tree = journal.IsMember ? AlreadyCutOver() : EarlyTree.Of(await FollowAsync(plan, journal, marker, observing, stop));
+        var tree = journal.IsMember
+            ? AlreadyCutOver(settings, stop)
+            : EarlyTree.Of(await FollowAsync(plan, journal, marker, observing, stop));
         marker.Complete();
         return tree;
     }
 
     public void OnStarted(Task serving) => _serving.SetResult(serving);
 
-    static EarlyTree? AlreadyCutOver()
+    EarlyTree? AlreadyCutOver(ZabSettings settings, CancellationToken stop)
     {
+        var probing = new ObserverSettings(servers, settings.ServerId, _minTimeout, FormerTls());
+        if (ZooKeeperProbe.FindLeader(probing, stop) is { } leader)
+        {
+            throw new RefusedException(
+                $"The folder {settings.DataFolder} has the data of an earlier move, and ZooKeeper runs at "
+                + $"{ZooKeeperVoter.Text(leader)}. To move again, give an empty folder with --data. "
+                + "To serve the earlier data, stop ZooKeeper.");
+        }
         Console.WriteLine("This server has been cut over, and starts as 'zab server' does.");
         return null;
+    }
+
+    /// <summary>ZooKeeper's files may have been deleted since the move, which must not prevent a start.</summary>
+    Func<string, SslClientAuthenticationOptions>? FormerTls()
+    {
+        try
+        {
+            var file = zooCfg ?? configFile;
+            return SourceOptions.ReadZooCfg(file) is null ? null : new QuorumSettings(file).ReadTls();
+        }
+        catch (Exception e) when (e is RefusedException or HoconException)
+        {
+            return null;
+        }
     }
 
     /// <summary>The server reads these files only when it starts, which is after ZooKeeper has stopped.</summary>
@@ -88,14 +114,17 @@ internal sealed class FollowPhase(IReadOnlyList<DnsEndPoint> servers, string con
         });
         var observer = new ZooKeeperObserver(observing, copy.Publish, () => copy.IsBackedUp);
         var voters = new VoterWatch();
-        var cutOver = new CutOver(plan, observer, copy, voters, zooCfg, _serving.Task.Unwrap());
+        var folders = new FolderWatch(voters, marker);
+        var cutOver = new CutOver(plan, observer, copy, voters, folders, zooCfg, _serving.Task.Unwrap());
+        observer.Reconfigured += cutOver.OnReconfigured;
         using var control = new ControlPort(plan.Settings.DataFolder, cutOver.Run);
         using var following = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var token = following.Token;
         Task[] background =
         [
             Task.Factory.StartNew(() => observer.Run(token), token, TaskCreationOptions.LongRunning, TaskScheduler.Default),
-            FollowStatus.RunAsync(observer, copy, voters, token),
+            FollowStatus.RunAsync(observer, copy, voters, folders, token),
+            voters.RunAsync(observer, token),
         ];
         foreach (var task in background)
             _ = task.ContinueWith(failed => copy.Fail(failed.Exception!.GetBaseException()), token, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);

@@ -11,7 +11,8 @@ internal static class FollowStatus
     static readonly TimeSpan _repeatInterval = TimeSpan.FromSeconds(10);
 
     /// <summary>Prints a line at every change of state, and at intervals.</summary>
-    public static async Task RunAsync(ZooKeeperObserver observer, WarmCopy warm, VoterWatch voters, CancellationToken stop)
+    public static async Task RunAsync(
+        ZooKeeperObserver observer, WarmCopy warm, VoterWatch voters, FolderWatch folders, CancellationToken stop)
     {
         var (shown, shownAt) = ((object?)null, 0L);
         using var timer = new PeriodicTimer(_checkInterval);
@@ -22,7 +23,10 @@ internal static class FollowStatus
             if (state.Equals(shown) && Stopwatch.GetElapsedTime(shownAt) < _repeatInterval) continue;
             // The operator may stop ZooKeeper as soon as the line appears, so its voters are looked for first.
             if (status.Leader is not null && observer.Ensemble is { } ensemble)
+            {
                 await voters.FindUnseenAsync(ensemble, stop).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+                if (copy is not null) folders.FindLocal(ensemble);
+            }
             (shown, shownAt) = (state, Stopwatch.GetTimestamp());
             Console.WriteLine(Line(status, copy));
         }
