@@ -155,6 +155,37 @@ public sealed class MigrationWatchTests : IDisposable
         Assert.Equal(ports, string.Join(", ", source.Ports.Select(port => $"{port.Host} {port.Port}")));
     }
 
+    [Fact]
+    [Trait("Tier", "System")]
+    public async Task A_server_checks_the_files_of_its_import_before_it_starts_and_while_it_serves()
+    {
+        using var sample = new ZooKeeperSample("plain");
+        var ports = FreePorts.Of(2);
+        var file = _new.Write("zab.conf", $$"""
+            akka.zab.client-port { host = "127.0.0.1", port = {{ports[0]}} }
+            akka.zab.admin { host = "127.0.0.1", port = {{ports[1]}} }
+            """);
+        string[] settings = ["--config", file, "--data", Path.Combine(_new.Folder, "data")];
+        var (exitCode, output) = await ZabProcess.RunAsync(["migrate", "from-files", sample.Folder, .. settings]);
+        Assert.True(exitCode == 0, output);
+        var log = _old.Log(HandwrittenFiles.Record(0x1661, CloseSession));
+        var later = Path.Combine(sample.Source.LogFolder!, Path.GetFileName(log));
+
+        File.Move(log, later);
+        (exitCode, output) = await ZabProcess.RunAsync(["server", .. settings]);
+        Assert.Equal(ExitCode.Refused, exitCode);
+        Assert.Contains("after zxid 0x1660", output);
+
+        File.Move(later, log);
+        await using var server = ZabProcess.Start(["server", .. settings]);
+        await server.LineAsync("Watching the former ZooKeeper");
+        File.Move(log, later);
+        await server.LineAsync("after zxid 0x1660");
+        using var http = new HttpClient();
+        var metrics = await http.GetStringAsync($"http://127.0.0.1:{ports[1]}/metrics");
+        Assert.Contains("\nzab_migration_source_active 1", metrics);
+    }
+
     void WriteLog(params long[] zxids) =>
         _old.Log([.. zxids.Select(zxid => HandwrittenFiles.Record(zxid, CloseSession))]);
 
