@@ -8,7 +8,7 @@ namespace Akka.Zab.Protocol;
 /// </summary>
 internal static class EpochClock
 {
-    /// <summary>The epochs that are skipped if the history is far ahead of the clock, which then says nothing.</summary>
+    /// <summary>The epochs to skip if the history is far ahead of the clock, which then says nothing.</summary>
     public const int FallbackJump = 10_000;
 
     // The first elections after a jump can outrun a correct clock by a few epochs. The fallback would then put the
