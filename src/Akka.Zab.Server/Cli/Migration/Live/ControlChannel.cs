@@ -6,7 +6,8 @@ using Akka.Zab.Migration;
 namespace Akka.Zab.Server.Cli.Migration;
 
 /// <summary>The command line of <c>zab migrate cut-over</c>, with absolute paths.</summary>
-internal sealed record CutOverRequest(IReadOnlyList<ZooKeeperSource> Sources, bool Waits, IReadOnlyList<long> AssumedStopped)
+internal sealed record CutOverRequest(
+    IReadOnlyList<ZooKeeperSource> Sources, bool Waits, IReadOnlyList<long> AssumedStopped)
 {
     /// <summary>True if every question will be answered with yes.</summary>
     public bool IsConfirmed { get; init; }

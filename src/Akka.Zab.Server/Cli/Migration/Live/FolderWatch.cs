@@ -12,7 +12,8 @@ internal sealed class FolderWatch(VoterWatch voters, MigrationMarker marker)
 {
     static readonly TimeSpan _sampleInterval = TimeSpan.FromMilliseconds(100);
 
-    readonly ConcurrentDictionary<long, string> _inUse = [];
+    // By folder, because servers in different containers may have the same id and ports.
+    readonly ConcurrentDictionary<string, long> _inUse = [];
     readonly Dictionary<string, LogPace> _growth = [];
     (long Time, long Zxid) _sampled;
 
@@ -21,7 +22,10 @@ internal sealed class FolderWatch(VoterWatch voters, MigrationMarker marker)
     {
         lock (_inUse)
         {
-            foreach (var (id, folder) in LocalZooKeepers.Find(ensemble)) marker.AddOwnFolder(_inUse[id] = folder);
+            foreach (var (id, folder) in LocalZooKeepers.Find(ensemble))
+            {
+                if (_inUse.TryAdd(folder, id)) marker.AddOwnFolder(folder);
+            }
         }
     }
 
@@ -36,7 +40,7 @@ internal sealed class FolderWatch(VoterWatch voters, MigrationMarker marker)
             try
             {
                 var growth = _growth.GetValueOrDefault(folder);
-                if (growth.KeptUp || source.ReadId() is not { } id || _inUse.ContainsKey(id)) continue;
+                if (growth.KeptUp || source.ReadId() is not { } id || _inUse.Values.Contains(id)) continue;
                 var end = LogTail.Read(source, copy, CancellationToken.None).History.LastZxid;
                 _growth[folder] = growth.After(FileIdentity.Of(LastLog(source))?.Id, end, streamed);
             }
@@ -54,10 +58,10 @@ internal sealed class FolderWatch(VoterWatch voters, MigrationMarker marker)
     {
         if (source.ReadId() is not { } id || FileIdentity.Of(source.LogFolder)?.Id is not { } folder) return new();
         var ports = ensemble.Voters.Where(voter => voter.Id == id).SelectMany(voter => voter.ElectionPorts);
-        var isKnown = _inUse.TryGetValue(id, out var used);
+        var isKnown = _inUse.Values.Contains(id);
         return new FolderEvidence
         {
-            WasInUse = isKnown ? used == folder : null,
+            WasInUse = isKnown ? _inUse.ContainsKey(folder) : null,
             IsConfiguredHere = !isKnown && source.IsInPlace && ports.Any(IsLocal),
             WasAlwaysDown = !voters.WasSeen(id),
             KeptUp = _growth.GetValueOrDefault(folder).KeptUp,
