@@ -180,7 +180,9 @@ internal sealed class StoredData : IAsyncDisposable
         // because servers that import the same history must get the same tree.
         var header = new TxnHeader(Math.Max(tree.LastZxid, Zxid.Of(current, 0)), 0, 0, 0);
         var edit = WithImportedMembers(tree, members).Edit();
-        if (header.Zxid > tree.LastZxid)
+        // An ensemble passes that zxid with its leader's first transaction. There it would look like a committed write
+        // that a leader with a live copy lacks.
+        if (header.Zxid > tree.LastZxid && !Reconfiguration.HasAddresses(members))
             edit.ApplyUnanswered(new LoggedTxn(header, CheckTxn.Instance));
 
         await InstallAsync(edit.Commit(), current, new Jump(), cancellation).ConfigureAwait(false);

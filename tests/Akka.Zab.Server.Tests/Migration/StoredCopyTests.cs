@@ -21,6 +21,7 @@ public sealed class StoredCopyTests
         using var zooKeeper = new HandwrittenFiles();
         using var files = new FolderOfFiles();
         zooKeeper.Log([.. Records(logged).Select(record => (object[])[.. record[..3], time, .. record[4..]])]);
+        if (logged > 2) zooKeeper.Write("currentEpoch", "2"u8.ToArray());
         var config = files.Write(
             "zab.conf", """akka.zab { server-id = 1, members = [{ id = 1, address = "127.0.0.1:1" }] }""");
         var plan = ServerPlan.Read(new ServerOptions(config, Path.Combine(files.Folder, "data"), [], null, false));
@@ -39,6 +40,7 @@ public sealed class StoredCopyTests
         await journal.DisposeAsync();
         Assert.Equal((refusal is null, refusal is null), (marker.IsComplete, StoredData.IsMember(stored)));
         var expected = LiveCopy(plan, refusal is null ? Math.Max(2, logged) : 2);
+        Assert.Equal(expected.LastZxid, stored.Tree.LastZxid);
         Assert.Equal(TreeCopyTests.Hash(expected), TreeCopyTests.Hash(stored.Tree));
     }
 
