@@ -69,6 +69,13 @@ internal sealed record CutOverPlan(
                 : shortfall;
         }
 
+        if (Array.Find(tails, tail => tail is { IsFinal: true, Finality: not Finality.Own } && tails.Any(other =>
+            other.ServerId == tail.ServerId && other.History.LastZxid > tail.History.LastZxid)) is { } outdated)
+        {
+            return $"ZooKeeper has written since {outdated.History.Source.Name} was copied. "
+                + "Copy the data of all its servers into new folders now, and give those as SOURCE.";
+        }
+
         long[] final = [.. tails.Where(static tail => tail.IsFinal).Select(static tail => tail.ServerId!.Value)];
         if (coverage.Shortfall(final) is null)
             return null;

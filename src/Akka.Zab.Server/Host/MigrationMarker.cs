@@ -11,10 +11,14 @@ internal sealed class MigrationMarker(string folder)
 
     public bool IsComplete => File.Exists(_complete) && !IsFollowing;
 
+    /// <summary>The zoo.cfg of an unfinished <c>zab migrate follow</c>; null for none.</summary>
+    public string? ZooCfg => IsFollowing && File.ReadAllText(_following) is { Length: > 0 } path ? path : null;
+
     /// <summary>Marks the folder before the first write.</summary>
-    public void Begin()
+    public void Begin(string? zooCfg = null)
     {
         OwnerOnly.CreateFile(_following);
+        if (zooCfg is not null) File.WriteAllText(_following, Path.GetFullPath(zooCfg));
         DurableFiles.SyncFolder(folder);
     }
 

@@ -48,6 +48,16 @@ public sealed class CutOverPlanTests : IDisposable
     }
 
     [Fact]
+    public void Copies_from_an_earlier_stop_are_exposed_by_a_later_folder_of_one_server()
+    {
+        _evidence = new FolderEvidence { IsCopiedAfterStop = true };
+        ZooKeeperSource[] copies = [Server(1, 1, Create(1, 2)), Server(2, 1, Create(1, 2))];
+
+        Assert.Empty(Plan(copies).Risks);
+        Assert.Contains("has written since", Plan([.. copies, Server(1, 1, Create(1, 2), Create(1, 3))]).Risks[0]);
+    }
+
+    [Fact]
     public void A_later_epoch_wins_over_a_longer_log()
     {
         var plan = Plan(Server(1, 1, Create(1, 2), Create(1, 3), Create(1, 4)), Server(2, 2, Create(1, 2), Create(1, 3)));

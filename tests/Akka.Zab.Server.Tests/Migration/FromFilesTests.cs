@@ -134,7 +134,7 @@ public sealed class FromFilesTests : IAsyncLifetime
         [.. Directory.GetFileSystemEntries(folder, "*", SearchOption.AllDirectories).Order().Select(path => $"{path} {File.GetLastWriteTimeUtc(path):O}")];
 
     static Task<int> ImportAsync(ServerPlan plan, params string[] sources) =>
-        FromFilesCommand.ImportAsync(SourceOptions.Resolve(sources, []), plan, [], _ => { }, default);
+        FromFilesCommand.ImportAsync(SourceOptions.Resolve(sources, []), plan, [], _ => { }, null, default);
 
     static async Task<string> RefusalAsync(ServerPlan plan, string source) =>
         (await Assert.ThrowsAsync<RefusedException>(() => ImportAsync(plan, source))).Message;

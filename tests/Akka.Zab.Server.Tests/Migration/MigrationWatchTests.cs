@@ -62,6 +62,21 @@ public sealed class MigrationWatchTests : IDisposable
     }
 
     [Fact]
+    public async Task An_import_of_an_outdated_copy_is_exposed_by_the_folder_in_the_settings()
+    {
+        using var copy = new HandwrittenFiles();
+        copy.Log(HandwrittenFiles.Record(1, -10, 4000));
+        var (config, data) = (Path.Combine(_new.Folder, "zoo.cfg"), Path.Combine(_new.Folder, "data"));
+        await File.WriteAllTextAsync(config, $"dataDir={_old.Folder}\nclientPort={Port}\n");
+
+        var (_, _, errors) = await InProcessCommand.RunAsync(
+            "migrate", "from-files", copy.Folder, "--config", config, "--data", data);
+
+        Assert.Contains($"{_old.Folder} has later transactions", errors);
+        Assert.Contains(new ImportedLogs(_old.Folder, 1), MigrationSource.Load(data).Source.Logs);
+    }
+
+    [Fact]
     public async Task The_watch_lasts_a_week_across_restarts_and_repeats_its_error_hourly()
     {
         await CheckAsync(Open()!, hours: 0);

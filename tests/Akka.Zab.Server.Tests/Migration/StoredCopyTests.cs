@@ -32,7 +32,7 @@ public sealed class StoredCopyTests
         marker.AddOwnFolder(FileIdentity.Of(isOwn ? zooKeeper.Folder : files.Folder)!.Id);
 
         var import = FromFilesCommand.ImportAsync(
-            SourceOptions.Resolve([zooKeeper.Folder], []), plan, [], _ => { }, default);
+            SourceOptions.Resolve([zooKeeper.Folder], []), plan, [], _ => { }, null, default);
 
         if (refusal is null) await import;
         else Assert.Contains(refusal, (await Assert.ThrowsAsync<RefusedException>(() => import)).Message);

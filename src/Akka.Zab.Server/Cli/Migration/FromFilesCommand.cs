@@ -36,10 +36,12 @@ internal sealed class FromFilesCommand
     /// <param name="plan">The new server's settings.</param>
     /// <param name="ofSettings">The findings about the settings files.</param>
     /// <param name="reported">Receives the report before anything is written.</param>
+    /// <param name="configFile">The new server's settings file, which may be a zoo.cfg.</param>
     /// <param name="stop">Cancels the import.</param>
     /// <exception cref="RefusedException">The import failed, and the data folder is as it was.</exception>
     internal static async Task<int> ImportAsync(
-        ZooKeeperFiles files, ServerPlan plan, IEnumerable<Finding> ofSettings, Action<MigrationReport> reported, CancellationToken stop)
+        ZooKeeperFiles files, ServerPlan plan, IEnumerable<Finding> ofSettings, Action<MigrationReport> reported,
+        string? configFile, CancellationToken stop)
     {
         files.RefuseAsTarget(plan.Settings.DataFolder);
         ZooKeeperData data = null!;
@@ -65,7 +67,9 @@ internal sealed class FromFilesCommand
                     ? await stored.ReplaceCopyAsync(Complete(copy, data, marker), (int)current, highest, stop)
                     : await stored.ImportAsync(data.Tree, (int)current, highest, stop);
                 var last = data.Histories.Max(history => history.LastZxid);
-                SourceRecorder.Of(files.Sources, files.ZooCfg, null, last).Save(plan.Settings.DataFolder);
+                var record = SourceRecorder.Of(files.Sources, files.ZooCfg ?? marker.ZooCfg, null, last);
+                var unread = UnreadLogs([configFile, files.ZooCfg, marker.ZooCfg], record, last);
+                (record with { Logs = [.. record.Logs, .. unread] }).Save(plan.Settings.DataFolder);
                 if (marker.IsFollowing) marker.Complete();
             },
             installs: true);
@@ -80,8 +84,8 @@ internal sealed class FromFilesCommand
         if (others.Length > 0)
         {
             yield return $"Run this command for the other servers ({string.Join(", ", others)}), with the files of the ZooKeeper server that each "
-                + "replaces, or with the same SOURCE. The ensemble starts once a majority has imported data, "
-                + "and takes their latest transaction log.";
+                + "replaces. The same SOURCE is enough only if it is a standalone server, or a majority. "
+                + "The ensemble starts once a majority has imported data, and takes their latest transaction log.";
         }
         yield return $"Start {(others.Length > 0 ? "each" : "the")} server with 'zab server' and the same --config, --data and --set.";
         if (data.Tree.SessionCount > 0)
@@ -89,6 +93,24 @@ internal sealed class FromFilesCommand
             yield return "Clients that reconnect in time keep their sessions. These sessions keep ZooKeeper's passwords, which can be guessed "
                 + "from their ids: restart the clients when convenient.";
         }
+    }
+
+    /// <summary>Returns the other logs that these files name, which show whether SOURCE was outdated.</summary>
+    static ImportedLogs[] UnreadLogs(string?[] zooCfgs, MigrationSource read, long lastZxid)
+    {
+        ImportedLogs[] unread =
+        [
+            .. zooCfgs.Select(static file => SourceOptions.NamedBy(file)?.Sources[0].LogFolder).OfType<string>()
+                .Except(read.Logs.Select(static logs => logs.Folder))
+                .Select(folder => new ImportedLogs(folder, lastZxid)),
+        ];
+        foreach (var logs in unread.Where(static logs => logs.AtEnd() != logs))
+        {
+            Console.Error.WriteLine(
+                $"warning: {logs.Folder} has later transactions than SOURCE, so the server will refuse to start. "
+                + "Import again into an empty folder, with that one as a SOURCE too.");
+        }
+        return unread;
     }
 
     static ZnodeTree Complete(ZnodeTree copy, ZooKeeperData data, MigrationMarker marker)
@@ -111,7 +133,9 @@ internal sealed class FromFilesCommand
         int epoch;
         try
         {
-            epoch = await ImportAsync(files, plan, SettingsFindings.Of(plan.Given, _server.ConfigFile(parsed), files.ZooCfg), Show, signals.Token);
+            var config = _server.ConfigFile(parsed);
+            var findings = SettingsFindings.Of(plan.Given, config, files.ZooCfg);
+            epoch = await ImportAsync(files, plan, findings, Show, config, signals.Token);
         }
         catch (OperationCanceledException)
         {

@@ -83,6 +83,19 @@ internal sealed class SourceOptions(string? description = null)
         return new ZooKeeperFiles(sources, folders, zooCfg);
     }
 
+    /// <summary>Returns the files that a zoo.cfg names; null if it is none, or they are not on this machine.</summary>
+    public static ZooKeeperFiles? NamedBy(string? zooCfg)
+    {
+        try
+        {
+            return zooCfg is null || ReadZooCfg(zooCfg) is null ? null : Resolve([zooCfg], []);
+        }
+        catch (RefusedException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Returns null for a folder, a snapshot and anything else that is not a zoo.cfg.</summary>
     public static string? ReadZooCfg(string path)
     {

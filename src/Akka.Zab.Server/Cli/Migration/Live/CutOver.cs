@@ -144,17 +144,25 @@ internal sealed class CutOver(
 
     bool Complete(CutOverRequest request, CutOverPlan plan)
     {
-        SourceRecorder.Of(request.Sources, zooCfg, Coverage.Old, plan.Basis.Tree.LastZxid)
+        SourceRecorder.Of(AllSources(request), zooCfg, Coverage.Old, plan.Basis.Tree.LastZxid)
             .AtEndOfLogs().Save(server.Settings.DataFolder);
         return warm.CompleteAsync(plan, CancellationToken.None).GetAwaiter().GetResult();
     }
+
+    /// <summary>The zoo.cfg's own folder is always read, because it can show that a copy is outdated.</summary>
+    ZooKeeperSource[] AllSources(CutOverRequest request) =>
+    [
+        .. request.Sources,
+        .. (SourceOptions.NamedBy(zooCfg)?.Sources ?? [])
+            .Where(own => request.Sources.All(given => given.LogFolder != own.LogFolder)),
+    ];
 
     static bool MayRetry(Stopwatch since) => since.Elapsed < _retryTimeout;
 
     List<LogTail> ReadTails(CutOverRequest request, TreeCopy copy, ControlChannel? warnings)
     {
         var tails = new List<LogTail>();
-        foreach (var source in request.Sources)
+        foreach (var source in AllSources(request))
         {
             try
             {

@@ -79,12 +79,15 @@ internal sealed class CutOverCommand
         }
     }
 
-    /// <summary>Returns a sentence if ZooKeeper runs at an address that is still watched.</summary>
+    /// <summary>Returns a sentence if ZooKeeper is still watched, and runs or has written.</summary>
     static string? FindZooKeeper(string folder)
     {
         try
         {
-            var probes = MigrationSource.Load(folder).Source.Ports.Select(port => port.ProbeAsync(default));
+            var source = MigrationSource.Load(folder).Source;
+            if (source.Logs.FirstOrDefault(static logs => logs.AtEnd() != logs) is { } grown)
+                return $"ZooKeeper has written to {grown.Folder} since then.";
+            var probes = source.Ports.Select(port => port.ProbeAsync(default));
             return Task.WhenAll(probes).GetAwaiter().GetResult().OfType<string>().FirstOrDefault();
         }
         catch (IOException)

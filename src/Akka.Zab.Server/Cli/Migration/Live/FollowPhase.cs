@@ -30,7 +30,7 @@ internal sealed class FollowPhase(IReadOnlyList<DnsEndPoint> servers, string con
         var timeout = TimeSpan.FromMilliseconds(Math.Max((double)settings.TickMs * settings.Peer.InitLimit, _minTimeout.TotalMilliseconds));
         var observing = new ObserverSettings(servers, settings.ServerId, timeout, quorum?.ReadTls(), quorum?.Ensemble);
         RefuseUnusableFiles(plan);
-        LocalFiles()?.RefuseAsTarget(settings.DataFolder);
+        SourceOptions.NamedBy(zooCfg)?.RefuseAsTarget(settings.DataFolder);
         foreach (var finding in SettingsFindings.Of(plan.Given, configFile, zooCfg)) Console.WriteLine(finding);
 
         await using var journal = await CopyJournal.OpenAsync(settings, plan.Config, stop);
@@ -91,26 +91,13 @@ internal sealed class FollowPhase(IReadOnlyList<DnsEndPoint> servers, string con
         if (findings.Any(finding => finding.IsError)) throw new RefusedException("The errors in the report prevent a move.");
     }
 
-    /// <summary>Returns null if the zoo.cfg names no folder on this machine.</summary>
-    ZooKeeperFiles? LocalFiles()
-    {
-        try
-        {
-            return zooCfg is null ? null : SourceOptions.Resolve([zooCfg], []);
-        }
-        catch (RefusedException)
-        {
-            return null;
-        }
-    }
-
     async Task<ZnodeTree> FollowAsync(ServerPlan plan, CopyJournal journal, MigrationMarker marker, ObserverSettings observing, CancellationToken stop)
     {
         await WarmUp.RunAsync(plan, stop);
         var copy = new WarmCopy(journal, Wiring.Ensemble(plan.Settings), (tree, warnings) =>
         {
             Report(tree, warnings, plan.Settings);
-            marker.Begin();
+            marker.Begin(zooCfg);
         });
         var observer = new ZooKeeperObserver(observing, copy.Publish, () => copy.IsBackedUp);
         var voters = new VoterWatch();
