@@ -33,6 +33,7 @@ const string usage = """
       cut-over [ZNODES=1000000]                  the time without writes in a live migration from three ZooKeeper servers
       history [TRANSACTIONS=1000000]             the time to the first row of a history query
       history-cost [ROUNDS=10] [SECS=3]          writes with the history on and off
+      leases [COUNT=1000]                        the time for that many leases to change their owner
       testkit [ROUNDS=20]                        the start of a TestEnsemble, a test of a lock under expiry, and a failover
       waiters [COUNT...]                         client allocations for that many waiters on one lock
     Needs gcc and libzookeeper-st-dev for the load generators in Load. Data goes to a folder in WORK_DIR, by default /tmp.
@@ -70,6 +71,9 @@ static async Task<int> RunAsync(string[] args)
             return 0;
         case ["history-cost", .. var rest] when rest.Length <= 2:
             await InFolderAsync(work => HistoryCostRun.RunAsync(Number(rest, 0, 10), Number(rest, 1, 3), work));
+            return 0;
+        case ["leases", .. var rest] when rest.Length <= 1:
+            await LeaseBenchmark.RunAsync(Number(rest, 0, 1000));
             return 0;
         case ["testkit", .. var rest] when rest.Length <= 1:
             await TestKitBenchmark.RunAsync(Number(rest, 0, 20));

@@ -113,6 +113,22 @@ public sealed class LeaseTests(Ensembles ensembles) : IAsyncLifetime, IClassFixt
         Assert.Empty((await earlier.GetChildrenAsync("/leases")).Names);
     }
 
+    [Theory, MemberData(nameof(All))]
+    public async Task Owners_in_one_actor_system_exclude_each_other_and_a_release_ends_an_acquire(Via via)
+    {
+        var a = Lease(via, await ensembles.RootAsync(via), "a");
+        var b = LeaseProvider.Get(_systems[0]).GetLease("shard/1", "my-lease", "b");
+
+        var acquiring = a.Acquire();
+        Assert.True(await a.Release());
+        Assert.True(acquiring.IsCompleted);
+
+        Assert.True(await b.Acquire());
+        Assert.False(await a.Acquire());
+        Assert.True(await a.Release());
+        Assert.Equal((false, true), (a.CheckLease(), b.CheckLease()));
+    }
+
     [Fact]
     public async Task Without_a_server_it_fails_in_time_and_is_not_held()
     {

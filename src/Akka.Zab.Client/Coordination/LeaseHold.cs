@@ -6,7 +6,8 @@ namespace Akka.Zab.Client.Coordination;
 
 /// <summary>The hold on a lease's znode, with a delete that cannot affect a later znode of the same name.</summary>
 /// <remarks>
-/// A delete can depend only on the data version, which is 0 for every lease. But a later znode advances the sequence
+/// Servers of 0.4 check the creating zxid in the delete's transaction. On older ones and on Apache ZooKeeper,
+/// a delete can depend only on the data version, which is 0 for every lease. But a later znode advances the sequence
 /// counter of the parent. So the transaction first creates a sequential sibling and deletes it under the name that the
 /// counter had predicted: it fails as a whole if any child was created since the lease was read. That needs nothing from
 /// the lease's znode or from its other users, so it also holds against clients of earlier releases.
@@ -16,18 +17,76 @@ internal sealed class LeaseHold : Hold
     private const int MaxAttempts = 32;
 
     // The deletes of one session take turns, because each would fail the others.
-    private static readonly ConditionalWeakTable<ZabClient, SemaphoreSlim> Turns = [];
+    private static readonly ConditionalWeakTable<WatchHub, SemaphoreSlim> Turns = [];
 
     private readonly ZabClient _zab;
 
-    public LeaseHold(ZabClient zab, string path, long createdZxid) : base(zab, path, createdZxid) => _zab = zab;
+    private LeaseHold(ZabClient zab, string path, long createdZxid) : base(zab, path, createdZxid) => _zab = zab;
+
+    /// <summary>Takes the lease; null if another owner has it, in this session or another.</summary>
+    /// <exception cref="ZabException">The session has ended, or the servers rejected a request.</exception>
+    public static async Task<LeaseHold?> TakeAsync(ZabClient zab, string path, byte[] owner)
+    {
+        // A delete that an outage has deferred would hit the znode after it was adopted.
+        await zab.Hub.Outage.Cleanups.ConfigureAwait(false);
+        if (await CreateAsync(zab.Persistent, path, owner).ConfigureAwait(false) is not { } created) return null;
+        // Akka's singleton manager ignores a loss that is reported before the result, and would run without the lease.
+        await NameHold.ConfirmAsync(zab, path, created, CancellationToken.None).ConfigureAwait(false);
+        return new LeaseHold(zab, path, created);
+    }
+
+    private static async Task<long?> CreateAsync(ZabClient zab, string path, byte[] owner)
+    {
+        var options = new CreateOptions { Mode = CreateMode.Ephemeral, Parents = MissingParents.Create };
+        while (true)
+        {
+            try
+            {
+                return (await zab.CreateAsync(path, owner, options).ConfigureAwait(false)).Stat.CreatedZxid;
+            }
+            catch (ZabException e) when (e.Error is ZabError.NodeExists or ZabError.ConnectionLoss)
+            {
+                // Only the refusal of the next attempt shows that this server has the outcome of a lost one.
+                if (e.Error == ZabError.ConnectionLoss) continue;
+            }
+            var reply = await zab.CallAsync(new GetData(path), default).ConfigureAwait(false);
+            if (reply is ErrorReply { Error: ZabError.NoNode }) continue;
+            var there = ZabClient.Expect<DataReply>(reply, path);
+            if (!there.Data.AsSpan().SequenceEqual(owner)) return null;
+            if (there.Stat.EphemeralOwner == zab.SessionId) return there.Stat.CreatedZxid;
+            // It is from an earlier session of this owner, which the servers have not expired yet.
+            await TryDeleteAsync(zab, path, there.Stat.CreatedZxid).ConfigureAwait(false);
+        }
+    }
 
     /// <summary>Deletes the znode that a transaction created.</summary>
     /// <returns>True if it is gone; false if other leases were created during every attempt.</returns>
     /// <exception cref="ZabException">The session has ended, or the servers rejected the request.</exception>
-    public static async Task<bool> TryDeleteAsync(ZabClient zab, string path, long createdZxid)
+    private static async Task<bool> TryDeleteAsync(ZabClient zab, string path, long createdZxid)
     {
-        var turn = Turns.GetValue(zab, static _ => new SemaphoreSlim(1));
+        try
+        {
+            await zab.MultiAsync([new CheckAccess(path, Permissions.Read, createdZxid), new Delete(path)])
+                .ConfigureAwait(false);
+            return true;
+        }
+        catch (ZabException e) when (e.Error is ZabError.NoNode or ZabError.BadVersion)
+        {
+            return true;
+        }
+        catch (ConnectionLossException)
+        {
+            return await TryDeleteAsync(zab, path, createdZxid).ConfigureAwait(false);
+        }
+        catch (UnimplementedException)
+        {
+            return await TryDeleteByCounterAsync(zab, path, createdZxid).ConfigureAwait(false);
+        }
+    }
+
+    private static async Task<bool> TryDeleteByCounterAsync(ZabClient zab, string path, long createdZxid)
+    {
+        var turn = Turns.GetValue(zab.Hub, static _ => new SemaphoreSlim(1));
         await turn.WaitAsync().ConfigureAwait(false);
         try
         {
@@ -60,8 +119,7 @@ internal sealed class LeaseHold : Hold
         // The parent is read first, so its counter is no newer than the lease that is found.
         if (await zab.Unordered.ExistsAsync(folder).ConfigureAwait(false) is not { } parent) return true;
         if ((await zab.Unordered.ExistsAsync(path).ConfigureAwait(false))?.CreatedZxid != createdZxid) return true;
-        // The cversion counts creations and deletions, the sequence counter only creations.
-        var next = unchecked((uint)(parent.ChildrenVersion + parent.ChildCount)) / 2;
+        var next = Restoring.Counters.SequenceOf(parent);
         // No lease has this name: theirs are escaped.
         var sibling = $"{folder}/guard@";
         try

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using System.Text;
 using Akka.Actor;
 using Akka.Coordination;
@@ -31,11 +33,15 @@ namespace Akka.Zab.Client.Coordination;
 /// Session timeouts of at least three server ticks are safe.
 /// </para>
 /// </remarks>
-public sealed class ZabLease : Lease
+public sealed class ZabLease : Lease, ILeaseHost
 {
+    // Sharding makes a lease for each shard, and one trial is enough for all of them.
+    private static readonly ConditionalWeakTable<ZabSessions, ConcurrentDictionary<string, bool>> Tried = [];
+
     private readonly ZabSessions _sessions;
     private readonly ILoggingAdapter _log;
-    private readonly SemaphoreSlim _one = new(1);
+    private readonly Lock _lock = new();
+    private readonly LeaseMachine _machine;
     private readonly string _folder;
     private readonly string _path;
     private volatile LeaseHold? _hold;
@@ -50,19 +56,21 @@ public sealed class ZabLease : Lease
     /// <exception cref="ArgumentException"><c>path</c> is not absolute, or is the root.</exception>
     public ZabLease(LeaseSettings settings, ExtendedActorSystem system) : this(
         settings ?? throw new ArgumentNullException(nameof(settings)),
-        SharedClients.Get(system).SessionsOf(settings.LeaseConfig), Logging.GetLogger(system, typeof(ZabLease))) =>
-        TryAsync(_folder).Forget();
+        SharedClients.Get(system).SessionsOf(settings.LeaseConfig), Logging.GetLogger(system, typeof(ZabLease)))
+    {
+        if (Tried.GetValue(_sessions, static _ => new()).TryAdd(_folder, true)) TryAsync(_folder).Forget();
+    }
 
     internal ZabLease(LeaseSettings settings, ZabSessions sessions, ILoggingAdapter log) : base(settings)
     {
-        (_sessions, _log) = (sessions, log);
+        (_sessions, _log, _machine) = (sessions, log, new LeaseMachine(this));
         _folder = Paths.Check(settings.LeaseConfig.GetString("path", "/leases"));
         // A name may be an address or have slashes in it.
         _path = Paths.Child(_folder, Uri.EscapeDataString(settings.LeaseName));
     }
 
     /// <inheritdoc/>
-    public override bool CheckLease() => _hold?.IsHeld == true;
+    public override bool CheckLease() => _machine.IsHeld && _hold?.IsHeld == true;
 
     /// <inheritdoc/>
     /// <exception cref="LeaseTimeoutException">
@@ -90,124 +98,88 @@ public sealed class ZabLease : Lease
     /// <exception cref="LeaseException">
     /// The servers rejected the request. The lease no longer counts as held, and becomes free when the session ends.
     /// </exception>
-    public override async Task<bool> Release()
+    /// <remarks>An acquire that is still in flight returns false.</remarks>
+    public override Task<bool> Release() => Call(_machine.Release, "released");
+
+    void ILeaseHost.Create() => Task.Run(CreateAsync).Forget();
+
+    void ILeaseHost.Delete() => Task.Run(DeleteAsync).Forget();
+
+    private Task<bool> AcquireAsync(Action<Exception?>? lost)
     {
-        // Not held any more as far as this owner is concerned, whenever the ensemble learns it.
-        if (Interlocked.Exchange(ref _hold, null) is not { } hold) return true;
-        var releasing = ReleaseInTurnAsync(hold);
-        releasing.Forget();
-        try
+        // After a pause, the clock shows a loss before its notification arrives.
+        if (_hold is { IsHeld: false } stale) OnLost(stale);
+        lock (_lock) _lost = lost ?? _lost;
+        return Call(_machine.Acquire, "acquired");
+    }
+
+    private Task<bool> Call(Action<TaskCompletionSource<bool>> start, string verb)
+    {
+        var call = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        lock (_lock) start(call);
+        LimitAsync().Forget();
+        return call.Task;
+
+        async Task LimitAsync()
         {
-            await releasing.WaitAsync(Settings.TimeoutSettings.OperationTimeout).ConfigureAwait(false);
-            return true;
-        }
-        catch (TimeoutException e)
-        {
-            throw new LeaseTimeoutException($"Lease {Settings.LeaseName} could not be released in time.", e);
-        }
-        catch (ZabException e)
-        {
-            throw new LeaseException($"Lease {Settings.LeaseName} could not be released: {e.Message}", e);
+            await ((Task)call.Task).WaitAsync(Settings.TimeoutSettings.OperationTimeout)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (call.Task.IsCompleted) return;
+            var message = $"Lease {Settings.LeaseName} could not be {verb} in time.";
+            lock (_lock) _machine.OnTimeout(call, new LeaseTimeoutException(message, new TimeoutException()));
         }
     }
 
-    private async Task<bool> AcquireAsync(Action<Exception?>? lost)
+    private async Task CreateAsync()
     {
-        var attempt = new Attempt();
-        var acquiring = TakeAsync(lost, attempt);
-        acquiring.Forget();
+        LeaseHold? hold = null;
+        LeaseException? error = null;
         try
         {
-            return await acquiring.WaitAsync(Settings.TimeoutSettings.OperationTimeout).ConfigureAwait(false);
-        }
-        catch (TimeoutException e) when (attempt.GiveUp())
-        {
-            throw new LeaseTimeoutException($"Lease {Settings.LeaseName} could not be acquired in time.", e);
-        }
-        catch (TimeoutException)
-        {
-            // It came at the last moment.
-            return await acquiring.ConfigureAwait(false);
-        }
-        catch (Exception e) when (e is ZabException or ArgumentException or ObjectDisposedException)
-        {
-            throw new LeaseException($"Lease {Settings.LeaseName} could not be acquired: {e.Message}", e);
-        }
-    }
-
-    private async Task<bool> TakeAsync(Action<Exception?>? lost, Attempt attempt)
-    {
-        await _one.WaitAsync().ConfigureAwait(false);
-        try
-        {
-            if (attempt.IsGivenUp) return false;
-            _lost = lost ?? _lost;
-            if (CheckLease()) return attempt.Succeed();
-            // What was lost may still be there, if nobody but the clock has taken it away.
-            await ReleaseAsync(Interlocked.Exchange(ref _hold, null)).ConfigureAwait(false);
             var zab = await _sessions.GetAsync().ConfigureAwait(false);
-            if (await TakeNameAsync(zab, attempt).ConfigureAwait(false) is not { } created) return false;
-            // Akka's singleton manager ignores a loss that is reported before the result, and would run without the lease.
-            await NameHold.ConfirmAsync(zab, _path, created, CancellationToken.None).ConfigureAwait(false);
-            var hold = new LeaseHold(zab, _path, created);
-            if (!attempt.Succeed())
+            lock (_lock)
             {
-                // Nobody knows that it is held.
-                await ReleaseAsync(hold).ConfigureAwait(false);
-                return false;
+                // Connecting can take long, and a take-over that nobody waits for must not start.
+                if (!_machine.IsWanted)
+                {
+                    _machine.OnNotCreated(null);
+                    return;
+                }
             }
-            _hold = hold;
-            hold.Lost.Register(OnLost, hold);
-            return true;
+            var owner = Encoding.UTF8.GetBytes(Settings.OwnerName);
+            hold = await LeaseHold.TakeAsync(zab, _path, owner).ConfigureAwait(false);
         }
-        finally
+        catch (Exception e)
         {
-            _one.Release();
+            error = new LeaseException($"Lease {Settings.LeaseName} could not be acquired: {e.Message}", e);
         }
+        lock (_lock)
+        {
+            if ((_hold = hold) is null) _machine.OnNotCreated(error);
+            else _machine.OnCreated();
+        }
+        hold?.Lost.Register(OnLost, hold);
     }
 
-    private async Task ReleaseInTurnAsync(LeaseHold hold)
+    private async Task DeleteAsync()
     {
-        await _one.WaitAsync().ConfigureAwait(false);
+        LeaseException? error = null;
         try
         {
-            await hold.DisposeAsync().ConfigureAwait(false);
+            await _hold!.DisposeAsync().ConfigureAwait(false);
         }
-        finally
+        catch (Exception e)
         {
-            _one.Release();
+            error = new LeaseException($"Lease {Settings.LeaseName} could not be released: {e.Message}", e);
         }
+        lock (_lock) _machine.OnDeleted(error);
     }
-
-    private static Task ReleaseAsync(LeaseHold? hold) => hold?.DisposeAsync().AsTask() ?? Task.CompletedTask;
 
     private void OnLost(object? hold)
     {
-        if (ReferenceEquals(_hold, hold)) _lost?.Invoke(null);
-    }
-
-    /// <summary>Creates the znode and returns its zxid; null if another owner has it, or the caller has stopped waiting.</summary>
-    private async Task<long?> TakeNameAsync(ZabClient zab, Attempt attempt)
-    {
-        var owner = Encoding.UTF8.GetBytes(Settings.OwnerName);
-        while (!attempt.IsGivenUp)
-        {
-            try
-            {
-                return await NameHold.CreateAsync(zab, _path, owner, default, MissingParents.Create).ConfigureAwait(false);
-            }
-            catch (NodeExistsException)
-            {
-                var reply = await zab.Unordered.CallAsync(new GetData(_path), default).ConfigureAwait(false);
-                if (reply is ErrorReply { Error: ZabError.NoNode }) continue;
-                var there = ZabClient.Expect<DataReply>(reply, _path);
-                if (there.Stat.EphemeralOwner == zab.SessionId) return there.Stat.CreatedZxid;
-                if (!there.Data.AsSpan().SequenceEqual(owner)) return null;
-                // It is from an earlier session of this owner, which the servers have not expired yet.
-                await LeaseHold.TryDeleteAsync(zab, _path, there.Stat.CreatedZxid).ConfigureAwait(false);
-            }
-        }
-        return null;
+        Action<Exception?>? callback;
+        lock (_lock) callback = ReferenceEquals(_hold, hold) && _machine.OnLost() ? _lost : null;
+        callback?.Invoke(null);
     }
 
     private async Task TryAsync(string folder)
@@ -228,18 +200,5 @@ public sealed class ZabLease : Lease
         {
             _log.Warning("Lease {0} cannot be used: {1}", Settings.LeaseName, e.Message);
         }
-    }
-
-    /// <summary>Whoever asks for the lease waits only so long; who comes first, the answer or the end of it?</summary>
-    private sealed class Attempt
-    {
-        private const int Succeeded = 1, GivenUp = 2;
-        private int _state;
-
-        public bool IsGivenUp => Volatile.Read(ref _state) == GivenUp;
-
-        public bool Succeed() => Interlocked.CompareExchange(ref _state, Succeeded, 0) != GivenUp;
-
-        public bool GiveUp() => Interlocked.CompareExchange(ref _state, GivenUp, 0) != Succeeded;
     }
 }
