@@ -32,7 +32,10 @@ public sealed partial class ZabClient
         ArgumentNullException.ThrowIfNull(system);
         ArgumentNullException.ThrowIfNull(servers);
         options ??= new ZabClientOptions();
-        var rotation = new ServerRotation(Roots(system, servers), options.Shuffle ? options.Random : null);
+        string[] addresses = [.. servers];
+        if (addresses.Length > 0 && ClientRedirect.Find(system) is { } redirect)
+            return await ConnectOverTheWireAsync(system, redirect.Apply(options), cancellation).ConfigureAwait(false);
+        var rotation = new ServerRotation(Roots(system, addresses), options.Shuffle ? options.Random : null);
         ZabMessageSerializer.Register(system);
         return await ConnectAsync(system, new AkkaTransport(system, rotation, options), options, cancellation)
             .ConfigureAwait(false);
@@ -74,7 +77,7 @@ public sealed partial class ZabClient
     public static Task<ZabClient> ConnectAsync(ActorSystem system, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(system);
-        return ConnectAsync(system.Settings.Config, system, cancellation);
+        return ConnectAsync(ZabClientSettings.Of(system), system, cancellation);
     }
 
     /// <summary>Opens a session with the <c>akka.zab.client</c> settings of a configuration.</summary>
@@ -90,7 +93,21 @@ public sealed partial class ZabClient
         Config config, ActorSystem? system = null, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(config);
-        var settings = ZabClientSettings.Read(config);
+        var redirect = system is null ? null : ClientRedirect.Find(system);
+        var settings = ZabClientSettings.Read(config, skipTls: redirect is not null);
+        return ConnectAsync(redirect?.Apply(settings.Options) ?? settings, system, cancellation);
+    }
+
+    /// <summary>Opens a session with a connect string, unless a test has redirected the actor system.</summary>
+    internal static Task<ZabClient> ConnectForAsync(
+        ActorSystem system, string connectString, ZabClientOptions? options, CancellationToken cancellation) =>
+        ClientRedirect.Find(system) is { } redirect
+            ? ConnectOverTheWireAsync(system, redirect.Apply(options), cancellation)
+            : ConnectAsync(connectString, options, cancellation);
+
+    private static Task<ZabClient> ConnectAsync(
+        ZabClientSettings settings, ActorSystem? system, CancellationToken cancellation)
+    {
         if (!settings.OverTheWire)
         {
             return system is not null
@@ -122,6 +139,7 @@ public sealed partial class ZabClient
             (isWarning, text) => log.Log(isWarning ? LogLevel.WarningLevel : LogLevel.InfoLevel, null, "{0}", text),
             cancellation).ConfigureAwait(false);
         _ = Task.WhenAny(system.WhenTerminated, client._hub.Ended.Task).ContinueWith(_ => client.Abandon(), TaskScheduler.Default);
+        ClientRedirect.Find(system)?.OnOpened(system, client);
         return client;
     }
 

@@ -90,6 +90,9 @@ public sealed class ZabOptions
     /// </summary>
     public Func<ZabClientOptions, ZabClientOptions>? ConfigureClient { get; set; }
 
+    /// <summary>True if the client named no servers before a test set <see cref="ConnectionString"/>.</summary>
+    internal bool InheritsInTest { get; set; }
+
     /// <summary>What was in the configuration and cannot be read: the key, and what is wrong with it.</summary>
     internal List<(string Key, string Fault)> Unreadable { get; } = [];
 

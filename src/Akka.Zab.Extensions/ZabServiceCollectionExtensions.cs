@@ -197,10 +197,15 @@ public static class ZabServiceCollectionExtensions
             var options = OptionsOf(all, name);
             var system = string.IsNullOrWhiteSpace(options.ConnectionString) ? all.GetRequiredService<ActorSystem>() : null;
             var inherited = system is not null && options.Servers.Count == 0
-                && ZabClientSettings.Read(system.Settings.Config) is { Servers.Count: > 0 } settings ? settings : null;
+                && ZabClientSettings.Of(system) is { Servers.Count: > 0 } settings ? settings : null;
             var isMember = system is not null && options.Servers.Count == 0 && inherited is null;
             var started = firstAttempt ??= time.GetTimestamp();
             var how = inherited is null ? options.ToClientOptions() : InheritedOptions.Merge(options.ToClientOptions(), inherited.Options);
+            if (options.InheritsInTest && all.GetService<ActorSystem>() is { } tested
+                && ClientRedirect.Find(tested) is not null)
+            {
+                how = InheritedOptions.Merge(how, ZabClientSettings.Of(tested).Options);
+            }
             how = how with
             {
                 Label = how.Label ?? all.GetService<IHostEnvironment>()?.ApplicationName,

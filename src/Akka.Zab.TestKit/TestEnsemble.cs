@@ -48,6 +48,8 @@ public sealed class TestEnsemble : IAsyncDisposable
     /// <summary>The ids of all servers, running or not: 1 to their number.</summary>
     public IReadOnlyList<int> ServerIds { get; }
 
+    internal ClientRedirect Redirect => new([.. _network.Addresses], TestClients.RetryPause, _clients.Add);
+
     /// <summary>Starts an ensemble, and returns when all its servers serve clients.</summary>
     /// <param name="servers">The number of servers, 1 to 9.</param>
     /// <param name="settings">HOCON for every server, such as <c>akka.zab.extended-types = on</c> or <c>akka.loglevel = INFO</c>.</param>
@@ -93,6 +95,22 @@ public sealed class TestEnsemble : IAsyncDisposable
     /// <exception cref="ArgumentOutOfRangeException">There is no such server.</exception>
     /// <exception cref="InvalidOperationException">The server is stopped.</exception>
     public ActorSystem SystemOf(int id) => _servers.SystemOf(Checked(id));
+
+    /// <summary>
+    /// Returns the live clients of an application's client actors, leases, discovery and streams, oldest first. Pass
+    /// them to the faults. A client is listed once it has connected.
+    /// </summary>
+    /// <param name="system">The actor system of a host with <c>UseTestEnsemble</c>.</param>
+    /// <exception cref="ArgumentException">The actor system does not use this ensemble.</exception>
+    public IReadOnlyList<ZabClient> ClientsOf(ActorSystem system)
+    {
+        ThrowIfDisposed();
+        ArgumentNullException.ThrowIfNull(system);
+        return ClientRedirect.Find(system)?.Servers.SequenceEqual(_network.Addresses) == true
+            ? _clients.Of(system)
+            : throw new ArgumentException(
+                $"{system.Name} does not use this ensemble. Call AddAkka and UseTestEnsemble.", nameof(system));
+    }
 
     /// <summary>
     /// Returns the leader's id, once all servers that can reach it follow it and the clients of <see cref="ConnectAsync"/> are

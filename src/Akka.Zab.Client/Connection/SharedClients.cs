@@ -12,6 +12,7 @@ internal sealed class SharedClients : IExtension
 {
     private readonly ConcurrentDictionary<(string Servers, TimeSpan SessionTimeout), ZabSessions> _sessions = new();
     private readonly ExtendedActorSystem _system;
+    private ZabClientSettings? _settings;
 
     public SharedClients(ExtendedActorSystem system)
     {
@@ -35,7 +36,8 @@ internal sealed class SharedClients : IExtension
     /// <exception cref="ConfigurationException">Something is wrong.</exception>
     public ZabSessions SessionsOf(Config section)
     {
-        var settings = ZabClientSettings.Read(_system.Settings.Config);
+        // The settings are kept, because each shard has a lease, and reading them parses certificates.
+        var settings = _settings ??= ZabClientSettings.Of(_system);
         var options = settings.Options with
         {
             SessionTimeout = section.GetTimeSpan("session-timeout", settings.Options.SessionTimeout),
@@ -50,7 +52,7 @@ internal sealed class SharedClients : IExtension
         return connect.Length > 0
             ? _sessions.GetOrAdd(
                 (connect, options.SessionTimeout),
-                _ => new ZabSessions(cancellation => ZabClient.ConnectAsync(connect, options, cancellation)))
+                _ => new ZabSessions(token => ZabClient.ConnectForAsync(_system, connect, options, token)))
             : _sessions.GetOrAdd(
                 (string.Join(' ', servers), options.SessionTimeout),
                 _ => new ZabSessions(cancellation => ZabClient.ConnectAsync(_system, servers, options, cancellation)));

@@ -1,8 +1,9 @@
 using System.Net.Security;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Akka.Actor;
 using Akka.Configuration;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.Client.Transport;
 
 namespace Akka.Zab.Client;
@@ -22,11 +23,30 @@ internal sealed record ZabClientSettings(bool OverTheWire, IReadOnlyList<string>
     public static Config Reference { get; } = ConfigurationFactory.FromResource(
         "Akka.Zab.Client.reference.conf", typeof(ZabClientSettings).Assembly);
 
+    /// <summary>The connection of an actor system: its HOCON, then its options in code, then a redirect.</summary>
+    /// <exception cref="ConfigurationException">A setting is invalid.</exception>
+    public static ZabClientSettings Of(ActorSystem system)
+    {
+        var redirect = ClientRedirect.Find(system);
+        // A test's machine need not have the certificate files.
+        var settings = Read(system.Settings.Config, skipTls: redirect is not null);
+        var setup = system.Settings.Setup.Get<ClientOptionsSetup>();
+        var options = setup.HasValue ? setup.Value.Apply(settings.Options) : settings.Options;
+        options.Validate();
+        if (options.Tls is not null && !settings.OverTheWire)
+        {
+            throw new ConfigurationException(
+                "The Tls option of WithZabClient does not apply to Akka.Remote. Name the servers' TLS client ports, "
+                + "such as zab1:2281, or remove the option and enable TLS in akka.remote.dot-netty.tcp.");
+        }
+        return redirect?.Apply(options) ?? settings with { Options = options };
+    }
+
     /// <summary>Reads and checks what a configuration has under <c>akka.zab.client</c>.</summary>
     /// <exception cref="ConfigurationException">
     /// Something is wrong; the message is one sentence that names the key.
     /// </exception>
-    public static ZabClientSettings Read(Config config)
+    public static ZabClientSettings Read(Config config, bool skipTls = false)
     {
         var reference = Reference.GetConfig(Path);
         var given = SettingsReader.SectionOf(config, Path);
@@ -54,7 +74,7 @@ internal sealed record ZabClientSettings(bool OverTheWire, IReadOnlyList<string>
             MaxFrame = (int)reader.Bytes("max-frame", 1 << 10, 1 << 30),
             Credentials = ReadCredentials(reader),
             Sasl = ReadSasl(reader),
-            Tls = ReadTls(reader, wire),
+            Tls = skipTls ? null : ReadTls(reader, wire),
         });
 
         TimeSpan Time(string key, int max) => TimeSpan.FromMilliseconds(reader.Milliseconds(key, 1, max));
@@ -139,27 +159,23 @@ internal sealed record ZabClientSettings(bool OverTheWire, IReadOnlyList<string>
                 TrustMode = X509ChainTrustMode.CustomRootTrust,
                 RevocationMode = X509RevocationMode.NoCheck,
             };
-            Load("tls.authorities", authorities, policy.CustomTrustStore.ImportFromPemFile);
-            if (policy.CustomTrustStore.Count == 0)
-                throw new ConfigurationException($"{Path}.tls.authorities: {authorities} has no certificate.");
+            policy.CustomTrustStore.AddRange(Load("tls.authorities", authorities, CertificateFiles.Authorities));
             tls.CertificateChainPolicy = policy;
         }
         var certificate = reader.Text("tls.certificate");
         if (certificate.Length == 0) return tls;
-        Load("tls.certificate", certificate, path => tls.ClientCertificates =
-            [X509CertificateLoader.LoadPkcs12FromFile(path, reader.Text("tls.certificate-password"))]);
+        var password = reader.Text("tls.certificate-password");
+        tls.ClientCertificateContext = Load("tls.certificate", certificate, content =>
+        {
+            var own = CertificateFiles.Own(content, password, X509KeyStorageFlags.DefaultKeySet);
+            return SslStreamCertificateContext.Create(own.Certificate, own.Others, offline: true);
+        });
         return tls;
     }
 
-    private static void Load(string key, string path, Action<string> load)
-    {
-        try
-        {
-            load(path);
-        }
-        catch (Exception e) when (e is IOException or CryptographicException or UnauthorizedAccessException)
-        {
-            throw new ConfigurationException($"{Path}.{key}: {path} cannot be read: {e.Message}", e);
-        }
-    }
+    // An error about the file would print a pasted key as its name.
+    private static T Load<T>(string key, string path, Func<byte[], T> parse) =>
+        path.Contains("-----BEGIN", StringComparison.Ordinal)
+            ? throw SettingsReader.WrongSecret(Path, key, "the name of a file, not its content")
+            : CertificateFiles.Read($"{Path}.{key}", path, parse)();
 }

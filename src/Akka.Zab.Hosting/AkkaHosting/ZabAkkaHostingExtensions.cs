@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
@@ -68,6 +70,7 @@ public static class ZabAkkaHostingExtensions
     /// <param name="sessionTimeout">The session timeout; null for 10 seconds.</param>
     /// <returns>The builder.</returns>
     /// <exception cref="ArgumentException">The list is empty, or mixes both kinds of address.</exception>
+    [SuppressMessage("ApiDesign", "RS0027", Justification = "The other overload has a lower priority.")]
     public static AkkaConfigurationBuilder WithZabClient(
         this AkkaConfigurationBuilder builder, string servers, TimeSpan? sessionTimeout = null)
     {
@@ -93,10 +96,30 @@ public static class ZabAkkaHostingExtensions
     }
 
     /// <summary>
+    /// Sets the servers, TLS and credentials of this actor system's clients, client actor, leases, discovery and
+    /// streams, and of an <c>AddZabClient</c> that names no servers.
+    /// </summary>
+    /// <param name="builder">The actor system's builder.</param>
+    /// <param name="servers">A connection string, or comma-separated actor system addresses.</param>
+    /// <param name="configure">
+    /// Changes the options of <c>akka.zab.client</c>, as in <c>options => options with { Tls = tls }</c>. It can run
+    /// more than once.
+    /// </param>
+    /// <returns>The builder.</returns>
+    /// <exception cref="ArgumentException">The list is empty, or mixes both kinds of address.</exception>
+    [OverloadResolutionPriority(-1)]
+    public static AkkaConfigurationBuilder WithZabClient(
+        this AkkaConfigurationBuilder builder, string servers, Func<ZabClientOptions, ZabClientOptions> configure)
+    {
+        ArgumentNullException.ThrowIfNull(configure);
+        return builder.WithZabClient(servers).AddSetup(new ClientOptionsSetup(configure));
+    }
+
+    /// <summary>
     /// Joins the Akka cluster of the servers, which need <c>akka.zab.system-name</c> set to this actor system's name.
     /// Gives this node the role <c>zab-app</c>, and restricts singletons, sharding, pub/sub, distributed data and the
     /// split-brain resolver to that role unless they have another. Clients, leases and discovery use the same servers
-    /// unless <see cref="WithZabClient"/> names others.
+    /// unless <c>WithZabClient</c> names others.
     /// </summary>
     /// <remarks>
     /// Call it after <c>WithRemoting</c> and, if you use it, <c>WithClustering</c>. If the node cannot join, it keeps

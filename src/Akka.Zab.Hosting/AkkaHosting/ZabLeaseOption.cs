@@ -10,7 +10,7 @@ namespace Akka.Zab.Hosting;
 /// LeaseMajorityOption { LeaseImplementation = new ZabLeaseOption() }</c>.
 /// </summary>
 /// <remarks>
-/// Requires either <see cref="ZabAkkaHostingExtensions.WithZabClient"/> or
+/// Requires either <c>WithZabClient</c> or
 /// <see cref="ZabAkkaHostingExtensions.WithZabMember"/>. Its settings, such as <c>path</c>, are in the HOCON section
 /// <c>akka.zab-lease</c>.
 /// </remarks>
