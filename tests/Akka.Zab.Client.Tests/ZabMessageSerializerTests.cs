@@ -1,5 +1,6 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
+using Akka.Zab.Client.Actors;
 using Akka.Zab.Client.Codecs;
 
 namespace Akka.Zab.Client.Tests;
@@ -27,6 +28,7 @@ public class ZabMessageSerializerTests : ActorTest
         .. RequestSamples.All,
         .. RequestSamples.All.OfType<Multi>().Single().Operations.OfType<IExtendedWrite>().Cast<Request>(),
         .. Replies,
+        new CorrelatedRequest("1", new GetData("/a")), new CorrelatedReply("1", new CountReply(3)),
     ];
 
     private static IZabMessage[] Replies =>

@@ -3,6 +3,19 @@ using Akka.Actor;
 namespace Akka.Zab.Client.Actors;
 
 /// <summary>
+/// A request whose answer names it: a <see cref="CorrelatedReply"/>, or a <see cref="Status.Failure"/> whose state is
+/// this message.
+/// </summary>
+/// <param name="Id">Any text; it need not be unique, and is not sent to the servers.</param>
+/// <param name="Request">The request.</param>
+public sealed record CorrelatedRequest(string Id, Request Request) : IZabMessage;
+
+/// <summary>The reply to a <see cref="CorrelatedRequest"/>.</summary>
+/// <param name="Id">The request's id.</param>
+/// <param name="Reply">The reply.</param>
+public sealed record CorrelatedReply(string Id, Reply Reply) : IZabMessage;
+
+/// <summary>
 /// Subscribes an actor to the session until it stops. It receives the current <see cref="ConnectionStateChanged"/>, every later
 /// one, and the events of watches that were set with <c>Ask</c>. Answered by <see cref="DoneReply"/>.
 /// </summary>
@@ -47,7 +60,21 @@ public sealed record ReleaseLock(string Path, IActorRef Owner);
 /// <summary>The owner holds the lock until it releases it, stops, or receives <see cref="LockLost"/>.</summary>
 /// <param name="Path">The lock's znode.</param>
 /// <param name="FencingToken">Increases with every new holder; see <see cref="Recipes.Hold.FencingToken"/>.</param>
-public sealed record LockAcquired(string Path, long FencingToken);
+public sealed record LockAcquired(string Path, long FencingToken)
+{
+    /// <summary>
+    /// The holder's ephemeral znode. A <see cref="Multi"/> with a <see cref="Check"/> of this path succeeds only while
+    /// the lock is held.
+    /// </summary>
+    public string LockNode { get; init; } = "";
+
+    /// <summary>Compares the path and the fencing token, which determine the lock node.</summary>
+    /// <param name="other">The other message.</param>
+    public bool Equals(LockAcquired? other) => (Path, FencingToken) == (other?.Path, other?.FencingToken);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => HashCode.Combine(Path, FencingToken);
+}
 
 /// <summary>Another holder had the lock when <see cref="AcquireLock.Timeout"/> ended.</summary>
 /// <param name="Path">The lock's znode.</param>

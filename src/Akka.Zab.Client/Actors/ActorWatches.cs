@@ -10,7 +10,12 @@ namespace Akka.Zab.Client.Actors;
 /// <param name="monitor">Makes the client actor call <see cref="Forget"/> when an actor stops.</param>
 internal sealed class ActorWatches(IActorRef self, Action<IActorRef> monitor)
 {
-    private readonly Dictionary<string, List<Watch>> _watches = new(StringComparer.Ordinal);
+    private static readonly WatchType[] Types =
+        [WatchType.Data, WatchType.Children, WatchType.Persistent, WatchType.PersistentRecursive];
+
+    private readonly Dictionary<(string Path, WatchType Type, IActorRef Owner), Watch> _watches = [];
+    private readonly SetIndex<(string Path, WatchType Type), Watch> _byTarget = new();
+    private readonly SetIndex<IActorRef, Watch> _byOwner = new();
 
     // A listener keeps caches that share the session from removing the recursive watch on its path.
     private readonly Dictionary<string, WatchListener> _listeners = new(StringComparer.Ordinal);
@@ -18,7 +23,7 @@ internal sealed class ActorWatches(IActorRef self, Action<IActorRef> monitor)
     private ConnectionState _state = ConnectionState.Disconnected;
     private ZabClient? _client;
 
-    private IEnumerable<Watch> All => _watches.Values.SelectMany(static watches => watches);
+    private IEnumerable<Watch> All => _watches.Values;
 
     public void Subscribe(IActorRef subscriber)
     {
@@ -33,7 +38,7 @@ internal sealed class ActorWatches(IActorRef self, Action<IActorRef> monitor)
     public void Forget(IActorRef actor)
     {
         Unsubscribe(actor);
-        Remove(All.Where(watch => watch.Owner.Equals(actor)));
+        Remove(_byOwner[actor]);
     }
 
     /// <summary>Ends all subscriptions and watches, because the client actor stops.</summary>
@@ -105,7 +110,8 @@ internal sealed class ActorWatches(IActorRef self, Action<IActorRef> monitor)
         var triggered = new List<Watch>();
         for (var path = fired.Path; ; path = path[..Math.Max(1, path.LastIndexOf('/'))])
         {
-            if (_watches.TryGetValue(path, out var watches)) triggered.AddRange(watches.Where(watch => watch.IsTriggeredBy(fired)));
+            foreach (var type in Types)
+                if (Triggers(fired, path, type)) triggered.AddRange(_byTarget[(path, type)]);
             if (path.Length <= 1) break;
         }
         foreach (var recipient in Recipients(triggered)) recipient.Tell(fired, self);
@@ -119,6 +125,16 @@ internal sealed class ActorWatches(IActorRef self, Action<IActorRef> monitor)
         _ => null,
     };
 
+    /// <summary>True if an event at or below a path triggers that path's watches of a type.</summary>
+    private static bool Triggers(WatchEvent fired, string path, WatchType type) => type switch
+    {
+        WatchType.PersistentRecursive => fired.Type != WatchEventType.NodeChildrenChanged,
+        _ when fired.Path != path => false,
+        WatchType.Data => fired.Type != WatchEventType.NodeChildrenChanged,
+        WatchType.Children => fired.Type is WatchEventType.NodeChildrenChanged or WatchEventType.NodeDeleted,
+        _ => true,
+    };
+
     private IActorRef OwnerOf(IActorRef sender) => sender.IsLocalActor() ? sender : self;
 
     private IEnumerable<IActorRef> Recipients(IEnumerable<Watch> watches) =>
@@ -130,14 +146,19 @@ internal sealed class ActorWatches(IActorRef self, Action<IActorRef> monitor)
             foreach (var recipient in Recipients(atPath)) recipient.Tell(new WatchEventsMissed(atPath.Key), self);
     }
 
-    private List<Watch> Find(string path, WatchType type, IActorRef sender) => _watches.GetValueOrDefault(path)?
-        .FindAll(watch => (type == WatchType.Any || watch.Type == type) && watch.Owner.Equals(OwnerOf(sender))) ?? [];
+    private List<Watch> Find(string path, WatchType type, IActorRef sender)
+    {
+        var owner = OwnerOf(sender);
+        var types = type == WatchType.Any ? Types : [type];
+        return [.. types.Select(each => _watches.GetValueOrDefault((path, each, owner))).OfType<Watch>()];
+    }
 
     private void Add(string path, WatchType type, IActorRef sender)
     {
-        if (Find(path, type, sender).Count > 0) return;
-        if (!_watches.TryGetValue(path, out var watches)) _watches[path] = watches = [];
-        watches.Add(new Watch(path, type, OwnerOf(sender)));
+        var watch = new Watch(path, type, OwnerOf(sender));
+        if (!_watches.TryAdd((path, type, watch.Owner), watch)) return;
+        _byTarget.Add((path, type), watch);
+        _byOwner.Add(watch.Owner, watch);
         if (sender.IsLocalActor()) monitor(sender);
         Listen(path, type);
     }
@@ -153,10 +174,10 @@ internal sealed class ActorWatches(IActorRef self, Action<IActorRef> monitor)
     {
         foreach (var watch in watches.ToList())
         {
-            var others = _watches[watch.Path];
-            others.Remove(watch);
-            if (others.Count == 0) _watches.Remove(watch.Path);
-            if (!watch.IsPersistent || others.Exists(other => other.Type == watch.Type)) continue;
+            _watches.Remove((watch.Path, watch.Type, watch.Owner));
+            _byTarget.Remove((watch.Path, watch.Type), watch);
+            _byOwner.Remove(watch.Owner, watch);
+            if (!watch.IsPersistent || _byTarget[(watch.Path, watch.Type)].Count > 0) continue;
             var removal = new ClientCall(new RemoveWatches(watch.Path, watch.Type));
             if (watch.Type == WatchType.Persistent) _client!.Send(removal);
             else if (_listeners.Remove(watch.Path, out var listener)) _client!.Hub.Leave(listener, () => _client.Send(removal));
@@ -175,15 +196,5 @@ internal sealed class ActorWatches(IActorRef self, Action<IActorRef> monitor)
 
         /// <summary>True once a server has accepted this persistent watch.</summary>
         public bool IsConfirmed { get; set; }
-
-        /// <param name="fired">An event at or below the path.</param>
-        public bool IsTriggeredBy(WatchEvent fired) => type switch
-        {
-            WatchType.PersistentRecursive => fired.Type != WatchEventType.NodeChildrenChanged,
-            _ when fired.Path != path => false,
-            WatchType.Data => fired.Type != WatchEventType.NodeChildrenChanged,
-            WatchType.Children => fired.Type is WatchEventType.NodeChildrenChanged or WatchEventType.NodeDeleted,
-            _ => true,
-        };
     }
 }

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Akka.Routing;
 
 namespace Akka.Zab.Client.Actors;
 
@@ -8,7 +9,7 @@ internal static class Answers
 {
     /// <summary>True for an actor of this process that can be watched; false for no sender and for the sender of an <c>Ask</c>.</summary>
     public static bool IsLocalActor(this IActorRef? actor) =>
-        actor is IActorRefScope { IsLocal: true } && actor.Path.Elements is ["user" or "system", ..];
+        actor is IActorRefScope { IsLocal: true } && actor.Path.Elements is ["user" or "system" or "remote", ..];
 
     /// <summary>Sends an answer. If the message had no sender, a failure goes to <paramref name="log"/> and anything else is dropped.</summary>
     public static void Answer(this IActorRef recipient, object answer, IActorRef from, ILoggingAdapter? log = null)
@@ -18,15 +19,22 @@ internal static class Answers
             if (answer is Status.Failure { Cause: var cause }) log?.Warning("A message without a sender has failed: {0}", cause.Message);
             return;
         }
-        // Akka.Remote can serialize neither a ZabException nor every message that a failure may refer to.
-        if (answer is Status.Failure failure && recipient is IActorRefScope { IsLocal: false })
-        {
-            answer = new Status.Failure(
-                new InvalidOperationException(failure.Cause.Message),
-                new ErrorReply((failure.Cause as ZabException)?.Error ?? ZabError.BadArguments));
-        }
-        recipient.Tell(answer, from);
+        if (recipient is IActorRefScope { IsLocal: false })
+            recipient.Tell(RemoteAnswers.Of(answer, recipient, from), from);
+        else if (answer is Status.Failure && VerifyingCellOf(recipient) is { } cell)
+            cell.Dispatcher.Dispatch(cell, new Envelope(answer, from));
+        else
+            recipient.Tell(answer, from);
     }
+
+    /// <summary>Adds the id of a <see cref="CorrelatedRequest"/>, if there is one, to the request's answer.</summary>
+    public static object Correlate(object answer, string? id) => (answer, id) switch
+    {
+        (Reply reply, not null) => new CorrelatedReply(id, reply),
+        (Status.Failure { State: Request request } failure, not null) =>
+            new Status.Failure(failure.Cause, new CorrelatedRequest(id, request)),
+        _ => answer,
+    };
 
     /// <summary>Returns a reply that reports success as it is, and any other as a <see cref="Status.Failure"/>.</summary>
     public static object Of(Request request, Reply reply) => (request, reply) switch
@@ -56,6 +64,20 @@ internal static class Answers
         {
             return Invalid(incomplete.Message);
         }
+    }
+
+    /// <summary>
+    /// Returns an actor's cell if <c>serialize-messages</c> is on. Akka.NET's serializers cannot copy our exceptions,
+    /// and <see cref="Status.Failure"/> cannot be marked as local, so a failure goes directly to the mailbox.
+    /// </summary>
+    private static ActorCell? VerifyingCellOf(IActorRef recipient)
+    {
+        if (recipient is not ActorRefWithCell { Underlying.System.Settings.SerializeAllMessages: true } actor)
+            return null;
+        // A top-level actor gets its cell a moment after ActorOf has returned.
+        SpinWait.SpinUntil(() => actor.Underlying is ActorCell, TimeSpan.FromSeconds(1));
+        // A router's mailbox does not lead to its routees.
+        return actor.Underlying is ActorCell cell && cell.Props.RouterConfig is NoRouter ? cell : null;
     }
 
     private static ErrorReply Invalid(string detail) => new(ZabError.BadArguments) { Detail = detail };

@@ -8,12 +8,14 @@ namespace Akka.Zab.Client.Actors;
 internal sealed class Claims(IActorRef self)
 {
     private readonly Dictionary<Key, Claim> _claims = [];
+    private readonly SetIndex<IActorRef, Key> _byOwner = new();
 
     /// <summary>Starts a claim, unless the owner already has one with this key.</summary>
     public void Start(Key key, IActorRef sender, Claim claim)
     {
         if (_claims.TryGetValue(key, out var earlier) && earlier.TryRepeat(sender)) return;
         _claims[key] = claim;
+        _byOwner.Add(key.Owner, key);
         claim.Start(earlier?.Finished ?? Task.CompletedTask);
         claim.Finished.PipeTo(self, success: () => new Ended(key, claim), failure: _ => new Ended(key, claim));
     }
@@ -35,8 +37,7 @@ internal sealed class Claims(IActorRef self)
     /// <summary>Stops the claims of an actor that has stopped.</summary>
     public void Forget(IActorRef owner)
     {
-        foreach (var (key, claim) in _claims)
-            if (key.Owner.Equals(owner)) claim.Stop(isAbandoned: false);
+        foreach (var key in _byOwner[owner]) _claims[key].Stop(isAbandoned: false);
     }
 
     /// <summary>Stops all claims, because the client actor stops. Holders have been told when this returns.</summary>
@@ -51,10 +52,12 @@ internal sealed class Claims(IActorRef self)
 
     public void OnEnded(Ended ended)
     {
-        if (_claims.GetValueOrDefault(ended.Key) == ended.Claim) _claims.Remove(ended.Key);
+        if (_claims.GetValueOrDefault(ended.Key) != ended.Claim) return;
+        _claims.Remove(ended.Key);
+        _byOwner.Remove(ended.Key.Owner, ended.Key);
     }
 
     internal readonly record struct Key(IActorRef Owner, string Path, bool IsElection);
 
-    internal sealed record Ended(Key Key, Claim Claim) : IDeadLetterSuppression;
+    internal sealed record Ended(Key Key, Claim Claim) : IDeadLetterSuppression, INoSerializationVerificationNeeded;
 }

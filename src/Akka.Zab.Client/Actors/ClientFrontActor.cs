@@ -57,6 +57,9 @@ internal sealed class ClientFrontActor : UntypedActor
             case Request request:
                 _requests.Add(request, Sender);
                 break;
+            case CorrelatedRequest { Id: not null, Request: not null } correlated:
+                _requests.Add(correlated.Request, Sender, correlated.Id);
+                break;
             case PendingRequests.Replied replied:
                 if (replied is { Entry.Request: AddAuth auth, Reply: DoneReply }) _context.Sessions.Remember(auth);
                 _requests.OnReply(replied);
@@ -95,7 +98,7 @@ internal sealed class ClientFrontActor : UntypedActor
                 CloseAsync().PipeTo(Self, success: static () => PoisonPill.Instance);
                 Become(static _ => { });
                 break;
-            case Status or Reply:
+            case Status or Reply or CorrelatedReply:
                 // Answering an answer could start an endless exchange.
                 Unhandled(message);
                 break;
@@ -114,6 +117,8 @@ internal sealed class ClientFrontActor : UntypedActor
         {
             switch (message)
             {
+                case CorrelatedRequest:
+                    throw new ArgumentException("The Id or the Request of a CorrelatedRequest is null. Set both.");
                 case SubscribeToSession subscribe:
                     var subscriber = Local(subscribe.Subscriber);
                     sender.Answer(DoneReply.Instance, Self);
@@ -195,13 +200,13 @@ internal sealed class ClientFrontActor : UntypedActor
         return _context.Sessions.CloseAsync();
     }
 
-    private sealed record Opened(ZabClient Client) : IDeadLetterSuppression;
+    private sealed record Opened(ZabClient Client) : IDeadLetterSuppression, INoSerializationVerificationNeeded;
 
-    private sealed record OpenFailed(Exception Cause) : IDeadLetterSuppression;
+    private sealed record OpenFailed(Exception Cause) : IDeadLetterSuppression, INoSerializationVerificationNeeded;
 
-    private sealed record SessionEvent(object Content) : IDeadLetterSuppression;
+    private sealed record SessionEvent(object Content) : IDeadLetterSuppression, INoSerializationVerificationNeeded;
 
-    private sealed record CheckTimeouts : IDeadLetterSuppression;
+    private sealed record CheckTimeouts : IDeadLetterSuppression, INoSerializationVerificationNeeded;
 
-    private sealed record Reopen : IDeadLetterSuppression;
+    private sealed record Reopen : IDeadLetterSuppression, INoSerializationVerificationNeeded;
 }

@@ -30,7 +30,7 @@ internal sealed class ElectionClaim(ClaimContext context, JoinElection request, 
                 var hold = await RetryAsync(() => LeadAsync(stop), static () => true, stop).ConfigureAwait(false);
                 await using var _ = hold.ConfigureAwait(false);
                 if (!hold.IsHeld || stop.IsCancellationRequested) continue;
-                Tell(new BecomeLeader(request.Path, hold.FencingToken));
+                Tell(new BecomeLeader(request.Path, hold.FencingToken) { LockNode = hold.Path });
                 await UntilEndedAsync(hold, () => Tell(new LostLeadership(request.Path, hold.FencingToken)), stop).ConfigureAwait(false);
             }
         }

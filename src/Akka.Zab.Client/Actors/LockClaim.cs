@@ -43,7 +43,9 @@ internal sealed class LockClaim(ClaimContext context, AcquireLock request, IActo
             return;
         }
         await using var _ = hold.ConfigureAwait(false);
-        Answer(stop.IsCancellationRequested ? new Status.Failure(Withdrawn(), request) : new LockAcquired(request.Path, hold.FencingToken));
+        Answer(stop.IsCancellationRequested
+            ? new Status.Failure(Withdrawn(), request)
+            : new LockAcquired(request.Path, hold.FencingToken) { LockNode = hold.Path });
         await UntilEndedAsync(hold, () => End(isLoss: IsAbandoned || !stop.IsCancellationRequested), stop).ConfigureAwait(false);
     }
 

@@ -20,16 +20,21 @@ internal sealed class PendingRequests(IActorRef self, ZabClientActorOptions opti
     /// <summary>The time until the oldest request times out; null if there is none.</summary>
     public TimeSpan? NextTimeout => _inFlight.TryPeek(out var oldest) || _waiting.TryPeek(out oldest) ? TimeLeft(oldest) : null;
 
-    public void Add(Request request, IActorRef sender)
+    public void Add(Request request, IActorRef sender, string? id = null)
     {
         if (_inFlight.Count + _waiting.Count >= options.MaxPendingRequests)
         {
             var detail = $"The client actor has {options.MaxPendingRequests} unanswered requests, so this one was not executed. "
                 + "Wait for answers, or raise ZabClientActorOptions.MaxPendingRequests.";
-            sender.Answer(Answers.Of(request, new ErrorReply(ZabError.ThrottledOp) { Detail = detail }), self, log);
+            var throttled = Answers.Of(request, new ErrorReply(ZabError.ThrottledOp) { Detail = detail });
+            sender.Answer(Answers.Correlate(throttled, id), self, log);
             return;
         }
-        _waiting.Enqueue(_lastWaiting = new Entry(request, sender, options.Time.GetTimestamp()) { Reply = Answers.RefusalOf(request) });
+        _waiting.Enqueue(_lastWaiting = new Entry(request, sender, options.Time.GetTimestamp())
+        {
+            Id = id,
+            Reply = Answers.RefusalOf(request) ?? RemoteAnswers.RefusalOf(request, sender),
+        });
         Advance();
     }
 
@@ -109,7 +114,7 @@ internal sealed class PendingRequests(IActorRef self, ZabClientActorOptions opti
             {
                 _inFlight.Dequeue();
                 var answer = oldest.Cause is { } cause ? new Status.Failure(cause, oldest.Request) : Answers.Of(oldest.Request, reply);
-                oldest.Sender.Answer(answer, self, log);
+                oldest.Sender.Answer(Answers.Correlate(answer, oldest.Id), self, log);
             }
             if (!_waiting.TryPeek(out var next) || !TryStart(next)) return;
             _inFlight.Enqueue(_waiting.Dequeue());
@@ -143,7 +148,7 @@ internal sealed class PendingRequests(IActorRef self, ZabClientActorOptions opti
         TimeSpan.FromTicks(Math.Max(0, (options.RequestTimeout - options.Time.GetElapsedTime(entry.ArrivedAt)).Ticks));
 
     /// <summary>The session has answered a request.</summary>
-    internal sealed record Replied(Entry Entry, Reply Reply) : IDeadLetterSuppression;
+    internal sealed record Replied(Entry Entry, Reply Reply) : IDeadLetterSuppression, INoSerializationVerificationNeeded;
 
     /// <summary>One request and its progress.</summary>
     internal sealed class Entry(Request request, IActorRef sender, long arrivedAt)
@@ -153,6 +158,9 @@ internal sealed class PendingRequests(IActorRef self, ZabClientActorOptions opti
         public IActorRef Sender => sender;
 
         public long ArrivedAt => arrivedAt;
+
+        /// <summary>The id of a <see cref="CorrelatedRequest"/>; null for a plain request.</summary>
+        public string? Id { get; init; }
 
         public ClientCall? Call { get; set; }
 

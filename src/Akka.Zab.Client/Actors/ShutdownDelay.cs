@@ -28,5 +28,5 @@ internal sealed class ShutdownDelay(IActorRef front) : UntypedActor
     }
 
     /// <summary>Answered by <see cref="Done"/> when no user actor has a claim any more.</summary>
-    internal sealed record AwaitReleases;
+    internal sealed record AwaitReleases : INoSerializationVerificationNeeded;
 }

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
+using Akka.Zab.Client.Actors;
 using static Akka.Zab.Client.Codecs.MessageFormat;
 
 namespace Akka.Zab.Client.Codecs;
@@ -94,6 +95,9 @@ internal static class ClientMessageRegistry
         Of<BackupReply>("backup-piece/1", (f, m) => new(f.Int64(m.Zxid), f.Bytes(m.Bytes))),
         Of<HistoryReply>("history-piece/1", (f, m) => new(f.Bytes(m.Bytes), f.Flag(m.More))),
         Of<WatchEvent>("event/1", (f, m) => new(f.Choice(m.Type), f.Text(m.Path), f.Int64(m.Zxid))),
+
+        Of<CorrelatedRequest>("correlated-request/1", (f, m) => new(f.Text(m.Id), f.Message(m.Request))),
+        Of<CorrelatedReply>("correlated-reply/1", (f, m) => new(f.Text(m.Id), f.Message(m.Reply))),
     ];
 
     /// <summary>Returns the registry that resolves actor references in an actor system.</summary>

@@ -11,7 +11,7 @@ internal sealed class WatchHub(TimeProvider time)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, List<WatchListener>> _listeners = new(StringComparer.Ordinal);
-    private readonly List<WatchListener> _recursive = [];
+    private readonly SetIndex<string, WatchListener> _recursive = new();
     private readonly List<Action<ConnectionState>> _states = [];
     private readonly List<Action<object>> _subscribers = [];
     private readonly Channel<WatchEvent> _events = Channel.CreateUnbounded<WatchEvent>();
@@ -77,7 +77,7 @@ internal sealed class WatchHub(TimeProvider time)
         var listener = new WatchListener(this, path, recursive, handle);
         lock (_lock)
         {
-            if (recursive) _recursive.Add(listener);
+            if (recursive) _recursive.Add(path, listener);
             else if (_listeners.TryGetValue(path, out var others)) others.Add(listener);
             else _listeners.Add(path, [listener]);
             if (IsOver(State)) listener.Tell(null);
@@ -124,8 +124,11 @@ internal sealed class WatchHub(TimeProvider time)
         {
             if (_listeners.TryGetValue(fired.Path, out var listeners))
                 foreach (var listener in listeners) listener.Tell(fired);
-            foreach (var listener in _recursive)
-                if (listener.Covers(fired.Path)) listener.Tell(fired);
+            for (var path = fired.Path; !_recursive.IsEmpty; path = path[..Math.Max(1, path.LastIndexOf('/'))])
+            {
+                foreach (var listener in _recursive[path]) listener.Tell(fired);
+                if (path.Length <= 1) break;
+            }
             foreach (var tell in _subscribers) tell(fired);
         }
     }
@@ -141,7 +144,7 @@ internal sealed class WatchHub(TimeProvider time)
             foreach (var tell in _subscribers) tell(new ConnectionStateChanged(state));
             foreach (var told in _states.ToArray()) told(state);
             // A recursive listener has to look for what it has missed; all have to learn that nothing more comes.
-            foreach (var listener in _recursive) listener.Tell(null);
+            foreach (var listener in _recursive.Values) listener.Tell(null);
             if (!IsOver(state)) return;
             _subscribers.Clear();
             foreach (var listener in _listeners.Values.SelectMany(static on => on)) listener.Tell(null);
@@ -157,7 +160,7 @@ internal sealed class WatchHub(TimeProvider time)
         lock (_lock)
         {
             listener.Dispose();
-            if (!_recursive.Exists(other => other.Path == listener.Path)) last();
+            if (_recursive[listener.Path].Count == 0) last();
         }
     }
 
@@ -165,7 +168,7 @@ internal sealed class WatchHub(TimeProvider time)
     {
         lock (_lock)
         {
-            _recursive.Remove(listener);
+            _recursive.Remove(listener.Path, listener);
             if (!_listeners.TryGetValue(listener.Path, out var others)) return;
             others.Remove(listener);
             if (others.Count == 0) _listeners.Remove(listener.Path);
@@ -188,7 +191,6 @@ internal sealed class WatchListener : IDisposable
 {
     private readonly WatchHub _hub;
     private readonly IDisposable _use;
-    private readonly bool _recursive;
     private readonly Action<WatchEvent?>? _handle;
     private readonly Channel<WatchEvent?> _told;
 
@@ -198,7 +200,6 @@ internal sealed class WatchListener : IDisposable
         _use = hub.Outage.Use();
         _handle = handle;
         Path = path;
-        _recursive = recursive;
         // Who watches one znode reads it again anyway: that something happened is enough.
         _told = recursive
             ? Channel.CreateUnbounded<WatchEvent?>()
@@ -239,10 +240,6 @@ internal sealed class WatchListener : IDisposable
         _hub.Forget(this);
         _use.Dispose();
     }
-
-    internal bool Covers(string path) =>
-        _recursive && path.StartsWith(Path, StringComparison.Ordinal)
-        && (Path.Length == 1 || path.Length == Path.Length || path[Path.Length] == '/');
 
     internal void Tell(WatchEvent? fired)
     {

@@ -7,9 +7,9 @@ namespace Akka.Zab.Client.Leadership;
 /// <summary>Stands for a candidate again and again, and tells it when it leads and when no longer.</summary>
 internal sealed class LeadershipActor : UntypedActor, IWithTimers
 {
-    private sealed record Failed(CancellationTokenSource Resigned, Exception Why);
+    private sealed record Failed(CancellationTokenSource Resigned, Exception Why) : INoSerializationVerificationNeeded;
 
-    private sealed record TryAgain;
+    private sealed record TryAgain : INoSerializationVerificationNeeded;
 
     private static readonly TimeSpan _pause = TimeSpan.FromSeconds(1);
 
@@ -96,7 +96,7 @@ internal sealed class LeadershipActor : UntypedActor, IWithTimers
     {
         // Else nobody was told, so there is nothing to take back.
         if (!lead.IsHeld || over.IsCancellationRequested) return;
-        _candidate.Tell(new BecomeLeader(_path, lead.FencingToken), _self);
+        _candidate.Tell(new BecomeLeader(_path, lead.FencingToken) { LockNode = (lead as Hold)?.Path ?? "" }, _self);
         var told = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         // The callback sends the message, because a continuation would need a pool thread.
         using var registration = over.UnsafeRegister(_ =>

@@ -8,7 +8,21 @@ namespace Akka.Zab.Client.Leadership;
 /// Increases with every new leader. Pass it to the resource that only the leader may change, which must reject a token
 /// lower than the highest it has seen.
 /// </param>
-public sealed record BecomeLeader(string Path, long FencingToken);
+public sealed record BecomeLeader(string Path, long FencingToken)
+{
+    /// <summary>
+    /// The holder's ephemeral znode. A <see cref="Multi"/> with a <see cref="Check"/> of this path succeeds only while
+    /// this term lasts.
+    /// </summary>
+    public string LockNode { get; init; } = "";
+
+    /// <summary>Compares the path and the fencing token, which determine the lock node.</summary>
+    /// <param name="other">The other message.</param>
+    public bool Equals(BecomeLeader? other) => (Path, FencingToken) == (other?.Path, other?.FencingToken);
+
+    /// <inheritdoc/>
+    public override int GetHashCode() => HashCode.Combine(Path, FencingToken);
+}
 
 /// <summary>
 /// Sent to the candidate when it is no longer the leader. Unless this process is paused, the message is sent before

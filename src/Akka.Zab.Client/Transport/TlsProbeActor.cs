@@ -48,5 +48,6 @@ internal sealed class TlsProbeActor(IActorRef server, TlsProbe probe) : UntypedA
         }
     }
 
-    private sealed record Outcome(Connect Request, IActorRef Client, string? Failure);
+    private sealed record Outcome(Connect Request, IActorRef Client, string? Failure)
+        : INoSerializationVerificationNeeded;
 }

@@ -54,6 +54,13 @@ internal sealed class ChangeFeed(Func<CancellationToken, Task<ZabClient>> connec
             // The sync keeps a lagging server from being behind the position.
             await client.SyncAsync(cancellationToken).ConfigureAwait(false);
             var start = _position ??= new ChangePosition(client.Hub.LastZxid, 0);
+            var seen = start.CompleteZxid + Math.Sign(start.Further);
+            if (seen > client.Hub.LastZxid)
+            {
+                throw new ZabException(ZabError.ChangesForgotten, path).Because(
+                    $"The zxid 0x{seen:x} is ahead of the servers' latest, 0x{client.Hub.LastZxid:x}: it is from "
+                    + "another ensemble, or from before a restore. Start a new stream, then read the subtree again.");
+            }
             var buffer = new ChangeBuffer(start);
             using var listener = client.Hub.Listen(path, recursive: true, buffer.Add);
             var resume = new ResumeWatch(path, AddWatchMode.PersistentRecursive, start.CompleteZxid);

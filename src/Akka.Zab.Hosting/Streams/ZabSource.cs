@@ -16,7 +16,8 @@ namespace Akka.Zab.Hosting;
 /// At most 4,096 events are buffered for a slow consumer; the rest are replayed from the servers, which retain their latest 16,384
 /// changes. If they no longer have the next one, the stream fails with a <see cref="ZabException"/> whose error is
 /// <see cref="ZabError.ChangesForgotten"/>. It also fails if its first connection does, and with <see cref="UnimplementedException"/>
-/// on Apache ZooKeeper. Later outages only delay it.
+/// on Apache ZooKeeper. Later outages only delay it. A zxid that the servers have not reached fails like a forgotten
+/// one.
 /// </remarks>
 [SuppressMessage("ApiDesign", "RS0026", Justification = "The overloads differ in their required parameters.")]
 public static class ZabSource
@@ -51,7 +52,7 @@ public static class ZabSource
         return Source.Setup((_, _) =>
         {
             var output = Channel.CreateBounded<WatchEvent>(1);
-            return ChannelSource.FromReader(output.Reader).WatchTermination((_, terminated) =>
+            return ChannelSource.FromReader(output.Reader).SelectError(Unwrap).WatchTermination((_, terminated) =>
             {
                 var feed = new ChangeFeed(connect, path, sinceZxid);
                 RunAsync(feed, output.Writer, terminated).Forget();
@@ -59,6 +60,12 @@ public static class ZabSource
             });
         }).MapMaterializedValue(static started => started.Unwrap());
     }
+
+    // ChannelSource wraps the cause, which would keep a catch or a Recover from matching it.
+    private static Exception Unwrap(Exception failure) =>
+        failure is AggregateException or ChannelClosedException && failure.InnerException is { } cause
+            ? Unwrap(cause)
+            : failure;
 
     private static async Task RunAsync(ChangeFeed feed, ChannelWriter<WatchEvent> output, Task terminated)
     {

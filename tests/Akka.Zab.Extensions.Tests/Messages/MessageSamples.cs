@@ -62,6 +62,28 @@ public sealed class MessageSamples(OneServer server) : MessageTest(server), ICla
         void Process(WatchEvent change) => probe.Ref.Tell(change.Path);
     }
 
+    [Fact]
+    public async Task Correlate_and_write_under_a_lock()
+    {
+        var (zab, probe) = (ZabClientActor.Start(Sys, Servers), new Probe(Sys));
+        await Other.MultiAsync([NewZnode("/config"), NewZnode("/config/limits"), NewZnode("/export")]);
+        Sys.ActorOf(Props.Create(() => new LockedWriter(zab, probe.Ref)));
+        Assert.Equal("limits", (await probe.NextAsync<CorrelatedReply>()).Id);
+        await probe.NextAsync<MultiReply>();
+    }
+
+    private sealed class LockedWriter : ReceiveActor
+    {
+        public LockedWriter(IActorRef zab, IActorRef observer)
+        {
+            zab.Tell(new CorrelatedRequest("limits", new GetData("/config/limits")));
+            zab.Tell(new AcquireLock("/locks/export", Self));
+
+            Receive<LockAcquired>(held => zab.Tell(new Multi([new Check(held.LockNode), new SetData("/export", [1])])));
+            ReceiveAny(observer.Forward);
+        }
+    }
+
     private sealed class ConfigReader : ReceiveActor
     {
         public ConfigReader(IActorRef zab, IActorRef observer)

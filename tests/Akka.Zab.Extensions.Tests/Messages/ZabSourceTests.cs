@@ -50,7 +50,7 @@ public sealed class ZabSourceTests(OneServer server) : MessageTest(server), ICla
             for (; received < 26_000; received++) await NextAsync(changes);
         });
 
-        Assert.Equal(ZabError.ChangesForgotten, Assert.IsType<ZabException>(failure.GetBaseException()).Error);
+        Assert.Equal(ZabError.ChangesForgotten, Assert.IsType<ZabException>(failure).Error);
         Assert.InRange(received, 4096, 4200);
     }
 
@@ -63,6 +63,17 @@ public sealed class ZabSourceTests(OneServer server) : MessageTest(server), ICla
         var first = await ZabSource.Changes(Sys, Servers, "/", seen.Stat.CreatedZxid).RunWith(Sink.First<WatchEvent>(), Sys).WaitAsync(Timeout);
 
         Assert.Equal("/missed", first.Path);
+    }
+
+    [Fact]
+    public async Task A_zxid_from_the_future_fails_the_stream_with_the_documented_exception()
+    {
+        var (started, done) = ZabSource.Changes(Sys, Servers, "/", long.MaxValue)
+            .ToMaterialized(Sink.ForEach<WatchEvent>(_ => { }), Keep.Both).Run(Sys);
+
+        await Assert.ThrowsAsync<ZabException>(() => started.WaitAsync(Timeout));
+        var failure = await Assert.ThrowsAsync<ZabException>(() => done.WaitAsync(Timeout));
+        Assert.Equal(ZabError.ChangesForgotten, failure.Error);
     }
 
     private static async Task<WatchEvent> NextAsync(ISinkQueue<WatchEvent> changes) => (await changes.PullAsync().WaitAsync(Timeout)).Value;

@@ -1,0 +1,97 @@
+using Akka.Actor;
+using Akka.Zab.Client;
+using Akka.Zab.Client.Actors;
+using Akka.Zab.Client.Leadership;
+
+namespace Akka.Zab.Extensions.Tests.Messages;
+
+/// <summary>The client actor with verified messages, remote senders, many watchers and conditional writes.</summary>
+public sealed class ActorConventionTests(OneServer server) : MessageTest(server), IClassFixture<OneServer>
+{
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Messages_arrive_when_serialization_is_verified(bool overAkka)
+    {
+        await using var remote = overAkka ? await OneServer.StartAsync(OneServer.Remoting) : null;
+        using var system = ActorSystem.Create(
+            "app", $"akka.actor.serialize-messages = on\n{(overAkka ? OneServer.Remoting : "")}");
+        var (zab, actor) = (ZabClientActor.Start(system, remote?.RemoteAddress ?? Servers), new Probe(system));
+
+        var read = new CorrelatedRequest("read", new Exists("/a", Watch: true));
+        var failure = await actor.AskAsync<Status.Failure>(zab, read);
+        Assert.Equal("/a", Assert.IsType<NoNodeException>(failure.Cause).Path);
+        Assert.Equal(read, failure.State);
+        await actor.AskAsync<WatchEvent>(zab, new CorrelatedRequest("write", NewZnode("/a")));
+        Assert.True(await actor.NextAsync<CorrelatedReply>() is { Id: "write", Reply: CreatedReply });
+        var held = await actor.AskAsync<LockAcquired>(zab, new AcquireLock("/lock", actor.Ref) { Timeout = Timeout });
+        await actor.AskAsync<MultiReply>(zab, new Multi([new Check(held.LockNode)]));
+        await actor.AskAsync<LockReleased>(zab, new ReleaseLock("/lock", actor.Ref));
+        await actor.AskAsync<DoneReply>(zab, new SubscribeToSession(actor.Ref));
+        Assert.Equal(ConnectionState.Connected, (await actor.NextAsync<ConnectionStateChanged>()).State);
+        await actor.AskAsync<DoneReply>(zab, new UnsubscribeFromSession(actor.Ref));
+        await actor.AskAsync<DoneReply>(zab, new JoinElection("/leader", actor.Ref));
+        Assert.StartsWith("/leader/", (await actor.NextAsync<BecomeLeader>()).LockNode);
+        ZabLeadership.Start(system, Other, "/other", actor.Ref);
+        Assert.StartsWith("/other/", (await actor.NextAsync<BecomeLeader>()).LockNode);
+        await actor.AskAsync<LostLeadership>(zab, PoisonPill.Instance);
+        Assert.Equal(ZabError.SessionExpired, (await actor.NextAsync<LeadershipOver>()).Error);
+        await system.Terminate().WaitAsync(Timeout);
+    }
+
+    [Fact]
+    public async Task A_remote_actor_is_served_or_refused()
+    {
+        using var near = (ExtendedActorSystem)ActorSystem.Create("near", OneServer.Remoting);
+        using var far = ActorSystem.Create("far", OneServer.Remoting);
+        ZabMessageSerializer.Register(far);
+        var path = ZabClientActor.Start(near, Servers).Path.ToStringWithAddress(near.Provider.DefaultAddress);
+        var (zab, actor) = (await far.ActorSelection(path).ResolveOne(Timeout), new Probe(far));
+        await Other.CreateAsync("/fits", new byte[127_000]);
+        await Other.CreateAsync("/large", new byte[128_000]);
+
+        object[] refused =
+        [
+            new AddWatch("/", AddWatchMode.Persistent), new ResumeWatch("/", AddWatchMode.Persistent, 0),
+            new GetData("/", true), new Exists("/", true), new GetChildren("/", true), new GetData("/large"),
+            new SubscribeToSession(actor.Ref), new AcquireLock("/lock", actor.Ref), new JoinElection("/e", actor.Ref),
+        ];
+        foreach (var message in refused) await actor.AskAsync<Status.Failure>(zab, message);
+        await actor.AskAsync<CorrelatedReply>(zab, new CorrelatedRequest("1", new GetData("/fits")));
+        var failure = await actor.AskAsync<Status.Failure>(zab, new CorrelatedRequest("2", new GetData("/missing")));
+        Assert.Equal(new CorrelatedReply("2", new ErrorReply(ZabError.NoNode)), failure.State);
+    }
+
+    [Fact]
+    public async Task A_write_that_checks_the_lock_node_fails_once_that_hold_has_ended()
+    {
+        var (zab, actor) = (ZabClientActor.Start(Sys, Servers), new Probe(Sys));
+        var first = await actor.AskAsync<LockAcquired>(zab, new AcquireLock("/lock", actor.Ref));
+        Assert.Equal(new LockAcquired("/lock", first.FencingToken), first);
+        await Other.MultiAsync([new Delete(first.LockNode), new Delete("/lock")]);
+        await actor.NextAsync<LockLost>();
+        var second = await actor.AskAsync<LockAcquired>(zab, new AcquireLock("/lock", actor.Ref));
+
+        zab.Tell(new Multi([new Check(first.LockNode), NewZnode("/a")]), actor.Ref);
+
+        Assert.True(await actor.FailureAsync<ZabMultiException>() is { Operation: 0, Error: ZabError.NoNode });
+        await actor.AskAsync<MultiReply>(zab, new Multi([new Check(second.LockNode), NewZnode("/a")]));
+    }
+
+    [Fact]
+    public void A_watcher_costs_the_same_among_many()
+    {
+        var few = BytesPerWatcher(100);
+        Assert.InRange(BytesPerWatcher(800), 0, 2 * few);
+    }
+
+    private long BytesPerWatcher(int count)
+    {
+        var actors = Enumerable.Range(0, count).Select(_ => Sys.ActorOf(Props.Empty)).ToList();
+        var watches = new ActorWatches(Sys.DeadLetters, _ => { });
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        foreach (var actor in actors) watches.OnReply(new Exists("/a", true), actor, new StatReply(default));
+        actors.ForEach(watches.Forget);
+        return (GC.GetAllocatedBytesForCurrentThread() - before) / count;
+    }
+}
