@@ -60,6 +60,11 @@ public sealed class ActorConventionTests(OneServer server) : MessageTest(server)
         await actor.AskAsync<CorrelatedReply>(zab, new CorrelatedRequest("1", new GetData("/fits")));
         var failure = await actor.AskAsync<Status.Failure>(zab, new CorrelatedRequest("2", new GetData("/missing")));
         Assert.Equal(new CorrelatedReply("2", new ErrorReply(ZabError.NoNode)), failure.State);
+
+        var deployed = far.ActorOf(
+            Props.Create<Idle>().WithDeploy(new Deploy(new RemoteScope(near.Provider.DefaultAddress))));
+        await deployed.Ask<ActorIdentity>(new Identify(1), Timeout);
+        await actor.AskAsync<LockAcquired>(zab, new AcquireLock("/lock", deployed));
     }
 
     [Fact]
@@ -94,4 +99,6 @@ public sealed class ActorConventionTests(OneServer server) : MessageTest(server)
         actors.ForEach(watches.Forget);
         return (GC.GetAllocatedBytesForCurrentThread() - before) / count;
     }
+
+    public sealed class Idle : ReceiveActor;
 }
