@@ -95,6 +95,9 @@ public sealed class OneConnectionTests(OneServer server)
         await lost.Task.WaitAsync(Limit);
         await using var client = await ZabClient.ConnectAsync(system);
         Assert.Contains(client, ensemble.ClientsOf(system));
+        await ZabClientActor.Start(system).Ask<CreatedReply>(new Create("/a", [], Acl.Open), Limit);
+        await ZabClientActor.Start(system, root).Ask<CreatedReply>(new Create("/a/b", [], Acl.Open), Limit);
+        Assert.NotNull(await client.ExistsAsync("/a/b"));
         await host.StopAsync();
     }
 

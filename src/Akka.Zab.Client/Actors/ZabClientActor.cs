@@ -32,7 +32,7 @@ public sealed class ZabClientActor
     public static IActorRef Start(ActorSystem system, ZabClientActorOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(system);
-        var servers = ZabClientSettings.Read(system.Settings.Config).Servers;
+        var servers = ZabClientSettings.Of(system).Servers;
         var name = servers.Count > 0
             ? string.Join(',', servers)
             : "a member in this actor system (akka.zab.client.servers is empty)";
@@ -75,7 +75,7 @@ public sealed class ZabClientActor
         if (!servers.Contains("://", StringComparison.Ordinal))
         {
             ConnectString.Parse(servers);
-            return token => ZabClient.ConnectAsync(servers, options, token);
+            return token => ZabClient.ConnectForAsync(system, servers, options, token);
         }
         var addresses = servers.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         return Array.Find(addresses, static address => !SettingsReader.IsAddress(address, out _)) is { } wrong
