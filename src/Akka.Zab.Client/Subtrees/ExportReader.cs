@@ -95,11 +95,13 @@ internal static class ExportReader
         foreach (var znode in export.Znodes)
         {
             var path = znode.Path;
-            if (!ZnodePath.IsWithin(path, export.Root)) return Invalid(path, $"The znode is outside the root, {export.Root}.");
+            if (!ZnodePath.IsWithin(path, export.Root))
+                return Invalid(path, $"The znode is outside the root, {export.Root}.");
             (string Path, ZnodeType Type) parent;
             while (ancestors.TryPeek(out parent) && !ZnodePath.IsWithin(path, parent.Path)) ancestors.Pop();
             if (parent.Path == path) return Invalid(path, "The znode is listed twice.");
-            if (path != export.Root && parent.Path != ZnodePath.Parent(path)) return Invalid(path, "Its parent is not in the file.");
+            if (path != export.Root && parent.Path != ZnodePath.Parent(path))
+                return Invalid(path, "Its parent is not in the file.");
             if (parent.Type == ZnodeType.Ephemeral) return Invalid(path, "Its parent is ephemeral, and cannot have children.");
             ancestors.Push((path, znode.Type));
         }

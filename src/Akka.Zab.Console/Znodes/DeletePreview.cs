@@ -23,7 +23,8 @@ internal sealed record DeletePreview(IReadOnlyList<(string Path, Stat Stat)> Zno
         DeletePreview refuse(string reason) => new([], [reason], tree.Zxid);
 
         // A single znode of a quota can be deleted, as with any client.
-        if (PathRules.IsReserved(root) || (ZnodePath.IsWithin(root, ZnodePath.Reserved) && tree.StatOf(root) is { ChildCount: > 0 }))
+        if (PathRules.IsReserved(root)
+            || (ZnodePath.IsWithin(root, ZnodePath.Reserved) && tree.StatOf(root) is { ChildCount: > 0 }))
             return refuse($"{root} belongs to the ensemble.");
         if (!PathRules.IsValid(root) || tree.Read(new Exists(root)) is ErrorReply { Error: ZabError.NoNode }) return refuse($"{root} does not exist.");
 

@@ -107,8 +107,7 @@ internal sealed class PortMetrics
     /// <summary>True if the operation is a write.</summary>
     internal static bool IsUpdate(OpCode operation) => operation is OpCode.Create or OpCode.Create2 or OpCode.CreateContainer
         or OpCode.CreateTtl or OpCode.Delete or OpCode.SetData or OpCode.SetAcl or OpCode.Multi or OpCode.Reconfig
-        or OpCode.DeleteTree
-        or OpCode.CloseSession;
+        or OpCode.DeleteTree or OpCode.CloseSession;
 
     /// <summary>Reply sizes in bytes, averaged over replies that were encoded together; -1 before the first.</summary>
     sealed class ReplySizes

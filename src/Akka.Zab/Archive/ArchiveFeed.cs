@@ -25,7 +25,8 @@ internal sealed record QuorumState(bool IsServing, Instant Since)
 /// <param name="Tree">The tree after them.</param>
 /// <param name="WasReset">True if <paramref name="Start"/> came from a recovery or a snapshot, and may be of another history.</param>
 /// <param name="Flushed">Completed by the writer once all this is readable; null if nobody waits.</param>
-internal sealed record ArchiveWork(ZnodeTree Start, List<TxnBatch> Batches, ZnodeTree Tree, bool WasReset, TaskCompletionSource? Flushed)
+internal sealed record ArchiveWork(
+    ZnodeTree Start, List<TxnBatch> Batches, ZnodeTree Tree, bool WasReset, TaskCompletionSource? Flushed)
 {
     /// <summary>When each batch was committed; null for those with which the server caught up.</summary>
     public required List<Instant?> Arrivals { get; init; }

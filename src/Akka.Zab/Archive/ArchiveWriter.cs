@@ -175,7 +175,8 @@ internal sealed class ArchiveWriter(
         // The history is protected by the lock of the data folder.
         if (settings.IsBackup)
             folderLock = ArchiveFolderWriter.Lock(settings.Folder);
-        var run = files.Open(damage => health.Log(LogLevel.WarningLevel, $"{damage} The rest is replaced from the journal."));
+        var run = files.Open(
+            damage => health.Log(LogLevel.WarningLevel, $"{damage} The rest is replaced from the journal."));
         if (run is not null)
         {
             var clock = RunClock.Of(run, files.End!.Value.Zxid, Segment.Read);
