@@ -4,7 +4,7 @@ namespace Akka.Zab.Client.Actors;
 
 /// <summary>
 /// Which actor owns which watch of a client actor's session, and which actors subscribe to the session. A watch that was set
-/// without a local sender belongs to the client actor, and its events go to the subscribers.
+/// by an <c>Ask</c> or without a sender belongs to the client actor; its events go to the subscribers.
 /// </summary>
 /// <param name="self">The client actor.</param>
 /// <param name="monitor">Makes the client actor call <see cref="Forget"/> when an actor stops.</param>
@@ -135,7 +135,7 @@ internal sealed class ActorWatches(IActorRef self, Action<IActorRef> monitor)
         _ => true,
     };
 
-    private IActorRef OwnerOf(IActorRef sender) => sender.IsLocalActor() ? sender : self;
+    private IActorRef OwnerOf(IActorRef sender) => sender.IsActor() ? sender : self;
 
     private IEnumerable<IActorRef> Recipients(IEnumerable<Watch> watches) =>
         watches.SelectMany(watch => watch.Owner.Equals(self) ? _subscribers : [watch.Owner]).Distinct();
@@ -159,7 +159,7 @@ internal sealed class ActorWatches(IActorRef self, Action<IActorRef> monitor)
         if (!_watches.TryAdd((path, type, watch.Owner), watch)) return;
         _byTarget.Add((path, type), watch);
         _byOwner.Add(watch.Owner, watch);
-        if (sender.IsLocalActor()) monitor(sender);
+        if (sender.IsActor()) monitor(sender);
         Listen(path, type);
     }
 

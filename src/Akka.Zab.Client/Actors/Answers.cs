@@ -9,7 +9,10 @@ internal static class Answers
 {
     /// <summary>True for an actor of this process that can be watched; false for no sender and for the sender of an <c>Ask</c>.</summary>
     public static bool IsLocalActor(this IActorRef? actor) =>
-        actor is IActorRefScope { IsLocal: true } && actor.Path.Elements is ["user" or "system" or "remote", ..];
+        actor is IActorRefScope { IsLocal: true } && actor.IsActor();
+
+    /// <summary>True for an actor of any process; false for no sender and for the sender of an <c>Ask</c>.</summary>
+    public static bool IsActor(this IActorRef? actor) => actor?.Path.Elements is ["user" or "system" or "remote", ..];
 
     /// <summary>Sends an answer. If the message had no sender, a failure goes to <paramref name="log"/> and anything else is dropped.</summary>
     public static void Answer(this IActorRef recipient, object answer, IActorRef from, ILoggingAdapter? log = null)

@@ -33,7 +33,7 @@ internal sealed class PendingRequests(IActorRef self, ZabClientActorOptions opti
         _waiting.Enqueue(_lastWaiting = new Entry(request, sender, options.Time.GetTimestamp())
         {
             Id = id,
-            Reply = Answers.RefusalOf(request) ?? RemoteAnswers.RefusalOf(request, sender),
+            Reply = Answers.RefusalOf(request),
         });
         Advance();
     }
@@ -148,7 +148,8 @@ internal sealed class PendingRequests(IActorRef self, ZabClientActorOptions opti
         TimeSpan.FromTicks(Math.Max(0, (options.RequestTimeout - options.Time.GetElapsedTime(entry.ArrivedAt)).Ticks));
 
     /// <summary>The session has answered a request.</summary>
-    internal sealed record Replied(Entry Entry, Reply Reply) : IDeadLetterSuppression, INoSerializationVerificationNeeded;
+    internal sealed record Replied(Entry Entry, Reply Reply)
+        : IDeadLetterSuppression, INoSerializationVerificationNeeded;
 
     /// <summary>One request and its progress.</summary>
     internal sealed class Entry(Request request, IActorRef sender, long arrivedAt)

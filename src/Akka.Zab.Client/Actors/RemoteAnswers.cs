@@ -10,16 +10,6 @@ internal static class RemoteAnswers
     private const int EnvelopeBytes = 512;
     private const int MaxErrorLength = 4096;
 
-    /// <summary>Refuses the watch requests of a remote actor; returns null for any other request or sender.</summary>
-    public static ErrorReply? RefusalOf(Request request, IActorRef sender) =>
-        sender is IActorRefScope { IsLocal: false } && sender.Path.Elements is not ["temp", ..] && UsesWatch(request)
-            ? new ErrorReply(ZabError.BadArguments)
-            {
-                Detail = $"{sender.Path} is in another actor system, where watch events could be lost unnoticed. "
-                    + "Start a client actor there with ZabClientActor.Start, and send it this request.",
-            }
-            : null;
-
     /// <summary>Returns an answer in a form that Akka.Remote delivers.</summary>
     public static object Of(object answer, IActorRef recipient, IActorRef from)
     {
@@ -39,10 +29,6 @@ internal static class RemoteAnswers
             + $"of {frame} bytes. Start a client actor in the sender's actor system with ZabClientActor.Start.",
             ZabError.MarshallingError, (answer as CorrelatedReply)?.Id);
     }
-
-    private static bool UsesWatch(Request request) => request
-        is AddWatch or ResumeWatch or RemoveWatches or CheckWatches
-        or Exists { Watch: true } or GetData { Watch: true } or GetChildren { Watch: true };
 
     private static Status.Failure Failure(string message, ZabError error, string? id) => new(
         new InvalidOperationException(message.Length > MaxErrorLength ? $"...{message[^MaxErrorLength..]}" : message),

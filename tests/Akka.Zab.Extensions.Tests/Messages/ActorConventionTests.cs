@@ -52,14 +52,19 @@ public sealed class ActorConventionTests(OneServer server) : MessageTest(server)
 
         object[] refused =
         [
-            new AddWatch("/", AddWatchMode.Persistent), new ResumeWatch("/", AddWatchMode.Persistent, 0),
-            new GetData("/", true), new Exists("/", true), new GetChildren("/", true), new GetData("/large"),
+            new GetData("/large"),
             new SubscribeToSession(actor.Ref), new AcquireLock("/lock", actor.Ref), new JoinElection("/e", actor.Ref),
         ];
         foreach (var message in refused) await actor.AskAsync<Status.Failure>(zab, message);
         await actor.AskAsync<CorrelatedReply>(zab, new CorrelatedRequest("1", new GetData("/fits")));
         var failure = await actor.AskAsync<Status.Failure>(zab, new CorrelatedRequest("2", new GetData("/missing")));
         Assert.Equal(new CorrelatedReply("2", new ErrorReply(ZabError.NoNode)), failure.State);
+
+        await actor.AskAsync<DataReply>(zab, new GetData("/fits", Watch: true));
+        await actor.AskAsync<DoneReply>(zab, new AddWatch("/large", AddWatchMode.Persistent));
+        await Other.MultiAsync([new Delete("/fits"), new Delete("/large")]);
+        Assert.Equal("/fits", (await actor.NextAsync<WatchEvent>()).Path);
+        Assert.Equal("/large", (await actor.NextAsync<WatchEvent>()).Path);
 
         var deployed = far.ActorOf(
             Props.Create<Idle>().WithDeploy(new Deploy(new RemoteScope(near.Provider.DefaultAddress))));
