@@ -5,6 +5,7 @@ using Akka.Configuration;
 using Akka.Event;
 using Akka.Hosting;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Coordination;
 using Akka.Zab.Client.Discovery;
 using Akka.Zab.Client.Transport;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -52,7 +53,7 @@ public static class ZabAkkaHostingExtensions
             .AddHocon(HostStopsSystem, HoconAddMode.Append)
             .AddHocon(MemberRemoting.Adapter, HoconAddMode.Append)
             .AddHocon(Messages, HoconAddMode.Append)
-            .AddHocon(ZabLeaseOption.Defaults, HoconAddMode.Append)
+            .AddHocon(DefaultLease.Hocon, HoconAddMode.Append)
             .WithExtensions(typeof(ZabExtensionProvider))
             .WithHealthCheck("zab-member-live", Check(asksForReadiness: false), null, ["live"])
             .WithHealthCheck("zab-member-ready", Check(asksForReadiness: true), null, ["ready"]);
@@ -92,7 +93,7 @@ public static class ZabAkkaHostingExtensions
                 HoconAddMode.Prepend)
             .AddHocon(HostStopsSystem, HoconAddMode.Append)
             .AddHocon(Messages, HoconAddMode.Append)
-            .AddHocon(ZabLeaseOption.Defaults, HoconAddMode.Append);
+            .AddHocon(DefaultLease.Hocon, HoconAddMode.Append);
     }
 
     /// <summary>
@@ -147,11 +148,13 @@ public static class ZabAkkaHostingExtensions
             .AddHocon(Remoting, HoconAddMode.Append)
             .AddHocon(HostStopsSystem, HoconAddMode.Append)
             .AddHocon(Messages, HoconAddMode.Append)
-            .AddHocon(ZabLeaseOption.Defaults, HoconAddMode.Append)
+            .AddHocon(DefaultLease.Hocon, HoconAddMode.Append)
             .WithActors(static (system, _) =>
             {
                 SeedNodeSettings.Verify(Cluster.Cluster.Get(system));
                 if (SeedNodeSettings.ResolverWarning(system.Settings.Config) is { } warning) system.Log.Warning("{0}", warning);
+                if (SeedNodeSettings.MinimumWarning(Cluster.Cluster.Get(system).Settings) is { } minimum)
+                    system.Log.Warning("{0}", minimum);
                 ((ExtendedActorSystem)system).SystemActorOf(Props.Create(static () => new SeedCheckActor()), ClusterNames.SeedCheck);
             });
     }

@@ -16,18 +16,8 @@ namespace Akka.Zab.Hosting;
 /// </remarks>
 public sealed class ZabLeaseOption : LeaseOptionBase
 {
-    internal const string Section = "akka.zab-lease";
-
-    /// <summary>The lease's default configuration.</summary>
-    internal static readonly string Defaults = $$"""
-        {{Section}} {
-          lease-class = "{{typeof(ZabLease).FullName}}, {{typeof(ZabLease).Assembly.GetName().Name}}"
-          path = "/leases"
-        }
-        """;
-
     /// <summary>The path of the lease's configuration section.</summary>
-    public override string ConfigPath => Section;
+    public override string ConfigPath => DefaultLease.Section;
 
     /// <summary>The lease's type.</summary>
     public override Type Class => typeof(ZabLease);
@@ -38,6 +28,6 @@ public sealed class ZabLeaseOption : LeaseOptionBase
     public override void Apply(AkkaConfigurationBuilder builder, Setup? setup = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
-        builder.AddHocon(Defaults, HoconAddMode.Append);
+        builder.AddHocon(DefaultLease.Hocon, HoconAddMode.Append);
     }
 }

@@ -81,6 +81,19 @@ internal static class SeedNodeSettings
         }
     }
 
+    /// <summary>Returns a warning if this node has a minimum number of members; otherwise null.</summary>
+    public static string? MinimumWarning(Cluster.ClusterSettings settings)
+    {
+        var keys = settings.MinNrOfMembersOfRole
+            .Where(static role => role.Value > 0)
+            .Select(static role => $"akka.cluster.role.{role.Key}.min-nr-of-members").ToList();
+        if (settings.MinNrOfMembers > 1) keys.Add("akka.cluster.min-nr-of-members");
+        return keys.Count == 0
+            ? null
+            : $"Only the cluster's leader applies {string.Join(" and ", keys)}, and a server may be the leader. "
+                + "This node can become Up with fewer members, so count them before you start work that needs them.";
+    }
+
     /// <summary>Returns a warning if this node and a server would resolve a partition differently; otherwise null.</summary>
     public static string? ResolverWarning(Config config)
     {

@@ -1,5 +1,7 @@
 using Akka.Cluster.Hosting;
+using Akka.Cluster.Hosting.SBR;
 using Akka.Hosting;
+using Akka.Zab.Client;
 using Akka.Zab.Hosting;
 using Akka.Zab.Server.Tests.Port;
 
@@ -36,6 +38,31 @@ public sealed class ApplicationMajorityTests
 
         await HostedApplication.UntilAsync(() => node.IsTerminated || node.State.Members.Count == 1);
         Assert.Equal(Cluster.MemberStatus.Up, node.SelfMember.Status);
+    }
+
+    [Fact]
+    public async Task A_server_with_lease_majority_keeps_the_second_of_two_application_nodes()
+    {
+        const string Settings = $"{Fast}\nakka.cluster.split-brain-resolver.lease-majority.release-after = 1h";
+        int[] ports = [.. FreePorts.Of(3).Order()];
+        await using var server = await InProcessServer.StartAsync(1, [ports[0]], $"""
+            akka.zab.system-name = orders
+            {Settings}
+            akka.cluster.split-brain-resolver.active-strategy = lease-majority
+            """);
+        var resolver = new LeaseMajorityOption { LeaseImplementation = new ZabLeaseOption() };
+        await using var second = await StartAsync(ports[2]);
+        await using (await StartAsync(ports[1])) await second.HasNodesAsync(3);
+
+        await HostedApplication.UntilAsync(() => second.Node.IsTerminated || second.Node.State.Members.Count == 2);
+        Assert.Equal(Cluster.MemberStatus.Up, second.Node.SelfMember.Status);
+        await using var zab = await ZabClient.ConnectAsync(second.System);
+        Assert.NotNull(await zab.ExistsAsync("/leases/orders-akka-sbr"));
+
+        Task<HostedApplication> StartAsync(int port) => HostedApplication.StartAsync(akka => akka
+            .WithClustering(new ClusterOptions { SplitBrainResolver = resolver })
+            .AddHocon(Settings, HoconAddMode.Prepend)
+            .WithZabSeedNodes($"127.0.0.1:{ports[0]}"), port);
     }
 
     static async Task LoseServersAsync(bool serverDecides)

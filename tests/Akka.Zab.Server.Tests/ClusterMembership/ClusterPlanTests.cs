@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.Zab.Server.Host.ClusterMembership;
 using Akka.Zab.Server.Tests.Settings;
 
@@ -53,6 +54,29 @@ public sealed class ClusterPlanTests : IDisposable
         Assert.Equal((seeds, bootstraps), (plan.Seeds.Length, plan.Bootstraps));
         Assert.Empty(plan.Config.GetStringList("akka.cluster.seed-nodes"));
     }
+
+    [Theory]
+    [InlineData("", "", "/leases")]
+    [InlineData("akka.zab-lease", "akka.zab-lease.path = /held", "/held")]
+    [InlineData("mine", "mine { lease-class = \"Akka.Zab.Client.Coordination.ZabLease\", path = /mine }", "/mine")]
+    public void Lease_majority_uses_the_ensembles_lease_by_default(string lease, string more, string path)
+    {
+        var config = WithLease(lease, more).Config;
+        var section = config.GetString("akka.cluster.split-brain-resolver.lease-majority.lease-implementation");
+        Assert.StartsWith("Akka.Zab.Client.Coordination.ZabLease", config.GetString($"{section}.lease-class"));
+        Assert.Equal(path, config.GetString($"{section}.path"));
+    }
+
+    [Fact]
+    public void An_undefined_lease_is_refused() =>
+        Assert.Contains("mine.lease-class", Assert.Throws<ConfigurationException>(() => WithLease("mine", "")).Message);
+
+    ClusterPlan WithLease(string lease, string more) => ClusterPlan.Of(FolderOfFiles.Read(_files.Write("zab.conf", $"""
+        {Three}
+        akka.cluster.split-brain-resolver.active-strategy = lease-majority
+        akka.cluster.split-brain-resolver.lease-majority.lease-implementation = "{lease}"
+        {more}
+        """)));
 
     [Theory]
     [InlineData("", "akka.actor.internal-dispatcher")]

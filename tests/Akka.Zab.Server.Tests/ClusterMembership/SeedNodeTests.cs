@@ -91,6 +91,15 @@ public sealed class SeedNodeTests
     }
 
     [Fact]
+    public async Task A_minimum_number_of_members_causes_a_warning()
+    {
+        await using var application = await HostedApplication.StartAsync(akka => akka
+            .WithClustering(new ClusterOptions { MinimumNumberOfMembersPerRole = new() { ["web"] = 2 } })
+            .WithZabSeedNodes($"127.0.0.1:{_port}"));
+        await application.LogsAsync("akka.cluster.role.web.min-nr-of-members");
+    }
+
+    [Fact]
     public async Task A_later_call_that_removes_the_role_fails_the_start()
     {
         var error = await Assert.ThrowsAsync<ConfigurationException>(() => HostedApplication.StartAsync(

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Configuration;
+using Akka.Zab.Client.Coordination;
 using Akka.Zab.Hosting;
 using Akka.Zab.Server.Configuration;
 using Akka.Zab.Server.Seats;
@@ -17,6 +18,8 @@ internal sealed record ClusterPlan(Config Config, ImmutableArray<Address> Seeds,
     const string Provider = "akka.actor.provider";
     const string SeedNodes = "akka.cluster.seed-nodes";
     const string Downing = "akka.cluster.downing-provider-class";
+    const string Strategy = "akka.cluster.split-brain-resolver.active-strategy";
+    const string Lease = "akka.cluster.split-brain-resolver.lease-majority.lease-implementation";
     const string SplitBrainResolver = "Akka.Cluster.SBR.SplitBrainResolverProvider, Akka.Cluster";
 
     /// <summary>False if the server stays out of any cluster.</summary>
@@ -34,7 +37,10 @@ internal sealed record ClusterPlan(Config Config, ImmutableArray<Address> Seeds,
             {{SeedNodes}} = []
             """);
         if (config.GetString(Downing, SplitBrainResolver) == SplitBrainResolver)
+        {
             ours = ours.WithFallback(ConfigurationFactory.ParseString($"{Downing} = \"{ServerDowningProvider.FullName}\""));
+            if (config.GetString(Strategy) == "lease-majority") config = WithLease(config);
+        }
         var bootstraps = seeds is [var first, ..]
             ? servers.Contains(first) || first.Equals(plan.Address)
             : plan.Settings.SystemName is not null && !config.HasPath(SeedNodes);
@@ -52,5 +58,16 @@ internal sealed record ClusterPlan(Config Config, ImmutableArray<Address> Seeds,
         if (((ExtendedActorSystem)system).Provider is IClusterActorRefProvider)
             system.ActorOf(Props.Create(() => new MembershipActor(this, server, knownNodes, restartRequested)), "seat");
         return restartRequested.Task;
+    }
+
+    /// <summary>Adds the lease of <c>ZabLeaseOption</c>. A resolver without a lease would restart forever.</summary>
+    static Config WithLease(Config config)
+    {
+        config = config.WithFallback(ConfigurationFactory.ParseString(DefaultLease.Hocon));
+        if (config.GetString(Lease) is not { Length: > 0 } lease)
+            return ConfigurationFactory.ParseString($"{Lease} = \"{DefaultLease.Section}\"").WithFallback(config);
+        return config.HasPath($"{lease}.lease-class") ? config : throw new ConfigurationException(
+            $"{Lease} is \"{lease}\", but {lease}.lease-class is not set. Copy that section from the application, "
+            + "or remove the setting if the application uses ZabLeaseOption.");
     }
 }
