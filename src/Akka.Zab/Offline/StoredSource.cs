@@ -67,6 +67,9 @@ internal sealed class StoredSource : IDisposable
         return new StoredSource(path, progress, cancellation);
     }
 
+    /// <summary>True if a running server holds a data folder.</summary>
+    public static bool IsInUse(string folder) => FolderCopy.IsInUse(folder);
+
     /// <summary>Checks a backup file without building its tree.</summary>
     public BackupSummary VerifyFile() => BackupSource.Verify(path, Reporter("Verifying"));
 

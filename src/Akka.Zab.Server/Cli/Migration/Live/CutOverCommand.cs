@@ -47,7 +47,7 @@ internal sealed class CutOverCommand
             : throw new RefusedException("Give the --data or the --config of 'zab migrate follow'.", ExitCode.Usage));
         if (new MigrationMarker(folder).IsComplete)
         {
-            if ((FolderCopy.IsInUse(folder) ? FindZooKeeper(folder) : "No server runs on it.") is { } sign)
+            if ((StoredSource.IsInUse(folder) ? FindZooKeeper(folder) : "No server runs on it.") is { } sign)
             {
                 throw new RefusedException(
                     $"The folder {folder} was cut over in an earlier move. {sign} To move again, run 'zab migrate "
