@@ -132,6 +132,20 @@ public class LeaderWatchTests : FollowerTest
     }
 
     [Fact]
+    public void The_limit_of_a_bootstrap_ends_when_the_follower_serves()
+    {
+        Elect();
+        Establish(5);
+        Send(new Heartbeat(link, 0, 400, 10_000, 10_000, Hears: true));
+        Send(new UpToDate(link, ++sent, 0));
+        Pass(1_500);
+        From(2, Suspicion);
+        Assert.True(Status().Serving);
+        Pass(100);
+        Assert.False(Status().Serving);
+    }
+
+    [Fact]
     public void A_leader_that_sends_no_heartbeats_has_the_sync_limit()
     {
         LeaderHasFailover = false;

@@ -286,6 +286,7 @@ internal sealed class Following : PeerRole
     private void OnUpToDate(UpToDate upToDate)
     {
         join.Complete();
+        watch?.OnServing();
         Peer.Timers.Cancel(PeerTimer.JoinAgain);
         Commit(upToDate.Committed);
         History.HasBegun();

@@ -85,6 +85,16 @@ internal sealed class LeaderWatch : PeerComponent
     }
 
     /// <summary>
+    /// Ends the long limit of an epoch that needed every server, because the leader may fail before its next heartbeat.
+    /// </summary>
+    public void OnServing()
+    {
+        var longest = (leaders.After > times.After ? leaders : times).Suspicion(TimeSpan.MaxValue);
+        if (suspectAfter > longest)
+            (suspectAfter, deposeAfter, leaveAfter) = (longest, longest, times.Isolation(longest));
+    }
+
+    /// <summary>
     /// Counts what a server says about the leader. One that follows no leader, or another, does not hear it.
     /// </summary>
     public LeaderVerdict OnNotification(Notification notification)
