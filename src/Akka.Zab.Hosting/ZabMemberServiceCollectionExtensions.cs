@@ -51,7 +51,7 @@ public static class ZabMemberServiceCollectionExtensions
                     "ZabMemberOptions.Configuration cannot be used, because the services have an ActorSystem already. Put the settings into that system's configuration.");
             services.AddSingleton(_ => ActorSystem.Create(
                 options.SystemName,
-                configuration.WithFallback(ZabAkkaHostingExtensions.HostStopsSystem).WithFallback(MemberRemoting.Adapter)));
+                configuration.WithFallback(BuilderDefaults.HostStopsSystem).WithFallback(MemberRemoting.Adapter)));
         }
         services.AddSingleton(static all => Zab.Get(all.GetRequiredService<ActorSystem>()));
         services.AddSingleton(options);

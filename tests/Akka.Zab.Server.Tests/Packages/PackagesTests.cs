@@ -16,7 +16,7 @@ public sealed class PackagesTests : IDisposable
     static readonly string[] _packages =
     [
         "Akka.Zab.Runtime", "Akka.Zab.Client", "Akka.Zab.Extensions", "Akka.Zab", "Akka.Zab.Hosting", "Akka.Zab.ZooKeeper",
-        "Akka.Zab.TestKit", "Akka.Zab.Server",
+        "Akka.Zab.Client.Hosting", "Akka.Zab.TestKit", "Akka.Zab.Server",
     ];
 
     readonly string _folder = Directory.CreateTempSubdirectory("zab-packages-").FullName;

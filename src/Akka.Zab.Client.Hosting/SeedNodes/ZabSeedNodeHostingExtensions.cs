@@ -1,0 +1,54 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Event;
+using Akka.Hosting;
+using Akka.Zab.Client;
+
+namespace Akka.Zab.Hosting;
+
+/// <summary>Makes the servers the seed nodes of an Akka.Hosting application.</summary>
+public static class ZabSeedNodeHostingExtensions
+{
+    /// <summary>
+    /// Joins the Akka cluster of the servers, which need <c>akka.zab.system-name</c> set to this actor system's name.
+    /// Gives this node the role <c>zab-app</c>, and restricts singletons, sharding, pub/sub, distributed data and the
+    /// split-brain resolver to that role unless they have another. Clients, leases and discovery use the same servers
+    /// unless <c>WithZabClient</c> names others.
+    /// </summary>
+    /// <remarks>
+    /// Call it after <c>WithRemoting</c> and, if you use it, <c>WithClustering</c>. If the node cannot join, it keeps
+    /// trying and logs the reason.
+    /// </remarks>
+    /// <param name="builder">The actor system's builder.</param>
+    /// <param name="servers">
+    /// The hosts and Akka.Remote ports of all servers, as they appear in <c>akka.zab.members</c>:
+    /// <c>zab1:4051,zab2:4051,zab3:4051</c>. Complete addresses are accepted too.
+    /// </param>
+    /// <returns>The builder.</returns>
+    /// <exception cref="ArgumentException">
+    /// The list is empty, or an entry is malformed or names another actor system.
+    /// </exception>
+    public static AkkaConfigurationBuilder WithZabSeedNodes(this AkkaConfigurationBuilder builder, string servers)
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(servers);
+        var current = builder.Configuration.GetOrElse(Config.Empty);
+        var seeds = SeedNodeSettings.Parse(servers, SeedNodeSettings.SystemNameOf(builder), current);
+        if (builder.ActorRefProvider is not { HasValue: true, Value: ProviderSelection.Custom })
+            builder.WithActorRefProvider(ProviderSelection.Cluster.Instance);
+        return builder
+            .AddHocon(SeedNodeSettings.ToHocon(seeds, current), HoconAddMode.Prepend)
+            .AddHocon(BuilderDefaults.Remoting, HoconAddMode.Append)
+            .AddClientDefaults()
+            .WithActors(static (system, _) =>
+            {
+                SeedNodeSettings.Verify(Cluster.Cluster.Get(system));
+                if (SeedNodeSettings.ResolverWarning(system.Settings.Config) is { } warning)
+                    system.Log.Warning("{0}", warning);
+                if (SeedNodeSettings.MinimumWarning(Cluster.Cluster.Get(system).Settings) is { } minimum)
+                    system.Log.Warning("{0}", minimum);
+                ((ExtendedActorSystem)system).SystemActorOf(
+                    Props.Create(static () => new SeedCheckActor()), ClusterNames.SeedCheck);
+            });
+    }
+}
