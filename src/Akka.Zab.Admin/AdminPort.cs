@@ -18,53 +18,83 @@ using Microsoft.AspNetCore.Server.Kestrel.Https;
 
 namespace Akka.Zab.Admin;
 
-/// <summary>A server's HTTP port: the Kestrel host, from the member's start to its stop. <see cref="Routes"/> lists what it serves.</summary>
+/// <summary>
+/// A server's HTTP port: the Kestrel host, which stays open while the server replaces its actor system.
+/// <see cref="Routes"/> lists what it serves.
+/// </summary>
 internal sealed class AdminPort : IAsyncDisposable
 {
     static readonly TimeSpan _timeout = TimeSpan.FromSeconds(10);
 
     readonly WebApplication _web;
-    readonly IPages? _pages;
+    readonly RouteTable _routes;
+    readonly Func<PortContext, IPages>? _createPages;
+    volatile PortContext _context;
+    volatile TlsOptions? _tls;
+    IPages? _pages;
 
-    AdminPort(WebApplication web, PortContext context, IPages? pages) => (_web, Context, _pages) = (web, context, pages);
+    AdminPort(
+        PortContext context, IPAddress[] addresses, Exposure exposure, TlsOptions? tls,
+        Func<PortContext, IPages>? createPages)
+    {
+        (_context, _tls, _createPages) = (context, tls, createPages);
+        var capacity = new PortCapacity();
+        _web = Build(addresses, exposure, capacity);
+        _routes = RequestPipeline.Use(_web, context.Member.Settings.Admin!, capacity, () => _context.Log);
+        MapMember();
+    }
 
-    public PortContext Context { get; }
+    /// <summary>The member that was attached last.</summary>
+    public PortContext Context => _context;
 
     /// <summary>The listen address, such as <c>http://127.0.0.1:8080</c>.</summary>
     public string Address { get; private set; } = "";
 
     /// <summary>Opens the port of a started member.</summary>
     /// <param name="system">The member's actor system.</param>
-    /// <param name="metrics">The member's metrics. The port takes ownership of them.</param>
+    /// <param name="metrics">The server's metrics.</param>
     /// <param name="createPages">Creates the console; null for none.</param>
     /// <exception cref="IOException">The port cannot be opened; the message is one sentence.</exception>
     public static async Task<AdminPort> OpenAsync(ActorSystem system, MetricsRegistry metrics, Func<PortContext, IPages>? createPages = null)
     {
-        var member = Zab.Get(system);
-        var settings = member.Settings.Admin!;
-        var log = Logging.GetLogger(system, typeof(AdminPort));
+        var context = await ContextOfAsync(system, metrics).ConfigureAwait(false);
+        var settings = context.Member.Settings.Admin!;
         AdminPort? port = null;
         try
         {
-            var (capacity, security) = (new PortCapacity(), new SecurityLog(log, AuditLog.Of(system, member.Settings)));
-            var web = await BuildAsync(system, member.Settings, capacity, security, log).ConfigureAwait(false);
-            var sessions = new CallerSessions(system, await member.Actors.ConfigureAwait(false));
-            var context = new PortContext(system, member, ZooKeeperPort.Get(system), metrics, sessions, log, security);
-            port = new AdminPort(web, context, createPages?.Invoke(context));
-            var routes = RequestPipeline.Use(web, settings, capacity, log);
-            Routes.Map(routes, context);
-            port._pages?.Map(routes);
-            await web.StartAsync().ConfigureAwait(false);
-            port.Address = web.Urls.First();
+            var addresses = await ListenAddresses.OfAsync(settings.Host).ConfigureAwait(false);
+            var isLocal = !settings.IsAlwaysSecure && Array.TrueForAll(addresses, IPAddress.IsLoopback);
+            var tls = isLocal ? null : await ReadTlsAsync(context).ConfigureAwait(false);
+            var exposure = isLocal ? Exposure.Loopback : tls is null ? Exposure.PlainText : Exposure.Tls;
+            port = new AdminPort(context, addresses, exposure, tls, createPages);
+            await port._web.StartAsync().ConfigureAwait(false);
+            port.Address = port._web.Urls.First();
             return port;
         }
         catch (Exception e) when (e is IOException or SocketException)
         {
-            if (port is null) metrics.Dispose();
-            else await port.DisposeAsync().ConfigureAwait(false);
+            if (port is not null) await port.DisposeAsync().ConfigureAwait(false);
             var reason = e.InnerException is AddressInUseException ? "it is taken" : e.GetBaseException().Message.TrimEnd('.');
             throw new IOException($"The HTTP port {settings.Host}:{settings.Port} cannot be opened: {reason}.", e);
         }
+    }
+
+    /// <summary>Releases the member. Until the next is attached, the server is live but not ready.</summary>
+    public async Task DetachAsync()
+    {
+        _routes.Replace(routes => Routes.MapRestarting(routes, _context.Metrics));
+        if (Interlocked.Exchange(ref _pages, null) is { } pages) await pages.DisposeAsync().ConfigureAwait(false);
+        await _context.Sessions.DisposeAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Serves the member of a new actor system, which must have the settings of the detached one.</summary>
+    public async Task AttachAsync(ActorSystem system)
+    {
+        var context = await ContextOfAsync(system, _context.Metrics).ConfigureAwait(false);
+        // The certificate is renewed on its actor system's scheduler, and reported in that system's metrics.
+        if (_tls is not null) _tls = await ReadTlsAsync(context).ConfigureAwait(false);
+        _context = context;
+        MapMember();
     }
 
     public async ValueTask DisposeAsync()
@@ -74,18 +104,33 @@ internal sealed class AdminPort : IAsyncDisposable
         await _web.StopAsync(limit.Token).ConfigureAwait(false);
         await _web.DisposeAsync().ConfigureAwait(false);
         await Context.Sessions.DisposeAsync().ConfigureAwait(false);
-        Context.Metrics.Dispose();
     }
 
-    static async Task<WebApplication> BuildAsync(ActorSystem system, ZabSettings settings, PortCapacity capacity, SecurityLog security, ILoggingAdapter log)
+    static async Task<PortContext> ContextOfAsync(ActorSystem system, MetricsRegistry metrics)
     {
+        var member = Zab.Get(system);
+        var log = Logging.GetLogger(system, typeof(AdminPort));
+        var sessions = new CallerSessions(system, await member.Actors.ConfigureAwait(false));
+        var security = new SecurityLog(log, AuditLog.Of(system, member.Settings));
+        return new PortContext(system, member, ZooKeeperPort.Get(system), metrics, sessions, log, security);
+    }
+
+    void MapMember()
+    {
+        _pages = _createPages?.Invoke(_context);
+        _routes.Replace(routes =>
+        {
+            Routes.Map(routes, _context);
+            _pages?.Map(routes);
+        });
+    }
+
+    WebApplication Build(IPAddress[] addresses, Exposure exposure, PortCapacity capacity)
+    {
+        var settings = _context.Member.Settings;
         var admin = settings.Admin!;
-        var addresses = await ListenAddresses.OfAsync(admin.Host).ConfigureAwait(false);
-        var isLocal = !admin.IsAlwaysSecure && Array.TrueForAll(addresses, IPAddress.IsLoopback);
-        var tls = isLocal ? null : await ReadTlsAsync(settings, system, log).ConfigureAwait(false);
-        var exposure = isLocal ? Exposure.Loopback : tls is null ? Exposure.PlainText : Exposure.Tls;
         if (exposure == Exposure.PlainText)
-            log.Warning(
+            _context.Log.Warning(
                 "akka.zab.admin.{0}, but {1}.certificate.path is empty. Without TLS, the HTTP port serves only /health.",
                 admin.IsAlwaysSecure ? "secure is on" : $"host is {admin.Host}", TlsSettings.Path);
 
@@ -99,16 +144,17 @@ internal sealed class AdminPort : IAsyncDisposable
             Listen(kestrel, addresses, admin.Port, listen =>
             {
                 listen.Use(next => connection => capacity.ServeAsync(connection, next));
-                Secure(listen, tls);
+                Secure(listen);
             });
         });
-        RequestPipeline.AddServices(builder.Services, settings, exposure, security);
+        RequestPipeline.AddServices(builder.Services, settings, exposure, () => _context.Security);
         return builder.Build();
     }
 
     /// <summary>Returns TLS options with Akka.Remote's certificate; null if there is none.</summary>
-    static async Task<TlsOptions?> ReadTlsAsync(ZabSettings settings, ActorSystem system, ILoggingAdapter log)
+    static async Task<TlsOptions?> ReadTlsAsync(PortContext context)
     {
+        var (settings, system, log) = (context.Member.Settings, context.System, context.Log);
         var ssl = TlsSettings.Read(system.Settings.Config.GetConfig(TlsSettings.Path), system.Settings);
         if (ssl.Own is null) return null;
         var (admin, clients) = (settings.Admin!, settings.TlsPort);
@@ -140,16 +186,16 @@ internal sealed class AdminPort : IAsyncDisposable
         bool isLocalhost() => addresses.Length == 2 && Array.TrueForAll(addresses, IPAddress.IsLoopback);
     }
 
-    static void Secure(ListenOptions listen, TlsOptions? tls)
+    void Secure(ListenOptions listen)
     {
         listen.Protocols = HttpProtocols.Http1;
-        if (tls is null) return;
+        if (_tls is null) return;
         listen.Use(static next => connection => PlainHttpRejection.RefuseAsync(connection, next));
         listen.UseHttps(new TlsHandshakeCallbackOptions
         {
             HandshakeTimeout = _timeout,
-            OnConnection = context => ValueTask.FromResult(tls.ForHandshake(
-                reason => tls.TellRefused($"{context.Connection.RemoteEndPoint}", reason))),
+            OnConnection = context => ValueTask.FromResult(_tls.ForHandshake(
+                reason => _tls.TellRefused($"{context.Connection.RemoteEndPoint}", reason))),
         });
     }
 }

@@ -20,9 +20,7 @@ internal static class Routes
 
     public static void Map(IEndpointRouteBuilder routes, PortContext context)
     {
-        var health = routes.MapGroup("/health").AllowAnonymous().DisableRateLimiting().WithMetadata(new HealthProbe());
-        health.Map("/live", http => LiveAsync(http, context.Member));
-        health.Map("/ready", http => ReadyAsync(http, context.Member));
+        MapHealth(routes, http => LiveAsync(http, context.Member), http => ReadyAsync(http, context.Member));
         routes.MapMethods("/metrics", _get, http => MetricsAsync(http, context)).RequireAuthorization(Policies.Monitor);
         MapCommands(routes, context);
         MapZnodes(routes, new ZnodeEndpoints(context.Sessions));
@@ -34,17 +32,41 @@ internal static class Routes
         routes.Map("/{**path}", static http => http.WriteMethodNotAllowedAsync(_get)).RequireAuthorization(Policies.Monitor);
     }
 
+    /// <summary>Maps the routes of a server that is between two actor systems.</summary>
+    public static void MapRestarting(IEndpointRouteBuilder routes, MetricsRegistry metrics)
+    {
+        MapHealth(routes, RunsAsync, RestartsAsync);
+        routes.MapMethods("/metrics", _get, http => http.WriteAsync(
+            StatusCodes.Status200OK, MetricsRegistry.ContentType, NamespaceMetrics.RemoveFrom(metrics.Write())))
+            .RequireAuthorization(Policies.Monitor);
+        MapNamedCommands(routes, static (http, command) => AdminCommands.WhileNotServing(command).WriteAsync(http));
+        routes.Map("/{**path}", RestartsAsync).RequireAuthorization(Policies.Monitor);
+    }
+
+    static void MapHealth(IEndpointRouteBuilder routes, RequestDelegate live, RequestDelegate ready)
+    {
+        var health = routes.MapGroup("/health").AllowAnonymous().DisableRateLimiting().WithMetadata(new HealthProbe());
+        health.Map("/live", live);
+        health.Map("/ready", ready);
+    }
+
+    static void MapNamedCommands(IEndpointRouteBuilder routes, Func<HttpContext, AdminCommand, Task> run)
+    {
+        foreach (var (name, command) in AdminCommands.ByName)
+        {
+            var route = routes.MapMethods($"/commands/{name}", _get, http => run(http, command))
+                .RequireAuthorization(command.Policy);
+            // ZooKeeper deployments use this command as their liveness probe.
+            if (name == "ruok") route.WithMetadata(new HealthProbe());
+        }
+    }
+
     static void MapCommands(IEndpointRouteBuilder routes, PortContext context)
     {
         var commands = new CommandEndpoints(context);
         var snapshot = new SnapshotCommand(context.Member, context.Member.Settings.Admin!.SnapshotInterval, TimeProvider.System, context.Security);
         routes.MapMethods("/commands", _get, CommandEndpoints.ListAsync).RequireAuthorization(Policies.Monitor);
-        foreach (var (name, command) in AdminCommands.ByName)
-        {
-            var route = routes.MapMethods($"/commands/{name}", _get, http => commands.RunAsync(http, command)).RequireAuthorization(command.Policy);
-            // ZooKeeper deployments use this command as their liveness probe.
-            if (name == "ruok") route.WithMetadata(new HealthProbe());
-        }
+        MapNamedCommands(routes, commands.RunAsync);
         routes.MapMethods("/commands/{**name}", _get, CommandEndpoints.UnknownAsync).RequireAuthorization(Policies.Monitor);
 
         foreach (var path in (string[])["/commands/shed_connections", "/commands/shed"])
@@ -77,10 +99,23 @@ internal static class Routes
             .ConfigureAwait(false);
     }
 
-    /// <summary>Liveness needs neither a leader nor a healthy journal, because a restart brings back neither.</summary>
-    static Task LiveAsync(HttpContext http, Zab member) => member.WhenStopped.IsCompleted
+    /// <summary>
+    /// Liveness needs neither a leader nor a healthy journal, because a restart brings back neither. A member that
+    /// stopped without a failure is about to be replaced.
+    /// </summary>
+    static Task LiveAsync(HttpContext http, Zab member) => member.WhenStopped is { IsCompleted: true, Result: not null }
         ? http.WriteTextAsync(StatusCodes.Status503ServiceUnavailable, "This server has stopped.")
-        : http.WriteTextAsync(StatusCodes.Status200OK, "This server runs.");
+        : RunsAsync(http);
+
+    static Task RunsAsync(HttpContext http) => http.WriteTextAsync(StatusCodes.Status200OK, "This server runs.");
+
+    static Task RestartsAsync(HttpContext http)
+    {
+        http.Response.Headers.RetryAfter = "1";
+        return http.WriteTextAsync(
+            StatusCodes.Status503ServiceUnavailable,
+            "This server does not serve clients: it is restarting its actor system.");
+    }
 
     static async Task ReadyAsync(HttpContext http, Zab member)
     {

@@ -4,6 +4,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Journal;
 using Akka.Zab.Server.Host.ClusterMembership;
+using Akka.Zab.Server.Tests.Admin;
 
 namespace Akka.Zab.Server.Tests;
 
@@ -39,6 +40,56 @@ public sealed class ServerSystemTests : IDisposable
                 () => ServerSystem.StartAsync(plan, ClusterPlan.Of(plan), new KnownNodes()));
             Assert.True(DatabaseLoss.IsTransient(failure));
         }
+    }
+
+    [Fact]
+    public async Task The_HTTP_port_stays_open_between_two_actor_systems_and_then_serves_the_second()
+    {
+        var file = Path.Combine(_folder, "zab.conf");
+        // The id keeps this server's metrics apart from those of other tests.
+        await File.WriteAllTextAsync(file, """
+            akka.zab { server-id = 251, client-port { host = "127.0.0.1", port = 0 } }
+            akka.zab.admin { host = "127.0.0.1", port = 0 }
+            """);
+        var plan = ServerPlan.Read(new ServerOptions(file, Path.Combine(_folder, "data"), [], null, false));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        await using var port = new HttpPort(plan.Settings);
+        using var http = new HttpClient();
+        string[] paths = ["/health/live", "/commands/ruok", "/metrics", "/health/ready", "/znodes/", "/"];
+
+        for (var run = 1; run <= 2; run++)
+        {
+            var server = await ServerSystem.StartAsync(plan, ClusterPlan.Of(plan), new KnownNodes(), http: port);
+            try
+            {
+                http.BaseAddress ??= new Uri(server.Addresses.Http);
+                await server.WhenServingAsync(timeout.Token);
+                Assert.Equal("200 200 200 200 200 200", await statusesAsync());
+                Assert.Single((await http.GetStringAsync("/metrics")).Split('\n'), "# TYPE znode_count gauge");
+            }
+            finally
+            {
+                await server.StopAsync(restarts: true);
+            }
+            Assert.Equal("200 200 200 503 503 503", await statusesAsync());
+        }
+
+        async Task<string> statusesAsync() => string.Join(' ', await Task.WhenAll(paths.Select(async path =>
+        {
+            using var response = await http.GetAsync(path);
+            return (int)response.StatusCode;
+        })));
+    }
+
+    [Fact]
+    public async Task A_server_whose_actor_system_was_terminated_is_live_but_not_ready()
+    {
+        await using var server = await AdminServer.StartAsync();
+
+        await server.Pages.System.Terminate();
+
+        Assert.Equal(HttpStatusCode.OK, (await server.AskAsync("/health/live")).Status);
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await server.AskAsync("/health/ready")).Status);
     }
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);

@@ -68,11 +68,7 @@ internal static class AdminCommands
         var (port, metrics) = (context.Port.Clients, context.Metrics);
         if (command.Word is FourLetterWord.Gtmk or FourLetterWord.Stmk) return await TraceMaskAsync(command, argument, port).ConfigureAwait(false);
         var server = await port.DescribeAsync(command.Word).ConfigureAwait(false);
-        if (server is null || (command.NeedsServing && !server.AnswersWords))
-        {
-            // Liveness probes and monitoring agents rely on ZooKeeper's 200: a failure status would restart servers in an election.
-            return CommandAnswer.Of(command.Resets ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status200OK, command.Name, NotServing);
-        }
+        if (server is null || (command.NeedsServing && !server.AnswersWords)) return WhileNotServing(command);
         var answer = CommandAnswer.Ok(command.Name);
         var json = answer.Json;
         command.Write(server with { Viewer = caller.AsViewer(context.Member.Settings) }, json);
@@ -87,6 +83,14 @@ internal static class AdminCommands
         if (command.Word is FourLetterWord.Srvr or FourLetterWord.Stat) ServerAnswers.AddMetrics(metrics, json);
         return answer;
     }
+
+    /// <summary>
+    /// Liveness probes and monitoring agents rely on ZooKeeper's 200: a failure status would restart servers in an
+    /// election.
+    /// </summary>
+    public static CommandAnswer WhileNotServing(AdminCommand command) => CommandAnswer.Of(
+        command.Policy == Policies.Operate ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status200OK,
+        command.Name, NotServing);
 
     /// <summary>Runs <c>shed_connections</c>, which closes a share of the connections. Their clients keep their sessions.</summary>
     /// <param name="body">The request body, such as <c>{"percentage": 10}</c>.</param>

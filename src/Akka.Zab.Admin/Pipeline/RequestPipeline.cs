@@ -17,9 +17,11 @@ internal sealed class IgnoresBody;
 /// <summary>The middleware that every request passes before its endpoint runs.</summary>
 internal static class RequestPipeline
 {
-    const string PerAddress = "per-address";
+    /// <summary>The name of the rate limit that applies to all routes.</summary>
+    public const string PerAddress = "per-address";
 
-    public static void AddServices(IServiceCollection services, ZabSettings settings, Exposure exposure, SecurityLog security)
+    public static void AddServices(
+        IServiceCollection services, ZabSettings settings, Exposure exposure, Func<SecurityLog> security)
     {
         services.AddRoutingCore().AddSingleton<MatcherPolicy>(new CaseSensitiveRoutes());
         // AddAuthentication would also add Data Protection, which writes keys to the home folder at startup.
@@ -33,11 +35,12 @@ internal static class RequestPipeline
         services.AddRateLimiter(options => ConfigureRateLimit(options, settings.Admin!.MaxRequestsPerSecond));
     }
 
-    /// <summary>Adds the middleware, and returns the builder on which all routes must be mapped.</summary>
-    public static IEndpointRouteBuilder Use(WebApplication app, AdminSettings settings, PortCapacity capacity, ILoggingAdapter log)
+    /// <summary>Adds the middleware, and returns the table in which all routes must be mapped.</summary>
+    public static RouteTable Use(
+        WebApplication app, AdminSettings settings, PortCapacity capacity, Func<ILoggingAdapter> log)
     {
         var sites = new SiteGuard([.. settings.Names, settings.Host, Dns.GetHostName()]);
-        app.Use((http, next) => HandleErrorsAsync(http, next, log));
+        app.Use((http, next) => HandleErrorsAsync(http, next, log()));
         app.Use(AddCommonHeaders);
         app.Use(TrimTrailingSlashes);
         app.UseRouting();
@@ -48,8 +51,9 @@ internal static class RequestPipeline
         app.UseAuthorization();
         app.Use(Preconditions.InvokeAsync);
         app.Use(capacity.InvokeAsync);
-        // A global limiter would do the same, but adds a second timer that wakes an idle server ten times a second.
-        return app.MapGroup("").RequireRateLimiting(PerAddress);
+        var routes = new RouteTable(app);
+        ((IEndpointRouteBuilder)app).DataSources.Add(routes);
+        return routes;
     }
 
     static void ConfigureRateLimit(RateLimiterOptions options, int perSecond)

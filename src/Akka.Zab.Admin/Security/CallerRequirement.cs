@@ -30,7 +30,7 @@ internal sealed class CallerRequirement(Func<Caller, Denial?> check) : IAuthoriz
 }
 
 /// <summary>Logs and writes the denial of the first requirement that failed. ASP.NET Core's own handler sends no body.</summary>
-internal sealed class DenialWriter(SecurityLog log) : IAuthorizationMiddlewareResultHandler
+internal sealed class DenialWriter(Func<SecurityLog> log) : IAuthorizationMiddlewareResultHandler
 {
     public Task HandleAsync(RequestDelegate next, HttpContext context, AuthorizationPolicy policy, PolicyAuthorizationResult authorizeResult)
     {
@@ -43,12 +43,12 @@ internal sealed class DenialWriter(SecurityLog log) : IAuthorizationMiddlewareRe
             // A challenge would ask a logged-out browser for a password that is then ignored.
             if (LogoutCookie.IsSet(context))
                 return context.WriteAsync(StatusCodes.Status403Forbidden, "text/html; charset=utf-8", "You are logged out. <a href=\"/login\">Log in</a>\n");
-            if (caller.Credentials is not null) log.FailedLogin(caller);
+            if (caller.Credentials is not null) log().FailedLogin(caller);
             CallerAuthentication.Challenge(context.Response);
         }
         else if (!caller.IsAnonymous)
         {
-            log.Refused(caller, $"{context.Request.Method} {context.Request.Path}");
+            log().Refused(caller, $"{context.Request.Method} {context.Request.Path}");
         }
         return denial.Command is { } command
             ? CommandAnswer.Of(denial.Status, command, denial.Message).WriteAsync(context)

@@ -7,32 +7,48 @@ using Akka.Zab.Pages.Site;
 namespace Akka.Zab.Server.Host;
 
 /// <summary>
-/// A server's HTTP port. The HTTP assemblies are used only in this class, whose methods are never inlined, so a server without the
-/// port does not load them.
+/// A server's HTTP port, which outlives its actor systems. The HTTP assemblies are used only in this class, so a server
+/// without the port does not load them. Create it before the member starts, to collect the startup metrics.
 /// </summary>
-/// <param name="Address">Where it listens, such as <c>http://127.0.0.1:8080</c>.</param>
-/// <param name="Port">Closes the port when disposed.</param>
-internal sealed record HttpPort(string Address, IAsyncDisposable Port)
+internal sealed class HttpPort : IAsyncDisposable
 {
-    /// <summary>Starts collecting metrics. Call it before the member starts.</summary>
-    [MethodImpl(MethodImplOptions.NoInlining)]
-    public static IDisposable Listen(ZabSettings settings) => new MetricsRegistry(settings.ServerId);
+    readonly MetricsRegistry _metrics;
+    AdminPort? _port;
 
-    /// <summary>Opens the port. Logs a warning and returns null if that fails.</summary>
-    /// <param name="system">The member's actor system.</param>
-    /// <param name="metrics">The result of <see cref="Listen"/>.</param>
     [MethodImpl(MethodImplOptions.NoInlining)]
-    public static async Task<HttpPort?> OpenAsync(ActorSystem system, IDisposable metrics)
+    public HttpPort(ZabSettings settings) => _metrics = new MetricsRegistry(settings.ServerId);
+
+    /// <summary>The listen address, such as <c>http://127.0.0.1:8080</c>; empty if the port did not open.</summary>
+    public string Address { get; private set; } = "";
+
+    /// <summary>Serves a started member. Opens the port if necessary, and logs a warning if that fails.</summary>
+    public async Task AttachAsync(ActorSystem system)
     {
+        if (_port is not null)
+        {
+            await _port.AttachAsync(system).ConfigureAwait(false);
+            return;
+        }
         try
         {
-            var port = await AdminPort.OpenAsync(system, (MetricsRegistry)metrics, ConsolePages.Open).ConfigureAwait(false);
-            return new HttpPort(port.Address, port);
+            _port = await AdminPort.OpenAsync(system, _metrics, ConsolePages.Open).ConfigureAwait(false);
+            Address = _port.Address;
         }
         catch (IOException e)
         {
             Console.WriteLine($"warning: {e.Message} This server runs without it.");
-            return null;
         }
+    }
+
+    /// <summary>Releases the member, and keeps answering probes.</summary>
+    public async Task DetachAsync()
+    {
+        if (_port is not null) await _port.DetachAsync().ConfigureAwait(false);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (Interlocked.Exchange(ref _port, null) is { } port) await port.DisposeAsync().ConfigureAwait(false);
+        _metrics.Dispose();
     }
 }

@@ -53,6 +53,7 @@ internal static class ServerHost
 
     static async Task<int> ServeAsync(ServerPlan plan, IStandby? standby, StopSignal signal, bool hasLog, CancellationToken stop)
     {
+        HttpPort? http = null;
         try
         {
             Console.WriteLine($"zab {ProgramVersion.Own}, {ServerSummary.Name(plan.Settings)}, on {ProgramVersion.Engine}");
@@ -66,7 +67,9 @@ internal static class ServerHost
             // A cut-over in this process has only just checked ZooKeeper, and its clients are waiting.
             if (watch is not null && inMemory is null) await watch.CheckFirstStartAsync(stop).ConfigureAwait(false);
             using var export = MetricsExport.Start(plan.Settings);
-            var server = await StartAsync(plan, cluster, knownNodes, inMemory, isFirst: true, stop).ConfigureAwait(false);
+            if (plan.Settings.Admin is not null) http = new HttpPort(plan.Settings);
+            var server = await StartAsync(plan, cluster, knownNodes, http, inMemory, isFirst: true, stop)
+                .ConfigureAwait(false);
             standby?.OnStarted(server.WhenServingAsync(stop));
             PrintSummary(plan, server.Addresses);
 
@@ -84,9 +87,10 @@ internal static class ServerHost
                 // Only the operator stops the server, so an actor system that ended for another reason is restarted.
                 Console.WriteLine("This server restarts with a new actor system.");
                 cluster = cluster with { Config = server.Ports.WithFallback(cluster.Config) };
-                await server.StopAsync().ConfigureAwait(false);
+                await server.StopAsync(restarts: true).ConfigureAwait(false);
                 if (Stopwatch.GetElapsedTime(began) < _stableUptime) await Task.Delay(_pause, stop).ConfigureAwait(false);
-                server = await StartAsync(plan, cluster, knownNodes, inMemory: null, isFirst: false, stop).ConfigureAwait(false);
+                server = await StartAsync(plan, cluster, knownNodes, http, inMemory: null, isFirst: false, stop)
+                    .ConfigureAwait(false);
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -100,6 +104,10 @@ internal static class ServerHost
             throw new RefusedException(
                 plan.Given.WithLocation(Refusals.Sentence(e)), isPermanent && SystemdNotifier.Own.IsEnabled ? ExitCode.DataError : ExitCode.Refused);
         }
+        finally
+        {
+            if (http is not null) await http.DisposeAsync().ConfigureAwait(false);
+        }
     }
 
     /// <summary>
@@ -107,7 +115,8 @@ internal static class ServerHost
     /// probably transient.
     /// </summary>
     static async Task<ServerSystem> StartAsync(
-        ServerPlan plan, ClusterPlan cluster, KnownNodes knownNodes, EarlyTree? inMemory, bool isFirst, CancellationToken stop)
+        ServerPlan plan, ClusterPlan cluster, KnownNodes knownNodes, HttpPort? http, EarlyTree? inMemory, bool isFirst,
+        CancellationToken stop)
     {
         // A failed attempt releases the tree that was in memory.
         for (; ; inMemory = null)
@@ -115,7 +124,7 @@ internal static class ServerHost
             var tree = inMemory ?? await ReadTreeAsync(plan, cluster, stop).ConfigureAwait(false);
             try
             {
-                var server = await ServerSystem.StartAsync(plan, cluster, knownNodes, tree).ConfigureAwait(false);
+                var server = await ServerSystem.StartAsync(plan, cluster, knownNodes, tree, http).ConfigureAwait(false);
                 _ = NotifyWhenServingAsync(server, stop);
                 return server;
             }

@@ -38,10 +38,10 @@ internal sealed class ServerSystem
     /// <param name="cluster">The actor system's configuration and its role in the Akka cluster.</param>
     /// <param name="knownNodes">The cluster nodes known from earlier actor systems.</param>
     /// <param name="tree">The stored tree, if it is already being read.</param>
+    /// <param name="http">The HTTP port that serves the member; null for none.</param>
     public static async Task<ServerSystem> StartAsync(
-        ServerPlan plan, ClusterPlan cluster, KnownNodes knownNodes, EarlyTree? tree = null)
+        ServerPlan plan, ClusterPlan cluster, KnownNodes knownNodes, EarlyTree? tree = null, HttpPort? http = null)
     {
-        var metrics = plan.Settings.Admin is null ? null : HttpPort.Listen(plan.Settings);
         ActorSystem? system = null;
         try
         {
@@ -51,13 +51,12 @@ internal sealed class ServerSystem
             var port = ZooKeeperPort.Get(system);
             var actors = await member.Actors.ConfigureAwait(false);
             var restartRequested = cluster.StartMembership(system, actors, knownNodes);
-            var http = metrics is null ? null : await HttpPort.OpenAsync(system, metrics).ConfigureAwait(false);
+            if (http is not null) await http.AttachAsync(system).ConfigureAwait(false);
             return new ServerSystem(system, port, member.WhenStopped, restartRequested, http);
         }
         catch (Exception e)
         {
             tree?.Stop();
-            metrics?.Dispose();
             if (system is null) throw;
             // A retry needs the ports, so it waits for the termination. A fatal error waits only for the timeout.
             var ended = system.Terminate();
@@ -78,7 +77,7 @@ internal sealed class ServerSystem
             var ports = $"akka.zab.client-port.port = {_port.Endpoint.Port}\n";
             if (_port.SecureEndpoint is { } secure) ports += $"akka.zab.client-port.tls.port = {secure.Port}\n";
             if (Addresses.Akka.Port is { } akka && _system.Settings.Config.GetInt($"{Tcp}.port") == 0) ports += $"{Tcp}.port = {akka}\n";
-            if (_http is not null) ports += $"akka.zab.admin.port = {new Uri(_http.Address).Port}\n";
+            if (_http is { Address.Length: > 0 }) ports += $"akka.zab.admin.port = {new Uri(_http.Address).Port}\n";
             return ConfigurationFactory.ParseString(ports);
         }
     }
@@ -109,10 +108,12 @@ internal sealed class ServerSystem
     }
 
     /// <summary>Transfers leadership, disconnects the clients, and terminates the actor system.</summary>
-    public async Task StopAsync()
+    /// <param name="restarts">True to keep the HTTP port open for the next actor system.</param>
+    public async Task StopAsync(bool restarts = false)
     {
         await Zab.Get(_system).LeaveLeadAsync().ConfigureAwait(false);
-        if (_http is not null) await _http.Port.DisposeAsync().ConfigureAwait(false);
+        if (_http is not null)
+            await (restarts ? _http.DetachAsync() : _http.DisposeAsync().AsTask()).ConfigureAwait(false);
         await _port.StopAsync().ConfigureAwait(false);
         await _system.Terminate().ConfigureAwait(false);
     }

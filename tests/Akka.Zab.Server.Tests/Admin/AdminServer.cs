@@ -67,6 +67,7 @@ internal sealed class AdminServer : IAsyncDisposable
         }
         catch
         {
+            metrics.Dispose();
             await system.Terminate();
             throw;
         }
@@ -100,6 +101,7 @@ internal sealed class AdminServer : IAsyncDisposable
     {
         Http.Dispose();
         await _port.DisposeAsync();
+        _port.Context.Metrics.Dispose();
         await ZooKeeperPort.Get(_system).StopAsync();
         await _system.Terminate().WaitAsync(_timeout);
         Directory.Delete(_folder, recursive: true);
