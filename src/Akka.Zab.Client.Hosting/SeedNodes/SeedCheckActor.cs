@@ -8,7 +8,8 @@ namespace Akka.Zab.Hosting;
 
 /// <summary>
 /// Logs why this node's cluster has none of its seed nodes. It sends them <see cref="Identify"/>; a server that was dialled by a wrong
-/// address answers with its own, as UTF-8.
+/// address answers with its own, as UTF-8. A node that is up also tells the servers that its cluster lacks them, so
+/// that they rejoin.
 /// </summary>
 internal sealed class SeedCheckActor : ReceiveActor, IWithTimers
 {
@@ -57,6 +58,8 @@ internal sealed class SeedCheckActor : ReceiveActor, IWithTimers
             _reported.Clear();
         }
         foreach (var seed in Seeds) Context.ActorSelection(new RootActorPath(seed) / "user").Tell(new Identify(null), Self);
+        if (_cluster.SelfMember.Status != MemberStatus.Up) return;
+        foreach (var seed in Seeds) Context.ActorSelection($"{seed}{ClusterNames.Applications}").Tell(new byte[1]);
     }
 
     private void Warn(bool hasJoined)

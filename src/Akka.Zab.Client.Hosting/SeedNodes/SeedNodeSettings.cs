@@ -9,6 +9,9 @@ namespace Akka.Zab.Hosting;
 /// <summary>The settings of an application whose seed nodes are the servers.</summary>
 internal static class SeedNodeSettings
 {
+    /// <summary>The servers' addresses. A later call may add application nodes to Akka's own list of seeds.</summary>
+    public const string Servers = "akka.cluster.zab-servers";
+
     private const string Roles = "akka.cluster.roles";
     private const string ClientServers = "akka.zab.client.servers";
 
@@ -55,6 +58,7 @@ internal static class SeedNodeSettings
         List<string> lines =
         [
             $"akka.cluster.seed-nodes = {addresses}",
+            $"{Servers} = {addresses}",
             $"{Roles} = {HoconText.Of(current.GetStringList(Roles, []).Append(ClusterNames.ApplicationRole).Distinct())}",
             .. from key in ToolRoleKeys.Concat(ClusterNames.ResolverRoleKeys)
                where string.IsNullOrEmpty(current.GetString(key))

@@ -35,7 +35,7 @@ public static class ZabSeedNodeHostingExtensions
         var current = builder.Configuration.GetOrElse(Config.Empty);
         var seeds = SeedNodeSettings.Parse(servers, SeedNodeSettings.SystemNameOf(builder), current);
         if (builder.ActorRefProvider is not { HasValue: true, Value: ProviderSelection.Custom })
-            builder.WithActorRefProvider(ProviderSelection.Cluster.Instance);
+            builder.WithActorRefProvider(ApplicationActorRefProvider.Selection);
         return builder
             .AddHocon(SeedNodeSettings.ToHocon(seeds, current), HoconAddMode.Prepend)
             .AddHocon(BuilderDefaults.Remoting, HoconAddMode.Append)
@@ -49,6 +49,8 @@ public static class ZabSeedNodeHostingExtensions
                     system.Log.Warning("{0}", minimum);
                 ((ExtendedActorSystem)system).SystemActorOf(
                     Props.Create(static () => new SeedCheckActor()), ClusterNames.SeedCheck);
+                if (ServerDowningActor.IsNeeded(system))
+                    ((ExtendedActorSystem)system).SystemActorOf(Props.Create(static () => new ServerDowningActor()));
             });
     }
 }

@@ -3,6 +3,7 @@ using Akka.Cluster.Serialization;
 using Akka.Dispatch.SysMsg;
 using Akka.Remote.Serialization;
 using Akka.Util;
+using Akka.Zab.Client;
 using Akka.Zab.Client.Remoting;
 
 namespace Akka.Zab.Remoting;
@@ -13,7 +14,7 @@ namespace Akka.Zab.Remoting;
 /// </summary>
 internal static class AllowList
 {
-    private const string Daemon = "/system/cluster/core/daemon";
+    private const string Daemon = ClusterMessages.Daemon;
     private const int LongestPath = 2048;
 
     /// <summary>A <c>*</c> at the end of a path stands for the rest of one name.</summary>
@@ -38,6 +39,8 @@ internal static class AllowList
         // The Akka cluster.
         new(SerializerId.Cluster, ClusterMessages.ToDaemon, [Daemon]),
         new(SerializerId.Cluster, ClusterMessages.JoinAnswers, [$"{Daemon}/joinSeedNodeProcess-*", $"{Daemon}/firstSeedNodeProcess-*"]),
+        new(SerializerId.Cluster, ClusterMessages.JoinAnswers, [ClusterNames.Applications]),
+        new(SerializerId.Bytes, [""], [ClusterNames.Applications]),
         new(SerializerId.Cluster, ["HB", ClusterMessages.LegacyHeartbeat], ["/system/cluster/heartbeatReceiver"]),
         new(SerializerId.Cluster, ["HBR", ClusterMessages.LegacyHeartbeatAnswer], [$"{Daemon}/heartbeatSender"]),
         new(SerializerId.Misc, ["RWHB"], ["/system/remote-watcher"]),

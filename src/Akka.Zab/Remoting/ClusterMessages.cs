@@ -10,8 +10,9 @@ internal static class ClusterMessages
     public const string LegacyHeartbeat = "Akka.Cluster.ClusterHeartbeatSender+Heartbeat, Akka.Cluster";
     public const string LegacyHeartbeatAnswer = "Akka.Cluster.ClusterHeartbeatSender+HeartbeatRsp, Akka.Cluster";
     public const string Join = "Akka.Cluster.InternalClusterAction+Join, Akka.Cluster";
+    public const string InitJoin = "Akka.Cluster.InternalClusterAction+InitJoin, Akka.Cluster";
+    public const string Daemon = "/system/cluster/core/daemon";
 
-    private const string InitJoin = "Akka.Cluster.InternalClusterAction+InitJoin, Akka.Cluster";
     private const string InitJoinAck = "Akka.Cluster.InternalClusterAction+InitJoinAck, Akka.Cluster";
     private const string InitJoinNack = "Akka.Cluster.InternalClusterAction+InitJoinNack, Akka.Cluster";
     private const string Welcome = "Akka.Cluster.InternalClusterAction+Welcome, Akka.Cluster";

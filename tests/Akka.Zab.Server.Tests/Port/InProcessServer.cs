@@ -20,7 +20,8 @@ internal sealed class InProcessServer : IAsyncDisposable
     /// <summary>Warnings, errors, and the ends of associations.</summary>
     public ConcurrentQueue<object> Events { get; } = [];
 
-    public static async Task<InProcessServer> StartAsync(int id, int[] ports, string settings = "")
+    public static async Task<InProcessServer> StartAsync(
+        int id, int[] ports, string settings = "", KnownNodes? knownNodes = null)
     {
         var server = new InProcessServer();
         var members = ports.Select((port, i) => $"{{ id = {i + 1}, address = \"akka.tcp://zab@127.0.0.1:{port}\" }}");
@@ -38,7 +39,7 @@ internal sealed class InProcessServer : IAsyncDisposable
             """);
         var plan = ServerPlan.Read(new ServerOptions(file, Path.Combine(server._folder, "data"), [], null, false));
         Observer.Starting.Value = server;
-        server._server = await ServerSystem.StartAsync(plan, ClusterPlan.Of(plan), new KnownNodes());
+        server._server = await ServerSystem.StartAsync(plan, ClusterPlan.Of(plan), knownNodes ?? new KnownNodes());
         return server;
     }
 

@@ -35,6 +35,7 @@ internal sealed record ClusterPlan(Config Config, ImmutableArray<Address> Seeds,
         var ours = ConfigurationFactory.ParseString($$"""
             {{Provider}} = "{{ServerClusterActorRefProvider.FullName}}"
             {{SeedNodes}} = []
+            {{JoinMailbox.Hocon}}
             """);
         if (config.GetString(Downing, SplitBrainResolver) == SplitBrainResolver)
         {

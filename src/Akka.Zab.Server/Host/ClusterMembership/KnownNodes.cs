@@ -8,37 +8,47 @@ namespace Akka.Zab.Server.Host.ClusterMembership;
 /// The Akka cluster nodes that a server knows, kept across restarts of its actor system. Application nodes are also kept in a file,
 /// so that servers which were all down rejoin the application's cluster instead of starting a second one.
 /// </summary>
-/// <param name="dataFolder">The server's data folder; null to keep the nodes in memory only.</param>
-internal sealed class KnownNodes(string? dataFolder = null)
+/// <remarks>One actor writes, and others may read.</remarks>
+internal sealed class KnownNodes
 {
-    readonly string? _file = dataFolder is null ? null : Path.Combine(dataFolder, "cluster-nodes");
-    ImmutableHashSet<Address> _servers = [];
-    ImmutableHashSet<Address>? _applications;
+    readonly string? _file;
+    volatile ImmutableHashSet<Address> _servers = [];
+    volatile ImmutableHashSet<Address> _applications;
 
-    ImmutableHashSet<Address> Applications => _applications ??= Load();
+    /// <param name="dataFolder">The server's data folder; null to keep the nodes in memory only.</param>
+    public KnownNodes(string? dataFolder = null)
+    {
+        _file = dataFolder is null ? null : Path.Combine(dataFolder, "cluster-nodes");
+        _applications = Load();
+    }
 
     /// <summary>The nodes that can be in one cluster with this address: an earlier actor system may have had another name.</summary>
-    public IEnumerable<Address> PeersOf(Address self) =>
-        _servers.Concat(Applications).Where(node => node.System == self.System && node.Protocol == self.Protocol);
+    public IEnumerable<Address> PeersOf(Address self) => Matching(_servers.Concat(_applications), self);
+
+    /// <summary>The application nodes among <see cref="PeersOf"/>.</summary>
+    public IEnumerable<Address> ApplicationsOf(Address self) => Matching(_applications, self);
 
     /// <exception cref="IOException">The file cannot be written. The node is known in memory anyway.</exception>
     /// <exception cref="UnauthorizedAccessException">The same, for lack of permission.</exception>
     public void Add(Address node, bool isServer)
     {
         if (isServer) _servers = _servers.Add(node);
-        else Save(Applications.Add(node));
+        else Save(_applications.Add(node));
     }
 
     /// <inheritdoc cref="Add"/>
     public void Remove(Address node)
     {
         _servers = _servers.Remove(node);
-        Save(Applications.Remove(node));
+        Save(_applications.Remove(node));
     }
 
     /// <summary>Forgets the application nodes that are not among the members of the cluster that this server has joined.</summary>
     /// <inheritdoc cref="Add"/>
-    public void Retain(IEnumerable<Address> members) => Save(Applications.Intersect(members));
+    public void Retain(IEnumerable<Address> members) => Save(_applications.Intersect(members));
+
+    static IEnumerable<Address> Matching(IEnumerable<Address> nodes, Address self) =>
+        nodes.Where(node => node.System == self.System && node.Protocol == self.Protocol);
 
     // The file only holds hints, so a missing or damaged one never stops a server.
     ImmutableHashSet<Address> Load()
@@ -56,7 +66,7 @@ internal sealed class KnownNodes(string? dataFolder = null)
 
     void Save(ImmutableHashSet<Address> applications)
     {
-        if (applications.SetEquals(Applications)) return;
+        if (applications.SetEquals(_applications)) return;
         _applications = applications;
         if (_file is null) return;
         File.WriteAllLines($"{_file}.new", applications.Select(node => node.ToString()));

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
-using Akka.Zab.Client;
 using Akka.Zab.Hosting;
 using Akka.Zab.Protocol;
 
@@ -23,23 +22,22 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
     readonly ClusterPlan _plan;
     readonly MemberActors _server;
     readonly KnownNodes _knownNodes;
+    readonly IActorRef _applications;
     readonly TaskCompletionSource _restartRequested;
 
     (bool Serves, bool Leads) _role;
     TimeSpan _since = Now;
     TimeSpan _nextRestartCheck;
     int _missing;
-    bool _wasRemoved;
-    bool _hasWarnedOfRole;
     Address[] _servers = [];
     ImmutableArray<Address> _seeds = [];
 
     public MembershipActor(ClusterPlan plan, MemberActors server, KnownNodes knownNodes, TaskCompletionSource restartRequested)
     {
         (_plan, _server, _knownNodes, _restartRequested) = (plan, server, knownNodes, restartRequested);
+        _applications = Context.ActorOf(Props.Create(() => new ApplicationsActor(knownNodes)), "applications");
         Receive<Tick>(_ => _server.Peer.Tell(new GetPeerStatus()));
         Receive<PeerStatus>(OnStatus);
-        Receive<ClusterEvent.IMemberEvent>(OnMember);
         Receive<VisibilityChecked>(visibility => _missing = visibility.IsMissing ? _missing + 1 : 0);
         Receive<RestartChecked>(restart =>
         {
@@ -53,12 +51,9 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
     protected override void PreStart()
     {
         var self = Self;
-        _cluster.Subscribe(self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
         _cluster.RegisterOnMemberRemoved(() => self.Tell(new Tick()));
         self.Tell(new Tick());
     }
-
-    protected override void PostStop() => _cluster.Unsubscribe(Self);
 
     static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
@@ -69,6 +64,7 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
     {
         var node = Node;
         _servers = [.. Others(status).Select(member => HealthProbeActor.AddressOf(member, Context.System))];
+        _applications.Tell(new ApplicationsActor.Servers(_servers));
         Timers.StartSingleTimer(nameof(Tick), new Tick(), node != NodeState.Joined ? _fastInterval : _missing > 0 ? _suspectInterval : _slowInterval);
         var role = (status.Serving, status.Serving && status.Role == ServerRole.Leading);
         if (role != _role) (_role, _since) = (role, Now);
@@ -99,38 +95,6 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
                 CheckRestartAsync(Context.System, status).PipeTo(Self);
                 break;
         }
-    }
-
-    /// <summary>Tracks the cluster's nodes. The set is frozen when this node is removed, so that it can rejoin through them.</summary>
-    void OnMember(ClusterEvent.IMemberEvent change)
-    {
-        var isGone = change is ClusterEvent.MemberDowned or ClusterEvent.MemberRemoved;
-        _wasRemoved |= isGone && change.Member.UniqueAddress.Equals(_cluster.SelfUniqueAddress);
-        if (_wasRemoved) return;
-        var member = change.Member;
-        var isServer = member.HasRole(ClusterNames.ServerRole) || member.Address.Equals(_cluster.SelfAddress) || _servers.Contains(member.Address);
-        if (change is ClusterEvent.MemberUp && !isServer && !member.HasRole(ClusterNames.ApplicationRole)) WarnOfMissingRole(member.Address);
-        try
-        {
-            if (isGone) _knownNodes.Remove(member.Address);
-            else _knownNodes.Add(member.Address, isServer);
-            if (change is ClusterEvent.MemberUp && member.Address.Equals(_cluster.SelfAddress))
-                _knownNodes.Retain(_cluster.State.Members.Select(node => node.Address));
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            _log.Warning("The list of application nodes cannot be saved, so this server may not find them after a restart: {0}", e.Message);
-        }
-    }
-
-    void WarnOfMissingRole(Address node)
-    {
-        if (_hasWarnedOfRole) return;
-        _hasWarnedOfRole = true;
-        _log.Warning(
-            "The node {0} has joined without the role {1}, so the servers count in its split-brain majority, and its singletons and shards "
-            + "start only if they have a role. Call WithZabSeedNodes in the application, or use the HOCON in operate/akka-cluster.md.",
-            node, ClusterNames.ApplicationRole);
     }
 
     /// <summary>

@@ -3,13 +3,15 @@ using Akka.Actor.Internal;
 using Akka.Cluster;
 using Akka.Event;
 using Akka.Remote;
+using Akka.Zab.Server.Host.ClusterMembership;
 
 // A released HOCON type string names this namespace, so it does not follow the folder.
 namespace Akka.Zab.Server.Seats;
 
 /// <summary>
-/// Akka.NET's cluster provider with two changes. Removed nodes are not quarantined, so servers and Akka clients keep communicating
+/// Akka.NET's cluster provider for servers. Removed nodes are not quarantined, so servers and Akka clients keep communicating
 /// whatever the cluster decides. All cluster actors run on the dispatcher in <c>akka.cluster.use-dispatcher</c>.
+/// The cluster's daemon gets the <see cref="JoinMailbox"/>.
 /// </summary>
 /// <param name="name">The name of the actor system.</param>
 /// <param name="settings">Its settings.</param>
@@ -20,6 +22,8 @@ internal sealed class ServerClusterActorRefProvider(string name, Akka.Actor.Sett
     readonly string _dispatcher = settings.Config.GetString("akka.cluster.use-dispatcher") is { Length: > 0 } named
         ? named
         : "akka.actor.internal-dispatcher";
+
+    readonly bool _divertsJoins = settings.Config.HasPath(JoinMailbox.Id);
 
     /// <summary>The type name for <c>akka.actor.provider</c>.</summary>
     public static string FullName { get; } =
@@ -32,6 +36,7 @@ internal sealed class ServerClusterActorRefProvider(string name, Akka.Actor.Sett
         bool lookupDeploy, bool async)
     {
         if (IsClusterActor(path)) props = props.WithDispatcher(_dispatcher);
+        if (_divertsJoins && path.Name == "daemon" && IsClusterActor(path)) props = props.WithMailbox(JoinMailbox.Id);
         return ActorOf(system, props, supervisor, path, systemService, deploy, lookupDeploy, async);
     }
 

@@ -1,0 +1,26 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Event;
+using Akka.Remote;
+using Akka.Util;
+
+namespace Akka.Zab.Hosting;
+
+/// <summary>
+/// Akka.NET's cluster provider, except that it does not quarantine a seed node that the cluster has removed. Sessions
+/// use the same association, and must not end with a server's cluster membership.
+/// </summary>
+internal sealed class ApplicationActorRefProvider(string name, Settings settings, EventStream events)
+    : ClusterActorRefProvider(name, settings, events), IRemoteActorRefProvider
+{
+    private readonly HashSet<Address> _servers =
+        [.. settings.Config.GetStringList(SeedNodeSettings.Servers, []).Select(Address.Parse)];
+
+    public static ProviderSelection Selection { get; } =
+        new ProviderSelection.Custom(typeof(ApplicationActorRefProvider).TypeQualifiedName(), "cluster", true);
+
+    void IRemoteActorRefProvider.Quarantine(Address address, int? uid)
+    {
+        if (!_servers.Contains(address)) Quarantine(address, uid);
+    }
+}
