@@ -15,6 +15,7 @@ internal sealed class ClientFrontActor : UntypedActor
     private readonly ActorWatches _watches;
     private readonly PendingRequests _requests;
     private readonly Claims _claims;
+    private readonly RemoteSenders _remoteSenders;
     private readonly Action<object> _onSessionEvent;
     private readonly ITimer _timeoutTimer;
     private readonly ITimer _reopenTimer;
@@ -29,6 +30,7 @@ internal sealed class ClientFrontActor : UntypedActor
         _watches = new ActorWatches(self, actor => context.Watch(actor));
         _requests = new PendingRequests(self, options, _watches, _log);
         _claims = new Claims(self);
+        _remoteSenders = new RemoteSenders((ExtendedActorSystem)context.System, self, options.Time, Serve);
         _onSessionEvent = content => self.Tell(new SessionEvent(content), ActorRefs.NoSender);
         _timeoutTimer = Timer(new CheckTimeouts());
         _reopenTimer = Timer(new Reopen());
@@ -50,15 +52,17 @@ internal sealed class ClientFrontActor : UntypedActor
         CloseAsync().Forget();
     }
 
-    protected override void OnReceive(object message)
+    protected override void OnReceive(object message) => _remoteSenders.Receive(message, Sender);
+
+    private void Serve(object message, IActorRef sender)
     {
         switch (message)
         {
             case Request request:
-                _requests.Add(request, Sender);
+                _requests.Add(request, sender);
                 break;
             case CorrelatedRequest { Id: not null, Request: not null } correlated:
-                _requests.Add(correlated.Request, Sender, correlated.Id);
+                _requests.Add(correlated.Request, sender, correlated.Id);
                 break;
             case PendingRequests.Replied replied:
                 if (replied is { Entry.Request: AddAuth auth, Reply: DoneReply }) _context.Sessions.Remember(auth);
@@ -103,7 +107,7 @@ internal sealed class ClientFrontActor : UntypedActor
                 Unhandled(message);
                 break;
             default:
-                OnCommand(message, Sender);
+                OnCommand(message, sender);
                 break;
         }
         if (_isTimerSet || _requests.NextTimeout is not { } delay) return;
@@ -195,6 +199,7 @@ internal sealed class ClientFrontActor : UntypedActor
     {
         _client?.Hub.Unsubscribe(_onSessionEvent);
         _requests.FailAll();
+        _remoteSenders.FailAll();
         _claims.Abandon();
         _watches.Close();
         return _context.Sessions.CloseAsync();

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Actors;
 using Akka.Zab.Client.Leadership;
+using Akka.Zab.Client.Tests;
 
 namespace Akka.Zab.Extensions.Tests.Messages;
 
@@ -70,6 +71,27 @@ public sealed class ActorConventionTests(OneServer server) : MessageTest(server)
             Props.Create<Idle>().WithDeploy(new Deploy(new RemoteScope(near.Provider.DefaultAddress))));
         await deployed.Ask<ActorIdentity>(new Identify(1), Timeout);
         await actor.AskAsync<LockAcquired>(zab, new AcquireLock("/lock", deployed));
+    }
+
+    [Fact]
+    public async Task A_remote_sender_is_refused_until_it_registers_the_serializer()
+    {
+        using var near = (ExtendedActorSystem)ActorSystem.Create("near", OneServer.Remoting);
+        using var far = ActorSystem.Create("far", $"{OneServer.Remoting}\nakka.loglevel = ERROR");
+        var path = ZabClientActor.Start(near, Servers).Path.ToStringWithAddress(near.Provider.DefaultAddress);
+        var (zab, actor) = (await far.ActorSelection(path).ResolveOne(Timeout), new Probe(far));
+
+        foreach (var message in (object[])[.. RequestSamples.All, new AcquireLock("/lock", actor.Ref), "text"])
+        {
+            var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => zab.Ask<Reply>(message, Timeout));
+            Assert.Contains("ZabMessageSerializer.Register", refusal.Message);
+        }
+        var failure = await actor.AskAsync<Status.Failure>(zab, new CorrelatedRequest("1", NewZnode("/0")));
+        Assert.Equal("1", failure.State);
+
+        ZabMessageSerializer.Register(far);
+        for (var i = 0; i < 20; i++) zab.Tell(NewZnode($"/{i}"), actor.Ref);
+        for (var i = 0; i < 20; i++) Assert.Equal($"/{i}", (await actor.NextAsync<CreatedReply>()).Path);
     }
 
     [Fact]
