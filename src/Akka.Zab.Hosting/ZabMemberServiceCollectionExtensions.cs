@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.DependencyInjection;
 using Akka.Zab;
+using Akka.Zab.Client;
 using Akka.Zab.Hosting;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -49,8 +51,8 @@ public static class ZabMemberServiceCollectionExtensions
             if (services.Any(static service => service.ServiceType == typeof(ActorSystem)))
                 throw new InvalidOperationException(
                     "ZabMemberOptions.Configuration cannot be used, because the services have an ActorSystem already. Put the settings into that system's configuration.");
-            services.AddSingleton(_ => ActorSystem.Create(
-                options.SystemName,
+            services.AddSingleton(all => CreateSystem(
+                all, options.SystemName,
                 configuration.WithFallback(BuilderDefaults.HostStopsSystem).WithFallback(MemberRemoting.Adapter)));
         }
         services.AddSingleton(static all => Zab.Get(all.GetRequiredService<ActorSystem>()));
@@ -74,6 +76,13 @@ public static class ZabMemberServiceCollectionExtensions
         string[] both = [.. tags ?? []];
         return checks.Add(Check($"{name}-live", asksForReadiness: false, [.. both, "live"]))
             .Add(Check($"{name}-ready", asksForReadiness: true, [.. both, "ready"]));
+    }
+
+    private static ActorSystem CreateSystem(IServiceProvider services, string name, Config config)
+    {
+        if (services.GetService<ClientRedirect>() is not { } redirect) return ActorSystem.Create(name, config);
+        var setup = BootstrapSetup.Create().WithConfig(redirect.Overrides(config).WithFallback(config));
+        return ActorSystem.Create(name, setup.And(DependencyResolverSetup.Create(services)));
     }
 
     private static HealthCheckRegistration Check(string name, bool asksForReadiness, IEnumerable<string> tags) =>

@@ -48,7 +48,11 @@ public sealed class TestEnsemble : IAsyncDisposable
     /// <summary>The ids of all servers, running or not: 1 to their number.</summary>
     public IReadOnlyList<int> ServerIds { get; }
 
-    internal ClientRedirect Redirect => new([.. _network.Addresses], TestClients.RetryPause, _clients.Add);
+    internal ClientRedirect Redirect => new(
+        [.. _network.Addresses], TestClients.RetryPause, _clients.Add,
+        config => ApplicationConfig.Overrides(config, _servers.UnusedFolder()));
+
+    internal ApplicationClusters Clusters { get; } = new();
 
     /// <summary>Starts an ensemble, and returns when all its servers serve clients.</summary>
     /// <param name="servers">The number of servers, 1 to 9.</param>

@@ -1,8 +1,11 @@
 using Akka.Actor;
+using Akka.Configuration;
 using Akka.DependencyInjection;
+using Akka.Hosting;
 using Akka.Zab.Client;
 using Akka.Zab.Extensions;
 using Akka.Zab.TestKit;
+using Microsoft.Extensions.Hosting;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
@@ -13,6 +16,8 @@ public static class TestEnsembleServiceCollectionExtensions
     /// Points the host's client at a test ensemble, whether <c>AddZabClient</c> is called before or after. It replaces the
     /// client's servers, chroot, TLS and retry pauses, and keeps its other options. Without a client name, it does the
     /// same for the client actor, leases, discovery and streams of the actor system that <c>AddAkka</c> builds.
+    /// Hosts whose seed nodes are the servers then form their own cluster, and an embedded member runs alone on
+    /// temporary data.
     /// </summary>
     /// <param name="services">The services.</param>
     /// <param name="ensemble">The ensemble.</param>
@@ -25,7 +30,8 @@ public static class TestEnsembleServiceCollectionExtensions
         if (client.Length == 0)
         {
             ClientRedirect.Find = RedirectOf;
-            services.AddSingleton(ensemble.Redirect);
+            services.AddSingleton(ensemble.Redirect).AddSingleton(ensemble.Clusters);
+            OverrideSettings(services);
         }
         return services.PostConfigure<ZabOptions>(client, options =>
         {
@@ -38,6 +44,27 @@ public static class TestEnsembleServiceCollectionExtensions
             options.Tls = false;
             options.RetryPause = options.MaxRetryPause = TestClients.RetryPause;
         });
+    }
+
+    /// <summary>Changes the settings after the callback of <c>AddAkka</c>, before the actor system starts.</summary>
+    private static void OverrideSettings(IServiceCollection services)
+    {
+        var added = services.LastOrDefault(static service => service.ServiceType == typeof(AkkaConfigurationBuilder));
+        if (added?.ImplementationFactory is { } build)
+        {
+            services.Remove(added);
+            services.AddSingleton(all => Override((AkkaConfigurationBuilder)build(all), all));
+            return;
+        }
+        // A later AddAkka cannot be decorated, but a host reads these options while it is being built.
+        services.AddOptions<HostOptions>().Configure<IServiceProvider>(static (_, all) =>
+        {
+            if (all.GetService<AkkaConfigurationBuilder>() is { } akka) Override(akka, all);
+        });
+
+        static AkkaConfigurationBuilder Override(AkkaConfigurationBuilder akka, IServiceProvider all) => akka.AddHocon(
+            all.GetRequiredService<ClientRedirect>().Overrides(akka.Configuration.GetOrElse(Config.Empty)),
+            HoconAddMode.Prepend);
     }
 
     // Each actor system asks its own host, so parallel tests stay apart, and the order of registration is irrelevant.

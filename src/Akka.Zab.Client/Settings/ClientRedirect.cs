@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Configuration;
 
 namespace Akka.Zab.Client;
 
@@ -6,8 +7,10 @@ namespace Akka.Zab.Client;
 /// <param name="Servers">The client ports of those servers.</param>
 /// <param name="RetryPause">The pause between connection attempts.</param>
 /// <param name="OnOpened">Receives each client, so that the test's faults can reach it.</param>
+/// <param name="Overrides">Returns the settings that replace a configuration's seed nodes, members and data.</param>
 internal sealed record ClientRedirect(
-    IReadOnlyList<string> Servers, TimeSpan RetryPause, Action<ActorSystem, ZabClient> OnOpened)
+    IReadOnlyList<string> Servers, TimeSpan RetryPause, Action<ActorSystem, ZabClient> OnOpened,
+    Func<Config, Config> Overrides)
 {
     /// <summary>
     /// Finds the redirect of an actor system. The TestKit supplies the function, because this assembly has no access

@@ -22,6 +22,8 @@ internal sealed class ServerGroup(int size, Config config, ClientNetwork clients
 
     public PeerNetwork Network { get; } = new(size);
 
+    public string UnusedFolder() => _systems.UnusedFolder();
+
     public bool IsRunning(int id) => _systems.Running.ContainsKey(id);
 
     public ActorSystem SystemOf(int id) => _systems.Running.TryGetValue(id, out var system) ? system : throw Stopped(id);

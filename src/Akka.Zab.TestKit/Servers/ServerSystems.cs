@@ -20,6 +20,9 @@ internal sealed class ServerSystems : IAsyncDisposable
     /// <summary>The data folder of a server.</summary>
     public string DataOf(int id) => Path.Combine(_folder, $"{id}");
 
+    /// <summary>Returns a new path for a folder that is deleted with the servers' data.</summary>
+    public string UnusedFolder() => Path.Combine(_folder, Path.GetRandomFileName());
+
     /// <summary>The settings that give a server its id and its data folder.</summary>
     public Config IdentityOf(int id) =>
         ConfigurationFactory.ParseString($$"""akka.zab { server-id = {{id}}, data-dir = "{{DataOf(id).Replace('\\', '/')}}" }""");
