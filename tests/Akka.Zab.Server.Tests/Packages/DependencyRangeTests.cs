@@ -33,6 +33,7 @@ public sealed class DependencyRangeTests : IDisposable
                 ("Akka.Zab.Runtime", "Akka"), ("Akka.Zab.Client", "Akka.Zab.Runtime"), ("Akka.Zab.Extensions", "Akka.Zab.Client"),
                 ("Akka.Zab", "Akka.Zab.Client"), ("Akka.Zab", "Akka.Persistence.Sql"), ("Akka.Zab.Hosting", "Akka.Zab"),
                 ("Akka.Zab.Hosting", "Akka.Hosting"), ("Akka.Zab.ZooKeeper", "Akka.Zab"),
+                ("Akka.Zab.Hosting", "Akka.Zab.Client.Hosting"), ("Akka.Zab.Client.Hosting", "Akka.Zab.Client"),
                 ("Akka.Zab.TestKit", "Akka.Zab.ZooKeeper"), ("Akka.Zab.TestKit", "Akka.Zab.Extensions"), ("Akka.Zab.TestKit", "Akka.TestKit"),
             },
             dependencies.Select(each => (each.Package, each.Id)).ToHashSet());
