@@ -17,9 +17,12 @@ internal sealed class MemberAddresses(Config config, string? systemName, string 
     public static string? ReadSystemName(SettingsReader reader) => reader.Text("system-name") switch
     {
         "" => null,
-        var name when char.IsAsciiLetterOrDigit(name[0]) && name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter == '-') => name,
+        var name when IsSystemName(name) => name,
         _ => throw reader.Wrong("system-name", "a name such as orders: letters, digits and hyphens, with no hyphen first"),
     };
+
+    public static bool IsSystemName(string name) =>
+        name is [not '-', ..] && name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter == '-');
 
     public bool TryRead(string text, out Address address)
     {

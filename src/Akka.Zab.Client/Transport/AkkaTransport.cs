@@ -1,6 +1,7 @@
 using System.Net;
 using Akka.Actor;
 using Akka.Zab.Client.Diagnostics;
+using Akka.Zab.Client.Remoting;
 
 namespace Akka.Zab.Client.Transport;
 
@@ -22,8 +23,12 @@ internal sealed class AkkaTransport(ActorSystem system, ServerRotation servers, 
 
     public override bool IsRemote => LastServer is not null;
 
-    public override IActorRef NextServer(IActorContext client) =>
-        _try(client, ClientsOf(servers.Next(), ((ExtendedActorSystem)client.System).Provider));
+    public override IActorRef NextServer(IActorContext client)
+    {
+        var server = ClientsOf(servers.Next(), ((ExtendedActorSystem)client.System).Provider);
+        SocketTransport.Of(client.System)?.RequireServer(server.Path.Address);
+        return _try(client, server);
+    }
 
     // A member in this process serves on while the application's actors stop, and with them the one at the public path.
     private static IActorRef ClientsOf(string server, IActorRefProvider provider) =>

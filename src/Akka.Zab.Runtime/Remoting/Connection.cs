@@ -6,7 +6,8 @@ namespace Akka.Zab.Client.Remoting;
 /// <summary>A connected socket and its stream.</summary>
 /// <param name="Socket">The socket.</param>
 /// <param name="Stream">The plaintext stream: an SslStream if TLS is on.</param>
-internal readonly record struct Connection(Socket Socket, Stream Stream);
+/// <param name="Certificate">The peer's certificate; null for none.</param>
+internal readonly record struct Connection(Socket Socket, Stream Stream, PeerCertificate? Certificate = null);
 
 /// <summary>Creates sockets with the transport's settings.</summary>
 internal static class Sockets

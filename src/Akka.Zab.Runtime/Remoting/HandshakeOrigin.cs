@@ -23,15 +23,15 @@ internal sealed record HandshakeOrigin(Address Address, ulong Uid)
             var (system, host, port) = ("", "", 0);
             while (input.ReadTag() is var tag and not 0)
             {
-                switch (WireFormat.GetTagFieldNumber(tag))
+                switch (WireFormat.GetTagFieldNumber(tag), WireFormat.GetTagWireType(tag))
                 {
-                    case System:
+                    case (System, WireFormat.WireType.LengthDelimited):
                         system = input.ReadString();
                         break;
-                    case Host:
+                    case (Host, WireFormat.WireType.LengthDelimited):
                         host = input.ReadString();
                         break;
-                    case Port:
+                    case (Port, WireFormat.WireType.Varint):
                         port = (int)input.ReadUInt32();
                         break;
                     default:
@@ -39,7 +39,7 @@ internal sealed record HandshakeOrigin(Address Address, ulong Uid)
                         break;
                 }
             }
-            var uid = Find(handshake, OriginUid, WireFormat.WireType.Fixed64)?.ReadFixed64() ?? 0;
+            var uid = Find(handshake.CreateCodedInput(), OriginUid, WireFormat.WireType.Fixed64)?.ReadFixed64() ?? 0;
             return host.Length > 0 && port > 0 ? new HandshakeOrigin(new Address("akka.tcp", system, host, port), uid) : null;
         }
         catch (InvalidProtocolBufferException)
@@ -48,13 +48,17 @@ internal sealed record HandshakeOrigin(Address Address, ulong Uid)
         }
     }
 
-    private static ByteString Field(ByteString message, int number) =>
-        Find(message, number, WireFormat.WireType.LengthDelimited)?.ReadBytes() ?? ByteString.Empty;
-
-    /// <summary>Returns a reader positioned at the value of a field; null if the field is absent.</summary>
-    private static CodedInputStream? Find(ByteString message, int number, WireFormat.WireType type)
+    // A repeated field counts as absent: Akka.Remote would merge its values, and so read another address.
+    private static ByteString Field(ByteString message, int number)
     {
         var input = message.CreateCodedInput();
+        return Find(input, number, WireFormat.WireType.LengthDelimited)?.ReadBytes() is { } value
+            && Find(input, number, WireFormat.WireType.LengthDelimited) is null ? value : ByteString.Empty;
+    }
+
+    /// <summary>Returns a reader positioned at the value of a field; null if the field is absent.</summary>
+    private static CodedInputStream? Find(CodedInputStream input, int number, WireFormat.WireType type)
+    {
         while (input.ReadTag() is var tag and not 0)
         {
             if (tag == WireFormat.MakeTag(number, type)) return input;

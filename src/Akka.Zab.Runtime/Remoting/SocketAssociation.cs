@@ -46,6 +46,7 @@ internal sealed class SocketAssociation : AssociationHandle
         : base(local, remote)
     {
         (_socket, _stream) = (connection.Socket, connection.Stream);
+        Certificate = connection.Certificate;
         _flushWait = flushWait;
         _frames = new Frames(settings.MaxFrame, settings.BigEndian);
         _queue = new SendQueue(_stream, _frames, Math.Max(4 << 20, 4 * settings.MaxFrame), settings.ConnectionTimeout, Fail);
@@ -57,6 +58,12 @@ internal sealed class SocketAssociation : AssociationHandle
 
     /// <summary>The identity in the peer's handshake; null until that has arrived.</summary>
     public HandshakeOrigin? Origin { get; private set; }
+
+    /// <summary>The peer's certificate; null for none.</summary>
+    public PeerCertificate? Certificate { get; }
+
+    /// <summary>Returns why the peer may not claim this <see cref="Origin"/>; null if it may.</summary>
+    public Func<HandshakeOrigin?, string?>? RefusesOrigin { get; init; }
 
     /// <summary>Called when Akka.Remote disassociates this connection for a reason other than shutdown or quarantine.</summary>
     public Action? Disassociating { get; set; }
@@ -188,6 +195,7 @@ internal sealed class SocketAssociation : AssociationHandle
             {
                 _hasFirstFrame = true;
                 Origin = HandshakeOrigin.Of(rest[Frames.Header..next]);
+                if (RefusesOrigin?.Invoke(Origin) is { } refusal) throw new InvalidDataException(refusal);
             }
             if (next > Frames.Header && _closed is null)
                 listener.Notify(new InboundPayload(ByteString.CopyFrom(rest[Frames.Header..next])));

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
+using System.Security.Authentication;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
@@ -31,6 +32,7 @@ internal sealed class SocketTransport : Akka.Remote.Transport.Transport
     // Associations with the same addresses are equal, so they are compared by reference.
     private readonly ConcurrentDictionary<SocketAssociation, bool> _associations =
         new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<(string? Host, int? Port)> _servers = [];
     private readonly CancellationTokenSource _stopped = new();
     private Socket? _server;
     private Address? _local;
@@ -51,6 +53,9 @@ internal sealed class SocketTransport : Akka.Remote.Transport.Transport
         SchemeIdentifier = _settings.Scheme;
         MaximumPayloadBytes = _settings.MaxFrame - Frames.Header - Envelope;
     }
+
+    /// <summary>Null without TLS.</summary>
+    public Tls? Tls => _tls;
 
     /// <inheritdoc/>
     public override bool IsResponsibleFor(Address remote) => true;
@@ -89,6 +94,11 @@ internal sealed class SocketTransport : Akka.Remote.Transport.Transport
         try
         {
             var association = Open(remoteAddress, await ConnectAsync(remoteAddress, timeout.Token).ConfigureAwait(false));
+            if (Refuses(association.Certificate, remoteAddress) is { } refusal)
+            {
+                association.Abort();
+                throw new AuthenticationException(refusal);
+            }
             association.Disassociating = () => AbortCrossed(association);
             return association;
         }
@@ -119,13 +129,17 @@ internal sealed class SocketTransport : Akka.Remote.Transport.Transport
         var socket = await Sockets.ConnectAsync(
             [.. addresses.Select(WildcardToLoopback)], remote.Port ?? 0, _settings, timeout).ConfigureAwait(false);
         Stream stream = new NetworkStream(socket, ownsSocket: true);
-        if (_tls is not null) stream = await _tls.ConnectAsync(stream, remote, timeout).ConfigureAwait(false);
-        return new Connection(socket, stream);
+        if (_tls is null) return new Connection(socket, stream);
+        (stream, var certificate) = await _tls.ConnectAsync(stream, remote, timeout).ConfigureAwait(false);
+        return new Connection(socket, stream, certificate);
     }
 
     private SocketAssociation Open(Address remote, Connection connection)
     {
-        var association = new SocketAssociation(_local!, remote, connection, _settings, _flushWait);
+        var association = new SocketAssociation(_local!, remote, connection, _settings, _flushWait)
+        {
+            RefusesOrigin = origin => Refuses(connection.Certificate, origin?.Address),
+        };
         _associations.TryAdd(association, true);
         _ = WatchAsync(association);
         return association;
@@ -145,6 +159,36 @@ internal sealed class SocketTransport : Akka.Remote.Transport.Transport
 
     /// <summary>Returns the transport of an actor system; null if it uses another one.</summary>
     public static SocketTransport? Of(ActorSystem system) => Running.TryGetValue(system, out var transport) ? transport : null;
+
+    /// <summary>
+    /// Marks an address as a server's. No connection with an application's certificate may have it, whichever side
+    /// dials, and one that is open already is closed.
+    /// </summary>
+    public void RequireServer(Address server)
+    {
+        lock (_servers)
+        {
+            if (_tls is null || !_servers.Add((server.Host, server.Port))) return;
+            foreach (var open in _associations.Keys)
+            {
+                var (dialled, claimed) = (open.RemoteAddress, open.Origin?.Address ?? open.RemoteAddress);
+                if ((Refuses(open.Certificate, dialled) ?? Refuses(open.Certificate, claimed)) != null) open.Abort();
+            }
+        }
+    }
+
+    /// <summary>Returns why a peer with this certificate may not have this address; null if it may.</summary>
+    private string? Refuses(PeerCertificate? certificate, Address? address)
+    {
+        if (certificate is not { IsApplication: true }) return null;
+        if (address is null) return "it did not begin with a handshake that has a valid address";
+        lock (_servers)
+        {
+            if (!_servers.Contains((address.Host, address.Port))) return null;
+        }
+        return $"{certificate.Name} is an application's, but {address.Host}:{address.Port} is the address of a server, "
+            + "whose certificate needs the extended key usage serverAuth";
+    }
 
     /// <summary>Closes all connections with these actor systems, so that Akka.Remote opens new ones.</summary>
     public void Reset(IEnumerable<Address> others)
@@ -227,14 +271,15 @@ internal sealed class SocketTransport : Akka.Remote.Transport.Transport
             var from = (IPEndPoint)socket.RemoteEndPoint!;
             peer = HostOf((from.Address.IsIPv4MappedToIPv6 ? from.Address.MapToIPv4() : from.Address).ToString());
             Stream stream = new NetworkStream(socket, ownsSocket: true);
+            PeerCertificate? certificate = null;
             if (_tls is not null)
             {
                 using var timeout = CancellationTokenSource.CreateLinkedTokenSource(_stopped.Token);
                 timeout.CancelAfter(_settings.ConnectionTimeout);
-                stream = await _tls.AcceptAsync(stream, peer, timeout.Token).ConfigureAwait(false);
+                (stream, certificate) = await _tls.AcceptAsync(stream, peer, timeout.Token).ConfigureAwait(false);
             }
             var remote = new Address(SchemeIdentifier, System.Name, peer, from.Port);
-            listener.Notify(new InboundAssociation(Open(remote, new Connection(socket, stream))));
+            listener.Notify(new InboundAssociation(Open(remote, new Connection(socket, stream, certificate))));
         }
         catch (Exception e) when (SendQueue.IsLost(e))
         {

@@ -15,10 +15,6 @@ namespace Akka.Zab.Client.Remoting;
 /// </summary>
 internal sealed class Certificates
 {
-    private const string ServerUse = "1.3.6.1.5.5.7.3.1";
-    private const string ClientUse = "1.3.6.1.5.5.7.3.2";
-    private const string AnyUse = "2.5.29.37.0";
-
     private static readonly TimeSpan ScanTimeout = TimeSpan.FromSeconds(30);
 
     private readonly Lock _lock = new();
@@ -45,6 +41,9 @@ internal sealed class Certificates
 
     /// <summary>The names and addresses that the settings give this port. A renewal must not lose one.</summary>
     public IReadOnlyList<string> Hosts { get; init; } = [];
+
+    /// <summary>False for an application's remoting, whose certificate may lack <c>serverAuth</c>.</summary>
+    public bool IsForServer { get; set; } = true;
 
     /// <summary>Why the last call of <see cref="Current"/> kept the old certificate; null if it did not.</summary>
     public string? Refusal { get; private set; }
@@ -120,13 +119,11 @@ internal sealed class Certificates
 
     private void RefuseWrongUse(X509Certificate2 certificate)
     {
-        var uses = certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().FirstOrDefault()?.EnhancedKeyUsages
-            .Cast<Oid>().Select(static use => use.Value).ToList();
-        if (uses is null || uses.Contains(AnyUse)) return;
-        if (!uses.Contains(ServerUse))
+        if (!IsForServer && KeyUsages.IsApplication(certificate)) return;
+        if (!KeyUsages.Allows(certificate, KeyUsages.Server))
             throw new ConfigurationException(
                 $"{Name(certificate)} cannot be used by a server: its extended key usage lacks serverAuth.");
-        if (_asClient && !uses.Contains(ClientUse))
+        if (_asClient && !KeyUsages.Allows(certificate, KeyUsages.Client))
             throw new ConfigurationException(
                 $"{Name(certificate)} is for servers only, and with mutual TLS this process also presents it as a client certificate: " +
                 "its extended key usage lacks clientAuth. Have one issued with both, or set " +

@@ -30,10 +30,23 @@ internal sealed class Tls
         _certificates = new Certificates(settings.Own, "remoting", settings.Mutual, log, TimeProvider.System)
         {
             Hosts = hosts,
+            IsForServer = false,
         };
         _trust = new Trust(
             TlsSettings.Path, settings.Authorities, settings.Revoked, new LimitedLog(log, TimeProvider.System), settings.AuthoritiesPassword);
     }
+
+    public TlsSettings Settings => _settings;
+
+    /// <summary>
+    /// True if a dialled peer may have an application's certificate, which names no host. Only a private CA vouches for
+    /// that, and an application with a certificate for its host expects the same of its peers.
+    /// </summary>
+    private bool DialsApplications => _settings.Mutual && _trust.HasAuthorities
+        && (_certificates.IsForServer || KeyUsages.IsApplication(_certificates.Current().TargetCertificate));
+
+    /// <summary>Requires a server's certificate of this process. Call it before <see cref="StartAsync"/>.</summary>
+    public void ActAsServer() => _certificates.IsForServer = true;
 
     /// <summary>Reads the certificate.</summary>
     /// <exception cref="ConfigurationException">The certificate cannot be used.</exception>
@@ -45,7 +58,8 @@ internal sealed class Tls
 
     /// <summary>Performs the handshake on an inbound connection.</summary>
     /// <exception cref="AuthenticationException">The handshake failed; the message says why.</exception>
-    public Task<SslStream> AcceptAsync(Stream stream, string peer, CancellationToken cancellationToken) =>
+    public Task<(SslStream Stream, PeerCertificate? Peer)> AcceptAsync(
+        Stream stream, string peer, CancellationToken cancellationToken) =>
         HandshakeAsync(stream, peer, (tls, check) => tls.AuthenticateAsServerAsync(
             new SslServerAuthenticationOptions
             {
@@ -60,7 +74,8 @@ internal sealed class Tls
 
     /// <summary>Performs the handshake on an outbound connection.</summary>
     /// <exception cref="AuthenticationException">The handshake failed; the message says why.</exception>
-    public Task<SslStream> ConnectAsync(Stream stream, Address peer, CancellationToken cancellationToken) =>
+    public Task<(SslStream Stream, PeerCertificate? Peer)> ConnectAsync(
+        Stream stream, Address peer, CancellationToken cancellationToken) =>
         HandshakeAsync(stream, peer.ToString(), (tls, check) => tls.AuthenticateAsClientAsync(
             new SslClientAuthenticationOptions
             {
@@ -72,17 +87,24 @@ internal sealed class Tls
             },
             cancellationToken));
 
-    private async Task<SslStream> HandshakeAsync(
+    private async Task<(SslStream, PeerCertificate?)> HandshakeAsync(
         Stream stream, string peer, Func<SslStream, RemoteCertificateValidationCallback, Task> authenticate)
     {
         string? refusal = null;
+        PeerCertificate? presented = null;
         var tls = new SslStream(stream);
         try
         {
-            await authenticate(tls, (_, certificate, chain, errors) =>
-                (refusal = Refuses(peer, tls.IsServer ? null : tls.TargetHostName, (X509Certificate2?)certificate, chain, errors)) is null)
-                .ConfigureAwait(false);
-            return tls;
+            await authenticate(tls, (_, any, chain, errors) =>
+            {
+                var certificate = (X509Certificate2?)any;
+                presented = certificate is null ? null : Describe(certificate, chain);
+                refusal = !tls.IsServer && presented is { IsApplication: true } && DialsApplications
+                    ? presented.RefusalBy(_trust)
+                    : Refuses(peer, tls.IsServer ? null : tls.TargetHostName, certificate, chain, errors);
+                return refusal is null;
+            }).ConfigureAwait(false);
+            return (tls, presented);
         }
         catch (Exception e)
         {
@@ -91,6 +113,13 @@ internal sealed class Tls
             throw new AuthenticationException(refusal ?? e.GetBaseException().Message);
         }
     }
+
+    private PeerCertificate Describe(X509Certificate2 certificate, X509Chain? chain) => new(certificate, chain)
+    {
+        // Both settings replace the check of the key usage, too.
+        IsApplication = _settings is { Validator: null, SuppressValidation: false }
+            && KeyUsages.IsApplication(certificate),
+    };
 
     private string? Refuses(string peer, string? dialled, X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors)
     {

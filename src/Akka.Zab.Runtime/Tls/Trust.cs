@@ -1,4 +1,5 @@
 using System.Net.Security;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Configuration;
 using Akka.Event;
@@ -60,6 +61,16 @@ internal sealed class Trust
         if (errors == SslPolicyErrors.None || IsListed(certificate, chain)) return null;
         var reasons = chain?.ChainStatus.Select(static status => status.StatusInformation.Trim()).Distinct() ?? [];
         return $"{Certificates.Name(certificate)} is not trusted: {string.Join("; ", reasons)}";
+    }
+
+    /// <summary>Builds a chain by the client port's rules, and returns why it is refused; null if it is not.</summary>
+    public string? RefusesClient(X509Certificate2 certificate, X509Certificate2Collection known, DateTime at)
+    {
+        using var chain = new X509Chain { ChainPolicy = Policy(known) };
+        chain.ChainPolicy.VerificationTime = at;
+        if (!HasAuthorities) chain.ChainPolicy.ApplicationPolicy.Add(new Oid(KeyUsages.Client));
+        var errors = chain.Build(certificate) ? SslPolicyErrors.None : SslPolicyErrors.RemoteCertificateChainErrors;
+        return Refuses(certificate, chain, errors);
     }
 
     /// <summary>True if the certificate or a CA in its chain is revoked.</summary>

@@ -95,7 +95,12 @@ internal sealed class ZabSupervisor : UntypedActor
             _settings, _directory, history, replica, sessions, FrameSize.Of(Context.System), hasRemoting, _metrics,
             voter => _reconnector.Tell(new Reconnector.VoteHeard(voter)));
         var peer = Start(Peer.Props(world), PublicPaths.Peer);
-        var clients = Start(ClientGateway.Props(sessions, Wiring.LongestRequest(_settings)), PublicPaths.Clients);
+        var tls = Client.Remoting.SocketTransport.Of(Context.System)?.Tls?.Settings;
+        var logins = Remoting.GuardedTransport.GuardOf(Context.System) is { } port
+            ? CertificateLogins.For(tls, _settings.TlsPort, port.CertificateAt)
+            : null;
+        var clients = Start(
+            ClientGateway.Props(sessions, Wiring.LongestRequest(_settings), logins), PublicPaths.Clients);
         Start(Reachability.Props(peer, _directory.ServerAt), "reachability");
         _healthProbe = Start(HealthProbeActor.Props(peer), PublicPaths.HealthProbe);
         _reconnector = Start(

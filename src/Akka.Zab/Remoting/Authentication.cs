@@ -43,7 +43,7 @@ internal sealed class Authentication
     public bool IsPending => IsBlocked || (_secretWantedAt is { } since && TimeProvider.System.GetElapsedTime(since) < SecretWait);
 
     /// <summary>The trust of a process that has proved its address.</summary>
-    private Trust Listener => _guard.RequiresSecret ? Trust.Address : Trust.Server;
+    private Trust Listener => _guard.RequiresSecret || _connection.IsApplication ? Trust.Address : Trust.Server;
 
     /// <summary>Starts to establish this level of trust, unless that is done or in progress.</summary>
     public void Require(Trust trust)
@@ -65,7 +65,7 @@ internal sealed class Authentication
     public void Hear(Envelope answer)
     {
         if (_challenge is null || answer.Recipient != _challenge.ReplyTo) return;
-        var proved = _challenge.IsProof(answer.Message) ? Trust.Server : Listener;
+        var proved = !_connection.IsApplication && _challenge.IsProof(answer.Message) ? Trust.Server : Listener;
         if (proved <= _trust) return;
         _trust = proved;
         if (_trust >= _wanted) Stop();

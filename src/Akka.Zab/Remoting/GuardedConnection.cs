@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Remote.Transport;
+using Akka.Zab.Client.Remoting;
 using Google.Protobuf;
 
 namespace Akka.Zab.Remoting;
@@ -48,6 +49,15 @@ internal sealed class GuardedConnection : AssociationHandle, IHandleEventListene
 
     public bool IsOpen => !_isClosed;
 
+    /// <summary>True once the connection is no longer hidden from Akka.Remote.</summary>
+    public bool IsVisible => _announceTo is null;
+
+    /// <summary>The peer's certificate; null if it has none, or the transport does not disclose it.</summary>
+    public PeerCertificate? Certificate => (_inner as SocketAssociation)?.Certificate;
+
+    /// <summary>True if the peer's certificate rules out that it is a server, even if it has the secret.</summary>
+    public bool IsApplication => Certificate is { IsApplication: true };
+
     /// <summary>True if the address would be believed but for <see cref="HasRival"/>.</summary>
     public bool IsOnlyContested => !_carriesServerMessages && !_guard.IsServer(_ends!.Peer);
 
@@ -92,6 +102,7 @@ internal sealed class GuardedConnection : AssociationHandle, IHandleEventListene
         var needs = MemberFilter.Needs(envelope);
         if (needs > Trust.None)
         {
+            if (IsApplication) return true;
             lock (_guard.Lock)
             {
                 _carriesServerMessages = true;
@@ -154,6 +165,7 @@ internal sealed class GuardedConnection : AssociationHandle, IHandleEventListene
         {
             if (_isClosed || authentication.IsBlocked) return;
             _announceTo = null;
+            _guard.UpdateCertificate(_ends!.Peer);
             akka.Notify(new InboundAssociation(this));
         }
         if (_reader is null) return;
@@ -209,6 +221,8 @@ internal sealed class GuardedConnection : AssociationHandle, IHandleEventListene
             if (envelope.Sequence is { } sequence && !_guard.IsPlausible(sequence))
                 throw new InvalidDataException($"the sequence number {sequence} is far ahead");
             (needs, var refusal) = _guard.Filter(envelope, _ends!);
+            if (needs > Trust.None && IsApplication)
+                (needs, refusal) = Verdict.Refuse("only servers may send it, and the certificate lacks serverAuth");
             if (refusal is not null)
             {
                 if (MisdirectedRequests.AnswerTo(envelope, _ends!, _guard.Redirection) is { } answer)
@@ -270,6 +284,7 @@ internal sealed class GuardedConnection : AssociationHandle, IHandleEventListene
         _ends = new ConnectionEnds(_guard.Self.ToString(), Addresses.ForActors(peer), _guard.IsServer);
         _authentication = new Authentication(_guard, this, _ends.Peer);
         _guard.Add(_ends.Peer, this);
+        _guard.UpdateCertificate(_ends.Peer);
     }
 
     private void Hold(ByteString frame, Trust needs)

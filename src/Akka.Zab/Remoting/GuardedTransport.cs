@@ -58,6 +58,7 @@ internal sealed class GuardedTransport : Transport
 
     public override async Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
     {
+        SocketTransport.Of(System)?.Tls?.ActAsServer();
         var (address, accepting) = await _inner.Listen().ConfigureAwait(false);
         // Remoting starts before the member, so the settings are read here, too.
         var settings = ReadSettings();

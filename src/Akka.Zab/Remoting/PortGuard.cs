@@ -16,6 +16,8 @@ internal sealed class PortGuard
 
     private readonly ConcurrentDictionary<(string?, int?), bool> _servers = [];
     private readonly Dictionary<(string?, int?), List<GuardedConnection>> _connections = [];
+    private readonly ConcurrentDictionary<(string?, int?), PeerCertificate> _certificates = [];
+    private readonly SocketTransport? _sockets;
     private long _systemMessages;
 
     /// <param name="system">The actor system.</param>
@@ -34,6 +36,8 @@ internal sealed class PortGuard
         RequiresSecret = secrets.IsRequired;
         Redirection = MisdirectedRequests.Serialize(system);
         _servers[Addresses.Endpoint(local)] = true;
+        _sockets = SocketTransport.Of(system);
+        _sockets?.RequireServer(local);
     }
 
     /// <summary>Guards the state of all connections. Messages on an established connection do not take it.</summary>
@@ -77,6 +81,7 @@ internal sealed class PortGuard
             foreach (var server in servers)
             {
                 if (!_servers.TryAdd(Addresses.Endpoint(server), true)) continue;
+                _sockets?.RequireServer(server);
                 foreach (var connection in With(server)) connection.Authenticate();
             }
         }
@@ -88,7 +93,11 @@ internal sealed class PortGuard
     /// </summary>
     public bool IsPlausible(ulong sequence) => sequence < (ulong)(Interlocked.Increment(ref _systemMessages) + LargestGap);
 
-    /// <summary>The open connections with an address. Like the next two, it requires <see cref="Lock"/>.</summary>
+    /// <summary>The certificate of the process that gets the messages for an address; null if it is in doubt.</summary>
+    public PeerCertificate? CertificateAt(Address peer) =>
+        peer.Protocol == Self.Protocol ? _certificates.GetValueOrDefault(Addresses.Endpoint(peer)) : null;
+
+    /// <summary>The open connections with an address. Like those below, it requires <see cref="Lock"/>.</summary>
     public GuardedConnection[] With(Address peer) => _connections.TryGetValue(Addresses.Endpoint(peer), out var open) ? [.. open] : [];
 
     public void Add(Address peer, GuardedConnection connection) => _connections[Addresses.Endpoint(peer)] = [.. With(peer), connection];
@@ -98,5 +107,15 @@ internal sealed class PortGuard
         if (!_connections.TryGetValue(Addresses.Endpoint(peer), out var open)) return;
         open.RemoveAll(other => ReferenceEquals(other, connection));
         if (open.Count == 0) _connections.Remove(Addresses.Endpoint(peer));
+        UpdateCertificate(peer);
+    }
+
+    /// <summary>Updates <see cref="CertificateAt"/>, before Akka.Remote is given another connection.</summary>
+    public void UpdateCertificate(Address peer)
+    {
+        var all = With(peer).Where(static open => open.IsVisible).Select(static open => open.Certificate).ToList();
+        if (all is [{ } first, ..] && all.TrueForAll(first.HasSameOwner))
+            _certificates[Addresses.Endpoint(peer)] = first;
+        else _certificates.TryRemove(Addresses.Endpoint(peer), out _);
     }
 }

@@ -19,14 +19,15 @@ namespace Akka.Zab.Sessions;
 /// </remarks>
 /// <param name="registry">The session registry.</param>
 /// <param name="longestRequest">The longest request of a client in another process, in bytes.</param>
-internal sealed class ClientGateway(IActorRef registry, int longestRequest) : UntypedActor
+/// <param name="logins">Identifies remote clients by their certificates; null if none does.</param>
+internal sealed class ClientGateway(IActorRef registry, int longestRequest, CertificateLogins? logins) : UntypedActor
 {
     private readonly LimitedLog _log = new(Context.GetLogger(), TimeProvider.System);
     private readonly Dictionary<IActorRef, IActorRef> _sessionOf = [];
     private readonly Dictionary<IActorRef, IActorRef> _clientOf = [];
 
-    public static Props Props(IActorRef registry, int longestRequest) =>
-        Actor.Props.Create(() => new ClientGateway(registry, longestRequest));
+    public static Props Props(IActorRef registry, int longestRequest, CertificateLogins? logins = null) =>
+        Actor.Props.Create(() => new ClientGateway(registry, longestRequest, logins));
 
     protected override void PreStart() => Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
 
@@ -44,7 +45,10 @@ internal sealed class ClientGateway(IActorRef registry, int longestRequest) : Un
                 Sender.Tell(new ConnectRefused(DisconnectReason.ProtocolError), Self);
                 break;
             case Connect connect when !Sender.IsNobody():
-                registry.Tell(new AttachClient(connect, SinkFor(Sender, connect), Sender.Path.ToString()));
+                var attach = new AttachClient(connect, SinkFor(Sender, connect), Sender.Path.ToString());
+                var address = Sender.Path.Address;
+                if (logins is not null && address.HasGlobalScope) attach = logins.Identify(attach, address, _log);
+                registry.Tell(attach);
                 break;
             case ClientAttached attached:
                 Attached(attached.Client, attached.Session);

@@ -18,6 +18,12 @@ internal sealed class InitCommand
     readonly Option<string> _out =
         Option("--output", "DIR", "The folder to write; it must be new or empty.", "zab-setup", "-o");
 
+    readonly Option<string> _seedNodesFor = new("--seed-nodes-for")
+    {
+        HelpName = "SYSTEM",
+        Description = "Makes the servers the seed nodes of the Akka cluster whose actor systems have this name.",
+    };
+
     readonly Option<string> _name = Option("--name", "NAME", "The ensemble's name in the console.", "zab");
     readonly Option<string[]> _clients = Option<string[]>("--client", "NAME", "An application that gets a client certificate. May be repeated.", ["app"]);
     readonly Option<int> _days = Option("--days", "N", $"How long the certificates are valid, 1 to {PrivateCa.MaxDays}.", 730);
@@ -37,7 +43,7 @@ internal sealed class InitCommand
             + "Example: zab init zab1.example.com zab2.example.com zab3.example.com")
         {
             init._hosts, init._out, init._name, init._clients, init._days, init._akkaPort, init._clientPort, init._httpPort,
-            init._config, init._data, init._backups,
+            init._config, init._data, init._backups, init._seedNodesFor,
         };
         command.SetAction(init.Run);
         return command;
@@ -57,6 +63,7 @@ internal sealed class InitCommand
             new SetupPorts(parsed.GetValue(_akkaPort), parsed.GetValue(_clientPort), parsed.GetValue(_httpPort)),
             new SetupFolders(parsed.GetRequiredValue(_config), parsed.GetRequiredValue(_data), parsed.GetRequiredValue(_backups)),
             parsed.GetRequiredValue(_clients));
+        plan = plan with { SeedNodesFor = parsed.GetValue(_seedNodesFor) };
         using var ca = new PrivateCa(now, days);
         new SetupFiles(plan, ca).Write();
 

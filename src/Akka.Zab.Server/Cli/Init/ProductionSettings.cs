@@ -12,8 +12,9 @@ internal sealed record ProductionSettings(string Id, string Secret, string Admin
     public string For(SetupPlan plan, SetupServer server)
     {
         var (listen, ca) = (Quote(server.ListenAddress), InConfig("ca.pem"));
+        var system = $"akka.ssl.tcp://{plan.SeedNodesFor ?? MemberAddresses.DefaultSystemName}";
         var members = plan.Servers.Select(member =>
-            $$"""{ id = {{member.Id}}, address = "akka.ssl.tcp://zab@{{member.At(member.Ports.Akka)}}", client = "{{member.At(member.Ports.Client)}}" }""");
+            $$"""{ id = {{member.Id}}, address = "{{system}}@{{member.At(member.Ports.Akka)}}", client = "{{member.At(member.Ports.Client)}}" }""");
         return $$"""
             # Mutual TLS between the servers, and for Akka clients. The certificate also serves the other two ports. Certificate
             # files can be replaced without a restart.
@@ -27,9 +28,7 @@ internal sealed record ProductionSettings(string Id, string Secret, string Admin
               }
             }
 
-            # The servers stay out of any Akka cluster, whose nodes could make them restart their actor systems. Remove this line
-            # if applications use the servers as seed nodes.
-            akka.cluster.seed-nodes = []
+            {{Cluster(plan.SeedNodesFor)}}
 
             akka.zab {
               name = {{Quote(plan.Name)}}
@@ -92,4 +91,15 @@ internal sealed record ProductionSettings(string Id, string Secret, string Admin
         // The servers may have another operating system than this machine, and all of them accept a slash.
         string InConfig(string file) => Quote($"{server.Folders.Config.TrimEnd('/', '\\')}/{file}");
     }
+
+    static string Cluster(string? system) => system is null
+        ? """
+            # The servers stay out of any Akka cluster, whose nodes could make them restart their actor systems. To make
+            # them an application's seed nodes, replace this line with akka.zab.system-name = NAME.
+            akka.cluster.seed-nodes = []
+            """
+        : $"""
+            # The servers are the seed nodes of this Akka cluster. Every holder of a certificate can join it.
+            akka.zab.system-name = {Quote(system)}
+            """;
 }

@@ -34,6 +34,19 @@ internal sealed record SetupPlan(string Name, string Folder, IReadOnlyList<Setup
     /// <summary>The login that may only read metrics.</summary>
     public const string Monitor = "prometheus";
 
+    /// <summary>The actor system whose cluster has the servers as seed nodes; null for none.</summary>
+    public string? SeedNodesFor
+    {
+        get;
+        init
+        {
+            Require(
+                value is null || MemberAddresses.IsSystemName(value),
+                $"--seed-nodes-for must be an actor system's name of letters, digits and hyphens, not \"{value}\".");
+            field = value;
+        }
+    }
+
     /// <summary>True if all servers run on this machine, from the output folder.</summary>
     public bool IsLocal => Servers[0].IsLoopback;
 
