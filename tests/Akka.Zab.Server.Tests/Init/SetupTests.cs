@@ -81,6 +81,13 @@ public sealed class SetupTests : IDisposable
     public void Invalid_arguments_are_refused(string hosts, string client, int port, string cause) =>
         Assert.Contains(cause, Assert.Throws<RefusedException>(() => Plan(hosts, client, port)).Message);
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("-orders")]
+    [InlineData("my\"orders")]
+    public void An_invalid_system_name_is_refused(string name) => Assert.Contains(
+        "--seed-nodes-for", Assert.Throws<RefusedException>(() => Plan("a") with { SeedNodesFor = name }).Message);
+
     static void Write(SetupPlan plan)
     {
         using var ca = new PrivateCa(DateTimeOffset.UtcNow, PrivateCa.MaxDays);
