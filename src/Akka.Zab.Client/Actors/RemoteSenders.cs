@@ -5,7 +5,7 @@ using Akka.Remote;
 namespace Akka.Zab.Client.Actors;
 
 /// <summary>
-/// Refuses the messages of actor systems that lack <see cref="ZabMessageSerializer"/>, and so would drop the answers.
+/// Sends a failure to actor systems that lack <see cref="ZabMessageSerializer"/>, and so would drop the answers.
 /// </summary>
 /// <remarks>
 /// A system's first messages are held while it echoes two <see cref="Identify"/> messages, of which only the first
@@ -89,11 +89,15 @@ internal sealed class RemoteSenders(
         {
             Refuse(
                 probe,
-                $"The request was not executed, because {probe.Address} could not read the answer. "
+                $"{probe.Address} cannot read the answer, so the outcome of a write is unknown. "
                 + "Call ZabMessageSerializer.Register(system) in that actor system.");
         }
-        foreach (var (message, sender) in probe.Held.Where(held => isAccepted || held.Message is Terminated))
-            serve(message, sender);
+        foreach (var (message, sender) in probe.Held)
+        {
+            if (isAccepted || message is Terminated) serve(message, sender);
+            // Programs written against 0.3 may send writes and ignore the answers.
+            else if (message is WriteRequest or AddAuth) serve(message, system.DeadLetters);
+        }
     }
 
     private void Remove(Probe probe)

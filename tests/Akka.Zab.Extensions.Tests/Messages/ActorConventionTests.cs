@@ -81,15 +81,20 @@ public sealed class ActorConventionTests(OneServer server) : MessageTest(server)
         var path = ZabClientActor.Start(near, Servers).Path.ToStringWithAddress(near.Provider.DefaultAddress);
         var (zab, actor) = (await far.ActorSelection(path).ResolveOne(Timeout), new Probe(far));
 
-        foreach (var message in (object[])[.. RequestSamples.All, new AcquireLock("/lock", actor.Ref), "text"])
+        var reads = RequestSamples.All.OfType<ReadRequest>();
+        foreach (var message in (object[])[.. reads, new AcquireLock("/lock", actor.Ref), "text"])
         {
             var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => zab.Ask<Reply>(message, Timeout));
             Assert.Contains("ZabMessageSerializer.Register", refusal.Message);
         }
         var failure = await actor.AskAsync<Status.Failure>(zab, new CorrelatedRequest("1", NewZnode("/0")));
         Assert.Equal("1", failure.State);
+        var local = await near.ActorSelection(path).ResolveOne(Timeout);
+        await local.Ask<CreatedReply>(NewZnode("/blind"), Timeout);
+        await actor.AskAsync<Status.Failure>(zab, new SetData("/blind", [7]));
 
         ZabMessageSerializer.Register(far);
+        Assert.Equal([7], (await actor.AskAsync<DataReply>(zab, new GetData("/blind"))).Data!);
         for (var i = 0; i < 20; i++) zab.Tell(NewZnode($"/{i}"), actor.Ref);
         for (var i = 0; i < 20; i++) Assert.Equal($"/{i}", (await actor.NextAsync<CreatedReply>()).Path);
     }
