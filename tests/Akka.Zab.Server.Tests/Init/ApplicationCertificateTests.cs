@@ -186,6 +186,8 @@ public sealed class ApplicationCertificateTests : IAsyncLifetime
 
     async Task StartServerAsync(string settings = "")
     {
+        // A lone server that can be reconfigured delays its first election.
+        settings += "\nakka.zab.reconfig = off";
         _server = await InProcessServer.StartAsync(1, [], File.ReadAllText(PathOf("server-1/zab.conf")) + settings);
         await _server.ServingAsync();
     }

@@ -19,6 +19,10 @@ public sealed class HandshakeOriginTests
     public void Other_messages_have_no_origin(string message) =>
         Assert.Null(HandshakeOrigin.Of(Convert.FromHexString(message)));
 
+    [Fact]
+    public void A_handshake_with_two_origins_has_none() =>
+        Assert.Null(HandshakeOrigin.Of([.. Handshake(1), .. Handshake(2)]));
+
     /// <summary>The handshake of an actor system with the given uid.</summary>
     internal static byte[] Handshake(byte uid)
     {
