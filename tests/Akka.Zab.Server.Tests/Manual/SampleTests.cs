@@ -13,7 +13,10 @@ public class SampleTests
 
     static readonly string[] _pages = ["README.md", "src/PACKAGE.md", "src/docs/start/", "src/docs/concepts/", "src/docs/develop/"];
     static readonly string[] _projects =
-        ["tests/Akka.Zab.Examples/", "tests/Akka.Zab.TestKit.Tests/", "tests/Akka.Zab.Extensions.Tests/", "tests/Akka.Zab.Aspire.Tests/"];
+    [
+        "tests/Akka.Zab.Examples/", "tests/Akka.Zab.TestKit.Tests/", "tests/Akka.Zab.Extensions.Tests/",
+        "tests/Akka.Zab.Aspire.Tests/", "tests/Akka.Zab.Sample/",
+    ];
 
     [Fact]
     public void Every_sample_is_an_excerpt_of_a_test_or_a_program_that_a_test_runs()

@@ -88,6 +88,9 @@ public sealed class ZabProcess : IAsyncDisposable
     /// <summary>Sends a signal to a process that may have exited already, such as a server that <c>zab dev</c> started.</summary>
     public static void Signal(int process, string signal) => _ = Command.Signal(process, signal);
 
+    /// <summary>Reads the remaining lines, until the process exits.</summary>
+    public IAsyncEnumerable<string> LinesAsync() => _lines.Reader.ReadAllAsync();
+
     /// <summary>Waits for the next line that contains <paramref name="text"/>.</summary>
     public async Task<string> LineAsync(string text)
     {

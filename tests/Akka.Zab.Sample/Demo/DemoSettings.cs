@@ -1,0 +1,29 @@
+using Microsoft.Extensions.Hosting;
+
+namespace Akka.Zab.Sample.Demo;
+
+/// <summary>Shorter timers than Akka's, so that the demo recovers quickly. Keep the defaults in production.</summary>
+internal static class DemoSettings
+{
+    /// <summary>Servers and nodes need the same resolver, because either may be the one that decides.</summary>
+    public const string Cluster = """
+        akka.cluster {
+          split-brain-resolver { stable-after = 6s, down-all-when-unstable = off }
+          gossip-interval = 500ms
+          leader-actions-interval = 500ms
+        }
+        """;
+
+    public const string Node = $$"""
+        {{Cluster}}
+        akka.cluster { singleton.lease-retry-interval = 1s, sharding.lease-retry-interval = 1s }
+        """;
+
+    /// <summary>Keeps a node from outliving the process that started it.</summary>
+    public static void StopWhenInputEnds(IHostApplicationLifetime host) => new Thread(() =>
+    {
+        Console.In.ReadToEnd();
+        host.StopApplication();
+    })
+    { IsBackground = true }.Start();
+}

@@ -1,0 +1,62 @@
+using Akka.Actor;
+using Akka.Cluster.Hosting;
+using Akka.Cluster.Sharding;
+using Akka.Hosting;
+using Akka.Remote.Hosting;
+using Akka.Zab.Client.Actors;
+using Akka.Zab.Hosting;
+using Akka.Zab.Sample.Demo;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Akka.Zab.Sample;
+
+/// <summary>One process of the application.</summary>
+internal static class Node
+{
+    const string Tls = """
+        akka.remote.dot-netty.tcp {
+          transport-class = "Akka.Zab.Client.Remoting.SocketTransport, Akka.Zab.Client"
+          enable-ssl = true
+          ssl { certificate.path = "clients/orders.pem", authorities = "clients/ca.pem" }
+        }
+        """;
+
+    /// <summary>Runs until the process is asked to stop, or the cluster removes this node.</summary>
+    /// <param name="port">This node's Akka.Remote port.</param>
+    /// <param name="servers">The servers' Akka.Remote ports, such as <c>zab1:4051,zab2:4051,zab3:4051</c>.</param>
+    /// <param name="folder">The folder that <c>zab init</c> wrote.</param>
+    public static async Task RunAsync(int port, string servers, string folder)
+    {
+        Environment.CurrentDirectory = folder;
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddAkka("orders", akka =>
+        {
+            akka.AddHocon(Tls, HoconAddMode.Prepend).AddHocon(DemoSettings.Node, HoconAddMode.Prepend);
+            Configure(akka, "127.0.0.1", port, servers);
+        });
+        using var host = builder.Build();
+        DemoSettings.StopWhenInputEnds(host.Services.GetRequiredService<IHostApplicationLifetime>());
+        await host.RunAsync();
+    }
+
+    static void Configure(AkkaConfigurationBuilder akka, string host, int port, string servers)
+    {
+        akka.WithRemoting(host, port)
+            .WithZabSeedNodes(servers)   // "zab1:4051,zab2:4051,zab3:4051"
+            .WithSingleton<Billing>(
+                "billing", Props.Create<Billing>(), new() { LeaseImplementation = new ZabLeaseOption() });
+
+        akka.WithShardRegion<Account>(
+            "accounts",
+            (_, actors) => id => Props.Create(() => new Account(id, actors.Get<Billing>())),
+            HashCodeMessageExtractor.Create(maxNumberOfShards: 10, message => (message as Order)?.Account),
+            new ShardOptions { LeaseImplementation = new ZabLeaseOption(), StateStoreMode = StateStoreMode.DData });
+
+        akka.WithZabClientActor().WithActors((system, actors) =>
+        {
+            system.ActorOf(Props.Create(() => new Shop(actors.Get<ZabClientActor>(), actors.Get<Account>())), "shop");
+            system.ActorOf(Props.Create<MembersReport>(), "members");
+        });
+    }
+}

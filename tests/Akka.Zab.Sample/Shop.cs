@@ -1,0 +1,60 @@
+using Akka.Actor;
+using Akka.Zab.Client;
+using Akka.Zab.Client.Actors;
+
+namespace Akka.Zab.Sample;
+
+/// <summary>Runs on every node. Follows the znode <c>/price</c>, and orders for each account once a second.</summary>
+internal sealed class Shop : ReceiveActor, IWithTimers
+{
+    static readonly string[] _customers = ["ada", "ben", "cleo", "dan", "eva", "finn"];
+    static readonly TimeSpan _interval = TimeSpan.FromSeconds(1);
+
+    readonly HashSet<string> _unbilled = [];
+    int? _price;
+
+    public Shop(IActorRef zab, IActorRef accounts)
+    {
+        zab.Tell(new AddWatch("/price", AddWatchMode.Persistent));
+        Receive<DoneReply>(_ => zab.Tell(new GetData("/price")));
+        Receive<WatchEvent>(_ => zab.Tell(new GetData("/price")));
+        Receive<WatchEventsMissed>(_ => zab.Tell(new GetData("/price")));
+        Receive<DataReply>(reply => SetPrice(reply.Data));
+
+        // A failure carries its request, which is repeated until the outage is over.
+        Receive<Status.Failure>(failure =>
+        {
+            Console.WriteLine($"the price cannot be read: {failure.Cause.Message}");
+            if (failure.Cause is OperationTimeoutException or ConnectionLossException or SessionExpiredException)
+                zab.Tell(failure.State);
+        });
+
+        Receive<Sell>(sell =>
+        {
+            foreach (var customer in _customers) accounts.Tell(new Order(customer, sell.Price));
+        });
+        Receive<Receipt>(receipt =>
+        {
+            if (receipt.Price == _price && _unbilled.Remove(receipt.Account) && _unbilled.Count == 0)
+                Console.WriteLine($"every account was billed {_price} EUR");
+        });
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    void SetPrice(byte[]? data)
+    {
+        if (!int.TryParse(data, out var price))
+        {
+            Console.WriteLine("the price stays, because /price is not a whole number");
+        }
+        else if (price != _price)
+        {
+            _price = price;
+            _unbilled.UnionWith(_customers);
+            Timers.StartPeriodicTimer(nameof(Sell), new Sell(price), TimeSpan.Zero, _interval);
+        }
+    }
+
+    sealed record Sell(int Price);
+}
