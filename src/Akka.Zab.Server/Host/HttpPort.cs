@@ -7,8 +7,9 @@ using Akka.Zab.Pages.Site;
 namespace Akka.Zab.Server.Host;
 
 /// <summary>
-/// A server's HTTP port, which outlives its actor systems. The HTTP assemblies are used only in this class, so a server
-/// without the port does not load them. Create it before the member starts, to collect the startup metrics.
+/// A server's HTTP port, which outlives its actor systems. The HTTP assemblies are used only in this class, whose
+/// methods are never inlined, so a server without the port does not load them. Create it before the member starts, to
+/// collect the startup metrics.
 /// </summary>
 internal sealed class HttpPort : IAsyncDisposable
 {
@@ -22,6 +23,7 @@ internal sealed class HttpPort : IAsyncDisposable
     public string Address { get; private set; } = "";
 
     /// <summary>Serves a started member. Opens the port if necessary, and logs a warning if that fails.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
     public async Task AttachAsync(ActorSystem system)
     {
         if (_port is not null)
@@ -41,11 +43,13 @@ internal sealed class HttpPort : IAsyncDisposable
     }
 
     /// <summary>Releases the member, and keeps answering probes.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
     public async Task DetachAsync()
     {
         if (_port is not null) await _port.DetachAsync().ConfigureAwait(false);
     }
 
+    [MethodImpl(MethodImplOptions.NoInlining)]
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _port, null) is { } port) await port.DisposeAsync().ConfigureAwait(false);
