@@ -17,6 +17,11 @@ internal static class DemoSettings
     public const string Node = $$"""
         {{Cluster}}
         akka.cluster { singleton.lease-retry-interval = 1s, sharding.lease-retry-interval = 1s }
+
+        # All nodes share one machine, so they poll less and have fewer threads that spin while idle.
+        akka.scheduler.tick-duration = 50ms
+        akka.actor.internal-dispatcher.executor = default-executor
+        akka.remote.default-remote-dispatcher.executor = default-executor
         """;
 
     /// <summary>Keeps a node from outliving the process that started it.</summary>
