@@ -251,6 +251,12 @@ public sealed partial class ZabClient
             {
                 return;
             }
+            catch (NoAuthException)
+            {
+                // Servers check the parent's ACL before they look for the znode.
+                if (await Unordered.ExistsAsync(path, false, cancellation).ConfigureAwait(false) is null) throw;
+                return;
+            }
             catch (NoNodeException) when (path.LastIndexOf('/') > 0)
             {
                 await EnsureAsync(path[..path.LastIndexOf('/')], mode, acl, cancellation).ConfigureAwait(false);

@@ -40,13 +40,7 @@ public sealed class AkkaClusterHostingTests : IAsyncLifetime
             .GetRequiredService<IRequiredActor<Only>>().ActorRef.Ask<string>("where?", OneServer.Patience)));
         Assert.Single(answers.Distinct());
         await using var zab = await ZabClient.ConnectAsync(systems[0]);
-        string[] names = [];
-        await OneServer.UntilAsync(async () =>
-        {
-            names = [.. (await zab.GetChildrenAsync("/leases")).Names];
-            // A new lease creates and deletes a trial znode, to check its permissions.
-            return !names.Any(static name => name.StartsWith("trial-", StringComparison.Ordinal));
-        });
+        var names = (await zab.GetChildrenAsync("/leases")).Names;
         Assert.StartsWith("orders-singleton-", Assert.Single(names));
     }
 

@@ -47,7 +47,6 @@ public sealed class AkkaHostingTests(OneServer server) : IClassFixture<OneServer
         var lease = LeaseProvider.Get(system).GetLease("singleton", new ZabLeaseOption().ConfigPath, "node-1");
         Assert.True(await lease.Acquire());
         await using var zab = await ZabClient.ConnectAsync(system);
-        // The lease's trial znode may still exist.
         Assert.Contains("singleton", (await zab.GetChildrenAsync("/held")).Names);
         await host.StopAsync();
     }

@@ -129,6 +129,23 @@ public sealed class LeaseTests(Ensembles ensembles) : IAsyncLifetime, IClassFixt
         Assert.Equal((false, true), (a.CheckLease(), b.CheckLease()));
     }
 
+    [Theory, MemberData(nameof(All))]
+    public async Task The_check_at_startup_creates_nothing_and_needs_no_permission_on_ancestors(Via via)
+    {
+        await using var zab = await ensembles.ConnectAsync(via, await ensembles.RootAsync(via));
+        await ZabLease.CheckAccessAsync(zab, "/orders/leases");
+        Assert.Empty((await zab.GetChildrenAsync("/")).Names);
+
+        await zab.CreatePathAsync("/orders/leases");
+        await zab.SetAclAsync("/orders", [Acl.Open[0] with { Permissions = Permissions.Read }]);
+        await ZabLease.CheckAccessAsync(zab, "/orders/leases");
+        await zab.CreatePathAsync("/orders/leases");
+
+        var refusal = await Assert.ThrowsAnyAsync<ZabException>(() => ZabLease.CheckAccessAsync(zab, "/orders/other"));
+        Assert.Equal(ZabError.NoAuth, refusal.Error);
+        await Assert.ThrowsAsync<NoAuthException>(() => zab.CreatePathAsync("/orders/other"));
+    }
+
     [Fact]
     public async Task Without_a_server_it_fails_in_time_and_is_not_held()
     {

@@ -68,7 +68,8 @@ internal sealed class SeedCheckActor : ReceiveActor, IWithTimers
         {
             _log.Warning(
                 "This node has not joined the cluster of {0} after {1} s. Check that the servers have a leader, that these are their "
-                + "Akka.Remote ports, that they can reach {2}, and that they have akka.zab.system-name = {3}.",
+                + "Akka.Remote ports, that they can reach {2}, that they have akka.zab.system-name = {3}, and that "
+                + "both sides or neither use TLS, with a CA that the other side trusts.",
                 string.Join(", ", Seeds), _checks * Interval.TotalSeconds, _cluster.SelfAddress, Context.System.Name);
         }
         else if (_answeredChecks >= ChecksPerReport)

@@ -182,15 +182,32 @@ public sealed class ZabLease : Lease, ILeaseHost
         callback?.Invoke(null);
     }
 
+    /// <summary>
+    /// Throws unless a znode can be created in the folder, or else in its nearest existing ancestor. The transaction
+    /// always fails, so a server that starts before the operator has set the ACLs leaves no open znodes.
+    /// </summary>
+    internal static async Task CheckAccessAsync(ZabClient zab, string folder)
+    {
+        try
+        {
+            await zab.Transaction().Create($"{folder.TrimEnd('/')}/trial-", null, CreateMode.EphemeralSequential)
+                .Check(folder, int.MaxValue).Check(folder, 0).CommitAsync().ConfigureAwait(false);
+        }
+        catch (ZabException e) when (e.Error == ZabError.NoNode && folder != "/")
+        {
+            await CheckAccessAsync(zab, folder[..Math.Max(1, folder.LastIndexOf('/'))]).ConfigureAwait(false);
+        }
+        catch (ZabException e) when (e.Error is ZabError.BadVersion or ZabError.ConnectionLoss)
+        {
+            // The create was not refused.
+        }
+    }
+
     private async Task TryAsync(string folder)
     {
         try
         {
-            var zab = await _sessions.GetAsync().ConfigureAwait(false);
-            await zab.CreatePathAsync(folder).ConfigureAwait(false);
-            var trial = await zab.CreateAsync($"{folder}/trial-", null, CreateMode.EphemeralSequential)
-                .ConfigureAwait(false);
-            await zab.DeleteAsync(trial.Path).ConfigureAwait(false);
+            await CheckAccessAsync(await _sessions.GetAsync().ConfigureAwait(false), folder).ConfigureAwait(false);
         }
         catch (ObjectDisposedException)
         {
