@@ -21,7 +21,7 @@ public sealed record CreateOptions
     /// <summary>The kind of znode. Default <see cref="CreateMode.Persistent"/>.</summary>
     public CreateMode Mode { get; init; } = CreateMode.Persistent;
 
-    /// <summary>The znode's access control list. Default null: open to everyone.</summary>
+    /// <summary>The znode's access control list. Default null: <see cref="ZabClientOptions.DefaultAcl"/>.</summary>
     public IReadOnlyList<Acl>? Acl { get; init; }
 
     /// <summary>For TTL modes, how long the znode may stay childless and unmodified: 1 ms to about 34 years.</summary>
@@ -33,7 +33,7 @@ public sealed record CreateOptions
     /// </summary>
     public MissingParents Parents { get; init; }
 
-    /// <summary>The access control list of created ancestors. Default null: open to everyone.</summary>
+    /// <summary>The ACL of created ancestors. Default null: <see cref="ZabClientOptions.DefaultAcl"/>.</summary>
     public IReadOnlyList<Acl>? ParentAcl { get; init; }
 
     /// <summary>
@@ -56,6 +56,6 @@ public sealed record CreateOptions
     /// </remarks>
     public bool Protected { get; init; }
 
-    internal Create ToRequest(string path, byte[]? data) =>
-        new(path, data, Acl ?? Client.Acl.Open, Mode) { TimeToLiveMs = (long)TimeToLive.TotalMilliseconds };
+    internal Create ToRequest(string path, byte[]? data, IReadOnlyList<Acl> defaultAcl) =>
+        new(path, data, Acl ?? defaultAcl, Mode) { TimeToLiveMs = (long)TimeToLive.TotalMilliseconds };
 }

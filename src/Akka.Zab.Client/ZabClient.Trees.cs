@@ -38,7 +38,7 @@ public sealed partial class ZabClient
     {
         ArgumentNullException.ThrowIfNull(path);
         ArgumentNullException.ThrowIfNull(options);
-        var create = options.ToRequest(path, data);
+        var create = options.ToRequest(path, data, DefaultAcl);
         while (true)
         {
             try
@@ -62,7 +62,7 @@ public sealed partial class ZabClient
     /// <param name="path">The znode's absolute path.</param>
     /// <param name="data">The data; null and empty differ.</param>
     /// <param name="options">
-    /// The create options, not sequential; null for a persistent znode that is open to everyone.
+    /// The create options, not sequential; null for a persistent znode with the default ACL.
     /// </param>
     /// <param name="cancellation">Cancels the wait; the write may still be applied.</param>
     /// <returns>The new stat; version 0 if the znode was created.</returns>

@@ -7,7 +7,7 @@ public sealed partial class ZabClient
     /// <param name="path">Its absolute path; for a sequential mode without the counter.</param>
     /// <param name="data">Its data; null and empty differ.</param>
     /// <param name="mode">Its kind.</param>
-    /// <param name="acl">The access control list; null for one that is open to everyone.</param>
+    /// <param name="acl">The access control list; null for <see cref="ZabClientOptions.DefaultAcl"/>.</param>
     /// <param name="cancellation">Cancels the wait.</param>
     /// <returns>The path, with the counter if sequential, and the stat.</returns>
     /// <exception cref="NodeExistsException">The znode already exists.</exception>
@@ -22,7 +22,7 @@ public sealed partial class ZabClient
     public async Task<CreatedReply> CreateAsync(
         string path, byte[]? data, CreateMode mode = CreateMode.Persistent, IReadOnlyList<Acl>? acl = null,
         CancellationToken cancellation = default) =>
-        await Ask<CreatedReply>(new Create(path, data, acl ?? Acl.Open, mode), path, cancellation)
+        await Ask<CreatedReply>(new Create(path, data, acl ?? DefaultAcl, mode), path, cancellation)
             .ConfigureAwait(false);
 
     /// <summary>
@@ -32,7 +32,7 @@ public sealed partial class ZabClient
     /// <param name="data">Its data; null and empty differ.</param>
     /// <param name="timeToLive">1 ms to about 34 years. Servers check once per <c>container.check-interval</c>.</param>
     /// <param name="sequential">Whether the parent's counter is appended to its name.</param>
-    /// <param name="acl">The access control list; null for one that is open to everyone.</param>
+    /// <param name="acl">The access control list; null for <see cref="ZabClientOptions.DefaultAcl"/>.</param>
     /// <param name="cancellation">Cancels the wait.</param>
     /// <returns>The path, with the counter if sequential, and the stat.</returns>
     /// <exception cref="UnimplementedException"><c>extended-types</c> is off on the servers.</exception>
@@ -45,7 +45,7 @@ public sealed partial class ZabClient
     {
         var mode = sequential ? CreateMode.PersistentSequentialWithTtl : CreateMode.PersistentWithTtl;
         var ms = (long)timeToLive.TotalMilliseconds;
-        var create = new Create(path, data, acl ?? Acl.Open, mode) { TimeToLiveMs = ms };
+        var create = new Create(path, data, acl ?? DefaultAcl, mode) { TimeToLiveMs = ms };
         return await Ask<CreatedReply>(create, path, cancellation).ConfigureAwait(false);
     }
 

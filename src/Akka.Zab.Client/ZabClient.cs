@@ -86,6 +86,9 @@ public sealed partial class ZabClient : IAsyncDisposable
     internal byte[] Signature =>
         field ??= Encoding.UTF8.GetBytes($"{Environment.MachineName}/{Environment.ProcessId} {_options.Label}".TrimEnd());
 
+    /// <summary>The ACL of a new znode whose creator names none.</summary>
+    internal IReadOnlyList<Acl> DefaultAcl => _options.DefaultAcl;
+
     /// <summary>Watch events and changes of state, for whoever waits for them within this process.</summary>
     internal WatchHub Hub => _hub;
 

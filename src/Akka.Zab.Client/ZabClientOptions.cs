@@ -107,6 +107,13 @@ public sealed record ZabClientOptions
     public IReadOnlyList<AddAuth> Credentials { get; init; } = [];
 
     /// <summary>
+    /// The ACL of every znode that this client creates without naming one, including missing parents and the znodes of
+    /// recipes; not empty. <see cref="Acl.Creator"/> restricts them to this client's login. Clients that share a recipe
+    /// each need READ, WRITE, CREATE and DELETE. Existing znodes keep their ACL. Default <see cref="Acl.Open"/>.
+    /// </summary>
+    public IReadOnlyList<Acl> DefaultAcl { get; init; } = Acl.Open;
+
+    /// <summary>
     /// A label that identifies this client to operators. The client's lock nodes store it with the host name and
     /// process id. Default null: no label.
     /// </summary>
@@ -132,6 +139,9 @@ public sealed record ZabClientOptions
     {
         Client.Chroot.Check(Chroot);
         ArgumentNullException.ThrowIfNull(Credentials);
+        ArgumentNullException.ThrowIfNull(DefaultAcl);
+        if (DefaultAcl.Count == 0 || DefaultAcl.Any(static entry => entry?.Scheme is null || entry.Id is null))
+            throw new ArgumentException("DefaultAcl needs at least one entry, and a scheme and an id in each.");
         ArgumentOutOfRangeException.ThrowIfLessThan(MaxOutstandingRequests, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(MaxFrame, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(RetryPause, TimeSpan.Zero);

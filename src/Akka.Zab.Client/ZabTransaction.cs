@@ -52,7 +52,7 @@ public sealed class ZabTransaction
     /// <param name="path">Its absolute path; for a sequential mode without the counter.</param>
     /// <param name="data">Its data; null and empty differ.</param>
     /// <param name="mode">Its kind; not one with a time to live.</param>
-    /// <param name="acl">The access control list; null for one that is open to everyone.</param>
+    /// <param name="acl">The access control list; null for <see cref="ZabClientOptions.DefaultAcl"/>.</param>
     /// <returns>This transaction.</returns>
     public ZabTransaction Create(
         string path, byte[]? data, CreateMode mode = CreateMode.Persistent, IReadOnlyList<Acl>? acl = null) =>
@@ -65,7 +65,7 @@ public sealed class ZabTransaction
     /// The path and stat. Apache ZooKeeper before 3.9 omits the stat, whose fields are then 0.
     /// </param>
     /// <param name="mode">Its kind; not one with a time to live.</param>
-    /// <param name="acl">The access control list; null for one that is open to everyone.</param>
+    /// <param name="acl">The access control list; null for <see cref="ZabClientOptions.DefaultAcl"/>.</param>
     /// <returns>This transaction.</returns>
     public ZabTransaction Create(
         string path, byte[]? data, out TransactionResult<CreatedReply> created,
@@ -73,7 +73,7 @@ public sealed class ZabTransaction
     {
         var result = created = new TransactionResult<CreatedReply>();
         return Add(
-            new Create(path, data, acl ?? Acl.Open, mode),
+            new Create(path, data, acl ?? _zab.DefaultAcl, mode),
             reply => result.Set(ZabClient.Expect<CreatedReply>(reply, path)));
     }
 

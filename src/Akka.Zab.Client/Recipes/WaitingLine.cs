@@ -192,7 +192,7 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, WaitN
         while (true)
         {
             // Without an exception for a missing parent, which thousands of waiters may find at once.
-            var create = new Create($"{path}/{stem}", data, Acl.Open, CreateMode.EphemeralSequential);
+            var create = new Create($"{path}/{stem}", data, _zab.DefaultAcl, CreateMode.EphemeralSequential);
             var reply = await _zab.CallAsync(create, CancellationToken.None).ConfigureAwait(false);
             if (reply is ErrorReply { Error: ZabError.NoNode })
             {

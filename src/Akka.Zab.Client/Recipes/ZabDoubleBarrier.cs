@@ -138,7 +138,7 @@ public sealed class ZabDoubleBarrier
             await _zab.Persistent.MultiAsync(
                 [
                     .. line.Select(node => new SetData(_inside.PathOf(node), [])),
-                    new Create(_ready, [], Acl.Open, CreateMode.Persistent),
+                    new Create(_ready, [], _zab.DefaultAcl, CreateMode.Persistent),
                 ], cancellation).ConfigureAwait(false);
         }
         catch (ZabException e) when (e.Error is ZabError.NoNode or ZabError.NodeExists or ZabError.ConnectionLoss)

@@ -62,8 +62,8 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
             {
                 await zab.MultiAsync(
                     [
-                        new Create(Paths.Child(_items, name), data, Acl.Open, CreateMode.PersistentSequential),
-                        new Create(receipt, [], Acl.Open, CreateMode.Ephemeral),
+                        new Create(Paths.Child(_items, name), data, zab.DefaultAcl, CreateMode.PersistentSequential),
+                        new Create(receipt, [], zab.DefaultAcl, CreateMode.Ephemeral),
                     ], cancellation).ConfigureAwait(false);
                 break;
             }
@@ -175,7 +175,7 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
             {
                 // Only if it is still there: its taker may have acknowledged it since the list was read.
                 await _worker.MultiAsync([
-                    new Check(Paths.Child(_items, name)), new Create(claim, [], Acl.Open, CreateMode.Ephemeral)])
+                    new Check(Paths.Child(_items, name)), new Create(claim, [], zab.DefaultAcl, CreateMode.Ephemeral)])
                     .ConfigureAwait(false);
                 return await ReadAsync(name, claim).ConfigureAwait(false);
             }

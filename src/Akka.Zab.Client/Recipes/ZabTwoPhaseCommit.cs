@@ -56,9 +56,9 @@ public sealed class ZabTwoPhaseCommit(ZabClient zab, string path, TimeProvider? 
         await zab.CreatePathAsync(_path, CreateMode.Persistent, cancellation).ConfigureAwait(false);
         var names = Encoding.UTF8.GetBytes(string.Join('\n', participants));
         await zab.MultiAsync([
-            new Create(At(id), data, Acl.Open),
-            new Create(At(id) + "/participants", names, Acl.Open),
-            new Create(At(id) + "/votes", [], Acl.Open),
+            new Create(At(id), data, zab.DefaultAcl),
+            new Create(At(id) + "/participants", names, zab.DefaultAcl),
+            new Create(At(id) + "/votes", [], zab.DefaultAcl),
         ], cancellation).ConfigureAwait(false);
     }
 
