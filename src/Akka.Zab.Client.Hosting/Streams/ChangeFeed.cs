@@ -11,8 +11,8 @@ namespace Akka.Zab.Hosting;
 internal sealed class ChangeFeed(Func<CancellationToken, Task<ZabClient>> connect, string path, long? sinceZxid)
 {
     private static readonly TimeSpan CheckpointInterval = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
 
+    private readonly RetryBackoff _backoff = new();
     private readonly TaskCompletionSource<long> _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ChangePosition? _position = sinceZxid is { } zxid ? new ChangePosition(zxid, 0) : null;
     private bool _hasConnected;
@@ -33,7 +33,7 @@ internal sealed class ChangeFeed(Func<CancellationToken, Task<ZabClient>> connec
                 }
                 catch (ZabException e) when (_hasConnected && SessionSource.IsTransient(e))
                 {
-                    await Task.Delay(RetryPause, cancellationToken).ConfigureAwait(false);
+                    await _backoff.WaitAsync(TimeProvider.System, cancellationToken).ConfigureAwait(false);
                 }
             }
         }
@@ -70,6 +70,7 @@ internal sealed class ChangeFeed(Func<CancellationToken, Task<ZabClient>> connec
                     : $"The servers no longer have the changes after zxid 0x{start.CompleteZxid:x}. Start a new stream, then read the subtree again.");
             }
             _started.TrySetResult(start.CompleteZxid);
+            _backoff.Reset();
             // Checkpoints keep the position of a quiet subtree within the changes that the servers retain.
             using var checkpoints = client.Hub.Time.CreateTimer(
                 _ => client.Send(new InlineCall(new Exists("/"), reply =>

@@ -12,8 +12,6 @@ internal sealed record ClaimContext(IActorRef Self, ActorSessions Sessions, ZabC
 /// <summary>A lock or a candidacy of one actor. It runs outside the client actor, so that a loss is reported without delay.</summary>
 internal abstract class Claim(ClaimContext context)
 {
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
-
     // The source is never disposed, because it has no timer and may be cancelled at any time.
     private readonly CancellationTokenSource _stop = new();
 
@@ -49,6 +47,7 @@ internal abstract class Claim(ClaimContext context)
     /// <summary>Repeats an attempt across outages and sessions, and after somebody has deleted its lock node.</summary>
     protected async Task<T> RetryAsync<T>(Func<Task<T>> attempt, Func<bool> mayRetry, CancellationToken stop)
     {
+        var backoff = new RetryBackoff();
         while (true)
         {
             try
@@ -58,7 +57,7 @@ internal abstract class Claim(ClaimContext context)
             catch (ZabException e) when ((SessionSource.IsTransient(e) || e.Error == ZabError.NoNode) && mayRetry())
             {
                 if (e is NoNodeException && await IsChrootMissingAsync(stop).ConfigureAwait(false)) throw;
-                await Task.Delay(RetryPause, stop).ConfigureAwait(false);
+                await backoff.WaitAsync(TimeProvider.System, stop).ConfigureAwait(false);
             }
         }
     }

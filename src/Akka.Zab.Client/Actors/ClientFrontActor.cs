@@ -8,10 +8,9 @@ namespace Akka.Zab.Client.Actors;
 /// <summary>The actor that <see cref="ZabClientActor"/> starts: it takes the application's messages, and follows the sessions.</summary>
 internal sealed class ClientFrontActor : UntypedActor
 {
-    private static readonly TimeSpan ReopenPause = TimeSpan.FromSeconds(1);
-
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ClaimContext _context;
+    private readonly RetryBackoff _backoff = new();
     private readonly ActorWatches _watches;
     private readonly PendingRequests _requests;
     private readonly Claims _claims;
@@ -181,6 +180,7 @@ internal sealed class ClientFrontActor : UntypedActor
     private void OnOpened(ZabClient client)
     {
         (_client, _lastFailure) = (client, null);
+        _backoff.Reset();
         client.Hub.Subscribe(_onSessionEvent);
         _watches.Use(client);
         _requests.Use(client);
@@ -192,7 +192,7 @@ internal sealed class ClientFrontActor : UntypedActor
         _lastFailure = cause.Message;
         // An outage may end before a request times out; refused credentials and wrong settings do not.
         if (cause is not (OperationTimeoutException or ConnectionLossException)) _requests.FailWaiting(cause);
-        _reopenTimer.Change(ReopenPause, Timeout.InfiniteTimeSpan);
+        _reopenTimer.Change(_backoff.Next(), Timeout.InfiniteTimeSpan);
     }
 
     private Task CloseAsync()

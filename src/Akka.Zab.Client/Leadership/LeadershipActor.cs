@@ -11,8 +11,7 @@ internal sealed class LeadershipActor : UntypedActor, IWithTimers
 
     private sealed record TryAgain : INoSerializationVerificationNeeded;
 
-    private static readonly TimeSpan _pause = TimeSpan.FromSeconds(1);
-
+    private readonly RetryBackoff _backoff = new();
     private readonly string _path;
     private readonly IActorRef _candidate;
     private readonly Func<CancellationToken, Task<ILead>> _stand;
@@ -116,7 +115,7 @@ internal sealed class LeadershipActor : UntypedActor, IWithTimers
             case ZabException { Error: ZabError.ConnectionLoss or ZabError.OperationTimeout or ZabError.NoNode } e:
                 // Somebody deleted the ticket, or the servers have no leader: that passes.
                 _log.Warning("Could not join the election {0}; retrying: {1}", _path, e.Message);
-                Timers.StartSingleTimer("again", new TryAgain(), _pause);
+                Timers.StartSingleTimer("again", new TryAgain(), _backoff.Next());
                 break;
             case ZabException e:
                 _candidate.Tell(new LeadershipOver(_path, e.Error), Self);

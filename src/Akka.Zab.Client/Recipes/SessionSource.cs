@@ -5,8 +5,6 @@ namespace Akka.Zab.Client.Recipes;
 /// <summary>The sessions of a recipe: either one client's, or a series in which the recipe continues after an expiry.</summary>
 internal sealed class SessionSource
 {
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
-
     private readonly Func<CancellationToken, ValueTask<ZabClient>> _clients;
     private readonly ZabClient? _only;
 
@@ -114,6 +112,7 @@ internal sealed class SessionSource
     private async Task<T> RetryAsync<T>(Func<ZabClient, Task<T>> call, Func<ZabError, bool> shouldRetry, CancellationToken cancellationToken)
     {
         ZabClient? ended = null;
+        var backoff = new RetryBackoff();
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -138,7 +137,7 @@ internal sealed class SessionSource
             {
                 // Retried after the delay.
             }
-            await Task.Delay(RetryDelay, zab?.Hub.Time ?? TimeProvider.System, cancellationToken).ConfigureAwait(false);
+            await backoff.WaitAsync(zab?.Hub.Time ?? TimeProvider.System, cancellationToken).ConfigureAwait(false);
         }
     }
 }

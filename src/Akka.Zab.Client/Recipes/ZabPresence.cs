@@ -16,12 +16,10 @@ public sealed record PresenceState(bool IsThere, Exception? Failure);
 /// </summary>
 /// <remarks>
 /// If the path is taken, such as by a previous run of this process, the znode is created once it is free. Every failure
-/// is reported in the states, and retried after one second.
+/// is reported in the states, and retried within one second.
 /// </remarks>
 public sealed class ZabPresence : IAsyncDisposable
 {
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
-
     private readonly CancellationTokenSource _stop = new();
     private readonly SemaphoreSlim _updateLock = new(1);
     private readonly TimeProvider _time;
@@ -49,7 +47,7 @@ public sealed class ZabPresence : IAsyncDisposable
         Path = Paths.Check(path);
         _data = [.. data ?? []];
         _time = time ?? TimeProvider.System;
-        _loop = Task.Run(() => ZabSessions.RepeatAsync(clients, CreateAndWatchAsync, ShouldRetry, RetryDelay, _time, _stop.Token));
+        _loop = Task.Run(() => ZabSessions.RepeatAsync(clients, CreateAndWatchAsync, ShouldRetry, _time, _stop.Token));
     }
 
     /// <summary>The znode's path.</summary>

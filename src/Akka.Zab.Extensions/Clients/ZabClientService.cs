@@ -1,4 +1,5 @@
 using Akka.Zab.Client;
+using Akka.Zab.Client.Recipes;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -26,7 +27,8 @@ internal sealed partial class ZabClientService(
         if (!options.ConnectOnStart) return;
         // Every failure is retried; the connection monitor logs it.
         _running = ZabSessions.RepeatAsync(
-            clients.GetAsync, ZabSessions.WhenOverAsync, static _ => true, options.RetryPause, time, _stop.Token);
+            clients.GetAsync, ZabSessions.WhenOverAsync, static _ => true,
+            new RetryBackoff(options.RetryPause, options.RetryPause), time, _stop.Token);
         if (options.StartTimeout == TimeSpan.Zero) return;
         try
         {

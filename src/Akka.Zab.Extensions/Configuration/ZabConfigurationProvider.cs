@@ -14,8 +14,6 @@ internal sealed class ZabConfigurationProvider(
     ZabConfigurationOptions options, Func<Action<string>, CancellationToken, Task<ZabClient>> connect)
     : ConfigurationProvider, IDisposable
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
-
     // Long enough to try a second server if the first is silent.
     private static readonly TimeSpan OptionalConnectTimeout = TimeSpan.FromSeconds(3);
 
@@ -86,7 +84,7 @@ internal sealed class ZabConfigurationProvider(
         var sessions = new ZabSessions(ConnectAsync);
         await using var _ = sessions.ConfigureAwait(false);
         await ZabSessions.RepeatAsync(
-            sessions.GetAsync, TakeAllAsync, IsPassing, Pause, TimeProvider.System, _stop.Token).ConfigureAwait(false);
+            sessions.GetAsync, TakeAllAsync, IsPassing, TimeProvider.System, _stop.Token).ConfigureAwait(false);
     }
 
     private async Task TakeAllAsync(ZabClient zab, CancellationToken stopping)

@@ -24,8 +24,6 @@ internal sealed record VanishedService(List<ServiceInstance> Instances, Cancella
 /// </summary>
 internal sealed partial class RegistryCache : IDisposable
 {
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
-
     private readonly IZabClientProvider _clients;
     private readonly Func<string?> _connectionFailure;
     private readonly TimeSpan _timeout;
@@ -48,7 +46,7 @@ internal sealed partial class RegistryCache : IDisposable
             null, new CancellationChangeToken(_changed.Token), ImmutableDictionary.Create<string, VanishedService>(StringComparer.OrdinalIgnoreCase));
         _firstWait = new Lazy<Task>(() =>
         {
-            Task.Run(() => ZabSessions.RepeatAsync(_clients.GetAsync, FollowAsync, ShouldRetry, RetryDelay, _time, _stop.Token)).Forget();
+            Task.Run(() => ZabSessions.RepeatAsync(_clients.GetAsync, FollowAsync, ShouldRetry, _time, _stop.Token)).Forget();
             return WaitForLoadAsync();
         });
     }

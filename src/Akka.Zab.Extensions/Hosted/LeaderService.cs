@@ -20,12 +20,11 @@ internal sealed partial class LeaderService<T>(
     string path, string id, IServiceScopeFactory scopes, IZabClientProvider clients, TimeProvider time,
     ILogger<LeaderService<T>> log) : BackgroundService where T : class, IHostedService
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
     private bool _serviceFailed;
     private Type? _loggedFailure;
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        ZabSessions.RepeatAsync(clients.GetAsync, StandAsync, IsPassing, Pause, time, stoppingToken);
+        ZabSessions.RepeatAsync(clients.GetAsync, StandAsync, IsPassing, time, stoppingToken);
 
     private Task StandAsync(ZabClient zab, CancellationToken stopping) =>
         new ZabElection(zab, path, id).RunWhileLeadingAsync(LeadAsync, stopping);
