@@ -178,7 +178,7 @@ public static class ZabServiceCollectionExtensions
         return builder.ValidateOnStart();
     }
 
-    private static IHostedService StoppedBeforeSession(IServiceProvider all, string client, IHostedService service)
+    internal static IHostedService StoppedBeforeSession(IServiceProvider all, string client, IHostedService service)
     {
         all.GetKeyedService<ZabClientProvider>(client)?.ShutdownOrder.Add(service);
         return service;
@@ -225,5 +225,5 @@ public static class ZabServiceCollectionExtensions
     private static ZabOptions OptionsOf(IServiceProvider all, string name) =>
         all.GetRequiredService<IOptionsMonitor<ZabOptions>>().Get(name);
 
-    private static TimeProvider TimeOf(IServiceProvider all) => all.GetService<TimeProvider>() ?? TimeProvider.System;
+    internal static TimeProvider TimeOf(IServiceProvider all) => all.GetService<TimeProvider>() ?? TimeProvider.System;
 }

@@ -14,6 +14,7 @@ internal static class Simulations
             ["shared-lock"] = Locks.SharedLockAsync,
             ["semaphore"] = Locks.SemaphoreAsync,
             ["election"] = Locks.ElectionAsync,
+            ["schedule"] = Schedule.RunAsync,
             ["queue"] = Work.QueueAsync,
             ["counter"] = Work.CounterAsync,
             ["double-barrier"] = Work.DoubleBarrierAsync,

@@ -1,0 +1,51 @@
+namespace Akka.Zab.Client.Recipes;
+
+/// <summary>Decides the next step of a scheduled job, without I/O.</summary>
+/// <param name="next">Returns the first occurrence after a time.</param>
+internal sealed class JobPlanner(Func<DateTimeOffset, DateTimeOffset> next)
+{
+    /// <summary>A run that kills its process must not do so to every worker forever.</summary>
+    public const int MaxCrashes = 3;
+
+    private static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(5);
+
+    /// <summary>The time of the next run, which may have passed.</summary>
+    public DateTimeOffset NextRun(JobRecord record) => next(record.After);
+
+    /// <summary>Returns the record to store, or null to wait. If its run is running, the worker starts it.</summary>
+    /// <param name="record">The stored record; null for a new job, which has no missed runs.</param>
+    /// <param name="now">The ensemble's time.</param>
+    /// <param name="localNow">The worker's time.</param>
+    /// <param name="worker">The worker's id.</param>
+    /// <param name="token">The worker's fencing token.</param>
+    public JobRecord? Plan(JobRecord? record, DateTimeOffset now, DateTimeOffset localNow, string worker, long token)
+    {
+        if (record is null) return new JobRecord(now);
+        if (record.Last is { State: RunState.Running or RunState.Interrupted } last)
+        {
+            var crashes = last.Crashes + (last.State == RunState.Running ? 1 : 0);
+            var again = new JobRun(last.ScheduledAt, RunState.Running, worker, token, last.Attempt + 1, crashes);
+            return crashes < MaxCrashes ? record with { Last = again } : record.With(RunState.Abandoned);
+        }
+        // A record from a clock that was far ahead would suppress runs. One slow clock is no proof of that.
+        if (record.After - now > MaxClockSkew && record.After - localNow > MaxClockSkew)
+            return record with { After = now };
+        if (NextRun(record) > now) return null;
+        var due = Latest(record.After, now);
+        return due == record.Last?.ScheduledAt
+            ? record with { After = due }
+            : new JobRecord(due, new JobRun(due, RunState.Running, worker, token));
+    }
+
+    /// <summary>Finds the last occurrence up to now by bisection, because an outage can span millions.</summary>
+    private DateTimeOffset Latest(DateTimeOffset after, DateTimeOffset now)
+    {
+        for (var end = now; next(next(after)) <= now;)
+        {
+            var middle = after.AddTicks((end - after).Ticks / 2);
+            if (next(middle) <= now) after = middle;
+            else end = middle;
+        }
+        return next(after);
+    }
+}

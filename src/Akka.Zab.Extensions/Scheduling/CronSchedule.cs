@@ -1,0 +1,31 @@
+using Akka.Zab.Client.Recipes;
+using Cronos;
+
+namespace Akka.Zab.Extensions;
+
+/// <summary>Parses cron expressions.</summary>
+internal static class CronSchedule
+{
+    /// <exception cref="ArgumentException">The expression is invalid, or never occurs.</exception>
+    public static JobPlanner Parse(string schedule, TimeZoneInfo timeZone)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(schedule);
+        var fields = schedule.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
+        CronExpression cron;
+        try
+        {
+            var format = fields.Length == 6 ? CronFormat.IncludeSeconds : CronFormat.Standard;
+            cron = CronExpression.Parse(string.Join(' ', fields), format);
+        }
+        catch (Exception e) when (e is CronFormatException or MissingSeedException)
+        {
+            throw new ArgumentException(
+                $"\"{schedule}\" is not a cron expression of five fields, or six with seconds. {e.Message}",
+                nameof(schedule), e);
+        }
+        if (cron.GetNextOccurrence(DateTimeOffset.UnixEpoch, timeZone) is null)
+            throw new ArgumentException($"The schedule \"{schedule}\" names a day that never occurs.", nameof(schedule));
+        return new JobPlanner(
+            after => cron.GetNextOccurrence(after, timeZone)?.ToUniversalTime() ?? DateTimeOffset.MaxValue);
+    }
+}

@@ -1,0 +1,47 @@
+using System.Diagnostics.CodeAnalysis;
+using Akka.Zab.Client.Recipes;
+using Akka.Zab.Extensions;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Logging;
+
+namespace Microsoft.Extensions.DependencyInjection;
+
+/// <summary>Adds scheduled jobs to a host.</summary>
+public static class ZabSchedulingExtensions
+{
+    /// <summary>Adds a job that runs on a schedule, each time in only one of the processes that add it.</summary>
+    /// <remarks>
+    /// Runs do not overlap, and a run that was recorded as finished is not repeated. An interrupted run is repeated; of
+    /// several missed ones, the latest is made up for. The ensemble's clock decides when a run is due, unless the
+    /// services have a <see cref="TimeProvider"/> other than the system's.
+    /// </remarks>
+    /// <typeparam name="T">The job.</typeparam>
+    /// <param name="services">The services, which must include a client.</param>
+    /// <param name="path">A znode used only by this job, such as <c>/jobs/report</c>.</param>
+    /// <param name="schedule">A cron expression: five fields, six with seconds, or a macro like <c>@daily</c>.</param>
+    /// <param name="timeZone">The time zone of the schedule; null for UTC.</param>
+    /// <param name="id">This process's name in the console; null for the machine name and process id.</param>
+    /// <param name="client">The name of the client; empty for the default client.</param>
+    /// <exception cref="ArgumentException">The path or the schedule is invalid, or the path is in use.</exception>
+    public static IServiceCollection AddScheduledService<
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] T>(
+        this IServiceCollection services, string path, string schedule, TimeZoneInfo? timeZone = null,
+        string? id = null, string client = "")
+        where T : class, IScheduledService
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        timeZone ??= TimeZoneInfo.Utc;
+        var job = new JobSettings(
+            Paths.Check(path), client, id ?? $"{Environment.MachineName}-{Environment.ProcessId}", timeZone,
+            CronSchedule.Parse(schedule, timeZone));
+        // Two jobs would share one election, and only one of them would ever run.
+        if (services.Where(static service => service.ServiceType == typeof(JobSettings))
+            .Any(other => other.ImplementationInstance is JobSettings had && (had.Path, had.Client) == (path, client)))
+        {
+            throw new ArgumentException($"Another scheduled job uses {path}. Give each its own path.", nameof(path));
+        }
+        services.TryAddScoped<T>();
+        return services.AddSingleton(job).AddSingleton(all => ZabServiceCollectionExtensions.StoppedBeforeSession(
+            all, client, new ScheduledService<T>(job, all, all.GetRequiredService<ILogger<ScheduledService<T>>>())));
+    }
+}

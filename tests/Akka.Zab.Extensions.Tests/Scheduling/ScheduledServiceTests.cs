@@ -1,0 +1,53 @@
+using Akka.Zab.Client;
+using Akka.Zab.Client.Recipes;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Akka.Zab.Extensions.Tests.Scheduling;
+
+[Collection(OneServerCollection.Name)]
+public sealed class ScheduledServiceTests(OneServer server)
+{
+    [Fact]
+    public async Task The_manuals_job_runs_at_its_local_time()
+    {
+        var connectionString = await server.RootAsync();
+        var time = new FakeTimeProvider(new DateTimeOffset(2030, 7, 1, 0, 0, 0, TimeSpan.Zero));
+        await using var output = new StringWriter();
+        var builder = OneServer.Builder();
+        builder.Services.AddSingleton<TimeProvider>(time).AddSingleton<TextWriter>(output);
+        builder.Services.AddZabClient(connectionString);
+        builder.Services.AddScheduledService<Report>(
+            "/jobs/report", "0 3 * * *", TimeZoneInfo.FindSystemTimeZoneById("Europe/Berlin"));
+        using var host = builder.Build();
+        await host.StartAsync();
+        await using var zab = await ZabClient.ConnectAsync(connectionString);
+        await OneServer.UntilAsync(async () => await zab.ExistsAsync("/jobs/report/last-run") is not null);
+
+        time.Advance(TimeSpan.FromHours(1));
+
+        await OneServer.UntilAsync(async () =>
+            JobRecord.Parse((await zab.GetDataAsync("/jobs/report/last-run")).Data)!.Last?.State == RunState.Succeeded);
+        await host.StopAsync();
+        Assert.Equal("Report for 2030-07-01 03:00, attempt 1", output.ToString().Trim());
+    }
+
+    [Theory]
+    [InlineData("/b", "0 25 * * *", "Hours")]
+    [InlineData("/b", "0 3 * *", "five fields")]
+    [InlineData("/b", "H 3 * * *", "is not a cron expression")]
+    [InlineData("/b", "0 0 30 2 *", "never occurs")]
+    [InlineData("/a", "@daily", "Another scheduled job uses /a")]
+    public void Bad_input_fails_at_startup_with_its_cause(string path, string schedule, string cause)
+    {
+        var services = new ServiceCollection().AddScheduledService<Report>("/a", " */5\t* * * * *\r\n");
+        var failure = Assert.Throws<ArgumentException>(() => services.AddScheduledService<Report>(path, schedule));
+        Assert.Contains(cause, failure.Message);
+    }
+
+    public sealed class Report(TextWriter output) : IScheduledService
+    {
+        public Task RunAsync(ScheduledRun run, CancellationToken cancellationToken) =>
+            output.WriteLineAsync($"Report for {run.ScheduledAt:yyyy-MM-dd HH:mm}, attempt {run.Attempt}");
+    }
+}

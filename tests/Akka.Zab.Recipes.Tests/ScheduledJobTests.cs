@@ -1,0 +1,75 @@
+using System.Threading.Channels;
+using Akka.Zab.Client;
+using Akka.Zab.Client.Recipes;
+
+namespace Akka.Zab.Recipes.Tests;
+
+public sealed class ScheduledJobTests(Ensembles ensembles) : IClassFixture<Ensembles>
+{
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
+    private readonly Channel<(JobRun Run, TaskCompletionSource End)> _runs =
+        Channel.CreateUnbounded<(JobRun, TaskCompletionSource)>();
+
+    public static TheoryData<Via> All => Ensembles.All;
+
+    [Theory, MemberData(nameof(All))]
+    public async Task A_successor_repeats_an_interrupted_run_but_not_a_failed_one(Via via)
+    {
+        var root = await ensembles.RootAsync(via);
+        await using var a = await ensembles.ConnectAsync(via, root);
+        await using var b = await ensembles.ConnectAsync(via, root);
+        using var stop = new CancellationTokenSource();
+        Job("a").RunAsync(a, stop.Token).Forget();
+        var (first, end) = await NextAsync();
+        Job("b").RunAsync(b, default).Forget();
+
+        await stop.CancelAsync();
+        end.SetCanceled();
+        (var again, end) = await NextAsync();
+        Assert.Equal(first with { Worker = "b", Attempt = 2, FencingToken = again.FencingToken }, again);
+        Assert.True(again.FencingToken > first.FencingToken);
+
+        end.SetException(new IOException());
+        Assert.True((await NextAsync()).Run.ScheduledAt > first.ScheduledAt);
+    }
+
+    [Theory, MemberData(nameof(All))]
+    public async Task A_run_that_finishes_without_a_session_is_recorded_in_the_next(Via via)
+    {
+        var root = await ensembles.RootAsync(via);
+        var job = Job("a");
+        var lost = await ensembles.ConnectAsync(via, root);
+        var working = job.RunAsync(lost, default);
+        var (first, end) = await NextAsync();
+        await lost.DisposeAsync();
+        end.SetResult();
+        await Assert.ThrowsAsync<SessionExpiredException>(() => working.WaitAsync(Limit));
+
+        await using var next = await ensembles.ConnectAsync(via, root);
+        job.RunAsync(next, default).Forget();
+        Assert.True((await NextAsync()).Run.ScheduledAt > first.ScheduledAt);
+    }
+
+    [Fact]
+    public async Task Other_data_is_reported_and_kept()
+    {
+        await using var zab = await ensembles.ConnectAsync(Via.Wire, await ensembles.RootAsync(Via.Wire));
+        await zab.CreatePathAsync("/job");
+        await zab.CreateAsync("/job/last-run", "{}"u8.ToArray());
+        await Assert.ThrowsAsync<InvalidDataException>(() => Job("a").RunAsync(zab, default).WaitAsync(Limit));
+        Assert.Equal(0, (await zab.GetDataAsync("/job/last-run")).Stat.Version);
+    }
+
+    private Task<(JobRun Run, TaskCompletionSource End)> NextAsync() =>
+        _runs.Reader.ReadAsync().AsTask().WaitAsync(Limit);
+
+    private ScheduledJob Job(string worker) => new(
+        "/job", worker, new(static after => DateTimeOffset.FromUnixTimeMilliseconds(after.ToUnixTimeMilliseconds() + 1)),
+        (run, _) =>
+        {
+            var end = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            _runs.Writer.TryWrite((run, end));
+            return end.Task;
+        },
+        TimeProvider.System);
+}
