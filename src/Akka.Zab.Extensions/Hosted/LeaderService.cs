@@ -67,38 +67,7 @@ internal sealed partial class LeaderService<T>(
         var scope = scopes.CreateAsyncScope();
         await using var _ = scope.ConfigureAwait(false);
         scope.ServiceProvider.GetRequiredService<Leadership>().Lead = lead;
-        var service = scope.ServiceProvider.GetRequiredService<T>();
-        // Callbacks run in reverse order, so this one follows those of the service.
-        var stopped = WhenStopped(lead, stop);
-        try
-        {
-            await service.StartAsync(stop).ConfigureAwait(false);
-            // One that has nothing more to do keeps the lead, as it would stay in a host; one that fails does not.
-            if (service is BackgroundService { ExecuteTask: { } running }
-                && await Task.WhenAny(running, stopped).ConfigureAwait(false) == running)
-                await running.ConfigureAwait(false);
-            await stopped.ConfigureAwait(false);
-        }
-        finally
-        {
-            // However long it takes: who leads next must not find it still at work.
-            await service.StopAsync(CancellationToken.None).ConfigureAwait(false);
-        }
-    }
-
-    /// <summary>
-    /// Is cancelled with the token. After a loss it continues on the thread of the token's callbacks, so that the service's
-    /// <c>StopAsync</c> needs no pool thread; the thread that stops the host is not borrowed.
-    /// </summary>
-    private static Task WhenStopped(Hold lead, CancellationToken stop)
-    {
-        var stopped = new TaskCompletionSource();
-        stop.UnsafeRegister(_ =>
-        {
-            if (lead.Lost.IsCancellationRequested) stopped.SetCanceled(stop);
-            else ThreadPool.QueueUserWorkItem(_ => stopped.SetCanceled(stop));
-        }, null);
-        return stopped.Task;
+        await HeldService.RunAsync(scope.ServiceProvider.GetRequiredService<T>(), lead, stop).ConfigureAwait(false);
     }
 
     [LoggerMessage(LogLevel.Information, "This process leads at {Path}, with fencing token {FencingToken}.")]

@@ -15,6 +15,7 @@ internal static class Simulations
             ["semaphore"] = Locks.SemaphoreAsync,
             ["election"] = Locks.ElectionAsync,
             ["schedule"] = Schedule.RunAsync,
+            ["partitions"] = Partitioning.RunAsync,
             ["queue"] = Work.QueueAsync,
             ["counter"] = Work.CounterAsync,
             ["double-barrier"] = Work.DoubleBarrierAsync,

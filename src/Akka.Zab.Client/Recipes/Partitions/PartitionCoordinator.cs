@@ -1,0 +1,94 @@
+using System.Text;
+
+namespace Akka.Zab.Client.Recipes;
+
+/// <summary>
+/// One term of the elected worker, which keeps the assignment in line with the live workers. A wrong assignment can
+/// delay work, but cannot give a partition two owners, because each partition has its own hold.
+/// </summary>
+/// <param name="session">The session.</param>
+/// <param name="settings">The worker's settings.</param>
+/// <param name="lead">The leadership, which every write checks.</param>
+/// <param name="lastSeen">The assignment to restore if the stored one is missing or invalid.</param>
+internal sealed class PartitionCoordinator(
+    PartitionSession session, PartitionSettings settings, Hold lead, PartitionAssignment lastSeen)
+{
+    private readonly ZabClient _zab = session.Zab;
+    private readonly PartitionMembership _membership = new(session, settings);
+    private readonly HashSet<string> _live = new(StringComparer.Ordinal);
+    private PartitionAssignment _assignment = lastSeen;
+    private DataReply? _stored;
+    private (long ServerTime, long Timestamp) _start;
+
+    // The servers' clock is the only one that successive coordinators share.
+    private long Now => _start.ServerTime + (long)session.Time.GetElapsedTime(_start.Timestamp).TotalMilliseconds;
+
+    /// <summary>Runs until it is cancelled or fails. May be called again after a failure.</summary>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        using var workers = _zab.Hub.Listen(settings.Workers);
+        using var assignment = _zab.Hub.Listen(settings.Assignment);
+        var id = Encoding.UTF8.GetBytes(settings.WorkerName);
+        var touched = await _zab.SetDataAsync(lead.Path, id, -1, cancellationToken).ConfigureAwait(false);
+        _start = (touched.ModifiedTime, session.Time.GetTimestamp());
+        while (true)
+        {
+            await ReadAssignmentAsync(cancellationToken).ConfigureAwait(false);
+            await ReadWorkersAsync(cancellationToken).ConfigureAwait(false);
+            var absences = await RebalanceAsync(cancellationToken).ConfigureAwait(false);
+
+            var timeout = absences.UntilFirstEnds(Now, settings.GracePeriod);
+            using var due = new CancellationTokenSource(timeout, session.Time);
+            using var wait = CancellationTokenSource.CreateLinkedTokenSource(due.Token, cancellationToken);
+            await WatchListener.EitherAsync(workers, assignment, wait.Token)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+    }
+
+    private async Task ReadAssignmentAsync(CancellationToken cancellationToken)
+    {
+        var path = settings.Assignment;
+        var current = await _zab.TryReadAsync<StatReply>(new Exists(path, Watch: true), cancellationToken)
+            .ConfigureAwait(false);
+        if (current?.Stat.ModifiedZxid == _stored?.Stat.ModifiedZxid) return;
+        _stored = await _zab.TryReadAsync<DataReply>(new GetData(path), cancellationToken).ConfigureAwait(false);
+        if (PartitionAssignment.Parse(_stored?.Data) is { } valid) _assignment = valid;
+        else settings.Report(null, "The assignment was deleted or is invalid, and will be restored.");
+        settings.RequireCount(_assignment.Count);
+    }
+
+    private async Task ReadWorkersAsync(CancellationToken cancellationToken)
+    {
+        var listed = await _zab
+            .TryReadAsync<ChildrenReply>(new GetChildren(settings.Workers, Watch: true), cancellationToken)
+            .ConfigureAwait(false) ?? throw new NoNodeException(settings.Workers);
+        _live.IntersectWith(listed.Names);
+        string[] added = [.. listed.Names.Where(name => !_live.Contains(name))];
+        var counts = await Task.WhenAll(added.Select(name => _membership.ReadCountAsync(name, cancellationToken)))
+            .ConfigureAwait(false);
+        _live.UnionWith(added.Where((_, i) => counts[i] == settings.Count));
+    }
+
+    private async Task<WorkerAbsences> RebalanceAsync(CancellationToken cancellationToken)
+    {
+        var recorded = await _zab.GetDataAsync(settings.Workers, false, cancellationToken).ConfigureAwait(false);
+        var now = Now;
+        var absences = WorkerAbsences.Parse(recorded.Data)
+            .Next(_assignment.Shares.Keys.Except(_live), now, settings.GracePeriod);
+        var next = PartitionBalancer.Next(_assignment, _live, absences.Since.Keys);
+        // A new worker may have inherited an absent one's share.
+        absences = absences.Next(next.Shares.Keys.Except(_live), now, settings.GracePeriod);
+
+        List<WriteRequest> writes = [new Check(lead.Path, -1)];
+        var (data, absent) = (next.ToBytes(), absences.ToBytes());
+        if (_stored is null)
+            writes.Add(new Create(settings.Assignment, data, _zab.DefaultAcl));
+        else if (!data.AsSpan().SequenceEqual(_stored.Data))
+            writes.Add(new SetData(settings.Assignment, data, _stored.Stat.Version));
+        if (!absent.AsSpan().SequenceEqual(recorded.Data)) writes.Add(new SetData(settings.Workers, absent));
+        if (writes.Count > 1) await _zab.MultiAsync(writes, cancellationToken).ConfigureAwait(false);
+        _assignment = next;
+        return absences;
+    }
+}

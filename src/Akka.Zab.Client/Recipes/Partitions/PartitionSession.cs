@@ -1,0 +1,105 @@
+using System.Runtime.CompilerServices;
+
+namespace Akka.Zab.Client.Recipes;
+
+/// <summary>Takes and releases a worker's holds in one session, and retries steps that can succeed later.</summary>
+internal sealed class PartitionSession(ZabClient zab, PartitionSettings settings)
+{
+    // After a lost reply, a create is recognised by its session. Workers that share a client must therefore not create
+    // the same znode at once. These locks also bound the creates in flight, which a new assignment may make useless.
+    private static readonly ConditionalWeakTable<WatchHub, SemaphoreSlim[]> CreateLocks = [];
+
+    private readonly SemaphoreSlim[] _createLocks =
+        CreateLocks.GetValue(zab.Hub, static _ => [.. Enumerable.Range(0, 64).Select(_ => new SemaphoreSlim(1))]);
+
+    public ZabClient Zab { get; } = zab.Persistent;
+
+    public TimeProvider Time => Zab.Hub.Time;
+
+    /// <summary>Runs a step until it succeeds, the session ends, or it fails in a way that no retry cures.</summary>
+    public async Task RetryAsync(Func<Task> step, int? partition, CancellationToken cancellationToken)
+    {
+        var backoff = new RetryBackoff();
+        ZabError? reported = null;
+        while (true)
+        {
+            try
+            {
+                await step().ConfigureAwait(false);
+                return;
+            }
+            catch (ZabException e) when (e.Error is ZabError.QuotaExceeded or ZabError.SystemError)
+            {
+                if (reported != e.Error) settings.Report(partition, "A write was refused, and will be retried.", e);
+                reported = e.Error;
+            }
+            catch (ZabException e) when (e.Error is ZabError.NoNode)
+            {
+                if (await Zab.ProbeMissingChrootAsync(cancellationToken).ConfigureAwait(false)) throw;
+            }
+            catch (ZabException e) when (e.Error is ZabError.BadVersion or ZabError.NodeExists
+                || (e.Error != ZabError.SessionExpired && SessionSource.IsTransient(e)))
+            {
+                // The next attempt reads the state again.
+            }
+            await backoff.WaitAsync(Time, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Waits until the znode of a partition, or else of the worker's name, is free, and takes it.</summary>
+    public async Task<Hold> TakeAsync(string path, byte[] data, int? partition, CancellationToken cancellationToken)
+    {
+        var createLock = _createLocks[(partition ?? 0) % _createLocks.Length];
+        while (true)
+        {
+            await createLock.WaitAsync(cancellationToken).ConfigureAwait(false);
+            try
+            {
+                return await NameHold.TakeAsync(Zab, path, data, cancellationToken, MissingParents.Create)
+                    .ConfigureAwait(false);
+            }
+            catch (NodeExistsException)
+            {
+                // The wait is outside the lock.
+            }
+            finally
+            {
+                createLock.Release();
+            }
+            await WaitForChangeAsync(path, partition, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Releases a hold. A znode that stayed behind would block its partition for the whole session.</summary>
+    public async Task ReleaseAsync(Hold hold)
+    {
+        try
+        {
+            await hold.DisposeAsync().ConfigureAwait(false);
+        }
+        catch (ZabException e) when (SessionSource.IsTransient(e))
+        {
+            Zab.Hub.Outage.Defer(RetryAsync(
+                () => NameHold.DeleteOwnAsync(Zab, hold.Path, hold.FencingToken), null, CancellationToken.None));
+        }
+    }
+
+    private async Task WaitForChangeAsync(string path, int? partition, CancellationToken cancellationToken)
+    {
+        using var listener = Zab.Hub.Listen(path);
+        var taken = await Zab.TryReadAsync<DataReply>(new GetData(path, Watch: true), cancellationToken)
+            .ConfigureAwait(false);
+        if (taken is null) return;
+        if (taken.Stat.EphemeralOwner == 0)
+        {
+            settings.Report(partition, $"{path} is not ephemeral, so no worker can take it. Delete it.");
+        }
+        else if (partition is null)
+        {
+            settings.Report(null,
+                $"The worker name \"{settings.WorkerName}\" is in use by session 0x{taken.Stat.EphemeralOwner:x}. "
+                + "This worker waits for it, which is normal after a crash. Otherwise, give each worker its own name.");
+        }
+        await listener.NextAsync(cancellationToken).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,44 @@
+using Akka.Zab.Client.Recipes;
+using Microsoft.Extensions.Hosting;
+
+namespace Akka.Zab.Extensions;
+
+/// <summary>Runs a hosted service under a hold, such as leadership or a partition.</summary>
+internal static class HeldService
+{
+    /// <summary>Starts the service, and stops it when it fails or the token is cancelled.</summary>
+    public static async Task RunAsync(IHostedService service, Hold hold, CancellationToken stop)
+    {
+        // Callbacks run in reverse order, so this one follows those of the service.
+        var stopped = WhenStopped(hold, stop);
+        try
+        {
+            await service.StartAsync(stop).ConfigureAwait(false);
+            // A service that completes keeps the hold, as it would stay in a host; one that fails does not.
+            if (service is BackgroundService { ExecuteTask: { } running }
+                && await Task.WhenAny(running, stopped).ConfigureAwait(false) == running)
+                await running.ConfigureAwait(false);
+            await stopped.ConfigureAwait(false);
+        }
+        finally
+        {
+            // The stop has no timeout, because the next holder must not find the service still running.
+            await service.StopAsync(CancellationToken.None).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>
+    /// Is cancelled with the token. After a loss it continues on the thread of the token's callbacks, so that
+    /// the service's <c>StopAsync</c> needs no pool thread; the thread that stops the host is not borrowed.
+    /// </summary>
+    private static Task WhenStopped(Hold hold, CancellationToken stop)
+    {
+        var stopped = new TaskCompletionSource();
+        stop.UnsafeRegister(_ =>
+        {
+            if (hold.Lost.IsCancellationRequested) stopped.SetCanceled(stop);
+            else ThreadPool.QueueUserWorkItem(_ => stopped.SetCanceled(stop));
+        }, null);
+        return stopped.Task;
+    }
+}
