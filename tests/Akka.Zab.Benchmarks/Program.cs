@@ -34,6 +34,7 @@ const string usage = """
       history [TRANSACTIONS=1000000]             the time to the first row of a history query
       history-cost [ROUNDS=10] [SECS=3]          writes with the history on and off
       leases [COUNT=1000]                        the time for that many leases to change their owner
+      partitions [COUNT=5000] [WORKERS=50]       the time until partitions are shared evenly
       testkit [ROUNDS=20]                        the start of a TestEnsemble, a test of a lock under expiry, and a failover
       waiters [COUNT...]                         client allocations for that many waiters on one lock
     Needs gcc and libzookeeper-st-dev for the load generators in Load. Data goes to a folder in WORK_DIR, by default /tmp.
@@ -74,6 +75,9 @@ static async Task<int> RunAsync(string[] args)
             return 0;
         case ["leases", .. var rest] when rest.Length <= 1:
             await LeaseBenchmark.RunAsync(Number(rest, 0, 1000));
+            return 0;
+        case ["partitions", .. var rest] when rest.Length <= 2:
+            await InFolderAsync(new PartitionsBenchmark(Number(rest, 0, 5000), Number(rest, 1, 50)).RunAsync);
             return 0;
         case ["testkit", .. var rest] when rest.Length <= 1:
             await TestKitBenchmark.RunAsync(Number(rest, 0, 20));
