@@ -9,6 +9,9 @@ public class WatchSubtreeTests : ClientTestKit
 
     // The server's tree: path to data and zxid.
     private readonly SortedDictionary<string, (byte Data, long Zxid)> _tree = new(StringComparer.Ordinal);
+    private readonly List<MultiRead> _reads = [];
+    private Action? _beforeRead;
+    private bool _hasPins = true;
 
     [Fact]
     public async Task What_happened_without_a_connection_is_told_once_and_whole()
@@ -63,6 +66,59 @@ public class WatchSubtreeTests : ClientTestKit
         Assert.Equal(_tree.Keys, cache.Current.Keys);
     }
 
+    [Theory]
+    [InlineData(100, true, 2), InlineData(1000, true, 2), InlineData(100, false, 7), InlineData(1000, false, 21)]
+    public async Task A_change_reads_only_its_znode_at_any_size(int size, bool hasPins, int maxLoadRequests)
+    {
+        _hasPins = hasPins;
+        _tree["/c"] = (0, 1);
+        for (var i = 0; i < size; i++) _tree[$"/c/{i}"] = (0, 1);
+        await using var changes = (await Connect()).WatchSubtreeAsync("/c").GetAsyncEnumerator();
+        await Serving(changes.MoveNextAsync());
+        Assert.InRange(_reads.Count, 1, maxLoadRequests);
+        Assert.Equal(2 * _tree.Count, _reads.Sum(read => read.Operations.Count));
+
+        _reads.Clear();
+        Set("/c/7", 2);
+        await Serving(changes.MoveNextAsync());
+        Assert.Equal([new GetData("/c/7")], Assert.Single(_reads).Operations);
+    }
+
+    [Fact]
+    public async Task Without_pins_a_small_subtree_is_exact_although_a_transaction_precedes_every_read()
+    {
+        _hasPins = false;
+        _tree["/c"] = (0, 1);
+        for (var i = 0; i < 100; i++) _tree[$"/c/{i}"] = (0, 1);
+        await using var changes = (await Connect()).WatchSubtreeAsync("/c").GetAsyncEnumerator();
+        await Serving(changes.MoveNextAsync());
+
+        // Transaction n sets the znodes n and n + 1, so every late read shows a part of the next one.
+        var n = 2;
+        Set("/c/3", n);
+        _beforeRead = () =>
+        {
+            Set($"/c/{++n}", n);
+            Set($"/c/{n + 1}", n);
+        };
+        await Serving(changes.MoveNextAsync());
+        var last = changes.Current.Max(change => change.After!.ModifiedZxid);
+        Assert.Equal(2, changes.Current.Count(change => change.After!.ModifiedZxid == last));
+    }
+
+    private void Set(string path, long zxid)
+    {
+        _tree[path] = (1, zxid);
+        Fire(WatchEventType.NodeDataChanged, path, zxid);
+    }
+
+    private MultiReply Read(MultiRead multi)
+    {
+        if (multi.Operations.Count > 0) _reads.Add(multi);
+        _beforeRead?.Invoke();
+        return new MultiReply([.. multi.Operations.Select(Reply)]);
+    }
+
     private static IEnumerable<string> Told(IEnumerable<ZnodeChange> changes) => changes.Select(change =>
         (change.Before is null ? "+" : change.After is null ? "-" : "*") + change.Path);
 
@@ -93,7 +149,8 @@ public class WatchSubtreeTests : ClientTestKit
                 [.. _tree.Keys.Where(path => path.StartsWith(read.Path + "/", StringComparison.Ordinal))
                     .Select(path => path[(read.Path.Length + 1)..])], default)
             : new ErrorReply(ZabError.NoNode),
-        MultiRead multi => new MultiReply([.. multi.Operations.Select(Reply)]),
+        MultiRead multi => Read(multi),
+        PinnedRead pinned => _hasPins ? Read(pinned.Reads) : new ErrorReply(ZabError.Unimplemented),
         _ => DoneReply.Instance,
     };
 }

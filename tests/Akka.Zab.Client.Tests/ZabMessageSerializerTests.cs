@@ -23,6 +23,7 @@ public class ZabMessageSerializerTests : ActorTest
         new Connected(1, [1], 2, ActorRefs.Nobody) { ReadOnly = true },
         new ConnectRefused(DisconnectReason.Behind), new Disconnected(DisconnectReason.Closed), new Detach(),
         new MessagePart(1, 2, 3, 4, [5]), new ReadBackup(1, 2), new ReadHistory(1, 2, [3]),
+        new PinnedRead(1, PinStep.Continue, new MultiRead([new GetData("/a")])),
         new ClientRequests([.. RequestSamples.All.Select((request, xid) => new NumberedRequest(xid, request))]),
         new ClientOutputs([.. Replies.Select((reply, xid) => new ClientOutput(xid, 7, reply))]),
         .. RequestSamples.All,

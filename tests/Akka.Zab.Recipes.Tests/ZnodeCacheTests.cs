@@ -72,6 +72,65 @@ public class ZnodeCacheTests(Ensembles ensembles) : IClassFixture<Ensembles>
         await writing;
     }
 
+    [Fact]
+    [Trait("Tier", "System")]
+    public async Task It_loads_more_data_than_fits_in_one_reply()
+    {
+        using var patience = new CancellationTokenSource(Patience);
+        await using var zab = await ensembles.ConnectAsync(Via.Wire, await ensembles.RootAsync(Via.Wire));
+        await zab.CreateAsync("/c", []);
+        var data = new byte[900_000];
+        for (var i = 0; i < 80; i++) await zab.CreateAsync($"/c/{i}", data);
+        await using (var cache = await ZnodeCache.StartAsync(zab, "/c", patience.Token))
+            Assert.Equal(80, cache.Current.Values.Count(znode => znode.Data?.Length == data.Length));
+        await zab.DeleteTreeAsync("/c");
+    }
+
+    [Theory, MemberData(nameof(Ensembles.OverTheWire), MemberType = typeof(Ensembles))]
+    public async Task Only_a_znode_that_exceeds_the_frame_by_itself_fails_it(Via via)
+    {
+        using var patience = new CancellationTokenSource(Patience);
+        var root = await ensembles.RootAsync(via);
+        await using var writer = await ensembles.ConnectAsync(via, root);
+        await using var zab = await ZabClient.ConnectAsync(
+            ensembles.Address(via) + root, new ZabClientOptions { MaxFrame = 4096 });
+        for (var i = 0; i < 10; i++) await writer.CreateAsync($"/{i}", new byte[3000]);
+        await using (var cache = await ZnodeCache.StartAsync(zab, "/", patience.Token))
+            Assert.Equal(11, cache.Current.Count);
+        await writer.CreateAsync("/large", new byte[5000]);
+        var failure = await Assert.ThrowsAnyAsync<ZabException>(() => ZnodeCache.StartAsync(zab, "/", patience.Token));
+        Assert.Contains("/large", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("MaxFrame", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Theory, InlineData(Via.Akka), InlineData(Via.Wire)]
+    public async Task The_server_keeps_a_pinned_tree_across_requests_and_refuses_an_unknown_step(Via via)
+    {
+        await using var zab = await ensembles.ConnectAsync(via, await ensembles.RootAsync(via));
+        Task<Reply> ReadAsync(PinStep step) =>
+            zab.CallAsync(new PinnedRead(1, step, new MultiRead([new GetData("/a")])), default);
+        await zab.CreateAsync("/a", [1]);
+        await ReadAsync(PinStep.Open);
+        await zab.DeleteAsync("/a");
+        Assert.Equal(new ErrorReply(ZabError.MarshallingError), await ReadAsync((PinStep)7));
+        Assert.IsType<DataReply>(Assert.IsType<MultiReply>(await ReadAsync(PinStep.Continue)).Results[0]);
+        await ReadAsync(PinStep.Close);
+        Assert.Equal(new ErrorReply(ZabError.ChangesForgotten), await ReadAsync(PinStep.Continue));
+    }
+
+    [Theory, MemberData(nameof(All))]
+    public async Task The_last_cache_that_is_disposed_removes_the_watch(Via via)
+    {
+        await using var zab = await ensembles.ConnectAsync(via, await ensembles.RootAsync(via));
+        var (first, second) = (await ZnodeCache.StartAsync(zab, "/c"), await ZnodeCache.StartAsync(zab, "/c"));
+        var check = new CheckWatches("/c", WatchType.Any);
+        await first.DisposeAsync();
+        Assert.IsType<DoneReply>(await zab.CallAsync(check, default));
+        await second.DisposeAsync();
+        using var patience = new CancellationTokenSource(Patience);
+        while (await zab.CallAsync(check, patience.Token) is DoneReply) await zab.SyncAsync(patience.Token);
+    }
+
     [Theory, MemberData(nameof(All))]
     public async Task It_ends_with_the_session(Via via)
     {

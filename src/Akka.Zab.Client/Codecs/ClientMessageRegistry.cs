@@ -49,6 +49,7 @@ internal static class ClientMessageRegistry
         Of<GetEphemerals>("get-ephemerals/1", (f, m) => new(f.Text(m.Prefix))),
         Of<GetAllChildrenNumber>("count-descendants/1", (f, m) => new(f.Text(m.Path))),
         Of<MultiRead>("multi-read/1", (f, m) => new(f.List(m.Operations, Message))),
+        Of<PinnedRead>("pinned-read/1", (f, m) => new(f.Int64(m.Pin), f.Choice(m.Step), f.Message(m.Reads))),
         Of<Create>("create/1", (f, m) => new(f.Text(m.Path), f.BytesOrNull(m.Data), f.List(m.Acl, Entry), f.Choice(m.Mode))
             { TimeToLiveMs = f.Int64(m.TimeToLiveMs) }),
         Of<Delete>("delete/1", (f, m) => new(f.Text(m.Path), f.Int32(m.Version))),

@@ -15,7 +15,7 @@ internal static class ClientVersion
     /// <summary>The first version with <see cref="ReadBackup"/> and <see cref="ReadHistory"/>. An earlier server would drop them.</summary>
     public const int Backups = 3;
 
-    /// <summary>The first version with <see cref="ExtendedWrites"/>.</summary>
+    /// <summary>The first version with <see cref="ExtendedWrites"/> and <see cref="PinnedRead"/>.</summary>
     public const int Extended = 4;
 
     public const int Newest = Extended;

@@ -31,6 +31,7 @@ internal sealed class Chroot
         SetWatches => request,
         GetEphemerals read => new GetEphemerals(Into(read.Prefix.Length == 0 ? "/" : read.Prefix)),
         MultiRead multi => new MultiRead(Array.ConvertAll(multi.Operations.ToArray(), read => (ReadRequest)Into(read))),
+        PinnedRead pinned => pinned with { Reads = (MultiRead)Into(pinned.Reads) },
         ReadRequest read => read with { Path = Into(read.Path) },
         Create create => create with { Path = Into(create.Path) },
         Delete delete => delete with { Path = Into(delete.Path) },

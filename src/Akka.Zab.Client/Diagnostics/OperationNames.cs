@@ -13,7 +13,7 @@ internal static class OperationNames
         Create => "create",
         Delete => "delete",
         Multi => "multi",
-        MultiRead => "multiRead",
+        MultiRead or PinnedRead => "multiRead",
         Sync => "sync",
         Check or CheckAbsent or CheckUnchanged => "check",
         RaiseSequence => "raiseSequence",
@@ -39,13 +39,16 @@ internal static class OperationNames
 
     /// <summary>The znode that a request is about; null if it is about none, or several.</summary>
     public static string? PathOf(Request request) =>
-        request is GetEphemerals or MultiRead or SetWatches or Sync ? null : RequestValidation.PathOf(request);
+        request is GetEphemerals or MultiRead or PinnedRead or SetWatches or Sync
+            ? null
+            : RequestValidation.PathOf(request);
 
     /// <summary>How many requests are in this one; 1 for any but a batch.</summary>
     public static int SizeOf(Request request) => request switch
     {
         Multi multi => multi.Operations.Count,
         MultiRead multi => multi.Operations.Count,
+        PinnedRead pinned => pinned.Reads.Operations.Count,
         _ => 1,
     };
 

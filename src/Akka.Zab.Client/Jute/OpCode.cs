@@ -43,6 +43,7 @@ internal enum OpCode
     ReadBackup = 1005,
     ReadHistory = 1006,
     DeleteTree = 1007,
+    PinnedRead = 1015,
 
     // These are allowed only within a multi.
     CheckAbsent = 1008,

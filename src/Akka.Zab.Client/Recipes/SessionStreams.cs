@@ -75,7 +75,7 @@ public static class SessionStreams
         var cache = await ZnodeCache.LoadAsync(source, path, cancellationToken).ConfigureAwait(false);
         await using var _ = cache.ConfigureAwait(false);
         var first = cache.State;
-        yield return ZnodeCache.FromNothing(first);
+        yield return first.ChangesSince(SubtreeState.Empty);
         await foreach (var changes in cache.ReadChangesAsync(first, cancellationToken).ConfigureAwait(false))
             yield return changes;
     }

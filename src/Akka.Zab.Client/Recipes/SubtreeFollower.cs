@@ -1,100 +1,84 @@
-using System.Collections.Immutable;
-
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>Publishes the states of a subtree for as long as one session lasts. Disposal removes its watch.</summary>
-internal sealed class SubtreeFollower(
-    ZabClient zab, string path, WatchedState<ImmutableSortedDictionary<string, CachedZnode>> states, CancellationToken stop)
-    : IDisposable
+/// <remarks>
+/// An update reads the changed znodes, takes the reply's position as its cut, and then reads the znodes that changed
+/// while the request was in flight. From a pinned tree, that is always the state at the cut. Without a pin, one of them
+/// may have changed again, which takes another attempt.
+/// </remarks>
+internal sealed class SubtreeFollower : IDisposable
 {
-    private readonly WatchListener _listener = zab.Hub.Listen(path, recursive: true);
+    // A small update usually needs one request, and a pin would add a second for its release.
+    private const int MaxUnpinnedPaths = 4;
+
+    // A server without pins may never yield an exact state, so the reads are published after this many attempts.
+    private const int MaxAttempts = 3, MaxAttemptsInTransaction = 12;
+
+    private readonly SubtreeEvents _events = new();
+    private readonly ZabClient _zab;
+    private readonly string _path;
+    private readonly WatchedState<SubtreeState> _states;
+    private readonly CancellationToken _stop;
+    private readonly WatchListener _listener;
+
+    public SubtreeFollower(ZabClient zab, string path, WatchedState<SubtreeState> states, CancellationToken stop)
+    {
+        (_zab, _path, _states, _stop) = (zab, path, states, stop);
+        _listener = zab.Hub.Listen(path, recursive: true, _events.Add);
+    }
 
     /// <summary>Runs until it is cancelled or fails, as it does when the session ends.</summary>
     public async Task FollowAsync()
     {
         while (true)
         {
-            if (!await LoadAsync().ConfigureAwait(false)) continue;
-            states.MarkLoaded();
-            await FollowUntilLostAsync().ConfigureAwait(false);
-        }
-    }
-
-    // Other users of this client may watch the same subtree. The reply is not awaited, because there may be no connection.
-    public void Dispose() =>
-        zab.Hub.Leave(_listener, () => zab.CallAsync(new RemoveWatches(path, WatchType.PersistentRecursive), default).Forget());
-
-    /// <summary>Reads everything, watch first, and then again what has changed meanwhile.</summary>
-    /// <returns>False if the connection came or went meanwhile, so that something may have been missed.</returns>
-    private async Task<bool> LoadAsync()
-    {
-        var watched = await zab
-            .CallAsync(new AddWatch(path, AddWatchMode.PersistentRecursive), stop).ConfigureAwait(false);
-        if (watched is ErrorReply refused) throw refused.ToException(path);
-        var tree = ZnodeCache.Empty.ToBuilder();
-        HashSet<string> level = [path];
-        var dirty = new HashSet<string>(StringComparer.Ordinal);
-        while (level.Count > 0)
-        {
-            var children = new HashSet<string>(StringComparer.Ordinal);
-            await SubtreeReader.ReadAsync(zab, level, tree, children, stop).ConfigureAwait(false);
-            level = children;
-        }
-        return Drain(dirty) && await SettleAsync(tree, dirty).ConfigureAwait(false);
-    }
-
-    private async Task FollowUntilLostAsync()
-    {
-        var dirty = new HashSet<string>(StringComparer.Ordinal);
-        while (true)
-        {
-            if (await _listener.NextAsync(stop).ConfigureAwait(false) is not { } fired)
+            var watched = await _zab
+                .CallAsync(new AddWatch(_path, AddWatchMode.PersistentRecursive), _stop).ConfigureAwait(false);
+            if (watched is ErrorReply refused) throw refused.ToException(_path);
+            _events.Reset();
+            using var reader = new SubtreeReader(_zab, _events, _stop);
+            for (var isReload = true; !_events.HasGap; isReload = false)
             {
-                // The connection has come or gone: what happened without it, no watch tells.
-                if (zab.Hub.State != ConnectionState.Disconnected) return;
-                continue;
+                await UpdateAsync(reader, isReload).ConfigureAwait(false);
+                await _events.WaitAsync(_stop).ConfigureAwait(false);
             }
-            dirty.Add(fired.Path);
-            if (!Drain(dirty) || !await SettleAsync(states.Current.ToBuilder(), dirty).ConfigureAwait(false)) return;
         }
     }
 
-    /// <summary>
-    /// Reads what has changed, in one request, until nothing else has changed before its answer came: then the tree is
-    /// that of the answer's time. What is read in that request may have changed again; that is the next state.
-    /// </summary>
-    /// <returns>False if the connection was lost meanwhile.</returns>
-    private async Task<bool> SettleAsync(
-        ImmutableSortedDictionary<string, CachedZnode>.Builder tree, HashSet<string> dirty)
+    // Other users of this client may watch the same subtree. The reply is not awaited: there may be no connection.
+    public void Dispose() => _zab.Hub.Leave(
+        _listener, () => _zab.CallAsync(new RemoveWatches(_path, WatchType.PersistentRecursive), default).Forget());
+
+    /// <summary>Publishes the next state, unless the connection is lost first.</summary>
+    private async Task UpdateAsync(SubtreeReader reader, bool isReload)
     {
-        while (true)
+        var draft = new SubtreeDraft(_states.Current, isReload);
+        var paths = isReload ? [_path] : draft.Behind(_events.Pending(), long.MaxValue);
+        string[] contended = [];
+        for (var attempt = 1; ; attempt++)
         {
-            var together = await SubtreeReader.ReadAsync(zab, dirty, tree, null, stop).ConfigureAwait(false);
-            var since = new HashSet<string>(StringComparer.Ordinal);
-            if (!Drain(since)) return false;
-            if (since.Count == 0 || (together && since.IsSubsetOf(dirty)))
+            var pin = isReload || attempt > 1 || paths.Length > MaxUnpinnedPaths;
+            await reader.ReadAsync(paths, draft, pin, recursive: isReload && attempt == 1).ConfigureAwait(false);
+            var cut = draft.Position;
+            var late = draft.Behind(_events.Pending(), cut);
+            await reader.ReadAsync(late, draft, pin || late.Length > MaxUnpinnedPaths, recursive: false)
+                .ConfigureAwait(false);
+            reader.Unpin();
+            var events = _events.Pending();
+            if (_events.HasGap) return;
+            if (!draft.IsAhead(events, cut) || (!reader.CanPin
+                && attempt >= (draft.SplitsTransaction(events) ? MaxAttemptsInTransaction : MaxAttempts)))
             {
-                states.Publish(tree.ToImmutable());
-                if (since.Count == 0)
-                {
-                    dirty.Clear();
-                    return true;
-                }
+                _events.RemoveThrough(cut);
+                _states.Publish(draft.ToState());
+                _states.MarkLoaded();
+                return;
             }
-            if (together) dirty.UnionWith(since);
-            else dirty = since;
+            // Without a pin, only the znodes in the request that sets the cut are certain to be valid at it.
+            paths = draft.Behind(events, long.MaxValue);
+            if (reader.CanPin) continue;
+            var rest = attempt + 1 == MaxAttempts ? draft.AllIfSmall() : [];
+            paths = contended = [.. rest.Union(contended).Union(late).Union(paths)];
         }
-    }
-
-    /// <summary>Takes what has been told so far.</summary>
-    /// <returns>False if the connection was lost meanwhile.</returns>
-    private bool Drain(HashSet<string> dirty)
-    {
-        while (_listener.TryNext(out var fired))
-        {
-            if (fired is null) return false;
-            dirty.Add(fired.Path);
-        }
-        return true;
     }
 }

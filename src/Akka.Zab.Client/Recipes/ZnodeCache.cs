@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 
@@ -27,17 +26,15 @@ public sealed record ZnodeChange(string Path, CachedZnode? Before, CachedZnode? 
 /// expiry if it is started with <see cref="ZabSessions"/>.
 /// </summary>
 /// <remarks>
-/// After a change, only the affected znodes are read again, in one request; after a connection loss, the whole subtree
-/// is. The whole subtree is kept in memory.
+/// After a change, only the affected znodes are read again; after a connection loss, the whole subtree is. The whole
+/// subtree is kept in memory. On Apache ZooKeeper and servers before 0.4, a subtree that keeps changing faster than it
+/// can be read may be shown with znodes from slightly different times.
 /// </remarks>
 public sealed class ZnodeCache : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
-    private readonly WatchedState<ImmutableSortedDictionary<string, CachedZnode>> _states = new(Empty);
+    private readonly WatchedState<SubtreeState> _states = new(SubtreeState.Empty);
     private readonly Task _following;
-
-    internal static readonly ImmutableSortedDictionary<string, CachedZnode> Empty =
-        ImmutableSortedDictionary.Create<string, CachedZnode>(StringComparer.Ordinal);
 
     private ZnodeCache(SessionSource source, string path) =>
         _following = _states.FollowAsync(() => source.RunAsync(zab => FollowAsync(zab, path), _ => IsLoaded(), _stop.Token));
@@ -45,14 +42,10 @@ public sealed class ZnodeCache : IAsyncDisposable
     /// <summary>
     /// A consistent snapshot of the znodes by path, in ordinal order. Empty while the root does not exist.
     /// </summary>
-    public IReadOnlyDictionary<string, CachedZnode> Current => _states.Current;
+    public IReadOnlyDictionary<string, CachedZnode> Current => _states.Current.Znodes;
 
     /// <summary>The same, to compare other states with.</summary>
-    internal ImmutableSortedDictionary<string, CachedZnode> State => _states.Current;
-
-    /// <summary>The changes that lead from nothing to a state.</summary>
-    internal static IReadOnlyList<ZnodeChange> FromNothing(ImmutableSortedDictionary<string, CachedZnode> state) =>
-        Changes(Empty, state);
+    internal SubtreeState State => _states.Current;
 
     /// <summary>Reads a subtree and starts watching it.</summary>
     /// <param name="zab">The client. Znodes that it may not read are omitted.</param>
@@ -110,12 +103,11 @@ public sealed class ZnodeCache : IAsyncDisposable
 
     /// <summary>The changes from a state that was read before.</summary>
     internal async IAsyncEnumerable<IReadOnlyList<ZnodeChange>> ReadChangesAsync(
-        ImmutableSortedDictionary<string, CachedZnode> last,
-        [EnumeratorCancellation] CancellationToken cancellation)
+        SubtreeState last, [EnumeratorCancellation] CancellationToken cancellation)
     {
         await foreach (var next in _states.ReadAsync(cancellation).ConfigureAwait(false))
         {
-            var changes = Changes(last, next);
+            var changes = next.ChangesSince(last);
             last = next;
             if (changes.Count > 0) yield return changes;
         }
@@ -129,17 +121,6 @@ public sealed class ZnodeCache : IAsyncDisposable
         await _stop.CancelAsync().ConfigureAwait(false);
         await _following.ConfigureAwait(false);
         _stop.Dispose();
-    }
-
-    internal static IReadOnlyList<ZnodeChange> Changes(
-        ImmutableSortedDictionary<string, CachedZnode> before, ImmutableSortedDictionary<string, CachedZnode> after)
-    {
-        var changes = new List<ZnodeChange>();
-        foreach (var (path, was) in before)
-            if (!was.IsSame(after.GetValueOrDefault(path))) changes.Add(new(path, was, after.GetValueOrDefault(path)));
-        foreach (var (path, now) in after)
-            if (!before.ContainsKey(path)) changes.Add(new(path, null, now));
-        return changes;
     }
 
     private bool IsLoaded() => _states.Loaded.IsCompleted;

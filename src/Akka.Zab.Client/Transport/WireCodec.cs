@@ -24,6 +24,7 @@ internal sealed class WireCodec(bool hasExtensions, int? requestLimit, bool hasE
     {
         bytes = 0;
         if (!hasExtendedWrites && ExtendedWrites.AreIn(request.Operation)) return ErrorDetails.NotExtended;
+        if (!hasExtendedWrites && request.Operation is PinnedRead) return new ErrorReply(ZabError.Unimplemented);
         if (!WireRequests.Has(request.Operation, hasExtensions)) return new ErrorReply(ZabError.Unimplemented);
         var writer = new JuteWriter(output);
         try

@@ -57,6 +57,8 @@ internal static class WireReplies
                 return Results(ref body, multi.Operations.Count);
             case MultiRead multi:
                 return Results(ref body, multi.Operations.Count) with { Error = ZabError.Ok };
+            case PinnedRead pinned:
+                return Read(ref body, pinned.Reads, error);
             case Sync:
                 return new SyncReply(body.ReadRequiredString());
             case GetEphemerals:

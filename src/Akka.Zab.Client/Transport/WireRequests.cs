@@ -49,6 +49,7 @@ internal static class WireRequests
         Check => OpCode.Check,
         Multi => OpCode.Multi,
         MultiRead => OpCode.MultiRead,
+        PinnedRead => OpCode.PinnedRead,
         Sync sync => sync.Confirmed ? OpCode.Confirm : OpCode.Sync,
         GetAcl => OpCode.GetAcl,
         SetAcl => OpCode.SetAcl,
@@ -136,6 +137,11 @@ internal static class WireRequests
                 foreach (var write in multi.Operations)
                     Part(ref writer, write is SetAcl ? OpCode.SetAclInMulti : Code(write), write);
                 writer.MultiHeader((int)OpCode.Error, true, AnyVersion);
+                break;
+            case PinnedRead pinned:
+                writer.Long(pinned.Pin);
+                writer.Int((int)pinned.Step);
+                Body(ref writer, pinned.Reads);
                 break;
             case MultiRead multi:
                 // Within a multi there is only the list of names.
@@ -272,6 +278,7 @@ internal static class WireRequests
         GetChildrenPage page => JuteWriter.MaxSize(page.Path) + JuteWriter.MaxSize(page.After ?? "") + 4,
         ResumeWatch watch => JuteWriter.MaxSize(watch.Path) + 12,
         Multi multi => multi.Operations.Sum(static write => MultiHeader + Size(write)) + MultiHeader,
+        PinnedRead pinned => sizeof(long) + sizeof(int) + Size(pinned.Reads),
         MultiRead multi => multi.Operations.Sum(static read => MultiHeader + Size(read)) + MultiHeader,
         ReadRequest read => JuteWriter.MaxSize(read.Path) + 4,
         Reconfigure reconfigure => JuteWriter.MaxSize(reconfigure.Joining ?? "")

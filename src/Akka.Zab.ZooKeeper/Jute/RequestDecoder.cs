@@ -64,6 +64,10 @@ internal static class RequestDecoder
                 return DecodeMulti(ref body, shapes);
             case OpCode.MultiRead:
                 return DecodeMultiRead(ref body, shapes);
+            case OpCode.PinnedRead:
+                var (pin, step) = (body.ReadLong(), (PinStep)body.ReadInt());
+                var decoded = DecodeMultiRead(ref body, shapes);
+                return decoded is MultiRead reads ? new PinnedRead(pin, step, reads) : decoded;
         }
         var request = DecodeOne(type, ref body);
         if (ReferenceEquals(request, _unknown)) return Noted(request, shapes, ReplyShape.UnknownOperation);

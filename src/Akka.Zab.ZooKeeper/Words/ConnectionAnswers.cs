@@ -52,7 +52,7 @@ internal static class ConnectionAnswers
         OpCode.Sync or OpCode.Confirm => "SYNC",
         OpCode.Ping => "PING",
         OpCode.Multi => "MULT",
-        OpCode.MultiRead => "MLTR",
+        OpCode.MultiRead or OpCode.PinnedRead => "MLTR",
         OpCode.Reconfig => "RECO",
         OpCode.CheckWatches => "CHKW",
         OpCode.RemoveWatches => "REMW",

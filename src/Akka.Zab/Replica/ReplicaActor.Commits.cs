@@ -44,6 +44,7 @@ internal sealed partial class ReplicaActor
             }
         }
         _tree = edit.Commit();
+        _pins.Committed(batches, _tree);
         // Before any reply, so that a history query after a write finds that write.
         foreach (var archive in _archives) archive.Committed(batches, _tree);
         WarnOfSize();

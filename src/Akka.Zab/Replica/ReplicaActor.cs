@@ -19,6 +19,7 @@ internal sealed partial class ReplicaActor : UntypedActor
     private readonly List<WatchEvent> _late = [];
     private readonly List<(WatchKind Kind, string Path)> _toRegister = [];
     private readonly WatchRefusals _refusals;
+    private readonly PinnedTrees _pins;
     private WatchTable _watches;
     private ZnodeTree _tree = ZnodeTree.Empty;
     private PublishedTree _published;
@@ -46,6 +47,7 @@ internal sealed partial class ReplicaActor : UntypedActor
         _changes = new ChangeLog(maxBytes: rules.ChangeLogBytes);
         _watches = new WatchTable(rules.MaxWatchBytes);
         _refusals = new WatchRefusals(_log, TimeProvider.System);
+        _pins = new PinnedTrees(rules, TimeProvider.System);
         _sizeWarning = new TreeSizeWarning(rules.MaxBytes);
     }
 
@@ -93,6 +95,7 @@ internal sealed partial class ReplicaActor : UntypedActor
                 break;
             case DetachSession detach:
                 if (_attachments.Remove(detach.Connection)) _watches.Remove(detach.Connection);
+                _pins.Remove(detach.Connection);
                 break;
             case TellResults:
                 Sender.Tell(new ResultsTold(), Self);
@@ -226,6 +229,8 @@ internal sealed partial class ReplicaActor : UntypedActor
                 return DoneOrNoWatcher(_watches.Remove(KindsOf(remove.Type), remove.Path, connection));
             case CheckWatches check:
                 return DoneOrNoWatcher(_watches.Has(KindsOf(check.Type), check.Path, connection));
+            case PinnedRead pinned:
+                return _pins.Read(pinned, connection, attachment.Who, _tree);
             case GetEphemerals ephemerals:
                 return new PathsReply(EphemeralsOf(attachment.SessionId, ephemerals.Prefix));
             default:
@@ -330,6 +335,7 @@ internal sealed partial class ReplicaActor : UntypedActor
         _published = new PublishedTree(_denyOpen, _metrics.BytesRead);
         _suspensions.DropAll();
         _attachments.Clear();
+        _pins.Clear();
         ClearWaiting();
         _watches = new WatchTable(_watches.MaxBytes);
     }

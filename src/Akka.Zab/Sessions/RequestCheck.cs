@@ -21,6 +21,7 @@ internal static class RequestCheck
         RemoveWatches remove when !Enum.IsDefined(remove.Type) => ZabError.MarshallingError,
         CheckWatches check when !Enum.IsDefined(check.Type) => ZabError.MarshallingError,
         MultiRead multi => VerdictOnReads(multi.Operations),
+        PinnedRead pinned => Enum.IsDefined(pinned.Step) ? Verdict(pinned.Reads) : ZabError.MarshallingError,
         ReadRequest read => read.Path is null ? ZabError.MarshallingError : ZabError.Ok,
         // A check by itself would be a write that changes nothing: ZooKeeper refuses it since 3.9.
         _ when ExtendedWrites.NeedsMulti(request) => ZabError.Unimplemented,

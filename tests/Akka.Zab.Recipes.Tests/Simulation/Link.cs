@@ -178,6 +178,9 @@ internal sealed class Link
                     Asked = _server.Ensemble.NewRequest();
                     _server.Forward(SessionId, Asked, write);
                     break;
+                case PinnedRead when !_process.HasPins:
+                    Send(next.Xid, new ErrorReply(ZabError.Unimplemented));
+                    break;
                 case ReadRequest read:
                     Send(next.Xid, _server.Read(read, this));
                     break;
@@ -212,7 +215,7 @@ internal sealed class Link
 
     private long Later(long last)
     {
-        var at = World.Now + World.Spread(100, 5_000);
+        var at = World.Now + World.Spread(100, 5_000) + _process.Delay;
         if (World.IsFaulty) at = Math.Max(at, _process.StalledUntil);
         return Math.Max(last, at);
     }

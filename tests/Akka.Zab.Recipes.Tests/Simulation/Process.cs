@@ -38,6 +38,12 @@ internal sealed class Process : TimeProvider
     /// <summary>How long what is on the way to or from it is held up.</summary>
     public long StalledUntil { get; set; }
 
+    /// <summary>The microseconds that are added to every message in each direction.</summary>
+    public long Delay { get; set; }
+
+    /// <summary>False if its servers lack pinned reads, as Apache ZooKeeper does.</summary>
+    public bool HasPins { get; set; } = true;
+
     public override long TimestampFrequency => 1_000_000;
 
     public static Process? Of(ICanTell actor) => ByActor.GetValueOrDefault(actor);

@@ -1,4 +1,5 @@
 using Akka.Zab.Client;
+using Akka.Zab.Replica;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Recipes.Tests.Simulation;
@@ -26,6 +27,8 @@ internal sealed class Server(Ensemble ensemble, int id)
     public ZnodeTree Tree { get; private set; } = ZnodeTree.Empty;
 
     public WatchTable Watches { get; } = new();
+
+    public PinnedTrees Pins { get; } = new(TreeRules.Default, TimeProvider.System);
 
     public bool IsUp { get; private set; } = true;
 
@@ -125,6 +128,7 @@ internal sealed class Server(Ensemble ensemble, int id)
     {
         _links.Remove(link.Id);
         Watches.Remove(link.Id);
+        Pins.Remove(link.Id);
     }
 
     public void RemoveOthers(Link link)
@@ -179,6 +183,8 @@ internal sealed class Server(Ensemble ensemble, int id)
                 _late.Clear();
                 _toRegister.Clear();
                 return DoneReply.Instance;
+            case PinnedRead pinned:
+                return Pins.Read(pinned, link.Id, Identities.None, Tree);
             case AddWatch add:
                 var mode = add.Mode == AddWatchMode.Persistent ? WatchKind.Persistent : WatchKind.Recursive;
                 Watches.Add(mode, add.Path, link.Id);

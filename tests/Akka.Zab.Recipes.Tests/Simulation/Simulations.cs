@@ -10,6 +10,7 @@ internal static class Simulations
         new SortedDictionary<string, Func<Stage, Task>>(StringComparer.Ordinal)
         {
             ["herd"] = Herd.RunAsync,
+            ["busy-cache"] = BusyCache.RunAsync,
             ["mutex"] = Locks.MutexAsync,
             ["shared-lock"] = Locks.SharedLockAsync,
             ["semaphore"] = Locks.SemaphoreAsync,
