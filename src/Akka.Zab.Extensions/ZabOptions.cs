@@ -52,6 +52,12 @@ public sealed class ZabOptions
     public IList<string> Auth { get; set; } = [];
 
     /// <summary>
+    /// The <see cref="ZabClientOptions.DefaultAcl"/>, as <c>scheme:id:permissions</c> separated by commas.
+    /// <c>auth::cdrwa</c> restricts new znodes to this client's login. Default empty: the open ACL.
+    /// </summary>
+    public string DefaultAcl { get; set; } = "";
+
+    /// <summary>
     /// Credentials for a SASL DIGEST-MD5 login at the start of each connection. If the servers reject them, connecting
     /// fails with <see cref="AuthFailedException"/>. Default null: no login.
     /// </summary>
@@ -110,6 +116,7 @@ public sealed class ZabOptions
             RetryPause = RetryPause,
             MaxRetryPause = MaxRetryPause,
             Credentials = [.. Auth.Select(Credentials)],
+            DefaultAcl = AclParser.ParseSetting(DefaultAcl),
             Sasl = Sasl is null or { User.Length: 0, Password.Length: 0 }
                 ? null
                 : new SaslCredentials(Sasl.User, Sasl.Password),

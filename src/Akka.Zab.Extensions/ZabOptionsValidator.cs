@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
 using Akka.Zab.Client.Transport;
 using Microsoft.Extensions.Options;
@@ -53,6 +54,8 @@ internal sealed class ZabOptionsValidator(string name, string section, Func<bool
                 yield return $"{Key(nameof(of.Auth))}:{i} must be a scheme and credentials, such as " +
                     "digest:user:password.";
         }
+        if (Refused(() => AclParser.ParseSetting(of.DefaultAcl)) is { } aclFault)
+            yield return $"{Key(nameof(of.DefaultAcl))}: {aclFault.TrimEnd('.')}.";
         if (of.Sasl is { } sasl && string.IsNullOrEmpty(sasl.User) != string.IsNullOrEmpty(sasl.Password))
             yield return $"{Key(nameof(of.Sasl))} must have a User and a Password, or neither.";
         if (of.Tls && !hasConnectionString)
@@ -75,7 +78,7 @@ internal sealed class ZabOptionsValidator(string name, string section, Func<bool
         if (of.MaxOutstandingRequests < 1)
             yield return $"{Key(nameof(of.MaxOutstandingRequests))} is {of.MaxOutstandingRequests}, but must be at " +
                 "least 1.";
-        if (Refused(() => Client.Chroot.Check(of.Chroot.Trim())) is { } chroot)
+        if (Refused(() => Chroot.Check(of.Chroot.Trim())) is { } chroot)
             yield return $"{Key(nameof(of.Chroot))} is invalid: {chroot}";
         if (Refused(() => Paths.Check(of.LockPath)) is { } path)
             yield return $"{Key(nameof(of.LockPath))} is invalid: {path}";

@@ -84,6 +84,8 @@ public class ClientSettingsTests
         "max-outstanding-requests = 0",
         "akka.zab.client.max-outstanding-requests must be a whole number from 1 to 1000000, not 0.")]
     [InlineData("max-frame = 1B", "akka.zab.client.max-frame must be a size from 1KiB to 1GiB, not 1B.")]
+    [InlineData("default-acl = creator", "akka.zab.client.default-acl: Entry 1 of the ACL is invalid: *.")]
+    [InlineData("default-acl = [\"auth::cdrwa\"]", "akka.zab.client.default-acl must be *.")]
     [InlineData("auth = [secret]", "akka.zab.client.auth must be a list such as [\"digest:user:password\"].")]
     [InlineData(
         "tls.enabled = on",

@@ -23,6 +23,7 @@ public class ClientTests(OneServer server)
             ["Zab:ConnectionString"] = await server.RootAsync(),
             ["Zab:SessionTimeout"] = "00:00:04",
             ["Zab:Auth:0"] = "digest:ann:secret",
+            ["Zab:DefaultAcl"] = "auth::cdrwa,world:anyone:r",
             ["Zab:StartTimeout"] = "00:00:30",
         });
         builder.Services.AddZabClient(builder.Configuration.GetSection("Zab"));
@@ -35,6 +36,7 @@ public class ClientTests(OneServer server)
         var zab = await clients.GetAsync();
         Assert.Same(clients.Current, zab);
         var created = await zab.CreateAsync("/a", [1], CreateMode.Ephemeral);
+        Assert.Equal(["digest", "world"], (await zab.GetAclAsync("/a")).Acl.Select(entry => entry.Scheme));
         var health = (await HealthAsync(host)).Entries["zab"];
         Assert.Equal(HealthStatus.Healthy, health.Status);
         Assert.Equal(
@@ -82,6 +84,7 @@ public class ClientTests(OneServer server)
     [InlineData("ConnectTimeout", "00:00:00", "Zab:ConnectTimeout is 00:00:00, but must be at least")]
     [InlineData("MaxOutstandingRequests", "0", "Zab:MaxOutstandingRequests is 0, but must be at least 1.")]
     [InlineData("Auth:0", "secret", "Zab:Auth:0 must be a scheme and credentials")]
+    [InlineData("DefaultAcl", "digest:ann:secret:r", "Zab:DefaultAcl: Entry 1 of the ACL is invalid: a digest id")]
     [InlineData("Sasl:User", "bob", "Zab:Sasl must have a User and a Password, or neither.")]
     [InlineData("Sasl:Password", "secret", "Zab:Sasl must have a User and a Password, or neither.")]
     [InlineData("MaxRetryPause", "00:00:00.1", "Zab:MaxRetryPause is 00:00:00.1000000, but must be at least")]
@@ -159,6 +162,15 @@ public class ClientTests(OneServer server)
         using var all = services.BuildServiceProvider();
         var refused = Assert.Throws<OptionsValidationException>(() => all.GetRequiredService<IOptions<ZabOptions>>().Value);
         Assert.StartsWith(sentence, Assert.Single(refused.Failures), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_default_ACL_is_the_actor_systems_unless_the_host_has_one()
+    {
+        var system = new ZabClientOptions { DefaultAcl = Acl.Creator };
+        var own = new ZabOptions { DefaultAcl = "world:anyone:r" };
+        Assert.Equal(Acl.Creator, InheritedOptions.Merge(new ZabOptions().ToClientOptions(), system).DefaultAcl);
+        Assert.Equal(Acl.ReadOnly, InheritedOptions.Merge(own.ToClientOptions(), system).DefaultAcl);
     }
 
     [Fact]

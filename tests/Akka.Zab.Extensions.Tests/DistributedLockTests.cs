@@ -5,15 +5,15 @@ using Microsoft.Extensions.Hosting;
 namespace Akka.Zab.Extensions.Tests;
 
 /// <summary>The ensemble's locks for code that was written for the package DistributedLock.</summary>
-[Collection(OneServerCollection.Name)]
-public sealed class DistributedLockTests(OneServer server) : IAsyncLifetime
+[Collection(DenyOpenCollection.Name)]
+public sealed class DistributedLockTests(DenyOpenServer server) : IAsyncLifetime
 {
     private IHost _host = null!;
 
     public async Task InitializeAsync()
     {
         var builder = OneServer.Builder();
-        builder.Services.AddZabClient(await server.RootAsync());
+        builder.Services.AddZabClient(await server.RootAsync()).WithDefaultAcl();
         builder.Services.AddZabDistributedLocks();
         _host = builder.Build();
         await _host.StartAsync();

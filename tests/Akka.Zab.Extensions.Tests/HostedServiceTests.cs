@@ -8,8 +8,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Akka.Zab.Extensions.Tests;
 
 /// <summary>Services that run while a process leads, and applications that list themselves.</summary>
-[Collection(OneServerCollection.Name)]
-public class HostedServiceTests(OneServer server)
+[Collection(DenyOpenCollection.Name)]
+public class HostedServiceTests(DenyOpenServer server)
 {
     [Fact]
     public async Task A_service_runs_in_the_process_that_leads_and_in_the_next_when_that_stops()
@@ -72,7 +72,7 @@ public class HostedServiceTests(OneServer server)
         var journal = new Journal { Id = "a" };
         builder.Services.AddSingleton(journal);
         var root = await server.RootAsync();
-        builder.Services.AddZabClient(root);
+        builder.Services.AddZabClient(root).WithDefaultAcl();
         builder.Services.AddLeaderService<Reader>("/leader");
         using var host = builder.Build();
         await host.StartAsync();
@@ -112,7 +112,8 @@ public class HostedServiceTests(OneServer server)
         var attempts = 0;
         await using var clients = new ZabClientProvider(cancellation => attempts++ == 0
             ? throw new InvalidOperationException("The actor system is ending.")
-            : ZabClient.ConnectAsync(root, null, cancellation), new ConnectionMonitor(TimeProvider.System, NullLogger.Instance));
+            : ZabClient.ConnectAsync(root, DenyOpenServer.Options, cancellation),
+            new ConnectionMonitor(TimeProvider.System, NullLogger.Instance));
         var journal = new Journal { Id = "a" };
         await using var services = new ServiceCollection().AddSingleton(journal).AddLogging()
             .AddLeaderService<Work>("/leader").AddKeyedSingleton<IZabClientProvider>("", clients).BuildServiceProvider();
@@ -143,7 +144,7 @@ public class HostedServiceTests(OneServer server)
         var registry = new ZabServiceRegistry(zab, "/services");
         var health = HealthStatus.Healthy;
         var builder = OneServer.Builder();
-        builder.Services.AddZabClient(root);
+        builder.Services.AddZabClient(root).WithDefaultAcl();
         builder.Services.AddHealthChecks().AddCheck("self", () => new HealthCheckResult(health));
         builder.Services.AddZabServiceRegistration((_, options) =>
         {
@@ -185,7 +186,7 @@ public class HostedServiceTests(OneServer server)
         var builder = OneServer.Builder();
         builder.Services.AddSingleton(journal with { Id = id });
         builder.Services.AddLeaderService<Work>("/leader", id); // before the client: the order does not matter
-        builder.Services.AddZabClient(root);
+        builder.Services.AddZabClient(root).WithDefaultAcl();
         var host = builder.Build();
         await host.StartAsync();
         return host;

@@ -7,15 +7,15 @@ using Microsoft.Extensions.Time.Testing;
 namespace Akka.Zab.Extensions.Tests;
 
 /// <summary>Locks by name, from the service provider.</summary>
-[Collection(OneServerCollection.Name)]
-public sealed class LockTests(OneServer server) : IAsyncLifetime
+[Collection(DenyOpenCollection.Name)]
+public sealed class LockTests(DenyOpenServer server) : IAsyncLifetime
 {
     private IHost _host = null!;
 
     public async Task InitializeAsync()
     {
         var builder = OneServer.Builder();
-        builder.Services.AddZabClient(await server.RootAsync());
+        builder.Services.AddZabClient(await server.RootAsync()).WithDefaultAcl();
         _host = builder.Build();
         await _host.StartAsync();
     }
@@ -123,7 +123,8 @@ public sealed class LockTests(OneServer server) : IAsyncLifetime
     public async Task A_free_lock_is_granted_however_short_the_timeout_even_before_the_first_connection(int ticks)
     {
         var root = await server.RootAsync();
-        await using var services = new ServiceCollection().AddZabClient(root).Services.BuildServiceProvider();
+        await using var services = new ServiceCollection().AddZabClient(root).WithDefaultAcl()
+            .Services.BuildServiceProvider();
         var locks = services.GetRequiredService<IZabLockProvider>();
         IZabLock[] all = [locks.CreateLock("a"), locks.CreateSemaphore("a", 1), locks.CreateReaderWriterLock("a").Writer];
         foreach (var each in all)

@@ -157,6 +157,7 @@ public sealed class DiscoveryTests(Ensembles ensembles) : IAsyncLifetime, IClass
     {
         var system = ActorSystem.Create("node", ConfigurationFactory.ParseString($$"""
             akka.loglevel = ERROR
+            {{DenyOpenServer.ClientSettings}}
             akka.discovery.method = zab
             akka.discovery.zab {
               class = "Akka.Zab.Client.Discovery.ZabServiceDiscovery, Akka.Zab.Client"

@@ -13,16 +13,26 @@ public enum Via
 
     /// <summary>An Apache ZooKeeper; only in the system tier, where Debian's package is installed.</summary>
     ZooKeeper,
+
+    /// <summary>A member with <c>acl.inherit</c>, over the wire, for clients without a default ACL.</summary>
+    Inheriting,
 }
 
 /// <summary>
 /// The servers that all tests of this project share, whose classes run beside each other; each test has a znode of its own
-/// for its root. The servers run for as long as there is such a class.
+/// for its root. The servers run for as long as there is such a class. Members run with <c>acl.deny-open</c>.
 /// </summary>
 public sealed class Ensembles : IAsyncLifetime
 {
+#if EXAMPLES
+    // The manual's examples name no ACL, as in an ensemble from "zab init".
+    private const bool Inherits = true;
+#else
+    private const bool Inherits = false;
+#endif
+
     private static readonly SemaphoreSlim One = new(1);
-    private static OneServer? _member;
+    private static OneServer? _member, _inheriting;
     private static (ZooKeeperProcess Process, string Address, string Folder)? _zooKeeper;
     private static int _users;
     private static int _root;
@@ -44,7 +54,7 @@ public sealed class Ensembles : IAsyncLifetime
         try
         {
             _users++;
-            _member ??= await OneServer.StartAsync(OneServer.User, "akka.zab.extended-types = on");
+            _member ??= await StartMemberAsync(Inherits);
             if (HasZooKeeper && _zooKeeper is null) await StartZooKeeperAsync();
         }
         finally
@@ -60,12 +70,13 @@ public sealed class Ensembles : IAsyncLifetime
         {
             if (--_users > 0) return;
             if (_member is not null) await _member.DisposeAsync();
+            if (_inheriting is not null) await _inheriting.DisposeAsync();
             if (_zooKeeper is var (process, _, folder))
             {
                 process.Dispose();
                 Directory.Delete(folder, recursive: true);
             }
-            (_member, _zooKeeper) = (null, null);
+            (_member, _inheriting, _zooKeeper) = (null, null, null);
         }
         finally
         {
@@ -76,6 +87,7 @@ public sealed class Ensembles : IAsyncLifetime
     /// <summary>A znode that no other test uses, created.</summary>
     public async Task<string> RootAsync(Via via)
     {
+        if (via == Via.Inheriting) await StartInheritingAsync();
         await using var client = await ConnectAsync(via, "");
         var path = $"/t{Interlocked.Increment(ref _root)}";
         await client.CreateAsync(path, []);
@@ -85,18 +97,41 @@ public sealed class Ensembles : IAsyncLifetime
     /// <summary>A client whose root is <paramref name="root"/>.</summary>
     public Task<ZabClient> ConnectAsync(Via via, string root, SaslCredentials? login = null)
     {
-        var options = new ZabClientOptions { AttemptTimeout = OneServer.Patience, Sasl = login };
+        var options = DenyOpenServer.Options with { AttemptTimeout = OneServer.Patience, Sasl = login };
         return via == Via.Akka
             ? ZabClient.ConnectAsync(_member!.System, [], options with { Chroot = root })
             : ZabClient.ConnectAsync(Address(via) + root, options);
     }
 
     /// <summary>Where a client of ZooKeeper's protocol finds the server.</summary>
-    public string Address(Via via) => via == Via.ZooKeeper ? _zooKeeper!.Value.Address : _member!.Address;
+    public string Address(Via via) => via == Via.ZooKeeper ? _zooKeeper!.Value.Address : Member(via).Address;
 
     /// <summary>Expires the session of an abandoned client. Apache ZooKeeper does so by itself, after 4 s.</summary>
     public Task ExpireAsync(Via via, ZabClient client) =>
-        via == Via.ZooKeeper ? Task.CompletedTask : _member!.ExpireAsync(client);
+        via == Via.ZooKeeper ? Task.CompletedTask : Member(via).ExpireAsync(client);
+
+    private static OneServer Member(Via via) => via == Via.Inheriting ? _inheriting! : _member!;
+
+    private static async Task<OneServer> StartMemberAsync(bool inherits)
+    {
+        var member = new DenyOpenServer(
+            $"akka.zab {{ extended-types = on, acl.inherit = {(inherits ? "on" : "off")} }}");
+        await member.InitializeAsync();
+        return member;
+    }
+
+    private static async Task StartInheritingAsync()
+    {
+        await One.WaitAsync();
+        try
+        {
+            _inheriting ??= await StartMemberAsync(inherits: true);
+        }
+        finally
+        {
+            One.Release();
+        }
+    }
 
     private static async Task StartZooKeeperAsync()
     {

@@ -26,7 +26,7 @@ public class FacadeTests(Ensembles ensembles) : IClassFixture<Ensembles>
         await zab.CreateAsync(
             "/p/q", null, new CreateOptions { Parents = MissingParents.Create, ParentAcl = readOnly });
         Assert.Equal(readOnly, (await zab.GetAclAsync("/p")).Acl);
-        Assert.Equal(Acl.Open, (await zab.GetAclAsync("/p/q")).Acl);
+        Assert.Equal(zab.DefaultAcl, (await zab.GetAclAsync("/p/q")).Acl);
         await Assert.ThrowsAsync<NoAuthException>(() => zab.SetDataAsync("/p", []));
         await Assert.ThrowsAsync<NoNodeException>(() => zab.CreateAsync("/x/y", [], new CreateOptions()));
         await Assert.ThrowsAsync<NoChildrenForEphemeralsException>(
@@ -123,8 +123,8 @@ public class FacadeTests(Ensembles ensembles) : IClassFixture<Ensembles>
     {
         await using var zab = await ConnectAsync(via);
         await zab.CreateAsync("/a", []);
-        Assert.Equal(1, (await zab.SetAclAsync("/a", Acl.Open, 0)).AclVersion);
-        await Assert.ThrowsAsync<BadVersionException>(() => zab.SetAclAsync("/a", Acl.Open, 0));
+        Assert.Equal(1, (await zab.SetAclAsync("/a", zab.DefaultAcl, 0)).AclVersion);
+        await Assert.ThrowsAsync<BadVersionException>(() => zab.SetAclAsync("/a", zab.DefaultAcl, 0));
         await Assert.ThrowsAsync<InvalidAclException>(() => zab.SetAclAsync("/a", []));
         await Assert.ThrowsAsync<InvalidAclException>(() => zab.SetAclAsync("/a", Acl.Creator));
         await zab.CreateAsync("/r", [], acl: Acl.ReadOnly);
@@ -187,6 +187,7 @@ public class FacadeTests(Ensembles ensembles) : IClassFixture<Ensembles>
               transport = wire
               servers = ["{{ensembles.Address(via)}}"]
               chroot = "{{_root}}"
+              default-acl = "{{DenyOpenServer.AclSetting}}"
               auth = ["digest:bob:pw"]
             }
             """));

@@ -173,6 +173,7 @@ public sealed class LeaseTests(Ensembles ensembles) : IAsyncLifetime, IClassFixt
     {
         var system = ActorSystem.Create("owner", ConfigurationFactory.ParseString($$"""
             akka.loglevel = ERROR
+            {{DenyOpenServer.ClientSettings}}
             my-lease {
               lease-class = "Akka.Zab.Client.Coordination.ZabLease, Akka.Zab.Client"
               connect-string = "{{servers}}"

@@ -95,7 +95,7 @@ public class NamesTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeS
     {
         await RootAsync(via);
         await using var proxy = FaultyProxy.Start(Ensembles.Address(via));
-        await using var zab = await ZabClient.ConnectAsync($"127.0.0.1:{proxy.Port}{Root}");
+        await using var zab = await ZabClient.ConnectAsync($"127.0.0.1:{proxy.Port}{Root}", DenyOpenServer.Options);
         var names = new ZabNames(zab, "/names", "anna");
         using var enough = new CancellationTokenSource();
         var breaking = Task.Run(async () =>

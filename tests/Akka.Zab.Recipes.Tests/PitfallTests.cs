@@ -96,7 +96,7 @@ public class PitfallTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, Tim
     {
         var root = await Ensembles.RootAsync(Via.Wire);
         await using var proxy = FaultyProxy.Start(Ensembles.Address(Via.Wire));
-        await using var zab = await ZabClient.ConnectAsync($"127.0.0.1:{proxy.Port}{root}");
+        await using var zab = await ZabClient.ConnectAsync($"127.0.0.1:{proxy.Port}{root}", DenyOpenServer.Options);
         await using var observer = await Ensembles.ConnectAsync(Via.Wire, root);
 
         Assert.True(await LockAndLoseReplyAsync("/m", static reply => reply.AsSpan().IndexOf("/m/"u8) >= 0));

@@ -52,13 +52,13 @@ public class TransportTests(Ensembles ensembles) : IClassFixture<Ensembles>
     {
         await using var zab = await ConnectAsync(via);
         var results = await zab.MultiAsync([
-            new Create("/a", [1], Acl.Open), new SetData("/a", [2]), new Check("/a", 1),
-            new Create("/b", [], Acl.Open, CreateMode.PersistentSequential), new Delete("/a")]);
+            new Create("/a", [1], zab.DefaultAcl), new SetData("/a", [2]), new Check("/a", 1),
+            new Create("/b", [], zab.DefaultAcl, CreateMode.PersistentSequential), new Delete("/a")]);
         Assert.Equal("/a", Assert.IsType<CreatedReply>(results[0]).Path);
         Assert.Equal(1, Assert.IsType<StatReply>(results[1]).Stat.Version);
         Assert.Equal("/b0000000001", Assert.IsType<CreatedReply>(results[3]).Path);
         var refused = await Assert.ThrowsAsync<ZabMultiException>(
-            () => zab.MultiAsync([new Create("/c", [], Acl.Open), new Delete("/none"), new Delete("/c")]));
+            () => zab.MultiAsync([new Create("/c", [], zab.DefaultAcl), new Delete("/none"), new Delete("/c")]));
         Assert.Equal((ZabError.NoNode, "/none"), (refused.Error, refused.Path));
         Assert.Equal(
             [ZabError.Ok, ZabError.NoNode, ZabError.RuntimeInconsistency],

@@ -54,7 +54,7 @@ public class OneServer : IAsyncLifetime, IAsyncDisposable
         return server;
     }
 
-    public async Task InitializeAsync() => Ensemble = await TestEnsemble.StartAsync(settings: $$"""
+    public virtual async Task InitializeAsync() => Ensemble = await TestEnsemble.StartAsync(settings: $$"""
         akka.loglevel = WARNING
         akka.zab { tick-time = 200ms, session-timeout.min = 10m }
         {{Settings}}
@@ -79,7 +79,7 @@ public class OneServer : IAsyncLifetime, IAsyncDisposable
     {
         await using var zab = await ZabClient.ConnectAsync(Address);
         var root = $"/t{Interlocked.Increment(ref _root)}";
-        await zab.CreateAsync(root, []);
+        await zab.CreateAsync(root, [], acl: (await zab.GetAclAsync("/")).Acl);
         return root;
     }
 
@@ -101,6 +101,42 @@ public class OneServer : IAsyncLifetime, IAsyncDisposable
 
     /// <summary>Waits until something is so.</summary>
     public static Task UntilAsync(Func<bool> isSo) => UntilAsync(() => Task.FromResult(isSo()));
+}
+
+/// <summary>A server with <c>acl.deny-open</c>, on which a recipe fails unless it uses the default ACL.</summary>
+public sealed class DenyOpenServer : OneServer
+{
+    /// <summary>An ACL that is not the open one, but needs no login.</summary>
+    public const string AclSetting = "world:anyone:cdrw,world:anyone:a";
+
+    /// <summary>The same default ACL for the clients of an actor system.</summary>
+    public const string ClientSettings = $"akka.zab.client.default-acl = \"{AclSetting}\"";
+
+    public DenyOpenServer() : this("")
+    {
+    }
+
+    internal DenyOpenServer(string settings) => Settings = $$"""
+        akka.zab { acl.deny-open = on, sasl.super-users = [admin] }
+        akka.zab.sasl.users = [{ name = bob, password = "se cret" }, { name = admin, password = admin }]
+        {{settings}}
+        """;
+
+    public static ZabClientOptions Options { get; } = new()
+    {
+        DefaultAcl =
+        [
+            new(Permissions.All & ~Permissions.Admin, "world", "anyone"), new(Permissions.Admin, "world", "anyone"),
+        ],
+    };
+
+    public override async Task InitializeAsync()
+    {
+        await base.InitializeAsync();
+        await using var admin = await ZabClient.ConnectAsync(Address, Options with { Sasl = new("admin", "admin") });
+        foreach (var path in (string[])["/", "/zookeeper", "/zookeeper/quota"])
+            await admin.SetAclAsync(path, Options.DefaultAcl);
+    }
 }
 
 /// <summary>The tests that share the server.</summary>

@@ -42,7 +42,9 @@ internal static class RestoreTransactions
             }
             if (write is null) break;
 
-            var (operations, parent) = (ZnodeOperations.Of(write, to), ZnodePath.Parent(write.Path));
+            var parent = ZnodePath.Parent(write.Path);
+            var hasOpenParent = parent == above.Path && above.Operations.CreatesOpen;
+            var operations = ZnodeOperations.Of(write with { HasOpenParent = hasOpenParent }, to);
             if (to.IsExtended)
             {
                 open.Push((write.Path, operations));

@@ -49,12 +49,18 @@ internal static class TransactionPacker
         foreach (var write in transactions)
         {
             count++;
-            if (write is Multi || SizeOf([write], to) <= to.RequestLimit) continue;
-            var bytes = WireRequests.ExactSize(Chroot.At(to.Chroot ?? "")?.Into(write) ?? write);
-            if (bytes > to.RequestLimit)
+            if (write is not Multi && SizeIfTooLarge(write, to) is { } bytes)
                 throw ErrorDetails.TooLarge(bytes, to.RequestLimit).ToException(RequestValidation.PathOf(write));
         }
         return count;
+    }
+
+    /// <summary>Returns the bytes of a single write that exceeds the server's limit; null if it fits.</summary>
+    public static int? SizeIfTooLarge(WriteRequest write, Destination to)
+    {
+        if (SizeOf([write], to) <= to.RequestLimit) return null;
+        var bytes = WireRequests.ExactSize(Chroot.At(to.Chroot ?? "")?.Into(write) ?? write);
+        return bytes > to.RequestLimit ? bytes : null;
     }
 
     // The largest znodes fit into a request, but not into a multi.

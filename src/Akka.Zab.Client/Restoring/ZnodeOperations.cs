@@ -6,6 +6,10 @@ namespace Akka.Zab.Client.Restoring;
 /// </summary>
 internal sealed class ZnodeOperations
 {
+    // Servers store a repeated entry once, but acl.inherit replaces only the single entry. Unlike a following SetAcl,
+    // this needs no ADMIN permission and keeps the ACL's version.
+    private static readonly Acl[] ExplicitlyOpen = [.. Acl.Open, .. Acl.Open];
+
     private readonly ZnodeWrite _write;
     private readonly Destination _to;
     private readonly string _path;
@@ -23,6 +27,9 @@ internal sealed class ZnodeOperations
 
     /// <summary>True if each list needs one transaction; false if its operations are also safe one by one.</summary>
     public bool IsAtomic { get; }
+
+    /// <summary>True if they create a znode that is open whatever its parent's ACL is.</summary>
+    public bool CreatesOpen { get; private set; }
 
     /// <summary>The operations before any other write.</summary>
     public List<WriteRequest> Unlock { get; } = [];
@@ -63,7 +70,7 @@ internal sealed class ZnodeOperations
         var isInterim = !_to.Grants(wanted.Acl, _write.ForChildren | own);
         var isWithheld = isInterim && MustWithhold(wanted);
         var acl = isInterim ? Interim(wanted.Acl) : wanted.Acl;
-        Content.Add(new Create(_path, isWithheld ? null : wanted.Data, acl, wanted.Mode)
+        AddCreate(new Create(_path, isWithheld ? null : wanted.Data, acl, wanted.Mode)
         {
             TimeToLiveMs = (long)(wanted.TimeToLive?.TotalMilliseconds ?? 0),
         });
@@ -73,6 +80,15 @@ internal sealed class ZnodeOperations
         else if (counters.Sequence > 0) Content.Add(new RaiseSequence(_path, counters.Sequence));
         if (isWithheld) Finish.Add(new SetData(_path, wanted.Data, counters.Version));
         if (isInterim) Finish.Add(SetAcl(wanted.Acl));
+    }
+
+    private void AddCreate(Create create)
+    {
+        CreatesOpen = !_write.MayInherit && create.Acl.SequenceEqual(Acl.Open);
+        var open = create with { Acl = ExplicitlyOpen };
+        if (!CreatesOpen || _write.HasOpenParent || !_to.IsExtended) Content.Add(create);
+        else if (TransactionPacker.SizeIfTooLarge(open, _to) is null) Content.Add(open);
+        else Content.AddRange([create, new SetAcl(_path, Acl.Open, 0)]);
     }
 
     private void Overwrite(PastZnode now, PastZnode wanted)

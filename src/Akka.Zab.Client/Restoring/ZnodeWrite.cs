@@ -9,6 +9,12 @@ internal sealed record ZnodeWrite(string Path, UndoActions Actions, PastZnode? C
 {
     public Counters Counters { get; init; }
 
+    /// <summary>True if it is created only as a missing parent, and so has no ACL to restore.</summary>
+    public bool MayInherit { get; init; }
+
+    /// <summary>True if the same run has created its parent with the open ACL.</summary>
+    public bool HasOpenParent { get; init; }
+
     /// <summary>The permissions on this znode that the writes of its children need.</summary>
     public Permissions ForChildren { get; init; }
 

@@ -73,6 +73,7 @@ internal sealed record ZabClientSettings(bool OverTheWire, IReadOnlyList<string>
             MaxOutstandingRequests = reader.Int("max-outstanding-requests", 1, 1_000_000),
             MaxFrame = (int)reader.Bytes("max-frame", 1 << 10, 1 << 30),
             Credentials = ReadCredentials(reader),
+            DefaultAcl = ReadDefaultAcl(reader),
             Sasl = ReadSasl(reader),
             Tls = skipTls ? null : ReadTls(reader, wire),
         });
@@ -134,6 +135,18 @@ internal sealed record ZabClientSettings(bool OverTheWire, IReadOnlyList<string>
             credentials[i] = new AddAuth(texts[i][..colon], Encoding.UTF8.GetBytes(texts[i][(colon + 1)..]));
         }
         return credentials;
+    }
+
+    private static IReadOnlyList<Acl> ReadDefaultAcl(SettingsReader reader)
+    {
+        try
+        {
+            return AclParser.ParseSetting(reader.Text("default-acl"));
+        }
+        catch (FormatException e)
+        {
+            throw new ConfigurationException($"{Path}.default-acl: {e.Message.TrimEnd('.')}.");
+        }
     }
 
     private static SaslCredentials? ReadSasl(SettingsReader reader)

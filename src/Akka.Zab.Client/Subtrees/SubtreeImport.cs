@@ -27,7 +27,7 @@ public sealed class SubtreeImport
     /// <summary>Compares an export with the ensemble, and changes nothing.</summary>
     /// <param name="client">The client, which <see cref="ApplyAsync"/> uses too.</param>
     /// <param name="export">The subtree to import. Dispose it only after the import.</param>
-    /// <param name="to">The new path of the subtree's root; null for its original path. Missing ancestors get the open ACL.</param>
+    /// <param name="to">The new path of the subtree's root; null for its original path. Missing ancestors get the default ACL.</param>
     /// <param name="overwrite">True to overwrite znodes whose data or ACL differs; false to make them conflicts.</param>
     /// <param name="progress">Receives the number of znodes compared so far.</param>
     /// <param name="cancellationToken">Cancels the comparison.</param>
@@ -104,6 +104,7 @@ public sealed class SubtreeImport
         return new ZnodeWrite(step.Path, decision.Writes, decision.Current, wanted)
         {
             Counters = _counters.Of(step.Path, decision),
+            MayInherit = step.Path.Length < _root.Length,
             ForChildren = decision.NewChildren > 0 ? Permissions.Create : Permissions.None,
         };
     }
@@ -179,7 +180,7 @@ public sealed class SubtreeImport
             if (await _client.Unordered.CallAsync(new Exists(path), cancellationToken)
                 .ConfigureAwait(false) is not ErrorReply { Error: ZabError.NoNode }) return;
             var decision = ImportDecision.Create with { Reason = "missing parent" };
-            _ancestors.Push(new(path, new ExportedZnode(path, [], Acl.Open, ZnodeType.Persistent), decision));
+            _ancestors.Push(new(path, new ExportedZnode(path, [], _client.DefaultAcl, ZnodeType.Persistent), decision));
         }
     }
 }

@@ -24,6 +24,7 @@ internal static class InheritedOptions
             MaxOutstandingRequests = Pick(static options => options.MaxOutstandingRequests),
             MaxFrame = Pick(static options => options.MaxFrame),
             Credentials = host.Credentials.Count > 0 ? host.Credentials : system.Credentials,
+            DefaultAcl = Pick(static options => options.DefaultAcl),
             Label = host.Label ?? system.Label,
             Sasl = host.Sasl ?? system.Sasl,
             Tls = host.Tls ?? system.Tls,

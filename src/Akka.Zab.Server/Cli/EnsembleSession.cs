@@ -37,6 +37,7 @@ internal sealed class EnsembleSession
             // Commands end during an outage, so that a script learns of it.
             ExpireSessionLocally = true,
             Tls = tls?.CreateOptions(),
+            DefaultAcl = _connection.DefaultAcl(parsed),
             Sasl = _connection.Sasl(parsed),
             Credentials = _connection.Digest(parsed) is { } login ? [new AddAuth("digest", Encoding.UTF8.GetBytes(login))] : [],
         };

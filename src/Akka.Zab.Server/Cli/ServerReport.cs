@@ -28,6 +28,9 @@ internal sealed record ServerReport(string Address, string Role)
     /// <summary>The id of its ensemble; 0 if it does not say.</summary>
     public long EnsembleId { get; init; }
 
+    /// <summary>Its <c>acl.inherit</c>; null if it does not answer <c>mntr</c>.</summary>
+    public bool? InheritsAcls { get; init; }
+
     public long Zxid { get; init; }
     public long Sessions { get; init; }
     public long Connections { get; init; }
@@ -79,6 +82,16 @@ internal sealed record ServerReport(string Address, string Role)
         return stalls.Length == 0 ? null : stalls + JournalStall.Advice;
     }
 
+    /// <summary>Names the servers without <c>acl.inherit</c> if others have it; null if all agree.</summary>
+    public static string? DescribeAclMismatch(IEnumerable<ServerReport> reports)
+    {
+        var servers = reports.ToLookup(static report => report.InheritsAcls, static report => report.Address);
+        return servers.Contains(true) && servers.Contains(false)
+            ? $"akka.zab.acl.inherit is off on {string.Join(", ", servers[false])}, but on elsewhere. New znodes "
+                + "inherit no ACL while such a server leads. Use the same value on every server."
+            : null;
+    }
+
     /// <summary>Reads the answer to <c>srvr</c>.</summary>
     public static ServerReport FromSrvr(string address, string srvr)
     {
@@ -111,7 +124,8 @@ internal sealed record ServerReport(string Address, string Role)
         };
     }
 
-    ServerReport WithMntr(string mntr)
+    /// <summary>Adds the answer to <c>mntr</c>.</summary>
+    public ServerReport WithMntr(string mntr)
     {
         var values = new Dictionary<string, string>();
         foreach (var line in mntr.Split('\n'))
@@ -125,6 +139,7 @@ internal sealed record ServerReport(string Address, string Role)
                 + Number(values.GetValueOrDefault("zk_local_sessions")),
             Epoch = values.TryGetValue("zk_peer_epoch", out var epoch) ? Number(epoch) : Epoch,
             EnsembleId = Number(values.GetValueOrDefault("zk_ensemble_id")),
+            InheritsAcls = values.Count == 0 ? null : values.ContainsKey("zk_acl_inherit"),
             SyncedFollowers = values.TryGetValue("zk_synced_followers", out var synced) ? Number(synced) : null,
         };
     }

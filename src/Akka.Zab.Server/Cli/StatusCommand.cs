@@ -39,6 +39,7 @@ internal static class StatusCommand
         if (json) WriteJson(writer => Write(writer, reports));
         else WriteTable(reports);
         ReportFailures(reports, json);
+        if (ServerReport.DescribeAclMismatch(reports) is { } mismatch) Console.Error.WriteLine($"warning: {mismatch}");
         var problems = $"{split} {ServerReport.DescribeStalls(reports)}".Trim();
         return problems.Length == 0 ? ExitCode.Ok : throw new RefusedException(problems);
     }

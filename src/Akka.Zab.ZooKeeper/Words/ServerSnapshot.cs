@@ -115,4 +115,7 @@ internal sealed record ServerConfiguration(
 
     /// <summary>Connections from one address; 0 is no limit.</summary>
     public int MaxConnectionsPerAddress { get; init; }
+
+    /// <summary>As in <see cref="TreeRules.InheritAcl"/>; <c>zab status</c> compares it between servers.</summary>
+    public bool InheritsAcls { get; init; }
 }

@@ -106,6 +106,7 @@ internal static class WordAnswers
         if (!server.IsAlone) text.Add($"zk_peer_state\t{PeerState(RoleOf(server))}");
         text.Add($"zk_peer_epoch\t{peer.Epoch}");
         if (EnsembleId(server) is var id and not 0) text.Add($"zk_ensemble_id\t{id}");
+        if (server.Configuration.InheritsAcls) text.Add($"zk_acl_inherit\t1");
         text.Add($"zk_avg_latency\t{total.LatencyAverageMs:0.0###}");
         text.Add($"zk_min_latency\t{total.LatencyMinMs}");
         text.Add($"zk_max_latency\t{total.LatencyMaxMs}");

@@ -53,6 +53,7 @@ internal sealed record PeerSettings
             TimeToLive = reader.Flag("extended-types"),
             EnforceQuota = reader.Flag("enforce-quota"),
             DenyOpen = reader.Flag("acl.deny-open"),
+            InheritAcl = reader.Flag("acl.inherit"),
             Digest = reader.Flag("acl.digest"),
             MaxBytes = reader.Is("memory.max-tree", "off") ? long.MaxValue : reader.Bytes("memory.max-tree", 64 << 10, 16L << 40),
             MaxWatchBytes = reader.Is("memory.max-watches", "off")

@@ -43,9 +43,14 @@ internal sealed record QueryContext(ArchiveReader Archive, ZnodeTree Now, Histor
     {
         if (copies == 0) return null;
         // The whole tree is an upper bound that needs no walk.
-        var bytes = Now.Footprint * copies <= Memory.MinimumShare ? 0
-            : ZnodePair.Walk(path, Now, null, depth, static _ => true, Cancellation).Sum(static pair => Footprint.Of(pair.First!.Value));
-        return Memory.Reserve(bytes * copies, Cancellation);
+        if (Now.Footprint * copies <= Memory.MinimumShare) return Memory.Reserve(0, Cancellation);
+        var (bytes, acls) = (0L, default(AclTable));
+        foreach (var pair in ZnodePair.Walk(path, Now, null, depth, static _ => true, Cancellation))
+        {
+            bytes += Footprint.Of(pair.First!.Value);
+            acls.Add(pair.First.Value.Acl);
+        }
+        return Memory.Reserve((bytes + acls.Bytes) * copies, Cancellation);
     }
 
     /// <summary>Returns a tree of a zxid that has at least a subtree and its ancestors.</summary>

@@ -40,7 +40,7 @@ public class InteropTests(Ensembles ensembles, OtherClients others)
     [InlineData("curator")]
     public async Task A_permit_goes_from_this_client_to_a_waiting_one_and_back(string client)
     {
-        var zab = await Client(Via.Wire);
+        var zab = await Client(Via.Inheriting);
         var first = await AcquireAsync(zab, "semaphore", "/l", Patient);
         await AskAsync(client, $"start semaphore {Root}/l");
         await Children(zab, "/l/leases", 2);
@@ -60,7 +60,7 @@ public class InteropTests(Ensembles ensembles, OtherClients others)
     [InlineData("curator")]
     public async Task An_upgrade_waits_for_an_earlier_reader_and_not_for_a_later_one(string client)
     {
-        var zab = await Client(Via.Wire);
+        var zab = await Client(Via.Inheriting);
         var path = Root + "/l";
         await AskAsync(client, $"start read {path}");
         await AskAsync(client, "await");
@@ -86,7 +86,7 @@ public class InteropTests(Ensembles ensembles, OtherClients others)
     [InlineData("upgradeable", "upgradeable", "upgradeable"), InlineData("semaphore", "shared", "shared")]
     public async Task Released_clients_and_this_one_see_each_others_nodes(string ours, string kind, string theirs)
     {
-        var zab = await Client(Via.Wire);
+        var zab = await Client(Via.Inheriting);
         var parent = NodesOf(ours, "/l");
         await zab.CreatePathAsync(parent);
         var released = await zab.CreateAsync($"{parent}/{theirs}-{Guid.NewGuid():N}-", [], CreateMode.EphemeralSequential);
@@ -103,7 +103,7 @@ public class InteropTests(Ensembles ensembles, OtherClients others)
 
     private async Task TakeTurnsAsync(string ours, string client, string theirs)
     {
-        var zab = await Client(Via.Wire);
+        var zab = await Client(Via.Inheriting);
         var first = await AcquireAsync(zab, ours, "/l", Patient);
         Assert.False(await AskAsync(client, $"try {theirs} {Root}/l"));
         await Children(zab, "/l", 1);
@@ -125,7 +125,7 @@ public class InteropTests(Ensembles ensembles, OtherClients others)
 
     private async Task OverlapAsync(string ours, string client, string theirs, bool theyEnter, bool weEnter)
     {
-        var zab = await Client(Via.Wire);
+        var zab = await Client(Via.Inheriting);
         await using (await AcquireAsync(zab, ours, "/l", Patient))
         {
             if (theyEnter) await AskAsync(client, $"start {theirs} {Root}/l");
@@ -138,5 +138,6 @@ public class InteropTests(Ensembles ensembles, OtherClients others)
         await AskAsync(client, "release");
     }
 
-    private Task<bool> AskAsync(string client, string command) => others.AskAsync(client, Ensembles.Address(Via.Wire), command, Patient);
+    private Task<bool> AskAsync(string client, string command) =>
+        others.AskAsync(client, Ensembles.Address(Via.Inheriting), command, Patient);
 }

@@ -22,7 +22,8 @@ public class LongQueueTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, T
     {
         var direct = await Client(Via.Wire);
         using var relay = new CountingRelay(IPEndPoint.Parse(Ensembles.Address(Via.Wire)));
-        var zabs = await Task.WhenAll(Enumerable.Range(0, clients).Select(_ => ZabClient.ConnectAsync(relay.Address + Root)));
+        var zabs = await Task.WhenAll(Enumerable.Range(0, clients)
+            .Select(_ => ZabClient.ConnectAsync(relay.Address + Root, DenyOpenServer.Options)));
         var first = await AcquireAsync(direct, BlockerOf(recipe), "/l", Patient);
         var (inside, overlaps) = (1, 0);
         async Task WaitAsync(ZabClient zab)

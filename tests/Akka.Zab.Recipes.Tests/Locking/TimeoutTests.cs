@@ -44,7 +44,7 @@ public class TimeoutTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, Tim
     {
         var direct = await Client(Via.Wire);
         await using var proxy = FaultyProxy.Start(Ensembles.Address(Via.Wire));
-        await using var zab = await ZabClient.ConnectAsync($"127.0.0.1:{proxy.Port}{Root}");
+        await using var zab = await ZabClient.ConnectAsync($"127.0.0.1:{proxy.Port}{Root}", DenyOpenServer.Options);
         await using var other = await AcquireAsync(direct, BlockerOf(recipe), "/l", Patient);
         var clock = new FakeTimeProvider();
         var waiting = TryAsync(zab, recipe, "/l", TimeSpan.FromSeconds(1), Patient, clock);

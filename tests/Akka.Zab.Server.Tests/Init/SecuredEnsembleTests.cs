@@ -4,6 +4,8 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.RegularExpressions;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Recipes;
+using Akka.Zab.Server.Tests.Examples;
 using Akka.Zab.Server.Tests.Settings;
 
 namespace Akka.Zab.Server.Tests.Init;
@@ -25,7 +27,7 @@ public sealed class SecuredEnsembleTests : IAsyncLifetime
     {
         var (exitCode, output) = await ZabProcess.RunAsync(
             "init", "127.0.0.1", "127.0.0.1", "127.0.0.1", "--out", PathOf(""), "--akka-port", $"{FreePorts.InARow(3)}",
-            "--client-port", $"{_clientPort}", "--http-port", $"{_httpPort}");
+            "--client-port", $"{_clientPort}", "--http-port", $"{_httpPort}", "--client", "app", "--client", "orders");
         Assert.True(exitCode == 0, output);
     }
 
@@ -75,8 +77,29 @@ public sealed class SecuredEnsembleTests : IAsyncLifetime
         Assert.NotEmpty(acknowledged);
         Assert.All(await Task.WhenAll(acknowledged.Select(path => client.ExistsAsync(path))), stat => Assert.NotNull(stat));
         Assert.Equal((session, session), (client.SessionId, (await client.ExistsAsync("/alive"))?.EphemeralOwner ?? 0));
-        await AsAdminAsync("$ZAB get /alive && $ZAB acl set /zookeeper world:anyone:r && $ZAB acl set -R /zookeeper/quota auth::cdrwa");
+        await AssertIsolationAsync(client);
         Assert.NotEmpty(Directory.GetFiles(PathOf("server-1/backups"), "*.zab", SearchOption.AllDirectories));
+    }
+
+    /// <summary>Runs the page's ACL commands, after which an application that names no ACL is protected.</summary>
+    async Task AssertIsolationAsync(ZabClient other)
+    {
+        var commands = File.ReadLines(Path.Combine(Repository.Hocon, "../src/docs/operate/production.md"))
+            .Where(line => line.Split(' ') is ["zab", "create" or "acl", ..]).Select(line => $"$ZAB{line[3..]}");
+        await AsAdminAsync(string.Join(" && ", commands.Prepend("$ZAB get /alive")));
+        await using var orders = await ZabClient.ConnectAsync(
+            $"127.0.0.1:{_clientPort}/orders", new ZabClientOptions { Tls = Tls("clients/orders.p12") });
+        await new ZabQueue(orders, "/queue").EnqueueAsync([1]);
+        await orders.CreatePathAsync("/leases");
+        await using var hold = await new ZabMutex(orders, "/lock").AcquireAsync();
+        var item = Assert.Single((await orders.GetChildrenAsync("/queue/items")).Names);
+        var node = Assert.Single((await orders.GetChildrenAsync("/lock")).Names);
+
+        await other.SyncAsync();
+        await Assert.ThrowsAsync<NoAuthException>(() => other.GetDataAsync($"/orders/queue/items/{item}"));
+        await Assert.ThrowsAsync<NoAuthException>(() => other.DeleteAsync($"/orders/lock/{node}"));
+        await Assert.ThrowsAsync<NoAuthException>(() => other.CreateAsync("/orders/leases/a", []));
+        await Assert.ThrowsAsync<NoAuthException>(() => other.CreateAsync("/leases", []));
     }
 
     static async Task<List<string>> WriteAsync(ZabClient client, CancellationToken done)

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Akka.Zab.Client;
+using Akka.Zab.Server.Cli;
 using Akka.Zab.Server.Cli.Acls;
 
 namespace Akka.Zab.Server.Tests.Operation;
@@ -92,5 +93,26 @@ public sealed class AclCommandTests(SecuredServer server) : IClassFixture<Secure
 
         Assert.Contains("/top/vault", output);
         Assert.False((output + watch.Output).Contains("merger", StringComparison.Ordinal), output + watch.Output);
+    }
+
+    [Fact]
+    [Trait("Tier", "System")]
+    public async Task Commands_create_znodes_and_their_parents_with_the_default_ACL()
+    {
+        await server.RunAsync("export ZAB_AUTH=bob:pw; $ZAB create -p /own/a --default-acl auth::cdrwa "
+            + "&& ZAB_DEFAULT_ACL=auth::cdrwa $ZAB lock /own/lock -- $ZAB acl get /own/lock | grep digest:bob");
+
+        foreach (var path in (string[])["/own", "/own/a"])
+            Assert.StartsWith("bob:", Assert.Single((await server.Admin.GetAclAsync(path)).Acl).Id);
+    }
+
+    [Fact]
+    public void Servers_that_disagree_on_inheritance_are_named()
+    {
+        var on = new ServerReport("a:1", "leader").WithMntr("zk_peer_epoch\t1\nzk_acl_inherit\t1\n");
+        var off = new ServerReport("b:1", "follower").WithMntr("zk_peer_epoch\t1\n");
+
+        Assert.Contains("is off on b:1,", ServerReport.DescribeAclMismatch([on, off]));
+        Assert.Null(ServerReport.DescribeAclMismatch([on, new ServerReport("c:1", ServerReport.Unreachable)]));
     }
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Remoting;
+using Akka.Zab.Server.Cli.Acls;
 using Akka.Zab.Server.Cli.Init;
 using Akka.Zab.Server.Configuration;
 
@@ -37,7 +38,26 @@ internal sealed class ConnectionOptions(Func<string, string?>? environment = nul
     readonly Option<string?> _sasl = Text("--sasl", "user:password", "Log in with SASL, as a user of akka.zab.sasl. Default: ZAB_SASL.");
     readonly Option<string?> _saslFile = Text("--sasl-file", "FILE", "File with the value of --sasl.");
 
-    public IEnumerable<Option> All => [_servers, _tls, _ca, _cert, _key, _passwordFile, _serverName, _auth, _authFile, _sasl, _saslFile];
+    readonly Option<string?> _defaultAcl = Text(
+        "--default-acl", "ACL", "ACL of new znodes, such as auth::cdrwa. Default: ZAB_DEFAULT_ACL, or else open.");
+
+    public IEnumerable<Option> All =>
+        [_servers, _tls, _ca, _cert, _key, _passwordFile, _serverName, _auth, _authFile, _sasl, _saslFile, _defaultAcl];
+
+    /// <summary>Returns the ACL of the znodes that a command creates without naming one.</summary>
+    /// <exception cref="RefusedException">The ACL is invalid.</exception>
+    public IReadOnlyList<Acl> DefaultAcl(ParseResult parsed)
+    {
+        var given = parsed.GetValue(_defaultAcl);
+        try
+        {
+            return (given ?? Variable("ZAB_DEFAULT_ACL")) is { } text ? AclSyntax.Parse(text) : Acl.Open;
+        }
+        catch (RefusedException e) when (given is null)
+        {
+            throw new RefusedException($"ZAB_DEFAULT_ACL: {e.Message}");
+        }
+    }
 
     /// <summary>Returns the connection string.</summary>
     public string Servers(ParseResult parsed) => parsed.GetValue(_servers) ?? Variable("ZAB_SERVERS") ?? DevServers;

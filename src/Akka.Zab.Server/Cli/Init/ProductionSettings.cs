@@ -75,6 +75,9 @@ internal sealed record ProductionSettings(string Id, string Secret, string Admin
                 super-digest = {{AdminDigest}}
               }
 
+              # A znode that is created without an ACL gets its parent's, so one ACL protects an application's subtree.
+              acl.inherit = on
+
               # HTTPS for health probes, metrics and the console. Everything except /health needs a login with a role.
               admin {
                 host = {{listen}}

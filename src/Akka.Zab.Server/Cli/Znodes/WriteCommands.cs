@@ -14,7 +14,7 @@ internal static class WriteCommands
         var parents = new Option<bool>("--parents", "-p") { Description = "Create missing parents, too." };
         var acl = new Option<string?>("--acl")
         {
-            Description = "ACL of the znode and of the parents that -p creates, as for \"zab acl set\". Default: open.",
+            Description = "ACL of the znode and of the parents that -p creates, as for \"zab acl set\".",
             HelpName = "SCHEME:ID:PERMISSIONS,...",
         };
         var value = new ValueArgument(isRequired: false);
@@ -44,7 +44,7 @@ internal static class WriteCommands
     static async Task<CreatedReply> CreateAsync(
         ZabClient client, string path, byte[] data, CreateOptions options, CancellationToken stop)
     {
-        if (options.Acl is null || options.Parents == MissingParents.Refuse)
+        if (ReferenceEquals(options.Acl ?? client.DefaultAcl, Acl.Open) || options.Parents == MissingParents.Refuse)
             return await client.CreateAsync(path, data, options, stop);
         var missing = new Stack<string>();
         while (true)

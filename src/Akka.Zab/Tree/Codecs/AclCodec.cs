@@ -8,11 +8,22 @@ internal static class AclCodec
     public static void Write(ByteWriter writer, IReadOnlyList<Acl>? acl)
     {
         if (AclRules.IsOpen(acl))
-        {
             writer.Byte(0);
-            return;
-        }
+        else
+            WriteEntries(writer, acl);
+    }
 
+    /// <summary>Writes the ACL of a create request, in which the leader has to see a repeated open entry.</summary>
+    public static void WriteRequested(ByteWriter writer, IReadOnlyList<Acl>? acl)
+    {
+        if (AclInheritance.IsRequestedBy(acl))
+            writer.Byte(0);
+        else
+            WriteEntries(writer, acl);
+    }
+
+    private static void WriteEntries(ByteWriter writer, IReadOnlyList<Acl>? acl)
+    {
         var count = acl?.Count ?? 0;
         writer.Count(count + 1);
         for (var i = 0; i < count; i++)

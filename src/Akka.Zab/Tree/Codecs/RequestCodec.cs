@@ -75,7 +75,7 @@ internal static class RequestCodec
                 writer.Byte(CreateKind);
                 writer.String(create.Path);
                 writer.Bytes(create.Data);
-                AclCodec.Write(writer, create.Acl);
+                AclCodec.WriteRequested(writer, create.Acl);
                 writer.Signed((int)create.Mode);
                 writer.Signed(create.TimeToLiveMs);
                 break;

@@ -28,7 +28,7 @@ internal sealed class SnapshotBuilder
     public bool AddParent(
         ulong depth, ZnodeHead head, byte[]? data, int creations, long childrenZxid, IReadOnlyList<Acl>? acl)
     {
-        var parent = new Parent(owner, data, childrenZxid) { Creations = creations, Acl = acl };
+        var parent = new Parent(owner, data, childrenZxid) { Creations = creations, Acl = state.Acls.Add(acl) };
         if (!Add(depth, head, parent, data?.Length ?? 0))
             return false;
         if (SequenceCounter.IsNearOverflow(creations))
@@ -75,6 +75,8 @@ internal sealed class SnapshotBuilder
         while (way.Count > depth)
         {
             way[^1].Parent.Children = way[^1].Children.Finish();
+            if (way[^1].Parent.Children.Count > 0)
+                state.ZnodeBytes += Footprint.OfFirstPage;
             way.RemoveAt(way.Count - 1);
         }
     }

@@ -203,7 +203,9 @@ internal static class Preparation
             return ZabError.MarshallingError;
         if (!create.Path.Contains('/') || create.Path.Contains('\0'))
             return ZabError.BadArguments;
-        if (!AclRules.TryResolve(create.Acl, who, rules, out var acl))
+        IReadOnlyList<Acl>? acl = null;
+        var inherits = rules.InheritAcl && AclInheritance.IsRequestedBy(create.Acl);
+        if (!inherits && !AclRules.TryResolve(create.Acl, who, rules, out acl))
             return ZabError.InvalidAcl;
 
         var parentPath = PathRules.ParentOf(create.Path);
@@ -221,6 +223,10 @@ internal static class Preparation
             return ZabError.NoChildrenForEphemerals;
         if (rules.EnforceQuota && head.IsForbidden(path, new QuotaUsage(1, create.Data?.Length ?? 0)))
             return ZabError.QuotaExceeded;
+
+        acl ??= AclInheritance.Of(parentPath, parent.Acl, who);
+        if (rules.DenyOpen && AclRules.IsOpen(acl))
+            return ZabError.InvalidAcl;
 
         var owner = create.Mode.IsEphemeral() ? header.SessionId : 0;
         var lifetime = create.Mode.IsContainer() ? HeadStat.Container : create.TimeToLiveMs;

@@ -4,13 +4,15 @@ namespace Akka.Zab.Tree;
 
 /// <summary>
 /// Estimates the heap memory of the parts of a tree, in bytes. The estimate depends only on the tree's content, so all
-/// servers compute the same value. It errs on the high side: an ACL is counted for each znode, although equal ones are
-/// mostly shared.
+/// servers compute the same value. It errs on the high side. ACLs are counted by the <see cref="AclTable"/>.
 /// </summary>
 internal static class Footprint
 {
-    /// <summary>What a znode takes in addition once it has had a child or an ACL: a <see cref="Parent"/> and its first page.</summary>
-    public const int OfParent = 224;
+    /// <summary>What a znode takes in addition once it has had a child or an ACL: a <see cref="Parent"/>.</summary>
+    public const int OfParent = 80;
+
+    /// <summary>What a znode takes in addition while it has children: their first page.</summary>
+    public const int OfFirstPage = 144;
 
     /// <summary>A session with its secret.</summary>
     public const int OfSession = 256;
@@ -22,9 +24,9 @@ internal static class Footprint
     private const int OfAclList = 64;
     private const int OfAclEntry = 96;
 
-    /// <summary>A znode without its children and without its entry in an index.</summary>
+    /// <summary>A znode without its children, its ACL and its entry in an index.</summary>
     public static long Of(in Znode znode) => OfLeaf + znode.Head.Name.Length + znode.DataInPlace.Length
-        + (znode.Body is Parent parent ? OfParent + Of(parent.Acl) : 0);
+        + (znode.Body is Parent ? OfParent : 0) + (znode.ChildCount > 0 ? OfFirstPage : 0);
 
     /// <summary>An ACL; null is the open one.</summary>
     public static long Of(IReadOnlyList<Acl>? acl) => acl is null || AclRules.IsOpen(acl)
@@ -41,7 +43,7 @@ internal static class Footprint
         {
             case CreateTxn create:
                 // A character takes up to three bytes in a name, and the znode's parent may have been a leaf.
-                return OfLeaf + (2 * OfParent) + (3L * create.Path.Length) + OfIndexed(create.Path)
+                return OfLeaf + (2 * OfParent) + OfFirstPage + (3L * create.Path.Length) + OfIndexed(create.Path)
                     + (create.Data?.Length ?? 0) + Of(create.Acl);
             case SetDataTxn set:
                 return set.Data?.Length ?? 0;

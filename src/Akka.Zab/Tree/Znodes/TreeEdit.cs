@@ -187,13 +187,16 @@ internal sealed partial class TreeEdit
             SetCounter(parent, PathRules.ParentOf(create.Path), create.ParentCreations, header.Zxid);
             var znode = AclRules.IsOpen(create.Acl)
                 ? Znode.Leaf(name, stat, create.Data)
-                : new Znode(
-                    ZnodeHead.Pack(name, stat), new Parent(token, create.Data, header.Zxid) { Acl = create.Acl });
+                : new Znode(ZnodeHead.Pack(name, stat), new Parent(token, create.Data, header.Zxid));
             if (parent.Children.Add(znode, new NameProbe(name), token))
             {
                 state.Count++;
                 state.DataBytes += create.Data?.Length ?? 0;
                 state.ZnodeBytes += FootprintOf(znode, create.Path);
+                if (parent.Children.Count == 1)
+                    state.ZnodeBytes += Tree.Footprint.OfFirstPage;
+                if (znode.Body is Parent created)
+                    created.Acl = state.Acls.Add(create.Acl);
                 if (state.Quotas.Count > 0)
                     Use(create.Path, new QuotaUsage(1, create.Data?.Length ?? 0));
                 if (QuotaRules.IsLimits(create.Path, out var limited))
@@ -279,8 +282,8 @@ internal sealed partial class TreeEdit
         if (acl is not null || znode.Body is Parent)
         {
             var parent = OwnParent(ref znode);
-            state.ZnodeBytes += Tree.Footprint.Of(acl) - Tree.Footprint.Of(parent.Acl);
-            parent.Acl = acl;
+            state.Acls.Remove(parent.Acl);
+            parent.Acl = state.Acls.Add(acl);
             znode.Head = ZnodeHead.Pack(znode.Head.Name, head);
         }
         else
@@ -344,7 +347,10 @@ internal sealed partial class TreeEdit
         var owner = znode.Head.IsEphemeral ? znode.Head.Unpack().EphemeralOwner : 0;
         var mortal = znode.Head.HasLifetime;
         state.ZnodeBytes -= FootprintOf(znode, path);
+        state.Acls.Remove(znode.Acl);
         parent.Children.Remove(new NameProbe(name), token);
+        if (parent.Children.Count == 0)
+            state.ZnodeBytes -= Tree.Footprint.OfFirstPage;
         state.Count--;
         state.DataBytes -= dataLength;
         if (state.Quotas.Count > 0)

@@ -17,6 +17,9 @@ internal sealed record TreeRules
     /// </summary>
     public bool DenyOpen { get; init; }
 
+    /// <summary>Whether a znode that is created with the open ACL gets its parent's.</summary>
+    public bool InheritAcl { get; init; }
+
     /// <summary>Whether ACLs may name ids of the scheme <c>digest</c>.</summary>
     public bool Digest { get; init; } = true;
 

@@ -21,16 +21,18 @@ internal struct TreeState
     /// <summary>The znodes whose <see cref="SequenceCounter"/> is near its overflow.</summary>
     public OrderedMap<EphemeralPath, EphemeralPath> NearOverflow;
 
+    public AclTable Acls;
+
     public long LastZxid;
     public long Count;
     public long EphemeralCount;
     public long DataBytes;
 
-    /// <summary>The <see cref="Tree.Footprint"/> of all znodes.</summary>
+    /// <summary>The <see cref="Tree.Footprint"/> of all znodes, without their ACLs.</summary>
     public long ZnodeBytes;
 
     /// <summary>The estimated heap memory of znodes and sessions, in bytes.</summary>
-    public readonly long Footprint => ZnodeBytes + ((long)Sessions.Count * Tree.Footprint.OfSession);
+    public readonly long Footprint => ZnodeBytes + Acls.Bytes + ((long)Sessions.Count * Tree.Footprint.OfSession);
 
     /// <summary>
     /// The znodes that always exist: those with children never had them created, as their cversion shows.
@@ -46,6 +48,7 @@ internal struct TreeState
         var root = new Parent(owner, none, 0);
         AddChild(root, "zookeeper"u8, new HeadStat(), zookeeper);
         var state = new TreeState { Root = new Znode(ZnodeHead.Pack([], new HeadStat()), root), Count = 4 };
+        state.Acls.Add(config.Acl);
         for (var walk = new ZnodeWalk(state.Root); walk.MoveNext();)
             state.ZnodeBytes += Tree.Footprint.Of(walk.Current);
         return new ZnodeTree(state);

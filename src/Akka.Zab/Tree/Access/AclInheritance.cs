@@ -1,0 +1,29 @@
+using Akka.Zab.Client;
+
+namespace Akka.Zab.Tree;
+
+/// <summary>Decides the ACL of a new znode under <see cref="TreeRules.InheritAcl"/>.</summary>
+internal static class AclInheritance
+{
+    // ADMIN would show the digest hashes in the parent's entries.
+    private static readonly Acl Creator = new(Permissions.All & ~Permissions.Admin, Identities.Auth, "");
+
+    /// <summary>
+    /// True for the ACL that clients send when their caller names none. Undo and import repeat its entry to restore an
+    /// open znode.
+    /// </summary>
+    public static bool IsRequestedBy(IReadOnlyList<Acl>? asked) => asked is { Count: 1 } && AclRules.IsOpen(asked);
+
+    /// <param name="parentPath">The parent's path; empty for the root.</param>
+    /// <param name="parentAcl">The parent's ACL; null for the open one.</param>
+    /// <param name="who">The creator.</param>
+    public static IReadOnlyList<Acl> Of(ReadOnlySpan<char> parentPath, IReadOnlyList<Acl>? parentAcl, Identities who)
+    {
+        // These two are read-only in production, so nobody could use their children.
+        if (parentAcl is null || parentPath is "" or PathRules.ZooKeeper)
+            return Acl.Open;
+        // The holder of a lock has to watch its node. The creator gains nothing, because it could have named any ACL.
+        return !AclRules.Permits(parentAcl, Permissions.Read, who)
+            && AclRules.TryResolve([.. parentAcl, Creator], who, out var extended) ? extended : parentAcl;
+    }
+}

@@ -1,0 +1,51 @@
+using System.Net;
+using Akka.Zab.Client;
+using Akka.Zab.Client.Restoring;
+using Akka.Zab.Client.Subtrees;
+using Akka.Zab.Client.Transport;
+using Akka.Zab.TestKit;
+
+namespace Akka.Zab.Tests.Undo;
+
+/// <summary>Undo and import restore an open ACL, although <c>acl.inherit</c> replaces it in other creates.</summary>
+public sealed class InheritedAclRestoreTests
+{
+    private static readonly Acl[] WithoutAdmin = [new(Permissions.All & ~Permissions.Admin, "world", "anyone")];
+
+    [Fact, Trait("Tier", "System")]
+    public async Task Open_znodes_return_through_leader_and_follower_without_ADMIN_on_the_parent()
+    {
+        await using var ensemble = await TestEnsemble.StartAsync(3, "akka.zab.acl.inherit = on");
+        foreach (var (index, server) in ensemble.ConnectionString.Split(',').Index())
+        {
+            await using var zab = await ZabClient.ConnectAsync(server);
+            Assert.Contains("zk_acl_inherit\t1", await FourLetterClient.AskAsync(IPEndPoint.Parse(server), "mntr"));
+            var root = $"/{index}";
+            await zab.CreateAsync($"{root}/open/child", [], new CreateOptions { Parents = MissingParents.Create });
+            await zab.SetAclAsync(root, WithoutAdmin);
+            var then = HistoryPoint.FromZxid((await zab.SetDataAsync(root, [])).ModifiedZxid);
+            using var export = await SubtreeExport.ReadAsync(zab, $"{root}/open");
+            await zab.DeleteAsync($"{root}/open", recursive: true);
+
+            await zab.ApplyUndoAsync(await zab.PlanUndoAsync($"{root}/open", then));
+            await (await SubtreeImport.PlanAsync(zab, export, $"{root}/missing/copy")).ApplyAsync();
+
+            foreach (var path in (string[])["open", "open/child", "missing/copy", "missing/copy/child"])
+                Assert.Equal(Acl.Open, (await zab.GetAclAsync($"{root}/{path}")).Acl);
+            Assert.Equal(WithoutAdmin, (await zab.GetAclAsync($"{root}/missing")).Acl);
+        }
+    }
+
+    [Fact]
+    public void A_znode_that_fills_a_request_is_opened_by_a_second_one()
+    {
+        var wanted = new PastZnode("/a/b", default) { Data = new byte[2000], Acl = Acl.Open };
+        var limit = WireRequests.ExactSize(new Create(wanted.Path, wanted.Data, Acl.Open));
+        var to = new Destination { IsExtended = true, RequestLimit = limit };
+
+        var writes = RestoreTransactions.Of([new(wanted.Path, UndoActions.Create, null, wanted)], to).ToArray();
+
+        Assert.Equal(2, TransactionPacker.RequireSizes(writes, to));
+        Assert.Equal(Acl.Open, Assert.IsType<SetAcl>(writes[1]).Acl);
+    }
+}
