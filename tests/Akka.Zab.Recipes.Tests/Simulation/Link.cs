@@ -220,7 +220,8 @@ internal sealed class Link
         return Math.Max(last, at);
     }
 
-    private bool IsSilent()
+    /// <summary>True if nothing passes any more, so that the server cannot learn of its end.</summary>
+    public bool IsSilent()
     {
         // A connection that something was lost on is of no use any more.
         _silent |= World.Now < _process.CutUntil;

@@ -131,6 +131,12 @@ internal sealed class Server(Ensemble ensemble, int id)
         Pins.Remove(link.Id);
     }
 
+    /// <summary>Ends the connections that a real server would have closed for their silence.</summary>
+    public void EndSilentLinks()
+    {
+        foreach (var link in _links.Values.Where(static link => link.IsSilent()).ToArray()) link.End();
+    }
+
     public void RemoveOthers(Link link)
     {
         foreach (var other in _links.Values.ToArray())

@@ -29,6 +29,7 @@ internal sealed class BusyCache(Stage stage)
         Write(session);
         await stage.AllAsync([ReadAsync(hasPins: true), ReadAsync(hasPins: false)]);
         await stage.NothingIsLeftAsync();
+        foreach (var server in stage.Ensemble.Servers) server.EndSilentLinks();
         if (stage.Ensemble.Servers.Any(static server => server.Pins.Count > 0 || server.Watches.Count > 0))
             throw new InvalidOperationException("A pin or a watch is left.");
     }
