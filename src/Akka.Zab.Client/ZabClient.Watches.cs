@@ -16,11 +16,8 @@ public sealed partial class ZabClient
     /// <param name="cancellation">Cancels the wait.</param>
     /// <exception cref="ZabException">Any of the common errors listed on <see cref="ZabClient"/>.</exception>
     public Task AddWatchAsync(
-        string path, AddWatchMode mode = AddWatchMode.Persistent, CancellationToken cancellation = default)
-    {
-        _hub.KeepEvents();
-        return Ask<DoneReply>(new AddWatch(path, mode), path, cancellation);
-    }
+        string path, AddWatchMode mode = AddWatchMode.Persistent, CancellationToken cancellation = default) =>
+        Ask<DoneReply>(new AddWatch(path, mode), path, cancellation);
 
     /// <summary>
     /// Sets a persistent watch and first replays its events since a zxid, so that none is missed after a disconnect or
@@ -41,11 +38,8 @@ public sealed partial class ZabClient
     /// </exception>
     public Task ResumeWatchAsync(
         string path, long sinceZxid, AddWatchMode mode = AddWatchMode.Persistent,
-        CancellationToken cancellation = default)
-    {
-        _hub.KeepEvents();
-        return Ask<DoneReply>(new ResumeWatch(path, mode, sinceZxid), path, cancellation);
-    }
+        CancellationToken cancellation = default) =>
+        Ask<DoneReply>(new ResumeWatch(path, mode, sinceZxid), path, cancellation);
 
     /// <summary>Removes watches.</summary>
     /// <param name="path">The watched path.</param>
@@ -73,16 +67,16 @@ public sealed partial class ZabClient
 
     /// <summary>
     /// Yields watch events, starting with the oldest unread one, until the session expires or is closed. Each event
-    /// goes to only one of several concurrent readers, so use a single reader.
+    /// goes to only one of several concurrent readers, so use a single reader. While there is none, only the events of
+    /// your own watches are kept, not those of recipes.
     /// </summary>
     /// <param name="cancellation">Ends the stream.</param>
     /// <exception cref="OperationCanceledException">The stream was cancelled. No other exception is thrown.</exception>
     public async IAsyncEnumerable<WatchEvent> ReadWatchEventsAsync(
         [EnumeratorCancellation] CancellationToken cancellation = default)
     {
-        _hub.KeepEvents();
         using var use = _hub.Outage.Use();
-        await foreach (var fired in _hub.Events.ReadAllAsync(cancellation).ConfigureAwait(false)) yield return fired;
+        await foreach (var fired in _hub.ReadEventsAsync(cancellation).ConfigureAwait(false)) yield return fired;
     }
 
     /// <summary>
@@ -101,12 +95,5 @@ public sealed partial class ZabClient
             yield return state;
             if (state is ConnectionState.Expired or ConnectionState.Closed) yield break;
         }
-    }
-
-    // Who asks for a watch reads the events.
-    private bool Kept(bool watch)
-    {
-        if (watch) _hub.KeepEvents();
-        return watch;
     }
 }

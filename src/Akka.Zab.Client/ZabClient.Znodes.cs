@@ -57,7 +57,7 @@ public sealed partial class ZabClient
     /// <exception cref="ZabException">Any of the common errors listed on <see cref="ZabClient"/>.</exception>
     public async Task<DataReply> GetDataAsync(
         string path, bool watch = false, CancellationToken cancellation = default) =>
-        await Ask<DataReply>(new GetData(path, Kept(watch)), path, cancellation).ConfigureAwait(false);
+        await Ask<DataReply>(new GetData(path, watch), path, cancellation).ConfigureAwait(false);
 
     /// <summary>Sets a znode's data.</summary>
     /// <param name="path">The znode's absolute path.</param>
@@ -97,7 +97,7 @@ public sealed partial class ZabClient
     /// <exception cref="ZabException">Any of the common errors listed on <see cref="ZabClient"/>.</exception>
     public async Task<Stat?> ExistsAsync(string path, bool watch = false, CancellationToken cancellation = default)
     {
-        var reply = await CallAsync(new Exists(path, Kept(watch)), cancellation).ConfigureAwait(false);
+        var reply = await CallAsync(new Exists(path, watch), cancellation).ConfigureAwait(false);
         return reply is ErrorReply { Error: ZabError.NoNode } ? null : Expect<StatReply>(reply, path).Stat;
     }
 
@@ -109,7 +109,7 @@ public sealed partial class ZabClient
     /// <exception cref="ZabException">Any of the common errors listed on <see cref="ZabClient"/>.</exception>
     public async Task<ChildrenReply> GetChildrenAsync(
         string path, bool watch = false, CancellationToken cancellation = default) =>
-        await Ask<ChildrenReply>(new GetChildren(path, Kept(watch)), path, cancellation).ConfigureAwait(false);
+        await Ask<ChildrenReply>(new GetChildren(path, watch), path, cancellation).ConfigureAwait(false);
 
     /// <summary>Reads one page of a znode's children, ordered by name.</summary>
     /// <param name="path">The znode's absolute path.</param>

@@ -48,6 +48,7 @@ public sealed partial class ZabClient : IAsyncDisposable
         (_host, _isUnordered, _isPersistent) = (host, isUnordered, isPersistent);
         (_options, _calls, _hub, Telemetry) = context;
         _isChrootSeen = Chroot.At(_options.Chroot) is null;
+        _hub.OnUnused ??= path => Send(new WatchReview(path));
     }
 
     /// <summary>The session's id; the owner of the ephemeral znodes that this client creates.</summary>

@@ -64,7 +64,8 @@ internal sealed class ChangeFeed(Func<CancellationToken, Task<ZabClient>> connec
             var buffer = new ChangeBuffer(start);
             using var listener = client.Hub.Listen(path, recursive: true, buffer.Add);
             var resume = new ResumeWatch(path, AddWatchMode.PersistentRecursive, start.CompleteZxid);
-            if (await client.CallAsync(resume, cancellationToken).ConfigureAwait(false) is ErrorReply refusal)
+            if (await client.Unordered.CallAsync(resume, cancellationToken).ConfigureAwait(false)
+                is ErrorReply refusal)
             {
                 throw refusal.ToException(path).Because(refusal.Error != ZabError.ChangesForgotten ? null
                     : $"The servers no longer have the changes after zxid 0x{start.CompleteZxid:x}. Start a new stream, then read the subtree again.");

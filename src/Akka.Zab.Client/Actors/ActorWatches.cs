@@ -17,7 +17,7 @@ internal sealed class ActorWatches(IActorRef self, Action<IActorRef> monitor)
     private readonly SetIndex<(string Path, WatchType Type), Watch> _byTarget = new();
     private readonly SetIndex<IActorRef, Watch> _byOwner = new();
 
-    // A listener keeps caches that share the session from removing the recursive watch on its path.
+    // A recursive watch lasts while its path has a listener.
     private readonly Dictionary<string, WatchListener> _listeners = new(StringComparer.Ordinal);
     private readonly HashSet<IActorRef> _subscribers = [];
     private ConnectionState _state = ConnectionState.Disconnected;
@@ -58,7 +58,8 @@ internal sealed class ActorWatches(IActorRef self, Action<IActorRef> monitor)
         foreach (var (path, type) in All.Select(static watch => (watch.Path, watch.Type)).Distinct())
         {
             Listen(path, type);
-            client.Send(new ClientCall(new AddWatch(path, type == WatchType.Persistent ? AddWatchMode.Persistent : AddWatchMode.PersistentRecursive)));
+            var mode = type == WatchType.Persistent ? AddWatchMode.Persistent : AddWatchMode.PersistentRecursive;
+            client.Send(new ClientCall(new AddWatch(path, mode)) { IsOfActor = true });
         }
         ReportMissed(oneShot);
     }
@@ -180,7 +181,7 @@ internal sealed class ActorWatches(IActorRef self, Action<IActorRef> monitor)
             if (!watch.IsPersistent || _byTarget[(watch.Path, watch.Type)].Count > 0) continue;
             var removal = new ClientCall(new RemoveWatches(watch.Path, watch.Type));
             if (watch.Type == WatchType.Persistent) _client!.Send(removal);
-            else if (_listeners.Remove(watch.Path, out var listener)) _client!.Hub.Leave(listener, () => _client.Send(removal));
+            else if (_listeners.Remove(watch.Path, out var listener)) listener.Dispose();
         }
     }
 

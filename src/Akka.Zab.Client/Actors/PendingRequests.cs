@@ -140,7 +140,7 @@ internal sealed class PendingRequests(IActorRef self, ZabClientActorOptions opti
             var measured = MeasuredCall.Begin(client.Telemetry, entry.Request);
             (entry.Measured, span, Activity.Current) = (measured, measured.Span, ambient);
         }
-        client.Send(entry.Call = new MailboxCall(entry, span, self));
+        client.Send(entry.Call = new MailboxCall(entry, span, self) { IsOfActor = true });
         return true;
     }
 

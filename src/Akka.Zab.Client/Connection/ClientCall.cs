@@ -10,7 +10,13 @@ internal class ClientCall(Request request, Activity? span = null)
 {
     public Request Request => request;
 
-    /// <summary>True if a read may be repeated even though it may then see a write that was called after it.</summary>
+    /// <summary>True for an actor's request, whose watch events are delivered as messages.</summary>
+    public bool IsOfActor { get; init; }
+
+    /// <summary>
+    /// True for a recipe's call. Its read may be repeated even though it may then see a write that was called after it,
+    /// and its watch lasts only while the path has a <see cref="WatchListener"/>.
+    /// </summary>
     public bool IsUnordered { get; init; }
 
     /// <summary>True if the call waits through an outage for as long as the session is kept.</summary>
@@ -18,6 +24,12 @@ internal class ClientCall(Request request, Activity? span = null)
 
     /// <summary>Delivers the reply, unless the call was cancelled.</summary>
     public virtual void Complete(Reply reply) => TrySetResult(reply);
+}
+
+/// <summary>Tells the session that a path has lost its last listener. It is neither sent nor answered.</summary>
+internal sealed class WatchReview(string path) : ClientCall(new RemoveWatches(path, WatchType.Any))
+{
+    public string Path => ((RemoveWatches)Request).Path;
 }
 
 /// <summary>A call of the client's own whose reply is handled on the session's thread, so that it needs no pool thread.</summary>

@@ -52,7 +52,32 @@ internal sealed class ClientWatches
         }
     }
 
-    private void Removed(string path, WatchType type)
+    /// <summary>The watched paths, once for each of their watches.</summary>
+    public IEnumerable<string> Paths => All().Select(static watch => watch.Path);
+
+    public bool Has(string path, WatchType type) => type switch
+    {
+        WatchType.Data => _data.Contains(path) || _exist.Contains(path),
+        WatchType.Children => _children.Contains(path),
+        WatchType.Persistent => _persistent.Contains(path),
+        WatchType.PersistentRecursive => _recursive.Contains(path),
+        _ => Has(path, WatchType.Data) || _children.Contains(path) || _persistent.Contains(path)
+            || _recursive.Contains(path),
+    };
+
+    /// <summary>True if one of the watches reports this event.</summary>
+    public bool Covers(WatchEvent fired)
+    {
+        var (type, path, _) = fired;
+        if (_persistent.Contains(path)) return true;
+        if (type == WatchEventType.NodeChildrenChanged) return _children.Contains(path);
+        if (Has(path, WatchType.Data) || (type == WatchEventType.NodeDeleted && _children.Contains(path))) return true;
+        if (_recursive.Count == 0) return false;
+        while (path.Length > 1 && !_recursive.Contains(path)) path = ZnodePath.Parent(path);
+        return _recursive.Contains(path);
+    }
+
+    public void Removed(string path, WatchType type)
     {
         if (type is WatchType.Any or WatchType.Children) _children.Remove(path);
         if (type is WatchType.Any or WatchType.Persistent) _persistent.Remove(path);

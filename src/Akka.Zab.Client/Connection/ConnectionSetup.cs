@@ -10,6 +10,8 @@ internal sealed class ConnectionSetup
 
     public IReadOnlyList<AddAuth> Credentials => _credentials;
 
+    public ClientWatches Watches => _watches;
+
     /// <summary>
     /// Records the zxid from which watches are restored. Replies to a login or to credentials can carry a later zxid
     /// than the watches have reported, and the connection may be lost again right after them.

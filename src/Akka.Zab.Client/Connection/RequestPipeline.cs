@@ -11,7 +11,8 @@ namespace Akka.Zab.Client;
 internal readonly record struct InFlight(int Xid, Request Request, ClientCall? Call, long SentAt, long Bytes);
 
 /// <summary>The calls of a session, in order: those that wait for a connection or for room, and those in flight.</summary>
-internal sealed class RequestPipeline(ZabClientOptions options, Chroot? chroot, ClientTelemetry telemetry)
+internal sealed class RequestPipeline(
+    ZabClientOptions options, Chroot? chroot, ClientTelemetry telemetry, WatchOwners watches)
 {
     private readonly Queue<InFlight> _inFlight = new();
     private Queue<ClientCall> _waiting = new();
@@ -23,12 +24,17 @@ internal sealed class RequestPipeline(ZabClientOptions options, Chroot? chroot, 
     /// <summary>Adds waiting calls to a connection as far as there is room. A call that cannot be sent fails alone.</summary>
     public void SendWaiting(IServerConnection connection)
     {
-        while (_inFlight.Count < options.MaxOutstandingRequests && !connection.IsFull(_bytesInFlight)
-            && _waiting.TryDequeue(out var call))
+        while (HasRoom(connection) && _waiting.TryDequeue(out var call))
         {
             if (call.Task.IsCompleted) continue;
             if (TrySend(connection, chroot?.Into(call.Request) ?? call.Request, call) is { } refusal) call.Complete(refusal);
         }
+    }
+
+    /// <summary>Adds the removals of unused watches as far as there is room.</summary>
+    public void SendRemovals(IServerConnection connection)
+    {
+        while (HasRoom(connection) && watches.NextRemoval() is { } removal) SendOwn(connection, removal);
     }
 
     /// <summary>Adds a request of the session itself, ahead of the calls that wait.</summary>
@@ -102,6 +108,9 @@ internal sealed class RequestPipeline(ZabClientOptions options, Chroot? chroot, 
         return pending.Contains(false);
     }
 
+    private bool HasRoom(IServerConnection connection) =>
+        _inFlight.Count < options.MaxOutstandingRequests && !connection.IsFull(_bytesInFlight);
+
     private HashSet<ClientCall> FindOvertakenReads()
     {
         var overtaken = new HashSet<ClientCall>();
@@ -120,6 +129,7 @@ internal sealed class RequestPipeline(ZabClientOptions options, Chroot? chroot, 
         var xid = _xid == int.MaxValue ? 1 : _xid + 1;
         if (connection.TryAdd(new NumberedRequest(xid, request), out var bytes) is { } refusal) return refusal;
         _xid = xid;
+        watches.Sent(request);
         _bytesInFlight += bytes;
         _inFlight.Enqueue(new InFlight(xid, request, call, options.Time.GetTimestamp(), bytes));
         return null;

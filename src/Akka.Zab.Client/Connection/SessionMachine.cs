@@ -21,6 +21,7 @@ internal sealed class SessionMachine
     private readonly Deadlines _deadlines;
     private readonly StallDetector _stalls;
     private readonly ConnectionSetup _setup = new();
+    private readonly WatchOwners _watches;
 
     // The session that was granted last; its id is 0 while there is none to reattach.
     private SessionGrant _session;
@@ -36,7 +37,8 @@ internal sealed class SessionMachine
         _environment = environment;
         (_options, _calls, _hub, _telemetry) = context;
         _chroot = Chroot.At(_options.Chroot);
-        _pipeline = new RequestPipeline(_options, _chroot, _telemetry);
+        _watches = new WatchOwners(_setup.Watches, _hub, _chroot);
+        _pipeline = new RequestPipeline(_options, _chroot, _telemetry, _watches);
         _reconnects = new ReconnectPolicy(_options, environment.ServerCount);
         _deadlines = new Deadlines(_options.Time, environment.WakeAfter);
         _stalls = new StallDetector(_options.Time);
@@ -265,6 +267,7 @@ internal sealed class SessionMachine
         _reconnects.Established();
         _deadlines.Cancel(SessionTimer.Expiry);
         _hub.Outage.Reconnected();
+        _watches.Connected(mixesTypes: !_session.IsRenewedBySync);
         foreach (var request in _setup.Requests(_lastZxid)) _pipeline.SendOwn(connection, request);
         if (_isClosing) _pipeline.SendOwn(connection, new CloseSession());
         if (_session.IsReadOnly) _deadlines.Start(SessionTimer.Probe, _options.AttemptTimeout);
@@ -305,12 +308,17 @@ internal sealed class SessionMachine
     private void TakeCalls()
     {
         _calls.ResetSignal();
-        while (_calls.TryTake(out var call)) _pipeline.Enqueue(call);
+        while (_calls.TryTake(out var call))
+        {
+            if (call is WatchReview { Path: var path }) _watches.Review(_chroot?.Into(path) ?? path);
+            else _pipeline.Enqueue(call);
+        }
     }
 
     private void Send()
     {
         if (_attached is not { } attached) return;
+        if (attached.Login is null && !_isClosing) _pipeline.SendRemovals(attached.Connection);
         if (attached.Login is null) _pipeline.SendWaiting(attached.Connection);
         attached.Connection.Flush();
         if (_hub.Lease.HasHolders && !_deadlines.IsRunning(SessionTimer.Stall) && _pipeline.TryPeek(out _))
@@ -319,9 +327,11 @@ internal sealed class SessionMachine
 
     private void OnEvent(WatchEvent fired)
     {
+        _pipeline.TryPeek(out var oldest);
+        var isRequested = _watches.Fired(fired, oldest.Call);
         _setup.Fired(fired);
         _telemetry.Fired(fired.Type);
-        _hub.Fired(_chroot?.OutOf(fired) ?? fired);
+        _hub.Fired(_chroot?.OutOf(fired) ?? fired, isRequested);
     }
 
     private void OnReply(Attachment attached, int xid, Reply reply, long now)
@@ -340,6 +350,7 @@ internal sealed class SessionMachine
         }
         if (call is not null || request is Ping) _reconnects.Answered();
         _setup.Answered(request, reply);
+        _watches.Answered(request, call, reply);
         attached.AddRoundTrip(_options.Time.GetElapsedTime(sentAt, now));
         // ZooKeeper does not count credentials as a heartbeat.
         if (request is not AddAuth) attached.Renewals.Answered(sentAt, now);

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 
 namespace Akka.Zab.Client;
@@ -10,12 +11,12 @@ namespace Akka.Zab.Client;
 internal sealed class WatchHub(TimeProvider time)
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<string, List<WatchListener>> _listeners = new(StringComparer.Ordinal);
+    private readonly SetIndex<string, WatchListener> _listeners = new();
     private readonly SetIndex<string, WatchListener> _recursive = new();
     private readonly List<Action<ConnectionState>> _states = [];
     private readonly List<Action<object>> _subscribers = [];
     private readonly Channel<WatchEvent> _events = Channel.CreateUnbounded<WatchEvent>();
-    private volatile bool _eventsWanted;
+    private int _eventReaders;
     private volatile ConnectionState _state = ConnectionState.Disconnected;
     private long _lastZxid;
 
@@ -59,13 +60,29 @@ internal sealed class WatchHub(TimeProvider time)
     /// <summary>Completes when the session is over and all calls have ended.</summary>
     public TaskCompletionSource Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>From now on <see cref="Events"/> are kept; before, nobody would have read them.</summary>
-    public void KeepEvents() => _eventsWanted = true;
+    /// <summary>Receives each path that has lost its last listener, so that its watches can be removed.</summary>
+    public Action<string>? OnUnused { get; set; }
+
+    /// <summary>Yields the unread events of the application's watches, and then every event of the session.</summary>
+    public async IAsyncEnumerable<WatchEvent> ReadEventsAsync(
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        Interlocked.Increment(ref _eventReaders);
+        try
+        {
+            await foreach (var fired in Events.ReadAllAsync(cancellationToken).ConfigureAwait(false))
+                yield return fired;
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _eventReaders);
+        }
+    }
 
     /// <summary>Nothing more comes.</summary>
     public void Complete() => _events.Writer.TryComplete();
 
-    /// <summary>Listens to what the watches on a path tell.</summary>
+    /// <summary>Listens to a path's events. A recipe's watch is removed unless its path has a listener.</summary>
     /// <param name="path">The path, as the client gives it to its calls.</param>
     /// <param name="recursive">Also to events below it.</param>
     /// <param name="handle">
@@ -77,9 +94,7 @@ internal sealed class WatchHub(TimeProvider time)
         var listener = new WatchListener(this, path, recursive, handle);
         lock (_lock)
         {
-            if (recursive) _recursive.Add(path, listener);
-            else if (_listeners.TryGetValue(path, out var others)) others.Add(listener);
-            else _listeners.Add(path, [listener]);
+            (recursive ? _recursive : _listeners).Add(path, listener);
             if (IsOver(State)) listener.Tell(null);
         }
         return listener;
@@ -116,14 +131,13 @@ internal sealed class WatchHub(TimeProvider time)
         lock (_lock) _subscribers.Remove(tell);
     }
 
-    /// <summary>A watch has fired.</summary>
-    public void Fired(WatchEvent fired)
+    /// <summary>Delivers an event, and keeps it for a later reader if the application has requested it.</summary>
+    public void Fired(WatchEvent fired, bool isRequested)
     {
-        if (_eventsWanted) _events.Writer.TryWrite(fired);
+        if (isRequested || Volatile.Read(ref _eventReaders) > 0) _events.Writer.TryWrite(fired);
         lock (_lock)
         {
-            if (_listeners.TryGetValue(fired.Path, out var listeners))
-                foreach (var listener in listeners) listener.Tell(fired);
+            foreach (var listener in _listeners[fired.Path]) listener.Tell(fired);
             for (var path = fired.Path; !_recursive.IsEmpty; path = path[..Math.Max(1, path.LastIndexOf('/'))])
             {
                 foreach (var listener in _recursive[path]) listener.Tell(fired);
@@ -147,32 +161,26 @@ internal sealed class WatchHub(TimeProvider time)
             foreach (var listener in _recursive.Values) listener.Tell(null);
             if (!IsOver(state)) return;
             _subscribers.Clear();
-            foreach (var listener in _listeners.Values.SelectMany(static on => on)) listener.Tell(null);
+            foreach (var listener in _listeners.Values) listener.Tell(null);
         }
     }
 
-    /// <summary>
-    /// A recursive listener is needed no more. If nobody else listens to the same, <paramref name="last"/> is called
-    /// before anybody else can begin to: it asks for the watch to be taken back, and who comes later asks for it again.
-    /// </summary>
-    public void Leave(WatchListener listener, Action last)
+    /// <summary>Tells the recursive listeners of a path to set their watch again, as after a reconnect.</summary>
+    public void Interrupted(string path)
     {
         lock (_lock)
-        {
-            listener.Dispose();
-            if (_recursive[listener.Path].Count == 0) last();
-        }
+            foreach (var listener in _recursive[path]) listener.Tell(null);
     }
 
-    internal void Forget(WatchListener listener)
+    public bool HasListener(string path, bool recursive)
     {
-        lock (_lock)
-        {
-            _recursive.Remove(listener.Path, listener);
-            if (!_listeners.TryGetValue(listener.Path, out var others)) return;
-            others.Remove(listener);
-            if (others.Count == 0) _listeners.Remove(listener.Path);
-        }
+        lock (_lock) return (recursive ? _recursive : _listeners)[path].Count > 0;
+    }
+
+    internal void Forget(WatchListener listener, bool recursive)
+    {
+        lock (_lock) (recursive ? _recursive : _listeners).Remove(listener.Path, listener);
+        if (!HasListener(listener.Path, recursive)) OnUnused?.Invoke(listener.Path);
     }
 
     private static bool IsOver(ConnectionState state) => state is ConnectionState.Expired or ConnectionState.Closed;
@@ -191,6 +199,7 @@ internal sealed class WatchListener : IDisposable
 {
     private readonly WatchHub _hub;
     private readonly IDisposable _use;
+    private readonly bool _isRecursive;
     private readonly Action<WatchEvent?>? _handle;
     private readonly Channel<WatchEvent?> _told;
 
@@ -199,9 +208,10 @@ internal sealed class WatchListener : IDisposable
         _hub = hub;
         _use = hub.Outage.Use();
         _handle = handle;
+        _isRecursive = recursive;
         Path = path;
         // Who watches one znode reads it again anyway: that something happened is enough.
-        _told = recursive
+        _told = recursive && handle is null
             ? Channel.CreateUnbounded<WatchEvent?>()
             : Channel.CreateBounded<WatchEvent?>(
                 new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
@@ -235,9 +245,15 @@ internal sealed class WatchListener : IDisposable
     /// <summary>What was told already, if anything was.</summary>
     public bool TryNext(out WatchEvent? fired) => _told.Reader.TryRead(out fired);
 
+    /// <summary>Ends the next wait of a listener whose events go to a handler.</summary>
+    public void Wake() => _told.Writer.TryWrite(null);
+
+    /// <summary>Stops keeping the session through outages; see <see cref="OutagePolicy.Use"/>.</summary>
+    public void AllowExpiry() => _use.Dispose();
+
     public void Dispose()
     {
-        _hub.Forget(this);
+        _hub.Forget(this, _isRecursive);
         _use.Dispose();
     }
 

@@ -39,16 +39,21 @@ internal sealed class ElectionQueue(ZabClient zab, string path)
     {
         using var use = zab.Hub.Outage.Use();
         (bool Told, Candidate? Leader) last = default;
+        var line = new Queue<WaitNode>();
         while (true)
         {
-            var line = await _line.ReadAsync(cancellation).ConfigureAwait(false);
+            if (line.Count == 0) line = new(await _line.ReadAsync(cancellation).ConfigureAwait(false));
             // Only the leader is watched, because newcomers queue behind it.
-            using var listener = zab.Hub.Listen(line.Count > 0 ? _line.PathOf(line[0]) : path);
+            using var listener = zab.Hub.Listen(line.Count > 0 ? _line.PathOf(line.Peek()) : path);
             Candidate? leader = null;
             if (line.Count > 0)
             {
-                leader = await ReadAsync(line[0], watch: true, cancellation).ConfigureAwait(false);
-                if (leader is null) continue; // gone in between
+                leader = await ReadAsync(line.Peek(), watch: true, cancellation).ConfigureAwait(false);
+                if (leader is null)
+                {
+                    line.Clear();
+                    continue;
+                }
             }
             else if (await HasBegunAsync(cancellation).ConfigureAwait(false))
             {
@@ -59,7 +64,9 @@ internal sealed class ElectionQueue(ZabClient zab, string path)
                 last = (true, leader);
                 yield return leader;
             }
-            await listener.NextAsync(cancellation).ConfigureAwait(false);
+            // No node can be created before an existing one, so the next in the listing leads if it still exists.
+            if (await listener.NextAsync(cancellation).ConfigureAwait(false) is { Type: WatchEventType.NodeDeleted })
+                line.TryDequeue(out _);
         }
     }
 

@@ -72,9 +72,9 @@ public class Hold : ILead
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _disposed, 1) != 0) return;
-        using var use = _zab.Hub.Outage.Use();
+        // The listener outlasts the deletion, which ends its watch without another request.
+        using var own = _own;
         _held.Dispose();
-        _own.Dispose();
         _measured?.Ended(isLoss: false);
         await _zab.Hub.Outage.FinishAsync(ReleaseAsync()).ConfigureAwait(false);
         GC.SuppressFinalize(this);
@@ -138,7 +138,7 @@ public class Hold : ILead
     private void OnEvent(WatchEvent? fired)
     {
         if (fired is null or { Type: WatchEventType.NodeDeleted }) Lose();
-        else Guard();
+        else if (_disposed == 0) Guard();
     }
 
     /// <summary>Somebody wants to know what becomes of it.</summary>

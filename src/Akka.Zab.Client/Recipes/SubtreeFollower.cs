@@ -45,9 +45,7 @@ internal sealed class SubtreeFollower : IDisposable
         }
     }
 
-    // Other users of this client may watch the same subtree. The reply is not awaited: there may be no connection.
-    public void Dispose() => _zab.Hub.Leave(
-        _listener, () => _zab.CallAsync(new RemoveWatches(_path, WatchType.PersistentRecursive), default).Forget());
+    public void Dispose() => _listener.Dispose();
 
     /// <summary>Publishes the next state, unless the connection is lost first.</summary>
     private async Task UpdateAsync(SubtreeReader reader, bool isReload)

@@ -64,7 +64,9 @@ public sealed class ZabGroup(ZabClient zab, string path)
         var list = await zab.Unordered.CallAsync(new GetChildren(_path), cancellation).ConfigureAwait(false);
         if (list is ErrorReply { Error: ZabError.NoNode }) return [];
         var names = ZabClient.Expect<ChildrenReply>(list, _path).Names;
-        return await ReadAsync(names, watch: false, cancellation).ConfigureAwait(false);
+        var replies = await ReadAsync(zab, names, cancellation).ConfigureAwait(false);
+        return [.. names.Zip(replies, static (name, data) => data is null ? null : Member(name, data))
+            .OfType<GroupMember>()];
     }
 
     /// <summary>
@@ -76,48 +78,32 @@ public sealed class ZabGroup(ZabClient zab, string path)
     public async IAsyncEnumerable<IReadOnlyList<GroupMember>> WatchAsync(
         [EnumeratorCancellation] CancellationToken cancellation = default)
     {
-        using var listener = zab.Hub.Listen(_path, recursive: true);
-        List<(string, long, long)>? last = null;
-        while (true)
+        using var children = new ChildWatch(zab.Persistent, _path);
+        var members = new SortedDictionary<string, (GroupMember Member, long ModifiedZxid)>(StringComparer.Ordinal);
+        for (var hasChanged = true; ; hasChanged = false)
         {
-            var members = await ReadWatchedAsync(cancellation).ConfigureAwait(false);
-            var state = members.Members.Zip(members.Versions, static (member, version) =>
-                (member.Name, member.FencingToken, version)).ToList();
-            if (last is null || !last.SequenceEqual(state))
+            var changed = await children.ReadAsync(cancellation).ConfigureAwait(false);
+            foreach (var name in changed)
+                if (!children.Names.Contains(name)) hasChanged |= members.Remove(name);
+            var present = changed.Where(children.Names.Contains).ToList();
+            var replies = await ReadAsync(zab.Persistent, present, cancellation).ConfigureAwait(false);
+            foreach (var (name, data) in present.Zip(replies))
             {
-                last = state;
-                yield return members.Members;
+                if (data is null) hasChanged |= members.Remove(name);
+                else if (!members.TryGetValue(name, out var known) || known.ModifiedZxid != data.Stat.ModifiedZxid)
+                    (members[name], hasChanged) = ((Member(name, data), data.Stat.ModifiedZxid), true);
             }
-            await listener.NextAsync(cancellation).ConfigureAwait(false);
+            if (hasChanged) yield return [.. members.Values.Select(static known => known.Member)];
+            await children.Listener.NextAsync(cancellation).ConfigureAwait(false);
+            // The transaction's other events arrive before this reply, so the members of a session leave together.
+            await zab.Persistent.CallAsync(new Exists(_path), cancellation).ConfigureAwait(false);
         }
     }
 
-    private async Task<(IReadOnlyList<GroupMember> Members, IReadOnlyList<long> Versions)> ReadWatchedAsync(
-        CancellationToken cancellation)
-    {
-        var children = await zab.ReadWatchedAsync<ChildrenReply>(new GetChildren(_path, Watch: true), cancellation)
-            .ConfigureAwait(false);
-        if (children is null) return ([], []);
-        var versions = new List<long>();
-        return (await ReadAsync(children.Names, watch: true, cancellation, versions).ConfigureAwait(false), versions);
-    }
+    private static GroupMember Member(string name, DataReply data) => new(name, data.Data ?? [], data.Stat.CreatedZxid);
 
-    private async Task<IReadOnlyList<GroupMember>> ReadAsync(
-        IReadOnlyList<string> names, bool watch, CancellationToken cancellation, List<long>? versions = null)
-    {
-        var reader = watch ? zab.Persistent : zab.Unordered;
-        // All at once: they travel together.
-        var reading = names.Select(name =>
-            reader.CallAsync(new GetData(Paths.Child(_path, name), watch), cancellation)).ToArray();
-        var members = new List<GroupMember>(names.Count);
-        for (var i = 0; i < reading.Length; i++)
-        {
-            var reply = await reading[i].ConfigureAwait(false);
-            if (reply is ErrorReply { Error: not ZabError.NoNode } error) throw error.ToException(_path);
-            if (reply is not DataReply data) continue; // gone in between
-            members.Add(new GroupMember(names[i], data.Data ?? [], data.Stat.CreatedZxid));
-            versions?.Add(data.Stat.ModifiedZxid);
-        }
-        return members;
-    }
+    /// <summary>Reads members concurrently; null for those that have left.</summary>
+    private Task<DataReply?[]> ReadAsync(ZabClient reader, IEnumerable<string> names, CancellationToken cancellation) =>
+        Task.WhenAll(names.Select(
+            name => reader.TryReadAsync<DataReply>(new GetData(Paths.Child(_path, name)), cancellation)));
 }

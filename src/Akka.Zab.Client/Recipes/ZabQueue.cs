@@ -121,9 +121,17 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
     {
         // One taker at a time looks, so one is woken when something comes.
         var turn = await _takers.AcquireAsync(cancellation).ConfigureAwait(false);
+        var index = QueueIndex.Rent(_worker, _items, _claims);
         try
         {
-            return await TakeNextAsync(cancellation).ConfigureAwait(false);
+            var item = await TakeNextAsync(index, cancellation).ConfigureAwait(false);
+            index.Return();
+            return item;
+        }
+        catch
+        {
+            index.Dispose();
+            throw;
         }
         finally
         {
@@ -132,29 +140,30 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
         }
     }
 
-    private async Task<QueueItem> TakeNextAsync(CancellationToken cancellation)
+    private async Task<QueueItem> TakeNextAsync(QueueIndex index, CancellationToken cancellation)
     {
-        await _worker.CreatePathAsync(_items, CreateMode.Persistent, cancellation).ConfigureAwait(false);
-        await _worker.CreatePathAsync(_claims, CreateMode.Persistent, cancellation).ConfigureAwait(false);
-        using var items = zab.Hub.Listen(_items);
-        using var claims = zab.Hub.Listen(_claims);
+        string? refused = null;
         while (true)
         {
-            var taken = await NamesAsync(_claims, cancellation).ConfigureAwait(false);
+            await index.RefreshAsync(cancellation).ConfigureAwait(false);
             var now = _time.GetUtcNow().ToUnixTimeMilliseconds();
-            var nextDue = long.MaxValue;
-            foreach (var name in (await NamesAsync(_items, cancellation).ConfigureAwait(false)).Order(ByTurn.Instance))
+            if (index.IsMissing)
             {
-                if (taken.Contains(name)) continue;
-                if (DueOf(name) > now)
-                {
-                    nextDue = Math.Min(nextDue, DueOf(name));
-                    continue;
-                }
-                if (await ClaimAsync(name).ConfigureAwait(false) is { } item) return item;
+                await _worker.CreatePathAsync(_items, CreateMode.Persistent, cancellation).ConfigureAwait(false);
+                await _worker.CreatePathAsync(_claims, CreateMode.Persistent, cancellation).ConfigureAwait(false);
+                index.Invalidate();
             }
-            await ChangeAsync(items, claims, nextDue - now, nextDue != long.MaxValue, cancellation)
-                .ConfigureAwait(false);
+            else if (index.Order.First(now) is { } name)
+            {
+                if (await ClaimAsync(name).ConfigureAwait(false) is { } item) return item;
+                // The event that explains a refusal precedes it, unless an ACL hides that event.
+                if (name == refused) index.Invalidate();
+                refused = name;
+            }
+            else
+            {
+                await ChangeAsync(index, index.Order.NextDue - now, cancellation).ConfigureAwait(false);
+            }
         }
     }
 
@@ -163,7 +172,8 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
     /// <exception cref="SessionExpiredException">The session has ended.</exception>
     /// <exception cref="NoAuthException">The ACLs do not allow this client to read the znode.</exception>
     public async Task<int> CountAsync(CancellationToken cancellation = default) =>
-        (await zab.TryReadAsync<ChildrenReply>(new GetChildren(_items), cancellation).ConfigureAwait(false))?.Names.Count(IsItem) ?? 0;
+        (await zab.TryReadAsync<ChildrenReply>(new GetChildren(_items), cancellation).ConfigureAwait(false))
+            ?.Names.Count(QueueOrder.IsItem) ?? 0;
 
     private async Task<QueueItem?> ClaimAsync(string name)
     {
@@ -204,49 +214,19 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
         return new QueueItem(zab, item, claim, data.Data ?? [], stat.CreatedZxid);
     }
 
-    private async Task<HashSet<string>> NamesAsync(string at, CancellationToken cancellation)
-    {
-        var reply = await _worker.CallAsync(new GetChildren(at, Watch: true), cancellation).ConfigureAwait(false);
-        return [.. ZabClient.Expect<ChildrenReply>(reply, at).Names.Where(IsItem)];
-    }
-
-    private async Task ChangeAsync(
-        WatchListener items, WatchListener claims, long untilDue, bool anyDue, CancellationToken cancellation)
+    private async Task ChangeAsync(QueueIndex index, long? untilDue, CancellationToken cancellation)
     {
         // A timer cannot be set for months; to look again each day costs nothing.
-        var wait = anyDue ? TimeSpan.FromMilliseconds(Math.Min(untilDue, MaxWaitMs)) : Timeout.InfiniteTimeSpan;
+        var wait = untilDue is { } ms ? TimeSpan.FromMilliseconds(Math.Min(ms, MaxWaitMs)) : Timeout.InfiniteTimeSpan;
         using var due = new CancellationTokenSource(wait, _time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, due.Token);
         try
         {
-            await WatchListener.EitherAsync(items, claims, either.Token).ConfigureAwait(false);
+            await index.WaitAsync(either.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
             // Something is due.
-        }
-    }
-
-    /// <summary>True for <c>PRIORITY-DUE-ID-SEQUENCE</c>; other children are not items.</summary>
-    private static bool IsItem(string name) =>
-        name.Length >= 63 && name[3] == '-' && name[19] == '-' && name[52] == '-'
-        && !name.AsSpan(0, 3).ContainsAnyExceptInRange('0', '9') && !name.AsSpan(4, 15).ContainsAnyExceptInRange('0', '9');
-
-    private static long DueOf(string name) =>
-        name.Split('-') is [_, var due, ..]
-            && long.TryParse(due, NumberStyles.None, CultureInfo.InvariantCulture, out var at)
-            ? at
-            : 0;
-
-    /// <summary>By priority, then by the counter at the end of the name.</summary>
-    private sealed class ByTurn : IComparer<string>
-    {
-        public static readonly ByTurn Instance = new();
-
-        public int Compare(string? x, string? y)
-        {
-            var byPriority = string.CompareOrdinal(x, 0, y, 0, 3);
-            return byPriority != 0 ? byPriority : string.CompareOrdinal(x![^10..], y![^10..]);
         }
     }
 }
@@ -256,7 +236,11 @@ public sealed class QueueItem : Hold
 {
     private readonly ZabClient _zab;
     private readonly string _item;
-    private volatile bool _isDone;
+
+    // A release must not free the claim's name between an acknowledgement's check and its deletion.
+    private readonly SemaphoreSlim _settling = new(1);
+    private volatile bool _isReleased;
+    private bool _isDone;
 
     internal QueueItem(ZabClient zab, string item, string claim, byte[] data, long zxid)
         : base(zab, claim, zxid)
@@ -270,8 +254,13 @@ public sealed class QueueItem : Hold
     public byte[] Data { get; }
 
     // Whoever takes the item next has a claim of the same name; once it is acknowledged, there is none.
-    private protected override Task ReleaseAsync() =>
-        _isDone ? Task.CompletedTask : NameHold.DeleteOwnAsync(_zab, Path, FencingToken);
+    private protected override async Task ReleaseAsync()
+    {
+        _isReleased = true;
+        await _settling.WaitAsync().ConfigureAwait(false);
+        _settling.Release();
+        if (!_isDone) await NameHold.DeleteOwnAsync(_zab, Path, FencingToken).ConfigureAwait(false);
+    }
 
     /// <summary>Marks the item as processed, which deletes it.</summary>
     /// <remarks>Retried after a connection loss.</remarks>
@@ -284,25 +273,43 @@ public sealed class QueueItem : Hold
     /// </exception>
     public async Task AcknowledgeAsync()
     {
-        var unsure = false;
-        while (true)
+        await _settling.WaitAsync().ConfigureAwait(false);
+        try
+        {
+            if (_isReleased || _isDone || !await TryDeleteAsync().ConfigureAwait(false))
+            {
+                Reply[] results = [new ErrorReply(ZabError.NoNode), new ErrorReply(ZabError.RuntimeInconsistency)];
+                throw new ZabMultiException(ZabError.NoNode, results, Path).Because(
+                    "The item is no longer held: it was acknowledged or given back, or its claim was deleted.");
+            }
+            _isDone = true;
+        }
+        finally
+        {
+            _settling.Release();
+        }
+    }
+
+    /// <summary>Deletes the item and its claim. Returns false if the claim is gone or is another consumer's.</summary>
+    private async Task<bool> TryDeleteAsync()
+    {
+        var mayBeDeleted = false;
+        while (await NameHold.FindOwnAsync(_zab, Path, FencingToken, default).ConfigureAwait(false) is not null)
         {
             try
             {
                 await _zab.MultiAsync([new Delete(Path), new Delete(_item)]).ConfigureAwait(false);
-                _isDone = true;
-                return;
+                return true;
             }
             catch (ZabException e) when (e.Error == ZabError.ConnectionLoss)
             {
-                unsure = true;
+                mayBeDeleted = true;
             }
-            catch (ZabException e) when (e.Error == ZabError.NoNode && unsure
-                && _zab.Hub.State is not (ConnectionState.Expired or ConnectionState.Closed))
+            catch (ZabException e) when (e.Error == ZabError.NoNode && mayBeDeleted)
             {
-                // The first attempt did it: the session is the same, so nobody else could have had it.
-                return;
+                break;
             }
         }
+        return mayBeDeleted && await _zab.Unordered.ExistsAsync(_item).ConfigureAwait(false) is null;
     }
 }

@@ -16,7 +16,10 @@ public sealed class ZabServiceRegistry(ZabClient zab, string path, TimeProvider?
     /// <summary>Registers an instance. Dispose the result to deregister it.</summary>
     /// <param name="service">The service: one component of a path.</param>
     /// <param name="instance">The instance.</param>
-    /// <param name="health">A health check that is called periodically; null if the instance is always healthy.</param>
+    /// <param name="health">
+    /// A health check that is called periodically; null if the instance is always healthy. A check that has not
+    /// returned after two intervals, and at least 3 s, is cancelled and counts as unhealthy.
+    /// </param>
     /// <param name="interval">The interval between health checks. Default 5 s.</param>
     /// <param name="cancellation">Cancels the operation.</param>
     /// <remarks>After a connection loss, checks whether the registration succeeded.</remarks>
@@ -42,15 +45,16 @@ public sealed class ZabServiceRegistry(ZabClient zab, string path, TimeProvider?
             ArgumentOutOfRangeException.ThrowIfGreaterThan(every, TimeSpan.FromMilliseconds(uint.MaxValue - 1L), nameof(interval));
         }
         var group = Group(service);
-        if (health is not null)
+        var check = health is null ? null : new InstanceHealth(health, interval ?? TimeSpan.FromSeconds(5), _time);
+        if (check is not null)
         {
-            var healthy = await IsHealthyAsync(health, cancellation).ConfigureAwait(false);
+            var healthy = await check.CheckAsync(cancellation).ConfigureAwait(false);
             instance = instance with { Healthy = healthy };
         }
         var membership = await group.JoinAsync(instance.Id, Write(instance), cancellation).ConfigureAwait(false);
         return new ServiceRegistration(
             (data, cancelled) => group.UpdateAsync(membership, data, cancelled), membership, membership.Lost, instance,
-            health, interval ?? TimeSpan.FromSeconds(5), _time, zab.Hub.Ended.Task);
+            check, zab.Hub.Ended.Task);
     }
 
     /// <summary>The instances of a service, in ordinal order of their ids.</summary>
@@ -72,8 +76,13 @@ public sealed class ZabServiceRegistry(ZabClient zab, string path, TimeProvider?
     public async IAsyncEnumerable<IReadOnlyList<ServiceInstance>> WatchAsync(
         string service, [EnumeratorCancellation] CancellationToken cancellation = default)
     {
+        // An unchanged member is the same object in each list, so it is parsed once.
+        var parsed = new ConditionalWeakTable<GroupMember, ServiceInstance?>();
         await foreach (var members in Group(service).WatchAsync(cancellation).ConfigureAwait(false))
-            yield return Read(members);
+        {
+            yield return [.. members.Select(member => parsed.GetValue(member, static added => Parse(added.Data)))
+                .OfType<ServiceInstance>()];
+        }
     }
 
     /// <summary>An instance that is listed with every session, not only with this registry's.</summary>
@@ -87,20 +96,6 @@ public sealed class ZabServiceRegistry(ZabClient zab, string path, TimeProvider?
 
     internal static byte[] Write(ServiceInstance instance) =>
         JsonSerializer.SerializeToUtf8Bytes(instance, ServiceInstanceJson.Default.ServiceInstance);
-
-    internal static async Task<bool> IsHealthyAsync(
-        Func<CancellationToken, Task<bool>> health, CancellationToken cancellation)
-    {
-        try
-        {
-            return await health(cancellation).ConfigureAwait(false);
-        }
-        catch (Exception) when (!cancellation.IsCancellationRequested)
-        {
-            // Whatever it is, this is no sign of health.
-            return false;
-        }
-    }
 
     private static string PathOf(string registry, string service, string id) =>
         Paths.Child(Paths.Child(registry, Paths.CheckName(service)), Paths.CheckName(id));
@@ -143,13 +138,10 @@ public sealed class ServiceRegistration : IAsyncDisposable
     /// <param name="lost">Cancelled when it may be off the list.</param>
     /// <param name="instance">What the list has of it.</param>
     /// <param name="health">Asked again and again whether it can serve; null if it always can.</param>
-    /// <param name="interval">How often it is asked.</param>
-    /// <param name="time">The clock.</param>
     /// <param name="ended">Ends the health checks. A lost registration may still be listed, so it needs them.</param>
     internal ServiceRegistration(
         Func<byte[], CancellationToken, Task> say, IAsyncDisposable listed, CancellationToken lost,
-        ServiceInstance instance, Func<CancellationToken, Task<bool>>? health, TimeSpan interval, TimeProvider time,
-        Task? ended = null)
+        ServiceInstance instance, InstanceHealth? health, Task? ended = null)
     {
         _say = say;
         _listed = listed;
@@ -157,7 +149,7 @@ public sealed class ServiceRegistration : IAsyncDisposable
         _said = instance;
         _ended = ended;
         _isChecked = health is not null;
-        _checking = health is null ? Task.CompletedTask : CheckAsync(health, interval, time);
+        _checking = health is null ? Task.CompletedTask : CheckAsync(health);
     }
 
     /// <summary>
@@ -215,14 +207,14 @@ public sealed class ServiceRegistration : IAsyncDisposable
         }
     }
 
-    private async Task CheckAsync(Func<CancellationToken, Task<bool>> health, TimeSpan interval, TimeProvider time)
+    private async Task CheckAsync(InstanceHealth health)
     {
-        using var timer = new PeriodicTimer(interval, time);
+        using var timer = health.CreateTimer();
         try
         {
             while (await timer.WaitForNextTickAsync(_stop.Token).ConfigureAwait(false) && _ended?.IsCompleted != true)
             {
-                var healthy = await ZabServiceRegistry.IsHealthyAsync(health, _stop.Token).ConfigureAwait(false);
+                var healthy = await health.CheckAsync(_stop.Token).ConfigureAwait(false);
                 if (healthy == _said.Healthy) continue;
                 try
                 {

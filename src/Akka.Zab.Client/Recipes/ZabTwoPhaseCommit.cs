@@ -159,31 +159,33 @@ public sealed class ZabTwoPhaseCommit(ZabClient zab, string path, TimeProvider? 
         // Only the servers can decide, so an outage is waited out for as long as the session lives.
         using var deadline = new Deadline(patience, _time, hub: null, cancellation);
         using var decided = zab.Hub.Listen(At(id) + "/decision");
-        using var voted = zab.Hub.Listen(At(id) + "/votes");
+        using var votes = new ChildWatch(zab, At(id) + "/votes");
+        var awaited = Enumerable.Range(0, participants).Select(static voter => $"{voter}").ToHashSet();
         while (true)
         {
             var isLast = deadline.IsExpired;
             if (await ReadDecisionAsync(id, cancellation).ConfigureAwait(false) is { } decision) return decision;
-            var due = await CountAsync(id, participants, cancellation).ConfigureAwait(false);
+            var due = await CountAsync(id, votes, awaited, cancellation).ConfigureAwait(false);
             if (due is not null || isLast) return await SettleAsync(id, due ?? Decision.Abort, cancellation).ConfigureAwait(false);
-            await deadline.WithinAsync(WatchListener.EitherAsync(decided, voted, deadline.WaitToken)).ConfigureAwait(false);
+            await deadline.WithinAsync(WatchListener.EitherAsync(decided, votes.Listener, deadline.WaitToken))
+                .ConfigureAwait(false);
         }
     }
 
-    /// <summary>What the votes come to; null if that is open.</summary>
-    private async Task<Decision?> CountAsync(string id, int participants, CancellationToken cancellation)
+    /// <summary>Reads the new votes, and removes them from those awaited. Null while the outcome is open.</summary>
+    private async Task<Decision?> CountAsync(
+        string id, ChildWatch votes, HashSet<string> awaited, CancellationToken cancellation)
     {
-        var list = new GetChildren(At(id) + "/votes", Watch: true);
-        var reply = await zab.Unordered.CallAsync(list, cancellation).ConfigureAwait(false);
-        var votes = ZabClient.Expect<ChildrenReply>(reply, At(id)).Names
-            .Intersect(Enumerable.Range(0, participants).Select(static voter => $"{voter}"), StringComparer.Ordinal).ToList();
-        foreach (var vote in votes)
+        var changed = await votes.ReadAsync(cancellation).ConfigureAwait(false);
+        if (votes.IsMissing) throw new NoNodeException(At(id));
+        foreach (var vote in changed)
         {
+            if (!votes.Names.Contains(vote) || !awaited.Remove(vote)) continue;
             var data = await zab.Unordered.GetDataAsync($"{At(id)}/votes/{vote}", false, cancellation)
                 .ConfigureAwait(false);
             if (!data.Data.AsSpan().SequenceEqual("yes"u8)) return Decision.Abort;
         }
-        return votes.Count == participants ? Decision.Commit : null;
+        return awaited.Count == 0 ? Decision.Commit : null;
     }
 
     // Whoever comes first decides; for a commit all votes are there and cannot be taken back, so the order of the two

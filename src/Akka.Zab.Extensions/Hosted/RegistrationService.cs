@@ -40,13 +40,13 @@ internal sealed partial class RegistrationService(
         var health = Health(options);
         if (health is not null)
         {
-            var healthy = await ZabServiceRegistry.IsHealthyAsync(health, stopping).ConfigureAwait(false);
+            var healthy = await health.CheckAsync(stopping).ConfigureAwait(false);
             instance = instance with { Healthy = healthy };
         }
         var listing = ZabServiceRegistry.Presence(
             clients.GetAsync, options.RegistryPath, options.Service, instance, time);
         var registration = new ServiceRegistration(
-            listing.SetDataAsync, listing, CancellationToken.None, instance, health, options.HealthInterval, time);
+            listing.SetDataAsync, listing, CancellationToken.None, instance, health);
         await using var _ = registration.ConfigureAwait(false);
         var wasThere = false;
         Type? loggedFailure = null;
@@ -60,11 +60,13 @@ internal sealed partial class RegistrationService(
         }
     }
 
-    private Func<CancellationToken, Task<bool>>? Health(ZabServiceRegistrationOptions options)
+    private InstanceHealth? Health(ZabServiceRegistrationOptions options)
     {
         if (!options.ReportHealth) return null;
         var checks = services.GetRequiredService<HealthCheckService>();
-        return async cancellation =>
+        return new InstanceHealth(IsHealthyAsync, options.HealthInterval, time);
+
+        async Task<bool> IsHealthyAsync(CancellationToken cancellation) =>
             (await checks.CheckHealthAsync(cancellation).ConfigureAwait(false)).Status != HealthStatus.Unhealthy;
     }
 

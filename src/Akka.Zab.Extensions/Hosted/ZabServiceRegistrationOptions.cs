@@ -31,7 +31,10 @@ public sealed class ZabServiceRegistrationOptions
     /// </summary>
     public bool ReportHealth { get; set; }
 
-    /// <summary>The interval between health checks. Default 5 s.</summary>
+    /// <summary>
+    /// The interval between health checks. Default 5 s. A check that has not returned after two intervals, and at least
+    /// 3 s, is cancelled and counts as unhealthy.
+    /// </summary>
     public TimeSpan HealthInterval { get; set; } = TimeSpan.FromSeconds(5);
 
     internal ServiceInstance ToInstance()

@@ -268,7 +268,7 @@ internal sealed partial class ReplicaActor : UntypedActor
     private static Reply DoneOrNoWatcher(bool found) =>
         found ? DoneReply.Instance : new ErrorReply(ZabError.NoWatcher);
 
-    private static WatchKind KindsOf(WatchType type) => type switch
+    internal static WatchKind KindsOf(WatchType type) => type switch
     {
         WatchType.Children => WatchKind.Children,
         WatchType.Data => WatchKind.Data,

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
 using static Akka.Zab.Recipes.Tests.Locking.LockRecipes;
@@ -94,44 +93,5 @@ public class LongQueueTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, T
 
         await reading.DisposeAsync();
         Assert.All(await Task.WhenAll(readers), hold => Assert.True(hold.FencingToken > writing.FencingToken));
-    }
-
-    /// <summary>Forwards connections to a server and counts what the server sends.</summary>
-    private sealed class CountingRelay : IDisposable
-    {
-        private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
-        private long _bytes;
-
-        public CountingRelay(IPEndPoint server)
-        {
-            _listener.Start();
-            AcceptAsync(server).Forget();
-        }
-
-        public string Address => $"{_listener.LocalEndpoint}";
-
-        public long BytesReceived => Interlocked.Read(ref _bytes);
-
-        public void Dispose() => _listener.Dispose();
-
-        private async Task AcceptAsync(IPEndPoint server)
-        {
-            while (true) ForwardAsync(await _listener.AcceptTcpClientAsync(), server).Forget();
-        }
-
-        private async Task ForwardAsync(TcpClient accepted, IPEndPoint address)
-        {
-            using var client = accepted;
-            using var server = new TcpClient();
-            client.NoDelay = server.NoDelay = true;
-            await server.ConnectAsync(address);
-            client.GetStream().CopyToAsync(server.GetStream()).Forget();
-            var buffer = new byte[64 * 1024];
-            while (await server.GetStream().ReadAsync(buffer) is > 0 and var count)
-            {
-                Interlocked.Add(ref _bytes, count);
-                await client.GetStream().WriteAsync(buffer.AsMemory(0, count));
-            }
-        }
     }
 }

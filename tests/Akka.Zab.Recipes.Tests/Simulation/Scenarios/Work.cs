@@ -82,6 +82,8 @@ internal static class Work
                     catch (ZabException e) when (e.Error is ZabError.SessionExpired or ZabError.ConnectionLoss)
                     {
                         maybeDone.Add(name);
+                        // The session may be kept through the outage that has ended the call.
+                        await item.DisposeAsync();
                         throw;
                     }
                     catch (ZabException e) when (e.Error == ZabError.NoNode && stage.HasExpired(process))

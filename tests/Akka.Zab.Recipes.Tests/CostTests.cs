@@ -1,0 +1,124 @@
+using System.Net;
+using Akka.Zab.Client;
+using Akka.Zab.Client.Recipes;
+
+namespace Akka.Zab.Recipes.Tests;
+
+/// <summary>The traffic of recipes. That of lock waiters is in <see cref="Locking.LongQueueTests"/>.</summary>
+public class CostTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(90))
+{
+    private const int Small = 25, Steps = 5;
+
+    [Theory]
+    [InlineData("registry"), InlineData("group"), InlineData("queue"), InlineData("names"), InlineData("election")]
+    [InlineData("commit"), InlineData("counter"), InlineData("value"), InlineData("ids"), InlineData("barrier")]
+    [InlineData("presence")]
+    [Trait("Tier", "System")]
+    public async Task A_change_costs_the_same_at_ten_times_the_size(string recipe)
+    {
+        var small = await MeasureAsync(recipe, "/small", Small);
+        var large = await MeasureAsync(recipe, "/large", 10 * Small);
+
+        Assert.InRange(large.Requests, 1, 2 * small.Requests);
+        Assert.InRange(large.Bytes, 1, 2 * small.Bytes);
+    }
+
+    private async Task<(long Requests, long Bytes)> MeasureAsync(string recipe, string path, int size)
+    {
+        var other = await Client(Via.Wire);
+        using var relay = new CountingRelay(IPEndPoint.Parse(Ensembles.Address(Via.Wire)));
+        await using var zab = await ZabClient.ConnectAsync(relay.Address + Root, DenyOpenServer.Options);
+        var step = await PrepareAsync(recipe, zab, other, path, size);
+        await step(0);
+        var (requests, bytes) = (relay.Requests, relay.BytesReceived);
+        for (var i = 1; i <= Steps; i++) await step(i);
+        var cost = (Requests: relay.Requests - requests, Bytes: relay.BytesReceived - bytes);
+        // A transaction's changes are its votes.
+        return recipe == "commit" ? (cost.Requests * Small / size, cost.Bytes * Small / size) : cost;
+    }
+
+    /// <summary>Fills a recipe through another client, and returns one change as the measured client sees it.</summary>
+    private async Task<Func<int, Task>> PrepareAsync(
+        string recipe, ZabClient zab, ZabClient other, string path, int size)
+    {
+        var all = Enumerable.Range(0, size).Select(static i => $"{i}").ToList();
+        await other.CreatePathAsync(path);
+        switch (recipe)
+        {
+            case "registry":
+                var registered = await Task.WhenAll(all.Select(id => new ZabServiceRegistry(other, path)
+                    .RegisterAsync("s", new ServiceInstance(id, new Uri("http://orders.test")))));
+                return await WatchAsync(
+                    new ZabServiceRegistry(zab, path).WatchAsync("s"), i => registered[i].DisposeAsync().AsTask());
+            case "group":
+                var group = new ZabGroup(other, path);
+                var members = await Task.WhenAll(all.Select(name => group.JoinAsync(name)));
+                return await WatchAsync(
+                    new ZabGroup(zab, path).WatchAsync(),
+                    i => i % 2 == 0 ? group.JoinAsync($"new{i}") : group.UpdateAsync(members[i], [1]));
+            case "election":
+                var nodes = await Task.WhenAll(
+                    all.Select(_ => other.CreateAsync(path + "/latch-", [], CreateMode.EphemeralSequential)));
+                return await WatchAsync(
+                    new ZabElection(zab, path, "observer").WatchLeaderAsync(), i => other.DeleteAsync(nodes[i].Path));
+            case "queue":
+                var queue = new ZabQueue(other, path);
+                await queue.EnqueueAsync([]);
+                await Task.WhenAll(all.Select(_ => queue.EnqueueAsync([])));
+                return async i =>
+                {
+                    await queue.EnqueueAsync([(byte)i], priority: 1);
+                    await using var item = await new ZabQueue(zab, path).TakeAsync(Patient);
+                    Assert.Equal([(byte)i], item.Data);
+                    await item.AcknowledgeAsync();
+                };
+            case "names":
+                await Task.WhenAll(all.Select(_ => new ZabNames(other, path, "other").KeepNextAsync("n")));
+                return _ => new ZabNames(zab, path, "me").ClaimNextAsync("n");
+            case "commit":
+                await new ZabTwoPhaseCommit(other, path).BeginAsync("t", all, []);
+                return async i =>
+                {
+                    if (i != Steps) return;
+                    var deciding = new ZabTwoPhaseCommit(zab, path).WaitAsync("t", Patience, Patient);
+                    await OneServer.UntilAsync(() => zab.Hub.HasListener(path + "/t/decision", recursive: false));
+                    foreach (var voter in all)
+                    {
+                        await other.CreateAsync($"{path}/t/votes/{voter}", "yes"u8.ToArray());
+                        await zab.ExistsAsync(path);
+                    }
+                    Assert.Equal(Decision.Commit, await deciding);
+                };
+            default:
+                // These recipes have one znode, so only their surroundings can grow.
+                await Task.WhenAll(all.Select(name => other.CreateAsync($"{path}/{name}", [])));
+                return _ => UseAsync(recipe, zab, path + "/one");
+        }
+    }
+
+    private Task UseAsync(string recipe, ZabClient zab, string path) => recipe switch
+    {
+        "counter" => new ZabCounter(zab, path).AddAsync(1),
+        "value" => new ZabValue(zab, path).UpdateAsync(static _ => [1]),
+        "ids" => new ZabIds(zab, path).NextAsync(),
+        "barrier" => new ZabBarrier(zab, path).WaitAsync(Patient),
+        _ => AppearAsync(zab, path),
+    };
+
+    private async Task AppearAsync(ZabClient zab, string path)
+    {
+        await using var presence = new ZabPresence(_ => ValueTask.FromResult(zab), path);
+        await presence.WhenThereAsync(Patient);
+    }
+
+    private async Task<Func<int, Task>> WatchAsync<T>(IAsyncEnumerable<T> stream, Func<int, Task> change)
+    {
+        var states = stream.GetAsyncEnumerator(Patient);
+        await states.MoveNextAsync();
+        return async i =>
+        {
+            await change(i);
+            Assert.True(await states.MoveNextAsync());
+        };
+    }
+}
