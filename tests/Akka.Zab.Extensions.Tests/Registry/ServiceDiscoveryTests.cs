@@ -53,6 +53,8 @@ public sealed class ServiceDiscoveryTests(OneServer server) : IClassFixture<OneS
         _ = _proxy.StallAt(bytes => bytes.Length > PingSize && Interlocked.Increment(ref requests) < 0);
         await StartAsync();
         await CallAsync("http://orders/");
+        // The load does not wait for its last request, which releases its pinned state.
+        await (await Clients.GetAsync()).SyncAsync();
         var toLoad = Volatile.Read(ref requests);
 
         var targets = new List<string>();
