@@ -52,12 +52,11 @@ internal sealed class PartitionRunner(
 
     private async Task WorkAsync(Hold hold, CancellationToken stop)
     {
-        // Work starts on its own thread, so work that blocks starves neither the pool nor other partitions.
         // A simulation, which has another clock, needs everything on the pool.
-        var options = session.Time == TimeProvider.System ? TaskCreationOptions.LongRunning : TaskCreationOptions.None;
+        var scheduler = session.Time == TimeProvider.System ? BlockingWorkScheduler.Instance : TaskScheduler.Default;
         var running = Task.Factory.StartNew(
-            () => work(partition, hold, stop), stop, options | TaskCreationOptions.DenyChildAttach,
-            TaskScheduler.Default).Unwrap();
+            () => work(partition, hold, stop), stop,
+            TaskCreationOptions.DenyChildAttach | TaskCreationOptions.HideScheduler, scheduler).Unwrap();
         await running.WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await running.WaitAsync(settings.StopWarningDelay, session.Time, CancellationToken.None)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
