@@ -131,7 +131,8 @@ public class PartitionTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, O
         await OneServer.UntilAsync(() => a.Starts + b.Starts >= starts + 7 && TestWorker.AreSettled(12, a, b));
 
         async Task RestoredAsync() =>
-            await zab.WatchDataAsync("/work/assignment", Patient).FirstAsync(now => stored.SequenceEqual(now.Data ?? []));
+            await zab.WatchDataAsync("/work/assignment", Patient)
+                .FirstAsync(now => stored.SequenceEqual(now.Data ?? []));
     }
 
     [Theory, InlineData(Via.Akka), InlineData(Via.Wire)]
@@ -163,6 +164,21 @@ public class PartitionTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, O
 
         await using var rootless = await Ensembles.ConnectAsync(via, Root + "/missing");
         await Assert.ThrowsAsync<NoNodeException>(() => Start(rootless, "a").Run.WaitAsync(Patient));
+    }
+
+    [Theory, MemberData(nameof(All))]
+    public async Task A_stopped_worker_leaves_no_watches_and_no_ephemeral_znodes(Via via)
+    {
+        var (zab, other) = (await Client(via), await Client(via));
+        await other.CreatePathAsync("/work/owners/0");
+        string[] paths = ["/work/assignment", "/work/workers", "/work/workers/a", "/work/owners/0", "/work/owners/1"];
+        await using (Start(zab, "a")) await UntilWatchedAsync(true);
+
+        Assert.Empty(await zab.GetEphemeralsAsync());
+        await UntilWatchedAsync(false);
+
+        Task UntilWatchedAsync(bool isWatched) => Task.WhenAll(paths.Select(path => OneServer.UntilAsync(async () =>
+            await zab.CallAsync(new CheckWatches(path, WatchType.Any), Patient) is DoneReply == isWatched)));
     }
 
     [Fact]

@@ -13,8 +13,8 @@ internal static class PartitionBalancer
     public static PartitionAssignment Next(
         PartitionAssignment previous, IEnumerable<string> live, IEnumerable<string> absent)
     {
-        var reserved = new Queue<string>(
-            absent.OrderByDescending(name => previous.Shares[name].Length).ThenBy(name => name, StringComparer.Ordinal));
+        var reserved = new Queue<string>(absent
+            .OrderByDescending(name => previous.Shares[name].Length).ThenBy(name => name, StringComparer.Ordinal));
         var workers = new List<(string Name, int[] Share)>();
         foreach (var name in live.Order(StringComparer.Ordinal))
         {

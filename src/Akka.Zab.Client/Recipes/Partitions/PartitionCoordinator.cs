@@ -26,7 +26,8 @@ internal sealed class PartitionCoordinator(
     /// <summary>Runs until it is cancelled or fails. May be called again after a failure.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using var workers = _zab.Hub.Listen(settings.Workers);
+        _live.Clear();
+        using var workers = new ChildWatch(_zab, settings.Workers);
         using var assignment = _zab.Hub.Listen(settings.Assignment);
         var id = Encoding.UTF8.GetBytes(settings.WorkerName);
         var touched = await _zab.SetDataAsync(lead.Path, id, -1, cancellationToken).ConfigureAwait(false);
@@ -34,13 +35,13 @@ internal sealed class PartitionCoordinator(
         while (true)
         {
             await ReadAssignmentAsync(cancellationToken).ConfigureAwait(false);
-            await ReadWorkersAsync(cancellationToken).ConfigureAwait(false);
+            await ReadWorkersAsync(workers, cancellationToken).ConfigureAwait(false);
             var absences = await RebalanceAsync(cancellationToken).ConfigureAwait(false);
 
             var timeout = absences.UntilFirstEnds(Now, settings.GracePeriod);
             using var due = new CancellationTokenSource(timeout, session.Time);
             using var wait = CancellationTokenSource.CreateLinkedTokenSource(due.Token, cancellationToken);
-            await WatchListener.EitherAsync(workers, assignment, wait.Token)
+            await WatchListener.EitherAsync(workers.Listener, assignment, wait.Token)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
         }
@@ -58,13 +59,11 @@ internal sealed class PartitionCoordinator(
         settings.RequireCount(_assignment.Count);
     }
 
-    private async Task ReadWorkersAsync(CancellationToken cancellationToken)
+    private async Task ReadWorkersAsync(ChildWatch workers, CancellationToken cancellationToken)
     {
-        var listed = await _zab
-            .TryReadAsync<ChildrenReply>(new GetChildren(settings.Workers, Watch: true), cancellationToken)
-            .ConfigureAwait(false) ?? throw new NoNodeException(settings.Workers);
-        _live.IntersectWith(listed.Names);
-        string[] added = [.. listed.Names.Where(name => !_live.Contains(name))];
+        var changed = await workers.ReadAsync(cancellationToken).ConfigureAwait(false);
+        _live.ExceptWith(changed);
+        string[] added = [.. changed.Where(workers.Names.Contains)];
         var counts = await Task.WhenAll(added.Select(name => _membership.ReadCountAsync(name, cancellationToken)))
             .ConfigureAwait(false);
         _live.UnionWith(added.Where((_, i) => counts[i] == settings.Count));

@@ -54,7 +54,10 @@ public sealed class ZabPartitions
     public TimeSpan GracePeriod
     {
         get => _settings.GracePeriod;
-        init => _settings = _settings with { GracePeriod = PartitionSettings.CheckDuration(value, nameof(GracePeriod)) };
+        init => _settings = _settings with
+        {
+            GracePeriod = PartitionSettings.CheckDuration(value, nameof(GracePeriod)),
+        };
     }
 
     /// <summary>
