@@ -64,7 +64,8 @@ public sealed class ScheduledJobTests(Ensembles ensembles) : IClassFixture<Ensem
         _runs.Reader.ReadAsync().AsTask().WaitAsync(Limit);
 
     private ScheduledJob Job(string worker) => new(
-        "/job", worker, new(static after => DateTimeOffset.FromUnixTimeMilliseconds(after.ToUnixTimeMilliseconds() + 1)),
+        "/job", worker,
+        new(static after => DateTimeOffset.FromUnixTimeMilliseconds(after.ToUnixTimeMilliseconds() + 1)),
         (run, _) =>
         {
             var end = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

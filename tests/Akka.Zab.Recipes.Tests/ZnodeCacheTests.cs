@@ -31,7 +31,8 @@ public class ZnodeCacheTests(Ensembles ensembles) : IClassFixture<Ensembles>
 
         next = changes.MoveNextAsync();
         await other.CreateAsync("/cc", []); // beside it
-        await other.MultiAsync([new Delete("/c/a/b"), new Create("/c/d", [], zab.DefaultAcl), new SetData("/c/a", [2])]);
+        await other.MultiAsync(
+            [new Delete("/c/a/b"), new Create("/c/d", [], zab.DefaultAcl), new SetData("/c/a", [2])]);
         Assert.True(await next);
         Assert.Equal(["/c/a", "/c/a/b", "/c/d"], changes.Current.Select(one => one.Path).Order());
         Assert.Equal(["/c", "/c/a", "/c/d"], cache.Current.Keys);

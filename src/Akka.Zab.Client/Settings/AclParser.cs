@@ -13,7 +13,7 @@ internal static partial class AclParser
         string.IsNullOrWhiteSpace(text) ? Acl.Open : Parse(text, static entry => entry.Id.Length > 0);
 
     /// <param name="text">The entries.</param>
-    /// <param name="isValid">Checks an entry of the scheme ip, x509 or sasl, whose full rules only servers have.</param>
+    /// <param name="isValid">Checks an ip, x509 or sasl entry, whose full rules only servers have.</param>
     /// <exception cref="FormatException">
     /// An entry is invalid. The message does not repeat it, because it may have a password.
     /// </exception>

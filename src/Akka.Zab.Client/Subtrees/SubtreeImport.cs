@@ -27,7 +27,9 @@ public sealed class SubtreeImport
     /// <summary>Compares an export with the ensemble, and changes nothing.</summary>
     /// <param name="client">The client, which <see cref="ApplyAsync"/> uses too.</param>
     /// <param name="export">The subtree to import. Dispose it only after the import.</param>
-    /// <param name="to">The new path of the subtree's root; null for its original path. Missing ancestors get the default ACL.</param>
+    /// <param name="to">
+    /// The new path of the subtree's root; null for its original path. Missing ancestors get the default ACL.
+    /// </param>
     /// <param name="overwrite">True to overwrite znodes whose data or ACL differs; false to make them conflicts.</param>
     /// <param name="progress">Receives the number of znodes compared so far.</param>
     /// <param name="cancellationToken">Cancels the comparison.</param>

@@ -13,14 +13,18 @@ namespace Akka.Zab.Pages.Locks;
 internal sealed record LockBoard(
     ImmutableArray<WaitQueue> Queues, ImmutableArray<Group> Groups, IReadOnlyList<Deadlock> Deadlocks, IReadOnlySet<long> Stuck, bool IsPartial)
 {
+    public SharedWork Work { get; private init; } = new([], []);
+
     public static LockBoard Of(VisibleTree tree)
     {
         var (left, isPartial) = Ephemeral.Read(tree);
+        var work = SharedWork.Take(tree, left);
         var queues = new RecipeReader(tree, left).TakeQueues()
             .OrderByDescending(static queue => queue.Waiting.Length).ThenBy(static queue => queue.Path, StringComparer.Ordinal).ToImmutableArray();
         var groups = left.Where(static group => group.Value.Count > 0).Select(static group => Group.Of(group.Key, group.Value));
         var (deadlocks, stuck) = WaitForGraph.Analyze(queues);
-        return new LockBoard(queues, [.. groups.OrderBy(static group => group.Path, StringComparer.Ordinal)], deadlocks, stuck, isPartial);
+        var byPath = groups.OrderBy(static group => group.Path, StringComparer.Ordinal);
+        return new LockBoard(queues, [.. byPath], deadlocks, stuck, isPartial) { Work = work };
     }
 
     /// <summary>Returns the headline of the page.</summary>
@@ -54,6 +58,7 @@ internal sealed record LockBoard(
             else
                 yield return $"{what} {queue.Name} is free.";
         }
+        foreach (var effect in Work.ExpiryEffects(session)) yield return effect;
         foreach (var group in Groups)
         {
             var staying = group.Members.Count(member => member.Session != session);
@@ -68,6 +73,8 @@ internal sealed record LockBoard(
         [
             (count(RecipeKind.Lock), "lock is held", "locks are held"), (count(RecipeKind.Semaphore), "semaphore is in use", "semaphores are in use"),
             (count(RecipeKind.Election), "election has a leader", "elections have a leader"), (Groups.Length, "group has members", "groups have members"),
+            (Work.Partitions.Count, "workload is partitioned", "workloads are partitioned"),
+            (Work.Jobs.Count, "job is scheduled", "jobs are scheduled"),
         ];
         var parts = kinds.Where(static kind => kind.Count > 0).Select(static kind => $"{Display.Number(kind.Count)} {(kind.Count == 1 ? kind.One : kind.Many)}").ToList();
         return parts.Count > 0 ? $"{string.Join(", ", parts)}." : "There are no elections or groups.";

@@ -46,7 +46,8 @@ internal sealed partial class RegistryCache : IDisposable
             null, new CancellationChangeToken(_changed.Token), ImmutableDictionary.Create<string, VanishedService>(StringComparer.OrdinalIgnoreCase));
         _firstWait = new Lazy<Task>(() =>
         {
-            Task.Run(() => ZabSessions.RepeatAsync(_clients.GetAsync, FollowAsync, ShouldRetry, _time, _stop.Token)).Forget();
+            Task.Run(() => ZabSessions.RepeatAsync(_clients.GetAsync, FollowAsync, ShouldRetry, _time, _stop.Token))
+                .Forget();
             return WaitForLoadAsync();
         });
     }

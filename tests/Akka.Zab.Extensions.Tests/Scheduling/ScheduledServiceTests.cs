@@ -5,8 +5,8 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Extensions.Tests.Scheduling;
 
-[Collection(OneServerCollection.Name)]
-public sealed class ScheduledServiceTests(OneServer server)
+[Collection(DenyOpenCollection.Name)]
+public sealed class ScheduledServiceTests(DenyOpenServer server)
 {
     [Fact]
     public async Task The_manuals_job_runs_at_its_local_time()
@@ -16,7 +16,7 @@ public sealed class ScheduledServiceTests(OneServer server)
         await using var output = new StringWriter();
         var builder = OneServer.Builder();
         builder.Services.AddSingleton<TimeProvider>(time).AddSingleton<TextWriter>(output);
-        builder.Services.AddZabClient(connectionString);
+        builder.Services.AddZabClient(connectionString).WithDefaultAcl();
         builder.Services.AddScheduledService<Report>(
             "/jobs/report", "0 3 * * *", TimeZoneInfo.FindSystemTimeZoneById("Europe/Berlin"));
         using var host = builder.Build();

@@ -64,6 +64,18 @@ internal sealed class ClientPageChecks(IPage page, Uri address)
         await Expect(page.Locator("h1")).ToContainTextAsync("No deadlock found");
     }
 
+    public async Task ShowSharedWorkAsync(string clientPort)
+    {
+        await using var zab = await ZabClient.ConnectAsync(clientPort, _options);
+        var planner = new JobPlanner(static at => DateTimeOffset.FromUnixTimeSeconds(at.ToUnixTimeSeconds() + 1));
+        new ScheduledJob("/report", "<i>a", planner, static (_, stop) => Task.Delay(-1, stop), TimeProvider.System)
+            .RunAsync(zab, default).Forget();
+        new ZabPartitions(zab, "/shards", "a", 12).RunAsync(static (_, _, stop) => Task.Delay(-1, stop)).Forget();
+
+        await Expect(page.Locator(".partitions tbody")).ToContainTextAsync("0–11");
+        await Expect(page.Locator("#jobs tbody")).ToContainTextAsync("on <i>a");
+    }
+
     public async Task ExpectNoQuorumAsync()
     {
         foreach (var name in (string[])["locks", "sessions", "tree"])

@@ -57,6 +57,7 @@ public sealed partial class ConsoleTests
         var (clients, other) = (new ClientPageChecks(page, address), (follower % 3) + 1);
         await clients.FindWatcherAsync($"127.0.0.1:{ensemble.Ports[other - 1]}", other, down: leader);
         await clients.BreakDeadlockAsync($"127.0.0.1:{ensemble.Ports[other - 1]}");
+        await clients.ShowSharedWorkAsync($"127.0.0.1:{ensemble.Ports[other - 1]}");
 
         ensemble.Kill(other);
         await Expect(page.Locator(".health")).ToContainTextAsync("no writes");

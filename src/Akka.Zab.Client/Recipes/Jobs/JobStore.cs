@@ -31,7 +31,8 @@ internal sealed class JobStore(ZabClient zab, string path, Hold lead)
             ? new SetData(_recordPath, record.ToBytes(), version)
             : new Create(_recordPath, record.ToBytes(), zab.DefaultAcl, CreateMode.Persistent);
         // Only a start needs the leadership. An outcome is valid until a successor has changed the version.
-        WriteRequest[] operations = record.Last?.State == RunState.Running ? [new Check(lead.Path, -1), write] : [write];
+        WriteRequest[] operations =
+            record.Last?.State == RunState.Running ? [new Check(lead.Path, -1), write] : [write];
         for (var mayBeApplied = false; ; mayBeApplied = true)
         {
             try

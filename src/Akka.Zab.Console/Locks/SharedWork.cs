@@ -1,0 +1,76 @@
+using System.Globalization;
+using Akka.Zab.Client.Recipes;
+using Akka.Zab.Pages.Frame;
+
+namespace Akka.Zab.Pages.Locks;
+
+/// <summary>The partitions that one session holds.</summary>
+internal sealed record PartitionOwner(string Name, long Session, int[] Partitions);
+
+/// <summary>A partitioned workload, with its live workers by name.</summary>
+internal sealed record PartitionSet(string Path, int Count, PartitionOwner[] Owners)
+{
+    public int[] Unowned { get; } =
+        [.. Enumerable.Range(0, Count).Except(Owners.SelectMany(static owner => owner.Partitions))];
+}
+
+/// <summary>A scheduled job that has workers.</summary>
+/// <param name="Path">The job's znode.</param>
+/// <param name="Last">Its last run; null before the first.</param>
+/// <param name="Workers">Its workers, the leader first.</param>
+internal sealed record Job(string Path, JobRun? Last, Ephemeral[] Workers);
+
+/// <summary>The partitioned workloads and scheduled jobs that a user may see.</summary>
+internal sealed record SharedWork(IReadOnlyList<PartitionSet> Partitions, IReadOnlyList<Job> Jobs)
+{
+    const string Workers = "/workers";
+
+    /// <summary>Takes their ephemeral znodes, so that these do not also show as elections and groups.</summary>
+    public static SharedWork Take(VisibleTree tree, Dictionary<string, List<Ephemeral>> left)
+    {
+        List<Ephemeral> take(string parent) => left.Remove(parent, out var children) ? children : [];
+        var (partitions, jobs) = (new List<PartitionSet>(), new List<Job>());
+        var paths = left.Keys.Where(static parent => parent.EndsWith(Workers, StringComparison.Ordinal))
+            .Select(static parent => parent[..^Workers.Length]).Order(StringComparer.Ordinal).ToList();
+        foreach (var path in paths)
+        {
+            if (PartitionAssignment.Parse(tree.DataOf($"{path}/assignment")?.Data) is { } assignment)
+            {
+                left.Remove($"{path}/coordinator");
+                partitions.Add(new(path, assignment.Count, OwnersOf(take(path + Workers), take($"{path}/owners"))));
+            }
+            else if (tree.DataOf($"{path}/{JobRecord.Znode}") is { } found && JobRecord.Parse(found.Data) is { } job)
+            {
+                jobs.Add(new(path, job.Last, [.. take(path + Workers).OrderBy(static one => one.Stat.CreatedZxid)]));
+            }
+        }
+        return new SharedWork(partitions, jobs);
+    }
+
+    /// <summary>Writes ascending numbers as ranges, such as "0–3, 7".</summary>
+    public static string Ranges(int[] numbers) => string.Join(", ", numbers.Index()
+        .GroupBy(static one => one.Item - one.Index, static one => one.Item)
+        .Select(static run => run.Count() == 1 ? $"{run.First()}" : $"{run.First()}–{run.Last()}"));
+
+    /// <summary>Describes what happens to a session's work if it ends now.</summary>
+    public IEnumerable<string> ExpiryEffects(long session) =>
+    [
+        .. Partitions.Where(set => set.Owners.Any(owner => owner.Session == session && owner.Partitions.Length > 0))
+            .Select(static set => $"Its partitions of {set.Path} stop until they have an owner again."),
+        .. Jobs.Where(job => job.Workers[0].Session == session && job.Last?.State == RunState.Running)
+            .Select(static job => $"Its run of {job.Path} is interrupted."),
+    ];
+
+    static PartitionOwner[] OwnersOf(List<Ephemeral> workers, List<Ephemeral> holds)
+    {
+        var held = holds.ToLookup(
+            static hold => (Name: hold.Text, hold.Session),
+            static hold => int.TryParse(hold.Name, CultureInfo.InvariantCulture, out var number) ? number : -1);
+        return
+        [
+            .. workers.Select(static worker => (worker.Name, worker.Session)).Union(held.Select(static own => own.Key))
+                .Select(one => new PartitionOwner(one.Name, one.Session, [.. held[one].Where(n => n >= 0).Order()]))
+                .OrderBy(static owner => owner.Name, StringComparer.Ordinal),
+        ];
+    }
+}

@@ -1,0 +1,39 @@
+using System.Text;
+using Akka.Zab.Client.Recipes;
+using Akka.Zab.Pages.Locks;
+
+namespace Akka.Zab.Pages.Tests.Locks;
+
+public sealed class SharedWorkTests
+{
+    [Fact]
+    public void Partitions_show_by_their_holders_and_not_as_groups()
+    {
+        var scene = new Scene().Create("/w/assignment", data: "partitions 6\n0-2 a\n3-5 b\n")
+            .Create("/w/workers/a", 1).Create("/w/workers/b", 2)
+            .Enqueue("/w/coordinator", 1, Library.Zab, Request.Lead);
+        foreach (var partition in new[] { 4, 0, 1, 2 }) scene.Create($"/w/owners/{partition}", 1, "a");
+        var board = scene.Board();
+
+        var set = Assert.Single(board.Work.Partitions);
+        Assert.Equal(
+            ["a: 0–2, 4", "b: "], set.Owners.Select(one => $"{one.Name}: {SharedWork.Ranges(one.Partitions)}"));
+        Assert.Equal([3, 5], set.Unowned);
+        Assert.Equal("1 workload is partitioned.", board.HeadingFor(null).More);
+        Assert.StartsWith("Its partitions of /w", Assert.Single(board.ExpiryEffects(1)));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_jobs_last_run_shows_unless_its_acl_hides_it(bool isSecret)
+    {
+        var run = new JobRun(DateTimeOffset.UnixEpoch, RunState.Failed, "a", 1);
+        var record = Encoding.UTF8.GetString(new JobRecord(run.ScheduledAt, run).ToBytes());
+        var board = new Scene().Create("/j/last-run", 0, record, isSecret)
+            .Enqueue("/j/workers", 1, Library.Zab, Request.Lead).Board();
+
+        Assert.Equal(isSecret ? null : run, board.Work.Jobs.SingleOrDefault()?.Last);
+        Assert.Equal(isSecret ? 1 : 0, board.Queues.Length);
+    }
+}
