@@ -131,6 +131,9 @@ public sealed record ZabClientOptions
     /// <summary>Looks up a server's name for ZooKeeper's protocol; may block.</summary>
     internal Func<string, IPAddress[]> Resolve { get; init; } = Dns.GetHostAddresses;
 
+    /// <summary>False to behave as with Apache ZooKeeper: a connection loss fails the writes in flight.</summary>
+    internal bool RecoversWrites { get; init; } = true;
+
     /// <summary>The clock.</summary>
     internal TimeProvider Time { get; init; } = TimeProvider.System;
 

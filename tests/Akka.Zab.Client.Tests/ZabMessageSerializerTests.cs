@@ -22,7 +22,7 @@ public class ZabMessageSerializerTests : ActorTest
         new Connect(1, [2], 5000, 3) { ReadOnlyAllowed = true, OldestVersion = 4, NewestVersion = 5, Frame = 6 },
         new Connected(1, [1], 2, ActorRefs.Nobody) { ReadOnly = true },
         new ConnectRefused(DisconnectReason.Behind), new Disconnected(DisconnectReason.Closed), new Detach(),
-        new MessagePart(1, 2, 3, 4, [5]), new ReadBackup(1, 2), new ReadHistory(1, 2, [3]),
+        new MessagePart(1, 2, 3, 4, [5]), new ReadBackup(1, 2), new ReadHistory(1, 2, [3]), new GetResults(1, 2, 3),
         new PinnedRead(1, PinStep.Continue, new MultiRead([new GetData("/a")])),
         new ClientRequests([.. RequestSamples.All.Select((request, xid) => new NumberedRequest(xid, request))]),
         new ClientOutputs([.. Replies.Select((reply, xid) => new ClientOutput(xid, 7, reply))]),
@@ -37,7 +37,7 @@ public class ZabMessageSerializerTests : ActorTest
         new ErrorReply(ZabError.NoNode), DoneReply.Instance, new CreatedReply("/a", Stat), new StatReply(Stat),
         new DataReply([1], Stat), new ChildrenReply(["a", "b"], Stat), new ChildrenPageReply(["a"], Stat, true),
         new AclReply([Entry], Stat), new SaslReply([1]), new WhoAmIReply([new Identity("digest", "bob")]),
-        new PathsReply(["/a"]), new CountReply(3), new SyncReply("/"), new BackupReply(1, [2]), new HistoryReply([1], true),
+        new PathsReply(["/a"]), new CountReply(3), new SyncReply("/"), new BackupReply(1, [2]), new PieceReply([1], true),
         new MultiReply([new ErrorReply(ZabError.Ok), DoneReply.Instance], ZabError.NoAuth),
         new WatchEvent(WatchEventType.NodeDeleted, "/a", 1),
     ];

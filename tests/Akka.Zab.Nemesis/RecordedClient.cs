@@ -134,7 +134,7 @@ internal sealed class RecordedClient(
     {
         var session = WireReplies.Handshake(frame);
         Assert.NotNull(session);
-        var (_, timeout, number, secret, _, _, _) = session;
+        var (_, timeout, number, secret, _, _, _, _) = session;
         lock (_lock)
         {
             if (timeout <= 0)

@@ -18,13 +18,14 @@ internal static class ClientMessageRegistry
         Of<Connect>("connect/1", (f, m) => new(f.Int64(m.SessionId), f.Bytes(m.Secret), f.Int32(m.TimeoutMs), f.Int64(m.LastZxidSeen))
         {
             ReadOnlyAllowed = f.Flag(m.ReadOnlyAllowed), OldestVersion = f.Int32(m.OldestVersion),
-            NewestVersion = f.Int32(m.NewestVersion), Frame = f.Int32(m.Frame),
+            NewestVersion = f.Int32(m.NewestVersion), Frame = f.Int32(m.Frame), WantsTracking = f.Flag(m.WantsTracking),
         }),
         Of<Connected>("connected/1", (f, m) => new(f.Int64(m.SessionId), f.Bytes(m.Secret), f.Int32(m.TimeoutMs), f.Actor(m.Session))
         {
             ReadOnly = f.Flag(m.ReadOnly), LastZxidSeen = f.Int64(m.LastZxidSeen), Version = f.Int32(m.Version),
             Frame = f.Int32(m.Frame), Link = f.Int64(m.Link), LongestRequest = f.Int32(m.LongestRequest), Window = f.Int32(m.Window),
             MaxRequest = f.Int32(m.MaxRequest),
+            Tracking = new(f.Int32(m.Tracking.Connection), f.Int64(m.Tracking.OpenedAt)),
         }),
         Of<ConnectRefused>("connect-refused/1", (f, m) => new(f.Choice(m.Reason))),
         Of<ClientRequests>("requests/1", (f, m) => new((NumberedRequest[])f.List(m.Requests, Request))
@@ -50,6 +51,8 @@ internal static class ClientMessageRegistry
         Of<GetAllChildrenNumber>("count-descendants/1", (f, m) => new(f.Text(m.Path))),
         Of<MultiRead>("multi-read/1", (f, m) => new(f.List(m.Operations, Message))),
         Of<PinnedRead>("pinned-read/1", (f, m) => new(f.Int64(m.Pin), f.Choice(m.Step), f.Message(m.Reads))),
+        Of<GetResults>("get-results/1", (f, m) =>
+            new(f.Int32(m.Connection), f.Int32(m.FirstXid), f.Int64(m.AfterZxid))),
         Of<Create>("create/1", (f, m) => new(f.Text(m.Path), f.BytesOrNull(m.Data), f.List(m.Acl, Entry), f.Choice(m.Mode))
             { TimeToLiveMs = f.Int64(m.TimeToLiveMs) }),
         Of<Delete>("delete/1", (f, m) => new(f.Text(m.Path), f.Int32(m.Version))),
@@ -94,7 +97,7 @@ internal static class ClientMessageRegistry
         Of<SyncReply>("synced/1", (f, m) => new(f.Text(m.Path))),
         Of<MultiReply>("results/1", (f, m) => new(f.List(m.Results, Message), f.Choice(m.Error))),
         Of<BackupReply>("backup-piece/1", (f, m) => new(f.Int64(m.Zxid), f.Bytes(m.Bytes))),
-        Of<HistoryReply>("history-piece/1", (f, m) => new(f.Bytes(m.Bytes), f.Flag(m.More))),
+        Of<PieceReply>("history-piece/1", (f, m) => new(f.Bytes(m.Bytes), f.Flag(m.More))),
         Of<WatchEvent>("event/1", (f, m) => new(f.Choice(m.Type), f.Text(m.Path), f.Int64(m.Zxid))),
 
         Of<CorrelatedRequest>("correlated-request/1", (f, m) => new(f.Text(m.Id), f.Message(m.Request))),

@@ -8,16 +8,44 @@ namespace Akka.Zab.Client;
 /// <param name="Call">The call that waits for it; null for a request of the session itself, such as a ping.</param>
 /// <param name="SentAt">When it was sent, as a timestamp of the client's clock.</param>
 /// <param name="Bytes">Its size; 0 if the connection does not measure it.</param>
-internal readonly record struct InFlight(int Xid, Request Request, ClientCall? Call, long SentAt, long Bytes);
+internal readonly record struct InFlight(int Xid, Request Request, ClientCall? Call, long SentAt, long Bytes)
+{
+    /// <summary>The last zxid that the client had seen when it sent the request.</summary>
+    public long ZxidSeen { get; init; }
+}
 
-/// <summary>The calls of a session, in order: those that wait for a connection or for room, and those in flight.</summary>
+/// <summary>
+/// The calls of a session, in order: those of a lost connection whose outcome is being looked up, those in flight, and
+/// those that wait for a connection or for room.
+/// </summary>
 internal sealed class RequestPipeline(
     ZabClientOptions options, Chroot? chroot, ClientTelemetry telemetry, WatchOwners watches)
 {
+    // A write that breaks every connection must not be sent again forever.
+    private const int MaxResends = 10;
+
     private readonly Queue<InFlight> _inFlight = new();
     private Queue<ClientCall> _waiting = new();
     private long _bytesInFlight;
     private int _xid;
+    private Tracking _tracking;
+    private WriteXids? _writeXids;
+    private LostRequests? _unsettled;
+    private int? _requestLimit;
+    private int _resends;
+
+    /// <summary>The highest zxid in any reply or event.</summary>
+    public long LastZxid { get; set; }
+
+    /// <summary>True while the writes of a lost connection have no outcome. No call is sent meanwhile.</summary>
+    public bool IsUnsettled => _unsettled is not null;
+
+    /// <summary>True if the connection has used up its xids, and all its requests are answered.</summary>
+    public bool NeedsNewConnection => _inFlight.Count == 0 && _writeXids is { IsExhausted: true };
+
+    /// <summary>Starts a connection.</summary>
+    public void Attached(Tracking tracking, int? requestLimit) =>
+        (_tracking, _writeXids, _requestLimit) = (tracking, tracking.IsOn ? new WriteXids() : null, requestLimit);
 
     public void Enqueue(ClientCall call) => _waiting.Enqueue(call);
 
@@ -49,44 +77,65 @@ internal sealed class RequestPipeline(
         if (!_inFlight.TryPeek(out answered) || answered.Xid != xid) return false;
         _inFlight.Dequeue();
         _bytesInFlight -= answered.Bytes;
+        if (answered.Request is WriteRequest and not Sync)
+        {
+            _writeXids?.Answered(xid);
+            _resends = 0;
+        }
         return true;
     }
 
-    /// <summary>
-    /// Handles a connection loss. Reads in flight are retried first on the next connection. A write in flight may have
-    /// been applied, so it fails, and so do the writes queued behind it, to preserve call order. For the same reason
-    /// a read fails if a later write in flight may have changed its result.
-    /// </summary>
-    /// <param name="requestLimit">The limit that the server had announced, in bytes; null for none.</param>
-    public void ConnectionLost(int? requestLimit)
+    /// <summary>Completes a call with a server's reply.</summary>
+    public void Complete(in InFlight answered, Reply reply) =>
+        answered.Call!.Complete(ErrorDetails.Explain(answered.Request, chroot?.OutOf(reply) ?? reply, _requestLimit));
+
+    /// <summary>Handles a connection loss. Unless it was tracked and had writes in flight, it is settled.</summary>
+    public void ConnectionLost()
     {
-        var later = _waiting;
-        var overtaken = FindOvertakenReads();
-        var isWriteLost = false;
-        _waiting = new Queue<ClientCall>();
+        _unsettled ??= new LostRequests(_inFlight, _tracking, _requestLimit);
+        _inFlight.Clear();
         _bytesInFlight = 0;
-        while (_inFlight.TryDequeue(out var lost))
+        if (_unsettled.Query is null || _resends >= MaxResends) Settle();
+    }
+
+    /// <summary>Asks for the results that are missing, or settles if this server cannot tell more.</summary>
+    public void Recover(IServerConnection connection)
+    {
+        if (_tracking.IsOn && _unsettled?.Query is { } query) SendOwn(connection, query);
+        else Settle();
+    }
+
+    /// <summary>Handles the reply to <see cref="GetResults"/>.</summary>
+    public void OnResults(IServerConnection connection, Reply reply)
+    {
+        _unsettled!.Learn(ResultPage.Decode(reply));
+        Recover(connection);
+    }
+
+    /// <summary>Completes the lost calls with what is known now, and queues the others ahead of later calls.</summary>
+    /// <param name="keepsOrder">
+    /// True to fail the waiting writes behind one that may be missing; false if the caller fails them itself.
+    /// </param>
+    public void Settle(bool keepsOrder = true)
+    {
+        if (_unsettled is not { } unsettled) return;
+        var (later, leavesGap) = (_waiting, keepsOrder && unsettled.LeavesGap);
+        (_unsettled, _waiting) = (null, new Queue<ClientCall>());
+        foreach (var (lost, reply) in unsettled.Decide())
         {
-            if (lost.Call is not { } call) continue;
-            if (overtaken.Contains(call))
+            if (reply is not null)
             {
-                call.Complete(ErrorDetails.ReadOvertaken);
+                Complete(lost, reply);
                 continue;
             }
-            // A request that makes servers drop the connection must not be repeated forever.
-            var oversize = requestLimit is null ? ErrorDetails.DroppedForSize(call.Request, lost.Bytes) : null;
-            if (call.Request.IsRepeatable && oversize is null)
-            {
-                telemetry.Retried(call);
-                _waiting.Enqueue(call);
-                continue;
-            }
-            isWriteLost |= !call.Request.IsRepeatable;
-            call.Complete(oversize ?? new ErrorReply(ZabError.ConnectionLoss));
+            telemetry.Retried(lost.Call!);
+            _waiting.Enqueue(lost.Call!);
         }
+        var isResent = _waiting.Any(static call => call.Request is WriteRequest and not Sync);
+        _resends = isResent && !unsettled.HasResults ? _resends + 1 : 0;
         foreach (var call in later)
         {
-            if (isWriteLost && !call.Request.IsRepeatable) call.Complete(new ErrorReply(ZabError.ConnectionLoss));
+            if (leavesGap && !call.Request.IsRepeatable) call.Complete(new ErrorReply(ZabError.ConnectionLoss));
             else _waiting.Enqueue(call);
         }
     }
@@ -94,6 +143,7 @@ internal sealed class RequestPipeline(
     /// <summary>Fails all calls at the end of the session. The outcome of a write in flight is unknown.</summary>
     public void FailAll(ErrorReply reason)
     {
+        Settle(keepsOrder: false);
         while (_inFlight.TryDequeue(out var lost))
             lost.Call?.Complete(lost.Request.IsRepeatable ? reason : new ErrorReply(ZabError.ConnectionLoss));
         while (_waiting.TryDequeue(out var call)) call.Complete(reason);
@@ -102,36 +152,26 @@ internal sealed class RequestPipeline(
     /// <summary>Fails the waiting calls that are not persistent. Returns true if there was one.</summary>
     public bool FailWaiting(ErrorReply reason)
     {
+        Settle(keepsOrder: false);
         var pending = _waiting.Where(static call => !call.Task.IsCompleted).ToLookup(static call => call.IsPersistent);
         _waiting = new Queue<ClientCall>(pending[true]);
         foreach (var call in pending[false]) call.Complete(reason);
         return pending.Contains(false);
     }
 
-    private bool HasRoom(IServerConnection connection) =>
-        _inFlight.Count < options.MaxOutstandingRequests && !connection.IsFull(_bytesInFlight);
-
-    private HashSet<ClientCall> FindOvertakenReads()
-    {
-        var overtaken = new HashSet<ClientCall>();
-        var laterWrites = new LostWrites();
-        foreach (var lost in _inFlight.Reverse())
-        {
-            if (!lost.Request.IsRepeatable) laterWrites.Add(lost.Request);
-            else if (lost.Call is { IsUnordered: false } call && laterWrites.MayAffect(lost.Request))
-                overtaken.Add(call);
-        }
-        return overtaken;
-    }
+    private bool HasRoom(IServerConnection connection) => _unsettled is null && _writeXids?.IsExhausted != true
+        && _inFlight.Count < options.MaxOutstandingRequests && !connection.IsFull(_bytesInFlight);
 
     private ErrorReply? TrySend(IServerConnection connection, Request request, ClientCall? call)
     {
-        var xid = _xid == int.MaxValue ? 1 : _xid + 1;
+        var writeXids = request is WriteRequest ? _writeXids : null;
+        var xid = writeXids?.Next(request) ?? (_xid == int.MaxValue ? 1 : _xid + 1);
         if (connection.TryAdd(new NumberedRequest(xid, request), out var bytes) is { } refusal) return refusal;
-        _xid = xid;
+        if (writeXids is null) _xid = xid;
+        else writeXids.Sent(xid);
         watches.Sent(request);
         _bytesInFlight += bytes;
-        _inFlight.Enqueue(new InFlight(xid, request, call, options.Time.GetTimestamp(), bytes));
+        _inFlight.Enqueue(new InFlight(xid, request, call, options.Time.GetTimestamp(), bytes) { ZxidSeen = LastZxid });
         return null;
     }
 }

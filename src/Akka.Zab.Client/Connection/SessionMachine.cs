@@ -28,7 +28,6 @@ internal sealed class SessionMachine
     private Attachment? _attached;
     private Attachment? _previous;
     private long? _searchingSince;
-    private long _lastZxid;
     private TimeSpan _attemptTimeout;
     private bool _isClosing;
 
@@ -71,7 +70,7 @@ internal sealed class SessionMachine
     public void OnGranted(SessionGrant grant, IServerConnection connection)
     {
         // A server that is behind the previous one would let reads go back in time.
-        var isCurrent = grant.LastZxidSeen >= _lastZxid;
+        var isCurrent = grant.LastZxidSeen >= _pipeline.LastZxid;
         if (IsSearching && isCurrent && (_session.SessionId == 0 || grant.SessionId == _session.SessionId))
         {
             Attach(grant, connection);
@@ -120,12 +119,13 @@ internal sealed class SessionMachine
         _stalls.Heard(now);
         foreach (var output in outputs)
         {
-            if (output.Zxid > _lastZxid) _hub.LastZxid = _lastZxid = output.Zxid;
+            if (output.Zxid > _pipeline.LastZxid) _hub.LastZxid = _pipeline.LastZxid = output.Zxid;
             if (output.Content is WatchEvent fired) OnEvent(fired);
             else if (output.Content is Reply reply) OnReply(attached, output.Xid, reply, now);
             if (_attached != attached) return;
         }
-        Send();
+        if (_pipeline.NeedsNewConnection) Lose("its xids are used up");
+        else Send();
     }
 
     /// <summary>Handles the end of the current connection.</summary>
@@ -146,6 +146,12 @@ internal sealed class SessionMachine
                 case SessionTimer.Expiry:
                     OnOverdue();
                     break;
+                case SessionTimer.Recovery when _pipeline.IsUnsettled:
+                    TakeCalls();
+                    _pipeline.Settle();
+                    CloseIfDue();
+                    Send();
+                    break;
                 case SessionTimer.Attempt:
                     _reconnects.TimedOut();
                     AttemptFailed($"no answer within {_attemptTimeout.TotalSeconds:0.###} s");
@@ -163,7 +169,7 @@ internal sealed class SessionMachine
                 case SessionTimer.Probe:
                     _deadlines.Start(SessionTimer.Probe, _options.AttemptTimeout);
                     _searchingSince ??= Now;
-                    _environment.Ask(new Connect(0, [], _session.TimeoutMs, _lastZxid));
+                    _environment.Ask(RequestFor(0, []));
                     break;
             }
         }
@@ -177,8 +183,7 @@ internal sealed class SessionMachine
         _isClosing = true;
         _hub.Lease.End();
         _calls.Close(SessionEnded(ErrorDetails.Disposed));
-        if (_attached is not { Login: null }) return;
-        _pipeline.Enqueue(new ClientCall(new CloseSession()));
+        CloseIfDue();
         Send();
     }
 
@@ -187,6 +192,12 @@ internal sealed class SessionMachine
     public void Abandon(string why) => End(ConnectionState.Closed, why);
 
     private static ErrorReply SessionEnded(string? why) => new(ZabError.SessionExpired) { Detail = why };
+
+    private void CloseIfDue()
+    {
+        if (_isClosing && _attached is { Login: null } && !_pipeline.IsUnsettled)
+            _pipeline.Enqueue(new ClientCall(new CloseSession()));
+    }
 
     private void OnOverdue()
     {
@@ -209,8 +220,11 @@ internal sealed class SessionMachine
         _attemptTimeout = _reconnects.AttemptTimeout(TimeToReconnect(), _previous?.RoundTrip ?? TimeSpan.Zero);
         _deadlines.Start(SessionTimer.Attempt, _attemptTimeout);
         _environment.Ask(
-            new Connect(_session.SessionId, _session.Secret, _session.TimeoutMs, _lastZxid) { ReadOnlyAllowed = _options.AllowReadOnly });
+            RequestFor(_session.SessionId, _session.Secret) with { ReadOnlyAllowed = _options.AllowReadOnly });
     }
+
+    private Connect RequestFor(long sessionId, byte[] secret) =>
+        new(sessionId, secret, _session.TimeoutMs, _pipeline.LastZxid) { WantsTracking = _options.RecoversWrites };
 
     /// <summary>The time until holds are lost or, without any, until the servers may expire the session.</summary>
     private TimeSpan TimeToReconnect()
@@ -247,7 +261,8 @@ internal sealed class SessionMachine
         _stalls.Attached(SessionTimeout);
         _hub.SessionId = grant.SessionId;
         _hub.Lease.Agreed(SessionTimeout);
-        _setup.Attached(_lastZxid);
+        _pipeline.Attached(grant.Tracking, connection.RequestLimit);
+        _setup.Attached(_pipeline.LastZxid);
         _deadlines.Cancel(SessionTimer.Attempt);
         _deadlines.Cancel(SessionTimer.Retry);
         _deadlines.Start(SessionTimer.Heartbeat, _attached.Heartbeat.Interval);
@@ -268,8 +283,9 @@ internal sealed class SessionMachine
         _deadlines.Cancel(SessionTimer.Expiry);
         _hub.Outage.Reconnected();
         _watches.Connected(mixesTypes: !_session.IsRenewedBySync);
-        foreach (var request in _setup.Requests(_lastZxid)) _pipeline.SendOwn(connection, request);
-        if (_isClosing) _pipeline.SendOwn(connection, new CloseSession());
+        foreach (var request in _setup.Requests(_pipeline.LastZxid)) _pipeline.SendOwn(connection, request);
+        _pipeline.Recover(connection);
+        if (_isClosing && !_pipeline.IsUnsettled) _pipeline.SendOwn(connection, new CloseSession());
         if (_session.IsReadOnly) _deadlines.Start(SessionTimer.Probe, _options.AttemptTimeout);
         OnCalls();
         _telemetry.ConnectedTo(_environment.LastServer);
@@ -354,6 +370,12 @@ internal sealed class SessionMachine
         attached.AddRoundTrip(_options.Time.GetElapsedTime(sentAt, now));
         // ZooKeeper does not count credentials as a heartbeat.
         if (request is not AddAuth) attached.Renewals.Answered(sentAt, now);
+        if (request is GetResults && _pipeline.IsUnsettled)
+        {
+            TakeCalls();
+            _pipeline.OnResults(attached.Connection, reply);
+            CloseIfDue();
+        }
         if (call is null) return;
         attached.Heartbeat.Answered(sentAt);
         if (request is WriteRequest && reply is not (ErrorReply or MultiReply { Error: not ZabError.Ok }))
@@ -363,7 +385,7 @@ internal sealed class SessionMachine
         }
         if (request is WhoAmI)
             (_hub.RequestLimit, _hub.Credentials) = (attached.Connection.RequestLimit ?? 0, [.. _setup.Credentials]);
-        call.Complete(ErrorDetails.Explain(request, _chroot?.OutOf(reply) ?? reply, attached.Connection.RequestLimit));
+        _pipeline.Complete(answered, reply);
     }
 
     private void OnHeartbeat(Attachment attached, TimeSpan late)
@@ -403,9 +425,9 @@ internal sealed class SessionMachine
     {
         _environment.Log(isWarning: false, $"The connection of session 0x{_session.SessionId:x} is lost: {why}.");
         var wasLoggingIn = _attached!.Login is not null;
-        Detach();
         if (_options.ExpireSessionLocally && _hub.FirstConnection.Task.IsCompleted && !_deadlines.IsRunning(SessionTimer.Expiry))
             _deadlines.Start(SessionTimer.Expiry, SessionTimeout - silentFor);
+        Detach();
         var pause = wasLoggingIn
             ? _reconnects.AfterFailedAttempt(_session.TimeoutMs)
             : _reconnects.AfterLostConnection(_session.TimeoutMs);
@@ -427,7 +449,9 @@ internal sealed class SessionMachine
         if (_session.IsReadOnly) _session = _session with { SessionId = 0, Secret = [] };
         // Calls that were made before the loss must not overtake a write that is lost with it.
         TakeCalls();
-        _pipeline.ConnectionLost(connection.RequestLimit);
+        var wasUnsettled = _pipeline.IsUnsettled;
+        _pipeline.ConnectionLost();
+        if (_pipeline.IsUnsettled && !wasUnsettled) _deadlines.Start(SessionTimer.Recovery, SessionTimeout);
     }
 
     private void End(ConnectionState state, string? why)

@@ -10,7 +10,9 @@ namespace Akka.Zab.Client;
 /// <param name="TimeoutMs">The negotiated session timeout, in milliseconds.</param>
 /// <param name="IsReadOnly">True if the server has no leader.</param>
 /// <param name="LastZxidSeen">The zxid in the request that this answers; the server has at least that.</param>
-internal sealed record SessionGrant(long SessionId, byte[] Secret, int TimeoutMs, bool IsReadOnly, long LastZxidSeen)
+/// <param name="Tracking">Whether and how the servers keep the results of this connection.</param>
+internal sealed record SessionGrant(
+    long SessionId, byte[] Secret, int TimeoutMs, bool IsReadOnly, long LastZxidSeen, Tracking Tracking = default)
 {
     /// <summary>When the request was made, by the client's clock; null if this may answer an earlier attempt.</summary>
     public long? AskedAt { get; init; }

@@ -36,7 +36,7 @@ internal static class HistoryStream
                     pending.SetLength(0);
                     continue;
                 }
-                var piece = ZabClient.Expect<HistoryReply>(reply, null);
+                var piece = ZabClient.Expect<PieceReply>(reply, null);
                 (isOpen, request) = (piece.More, new ReadHistory(request.Query, request.Piece + 1, []));
                 foreach (var record in Append(pending, piece.Bytes, chroot))
                 {

@@ -44,6 +44,7 @@ internal enum OpCode
     ReadHistory = 1006,
     DeleteTree = 1007,
     PinnedRead = 1015,
+    GetResults = 1016,
 
     // These are allowed only within a multi.
     CheckAbsent = 1008,

@@ -1,7 +1,7 @@
 namespace Akka.Zab.Client;
 
 /// <summary>
-/// Reads the next piece of a history query's result. Answered by <see cref="HistoryReply"/>, or by
+/// Reads the next piece of a history query's result. Answered by <see cref="PieceReply"/>, or by
 /// <see cref="ZabError.BadArguments"/> if this is not the next piece of a query that is open on the connection.
 /// </summary>
 /// <param name="Query">An id that the client chooses.</param>
@@ -13,7 +13,7 @@ internal sealed record ReadHistory(long Query, int Piece, byte[] Arguments) : Re
     public const int Release = -1;
 }
 
-/// <summary>The answer to a <see cref="ReadHistory"/>.</summary>
+/// <summary>The answer to a <see cref="ReadHistory"/> or a <see cref="GetResults"/>.</summary>
 /// <param name="Bytes">The next bytes of the result, possibly none. A record may continue in the next piece.</param>
 /// <param name="More">False at the end of the result.</param>
-internal sealed record HistoryReply(byte[] Bytes, bool More) : Reply;
+internal sealed record PieceReply(byte[] Bytes, bool More) : Reply;

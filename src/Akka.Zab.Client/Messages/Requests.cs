@@ -6,7 +6,7 @@ public abstract record Request : IZabMessage
     /// <summary>Whether it may be asked again when its answer got lost, with no effect but the answer.</summary>
     internal bool IsRepeatable => this
         is GetData or Exists or GetChildren or GetChildrenPage or GetAcl or GetEphemerals or GetAllChildrenNumber or MultiRead
-        or CheckWatches or AddWatch or Sync or WhoAmI or ReadHistory or PinnedRead;
+        or CheckWatches or AddWatch or Sync or WhoAmI or ReadHistory or PinnedRead or GetResults;
 }
 
 /// <summary>A request that the server answers from its own replica of the tree.</summary>

@@ -29,6 +29,9 @@ public sealed record Connect(long SessionId, byte[] Secret, int TimeoutMs, long 
 
     /// <summary>The largest frame that the client takes, in bytes; 0 if its version does not say.</summary>
     internal int Frame { get; init; }
+
+    /// <summary>True if the client numbers its writes as <see cref="WriteXids"/> does, if the server agrees.</summary>
+    internal bool WantsTracking { get; init; }
 }
 
 /// <summary>The session is open and attached.</summary>
@@ -70,6 +73,9 @@ public sealed record Connected(long SessionId, byte[] Secret, int TimeoutMs, IAc
 
     /// <summary>How many bytes may be in flight in each direction, given the server's memory; 0 if the server does not say.</summary>
     internal int Window { get; init; }
+
+    /// <summary>The answer to <see cref="Connect.WantsTracking"/>.</summary>
+    internal Tracking Tracking { get; init; }
 
     /// <summary>The window that applies, in bytes.</summary>
     internal int WindowInUse => Window > 0 ? Window : ClientLink.Window;

@@ -154,7 +154,9 @@ internal sealed class ClientActor : UntypedActor, ISessionEnvironment
     {
         var connection = new ActorConnection(Context, connected);
         _machine.OnGranted(
-            new SessionGrant(connected.SessionId, connected.Secret, connected.TimeoutMs, connected.ReadOnly, connected.LastZxidSeen),
+            new SessionGrant(
+                connected.SessionId, connected.Secret, connected.TimeoutMs, connected.ReadOnly, connected.LastZxidSeen,
+                connected.Tracking),
             connection);
         if (connection.IsDetached) return;
         _connection = connection;

@@ -11,7 +11,7 @@ internal static class WireReplies
     /// <summary>The answer to the handshake. A timeout of 0 says that the session is not, or no longer, valid.</summary>
     public sealed record HandshakeAnswer(
         bool HasExtensions, int TimeoutMs, long SessionId, byte[] Secret, bool IsReadOnly, int? RequestLimit,
-        bool HasExtendedWrites);
+        bool HasExtendedWrites, Tracking Tracking);
 
     /// <summary>Reads the answer to the handshake; null if the frame is none.</summary>
     public static HandshakeAnswer? Handshake(ReadOnlySpan<byte> frame)
@@ -21,7 +21,8 @@ internal static class WireReplies
         var answer = new HandshakeAnswer(
             hasExtensions, reader.ReadInt(), reader.ReadLong(), reader.ReadBuffer() ?? [], reader.Remaining > 0 && reader.ReadBool(),
             hasExtensions && reader.Remaining >= sizeof(int) ? reader.ReadInt() : null,
-            hasExtensions && reader.Remaining > 0 && reader.ReadBool());
+            hasExtensions && reader.Remaining > 0 && reader.ReadBool(),
+            hasExtensions && reader.Remaining > 0 ? new Tracking(reader.ReadInt(), reader.ReadLong()) : default);
         return reader.Malformed ? null : answer;
     }
 
@@ -71,8 +72,8 @@ internal static class WireReplies
                 return new CountReply(body.ReadInt());
             case ReadBackup:
                 return new BackupReply(body.ReadLong(), body.ReadBuffer() ?? []);
-            case ReadHistory:
-                return new HistoryReply(body.ReadBuffer() ?? [], body.ReadBool());
+            case ReadHistory or GetResults:
+                return new PieceReply(body.ReadBuffer() ?? [], body.ReadBool());
             case SaslLogin:
                 return new SaslReply(body.ReadBuffer());
             case WhoAmI:

@@ -16,13 +16,14 @@ internal static class WireRequests
     {
         var secret = connect.Secret.Length == 0 ? new byte[16] : connect.Secret;
         var writer = new JuteWriter(output);
-        writer.Begin(29 + secret.Length);
+        writer.Begin(30 + secret.Length);
         writer.Int(Extensions.Version);
         writer.Long(connect.LastZxidSeen);
         writer.Int(connect.TimeoutMs);
         writer.Long(connect.SessionId);
         writer.Buffer(secret);
         writer.Bool(connect.ReadOnlyAllowed);
+        if (connect.WantsTracking) writer.Bool(true);
         writer.End();
         writer.Flush();
     }
@@ -70,6 +71,7 @@ internal static class WireRequests
         GetChildrenPage => OpCode.GetChildrenPage,
         ResumeWatch => OpCode.ResumeWatch,
         ReadBackup => OpCode.ReadBackup,
+        GetResults => OpCode.GetResults,
         ReadHistory => OpCode.ReadHistory,
         IExtendedWrite write => ExtendedWriteCodec.CodeOf(write),
         _ => OpCode.Error,
@@ -137,6 +139,11 @@ internal static class WireRequests
                 foreach (var write in multi.Operations)
                     Part(ref writer, write is SetAcl ? OpCode.SetAclInMulti : Code(write), write);
                 writer.MultiHeader((int)OpCode.Error, true, AnyVersion);
+                break;
+            case GetResults query:
+                writer.Int(query.Connection);
+                writer.Int(query.FirstXid);
+                writer.Long(query.AfterZxid);
                 break;
             case PinnedRead pinned:
                 writer.Long(pinned.Pin);
@@ -278,6 +285,7 @@ internal static class WireRequests
         GetChildrenPage page => JuteWriter.MaxSize(page.Path) + JuteWriter.MaxSize(page.After ?? "") + 4,
         ResumeWatch watch => JuteWriter.MaxSize(watch.Path) + 12,
         Multi multi => multi.Operations.Sum(static write => MultiHeader + Size(write)) + MultiHeader,
+        GetResults => 16,
         PinnedRead pinned => sizeof(long) + sizeof(int) + Size(pinned.Reads),
         MultiRead multi => multi.Operations.Sum(static read => MultiHeader + Size(read)) + MultiHeader,
         ReadRequest read => JuteWriter.MaxSize(read.Path) + 4,

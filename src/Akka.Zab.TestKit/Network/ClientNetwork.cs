@@ -16,6 +16,7 @@ internal sealed class ClientNetwork : IDisposable
     private readonly HashSet<long> _known = [];
     private readonly HashSet<long> _isolated = [];
     private readonly HashSet<long> _losingReply = [];
+    private readonly HashSet<int> _withLostReply = [];
     private volatile bool _isDisposed;
 
     public ClientNetwork(int size)
@@ -92,9 +93,20 @@ internal sealed class ClientNetwork : IDisposable
     }
 
     /// <summary>Returns true, once, after <see cref="LoseNextReply"/>.</summary>
-    public bool TakeLostReply(long session)
+    public bool TakeLostReply(long session, int connection = 0)
     {
-        lock (_lock) return _losingReply.Remove(session);
+        lock (_lock)
+        {
+            if (!_losingReply.Remove(session)) return false;
+            _withLostReply.Add(connection);
+            return true;
+        }
+    }
+
+    /// <summary>True if the results of the connection with this number must not be recovered.</summary>
+    public bool HasLostReply(int connection)
+    {
+        lock (_lock) return _withLostReply.Contains(connection);
     }
 
     public void Admit(long session)

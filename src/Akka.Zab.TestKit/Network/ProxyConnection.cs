@@ -10,6 +10,7 @@ internal sealed class ProxyConnection(ClientNetwork network, Socket client) : ID
 {
     // Offsets in a frame, which starts with its length.
     private const int Xid = 4, Operation = 8, GrantedSession = 12, RequestedSession = 20, HeadSize = 28;
+    private const int GrantedConnection = 46, QueriedConnection = 12;
 
     // Read as a length, every four-letter word exceeds this.
     private const int MaxHandshake = 1 << 20;
@@ -18,6 +19,7 @@ internal sealed class ProxyConnection(ClientNetwork network, Socket client) : ID
 
     private readonly Socket _server = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
     private long _session;
+    private int _number;
     private long _lostXid = NoXid;
 
     /// <summary>The session's id; 0 until the handshake names one.</summary>
@@ -60,6 +62,13 @@ internal sealed class ProxyConnection(ClientNetwork network, Socket client) : ID
         }
 
         var operation = (OpCode)IntAt(head, Operation);
+        if (operation == OpCode.GetResults)
+        {
+            // Servers know nothing of connection 0, so the outcome stays unknown.
+            if (network.HasLostReply(IntAt(head, QueriedConnection))) Array.Clear(head, QueriedConnection, sizeof(int));
+            return true;
+        }
+
         // Clients send these by themselves at any time, so a fault that hit them would not be repeatable.
         if (operation is OpCode.Ping or OpCode.Sync or OpCode.Auth or OpCode.Sasl or OpCode.SetWatches or OpCode.SetWatches2
             or OpCode.CloseSession || IntAt(head, Xid) < 0)
@@ -74,13 +83,15 @@ internal sealed class ProxyConnection(ClientNetwork network, Socket client) : ID
             await beforeWrite(Session).ConfigureAwait(false);
         }
 
-        if (Volatile.Read(ref _lostXid) == NoXid && network.TakeLostReply(Session)) Volatile.Write(ref _lostXid, IntAt(head, Xid));
+        if (Volatile.Read(ref _lostXid) == NoXid && network.TakeLostReply(Session, _number))
+            Volatile.Write(ref _lostXid, IntAt(head, Xid));
         return true;
     }
 
     private ValueTask<bool> OnReplyAsync(byte[] head, bool isHandshake)
     {
         if (!isHandshake) return new(IntAt(head, Xid) != Volatile.Read(ref _lostXid));
+        _number = IntAt(head, GrantedConnection);
         if (LongAt(head, GrantedSession) is not 0 and var session)
         {
             Volatile.Write(ref _session, session);

@@ -18,6 +18,9 @@ internal sealed record ConnectRequest(
     /// <summary>Whether the client asks for our extensions of the protocol.</summary>
     public bool KnowsExtensions { get; init; }
 
+    /// <inheritdoc cref="Connect.WantsTracking"/>
+    public bool WantsTracking { get; init; }
+
     /// <summary>The request in <paramref name="frame"/>, or null if it is none.</summary>
     public static ConnectRequest? Decode(ReadOnlySpan<byte> frame)
     {
@@ -34,11 +37,16 @@ internal sealed record ConnectRequest(
             : new ConnectRequest(lastZxidSeen, timeout, session, password, knowsReadOnly, readOnlyAllowed)
             {
                 KnowsExtensions = version == Extensions.Version,
+                WantsTracking = version == Extensions.Version && reader.Remaining > 0 && reader.ReadBool(),
             };
     }
 
     /// <summary>What the session registry is asked.</summary>
-    public Connect ToConnect() => new(SessionId, Password, TimeoutMs, LastZxidSeen) { ReadOnlyAllowed = ReadOnlyAllowed };
+    public Connect ToConnect() => new(SessionId, Password, TimeoutMs, LastZxidSeen)
+    {
+        ReadOnlyAllowed = ReadOnlyAllowed,
+        WantsTracking = WantsTracking,
+    };
 }
 
 /// <summary>The answer to a <see cref="ConnectRequest"/>.</summary>
@@ -49,12 +57,14 @@ internal static class ConnectResponse
     /// <summary>
     /// The session is open. A client that knows the extensions is also told the longest request, in bytes, unless that is 0;
     /// then, that this server has <see cref="ExtendedWrites"/>. Earlier releases of the client ignore both.
+    /// The <see cref="Tracking"/> comes last, if it is on.
     /// </summary>
     public static void Accept(
         IBufferWriter<byte> output, Connected connected, bool knowsReadOnly, bool knowsExtensions = false, int maxRequest = 0)
         => Write(
             output, connected.TimeoutMs, connected.SessionId, connected.Secret, knowsReadOnly, connected.ReadOnly,
-            knowsExtensions ? Extensions.Version : 0, knowsExtensions && knowsReadOnly ? maxRequest : 0);
+            knowsExtensions ? Extensions.Version : 0, knowsExtensions && knowsReadOnly ? maxRequest : 0,
+            connected.Tracking);
 
     /// <summary>The session is not, or no longer, valid: a timeout of 0 says so.</summary>
     public static void Invalid(IBufferWriter<byte> output, bool knowsReadOnly)
@@ -62,10 +72,10 @@ internal static class ConnectResponse
 
     static void Write(
         IBufferWriter<byte> output, int timeout, long session, byte[] password, bool knowsReadOnly,
-        bool readOnly = false, int version = 0, int maxRequest = 0)
+        bool readOnly = false, int version = 0, int maxRequest = 0, Tracking tracking = default)
     {
         var writer = new JuteWriter(output);
-        writer.Begin(26 + password.Length);
+        writer.Begin(38 + password.Length);
         writer.Int(version);
         writer.Int(timeout);
         writer.Long(session);
@@ -75,6 +85,11 @@ internal static class ConnectResponse
         {
             writer.Int(maxRequest);
             writer.Bool(true);
+        }
+        if (tracking.IsOn)
+        {
+            writer.Int(tracking.Connection);
+            writer.Long(tracking.OpenedAt);
         }
         writer.End();
         writer.Flush();

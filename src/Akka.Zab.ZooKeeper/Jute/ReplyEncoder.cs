@@ -180,9 +180,9 @@ internal sealed class ReplyEncoder(int maxReply = int.MaxValue, Connections.Refu
                 writer.Long(backup.Zxid);
                 writer.Buffer(backup.Bytes);
                 break;
-            case HistoryReply history when shape == ReplyShape.History:
-                writer.Buffer(history.Bytes);
-                writer.Bool(history.More);
+            case PieceReply piece when shape == ReplyShape.Piece:
+                writer.Buffer(piece.Bytes);
+                writer.Bool(piece.More);
                 break;
             case CountReply count when shape == ReplyShape.Count:
                 writer.Int(count.Count);

@@ -39,8 +39,8 @@ internal enum ReplyShape : byte
     /// <summary>A zxid, and a piece of a backup.</summary>
     Backup,
 
-    /// <summary>A piece of a history query's result, and whether more follow.</summary>
-    History,
+    /// <summary>A piece of a query's result, and whether more follow.</summary>
+    Piece,
 
     /// <summary>An ACL, and a Stat.</summary>
     Acl,
@@ -89,7 +89,7 @@ internal static class ReplyShapes
         OpCode.GetChildren2 => ReplyShape.ChildrenAndStat,
         OpCode.GetChildrenPage => ReplyShape.ChildrenPage,
         OpCode.ReadBackup => ReplyShape.Backup,
-        OpCode.ReadHistory => ReplyShape.History,
+        OpCode.ReadHistory or OpCode.GetResults => ReplyShape.Piece,
         OpCode.GetAcl => ReplyShape.Acl,
         OpCode.GetEphemerals => ReplyShape.Paths,
         OpCode.GetAllChildrenNumber => ReplyShape.Count,

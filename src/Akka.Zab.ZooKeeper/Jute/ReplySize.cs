@@ -28,7 +28,7 @@ internal static class ReplySize
         SyncReply sync => JuteWriter.MaxSize(sync.Path),
         PathsReply paths => Of(paths.Paths),
         BackupReply backup => sizeof(long) + JuteWriter.Size(backup.Bytes),
-        HistoryReply history => JuteWriter.Size(history.Bytes) + 1,
+        PieceReply piece => JuteWriter.Size(piece.Bytes) + 1,
         CountReply => sizeof(int),
         DoneReply => sizeof(int),
         _ => 0,

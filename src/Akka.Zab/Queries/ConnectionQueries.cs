@@ -40,7 +40,7 @@ internal sealed class ConnectionQueries(HistoryQueries server, long sessionId, T
         if (request.Piece != ReadHistory.Release)
             return cursor is null ? Invalid : await cursor.ReadAsync(request.Piece).ConfigureAwait(false) ?? Invalid;
         cursor?.Dispose();
-        return new HistoryReply([], More: false);
+        return new PieceReply([], More: false);
     }
 
     private async Task RunAsync(long id, HistoryQuery query, Identities who, QueryCursor cursor)

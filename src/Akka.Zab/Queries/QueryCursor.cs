@@ -44,7 +44,7 @@ internal sealed class QueryCursor : IDisposable
     public void Complete() => _pipe.Writer.Complete();
 
     /// <summary>Returns the next piece; null if another one is due, or if the cursor has ended.</summary>
-    public async Task<HistoryReply?> ReadAsync(int piece)
+    public async Task<PieceReply?> ReadAsync(int piece)
     {
         // The number is taken while the read is pending, so that a second one is refused.
         if (piece < 0 || Ended.IsCancellationRequested || Interlocked.CompareExchange(ref _nextPiece, -1, piece) != piece) return null;
@@ -54,7 +54,7 @@ internal sealed class QueryCursor : IDisposable
         using (timeout.Token.Register(_pipe.Reader.CancelPendingRead))
             read = await _pipe.Reader.ReadAtLeastAsync(PieceBytes).ConfigureAwait(false);
         var bytes = read.Buffer.Slice(0, Math.Min(read.Buffer.Length, PieceBytes));
-        var reply = new HistoryReply(bytes.ToArray(), More: !read.IsCompleted || bytes.Length < read.Buffer.Length);
+        var reply = new PieceReply(bytes.ToArray(), More: !read.IsCompleted || bytes.Length < read.Buffer.Length);
         _pipe.Reader.AdvanceTo(bytes.End);
         if (reply.More) Volatile.Write(ref _nextPiece, piece + 1);
         else Dispose();

@@ -15,6 +15,7 @@ internal sealed class Attachment(int connection, long sessionId, IActorRef sessi
     private SessionResult[] _results = [];
     private int _count;
     private uint _answered;
+    private bool _isTracked;
 
     public int Connection => connection;
 
@@ -42,6 +43,9 @@ internal sealed class Attachment(int connection, long sessionId, IActorRef sessi
     /// <summary>Whether another connection has reattached the session since this one did.</summary>
     public bool IsSuperseded { get; set; }
 
+    /// <summary>True if this connection's opening is in the transaction log, where it fences earlier ones.</summary>
+    public bool IsLogged { get; set; }
+
     /// <summary>Whether the connection is held until the server serves again.</summary>
     public bool IsSuspended { get; set; }
 
@@ -68,7 +72,14 @@ internal sealed class Attachment(int connection, long sessionId, IActorRef sessi
     public void AddAnswer(long requestId, long zxid, Reply reply)
     {
         Add(requestId, zxid, reply);
-        var number = (uint)requestId;
+        // The writes of a tracked connection, starting with its opening, are numbered apart from its reads.
+        _isTracked |= RequestIds.IsTracked(requestId);
+        if (_isTracked == RequestIds.IsTracked(requestId)) SetAnswered((uint)requestId);
+    }
+
+    /// <summary>Releases the reads that wait for any request up to this number.</summary>
+    public void SetAnswered(uint number)
+    {
         if ((int)(number - _answered) > 0) _answered = number;
     }
 

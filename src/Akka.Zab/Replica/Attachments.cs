@@ -58,7 +58,10 @@ internal sealed class Attachments
     public void SetOwner(long sessionId, long requestId)
     {
         for (var attachment = OfSession(sessionId); attachment is not null; attachment = attachment.Next)
+        {
             attachment.IsSuperseded = attachment.Connection != RequestIds.ConnectionOf(requestId);
+            attachment.IsLogged |= !attachment.IsSuperseded;
+        }
     }
 
     public void Clear()

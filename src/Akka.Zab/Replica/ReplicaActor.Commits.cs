@@ -55,12 +55,16 @@ internal sealed partial class ReplicaActor
 
     private void Apply(TreeEdit edit, in LoggedTxn txn)
     {
-        Attachment? asker = null;
         Reply? reply = null;
-        if (txn.Header.RequestId != 0 && _attachments.TryGet(txn.Header.SessionId, txn.Header.RequestId, out asker))
+        if (txn.Header.RequestId != 0 && _attachments.TryGet(txn.Header.SessionId, txn.Header.RequestId, out var asker))
+            ReadOvertaken(asker, txn.Header.RequestId, edit);
+        else
+            asker = null;
+        if (asker is not null || RequestIds.IsTracked(txn.Header.RequestId))
             reply = edit.Apply(txn);
         else
             edit.ApplyUnanswered(txn);
+        _results.Applied(txn, reply);
         if (_metrics.BytesWritten.IsWanted) MeasureWrite(txn.Body);
         var zxid = txn.Header.Zxid;
         _watches.Fire(txn, _fired);
@@ -71,10 +75,10 @@ internal sealed partial class ReplicaActor
             _removedAcls.Clear();
         }
         if (_overQuota.Count > 0) WarnOfQuotas();
-        if (reply is not null)
+        if (asker is not null && reply is not null)
         {
-            Note(asker!);
-            asker!.AddAnswer(txn.Header.RequestId, zxid, reply);
+            Note(asker);
+            asker.AddAnswer(txn.Header.RequestId, zxid, reply);
             ReadWaiting(asker, edit);
         }
         if (txn.Body is OpenSessionTxn && txn.Header.RequestId != 0) _attachments.SetOwner(txn.Header.SessionId, txn.Header.RequestId);
@@ -157,6 +161,14 @@ internal sealed partial class ReplicaActor
                 _tree = edit.Glance();
             Read(attachment, read);
         }
+    }
+
+    /// <summary>Executes the reads before a write that still wait, because an election lost a sync's reply.</summary>
+    private void ReadOvertaken(Attachment attachment, long write, TreeEdit edit)
+    {
+        if (!attachment.IsSuspended) return;
+        attachment.SetAnswered((uint)write - 1);
+        ReadWaiting(attachment, edit);
     }
 
     private void Note(Attachment attachment)

@@ -20,6 +20,7 @@ internal sealed partial class ReplicaActor : UntypedActor
     private readonly List<(WatchKind Kind, string Path)> _toRegister = [];
     private readonly WatchRefusals _refusals;
     private readonly PinnedTrees _pins;
+    private readonly ResultTable _results;
     private WatchTable _watches;
     private ZnodeTree _tree = ZnodeTree.Empty;
     private PublishedTree _published;
@@ -48,6 +49,7 @@ internal sealed partial class ReplicaActor : UntypedActor
         _watches = new WatchTable(rules.MaxWatchBytes);
         _refusals = new WatchRefusals(_log, TimeProvider.System);
         _pins = new PinnedTrees(rules, TimeProvider.System);
+        _results = new ResultTable(Math.Min(ResultTable.MaxBytes, rules.MaxBytes / 8));
         _sizeWarning = new TreeSizeWarning(rules.MaxBytes);
     }
 
@@ -112,6 +114,7 @@ internal sealed partial class ReplicaActor : UntypedActor
                 _tree = reset.Tree;
                 foreach (var archive in _archives) archive.Reset(_tree);
                 _changes.Reset(_tree.LastZxid);
+                _results.Reset(_tree.LastZxid);
                 WarnOfSize();
                 break;
             case GetTree:
@@ -231,6 +234,10 @@ internal sealed partial class ReplicaActor : UntypedActor
                 return DoneOrNoWatcher(_watches.Has(KindsOf(check.Type), check.Path, connection));
             case PinnedRead pinned:
                 return _pins.Read(pinned, connection, attachment.Who, _tree);
+            case GetResults query:
+                return (attachment.IsLogged ? _results.Read(attachment.SessionId, query) : ResultPage.Unknown).Encode();
+            case ReadZxid:
+                return DoneReply.Instance;
             case GetEphemerals ephemerals:
                 return new PathsReply(EphemeralsOf(attachment.SessionId, ephemerals.Prefix));
             default:

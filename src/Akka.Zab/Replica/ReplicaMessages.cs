@@ -109,6 +109,12 @@ internal sealed record ResultsTold;
 /// <summary>Session to replica: no results any more, and the connection's watches are dropped.</summary>
 internal sealed record DetachSession(int Connection);
 
+/// <summary>Stands for the ping of a tracked connection, whose reply must carry the replica's current zxid.</summary>
+internal sealed record ReadZxid() : ReadRequest("/")
+{
+    public static ReadZxid Instance { get; } = new();
+}
+
 /// <summary>A read of a session with the number that its result will carry.</summary>
 /// <param name="RequestId">The request's number.</param>
 /// <param name="AfterWrite">

@@ -31,6 +31,12 @@ internal sealed class RequestQueue(int connection)
     private int _readyCount;
     private Queue<LateEvent>? _late;
 
+    // The numbers of the unanswered tracked writes, by their xids.
+    private Dictionary<uint, uint>? _tracked;
+
+    /// <summary>The xid of the last tracked write.</summary>
+    public int LastTrackedXid { get; private set; }
+
     /// <summary>How many requests are not answered yet.</summary>
     public int Count => (int)(_tail - _head);
 
@@ -49,6 +55,14 @@ internal sealed class RequestQueue(int connection)
         return RequestId(_tail++);
     }
 
+    /// <summary>Takes a write of a tracked connection; returns the id that its result must carry.</summary>
+    public long AddTracked(int xid)
+    {
+        (_tracked ??= []).Add((uint)xid, (uint)Add(xid));
+        LastTrackedXid = xid;
+        return RequestIds.Tracked(connection, xid);
+    }
+
     /// <summary>
     /// A result has arrived. If its request is one of an earlier connection of the same session, it is ignored.
     /// </summary>
@@ -59,7 +73,9 @@ internal sealed class RequestQueue(int connection)
     public bool Complete(long requestId, long zxid, Reply content)
     {
         var number = (uint)requestId;
-        if (RequestIds.ConnectionOf(requestId) != connection || number - _head >= (uint)Count) return false;
+        if (RequestIds.ConnectionOf(requestId) != connection) return false;
+        if (RequestIds.IsTracked(requestId) && _tracked?.Remove(number, out number) != true) return false;
+        if (number - _head >= (uint)Count) return false;
         ref var slot = ref _slots[number & (uint)(_slots.Length - 1)];
         Trace.Assert(!slot.Done, "A request was answered twice.");
         slot.Done = true;
@@ -74,8 +90,9 @@ internal sealed class RequestQueue(int connection)
     }
 
     /// <summary>True if the result of a request of this connection has arrived.</summary>
-    public bool IsAnswered(long requestId) =>
-        (uint)requestId - _head >= (uint)Count || _slots[(uint)requestId & (uint)(_slots.Length - 1)].Done;
+    public bool IsAnswered(long requestId) => RequestIds.IsTracked(requestId)
+        ? !_tracked!.ContainsKey((uint)requestId)
+        : (uint)requestId - _head >= (uint)Count || _slots[(uint)requestId & (uint)(_slots.Length - 1)].Done;
 
     /// <summary>
     /// A watch has fired. Its event passes every request that is not answered yet. It follows the results that came before

@@ -55,10 +55,16 @@ internal sealed partial class SessionActor
     {
         // A client that keeps sending without waiting for its throttling errors is disconnected.
         var isWithinLimit = _queue.Count < (long)_maxInFlight * 2;
-        var requestId = _queue.Add(request.Xid);
+        var isTracked = _isTracked && request.Operation is WriteRequest;
+        if (isTracked && request.Xid <= _queue.LastTrackedXid) return DisconnectReason.ProtocolError;
+        var requestId = isTracked ? _queue.AddTracked(request.Xid) : _queue.Add(request.Xid);
         var verdict = Validate(request.Operation);
         var reply = verdict == ZabError.Ok ? CheckSize(request.Operation) ?? Dispatch(requestId, request.Operation) : new ErrorReply(verdict);
-        if (reply is not null) _queue.Complete(requestId, 0, reply);
+        // The client may lose this refusal, and could then not tell it from an evicted result.
+        if (isTracked && reply is ErrorReply { Error: not ZabError.SessionClosedRequireAuth and var error })
+            AddWrite(requestId, new RefusedWrite(error));
+        else if (reply is not null)
+            _queue.Complete(requestId, 0, reply);
         if (reply is ErrorReply { Error: ZabError.AuthFailed or ZabError.SessionClosedRequireAuth })
             return DisconnectReason.ProtocolError;
         if (request.Operation is CloseSession) return DisconnectReason.Closed;
@@ -95,11 +101,12 @@ internal sealed partial class SessionActor
             case WriteRequest write:
                 if (_local && AnswerLocally(write) is { } reply) return reply;
                 if (_writesInFlight?.TryTake(requestId, write) == false) return new ErrorReply(ZabError.ThrottledOp);
-                _writes.Add(new NumberedWrite(requestId, write));
-                _lastWrite = requestId;
+                AddWrite(requestId, write);
                 if (write is DeleteTree) (_treeDeletes ??= []).Add(requestId);
                 _audited?.Add(requestId, write);
                 return null;
+            case Ping when _isTracked:
+                return Dispatch(requestId, ReadZxid.Instance);
             case AddAuth auth:
                 return _identity.Authenticate(auth);
             case SaslLogin login:
@@ -117,6 +124,12 @@ internal sealed partial class SessionActor
             default:
                 return DoneReply.Instance;
         }
+    }
+
+    private void AddWrite(long requestId, WriteRequest write)
+    {
+        _writes.Add(new NumberedWrite(requestId, write));
+        _lastWrite = requestId;
     }
 
     private void ForwardRequests()

@@ -30,6 +30,7 @@ internal sealed partial class SessionActor : UntypedActor
     private readonly int _timeoutMs;
     private readonly ConnectionIdentity _identity;
     private readonly WriteChannel _channel;
+    private readonly bool _isTracked;
     private long _touchedMs;
     private DirectReads? _direct;
     private ICancelable? _holdTimer;
@@ -58,6 +59,7 @@ internal sealed partial class SessionActor : UntypedActor
         _opening = opening;
         _sessionId = opening.SessionId;
         _local = opening.How is Admission.OpenLocal or Admission.ReattachLocal;
+        _isTracked = request.WantsTracking && !_local && settings.HoldMs > 0;
         _identity = new ConnectionIdentity(settings, neighbours.Replica, opening, connection, static () => Context.GetLogger(), who);
         _channel = new WriteChannel(_sessionId, neighbours.Peer, settings.HoldMs > 0 ? new UnansweredWrites(_queue) : null);
         _maxInFlight = sink.HoldsBack ? int.MaxValue : settings.MaxOutstandingRequests;
@@ -285,7 +287,8 @@ internal sealed partial class SessionActor : UntypedActor
     private void Ask(WriteRequest opening)
     {
         Become(Opening);
-        _channel.Submit(new SubmitWrites(_sessionId, [new NumberedWrite(_queue.Add(0), opening)], _identity.Who));
+        var requestId = _isTracked ? _queue.AddTracked(0) : _queue.Add(0);
+        _channel.Submit(new SubmitWrites(_sessionId, [new NumberedWrite(requestId, opening)], _identity.Who));
     }
 
     /// <summary>The opening is answered: nothing else was asked for yet.</summary>
@@ -326,6 +329,7 @@ internal sealed partial class SessionActor : UntypedActor
             ReadOnly = _opening.ReadOnly,
             LastZxidSeen = _request.LastZxidSeen,
             Version = ClientVersion.InCommon(_request),
+            Tracking = _isTracked ? new Tracking(_connection, _queue.LastZxid) : default,
             Window = _settings.AkkaWindow,
             MaxRequest = _settings.LargeWrites is null ? _settings.MaxRequestBytes : 0,
         });
@@ -353,6 +357,7 @@ internal sealed partial class SessionActor : UntypedActor
 
     private void Resume(SessionResumed resumed)
     {
+        Answer(_channel.OvertakenSyncs());
         var isInOrder = _channel.TryResume(resumed);
         Deliver();
         if (!isInOrder)

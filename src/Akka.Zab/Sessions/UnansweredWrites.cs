@@ -1,4 +1,6 @@
+using Akka.Zab.Client;
 using Akka.Zab.Protocol;
+using Akka.Zab.Replica;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Sessions;
@@ -32,6 +34,18 @@ internal sealed class UnansweredWrites(RequestQueue requests)
             _writes.Dequeue();
         }
     }
+
+    /// <summary>
+    /// Returns the lost replies of syncs that precede an answered write. The leader had confirmed such a sync before it
+    /// validated that write.
+    /// </summary>
+    public SessionResult[] OvertakenSyncs() =>
+    [
+        .. _writes.Select(static one => one.Write).Reverse()
+            .SkipWhile(write => write.RequestId == Upgrade || !requests.IsAnswered(write.RequestId))
+            .Where(write => write.Operation is Sync && !requests.IsAnswered(write.RequestId))
+            .Select(static write => new SessionResult(write.RequestId, 0, new SyncReply(((Sync)write.Operation).Path))),
+    ];
 
     /// <summary>
     /// Takes out the writes that have to be submitted again, in order. Null if that would reorder them, because one has lost its

@@ -32,6 +32,9 @@ internal sealed class WriteChannel(long sessionId, IActorRef peer, UnansweredWri
     /// <summary>Stops submitting. False if this connection cannot be held.</summary>
     public bool TrySuspend() => IsSuspended = unanswered is not null;
 
+    /// <inheritdoc cref="UnansweredWrites.OvertakenSyncs"/>
+    public SessionResult[] OvertakenSyncs() => unanswered!.OvertakenSyncs();
+
     /// <summary>Submits the unanswered writes again. False if their order would be lost; then nothing is submitted.</summary>
     public bool TryResume(SessionResumed resumed)
     {

@@ -146,7 +146,7 @@ public sealed class HistoryClientTests(OneServer server) : IClassFixture<OneServ
             .Select(id => connection.ReadAsync(new ReadHistory(id, 0, range), Identities.None)));
         connection.Dispose();
 
-        Assert.All(replies[..^1], static reply => Assert.True(reply is HistoryReply { Bytes: [], More: true }));
+        Assert.All(replies[..^1], static reply => Assert.True(reply is PieceReply { Bytes: [], More: true }));
         Assert.Equal(new ErrorReply(ZabError.ThrottledOp), replies[^1]);
         for (var i = 0; i < places; i++) Assert.True(await queries.Open.WaitAsync(TimeSpan.FromSeconds(20)));
     }

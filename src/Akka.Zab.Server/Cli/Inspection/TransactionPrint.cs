@@ -41,6 +41,7 @@ internal static class TransactionPrint
         OpenSessionTxn => "createSession",
         CloseSessionTxn => "closeSession",
         ReconfigTxn => "reconfig",
+        RefusalTxn => "error",
         ReadmitTxn => "readmit",
         _ => txn.GetType().Name,
     };
@@ -59,6 +60,7 @@ internal static class TransactionPrint
         SetAclTxn set => $" {TerminalText.Escape(set.Path)} {Text(set.Acl)}",
         SetSequenceTxn set => $" {TerminalText.Escape(set.Path)} to {set.Creations}",
         MultiTxn multi => $" {string.Join("; ", multi.Parts.Select(Text))}",
+        RefusalTxn refusal => $" {refusal.Error}",
         OpenSessionTxn open => $" timeout {open.TimeoutMs} ms",
         CloseSessionTxn { Ephemerals.Length: > 0 } close => $" deletes {string.Join(", ", close.Ephemerals.Select(TerminalText.Escape))}",
         ReconfigTxn reconfig => $" {TerminalText.Quote(Encoding.UTF8.GetString(reconfig.Config))}",
@@ -103,6 +105,9 @@ internal static class TransactionPrint
                     writer.WriteEndObject();
                 }
                 writer.WriteEndArray();
+                break;
+            case RefusalTxn refusal:
+                writer.WriteString("error", refusal.Error.ToString());
                 break;
             case OpenSessionTxn open:
                 writer.WriteNumber("timeoutMs", open.TimeoutMs);

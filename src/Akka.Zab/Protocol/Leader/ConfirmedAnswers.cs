@@ -6,9 +6,9 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Protocol;
 
 /// <summary>
-/// Replies that come with no transaction: refusals and syncs. Such a reply states something about the tree, which a newer
-/// leader may have changed already. So it waits until a quorum has confirmed this leader, by answering a ping or by
-/// acknowledging a batch that was sent after the validation.
+/// Replies that come with no transaction: syncs, and refusals that are not logged. Such a reply states something about
+/// the tree, which a newer leader may have changed already. So it waits until a quorum has confirmed this leader, by
+/// answering a ping or by acknowledging a batch that was sent after the validation.
 /// </summary>
 internal sealed class ConfirmedAnswers(Peer peer, LearnerSet learners, Broadcast broadcast, WriteBatcher batcher) : PeerComponent(peer)
 {

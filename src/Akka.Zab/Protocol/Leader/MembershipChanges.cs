@@ -58,8 +58,11 @@ internal sealed class MembershipChanges(
             RecordEnsemble record => ProposeConfiguration(proposer, write, record.Members, Zxid.Of(term.Epoch, 0), time),
             _ => ZabError.Unimplemented,
         };
-        if (error != ZabError.Ok && write.RequestId != 0)
-            answers.Add(proposer, write, new ErrorReply(error));
+        if (error == ZabError.Ok || write.RequestId == 0)
+            return;
+        var refusal = new ErrorReply(error);
+        if (!proposer.TryLogRefusal(write, time, refusal))
+            answers.Add(proposer, write, refusal);
     }
 
     /// <summary>

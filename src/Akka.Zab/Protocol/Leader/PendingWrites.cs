@@ -5,15 +5,6 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Protocol;
 
 /// <summary>
-/// A write that came when too much was waiting already. It keeps its place among its session's writes, without its
-/// data, and is refused when it is its turn.
-/// </summary>
-internal sealed record RefusedWrite : WriteRequest
-{
-    public static RefusedWrite Instance { get; } = new();
-}
-
-/// <summary>
 /// The writes that wait to be validated, in order. What a session asks for behind a sync waits until the sync is answered:
 /// its reads in between are made then, and must not see what the session asked for after them. There is a bound on their
 /// bytes: of what comes beyond it only the place is kept. What the ensemble itself asks for, and what opens, moves or
@@ -48,7 +39,7 @@ internal sealed class PendingWrites(long maxBytes = long.MaxValue)
         var bytes = SizeOf(write.Operation);
         if (Bytes > 0 && Bytes + bytes > maxBytes && MayBeRefused(write))
         {
-            arrived.Enqueue(write with { Operation = RefusedWrite.Instance });
+            arrived.Enqueue(write with { Operation = RefusedWrite.Throttled });
             return;
         }
 

@@ -85,6 +85,9 @@ internal sealed class Proposer(
     /// </summary>
     public bool RefusesExtendedWrites { get; set; }
 
+    /// <summary>True if refusals are transactions. An older server would report such a write as successful.</summary>
+    public bool LogsRefusals { get; set; }
+
     /// <summary>The last transaction that was made; answers are released after it.</summary>
     public long Last { get; private set; } = tree.LastZxid;
 
@@ -144,8 +147,8 @@ internal sealed class Proposer(
         answer = null;
         switch (write.Operation)
         {
-            case RefusedWrite:
-                answer = new ErrorReply(ZabError.ThrottledOp);
+            case RefusedWrite refused:
+                answer = new ErrorReply(refused.Error);
                 return WriteOutcome.Answered;
             case OpenSession open:
                 return Open(write, open, time, out answer);
@@ -195,6 +198,16 @@ internal sealed class Proposer(
         if (!tree.TryGetSession(write.SessionId, out _))
             return ZabError.SessionExpired;
         return owners.Admits(write) ? ZabError.Ok : ZabError.SessionMoved;
+    }
+
+    /// <summary>Makes a refusal the next transaction. False if it has to be sent as an answer instead.</summary>
+    public bool TryLogRefusal(in OriginWrite write, long time, Reply refusal)
+    {
+        // Nothing of a connection may be logged after the reattachment that has superseded it.
+        if (!LogsRefusals || write.Operation is OpenSession or ReattachSession || Admit(write) != ZabError.Ok)
+            return false;
+        var header = new TxnHeader(NextZxid, time, write.SessionId, write.RequestId);
+        return Add(header, RefusalTxn.Of(refusal), who: null, int.MaxValue);
     }
 
     /// <summary>Whether whoever asks may change what the ensemble is.</summary>

@@ -76,6 +76,8 @@ internal sealed class WriteProcessor(
         var time = Peer.WallClock;
         proposer.LimitTree(treeLimit.Lowest.Bytes);
         proposer.RefusesExtendedWrites = learners.LowestVersion < ProtocolVersion.WithExtendedWrites;
+        proposer.LogsRefusals =
+            Settings.HoldsConnections && learners.LowestVersion >= ProtocolVersion.WithLoggedRefusals;
         var touched = 0L;
         while (proposer.BatchBytes < Settings.MaxBatchBytes && proposer.Counter < Settings.LastCounter
             && batcher.Pending.TryTake(out var write))
@@ -92,7 +94,10 @@ internal sealed class WriteProcessor(
                 case WriteOutcome.Answered:
                     if (answer is ErrorReply { Error: ZabError.SystemError } or MultiReply { Error: ZabError.SystemError })
                         ReportFullTree(proposer);
-                    answers.Add(proposer, write, answer!);
+                    if (proposer.TryLogRefusal(write, time, answer!))
+                        early.AddOrigin(write.Origin);
+                    else
+                        answers.Add(proposer, write, answer!);
                     break;
                 case WriteOutcome.ToBeConfirmed:
                     answers.Add(proposer, write, answer!);

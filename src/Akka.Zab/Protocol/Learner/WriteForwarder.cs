@@ -31,6 +31,12 @@ internal sealed class WriteForwarder(Peer peer, LeaderLink link, LeaderJoin join
         var identityBytes = SizeOf(writes.Who);
         foreach (var write in writes.Writes)
         {
+            if (write.Operation is RefusedWrite refusal)
+            {
+                Refuse(writes, write.RequestId, refusal.Error);
+                continue;
+            }
+
             // These need no permission, so oversized identities can be left out.
             var needsNoIdentity = write.Operation is CloseSession or Sync;
             if (!needsNoIdentity && identityBytes + PendingWrites.SizeOf(write.Operation) > Settings.MaxTransactionBytes)
@@ -82,13 +88,15 @@ internal sealed class WriteForwarder(Peer peer, LeaderLink link, LeaderJoin join
     }
 
     /// <summary>
-    /// Forwards a sync in place of a write, so that the refusal keeps its order among the session's writes, and so do
-    /// the reads that follow it.
+    /// Forwards a refusal, so that it keeps its order among the session's writes, and so do the reads that follow it.
+    /// An older leader is sent a sync in its place.
     /// </summary>
     private void Refuse(SubmitWrites writes, long request, ZabError error)
     {
-        refused[(writes.SessionId, request)] = error;
-        batch.Add(writes.SessionId, request, Placeholder, null, writes.Local);
+        var isOlder = join.Version < ProtocolVersion.WithLoggedRefusals;
+        if (isOlder)
+            refused[(writes.SessionId, request)] = error;
+        batch.Add(writes.SessionId, request, isOlder ? Placeholder : new RefusedWrite(error), null, writes.Local);
     }
 
     private static long SizeOf(Identities? who)

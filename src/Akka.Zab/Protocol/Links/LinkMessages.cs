@@ -19,7 +19,7 @@ internal static partial class ProtocolVersion
     /// <summary>The first one in which servers say which versions they speak.</summary>
     public const int Oldest = 4;
 
-    public const int Current = 8;
+    public const int Current = 9;
 
     /// <summary>The first one with <see cref="MemoryLimits"/>, <see cref="CheckDigest"/> and <see cref="TreeDigest"/>.</summary>
     public const int WithDigests = 5;
@@ -35,6 +35,9 @@ internal static partial class ProtocolVersion
 
     /// <summary>The first one in which <see cref="Client.ExtendedWrites"/> are forwarded.</summary>
     public const int WithExtendedWrites = 8;
+
+    /// <summary>The first one with <see cref="Tree.RefusalTxn"/> and <see cref="Tree.RefusedWrite"/>.</summary>
+    public const int WithLoggedRefusals = 9;
 
     /// <summary>The highest version that this program and another have in common; 0 if there is none.</summary>
     public static int InCommon(int oldest, int newest) =>

@@ -78,6 +78,7 @@ internal static class MessageText
         MultiTxn multi => $"multi ({string.Join("; ", multi.Parts.Select(Of))})",
         OpenSessionTxn => "open session",
         ReconfigTxn reconfig => $"reconfig to {Members(reconfig.Config)}",
+        RefusalTxn refusal => $"refusal {refusal.Error}",
         ReadmitTxn => "re-admit voter",
         CloseSessionTxn { Ephemerals: [] } => "close session",
         CloseSessionTxn close => $"close session, delete {string.Join(' ', close.Ephemerals)}",

@@ -30,6 +30,7 @@ internal static class RequestCodec
     private const byte ReconfigureKind = 11;
     private const byte TransferLeadershipKind = 12;
     private const byte ExtendedKind = 13;
+    private const byte RefusedKind = 14;
 
     /// <summary>
     /// The requests, in order, each made into what the caller keeps by (session, number, request, who, local).
@@ -130,6 +131,10 @@ internal static class RequestCodec
                 writer.Byte(ReattachSessionKind);
                 WriteSession(writer, reattach.SessionId, reattach.Secret, reattach.TimeoutMs);
                 break;
+            case RefusedWrite refused:
+                writer.Byte(RefusedKind);
+                writer.Signed((int)refused.Error);
+                break;
             case IExtendedWrite extended:
                 WriteExtended(writer, extended);
                 break;
@@ -193,6 +198,7 @@ internal static class RequestCodec
         MultiKind => inMulti ? new Multi([]) : ReadMulti(ref reader),
         ExtendedKind => ReadExtended(ref reader),
         SetAclKind => new SetAcl(reader.String()!, AclCodec.Read(ref reader), reader.SignedInt()),
+        RefusedKind when !inMulti => new RefusedWrite((ZabError)reader.SignedInt()),
         SyncKind when !inMulti => new Sync(reader.String()!),
         CloseSessionKind when !inMulti => new CloseSession(),
         ReconfigureKind when !inMulti =>

@@ -70,13 +70,14 @@ internal static class TxnCodec
 
     internal static void Write(ByteWriter writer, in LoggedTxn txn, long timeBefore)
     {
-        writer.Byte(KindOf(txn.Body));
+        var body = txn.Body is RefusalTxn refusal ? StoredRefusal.Expand(refusal) : txn.Body;
+        writer.Byte(KindOf(body));
         writer.Signed(txn.Header.Time - timeBefore);
         writer.Int64(txn.Header.SessionId);
         writer.Int64(txn.Header.RequestId);
-        if (txn.Body is not MultiTxn multi)
+        if (body is not MultiTxn multi)
         {
-            WriteBody(writer, txn.Body);
+            WriteBody(writer, body);
             return;
         }
 
@@ -173,12 +174,12 @@ internal static class TxnCodec
         }
     }
 
-    private static MultiTxn ReadMulti(ref ByteReader reader)
+    private static Txn ReadMulti(ref ByteReader reader)
     {
         var parts = new Txn[reader.Count()];
         for (var i = 0; i < parts.Length; i++)
             parts[i] = ReadBody(ref reader, reader.Byte());
-        return new MultiTxn(StoredSequence.Collapse(parts));
+        return (Txn?)StoredRefusal.Collapse(parts) ?? new MultiTxn(StoredSequence.Collapse(parts));
     }
 
     private static Txn ReadBody(ref ByteReader reader, byte kind) => kind switch

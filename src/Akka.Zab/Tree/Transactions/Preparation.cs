@@ -160,7 +160,7 @@ internal static class Preparation
         && PathRules.IsValid(set.Path) && head.TryGet(set.Path, out var znode)
         && (set.Data?.Length ?? 0) < znode.DataInPlace.Length;
 
-    private static MultiReply FailedMulti(int count, int failed, ZabError error)
+    internal static MultiReply FailedMulti(int count, int failed, ZabError error)
     {
         var results = new Reply[count];
         results.AsSpan(0, failed).Fill(new ErrorReply(ZabError.Ok));

@@ -22,5 +22,13 @@ internal sealed record ReattachSession(long SessionId, byte[] Secret, int Timeou
 /// <param name="MaxNeverUsedMs">How long a container may wait for its first child.</param>
 internal sealed record Reap(string Path, long MaxNeverUsedMs) : WriteRequest;
 
+/// <summary>
+/// A write that was refused before validation. It keeps its place among its session's writes, without its data.
+/// </summary>
+internal sealed record RefusedWrite(ZabError Error) : WriteRequest
+{
+    public static RefusedWrite Throttled { get; } = new(ZabError.ThrottledOp);
+}
+
 /// <summary>The session is open or attached.</summary>
 internal sealed record SessionReply(long SessionId, byte[] Secret, int TimeoutMs) : Reply;

@@ -74,6 +74,20 @@ internal sealed record CheckTxn : Txn
 /// <summary>Creates, deletes, sets and checks that are one transaction: one zxid, one time, in this order.</summary>
 internal sealed record MultiTxn(Txn[] Parts) : Txn;
 
+/// <summary>A refused write. It changes nothing, but gives the refusal a place among the session's writes.</summary>
+/// <param name="Error">The cause.</param>
+/// <param name="Failed">In a multi, the index of the operation that failed.</param>
+/// <param name="Operations">The number of operations of that multi; 0 if the write was refused as a whole.</param>
+internal sealed record RefusalTxn(ZabError Error, int Failed = 0, int Operations = 0) : Txn
+{
+    public static RefusalTxn Of(Reply refusal) => refusal is MultiReply { Results: var results } multi
+        ? new(multi.Error, results.Count(static part => part is ErrorReply { Error: ZabError.Ok }), results.Count)
+        : new(((ErrorReply)refusal).Error);
+
+    public Reply ToReply() =>
+        Operations == 0 ? new ErrorReply(Error) : Preparation.FailedMulti(Operations, Failed, Error);
+}
+
 /// <summary>The session of the header is opened.</summary>
 internal sealed record OpenSessionTxn(byte[] Secret, int TimeoutMs) : Txn;
 

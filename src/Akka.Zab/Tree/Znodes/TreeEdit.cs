@@ -154,6 +154,7 @@ internal sealed partial class TreeEdit
         MultiTxn multi => ChangeAll(header, multi, answered),
         OpenSessionTxn open => Open(header, open),
         CloseSessionTxn close => Close(header, close),
+        RefusalTxn refusal when answered => refusal.ToReply(),
         _ => DoneReply.Instance,
     };
 
