@@ -16,9 +16,10 @@ namespace Akka.Zab.Client;
 /// the request: a write may still be applied.
 /// </para>
 /// <para>
-/// After a connection loss, reads are retried. A write that was in flight fails with
-/// <see cref="ConnectionLossException"/> and may have been applied; writes are never resent unless the method says so.
-/// A read that was called before such a write fails in the same way if the write may have changed its result.
+/// After a connection loss, reads are retried. A write that was in flight gets its original result, or is sent again if
+/// it never took effect. If no server can prove either within the session timeout, as with Apache ZooKeeper, it fails
+/// with <see cref="ConnectionLossException"/> and may have been applied. A read that was called before a write in
+/// flight fails in the same way if the write may have changed its result.
 /// Calls made while disconnected are queued. The client reconnects immediately, then with exponential backoff, until
 /// the session expires: a server reports that, or no server was reachable for the session timeout
 /// (<see cref="ZabClientOptions.ExpireSessionLocally"/> has the exception for recipes).

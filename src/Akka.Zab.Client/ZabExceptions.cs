@@ -44,8 +44,8 @@ public sealed class BadArgumentsException(string? path = null) : ZabException(Za
 public sealed class UnimplementedException(string? path = null) : ZabException(ZabError.Unimplemented, path);
 
 /// <summary>
-/// The connection was lost while the request was in flight, so its outcome is unknown. Reads never throw this; they are
-/// retried.
+/// The connection was lost while the request was in flight, and no server could tell its outcome. A read throws this
+/// only if a later write in flight may have changed its result; otherwise it is retried.
 /// </summary>
 /// <param name="path">The path of the request, if it has one.</param>
 public sealed class ConnectionLossException(string? path = null) : ZabException(ZabError.ConnectionLoss, path);

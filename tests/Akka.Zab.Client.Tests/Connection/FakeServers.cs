@@ -73,10 +73,11 @@ internal sealed class FakeServers : ISessionEnvironment
         return lost.Task;
     }
 
-    public FakeConnection Accept(int? requestLimit = null, int timeoutMs = 9000, bool isZooKeeper = false)
+    public FakeConnection Accept(
+        int? requestLimit = null, int timeoutMs = 9000, bool isZooKeeper = false, Tracking tracking = default)
     {
         var connection = new FakeConnection { RequestLimit = requestLimit };
-        var grant = new SessionGrant(7, [1], timeoutMs, IsReadOnly: false, long.MaxValue);
+        var grant = new SessionGrant(7, [1], timeoutMs, IsReadOnly: false, long.MaxValue, tracking);
         Machine.OnGranted(grant with { IsRenewedBySync = !isZooKeeper }, connection);
         return connection;
     }

@@ -29,8 +29,21 @@ public class LeaderReplyOrderTests : LeaderTest
 public class FollowerReplyOrderTests : FollowerTest
 {
     [Fact]
-    public void A_write_that_the_follower_refuses_is_answered_in_its_turn()
+    public void A_refusal_of_the_follower_is_forwarded_in_the_place_of_its_write()
     {
+        Settings = Settings with { MaxTransactionBytes = 1_000 };
+        Serve();
+        Tell(new SubmitWrites(7, [new(1, RefusedWrite.Throttled), new(2, new SetData("/a", new byte[2_000]))]));
+
+        Assert.Equal(
+            [RefusedWrite.Throttled, new RefusedWrite(ZabError.MarshallingError)],
+            RequestCodec.Decode(Next<ForwardWrites>(Leader).Bytes, static (_, _, write, _, _) => write));
+    }
+
+    [Fact]
+    public void A_write_that_the_follower_refuses_is_answered_in_its_turn_under_an_older_leader()
+    {
+        LeaderVersion = ProtocolVersion.WithLoggedRefusals - 1;
         Settings = Settings with { MaxTransactionBytes = 1_000 };
         Serve();
         Tell(new SubmitWrites(7, [new(1, new SetData("/a", [])), new(2, new SetData("/a", new byte[2_000]))]));

@@ -138,9 +138,21 @@ public sealed class RemoteClientTests : IAsyncLifetime
         await _zab.ExistsAsync("/").WaitAsync(TestTimeout);
         var later = _zab.CreateAsync("/second", [2]);
         Assert.True(LossyTransport.HasLost(_application));
-        await Assert.ThrowsAsync<ConnectionLossException>(() => lost.WaitAsync(TestTimeout));
-        await later.WaitAsync(TestTimeout);
-        Assert.Null(await _zab.ExistsAsync("/first").WaitAsync(TestTimeout));
+        var created = await Task.WhenAll(lost, later).WaitAsync(TestTimeout);
+        Assert.True(created[0].Stat.CreatedZxid < created[1].Stat.CreatedZxid);
+    }
+
+    [Fact]
+    [Trait("Tier", "System")]
+    public async Task A_write_whose_reply_is_lost_gets_its_original_result()
+    {
+        await UseShortSessionAsync();
+        await _zab.CreateAsync("/jobs", []);
+        LossyTransport.LoseNext(_server, "/jobs/job-");
+        var job = await _zab.CreateAsync("/jobs/job-", [], CreateMode.PersistentSequential).WaitAsync(TestTimeout);
+        Assert.True(LossyTransport.HasLost(_server));
+        Assert.Equal(("/jobs/job-0000000000", await _zab.ExistsAsync(job.Path)), (job.Path, job.Stat));
+        Assert.Single((await _zab.GetChildrenAsync("/jobs")).Names);
     }
 
     [Fact]

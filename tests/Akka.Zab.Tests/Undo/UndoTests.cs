@@ -177,7 +177,8 @@ public sealed class UndoTests(UndoTests.Server server) : IClassFixture<UndoTests
         var refused = await Assert.ThrowsAsync<UndoFailedException>(() => _zab.ApplyUndoAsync(plan));
 
         Assert.Contains($"0x{changed:x}", refused.Message);
-        Assert.Equal((0, changed), (refused.AppliedTransactions, await LastZxidAsync()));
+        var last = await _zab.ReadHistoryAsync("/", new() { Recursive = true }).FirstAsync();
+        Assert.Equal((0, changed), (refused.AppliedTransactions, last.Zxid));
     }
 
     [Theory]
@@ -189,8 +190,9 @@ public sealed class UndoTests(UndoTests.Server server) : IClassFixture<UndoTests
         await _zab.CreateAsync($"{_root}/secret", [1], acl: [Digest("bob", ofBob), .. Acl.Creator]);
         var then = await NowAsync();
         await _zab.MultiAsync([new Delete($"{_root}/open"), new Delete($"{_root}/secret")]);
+        var (bob, zxid) = (server.Bob, await LastZxidAsync());
 
-        foreach (var plan in new[] { await server.Bob.PlanUndoAsync(_root, then), await server.Bob.PlanUndoAsync(await LastZxidAsync()) })
+        foreach (var plan in new[] { await bob.PlanUndoAsync(_root, then), await bob.PlanUndoAsync(zxid) })
             Assert.Equal((UndoReason.Hidden, 0), (Assert.Single(plan.Conflicts).Reason, plan.TransactionCount));
     }
 
@@ -304,9 +306,10 @@ public sealed class UndoTests(UndoTests.Server server) : IClassFixture<UndoTests
         await _zab.DeleteAsync($"{quota}/zookeeper_limits");
         var zxid = await LastZxidAsync();
         await _zab.DeleteAsync(quota);
+        var last = await LastZxidAsync();
 
         Assert.Equal([(quota, UndoReason.Reserved)], Notes((await _zab.PlanUndoAsync(_root, then)).Warnings));
-        Assert.Contains("no quota", Assert.Single((await _zab.PlanUndoAsync(await LastZxidAsync())).Warnings).Message);
+        Assert.Contains("no quota", Assert.Single((await _zab.PlanUndoAsync(last)).Warnings).Message);
         Assert.Equal(2, (await _zab.PlanUndoAsync(quota, then)).Steps.Count);
         await _zab.ApplyUndoAsync(await _zab.PlanUndoAsync(zxid));
 

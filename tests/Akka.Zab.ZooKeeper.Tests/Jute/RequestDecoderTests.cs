@@ -50,7 +50,8 @@ public class RequestDecoderTests
             var frame = Frame.Request(1, type);
             Assert.Equal(ZabError.MarshallingError, ErrorOf(type == 1001 ? frame : frame.String(null).String(null).Long(0)));
         }
-        Assert.Equal(ZabError.Unimplemented, ErrorOf(Frame.Request(1, 1015)));
+        Assert.Equal(new GetResults(5, 6, 7), Decode(Frame.Request(1, 1016).Int(5).Int(6).Long(7)));
+        Assert.Equal(ZabError.Unimplemented, ErrorOf(Frame.Request(1, 1999)));
     }
 
     [Theory]
