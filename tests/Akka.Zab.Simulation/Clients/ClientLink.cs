@@ -45,6 +45,7 @@ internal sealed class ClientLink(World world, ILinkClient client, Server server)
     /// <summary>Sends requests.</summary>
     public void Send(NumberedRequest[] requests)
     {
+        monitor.HasTransfer |= Array.Exists(requests, static request => request.Operation is TransferLeadership);
         if (stranded is not null)
         {
             stranded.AddRange(requests);
@@ -148,7 +149,7 @@ internal sealed class ClientLink(World world, ILinkClient client, Server server)
 
     public void Deliver(ClientOutput[] outputs)
     {
-        monitor.Sends();
+        monitor.Sends(outputs);
         owed -= outputs.Count(static output => output.Content is not WatchEvent);
         Back(() => client.Delivered(this, outputs));
     }

@@ -11,7 +11,8 @@ internal static class HoldGoals
     public const string Observer = "hold: resumed at an observer";
     public const string Transfer = "hold: resumed after a leadership transfer";
     public const string Reconfiguration = "hold: resumed after a reconfiguration removed the leader";
-    public const string LostRefusal = "hold: closed for a lost refusal";
+    public const string OvertakenSync = "hold: resumed with a lost sync that a write has overtaken";
+    public const string LostRefusal = "hold: closed for a lost refusal that was not logged";
     public const string Snapshot = "hold: closed for a snapshot";
     public const string MovedSession = "hold: closed for a moved session";
     public const string Timeout = "hold: closed on timeout";
@@ -22,6 +23,6 @@ internal static class HoldGoals
     public static IReadOnlyList<string> All { get; } =
     [
         WriteAnswered, WriteResent, EventQueued, SameEpoch, DeposedLeader, Observer, Transfer, Reconfiguration,
-        LostRefusal, Snapshot, MovedSession, Timeout, Unsettled, WriteOfEarlierPeriod, LateWrite,
+        OvertakenSync, LostRefusal, Snapshot, MovedSession, Timeout, Unsettled, WriteOfEarlierPeriod, LateWrite,
     ];
 }

@@ -19,6 +19,7 @@ internal sealed class HoldMonitor(World world, Server server)
 {
     private Hold? hold;
     private int? timeoutMs;
+    private int syncRepliesOwed;
 
     private sealed record Hold(long Deadline, ServingChanged Before)
     {
@@ -33,6 +34,9 @@ internal sealed class HoldMonitor(World world, Server server)
     public int Connection { get; private set; }
 
     public bool IsHeld => hold is { End: null };
+
+    /// <summary>True once the client has asked for a leadership transfer, whose reply is never logged.</summary>
+    public bool HasTransfer { get; set; }
 
     /// <summary>Notes that the session is open; only then can its connection be held.</summary>
     public void Opened(int grantedTimeoutMs) => timeoutMs = grantedTimeoutMs;
@@ -56,6 +60,8 @@ internal sealed class HoldMonitor(World world, Server server)
         }
 
         var message = world.AlterLocal(server, tapped) is Tapped altered ? altered.Message : null;
+        if (message is SessionResults arrived)
+            syncRepliesOwed += arrived.Results.Count(static result => result.Content is SyncReply);
         switch (message)
         {
             case SessionResults results when IsHeld:
@@ -72,8 +78,11 @@ internal sealed class HoldMonitor(World world, Server server)
     }
 
     /// <summary>Notes that the server sends the client replies or events.</summary>
-    public void Sends()
+    public void Sends(ClientOutput[] outputs)
     {
+        syncRepliesOwed -= outputs.Count(static output => output.Content is SyncReply);
+        Count(syncRepliesOwed < 0, HoldGoals.OvertakenSync);
+        syncRepliesOwed = Math.Max(0, syncRepliesOwed);
         if (IsHeld)
             world.Fail($"Silence does not hold: server {server.Id} answers on connection {Connection:x}, which is held");
     }
@@ -84,12 +93,14 @@ internal sealed class HoldMonitor(World world, Server server)
         var goal = hold?.End switch
         {
             SessionDropped { Reason: DisconnectReason.SessionMoved } => HoldGoals.MovedSession,
-            SessionResumed when reason == DisconnectReason.NotServing => HoldGoals.LostRefusal,
+            SessionResumed when reason == DisconnectReason.NotServing && !HasTransfer => HoldGoals.LostRefusal,
             SessionDropped when server.Taps.HasNewTree => HoldGoals.Snapshot,
             SessionDropped => HoldGoals.Unsettled,
             null when world.Now >= hold?.Deadline => HoldGoals.Timeout,
             _ => null,
         };
+        if (goal == HoldGoals.LostRefusal && server.IsUp && world.AlwaysLogsRefusals)
+            world.Fail($"Resumption does not hold: server {server.Id} closes {Connection:x} over a lost reply");
         if (goal is not null && server.IsUp)
             world.Coverage.Hit(goal);
         hold = null;

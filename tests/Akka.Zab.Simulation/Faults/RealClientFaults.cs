@@ -73,7 +73,12 @@ internal sealed class RealClientFaults(World world) : IFaultSchedule
     {
         var host = client.Host;
         link.LosesReplies = true;
-        client.Call(world.Chance.Next(2) == 0 ? [CallKind.Read, CallKind.Write] : [CallKind.Write, CallKind.Read]);
+        client.Call(world.Chance.Next(3) switch
+        {
+            0 => [CallKind.Read, CallKind.Write],
+            1 => [CallKind.Write, CallKind.Read],
+            _ => [CallKind.Write, CallKind.RefusedWrite, CallKind.Write],
+        });
         if (world.Chance.Next(3) > 0)
             Later(world.Chance.Next(50_000), () => host.Lost(link));
     }

@@ -27,6 +27,7 @@ internal abstract class Mutation
         new ReadAheadOfOwnWrite(),
         new EventAfterRead(),
         .. HoldMutation.Kinds,
+        .. RecoveryMutation.Kinds,
         .. FailoverMutation.Kinds,
     ];
 

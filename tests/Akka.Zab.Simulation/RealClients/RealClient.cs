@@ -12,13 +12,16 @@ internal enum CallKind
     Write,
     Sync,
 
+    /// <summary>A multi whose second operation fails.</summary>
+    RefusedWrite,
+
     /// <summary>A write beyond <see cref="RealClient.MaxTransactionBytes"/>.</summary>
     OversizedWrite,
 }
 
 /// <summary>
 /// An application of the real client. It opens one session after the other, and in each reads and writes a znode of its
-/// own, under the check of <see cref="CallOrder"/>.
+/// own, under the checks of <see cref="CallOrder"/> and <see cref="WriteOutcomes"/>.
 /// </summary>
 internal sealed class RealClient
 {
@@ -27,7 +30,7 @@ internal sealed class RealClient
 
     private const int ThinkMs = 300;
 
-    private static readonly SetData Oversized = new("/oversized", new byte[MaxTransactionBytes + 1]);
+    private static readonly byte[] Oversized = new byte[MaxTransactionBytes + 1];
 
     private static readonly CallKind[][] Pipelines =
     [
@@ -35,6 +38,7 @@ internal sealed class RealClient
         [CallKind.Write],
         [CallKind.Write, CallKind.Read],
         [CallKind.Read, CallKind.Write],
+        [CallKind.RefusedWrite, CallKind.Write],
         [CallKind.Sync, CallKind.Read, CallKind.Write],
         [CallKind.Write, CallKind.Read, CallKind.Write, CallKind.Read],
     ];
@@ -95,7 +99,8 @@ internal sealed class RealClient
         CallKind.Read => Read(znode),
         CallKind.Write => Write(znode),
         CallKind.Sync => Counted(new Sync("/"), static _ => { }),
-        _ => Counted(Oversized, reply =>
+        CallKind.RefusedWrite => Counted(new Multi([new Check("/", -1), new Delete("/missing")]), static _ => { }),
+        _ => Counted(new SetData("/oversized", Oversized), reply =>
         {
             if (reply is ErrorReply { Error: not (ZabError.ConnectionLoss or ZabError.SessionExpired) }
                 && Host.Link?.Server.Serving is { Role: ServerRole.Following })
@@ -133,9 +138,12 @@ internal sealed class RealClient
     private InlineCall Counted(Request request, Action<Reply> handle)
     {
         Pending++;
+        var outcomes = Host.Outcomes;
+        outcomes.Called(request);
         return new InlineCall(request, reply =>
         {
             Pending--;
+            outcomes.Answered(request, reply);
             handle(reply);
         });
     }

@@ -30,6 +30,7 @@ internal sealed class SessionHost : ISessionEnvironment, ILinkClient
         (this.world, Id, this.process) = (world, id, process);
         context = new ClientContext(
             options with { Time = process, Random = world.Chance }, new ClientTelemetry("simulation", ""));
+        Outcomes = new WriteOutcomes(world, context);
         machine = new SessionMachine(this, context);
         timer = ClientThreads.CreateTimer(process, machine.OnTimer);
         nextServer = world.Chance.Next(world.Servers.Length);
@@ -38,6 +39,8 @@ internal sealed class SessionHost : ISessionEnvironment, ILinkClient
     }
 
     public int Id { get; }
+
+    public WriteOutcomes Outcomes { get; }
 
     /// <summary>The session's id; 0 until it is granted.</summary>
     public long Session { get; private set; }
@@ -155,10 +158,12 @@ internal sealed class SessionHost : ISessionEnvironment, ILinkClient
             world.Writes.Supersede(Session, previous);
         lastConnection = link.Number;
         world.Trace.Add(TraceKind.Client, Id, link.Server.Id, $"has session {Session:x}");
+        Outcomes.Attached(connected, link.Server.Taps.SnapshotZxid);
         machine.OnGranted(
             new SessionGrant(Session, connected.Secret, connected.TimeoutMs, IsReadOnly: false, request.LastZxidSeen)
             {
                 AskedAt = askedAt,
+                Tracking = connected.Tracking,
             },
             new Connection(this, link));
     }
@@ -188,6 +193,7 @@ internal sealed class SessionHost : ISessionEnvironment, ILinkClient
         public ErrorReply? TryAdd(NumberedRequest request, out long bytes)
         {
             unsent.Add(request);
+            host.Outcomes.Sent(request);
             bytes = 0;
             return null;
         }
@@ -205,8 +211,10 @@ internal sealed class SessionHost : ISessionEnvironment, ILinkClient
         public void Detach()
         {
             link.Abandon();
-            if (host.Link == link)
-                host.Link = null;
+            if (host.Link != link)
+                return;
+            host.Link = null;
+            host.Outcomes.Detached();
         }
 
         public void Discard() => Detach();

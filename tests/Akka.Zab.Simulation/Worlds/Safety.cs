@@ -21,6 +21,9 @@ internal sealed class Safety(World world)
     /// <summary>Raised with a session whose expiry is committed.</summary>
     public event Action<long>? OnExpired;
 
+    /// <summary>Raised with each transaction when it is first delivered.</summary>
+    public event Action<LoggedTxn>? OnCommitted;
+
     /// <summary>How many batches were delivered.</summary>
     public int Length => history.Count;
 
@@ -153,6 +156,7 @@ internal sealed class Safety(World world)
         foreach (var txn in TxnCodec.Decode(batch))
         {
             world.Writes.Commits(txn);
+            OnCommitted?.Invoke(txn);
             world.Committed.Add(new Committed(world.Now, txn) { ProposedAt = proposed.At });
             if (txn is { Body: CloseSessionTxn, Header.RequestId: 0 })
                 OnExpired?.Invoke(txn.Header.SessionId);

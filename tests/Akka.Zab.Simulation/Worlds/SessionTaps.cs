@@ -26,6 +26,9 @@ internal sealed class SessionTaps(World world, Server server)
     /// <summary>True if the replica's tree was replaced since the server last served.</summary>
     public bool HasNewTree { get; private set; }
 
+    /// <summary>The zxid of the tree from which the replica last started.</summary>
+    public long SnapshotZxid { get; private set; }
+
     /// <summary>Keeps the sessions' writes from the peer for some microseconds, as a descheduled thread does.</summary>
     public bool DelayWrites(long microseconds)
     {
@@ -49,8 +52,8 @@ internal sealed class SessionTaps(World world, Server server)
             case AttachSession attach:
                 var session = (IInternalActorRef)attach.Session;
                 return attach with { Session = new WatchedRef(session, told => new Tapped(attach, told)) };
-            case ResetReplica:
-                HasNewTree = true;
+            case ResetReplica reset:
+                (HasNewTree, SnapshotZxid) = (true, reset.Tree.LastZxid);
                 break;
             case ServingChanged { Serving: true } start:
                 (LastServed, isServing) = (start, true);
@@ -76,7 +79,7 @@ internal sealed class SessionTaps(World world, Server server)
         var connection = RequestIds.ConnectionOf(first);
         if (server.Serves && writes.Period != server.Serving!.Period)
             world.Coverage.Hit(HoldGoals.WriteOfEarlierPeriod);
-        else if (first <= lastSubmitted.GetValueOrDefault(connection))
+        else if (lastSubmitted.TryGetValue(connection, out var last) && first <= last)
             world.Coverage.Hit(HoldGoals.WriteResent);
         lastSubmitted[connection] = writes.Writes[^1].RequestId;
         return world.AlterLocal(server, writes);

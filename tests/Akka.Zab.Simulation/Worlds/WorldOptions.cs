@@ -38,6 +38,9 @@ internal sealed record WorldOptions
     /// <summary>A server that has <c>failover-after</c> off, as those of earlier releases; 0 for none.</summary>
     public int WithoutFailover { get; init; }
 
+    /// <summary>A server whose links use the protocol version before logged refusals; 0 for none.</summary>
+    public int OlderServer { get; init; }
+
     /// <summary>The settings of every peer.</summary>
     public PeerSettings Peers { get; init; } = PeerSettings.Default with { Tick = TimeSpan.FromMilliseconds(200) };
 

@@ -24,7 +24,7 @@ internal sealed class WriteOrder(World world)
         var connection = (session, RequestIds.ConnectionOf(requestId));
         if (!committed.Add((session, requestId)))
             Fail("AtMostOnce", "its request was committed before");
-        else if (requestId < lastRequest.GetValueOrDefault(connection))
+        else if (requestId < lastRequest.GetValueOrDefault(connection, long.MinValue))
             Fail("ConnectionOrder", "a later request of its connection was committed before");
         else if (superseded.Contains(connection))
             Fail("Superseded", "its client has opened another connection");
