@@ -6,6 +6,7 @@ namespace Akka.Zab.Nemesis;
 
 /// <summary>Runs real servers in their own network namespaces under seeded faults, while clients read and write.</summary>
 [Trait("Tier", "System")]
+[Collection(nameof(NemesisTests))]
 public sealed class NemesisTests(ITestOutputHelper output)
 {
     // TLS, SQLite and a secret. Its lasting faults are a frozen leader and a leader's full disk.

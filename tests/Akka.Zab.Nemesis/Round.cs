@@ -11,6 +11,7 @@ internal sealed class Round(FaultMode mode, int seed, TimeSpan faultTime, string
 {
     const string NoUnexpectedExit = "no server exits unexpectedly or with an error";
     const int Clients = 5;
+    const int Writers = 3;
     const int ThinkMs = 40;
 
     static readonly int[] _ids = [1, 2, 3];
@@ -54,6 +55,10 @@ internal sealed class Round(FaultMode mode, int seed, TimeSpan faultTime, string
         var asking = Task.WhenAll(clients.Select((client, i) => i == 0
             ? SendLargeRequestsAsync(client, large, new Random(seed + i), tally, silent.Token)
             : AskAsync(client, new Random(seed + i), silent.Token)));
+        var hosts = string.Join(',', servers.Select(server => server.Endpoint));
+        var writers = Enumerable.Range(1, Writers)
+            .Select(id => new PipelinedWriter(id, new Random(seed - id), () => 2 * ThinkMs)).ToArray();
+        var writing = Task.WhenAll(writers.Select(writer => writer.RunAsync(hosts, silent.Token)));
 
         IReadOnlyList<Violation> progress = [];
         if (mode == FaultMode.Lasting)
@@ -72,6 +77,9 @@ internal sealed class Round(FaultMode mode, int seed, TimeSpan faultTime, string
         await AllServeAsync(servers, "after the faults");
         await silent.CancelAsync();
         await asking;
+        // The timeout only keeps a call that is never answered from hanging the run.
+        if (await Task.WhenAny(writing, Task.Delay(TimeSpan.FromMinutes(2))) == writing) await writing;
+        else Report("every call is answered", "a ZabClient still waits after the recovery period");
         // After a synced read, a client has received every watch event that is due.
         if (_violations.Count == 0) await Task.WhenAll(clients.Select(client => client.SyncAsync()));
         await left.CancelAsync();
@@ -85,10 +93,11 @@ internal sealed class Round(FaultMode mode, int seed, TimeSpan faultTime, string
         await copying;
         foreach (var server in servers.Where(server => _violations.Count == 0 && !server.Journal.HasVote))
             Report("every server has its vote again", $"server {server.Id} has no vote after the recovery period:\n{server.Tail()}");
-        if (_violations.Count == 0) Check(journals, large);
+        if (_violations.Count == 0) Check(journals, large, writers);
         // Added last, because a stall is no reason to skip the other checks.
         _violations.AddRange(progress);
         Count(tally, clients);
+        foreach (var writer in writers) writer.Count(tally);
         foreach (var server in servers)
             server.Disk.Remove(_violations.Count == 0 ? null : Path.Combine(folder, $"copy-{server.Id}"));
         return _violations;
@@ -152,12 +161,13 @@ internal sealed class Round(FaultMode mode, int seed, TimeSpan faultTime, string
         }
     }
 
-    void Check(JournalCopy[] journals, LargeRequests large)
+    void Check(JournalCopy[] journals, LargeRequests large, PipelinedWriter[] writers)
     {
         var events = _log.Events;
         var committed = CommittedHistories.Of(journals, _log, _violations);
         var history = new CommittedHistory(committed);
         _violations.AddRange(large.Check(events));
+        _violations.AddRange(ExactlyOnce.Check(writers.SelectMany(writer => writer.Calls), committed));
         _violations.AddRange(SequentialConsistency.Check(events, history));
         _violations.AddRange(WatchStreams.Check(events, history, settled: false));
         // Timing bounds are not checked: the test cannot know when the leader last heard from a session.
