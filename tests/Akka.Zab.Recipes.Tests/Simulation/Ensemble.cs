@@ -14,21 +14,30 @@ internal sealed class Ensemble
     public const int ServerCount = 3;
     private const long Report = 2_000_000; // how long a server without a leader may go on serving
 
-    private readonly Proposer _proposer = new(ZnodeTree.Empty, 1);
+    private readonly Proposer _proposer;
     private readonly Dictionary<long, (long TimeoutMicros, long Deadline)> _sessions = [];
     private readonly Server[] _servers;
     private long _lastRequest;
     private long _lastSession = 0x100;
     private int _lastName;
+    private int _lastConnection;
 
-    public Ensemble(World world)
+    public Ensemble(World world, bool tracksConnections)
     {
         World = world;
+        TracksConnections = tracksConnections;
+        _proposer = new(ZnodeTree.Empty, 1) { RecordsOwners = tracksConnections, LogsRefusals = tracksConnections };
         _servers = [.. Enumerable.Range(1, ServerCount).Select(id => new Server(this, id))];
         world.After(3_000_000, Reap);
     }
 
     public World World { get; }
+
+    /// <summary>False if the outcome of a lost write stays unknown, as with Apache ZooKeeper.</summary>
+    public bool TracksConnections { get; }
+
+    /// <summary>The number of results that servers have returned after a reconnect.</summary>
+    public int Recovered { get; set; }
 
     public IReadOnlyList<Server> Servers => _servers;
 
@@ -71,13 +80,15 @@ internal sealed class Ensemble
 
     public long NewSession() => ++_lastSession;
 
+    public int NewConnection() => ++_lastConnection;
+
     public long NewRequest() => ++_lastRequest;
 
     /// <summary>A write has come to the one who orders them.</summary>
     public void Judge(Server origin, long session, long request, WriteRequest operation)
     {
-        var judged = _proposer.Validate(
-            new OriginWrite(origin.Id, session, request, operation), World.Now / 1000, out var answer);
+        var write = new OriginWrite(origin.Id, session, request, operation);
+        var judged = _proposer.Validate(write, World.Now / 1000, out var answer);
         World.Note($"{origin.Id} {operation.GetType().Name} of {session:x}: {judged}{(answer as ErrorReply)?.Error}");
         switch (judged)
         {
@@ -86,6 +97,9 @@ internal sealed class Ensemble
                 break;
             case WriteOutcome.SessionAttached when operation is ReattachSession attach:
                 Keep(session, attach.TimeoutMs * 1000L);
+                break;
+            case WriteOutcome.Answered:
+                _ = _proposer.TryLogRefusal(write, World.Now / 1000, answer!);
                 break;
             case WriteOutcome.SessionClosed:
                 _sessions.Remove(session);

@@ -14,6 +14,7 @@ internal sealed class Link
     private readonly Queue<NumberedRequest> _waiting = [];
     private NumberedRequest _busyWith;
     private Connect? _connecting;
+    private int _trackedAs;
     private long _lastUp;
     private long _lastDown;
     private bool _dead;
@@ -127,7 +128,8 @@ internal sealed class Link
             End();
             return;
         }
-        Asked = _server.Ensemble.NewRequest();
+        if (connect.WantsTracking && _server.Ensemble.TracksConnections) _trackedAs = _server.Ensemble.NewConnection();
+        Asked = RequestId(0);
         SessionId = connect.SessionId != 0 ? connect.SessionId : _server.Ensemble.NewSession();
         var secret = connect.SessionId != 0 ? connect.Secret : new byte[16];
         _server.RemoveOthers(this);
@@ -135,6 +137,9 @@ internal sealed class Link
             ? new OpenSession(SessionId, secret, connect.TimeoutMs)
             : new ReattachSession(SessionId, secret, connect.TimeoutMs));
     }
+
+    private long RequestId(int xid) =>
+        _trackedAs == 0 ? _server.Ensemble.NewRequest() : RequestIds.Tracked(_trackedAs, xid);
 
     private void OnSession(Reply reply)
     {
@@ -147,6 +152,7 @@ internal sealed class Link
         var connected = new Connected(SessionId, new byte[16], _connecting!.TimeoutMs, _session)
         {
             LastZxidSeen = _connecting.LastZxidSeen,
+            Tracking = _trackedAs == 0 ? default : new Tracking(_trackedAs, _server.Tree.LastZxid),
         };
         _connecting = null;
         Down(connected);
@@ -175,7 +181,7 @@ internal sealed class Link
                         return;
                     }
                     _busyWith = next;
-                    Asked = _server.Ensemble.NewRequest();
+                    Asked = RequestId(next.Xid);
                     _server.Forward(SessionId, Asked, write);
                     break;
                 case PinnedRead when !_process.HasPins:

@@ -13,6 +13,9 @@ internal sealed class Server(Ensemble ensemble, int id)
     private readonly List<(WatchKind Kind, string Path)> _toRegister = [];
     private readonly Queue<Action> _held = [];
     private readonly Queue<Action> _backlog = [];
+
+    // The last server has room for few results, so that some are evicted.
+    private readonly ResultTable _results = new(id == Ensemble.ServerCount ? 1024 : ResultTable.MaxBytes);
     private long _lastHeard;
     private long _lastSent;
     private long _stalledUntil;
@@ -115,6 +118,8 @@ internal sealed class Server(Ensemble ensemble, int id)
         {
             World.Note($"server {id} serves again");
             IsUp = true;
+            // A server that is synchronised by a snapshot has no earlier results.
+            if (ensemble.TracksConnections && World.Chance.Next(4) == 0) _results.Reset(Tree.LastZxid);
         });
     }
 
@@ -151,6 +156,7 @@ internal sealed class Server(Ensemble ensemble, int id)
             var edit = Tree.Edit();
             var reply = edit.Apply(txn);
             Tree = edit.Commit();
+            _results.Applied(txn, reply);
             Watches.Fire(txn, _fired);
             foreach (var fired in _fired)
                 if (_links.TryGetValue((int)fired.Watcher, out var watcher)) watcher.Send(-1, fired.Event);
@@ -189,6 +195,10 @@ internal sealed class Server(Ensemble ensemble, int id)
                 _late.Clear();
                 _toRegister.Clear();
                 return DoneReply.Instance;
+            case GetResults query:
+                var page = _results.Read(link.SessionId, query);
+                ensemble.Recovered += page.Results.Count;
+                return page.Encode();
             case PinnedRead pinned:
                 return Pins.Read(pinned, link.Id, Identities.None, Tree);
             case AddWatch add:

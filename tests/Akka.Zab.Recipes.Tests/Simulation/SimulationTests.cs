@@ -7,7 +7,8 @@ namespace Akka.Zab.Recipes.Tests.Simulation;
 /// sessions expire, processes and servers stop for longer than a session lasts, servers lose their leader and do not
 /// know it, all servers are down for longer than a session lasts, and the thread pool is starved. A seed is a run, event by
 /// event: <c>RECIPE_SEED</c> is the first, <c>RECIPE_SEEDS</c> how many there are of
-/// each scenario, <c>RECIPE_SECONDS</c> for how long there are faults.
+/// each scenario, <c>RECIPE_SECONDS</c> for how long there are faults. With an odd seed, clients recover the results
+/// of their writes after a reconnect.
 /// </summary>
 public class SimulationTests
 {
@@ -24,6 +25,7 @@ public class SimulationTests
         var (exitCode, output) = await RunAsync(string.Join(',', Simulations.All.Keys), First, 1, Seconds);
         Assert.True(exitCode == 0, output);
         Assert.Equal(Simulations.All.Count, output.Split(": ok").Length - 1);
+        if (First == 1) Assert.Matches(@" [1-9]\d* recovered", output);
     }
 
     [Theory, MemberData(nameof(Scenarios))]

@@ -32,7 +32,7 @@ internal static class Simulations
         var outcome = stage.World.Failure is { } failure ? $"{failure.GetType().Name}: {failure.Message}" : "ok";
         var line = string.Create(CultureInfo.InvariantCulture,
             $"{scenario} {seed} {stage.World.Digest:x16} {stage.Successes} had, "
-            + $"{stage.Ensemble.Expired.Count} expired: {outcome}");
+            + $"{stage.Ensemble.Recovered} recovered, {stage.Ensemble.Expired.Count} expired: {outcome}");
         return (line, [.. stage.World.LastSteps, stage.World.Failure?.ToString() ?? ""], stage.World.Failure is null);
     }
 

@@ -22,7 +22,7 @@ internal sealed class Stage
     public Stage(int seed, TimeSpan faults)
     {
         World = new World(seed);
-        Ensemble = new Ensemble(World);
+        Ensemble = new Ensemble(World, tracksConnections: seed % 2 == 1);
         _faults = new Faults(World, Ensemble, World.Micros(SessionTimeout));
         _faultsEnd = World.Micros(faults);
         World.Invariants.Add(HoldersAreFew);
