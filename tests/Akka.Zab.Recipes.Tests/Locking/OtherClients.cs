@@ -2,15 +2,6 @@ using System.Diagnostics;
 
 namespace Akka.Zab.Recipes.Tests.Locking;
 
-/// <summary>A theory that is skipped unless these files are installed.</summary>
-public sealed class InstalledTheoryAttribute : TheoryAttribute
-{
-    public InstalledTheoryAttribute(params string[] files)
-    {
-        if (Array.Find(files, file => !Path.Exists(file)) is { } missing) Skip = $"{missing} is not installed.";
-    }
-}
-
 /// <summary>
 /// One process each of Curator and kazoo, which answer a command with a line: <c>try RECIPE PATH</c> (and release at once),
 /// <c>start RECIPE PATH</c>, <c>await</c> (until that is held) and <c>release</c>.

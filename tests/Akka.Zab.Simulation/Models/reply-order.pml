@@ -1,0 +1,85 @@
+/* Reply order under early commit: three voters, one epoch, and one transaction in each batch.
+   A connection of a follower, the origin, pipelines requests. Their results must reach its replica in order.
+   The third voter is implicit: it may have acknowledged any proposal or ping. */
+#include "common.h"
+#define REQUESTS 3
+
+mtype = { NONE, NO_BARRIER, REFUSED_SYNC_RELEASES };
+mtype = { PROPOSAL, HELD, COMMIT, ANSWER };
+chan link = [3 * REQUESTS] of { mtype, byte, byte };        /* to the origin: message, zxid, request */
+chan unconfirmed = [REQUESTS + 1] of { byte, byte, bool };  /* ConfirmedAnswers: zxid, request, is a sync */
+chan waiting = [REQUESTS] of { byte, byte };                /* answers that wait for a zxid to be applied */
+
+byte requestAt[REQUESTS + 1];
+byte validated, proposed, leaderDisk, offered, committed, syncs;  /* the leader */
+byte received, originDisk, held, applied, answered;               /* the origin */
+bool sawOldSync;
+hidden byte message, zxid, request, isSync, mustPrecede, i;
+
+inline Release() {
+    unconfirmed ? zxid, request, isSync;
+    When(request > 0, link ! ANSWER(zxid, request));
+    When(isSync || (Mutated(REFUSED_SYNC_RELEASES) && request == 0 && syncs > 0), syncs--)
+}
+
+/* EarlyCommitOffers.Offer. Only a refusal that is not logged can withhold HELD. */
+inline Offer() {
+    mustPrecede = false;
+    for (i : 0 .. leaderDisk - 1) { mustPrecede = mustPrecede || unconfirmed ?? [eval(i), _, false] }
+    When(leaderDisk > committed && (!mustPrecede || Mutated(NO_BARRIER)),
+        offered = leaderDisk; link ! HELD(offered, 0))
+}
+
+inline Commit() {
+    committed++;
+    do
+    :: unconfirmed ? [eval(committed - 1), _, _] -> Release()
+    :: else -> break
+    od;
+    When(committed > Min(offered, originDisk), link ! COMMIT(committed, 0))
+}
+
+inline Deliver(number) { answered++; assert(number == answered) }
+
+inline Apply(upTo) {
+    do
+    :: waiting ? [eval(applied), _] -> waiting ? _, request; Deliver(request)
+    :: else ->
+        if
+        :: applied < upTo -> applied++; Deliver(requestAt[applied])
+        :: else -> break
+        fi
+    od;
+    skip
+}
+
+inline CommitEarly() { zxid = Min(held, originDisk); Apply(zxid) }
+
+active proctype Ensemble() {
+    do
+    /* A write or a logged refusal. Like any refusal, it waits behind a sync. */
+    :: d_step {
+        validated < REQUESTS && syncs == 0 ->
+        validated++; proposed++; requestAt[proposed] = validated; link ! PROPOSAL(proposed, 0) }
+    /* A refusal while an older server is connected. */
+    :: d_step { validated < REQUESTS && syncs == 0 -> validated++; unconfirmed ! proposed, validated, false }
+    :: d_step { validated < REQUESTS -> validated++; syncs++; unconfirmed ! proposed, validated, true }
+    /* A late sync of the session's previous connection is refused. */
+    :: d_step { !sawOldSync -> sawOldSync = true; unconfirmed ! proposed, 0, false }
+    /* A quorum answers a ping. */
+    :: d_step { len(unconfirmed) > 0 -> Release() }
+    :: d_step { leaderDisk < proposed -> leaderDisk++; Offer() }
+    :: d_step { committed < Max(leaderDisk, originDisk) -> Commit() }
+
+    :: d_step { originDisk < received -> originDisk++; CommitEarly() }
+    :: d_step {
+        link ? message(zxid, request) ->
+        if
+        :: message == PROPOSAL -> received = zxid
+        :: message == HELD -> held = zxid; CommitEarly()
+        :: message == COMMIT -> Apply(zxid)
+        :: message == ANSWER -> waiting ! zxid, request; Apply(applied)
+        fi }
+    :: timeout -> assert(answered == REQUESTS); break
+    od
+}
