@@ -13,24 +13,28 @@ public class MutationTests(ITestOutputHelper output)
     /// </summary>
     private static readonly Dictionary<string, int> Hints = new()
     {
-        ["a candidate ignores its stalled journal"] = 65,
+        ["a candidate ignores its stalled journal"] = 145,
         ["a cut-off follower keeps serving"] = 230,
-        ["a cut-off leader keeps serving"] = 50,
-        ["a leader ignores its stalled journal"] = 65,
+        ["a leader ignores its stalled journal"] = 105,
         ["a refused sync releases a barrier"] = 4,
         ["an emptied server votes"] = 14,
         ["claim to hear every learner"] = 80,
         ["confirm no suspicion"] = 15,
         ["count the hold from the suspension"] = 15,
         ["depose a leader without a quorum"] = 65,
-        ["epoch before history"] = 49,
-        ["hold under a leader that does not record reattachments"] = 4,
+        ["epoch before history"] = 114,
+        ["HELD overtakes a refusal"] = 2,
+        ["hold under a leader that does not record reattachments"] = 6,
         ["ignore the service period"] = 7,
-        ["keep the writes of an ended link"] = 16,
+        ["keep the writes of an ended link"] = 4,
+        ["last xid too low"] = 2,
+        ["results dropped too early"] = 2,
         ["resume a superseded connection"] = 2,
-        ["resume after a snapshot"] = 7,
-        ["skip TRUNC"] = 29,
+        ["resume over a lost refusal"] = 3,
+        ["skip TRUNC"] = 2,
         ["suspect a leader only after sync-limit"] = 90,
+        ["the result of another write"] = 2,
+        ["unknown reported as unapplied"] = 16,
     };
 
     public static TheoryData<string> Names => [.. Mutation.All.Select(mutation => mutation.Name)];
