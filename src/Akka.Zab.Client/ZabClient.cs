@@ -17,7 +17,7 @@ namespace Akka.Zab.Client;
 /// </para>
 /// <para>
 /// After a connection loss, reads are retried. A write that was in flight gets its original result, or is sent again if
-/// it never took effect. If no server can prove either within the session timeout, as with Apache ZooKeeper, it fails
+/// it never took effect. If no server can prove either, as with Apache ZooKeeper, it fails
 /// with <see cref="ConnectionLossException"/> and may have been applied. A read that was called before a write in
 /// flight fails in the same way if the write may have changed its result.
 /// Calls made while disconnected are queued. The client reconnects immediately, then with exponential backoff, until

@@ -6,9 +6,6 @@ internal enum SessionTimer
     /// <summary>The session could not be reattached within its timeout.</summary>
     Expiry,
 
-    /// <summary>No server has said within the session timeout what became of the lost writes.</summary>
-    Recovery,
-
     /// <summary>The server that was asked has not answered.</summary>
     Attempt,
 

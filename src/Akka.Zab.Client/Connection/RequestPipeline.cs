@@ -116,7 +116,7 @@ internal sealed class RequestPipeline(
     /// <param name="keepsOrder">
     /// True to fail the waiting writes behind one that may be missing; false if the caller fails them itself.
     /// </param>
-    public void Settle(bool keepsOrder = true)
+    private void Settle(bool keepsOrder = true)
     {
         if (_unsettled is not { } unsettled) return;
         var (later, leavesGap) = (_waiting, keepsOrder && unsettled.LeavesGap);

@@ -146,12 +146,6 @@ internal sealed class SessionMachine
                 case SessionTimer.Expiry:
                     OnOverdue();
                     break;
-                case SessionTimer.Recovery when _pipeline.IsUnsettled:
-                    TakeCalls();
-                    _pipeline.Settle();
-                    CloseIfDue();
-                    Send();
-                    break;
                 case SessionTimer.Attempt:
                     _reconnects.TimedOut();
                     AttemptFailed($"no answer within {_attemptTimeout.TotalSeconds:0.###} s");
@@ -425,9 +419,9 @@ internal sealed class SessionMachine
     {
         _environment.Log(isWarning: false, $"The connection of session 0x{_session.SessionId:x} is lost: {why}.");
         var wasLoggingIn = _attached!.Login is not null;
+        Detach();
         if (_options.ExpireSessionLocally && _hub.FirstConnection.Task.IsCompleted && !_deadlines.IsRunning(SessionTimer.Expiry))
             _deadlines.Start(SessionTimer.Expiry, SessionTimeout - silentFor);
-        Detach();
         var pause = wasLoggingIn
             ? _reconnects.AfterFailedAttempt(_session.TimeoutMs)
             : _reconnects.AfterLostConnection(_session.TimeoutMs);
@@ -449,9 +443,7 @@ internal sealed class SessionMachine
         if (_session.IsReadOnly) _session = _session with { SessionId = 0, Secret = [] };
         // Calls that were made before the loss must not overtake a write that is lost with it.
         TakeCalls();
-        var wasUnsettled = _pipeline.IsUnsettled;
         _pipeline.ConnectionLost();
-        if (_pipeline.IsUnsettled && !wasUnsettled) _deadlines.Start(SessionTimer.Recovery, SessionTimeout);
     }
 
     private void End(ConnectionState state, string? why)

@@ -114,14 +114,14 @@ public sealed class WriteRecoveryTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void An_outage_ends_the_wait_after_the_session_timeout(bool expires)
+    public void An_outage_ends_the_wait_when_it_ends_other_calls(bool expires)
     {
         _servers = new(new() { ExpireSessionLocally = expires });
         var (calls, _) = Lose(new Delete("/a"));
         _servers.Advance(8_999);
         Assert.False(calls[0].IsCompleted);
         _servers.Advance(1);
-        Assert.Equal([Unknown], Replies(calls));
+        Assert.Equal([expires ? Unknown : null], Replies(calls));
     }
 
     [Fact]
