@@ -50,13 +50,15 @@ internal sealed class PermitSet(ZabClient zab, string path, int permits, Func<st
         // The parent is often deleted between two holders. Its first child has none before it, so no listing is needed.
         if (!wait && permit.Sequence == 0) return true;
         using var listener = zab.Hub.Listen(path);
-        while (true)
+        // The listing after an event usually ends the wait, so it sets no watch that would have to be removed.
+        for (var watch = true; ; watch = !watch)
         {
             var isLast = !wait || deadline.IsExpired;
-            var nodes = await ReadAsync(deadline.Token, watch: !isLast).ConfigureAwait(false);
+            var nodes = await ReadAsync(deadline.Token, watch && !isLast).ConfigureAwait(false);
             if (!nodes.Contains(permit)) throw Nodes.Deleted(permit);
             if (nodes.Count <= permits) return true;
             if (isLast) return false;
+            if (!watch) continue;
             var changed = deadline.WithinAsync(listener.NextAsync(deadline.WaitToken).AsTask());
             if (!await zab.WaitForAsync(changed, path).ConfigureAwait(false))
                 await zab.SyncAsync(deadline.Token).ConfigureAwait(false);
