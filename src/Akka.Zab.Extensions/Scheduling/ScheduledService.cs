@@ -51,7 +51,7 @@ internal sealed partial class ScheduledService<T>(JobSettings settings, IService
             _ => (LogLevel.Error, $"is abandoned, because {JobPlanner.MaxCrashes} attempts ended without an outcome"),
         };
         if (run.State == RunState.Interrupted && failure is OperationCanceledException) failure = null;
-        LogEnded(log, level, failure, settings.Path, run.ScheduledAt, outcome);
+        LogEnded(log, level, failure, settings.Path, run.ScheduledAt, outcome, run.Attempt);
     }
 
     private bool ShouldRetry(Exception failure)
@@ -66,9 +66,10 @@ internal sealed partial class ScheduledService<T>(JobSettings settings, IService
     [LoggerMessage(LogLevel.Information, "The run of {Path} for {ScheduledAt:u} starts (attempt {Attempt}).")]
     private static partial void LogStarted(ILogger log, string path, DateTimeOffset scheduledAt, int attempt);
 
-    [LoggerMessage("The run of {Path} for {ScheduledAt:u} {Outcome}.")]
+    [LoggerMessage("The run of {Path} for {ScheduledAt:u} {Outcome} (attempt {Attempt}).")]
     private static partial void LogEnded(
-        ILogger log, LogLevel level, Exception? failure, string path, DateTimeOffset scheduledAt, string outcome);
+        ILogger log, LogLevel level, Exception? failure, string path, DateTimeOffset scheduledAt, string outcome,
+        int attempt);
 
     [LoggerMessage(LogLevel.Warning, "{Path} has missed its runs since {First:u}; only that for {Latest:u} starts.")]
     private static partial void LogSkipped(ILogger log, string path, DateTimeOffset first, DateTimeOffset latest);

@@ -98,7 +98,8 @@ internal sealed class PartitionSession(ZabClient zab, PartitionSettings settings
         {
             settings.Report(null,
                 $"The worker name \"{settings.WorkerName}\" is in use by session 0x{taken.Stat.EphemeralOwner:x}. "
-                + "This worker waits for it, which is normal after a crash. Otherwise, give each worker its own name.");
+                + "This worker waits for it, which is normal after a crash or an outage. "
+                + "Otherwise, give each worker its own name.");
         }
         await listener.NextAsync(cancellationToken).ConfigureAwait(false);
     }
