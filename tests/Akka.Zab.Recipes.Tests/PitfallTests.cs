@@ -91,12 +91,13 @@ public class PitfallTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, Tim
     }
 
     /// <summary>CURATOR-45, zk-ruby #54: the create is done, its answer lost, and nobody knows whose the ticket is.</summary>
-    [Fact]
-    public async Task A_ticket_whose_answer_was_lost_is_found_again()
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task A_ticket_whose_answer_was_lost_is_found_again(bool recoversWrites)
     {
         var root = await Ensembles.RootAsync(Via.Wire);
         await using var proxy = FaultyProxy.Start(Ensembles.Address(Via.Wire));
-        await using var zab = await ZabClient.ConnectAsync($"127.0.0.1:{proxy.Port}{root}", DenyOpenServer.Options);
+        await using var zab = await ZabClient.ConnectAsync(
+            $"127.0.0.1:{proxy.Port}{root}", DenyOpenServer.Options with { RecoversWrites = recoversWrites });
         await using var observer = await Ensembles.ConnectAsync(Via.Wire, root);
 
         Assert.True(await LockAndLoseReplyAsync("/m", static reply => reply.AsSpan().IndexOf("/m/"u8) >= 0));

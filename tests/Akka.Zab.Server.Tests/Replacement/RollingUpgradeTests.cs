@@ -37,8 +37,10 @@ public sealed class RollingUpgradeTests : IDisposable
         // A follower, the leader, and then the last one: every quorum in between is mixed or new.
         var reports = await Task.WhenAll(ids.Select(ReportAsync));
         var leader = ids.Single(id => reports[id - 1].Contains("Mode: leader", StringComparison.Ordinal));
-        foreach (var id in (int[])[(leader % 3) + 1, leader, ((leader + 1) % 3) + 1])
+        var last = ((leader + 1) % 3) + 1;
+        foreach (var id in (int[])[(leader % 3) + 1, leader, last])
         {
+            if (id == last) await servers.ReplaceAsync(Example, id, released, LogRefusalAsync);
             await Task.WhenAll(ids.Select(ReportAsync));
             foreach (var other in ids) await RequirePlainWritesAsync(other);
             await servers.ReplaceAsync(Example, id, ZabProcess.Program, writer.SomeMoreAsync);
@@ -56,6 +58,18 @@ public sealed class RollingUpgradeTests : IDisposable
             Assert.Equal(holder.SessionId, (await client.ExistsAsync(hold.Path))?.EphemeralOwner);
             Assert.Equal([1], (await client.GetDataAtAsync("/value", created)).Data!);
             await client.Transaction().CheckAbsent("/tree").RaiseSequence("/value", id).CommitAsync();
+        }
+
+        // Refusals are logged while the last server of 0.3 is down, and it has to apply them when it returns.
+        async Task LogRefusalAsync()
+        {
+            using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+            await using var client = await servers.ConnectAsync(options, servers.ClientAddress(leader));
+            while (await client.CallAsync(new DeleteTree("/missing"), timeout.Token)
+                is not ErrorReply { Error: ZabError.NoNode })
+            {
+                await writer.SomeMoreAsync();
+            }
         }
 
         // Until the last server is replaced, each one refuses the new operations, and the tools do without them.

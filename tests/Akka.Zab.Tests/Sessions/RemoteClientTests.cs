@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Actors;
 using Akka.Zab.Client.Codecs;
 using Akka.Zab.Tests.Remoting;
 
@@ -144,12 +145,13 @@ public sealed class RemoteClientTests : IAsyncLifetime
 
     [Fact]
     [Trait("Tier", "System")]
-    public async Task A_write_whose_reply_is_lost_gets_its_original_result()
+    public async Task A_client_actors_write_whose_reply_is_lost_gets_its_original_result()
     {
-        await UseShortSessionAsync();
+        var actor = ZabClientActor.Start(_application, Server, new() { SessionTimeout = TimeSpan.FromSeconds(3) });
         await _zab.CreateAsync("/jobs", []);
         LossyTransport.LoseNext(_server, "/jobs/job-");
-        var job = await _zab.CreateAsync("/jobs/job-", [], CreateMode.PersistentSequential).WaitAsync(TestTimeout);
+        var job = await actor.Ask<CreatedReply>(
+            new Create("/jobs/job-", [], Acl.Open, CreateMode.PersistentSequential), TestTimeout);
         Assert.True(LossyTransport.HasLost(_server));
         Assert.Equal(("/jobs/job-0000000000", await _zab.ExistsAsync(job.Path)), (job.Path, job.Stat));
         Assert.Single((await _zab.GetChildrenAsync("/jobs")).Names);

@@ -105,6 +105,28 @@ public class SessionActorTests : ActorTest
     }
 
     [Fact]
+    public void A_tracked_connection_forwards_its_own_refusals_and_pings_and_needs_increasing_xids()
+    {
+        _settings = _settings with { HoldMs = 1000 };
+        var session = Start(new Connect(0, [], 5000, 0) { WantsTracking = true });
+        _replica.ExpectMsg<AttachSession>();
+        session.Tell(new SessionAttached(3), _replica);
+        var opening = Assert.Single(_peer.ExpectMsg<SubmitWrites>().Writes);
+        session.Tell(Result(opening.RequestId, 4, new SessionReply(SessionId, Secret, 5000)), _replica);
+        Assert.Equal(new Tracking(Connection, 4), _client.ExpectMsg<Connected>().Tracking);
+
+        session.Tell(new ClientRequests([new(50, new Check("/a")), new(1, new Ping())]));
+        var refusal = new NumberedWrite(RequestIds.Tracked(Connection, 50), new RefusedWrite(ZabError.Unimplemented));
+        Assert.Equal([refusal], _peer.ExpectMsg<SubmitWrites>().Writes);
+        Assert.Equal(refusal.RequestId, Assert.Single(_replica.ExpectMsg<SubmitReads>().Reads).AfterWrite);
+
+        session.Tell(new ClientRequests([new(50, new Delete("/a"))]));
+        session.Tell(Result(refusal.RequestId, 5, new ErrorReply(ZabError.Unimplemented)), _replica);
+        Assert.Equal([50], Xids());
+        Assert.False(_peer.HasMessages);
+    }
+
+    [Fact]
     public void A_ping_alone_is_answered_with_the_last_zxid_seen()
     {
         var session = Connect(zxid: 12);
