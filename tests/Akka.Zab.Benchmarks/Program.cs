@@ -33,6 +33,7 @@ const string usage = """
       cut-over [ZNODES=1000000]                  the time without writes in a live migration from three ZooKeeper servers
       history [TRANSACTIONS=1000000]             the time to the first row of a history query
       history-cost [ROUNDS=10] [SECS=3]          writes with the history on and off
+      recovery-cost [ROUNDS=20]                  writes of ZabClient with their recovery on and off
       leases [COUNT=1000]                        the time for that many leases to change their owner
       partitions [COUNT=5000] [WORKERS=50]       the time until partitions are shared evenly
       testkit [ROUNDS=20]                        the start of a TestEnsemble, a test of a lock under expiry, and a failover
@@ -69,6 +70,9 @@ static async Task<int> RunAsync(string[] args)
             return 0;
         case ["history", .. var rest] when rest.Length <= 1:
             await InFolderAsync(work => HistoryQueryRun.RunAsync(Number(rest, 0, 1_000_000), work));
+            return 0;
+        case ["recovery-cost", .. var rest] when rest.Length <= 1:
+            await InFolderAsync(work => RecoveryCostRun.RunAsync(Number(rest, 0, 20), work));
             return 0;
         case ["history-cost", .. var rest] when rest.Length <= 2:
             await InFolderAsync(work => HistoryCostRun.RunAsync(Number(rest, 0, 10), Number(rest, 1, 3), work));
