@@ -6,6 +6,8 @@ namespace Akka.Zab.Simulation.Scripts;
 /// </summary>
 internal sealed class Script
 {
+    public const string Ending = ".txt";
+
     private readonly List<Part> parts = [];
 
     private abstract record Part;
@@ -13,6 +15,18 @@ internal sealed class Script
     private sealed record Prose(string Line) : Part;
 
     private sealed record Step(int Number, string Command, List<string> Expected) : Part;
+
+    /// <summary>The names of the scripts in this folder, in their order.</summary>
+    public static IEnumerable<string> Names => typeof(Script).Assembly.GetManifestResourceNames()
+        .Where(name => name.EndsWith(Ending, StringComparison.Ordinal)).Select(name => name[..^Ending.Length]).Order();
+
+    public string[] Commands => [.. parts.OfType<Step>().Select(step => step.Command)];
+
+    public static string Read(string name)
+    {
+        using var reader = new StreamReader(typeof(Script).Assembly.GetManifestResourceStream(name + Ending)!);
+        return reader.ReadToEnd().ReplaceLineEndings("\n");
+    }
 
     public static Script Parse(string text)
     {

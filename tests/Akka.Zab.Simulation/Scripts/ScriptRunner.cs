@@ -3,15 +3,16 @@ using System.Text;
 using Akka.Zab.Client;
 using Akka.Zab.History;
 using Akka.Zab.Protocol;
+using Akka.Zab.Simulation.Exploration;
 
 namespace Akka.Zab.Simulation.Scripts;
 
 /// <summary>Takes the steps of a script on a <see cref="Stage"/>. src/docs/internals/simulation.md describes the steps.</summary>
-internal sealed class ScriptRunner : IDisposable
+internal sealed class ScriptRunner(StageOptions? defaults = null) : IDisposable
 {
     private Stage? stage;
 
-    private Stage Stage => stage ?? throw new FormatException("the first step says how many servers there are");
+    public Stage Stage => stage ?? throw new FormatException("the first step says how many servers there are");
 
     public IEnumerable<string> Take(string command)
     {
@@ -30,8 +31,16 @@ internal sealed class ScriptRunner : IDisposable
         if (words is ["journal", var server])
             return Stage.Disk(Number(server)).Rows.Select(row => $"  {ScriptText.Of(row)}");
         Stage.TakeTrace(notable: true);
-        Take(words);
-        return Stage.TakeTrace(notable || (!detailed && words[0] is "settle" or "run"));
+        try
+        {
+            Take(words);
+        }
+        catch (ImpossibleStepException impossible) when (Stage.Deviations.HasDeviated)
+        {
+            Stage.Note($"skipped: {impossible.Message}", notable: true);
+        }
+
+        return Stage.TakeTrace(notable || (!detailed && words[0] is "settle" or "run" or "recover"));
     }
 
     public void Dispose() => stage?.Dispose();
@@ -44,9 +53,9 @@ internal sealed class ScriptRunner : IDisposable
         return true;
     }
 
-    private static Stage Begin(string[] words)
+    private Stage Begin(string[] words)
     {
-        var options = new StageOptions();
+        var options = defaults ?? new StageOptions();
         for (var i = 0; i + 1 < words.Length; i += 2)
         {
             var value = words[i + 1];
@@ -94,9 +103,11 @@ internal sealed class ScriptRunner : IDisposable
                 break;
             case ["begin", var id]:
                 Stage.Disk(Number(id)).Put(new VoteChanged(VoteState.Begins, 0));
+                Stage.Safety.ForcesRecovery(Number(id));
                 break;
             case ["begin", var id, "skipping", "to", var epoch]:
                 Stage.Disk(Number(id)).Put(new EpochAccepted(Number(epoch)), new VoteChanged(VoteState.Begins, 0));
+                Stage.Safety.ForcesRecovery(Number(id));
                 break;
             case ["rejoin", var id]:
                 Stage.Disk(Number(id)).Put(new VoteChanged(VoteState.Lost, 0));
@@ -152,6 +163,12 @@ internal sealed class ScriptRunner : IDisposable
             case ["cut", var one, var other]:
                 Stage.Cut(Number(one), Number(other));
                 Stage.Cut(Number(other), Number(one));
+                break;
+            case ["deviate", .. var action, "at", "point", var point]:
+                Stage.Deviations.Plan(new Deviation(string.Join(' ', action), Number(point)));
+                break;
+            case ["recover"]:
+                FinalChecks.Run(Stage);
                 break;
             case ["heal"]:
                 Stage.Heal();

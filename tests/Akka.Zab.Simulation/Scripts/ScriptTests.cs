@@ -8,21 +8,18 @@ namespace Akka.Zab.Simulation.Scripts;
 /// </summary>
 public class ScriptTests(ITestOutputHelper output)
 {
-    private const string Ending = ".txt";
-
-    public static TheoryData<string> Names => [.. typeof(ScriptTests).Assembly.GetManifestResourceNames()
-        .Where(name => name.EndsWith(Ending, StringComparison.Ordinal)).Select(name => name[..^Ending.Length]).Order()];
+    public static TheoryData<string> Names => [.. Script.Names];
 
     [Theory]
     [MemberData(nameof(Names))]
     public void What_happens_is_what_the_script_expects(string script)
     {
         using var runner = new ScriptRunner();
-        var expected = Read(script + Ending);
+        var expected = Script.Read(script);
         var actual = Script.Parse(expected).Run(runner.Take);
         if (Environment.GetEnvironmentVariable("REWRITE_SCRIPTS") is { Length: > 0 } folder)
         {
-            File.WriteAllText(Path.Combine(folder, script + Ending), actual);
+            File.WriteAllText(Path.Combine(folder, script + Script.Ending), actual);
             return;
         }
 
@@ -53,11 +50,5 @@ public class ScriptTests(ITestOutputHelper output)
 
         Assert.NotEqual(Text, actual);
         Assert.StartsWith("# Prose.\n\n> servers 1\n\n> start 1\n1 starts\n", actual, StringComparison.Ordinal);
-    }
-
-    private static string Read(string name)
-    {
-        using var reader = new StreamReader(typeof(ScriptTests).Assembly.GetManifestResourceStream(name)!);
-        return reader.ReadToEnd().ReplaceLineEndings("\n");
     }
 }

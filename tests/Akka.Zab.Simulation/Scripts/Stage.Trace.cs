@@ -3,21 +3,16 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Simulation.Scripts;
 
-/// <summary>What happened, a line for each thing, and what must hold whatever happens.</summary>
+/// <summary>What happened, a line for each thing.</summary>
 internal sealed partial class Stage
 {
     private readonly List<(string Line, bool Notable)> trace = [];
-    private readonly SortedDictionary<long, string> committed = [];
-
-    // Zxids that a script has given to two transactions on purpose.
-    private readonly HashSet<long> reused = [];
-    private readonly Dictionary<int, (int Server, int Life)> leaders = [];
 
     /// <summary>The servers that have stopped because they found something wrong, and what.</summary>
     public List<(int Server, string Reason)> Failures { get; } = [];
 
     /// <summary>Everything that any server ever committed, by zxid.</summary>
-    public IReadOnlyDictionary<long, string> AllCommitted => committed;
+    public IReadOnlyDictionary<long, LoggedTxn> AllCommitted => Safety.Committed;
 
     /// <summary>What happened since this was last called.</summary>
     /// <param name="notable">Only what a reader looks for who is not interested in how.</param>
@@ -39,13 +34,16 @@ internal sealed partial class Stage
 
     internal void Committed(StageServer server, TxnBatch[] batches)
     {
+        server.HasActed = true;
         var edit = server.Tree.Edit();
+        var previous = server.Tree.LastZxid;
         foreach (var txn in batches.SelectMany(TxnCodec.Decode))
         {
             if (txn.Header.Zxid <= server.Tree.LastZxid)
                 continue;
+            Safety.Commits(server, previous, txn);
             edit.Apply(txn);
-            Check(server, txn);
+            previous = txn.Header.Zxid;
         }
 
         server.Tree = edit.Commit();
@@ -71,11 +69,8 @@ internal sealed partial class Stage
                     : $"{server.Id} serves clients no longer", notable: true);
         }
 
-        if (changed is not { Serving: true, Role: ServerRole.Leading })
-            return;
-        var self = (server.Id, server.Life);
-        leaders.TryAdd(changed.Epoch, self);
-        Assert.True(leaders[changed.Epoch] == self, $"epoch {changed.Epoch} has two leaders");
+        if (changed is { Serving: true, Role: ServerRole.Leading })
+            Safety.Leads(server, changed.Epoch);
     }
 
     internal void Failed(StageServer server, string reason)
@@ -84,19 +79,7 @@ internal sealed partial class Stage
         Note($"{server.Id} FAILS: {reason}", notable: true);
     }
 
-    /// <summary>
-    /// The same zxid is the same transaction everywhere, and nobody commits one that others have left out.
-    /// </summary>
-    private void Check(StageServer server, LoggedTxn txn)
-    {
-        var zxid = txn.Header.Zxid;
-        var content = $"{txn.Header.SessionId:x}/{txn.Header.RequestId:x} {txn.Body}";
-        var isNew = committed.TryAdd(zxid, content);
-        Assert.True(
-            committed[zxid] == content || reused.Contains(zxid), $"server {server.Id} commits something else as {ScriptText.Of(zxid)}");
-        Assert.True(
-            !isNew || committed.Keys.Last() == zxid, $"{ScriptText.Of(zxid)} was left out by others");
-    }
+    private string Text(object message) => options.IsTraced ? ScriptText.Of(message) : "";
 
     private void Step(string line, StageServer? at, Action<StageServer> action)
     {
@@ -105,6 +88,8 @@ internal sealed partial class Stage
         action(at!);
         foreach (var server in at is null ? Servers : [at])
             NoteRole(server);
+        Safety.ThrowIfViolated();
+        OfferCrashes();
     }
 
     private void NoteRole(StageServer server)

@@ -1,10 +1,9 @@
 using Akka.Actor;
-using Akka.Configuration;
-using Akka.TestKit;
 using Akka.Zab.Client;
 using Akka.Zab.History;
 using Akka.Zab.Protocol;
 using Akka.Zab.Sessions;
+using Akka.Zab.Simulation.Exploration;
 using Akka.Zab.Tree;
 using Microsoft.Extensions.Time.Testing;
 
@@ -14,26 +13,17 @@ namespace Akka.Zab.Simulation.Scripts;
 /// An ensemble in which nothing moves by itself: real peers, histories, replicas and sessions on one thread, in virtual
 /// time. A message waits on the network until it is delivered or lost, a write waits until the disk is told to make it
 /// durable, and no time passes unless it is told to. So a test can set up exactly the schedule that it is about.
-/// Whatever the schedule, two rules are checked all the time: an epoch has one leader, and no two servers ever commit
-/// different transactions in the same place.
+/// Whatever the schedule, <see cref="StageSafety"/> checks the invariants.
 /// </summary>
 internal sealed partial class Stage : IDisposable
 {
-    private const string OnOneThread = """
-        akka.loglevel = INFO
-        akka.stdout-loglevel = OFF
-        akka.loggers = []
-        akka.scheduler.implementation = "Akka.TestKit.TestScheduler, Akka.TestKit"
-        akka.actor.default-dispatcher.type = "Akka.TestKit.CallingThreadDispatcherConfigurator, Akka.TestKit"
-        akka.actor.internal-dispatcher.type = "Akka.TestKit.CallingThreadDispatcherConfigurator, Akka.TestKit"
-        akka.zab.journal.class = "Akka.Zab.Simulation.Scripts.StageJournal, Akka.Zab.Simulation"
-        akka.zab.journal.plugin-dispatcher = "akka.actor.default-dispatcher"
-        akka.zab.snapshots.class = "Akka.Zab.Simulation.Scripts.StageSnapshots, Akka.Zab.Simulation"
-        akka.zab.snapshots.plugin-dispatcher = "akka.actor.default-dispatcher"
-        """;
-
     private static readonly TimeSpan Instant = TimeSpan.FromMilliseconds(10);
 
+    // After a deviation the awaited event may never come, and the script goes on without it.
+    private static readonly TimeSpan DeviatedTimeout = TimeSpan.FromSeconds(3);
+
+    private readonly StageSystem system = StageSystem.Take();
+    private readonly HashSet<(int From, int To)> late = [];
     private readonly SortedDictionary<(int From, int To), Queue<object>> network = [];
     private readonly Dictionary<(int From, int To, int Life), IActorRef> ports = [];
     private readonly HashSet<(int From, int To)> cut = [];
@@ -44,6 +34,7 @@ internal sealed partial class Stage : IDisposable
     private readonly IActorRef asker;
     private readonly FakeTimeProvider time = new(DateTimeOffset.UnixEpoch);
     private object? answer;
+    private bool isSettling;
 
     /// <param name="voters">How many servers vote: 1 to this.</param>
     /// <param name="observers">How many do not: the next numbers.</param>
@@ -56,8 +47,8 @@ internal sealed partial class Stage : IDisposable
     public Stage(StageOptions options)
     {
         this.options = options;
-        System = ActorSystem.Create("stage", ConfigurationFactory.ParseString(OnOneThread));
-        disks = StageDisks.Of(System);
+        disks = system.Disks;
+        Safety = new StageSafety(this);
         ensemble = options.Ensemble;
         Servers = [.. Enumerable.Range(1, ensemble.Members.Count + options.Spares)
             .Select(id => new StageServer(this, id))];
@@ -72,11 +63,16 @@ internal sealed partial class Stage : IDisposable
         foreach (var member in ensemble.Members)
             disks[member.Id].Put(new VoteChanged(VoteState.Held, options.Reconfigurable ? 1 : 0));
 
-        asker = System.ActorOf(Props.Create(() => new AskerActor(this)));
-        System.ActorOf(Props.Create(() => new StageLog(this)));
+        asker = system.Ref("asker", message => answer = message);
+        if (options.IsTraced)
+            system.Start(() => new StageLog(this));
     }
 
-    public ActorSystem System { get; }
+    public StageSystem System => system;
+
+    public StageSafety Safety { get; }
+
+    public Deviations Deviations { get; } = new();
 
     public StageServer[] Servers { get; }
 
@@ -84,7 +80,8 @@ internal sealed partial class Stage : IDisposable
 
     public StageServer? Leader => Array.Find(Servers, server => server.Leads);
 
-    private TestScheduler Time => (TestScheduler)System.Scheduler;
+    /// <summary>The ensemble according to a server's committed tree.</summary>
+    public Ensemble EnsembleAt(StageServer server) => Membership.Recorded(server.Tree) ?? ensemble;
 
     public StageServer Server(int id) => Servers[id - 1];
 
@@ -102,6 +99,7 @@ internal sealed partial class Stage : IDisposable
     public void Give(
         int server, int accepted, int current, string[] history, string committed = "0.0", string snapshot = "0.0")
     {
+        Safety.Loss.Given(history, ScriptText.Zxid(committed));
         var disk = Disk(server);
         var snapshotZxid = ScriptText.Zxid(snapshot);
         var edit = ZnodeTree.Empty.Edit();
@@ -111,8 +109,6 @@ internal sealed partial class Stage : IDisposable
             var txn = new LoggedTxn(
                 new TxnHeader(ScriptText.Zxid(history[i].TrimEnd('\'')), 0, 0, 0),
                 new CreateTxn($"/{history[i]}", [], Acl.Open, 0, i + 1));
-            if (history[i].EndsWith('\''))
-                reused.Add(txn.Header.Zxid);
             if (txn.Header.Zxid <= snapshotZxid)
             {
                 edit.Apply(txn);
@@ -175,9 +171,24 @@ internal sealed partial class Stage : IDisposable
     /// <summary>The oldest message from one to the other arrives.</summary>
     public object Deliver(int from, int to)
     {
-        Assert.True(network[(from, to)].Count > 0, $"nothing is on its way from {from} to {to}");
-        var message = network[(from, to)].Dequeue();
-        Step($"{from} -> {to}  {ScriptText.Of(message)}", Server(to), server =>
+        var message = Oldest(from, to);
+        if (late.Contains((from, to)))
+            throw new ImpossibleStepException($"the messages from {from} to {to} are late");
+        if (Deviations.Takes($"lose {from} -> {to}"))
+        {
+            Note($"DEVIATION: {from} -> {to}  lost: {Text(message)}", notable: true);
+            return network[(from, to)].Dequeue();
+        }
+
+        if (CanBeOvertaken(from, to) && Deviations.Takes($"hold {from} -> {to}"))
+        {
+            Note($"DEVIATION: {from} -> {to}  late: {Text(message)}", notable: true);
+            late.Add((from, to));
+            return message;
+        }
+
+        network[(from, to)].Dequeue();
+        Step($"{from} -> {to}  {Text(message)}", Server(to), server =>
         {
             if (server.IsUp)
                 server.Peer.Tell(message, Port(server, from));
@@ -225,7 +236,7 @@ internal sealed partial class Stage : IDisposable
     }
 
     /// <summary>The oldest message from one to the other is lost, and nobody is told.</summary>
-    public void Lose(int from, int to) => Note($"{from} -> {to}  lost: {ScriptText.Of(network[(from, to)].Dequeue())}");
+    public void Lose(int from, int to) => Note($"{from} -> {to}  lost: {Text(TakeOldest(from, to))}");
 
     /// <summary>Everything from one to the other is lost, and nobody is told.</summary>
     public void LoseAll(int from, int to)
@@ -235,14 +246,14 @@ internal sealed partial class Stage : IDisposable
     }
 
     /// <summary>The oldest message from one to the other is overtaken by all that are on their way.</summary>
-    public void Delay(int from, int to) => network[(from, to)].Enqueue(network[(from, to)].Dequeue());
+    public void Delay(int from, int to) => network[(from, to)].Enqueue(TakeOldest(from, to));
 
     /// <summary>The oldest message from one to the other will arrive twice.</summary>
     public void Duplicate(int from, int to)
     {
-        var messages = network[(from, to)].ToArray();
+        var messages = network[(from, to)].Prepend(Oldest(from, to)).ToArray();
         network[(from, to)].Clear();
-        foreach (var message in messages.Prepend(messages[0]))
+        foreach (var message in messages)
             network[(from, to)].Enqueue(message);
     }
 
@@ -251,7 +262,9 @@ internal sealed partial class Stage : IDisposable
     /// <param name="heard">Whether it learns of it; if not, it is to crash before.</param>
     public void Flush(int id, bool heard = true)
     {
-        Assert.True(Disk(id).Pending > 0, $"the disk of {id} has nothing to write");
+        if (Disk(id).Pending == 0)
+            throw new ImpossibleStepException($"the disk of {id} has nothing to write");
+        Server(id).HasActed = true;
         Step("", Server(id), server =>
         {
             var at = trace.Count;
@@ -272,8 +285,10 @@ internal sealed partial class Stage : IDisposable
     /// <summary>Everything arrives and becomes durable, until there is nothing left to do but to wait.</summary>
     public void Settle()
     {
+        isSettling = true;
         for (var rounds = 0; Round(static () => false); rounds++)
             Assert.True(rounds < 10_000, "messages without end");
+        isSettling = false;
     }
 
     /// <summary>
@@ -304,7 +319,9 @@ internal sealed partial class Stage : IDisposable
 
     public void Dispose()
     {
-        System.Terminate().Wait(TimeSpan.FromSeconds(10));
+        foreach (var server in Servers)
+            server.IsUp = false;
+        system.Dispose();
         GC.SuppressFinalize(this);
     }
 
@@ -318,7 +335,7 @@ internal sealed partial class Stage : IDisposable
 
     internal SessionSettings Sessions(int id)
     {
-        var random = new Random(id);
+        var random = new Random(id + (1000 * (Server(id).Life - 1)));
         return new SessionSettings(id, (int)options.Settings.Tick.TotalMilliseconds, 2000, 40_000)
         {
             Time = time,
@@ -353,11 +370,51 @@ internal sealed partial class Stage : IDisposable
 
     private void RunUntil(Func<bool> reached)
     {
+        var start = time.GetTimestamp();
         for (var steps = 0; !reached(); steps++)
         {
-            Assert.True(steps < 10_000, "it did not come to that");
+            if (steps >= 10_000 || (Deviations.HasDeviated && time.GetElapsedTime(start) > DeviatedTimeout))
+                throw new ImpossibleStepException("it did not come to that");
             if (!Round(reached))
-                Step("", null, _ => Tick(Instant));
+                Tick(Instant);
+        }
+
+        // An earlier crash could have changed where this step ends, so a crash here is a new case.
+        foreach (var server in Servers)
+            server.HasActed = true;
+        OfferCrashes();
+    }
+
+    private object Oldest(int from, int to) => network[(from, to)].TryPeek(out var message)
+        ? message : throw new ImpossibleStepException($"nothing is in flight from {from} to {to}");
+
+    private object TakeOldest(int from, int to)
+    {
+        Oldest(from, to);
+        return network[(from, to)].Dequeue();
+    }
+
+    private bool CanFlush(StageServer server) =>
+        server.IsUp && !stalled.Contains(server.Id) && Disk(server.Id).Pending > 0;
+
+    /// <summary>False if a message would be the next thing to happen even if it were held.</summary>
+    private bool CanBeOvertaken(int from, int to) => !isSettling || Array.Exists(Servers, CanFlush)
+        || network.Any(channel => channel.Value.Count > 0 && channel.Key != (from, to));
+
+    /// <summary>A crash erases memory, so all crashes between two visible actions of a server are equivalent.</summary>
+    private void OfferCrashes()
+    {
+        foreach (var server in Servers)
+        {
+            if (!server.HasActed || !server.IsUp)
+                continue;
+            server.HasActed = false;
+            if (Deviations.Takes($"crash {server.Id}"))
+            {
+                Note($"DEVIATION: {server.Id} crashes", notable: true);
+                server.Crash();
+                Forget(server.Id);
+            }
         }
     }
 
@@ -370,7 +427,7 @@ internal sealed partial class Stage : IDisposable
         {
             if (reached())
                 return true;
-            if (messages.Count > 0)
+            if (messages.Count > 0 && !late.Contains(channel))
             {
                 Deliver(channel.From, channel.To);
                 some = true;
@@ -381,35 +438,38 @@ internal sealed partial class Stage : IDisposable
         {
             if (reached())
                 return true;
-            if (server.IsUp && !stalled.Contains(server.Id) && Disk(server.Id).Pending > 0)
+            if (CanFlush(server))
             {
                 Flush(server.Id);
                 some = true;
             }
         }
 
-        return some;
+        if (some || late.Count == 0)
+            return some;
+        late.Clear();
+        return true;
     }
 
-    /// <summary>Advances the servers' clock, then fires the actors' timers that are due.</summary>
-    private void Tick(TimeSpan by)
+    /// <summary>Advances the servers' clock, then fires the actors' timers that are due; true if any were.</summary>
+    private bool Tick(TimeSpan by)
     {
         time.Advance(by);
-        Time.Advance(by);
+        if (!system.Scheduler.Advance(by))
+            return false;
+        Look();
+        return true;
     }
 
     private void Advance(TimeSpan time, bool settling)
     {
-        for (var passed = TimeSpan.Zero; passed < time; passed += Instant)
-        {
-            if (settling)
-                Settle();
-            var step = time - passed < Instant ? time - passed : Instant;
-            Step("", null, _ => Tick(step));
-        }
-
         if (settling)
             Settle();
+        for (var passed = TimeSpan.Zero; passed < time; passed += Instant)
+        {
+            if (Tick(time - passed < Instant ? time - passed : Instant) && settling)
+                Settle();
+        }
     }
 
     private void Forget(int id)
@@ -422,22 +482,24 @@ internal sealed partial class Stage : IDisposable
     {
         var key = (from.Id, to, from.Life);
         if (!ports.TryGetValue(key, out var port))
-            ports[key] = port = System.ActorOf(Props.Create(() => new PortActor(this, from, to, from.Life)));
+        {
+            ports[key] = port = system.Ref(
+                $"port-{from.Id}-{from.Life}-{to}", message => Send(from, key.Life, to, message));
+        }
+
         return port;
     }
 
-    /// <summary>Where a server's messages to another leave.</summary>
-    private sealed class PortActor(Stage stage, StageServer from, int to, int life) : UntypedActor
+    private void Send(StageServer from, int life, int to, object message)
     {
-        protected override void OnReceive(object message)
-        {
-            if (from.Life != life || !from.IsUp)
-                return;
-            var lost = stage.cut.Contains((from.Id, to)) || !stage.Server(to).IsUp;
-            stage.Note($"{from.Id} sends {to}: {ScriptText.Of(message)}{(lost ? " (does not arrive)" : "")}");
-            if (!lost)
-                stage.network[(from.Id, to)].Enqueue(message);
-        }
+        if (from.Life != life || !from.IsUp)
+            return;
+        var lost = cut.Contains((from.Id, to)) || !Server(to).IsUp;
+        Note($"{from.Id} sends {to}: {Text(message)}{(lost ? " (does not arrive)" : "")}");
+        if (lost)
+            return;
+        from.HasActed = true;
+        network[(from.Id, to)].Enqueue(options.Mutation(message));
     }
 
     private sealed class StageDirectory(Stage stage, StageServer from) : IPeerDirectory
@@ -445,10 +507,5 @@ internal sealed partial class Stage : IDisposable
         public IReadOnlyList<ICanTell> Seeds => stage.ensemble.Has(from.Id) ? [] : [stage.Port(from, 1)];
 
         public ICanTell Peer(int server) => stage.Port(from, server);
-    }
-
-    private sealed class AskerActor(Stage stage) : UntypedActor
-    {
-        protected override void OnReceive(object message) => stage.answer = message;
     }
 }

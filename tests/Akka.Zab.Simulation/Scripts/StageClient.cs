@@ -21,6 +21,9 @@ internal sealed class StageClient(Stage stage, string name)
 
     public bool IsConnected => connection is { Session: not null };
 
+    /// <summary>True if its open connection still owes it a reply.</summary>
+    public bool IsWaiting => connection is { Unanswered.Count: > 0 };
+
     /// <summary>Everything that came back: replies by their xid, events with -1.</summary>
     public List<ClientOutput> Outputs { get; } = [];
 
@@ -30,7 +33,7 @@ internal sealed class StageClient(Stage stage, string name)
     public void Connect(StageServer server)
     {
         Leave();
-        connection = new Connection(this);
+        connection = new Connection(this, server, stage.Safety);
         var request = new Connect(SessionId, Secret, TimeoutMs, LastZxid);
         server.Sessions.Tell(new AttachClient(request, connection, "127.0.0.1:1"), ActorRefs.NoSender);
     }
@@ -45,14 +48,16 @@ internal sealed class StageClient(Stage stage, string name)
     /// <summary>Lets a request arrive on the half-open connection, as if it had been sent before the move.</summary>
     public void SendLate(Request request)
     {
-        var session = halfOpen?.Session ?? throw new FormatException($"client {name} has no old connection");
+        var session = halfOpen?.Session ?? throw new ImpossibleStepException($"client {name} has no old connection");
         session.Tell(new ClientRequests([new NumberedRequest(++lastXid, request)]), ActorRefs.NoSender);
     }
 
     /// <summary>Returns the number that the reply will carry.</summary>
     public int Send(Request request)
     {
-        var session = connection?.Session ?? throw new FormatException($"client {name} is not connected");
+        var session = connection?.Session ?? throw new ImpossibleStepException($"client {name} is not connected");
+        if (request is not Ping)
+            connection.Unanswered.Add((lastXid + 1, request));
         session.Tell(new ClientRequests([new NumberedRequest(++lastXid, request)]), ActorRefs.NoSender);
         return lastXid;
     }
@@ -69,8 +74,13 @@ internal sealed class StageClient(Stage stage, string name)
         .Select(output => (Reply)output.Content).FirstOrDefault();
 
     /// <summary>One connection. What comes from one that was given up is not heard any more.</summary>
-    private sealed class Connection(StageClient client) : IClientSink
+    private sealed class Connection(StageClient client, StageServer server, StageSafety safety) : IClientSink
     {
+        private readonly int[] earlier = safety.ConnectionsOf(client.SessionId);
+
+        /// <summary>The requests without a reply, oldest first; pings are outside that order.</summary>
+        public List<(int Xid, Request Request)> Unanswered { get; } = [];
+
         public IActorRef? Session { get; private set; }
 
         private bool IsOver => client.connection != this;
@@ -83,6 +93,8 @@ internal sealed class StageClient(Stage stage, string name)
                 return;
             }
 
+            server.HasActed = true;
+            safety.Supersede(connected.SessionId, earlier);
             Session = connected.Session;
             (client.SessionId, client.Secret) = (connected.SessionId, connected.Secret);
             client.Note("is connected");
@@ -98,6 +110,13 @@ internal sealed class StageClient(Stage stage, string name)
                 return;
             foreach (var output in outputs)
             {
+                server.HasActed = true;
+                if (Unanswered.FindIndex(request => request.Xid == output.Xid) is >= 0 and var index)
+                {
+                    safety.Answers(server, client, Unanswered[index].Request, output, isOldest: index == 0);
+                    Unanswered.RemoveAt(index);
+                }
+
                 client.Outputs.Add(output);
                 client.LastZxid = Math.Max(client.LastZxid, output.Zxid);
                 client.Note(

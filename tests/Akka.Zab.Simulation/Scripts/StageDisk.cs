@@ -22,6 +22,9 @@ internal sealed class StageDisk
     /// <summary>Told of everything that is given to the disk.</summary>
     public Action<string> Given { get; set; } = static _ => { };
 
+    /// <summary>True if the disk was ever replaced by an empty one.</summary>
+    public bool WasWiped { get; private set; }
+
     /// <summary>How many writes are not durable yet.</summary>
     public int Pending => pending.Count;
 
@@ -91,6 +94,7 @@ internal sealed class StageDisk
         rows.Clear();
         chunks.Clear();
         lastRow = 0;
+        WasWiped = true;
     }
 
     public void Give(WriteMessages request, IActorRef journal)
@@ -169,6 +173,8 @@ internal sealed class StageDisks : IExtension
 
     /// <summary>The disk on which something of this name is: <c>zab-1</c>, <c>zab-1-snapshot-2</c>.</summary>
     public StageDisk this[string name] => this[int.Parse(name.Split('-')[1])];
+
+    public void Clear() => disks.Clear();
 
     private sealed class Provider : ExtensionIdProvider<StageDisks>
     {

@@ -32,6 +32,12 @@ internal sealed record StageOptions
     /// <summary>The settings of every peer.</summary>
     public PeerSettings Settings { get; init; } = PeerSettings.Default;
 
+    /// <summary>False leaves messages and log lines out of the trace, which makes a run cheaper.</summary>
+    public bool IsTraced { get; init; } = true;
+
+    /// <summary>Injects a bug by changing the messages between servers.</summary>
+    public Func<object, object> Mutation { get; init; } = static message => message;
+
     /// <summary>The members in the beginning.</summary>
     public Ensemble Ensemble => new([.. Enumerable.Range(1, Voters + Observers).Select(MemberOf)]);
 

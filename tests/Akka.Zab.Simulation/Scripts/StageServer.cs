@@ -35,6 +35,9 @@ internal sealed class StageServer(Stage stage, int id)
     /// <summary>Whether it runs, or is about to: what others send it arrives.</summary>
     public bool IsUp { get; set; }
 
+    /// <summary>True if it has sent, stored, committed or answered something since its last crash point.</summary>
+    public bool HasActed { get; set; }
+
     public bool Serves => IsUp && Seen is { Serving: true };
 
     public bool Leads => Serves && Seen!.Role == ServerRole.Leading;
@@ -44,14 +47,14 @@ internal sealed class StageServer(Stage stage, int id)
         Life++;
         Seen = null;
         IsUp = true;
-        host = stage.System.ActorOf(Props.Create(() => new HostActor(stage, this)), $"server-{id}-{Life}");
+        host = stage.System.Start(() => new HostActor(stage, this));
     }
 
     /// <summary>The process is gone between two steps: it says nothing any more.</summary>
     public void Crash()
     {
         IsUp = false;
-        stage.System.Stop(host);
+        StageSystem.Stop(host);
         stage.Disk(id).Crash();
         Seen = null;
     }
@@ -59,7 +62,7 @@ internal sealed class StageServer(Stage stage, int id)
     /// <summary>The process ends in good order.</summary>
     public void Stop()
     {
-        stage.System.Stop(host);
+        StageSystem.Stop(host);
         Crash();
     }
 
@@ -80,7 +83,7 @@ internal sealed class StageServer(Stage stage, int id)
             var history = Context.ActorOf(HistoryActor.Props(stage.History(server.Id), server.Replica), "history");
             server.Sessions = Context.ActorOf(
                 SessionRegistry.Props(stage.Sessions(server.Id), server.Replica), "sessions");
-            var tap = Context.ActorOf(Props.Create(() => new TapActor(stage, server)), "tap");
+            var tap = Context.ActorOf(ActorMaker.Props(() => new TapActor(stage, server)), "tap");
             server.Peer = Context.ActorOf(
                 Protocol.Peer.Props(stage.Context(server, history, tap, server.Sessions)), "peer");
         }

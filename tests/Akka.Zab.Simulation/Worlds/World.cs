@@ -39,7 +39,7 @@ internal sealed class World : IDisposable
         var servers = members.Length + options.Spares;
         Network = new Network(this, servers);
         Safety = new Safety(this);
-        Writes = new WriteOrder(this);
+        Writes = new WriteOrder(Fail);
         Clients = new ClientSet(this);
         Servers = [.. Enumerable.Range(1, servers).Select(id => new Server(this, id))];
     }

@@ -7,7 +7,7 @@ namespace Akka.Zab.Simulation.Worlds;
 /// The invariants that forwarding a write again must keep. They are checked when a transaction is first delivered, by the
 /// request id in its header.
 /// </summary>
-internal sealed class WriteOrder(World world)
+internal sealed class WriteOrder(Action<string> fail)
 {
     private readonly HashSet<(long Session, long RequestId)> committed = [];
     private readonly Dictionary<(long Session, int Connection), long> lastRequest = [];
@@ -31,6 +31,7 @@ internal sealed class WriteOrder(World world)
         lastRequest[connection] = requestId;
 
         void Fail(string property, string why) =>
-            world.Fail($"{property} does not hold: {MessageText.Of(zxid)}, request {requestId:x} of session {session:x}: {why}");
+            fail($"{property} does not hold: {MessageText.Of(zxid)}, "
+                + $"request {requestId:x} of session {session:x}: {why}");
     }
 }
