@@ -37,7 +37,8 @@ public class ZabMessageSerializerTests : ActorTest
         new ErrorReply(ZabError.NoNode), DoneReply.Instance, new CreatedReply("/a", Stat), new StatReply(Stat),
         new DataReply([1], Stat), new ChildrenReply(["a", "b"], Stat), new ChildrenPageReply(["a"], Stat, true),
         new AclReply([Entry], Stat), new SaslReply([1]), new WhoAmIReply([new Identity("digest", "bob")]),
-        new PathsReply(["/a"]), new CountReply(3), new SyncReply("/"), new BackupReply(1, [2]), new PieceReply([1], true),
+        new PathsReply(["/a"]), new CountReply(3), new SyncReply("/"), new BackupReply(1, [2]),
+        new PieceReply([1], true),
         new MultiReply([new ErrorReply(ZabError.Ok), DoneReply.Instance], ZabError.NoAuth),
         new WatchEvent(WatchEventType.NodeDeleted, "/a", 1),
     ];

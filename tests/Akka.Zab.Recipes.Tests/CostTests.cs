@@ -23,6 +23,20 @@ public class CostTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeSp
         Assert.InRange(large.Bytes, 1, 2 * small.Bytes);
     }
 
+    /// <summary>These recipes count their participants, so each step lists them.</summary>
+    [Theory, InlineData("semaphore"), InlineData("double-barrier")]
+    [Trait("Tier", "System")]
+    public async Task Counting_takes_the_same_requests_and_linear_bytes_at_ten_times_the_size(string recipe)
+    {
+        // Which party opens a barrier is a race, so the bounds are absolute.
+        foreach (var size in new[] { 5, 50 })
+        {
+            var (requests, bytes) = await MeasureAsync(recipe, $"/{size}", size);
+            Assert.InRange(requests, 1, Steps * 20);
+            Assert.InRange(bytes, 1, Steps * (2000 + (300 * size)));
+        }
+    }
+
     private async Task<(long Requests, long Bytes)> MeasureAsync(string recipe, string path, int size)
     {
         var other = await Client(Via.Wire);
@@ -71,6 +85,19 @@ public class CostTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeSp
                     await using var item = await new ZabQueue(zab, path).TakeAsync(Patient);
                     Assert.Equal([(byte)i], item.Data);
                     await item.AcknowledgeAsync();
+                };
+            case "semaphore":
+                await Task.WhenAll(all.Select(_ => new ZabSemaphore(other, path, size + 1).AcquireAsync(Patient)));
+                var semaphore = new ZabSemaphore(zab, path, size + 1);
+                return async _ => await (await semaphore.AcquireAsync(Patient)).DisposeAsync();
+            case "double-barrier":
+                return async i =>
+                {
+                    Task EnterAsync(ZabClient party) =>
+                        new ZabDoubleBarrier(party, $"{path}/{i}", size + 1).EnterAsync(Patient);
+                    var entered = Task.WhenAll(all.Select(_ => EnterAsync(other)));
+                    await Children(other, $"{path}/{i}/inside", size);
+                    await Task.WhenAll(EnterAsync(zab), entered);
                 };
             case "names":
                 await Task.WhenAll(all.Select(_ => new ZabNames(other, path, "other").KeepNextAsync("n")));

@@ -190,7 +190,8 @@ internal sealed class WireConnection(
         }
         _codec = new WireCodec(answer.HasExtensions, answer.RequestLimit, answer.HasExtendedWrites);
         var grant = new SessionGrant(
-            answer.SessionId, answer.Secret, answer.TimeoutMs, answer.IsReadOnly, connect.LastZxidSeen, answer.Tracking);
+            answer.SessionId, answer.Secret, answer.TimeoutMs, answer.IsReadOnly, connect.LastZxidSeen,
+            answer.Tracking);
         host.Offer(grant with { AskedAt = _askedAt, IsRenewedBySync = answer.HasExtensions }, this);
         return true;
     }
