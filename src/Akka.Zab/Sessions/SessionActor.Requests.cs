@@ -93,6 +93,8 @@ internal sealed partial class SessionActor
     /// <summary>Forwards a request, or returns its reply if the session can answer it itself.</summary>
     private Reply? Dispatch(long requestId, Request operation)
     {
+        // A write that is sent again must not gain a later login. Other clients' logins overtake, as in ZooKeeper.
+        if (_isTracked && operation is AddAuth or SaslLogin) ForwardRequests();
         switch (operation)
         {
             case ReadRequest read:

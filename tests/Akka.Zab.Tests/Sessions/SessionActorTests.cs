@@ -107,13 +107,7 @@ public class SessionActorTests : ActorTest
     [Fact]
     public void A_tracked_connection_forwards_its_own_refusals_and_pings_and_needs_increasing_xids()
     {
-        _settings = _settings with { HoldMs = 1000 };
-        var session = Start(new Connect(0, [], 5000, 0) { WantsTracking = true });
-        _replica.ExpectMsg<AttachSession>();
-        session.Tell(new SessionAttached(3), _replica);
-        var opening = Assert.Single(_peer.ExpectMsg<SubmitWrites>().Writes);
-        session.Tell(Result(opening.RequestId, 4, new SessionReply(SessionId, Secret, 5000)), _replica);
-        Assert.Equal(new Tracking(Connection, 4), _client.ExpectMsg<Connected>().Tracking);
+        var session = ConnectTracked();
 
         session.Tell(new ClientRequests([new(50, new Check("/a")), new(1, new Ping())]));
         var refusal = new NumberedWrite(RequestIds.Tracked(Connection, 50), new RefusedWrite(ZabError.Unimplemented));
@@ -124,6 +118,18 @@ public class SessionActorTests : ActorTest
         session.Tell(Result(refusal.RequestId, 5, new ErrorReply(ZabError.Unimplemented)), _replica);
         Assert.Equal([50], Xids());
         Assert.False(_peer.HasMessages);
+    }
+
+    [Fact]
+    public void A_login_does_not_apply_to_the_requests_before_it_on_a_tracked_connection()
+    {
+        var session = ConnectTracked();
+        Send(session, new GetData("/a"), new Delete("/a"), new AddAuth("digest", [.. "a:b"u8]), new Delete("/b"));
+
+        Assert.Equal(0, _peer.ExpectMsg<SubmitWrites>().Who!.All.Length);
+        Assert.Equal(1, _peer.ExpectMsg<SubmitWrites>().Who!.All.Length);
+        _replica.ExpectMsg<SubmitReads>();
+        _replica.ExpectMsg<IdentitiesChanged>();
     }
 
     [Fact]
@@ -405,6 +411,18 @@ public class SessionActorTests : ActorTest
         var write = Assert.Single(_peer.ExpectMsg<SubmitWrites>().Writes);
         session.Tell(Result(write.RequestId, zxid, new SessionReply(SessionId, Secret, 5000)), _replica);
         _client.ExpectMsg<Connected>();
+        return session;
+    }
+
+    private IActorRef ConnectTracked()
+    {
+        _settings = _settings with { HoldMs = 1000 };
+        var session = Start(new Connect(0, [], 5000, 0) { WantsTracking = true });
+        _replica.ExpectMsg<AttachSession>();
+        session.Tell(new SessionAttached(3), _replica);
+        var opening = Assert.Single(_peer.ExpectMsg<SubmitWrites>().Writes);
+        session.Tell(Result(opening.RequestId, 4, new SessionReply(SessionId, Secret, 5000)), _replica);
+        Assert.Equal(new Tracking(Connection, 4), _client.ExpectMsg<Connected>().Tracking);
         return session;
     }
 
