@@ -7,6 +7,8 @@ using Akka.Zab.Simulation.Worlds;
 
 namespace Akka.Zab.Simulation.Clients;
 
+    public bool IsHeld => monitor.IsHeld;
+
 /// <summary>
 /// One connection of a client to one process of a server: what is sent either way arrives in order after a while, or
 /// not at all when the connection is over.

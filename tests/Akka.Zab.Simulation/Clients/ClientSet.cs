@@ -20,9 +20,9 @@ internal sealed class ClientSet(World world)
     /// <summary>The clients that run the real session machine; they are not in <see cref="All"/>.</summary>
     public IReadOnlyList<RealClient> Real => real;
 
-    /// <summary>True if no client waits for a reply.</summary>
-    public bool AreAnswered =>
-        all.TrueForAll(static client => client.InFlight == 0) && real.TrueForAll(static client => client.Pending == 0);
+    /// <summary>True if no client waits for a reply, or for the events of a held connection.</summary>
+    public bool AreAnswered => all.TrueForAll(static client => client.InFlight == 0 && !client.IsHeld)
+        && real.TrueForAll(static client => client.Pending == 0);
 
     /// <summary>Told of every client that is made.</summary>
     public Action<SimulatedClient>? OnAdded { get; set; }

@@ -73,6 +73,8 @@ internal sealed class SimulatedClient(World world, int id) : ILinkClient
     /// <summary>Whether it connects at all.</summary>
     public bool IsOn { get; private set; }
 
+    public bool IsHeld => link?.IsHeld == true;
+
     /// <summary>How many operations are under way.</summary>
     public int InFlight => underWay.Count;
 
