@@ -16,9 +16,10 @@ public sealed class ScheduledServiceTests(DenyOpenServer server)
         await using var output = new StringWriter();
         var builder = OneServer.Builder();
         builder.Services.AddSingleton<TimeProvider>(time).AddSingleton<TextWriter>(output);
-        builder.Services.AddZabClient(connectionString).WithDefaultAcl();
+        builder.Services.AddZabClient(connectionString);
         builder.Services.AddScheduledService<Report>(
             "/jobs/report", "0 3 * * *", TimeZoneInfo.FindSystemTimeZoneById("Europe/Berlin"));
+        builder.Services.AddOptions<ZabOptions>().WithDefaultAcl();
         using var host = builder.Build();
         await host.StartAsync();
         await using var zab = await ZabClient.ConnectAsync(connectionString);

@@ -14,7 +14,7 @@ internal sealed class NextVersion : IDisposable
 
     static readonly Change[] _changes =
     [
-        new("LinkMessages.cs", "int Current = 8;", "int Current = 9;"),
+        new("LinkMessages.cs", "int Current = 9;", "int Current = 10;"),
         new(
             "LinkMessages.cs",
             "public int RecordedSince { get; init; }",
@@ -43,7 +43,7 @@ internal sealed class NextVersion : IDisposable
         new(
             "Following.cs",
             "join.Complete();",
-            """join.Complete(); if (join.Version >= 9) link.Send(new Greeting(link.Id, link.Next(), "good day"));"""),
+            """join.Complete(); if (join.Version >= 10) link.Send(new Greeting(link.Id, link.Next(), "good day"));"""),
         new(
             "Leading.cs",
             "case PeerPong pong:",
