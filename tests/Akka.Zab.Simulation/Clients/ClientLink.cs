@@ -7,8 +7,6 @@ using Akka.Zab.Simulation.Worlds;
 
 namespace Akka.Zab.Simulation.Clients;
 
-    public bool IsHeld => monitor.IsHeld;
-
 /// <summary>
 /// One connection of a client to one process of a server: what is sent either way arrives in order after a while, or
 /// not at all when the connection is over.
@@ -26,6 +24,8 @@ internal sealed class ClientLink(World world, ILinkClient client, Server server)
     private bool isOver;
     private long lastThere;
     private long lastBack;
+
+    public bool IsHeld => monitor.IsHeld;
 
     public Server Server => server;
 
