@@ -222,6 +222,9 @@ internal sealed class ArchiveFolderWriter(string folder, long segmentBytes = Arc
         }
         else
         {
+            // Left to the operating system, many segments reach the disk at once, and stall the journal's fsync.
+            if (segment is not null && unsynced.Remove(segment.Name))
+                segment.Flush(flushToDisk: true);
             segment?.Dispose();
             segment = null;
             segment = OwnerOnly.Open(Path.Combine(run, ArchiveFile.NameOfSegment(end.Zxid, startTime)), FileMode.CreateNew);

@@ -35,10 +35,16 @@ internal sealed record PendingBase(ZnodeTree Tree, DateTimeOffset Time, string P
             long bytes;
             using (var file = OwnerOnly.Open(partial, FileMode.Create))
             {
+                var synced = 0L;
                 foreach (var part in SnapshotFile.Compress(Tree, Time))
                 {
                     onProgress();
                     file.Write(part);
+                    if (file.Position - synced < ArchiveSettings.MaxSegmentBytes)
+                        continue;
+                    // One fsync of a large file would stall that of the journal.
+                    file.Flush(flushToDisk: true);
+                    synced = file.Position;
                 }
 
                 file.Flush(flushToDisk: true);
