@@ -48,9 +48,7 @@ internal sealed record SharedWork(IReadOnlyList<PartitionSet> Partitions, IReadO
     }
 
     /// <summary>Writes ascending numbers as ranges, such as "0–3, 7".</summary>
-    public static string Ranges(int[] numbers) => string.Join(", ", numbers.Index()
-        .GroupBy(static one => one.Item - one.Index, static one => one.Item)
-        .Select(static run => run.Count() == 1 ? $"{run.First()}" : $"{run.First()}–{run.Last()}"));
+    public static string Ranges(int[] numbers) => string.Join(", ", PartitionAssignment.Ranges(numbers, '–'));
 
     /// <summary>Describes what happens to a session's work if it ends now.</summary>
     public IEnumerable<string> ExpiryEffects(long session) =>

@@ -38,17 +38,19 @@ internal sealed record PartitionAssignment(int Count, IReadOnlyDictionary<string
     {
         var text = new StringBuilder(Header).Append(Count).Append('\n');
         foreach (var (name, share) in Shares.OrderBy(static share => share.Key, StringComparer.Ordinal))
-        {
-            for (var i = 0; i < share.Length; i++)
-            {
-                var first = i;
-                while (i + 1 < share.Length && share[i + 1] == share[i] + 1) i++;
-                text.Append(first > 0 ? "," : "").Append(share[first]);
-                if (i > first) text.Append('-').Append(share[i]);
-            }
-            text.Append(' ').Append(name).Append('\n');
-        }
+            text.AppendJoin(',', Ranges(share, '-')).Append(' ').Append(name).Append('\n');
         return Encoding.UTF8.GetBytes(text.ToString());
+    }
+
+    /// <summary>Writes ascending numbers as ranges, such as <c>0-2</c> and <c>7</c>.</summary>
+    public static IEnumerable<string> Ranges(int[] numbers, char dash)
+    {
+        for (var i = 0; i < numbers.Length; i++)
+        {
+            var first = i;
+            while (i + 1 < numbers.Length && numbers[i + 1] == numbers[i] + 1) i++;
+            yield return i > first ? $"{numbers[first]}{dash}{numbers[i]}" : $"{numbers[i]}";
+        }
     }
 
     private static int[]? ParseShare(string ranges, bool[] isAssigned)
