@@ -75,9 +75,9 @@ internal sealed class WriteProcessor(
     {
         var time = Peer.WallClock;
         proposer.LimitTree(treeLimit.Lowest.Bytes);
-        proposer.RefusesExtendedWrites = learners.LowestVersion < ProtocolVersion.WithExtendedWrites;
-        proposer.LogsRefusals =
-            Settings.HoldsConnections && learners.LowestVersion >= ProtocolVersion.WithLoggedRefusals;
+        var lowestVersion = learners.LowestVersion;
+        proposer.RefusesExtendedWrites = lowestVersion < ProtocolVersion.WithExtendedWrites;
+        proposer.LogsRefusals = Settings.HoldsConnections && lowestVersion >= ProtocolVersion.WithLoggedRefusals;
         var touched = 0L;
         while (proposer.BatchBytes < Settings.MaxBatchBytes && proposer.Counter < Settings.LastCounter
             && batcher.Pending.TryTake(out var write))
