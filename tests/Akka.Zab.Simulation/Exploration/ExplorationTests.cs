@@ -21,7 +21,7 @@ public class ExplorationTests(ITestOutputHelper output)
     {
         var explorer = new Explorer(script, new StageOptions());
         var replays = Seeds.Setting("EXPLORE_PAIRS", 0) is > 0 and var pairs
-            ? explorer.Pairs().Take(pairs) : explorer.Singles(Math.Max(1, Seeds.Setting("EXPLORE_STRIDE", 1)));
+            ? explorer.Pairs().Take(pairs) : explorer.Singles();
         var failures = new List<Replay>();
         var runs = 0;
         foreach (var replay in replays)

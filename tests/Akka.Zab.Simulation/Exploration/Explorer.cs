@@ -13,15 +13,11 @@ internal sealed class Explorer(string script, StageOptions options)
 {
     private readonly string[] commands = Script.Parse(Script.Read(script)).Commands;
 
-    /// <summary>Runs the script unchanged, then with one in <paramref name="stride"/> of its deviations.</summary>
-    public IEnumerable<Replay> Singles(int stride = 1)
+    /// <summary>Runs the script unchanged, then with each of its deviations.</summary>
+    public IEnumerable<Replay> Singles()
     {
         var plain = Run([]);
-
-        // Many scripts start alike, so each takes another sample.
-        var deviations = plain.Next.ToArray();
-        new Random(script.Sum(letter => letter)).Shuffle(deviations);
-        return deviations.Where((_, index) => index % stride == 0).Select(first => Run([first])).Prepend(plain);
+        return plain.Next.Select(first => Run([first])).Prepend(plain);
     }
 
     /// <summary>Runs every pair, in a fixed random order: the first runs are a fair sample.</summary>
