@@ -24,7 +24,8 @@ internal static class CronSchedule
                 nameof(schedule), e);
         }
         if (cron.GetNextOccurrence(DateTimeOffset.UnixEpoch, timeZone) is null)
-            throw new ArgumentException($"The schedule \"{schedule}\" never occurs.", nameof(schedule));
+            throw new ArgumentException(
+                $"The schedule \"{schedule}\" names a day that never occurs.", nameof(schedule));
         return new JobPlanner(
             after => cron.GetNextOccurrence(after, timeZone)?.ToUniversalTime() ?? DateTimeOffset.MaxValue);
     }
