@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Net.Security;
 using System.Net.Sockets;
 using Akka.Actor;
@@ -14,9 +13,6 @@ namespace Akka.Zab.Client.Remoting;
 /// </summary>
 internal sealed class SocketAssociation : AssociationHandle
 {
-    /// <summary>The initial receive buffer: enough for many small messages, and cheap for an idle connection.</summary>
-    private const int InitialBuffer = 32 << 10;
-
     /// <summary>A read below this size causes little work, so more of its actors run inline.</summary>
     private const int SmallRead = 2 << 10;
 
@@ -147,58 +143,34 @@ internal sealed class SocketAssociation : AssociationHandle
 
     private async Task ReceiveAsync(IHandleEventListener listener)
     {
-        var first = new byte[InitialBuffer];
-        var buffer = first;
-        var filled = 0;
-        while (await _stream.ReadAsync(buffer.AsMemory(filled)).ConfigureAwait(false) is var read and > 0)
+        var frames = new ReceiveBuffer(_frames);
+        while (await _stream.ReadAsync(frames.Free).ConfigureAwait(false) is var read and > 0)
         {
-            filled += read;
+            frames.Advance(read);
             // The recipients run inline, unless the buffer is full and more data is waiting.
-            var isOpen = filled < buffer.Length && InlineDispatch.Open(filled < SmallRead ? InlineDispatch.Few : InlineDispatch.Usual);
-            int taken, next;
+            var isOpen = !frames.IsFull
+                && InlineDispatch.Open(frames.Length < SmallRead ? InlineDispatch.Few : InlineDispatch.Usual);
             try
             {
-                taken = Take(buffer.AsSpan(0, filled), listener, out next);
+                while (frames.Take() is { } payload) Deliver(payload, listener);
             }
             finally
             {
                 if (isOpen) InlineDispatch.Close();
             }
-            filled -= taken;
-            Volatile.Write(ref _partialAt, filled == 0 ? 0 : TimeProvider.System.GetTimestamp());
-            var old = buffer;
-            // The buffer grows with the bytes received, not with the announced length, which a peer could inflate.
-            if (next > buffer.Length && filled == buffer.Length)
-                buffer = ArrayPool<byte>.Shared.Rent(Math.Min(next, 2 * buffer.Length));
-            else if (filled == 0 && read < InitialBuffer)
-                buffer = first;
-            if (taken > 0 || buffer != old) old.AsSpan(taken, filled).CopyTo(buffer);
-            if (buffer != old && old != first) ArrayPool<byte>.Shared.Return(old);
+            Volatile.Write(ref _partialAt, frames.Length == 0 ? 0 : TimeProvider.System.GetTimestamp());
         }
     }
 
-    /// <summary>Delivers the complete frames.</summary>
-    /// <param name="received">The received bytes.</param>
-    /// <param name="listener">Receives the frames.</param>
-    /// <param name="next">The size of the first incomplete frame; 0 if that is not known yet.</param>
-    /// <returns>The number of bytes consumed.</returns>
-    private int Take(ReadOnlySpan<byte> received, IHandleEventListener listener, out int next)
+    private void Deliver(ByteString payload, IHandleEventListener listener)
     {
-        var taken = 0;
-        while (true)
+        if (payload.IsEmpty) return;
+        if (!_hasFirstFrame)
         {
-            var rest = received[taken..];
-            next = _frames.First(rest) ?? 0;
-            if (next == 0 || next > rest.Length) return taken;
-            taken += next;
-            if (!_hasFirstFrame && next > Frames.Header)
-            {
-                _hasFirstFrame = true;
-                Origin = HandshakeOrigin.Of(rest[Frames.Header..next]);
-                if (RefusesOrigin?.Invoke(Origin) is { } refusal) throw new InvalidDataException(refusal);
-            }
-            if (next > Frames.Header && _closed is null)
-                listener.Notify(new InboundPayload(ByteString.CopyFrom(rest[Frames.Header..next])));
+            _hasFirstFrame = true;
+            Origin = HandshakeOrigin.Of(payload.Span);
+            if (RefusesOrigin?.Invoke(Origin) is { } refusal) throw new InvalidDataException(refusal);
         }
+        if (_closed is null) listener.Notify(new InboundPayload(payload));
     }
 }

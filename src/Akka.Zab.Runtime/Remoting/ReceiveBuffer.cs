@@ -1,0 +1,65 @@
+using Google.Protobuf;
+
+namespace Akka.Zab.Client.Remoting;
+
+/// <summary>
+/// Splits the received bytes of a connection into frames. Small frames share one buffer, and are copied out of it. A
+/// large frame is received into an array of its own, which becomes the payload without a copy.
+/// </summary>
+internal sealed class ReceiveBuffer(Frames frames)
+{
+    // This holds many small messages, and is cheap for an idle connection.
+    private readonly byte[] _shared = new byte[32 << 10];
+    private byte[]? _large;
+    private int _start;
+    private int _end;
+    private long _received;
+
+    /// <summary>The space for the next read. It is not empty after <see cref="Take"/> has returned null.</summary>
+    public Memory<byte> Free => Current.AsMemory(_end);
+
+    /// <summary>The number of bytes that are received and not taken.</summary>
+    public int Length => _end - _start;
+
+    /// <summary>True if the last read has filled the shared buffer, so that more data is probably waiting.</summary>
+    public bool IsFull => _large is null && Free.IsEmpty;
+
+    private byte[] Current => _large ?? _shared;
+
+    /// <summary>Accepts the bytes that were read into <see cref="Free"/>.</summary>
+    public void Advance(int count)
+    {
+        _end += count;
+        _received += count;
+    }
+
+    /// <summary>Returns the payload of the next frame; null if that is incomplete.</summary>
+    /// <exception cref="InvalidDataException">The frame's length is negative or above the limit.</exception>
+    public ByteString? Take()
+    {
+        var rest = Current.AsMemory(_start, Length);
+        var size = frames.First(rest.Span) ?? Frames.Header;
+        if (size > rest.Length)
+        {
+            MakeRoom(rest.Span, size);
+            return null;
+        }
+        if (_large is null)
+        {
+            _start += size;
+            return ByteString.CopyFrom(rest.Span[Frames.Header..size]);
+        }
+        // ByteString requires that nothing writes to the array again.
+        (_large, _end) = (null, 0);
+        return UnsafeByteOperations.UnsafeWrap(rest[Frames.Header..]);
+    }
+
+    private void MakeRoom(ReadOnlySpan<byte> partial, int frameSize)
+    {
+        var mustGrow = partial.Length == Current.Length;
+        // The array is bounded by the bytes received, because a peer could inflate the announced length.
+        if (mustGrow) _large = GC.AllocateUninitializedArray<byte>((int)Math.Min(frameSize, 2 * _received));
+        if (mustGrow || _start > 0) partial.CopyTo(Current);
+        (_start, _end) = (0, partial.Length);
+    }
+}
