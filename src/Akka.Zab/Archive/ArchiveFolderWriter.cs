@@ -9,11 +9,14 @@ internal sealed class ArchiveFolderWriter(string folder, long segmentBytes = Arc
 {
     private const int BufferBytes = 256 << 10;
 
+    // Copying this much costs more than a system call.
+    private const int UnbufferedBytes = 64 << 10;
+
     // Operating systems write modified data to disk well within this time.
     private static readonly TimeSpan Writeback = TimeSpan.FromMinutes(1);
 
     private readonly HashSet<string> unsynced = [];
-    private ByteWriter buffer = new();
+    private readonly ByteWriter buffer = new();
     private FileStream? segment;
     private long segmentStart;
     private long segmentLength;
@@ -134,10 +137,11 @@ internal sealed class ArchiveFolderWriter(string folder, long segmentBytes = Arc
         Invariant.Holds(Zxid.Follows(batch.FirstZxid, end.Zxid), "the archive has no gap within a run", batch.FirstZxid, end.Zxid);
         if (segment is null || segmentLength >= segmentBytes)
             StartSegment();
-        var before = buffer.Length;
-        Segment.WriteRecord(buffer, batch);
-        segmentLength += buffer.Length - before;
-        BytesSinceBase += buffer.Length - before;
+        Segment.WriteRecordHeader(buffer, batch);
+        Put(batch.Bytes);
+        Put(batch.Authors);
+        segmentLength += Segment.RecordHeaderBytes + batch.Size;
+        BytesSinceBase += Segment.RecordHeaderBytes + batch.Size;
         (End, lastBatch) = (new ArchivePoint(batch.LastZxid, BatchChecksum.Of(batch.Bytes), end.EnsembleId), batch);
         if (buffer.Length >= BufferBytes)
             Write();
@@ -235,15 +239,24 @@ internal sealed class ArchiveFolderWriter(string folder, long segmentBytes = Arc
         Write();
     }
 
+    private void Put(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes.Length < UnbufferedBytes)
+        {
+            bytes.CopyTo(buffer.Take(bytes.Length));
+            return;
+        }
+
+        Write();
+        segment!.Write(bytes);
+    }
+
     private void Write()
     {
         if (buffer.Length == 0)
             return;
         segment!.Write(buffer.Written);
         unsynced.Add(segment.Name);
-        // One large batch must not keep its buffer alive.
-        if (buffer.Length > 4 * BufferBytes)
-            buffer = new ByteWriter();
         buffer.Clear();
     }
 }

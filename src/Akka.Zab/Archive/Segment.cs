@@ -17,9 +17,9 @@ internal readonly record struct ArchivePoint(long Zxid, long Checksum, long Ense
 internal sealed class Segment
 {
     public const int HeaderBytes = 36;
+    public const int RecordHeaderBytes = 28;
 
     private const byte Version = 1;
-    private const int RecordHeaderBytes = 28;
 
     private readonly ArchiveFile file;
     private readonly byte[] bytes;
@@ -104,19 +104,16 @@ internal sealed class Segment
         writer.UInt32(Checksum.Crc32C(writer.Written[start..]));
     }
 
-    public static void WriteRecord(ByteWriter writer, TxnBatch batch)
+    /// <summary>Writes the header of a record, which the batch's bytes and its authors must follow.</summary>
+    public static void WriteRecordHeader(ByteWriter writer, TxnBatch batch)
     {
         var start = writer.Length;
         writer.Int32(batch.Bytes.Length);
         writer.Int32(batch.Authors?.Length ?? 0);
         writer.Int64(batch.FirstZxid);
         writer.Int32(batch.Count);
-        var checksums = writer.Length;
-        writer.Int64(0);
-        batch.Bytes.CopyTo(writer.Take(batch.Bytes.Length));
-        batch.Authors?.CopyTo(writer.Take(batch.Authors.Length));
-        writer.PutUInt32(checksums, Checksum.Crc32C(writer.Written[(start + RecordHeaderBytes)..]));
-        writer.PutUInt32(checksums + sizeof(uint), Checksum.Crc32C(writer.Written[start..(checksums + sizeof(uint))]));
+        writer.UInt32(Checksum.Crc32C(batch.Authors, Checksum.Crc32C(batch.Bytes)));
+        writer.UInt32(Checksum.Crc32C(writer.Written[start..]));
     }
 
     /// <summary>Returns the end of a batch, and the time of its first transaction.</summary>
