@@ -13,6 +13,9 @@ namespace Akka.Zab.Journal;
 /// </summary>
 internal sealed class SqliteSnapshots : SnapshotStore
 {
+    // The journal's fsync waits behind a checkpoint, which by default writes 1,000 pages at once.
+    private const string SmallCheckpoints = "PRAGMA wal_autocheckpoint = 128";
+
     private readonly SnapshotTable table;
     private readonly Akka.Serialization.Serialization serialization = Context.System.Serialization;
     private readonly ILoggingAdapter log = Context.GetLogger();
@@ -78,7 +81,7 @@ internal sealed class SqliteSnapshots : SnapshotStore
             using var connection = new SqliteConnection(table.Settings.ConnectionString);
             connection.Open();
             using var command = connection.CreateCommand();
-            command.CommandText = SqliteTables.Durability;
+            command.CommandText = $"{SqliteTables.Durability}; {SmallCheckpoints}";
             command.ExecuteNonQuery();
             if (table.Settings.AutoInitialize && !hasTable)
                 SqliteTables.MakeSnapshots(connection, table.Settings.TableConfig.SnapshotTable);

@@ -55,6 +55,16 @@ public sealed class SqliteSnapshotsTests : IDisposable
     }
 
     [Fact]
+    public void A_large_snapshot_is_checkpointed_in_small_steps()
+    {
+        using var store = new Store(File, PlugIn.Own);
+        for (var row = 1; row <= 12; row++)
+            store.Save("a", row, new SnapshotPart(new byte[256 << 10]));
+
+        Assert.InRange(new FileInfo(WriteAheadLog.Of(File)).Length, 1, 1 << 20);
+    }
+
+    [Fact]
     public void Both_plug_ins_write_the_same_rows_into_the_same_table()
     {
         var written = Enum.GetValues<PlugIn>().Select(plugIn =>
@@ -89,9 +99,11 @@ public sealed class SqliteSnapshotsTests : IDisposable
     {
         private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(20);
 
-        public void Save(string id, long number, int epoch)
+        public void Save(string id, long number, int epoch) => Save(id, number, new EpochAccepted(epoch));
+
+        public void Save(string id, long number, object snapshot)
         {
-            Tell(new SaveSnapshot(new SnapshotMetadata(id, number, Noon), new EpochAccepted(epoch)));
+            Tell(new SaveSnapshot(new SnapshotMetadata(id, number, Noon), snapshot));
             ExpectMsg<SaveSnapshotSuccess>(TestTimeout);
         }
 
