@@ -1,3 +1,4 @@
+using Akka.Zab.Client;
 using Akka.Zab.History;
 using Akka.Zab.Protocol;
 using Akka.Zab.Tree;
@@ -26,6 +27,20 @@ public sealed class LeaderEarlyCommitTests : LeaderTest
         Acknowledge(1, Write("/a"));
 
         Assert.Equal([typeof(Propose), isEarly ? typeof(Held) : typeof(Commit)], Kinds(1));
+        Assert.Equal([typeof(Propose), typeof(Commit)], Kinds(2));
+    }
+
+    [Fact]
+    public void Every_follower_may_commit_a_delete_early_but_not_the_next_write()
+    {
+        ServeSession();
+        Acknowledge(1, Write("/a"));
+        Told(2);
+
+        Acknowledge(2, Write(new Delete("/a")));
+        Assert.Equal([typeof(Propose), typeof(Held)], Kinds(2));
+
+        Acknowledge(2, Write("/b"));
         Assert.Equal([typeof(Propose), typeof(Commit)], Kinds(2));
     }
 
@@ -81,10 +96,12 @@ public sealed class LeaderEarlyCommitTests : LeaderTest
         Told(2);
     }
 
+    private long Write(string path) => Write(Create(path));
+
     /// <summary>Server 1 forwards a write, and the leader's journal takes it.</summary>
-    private long Write(string path)
+    private long Write(WriteRequest write)
     {
-        Submit(1, Create(path));
+        Submit(1, write);
         var zxid = Given<AppendBatch>().Batch.LastZxid;
         MakeDurable();
         return zxid;

@@ -3,13 +3,15 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Protocol;
 
 /// <summary>
-/// The leader's side of early commits: it tells the followers where writes came from what its own journal holds, and has other
-/// followers acknowledge to them where that is no quorum. The safety argument is in <c>docs/internals/early-commit.md</c>.
+/// The leader's side of early commits: it tells the followers that await a write what its own journal holds, and has
+/// other followers acknowledge to them where that is no quorum. The safety argument is in
+/// <c>docs/internals/early-commit.md</c>.
 /// </summary>
 internal sealed class EarlyCommitOffers(Peer peer, LearnerSet learners) : PeerComponent(peer)
 {
     private readonly List<byte> needPeers = [];
     private ServerSet origins;
+    private bool hasDelete;
     private long token;
 
     /// <summary>The last zxid in any HELD. No follower has committed beyond both this and the leader's commit.</summary>
@@ -18,20 +20,26 @@ internal sealed class EarlyCommitOffers(Peer peer, LearnerSet learners) : PeerCo
     /// <summary>Notes the origin of a transaction in the next batch.</summary>
     public void AddOrigin(int server) => origins.Add(server);
 
+    /// <summary>Notes a delete in the next batch. It may release a lock whose next holder is on any server.</summary>
+    public void AddDelete() => hasDelete = true;
+
     /// <summary>Ends a batch. Returns its origins that need the acknowledgements of other followers; null if there is none.</summary>
     public byte[]? TakeOrigins(TxnBatch batch)
     {
         needPeers.Clear();
         foreach (var learner in learners.All)
         {
-            if (!origins.Contains(learner.Server) || !TakesPart(learner))
+            // Acknowledgements between all followers would cost a quadratic number of messages.
+            var isAwaited = origins.Contains(learner.Server) || (hasDelete && IsQuorumWith(learner));
+            if (!isAwaited || !TakesPart(learner))
                 continue;
-            learner.LastOwnWrite = batch.LastZxid;
+            learner.LastAwaited = batch.LastZxid;
             if (!IsQuorumWith(learner))
                 needPeers.Add((byte)learner.Server);
         }
 
         origins.Clear();
+        hasDelete = false;
         return needPeers.Count == 0 ? null : [.. needPeers];
     }
 
@@ -54,7 +62,7 @@ internal sealed class EarlyCommitOffers(Peer peer, LearnerSet learners) : PeerCo
             return;
         foreach (var learner in learners.All)
         {
-            if (learner.LastOwnWrite <= Math.Max(History.Committed, learner.LastHeld?.Zxid ?? 0) || !TakesPart(learner)
+            if (learner.LastAwaited <= Math.Max(History.Committed, learner.LastHeld?.Zxid ?? 0) || !TakesPart(learner)
                 || answers.MustPrecede(learner.Server, zxid))
             {
                 continue;

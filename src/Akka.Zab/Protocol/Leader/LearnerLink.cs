@@ -65,8 +65,8 @@ internal sealed class LearnerLink(int server, MemberRole role, long link, IActor
     /// <summary>True if both sides know early commits, and have them on.</summary>
     public bool CommitsEarly { get; init; }
 
-    /// <summary>The end of the last batch with a write that it forwarded and may commit early.</summary>
-    public long LastOwnWrite { get; set; }
+    /// <summary>The end of the last batch that its clients may be waiting for, and that it may commit early.</summary>
+    public long LastAwaited { get; set; }
 
     /// <summary>The last HELD that it was sent.</summary>
     public Held? LastHeld { get; set; }
