@@ -16,6 +16,7 @@ const string usage = """
       parts [FILTER]                             microbenchmarks of server components, with allocations
       side-by-side [ROUNDS] [SECS] [ROW...]      compare with Apache ZooKeeper; see the script side-by-side
       table FILE...                              print the table from the samples of earlier side-by-side runs
+      chart FILE...                              print the headline rows of those samples as an SVG chart
       silent-leader [SYSTEM[=FAULTS]...]         the time without writes after the leader freezes or is cut off:
                                                  zab=100, etcd=100, zookeeper=10; needs root
       stability [MINUTES=10] [PART...]           needless elections, and the CPU time of idle servers: idle, pause-all,
@@ -138,11 +139,14 @@ static async Task<int> RunAsync(string[] args)
                 file,
                 $"tests/Akka.Zab.Benchmarks/side-by-side {string.Join(' ', rest)}".TrimEnd()));
             return 0;
-        case ["table", .. var files] when files.Length > 0:
+        case ["table" or "chart", .. var files] when files.Length > 0:
             var samples = new Samples(null);
             foreach (var one in files)
                 samples.Read(one);
-            Table.Print(samples, $"`tests/Akka.Zab.Benchmarks/side-by-side table {string.Join(' ', files)}`");
+            if (args[0] == "chart")
+                Console.WriteLine(Chart.Draw(samples));
+            else
+                Table.Print(samples, $"`tests/Akka.Zab.Benchmarks/side-by-side table {string.Join(' ', files)}`");
             return 0;
         default:
             await Console.Error.WriteLineAsync(usage);

@@ -10,9 +10,10 @@ namespace Akka.Zab.Benchmarks.Ensembles;
 /// </summary>
 internal sealed partial class LoadTools(string built)
 {
+    public static string Sources => Path.Combine(Repository.Root, "tests", "Akka.Zab.Benchmarks", "Load");
+
     public static async Task<LoadTools> CompileAsync(string into)
     {
-        var sources = Path.Combine(Repository.Root, "tests", "Akka.Zab.Benchmarks", "Load");
         Directory.CreateDirectory(into);
         foreach (var (name, libraries) in ((string, string[])[])
             [
@@ -20,7 +21,8 @@ internal sealed partial class LoadTools(string built)
                 ("zkdelay", ["-lpthread"]),
             ])
         {
-            await new Command(["gcc", "-O2", "-o", Path.Combine(into, name), Path.Combine(sources, name + ".c"), .. libraries]).OutputAsync();
+            var source = Path.Combine(Sources, name + ".c");
+            await new Command(["gcc", "-O2", "-o", Path.Combine(into, name), source, .. libraries]).OutputAsync();
         }
 
         return new LoadTools(into);
@@ -36,7 +38,7 @@ internal sealed partial class LoadTools(string built)
     public Task CompileEtcdsAsync() =>
         new Command(
                 "go", "build", "-o", Path.Combine(built, "etcdflood"),
-                Path.Combine(Repository.Root, "tests", "Akka.Zab.Benchmarks", "Load", "etcdflood.go"))
+                Path.Combine(Sources, "etcdflood.go"))
             .With("GO111MODULE", "off").With("GOPATH", "/usr/share/gocode").With("GOCACHE", Path.Combine(built, "go"))
             .OutputAsync();
 

@@ -11,7 +11,7 @@ internal sealed class ZooKeeperEnsemble(string folder) : Ensemble("ZooKeeper", f
     private static readonly string Options =
         Environment.GetEnvironmentVariable("ZK_JVM_OPTS") is { Length: > 0 } options ? options : "-Xmx1g";
 
-    private static readonly string ClassPath =
+    public static readonly string ClassPath =
         Environment.GetEnvironmentVariable("ZK_CLASSPATH") is { Length: > 0 } classPath ? classPath : ZooKeeperProcess.Jar;
 
     /// <summary>Whether ZK_CLASSPATH is set or Debian's package is installed.</summary>

@@ -2,7 +2,7 @@ using Akka.Zab.Benchmarks.Ensembles;
 
 namespace Akka.Zab.Benchmarks.SideBySide;
 
-/// <summary>One write at a time, with a delay between the servers and none between a client and its server.</summary>
+/// <summary>Single writes and lock hand-offs, with a delay between the servers and none to the clients.</summary>
 internal static class DelayedWrites
 {
     public static IReadOnlyList<Case> Cases { get; } =
@@ -15,9 +15,13 @@ internal static class DelayedWrites
 
     public static async Task RunAsync(IReadOnlyList<Bench> benches, Settings settings, LoadTools tools)
     {
-        foreach (var cases in Cases.Where(one => settings.Wants(one.Row.Key)).GroupBy(static one => one.Servers))
+        foreach (var servers in Cases.Select(static one => one.Servers).Distinct())
         {
-            var shape = new Shape(cases.Key) { IsRelayed = true };
+            Case[] cases = [.. Cases.Where(one => one.Servers == servers && settings.Wants(one.Row.Key))];
+            var wantsMutex = servers == 3 && settings.Wants(MutexHandOffs.Key);
+            if (cases.Length == 0 && !wantsMutex)
+                continue;
+            var shape = new Shape(servers) { IsRelayed = true };
             using var relay = new DelayRelay(tools, benches.SelectMany(bench => bench.Ensemble.RelayedPorts(shape)));
             await relay.SetRoundTripAsync(0);
             List<Bench> started = [];
@@ -37,9 +41,23 @@ internal static class DelayedWrites
                 await turns.TakeAsync(one.Row.Key, async bench => [(one.Row.Key, await MedianMsAsync(bench, one.AtLeader))]);
             }
 
+            if (wantsMutex)
+                await HandOffsAsync(started, settings, relay);
             foreach (var bench in benches)
                 await bench.Ensemble.StopAsync();
         }
+    }
+
+    private static async Task HandOffsAsync(List<Bench> benches, Settings settings, DelayRelay relay)
+    {
+        const string key = MutexHandOffs.Key;
+        using var mutex = new MutexHandOffs();
+        await relay.SetRoundTripAsync(0);
+        foreach (var bench in benches)
+            await bench.TryAsync(key, () => mutex.MeasureAsync(bench.Ensemble, settings.WarmUpSeconds));
+        await relay.SetRoundTripAsync(1);
+        await new Turns(benches, settings).TakeAsync(
+            key, async bench => [(key, await mutex.MeasureAsync(bench.Ensemble, settings.Seconds))]);
     }
 
     private static async Task<double> MedianMsAsync(Bench bench, bool atLeader)

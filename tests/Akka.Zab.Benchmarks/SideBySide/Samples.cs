@@ -46,6 +46,10 @@ internal sealed class Samples(string? file)
     public static double Median(double[] sorted) =>
         (sorted[sorted.Length / 2] + sorted[(sorted.Length - 1) / 2]) / 2;
 
+    /// <summary>The ratio of the medians of two sorted lists; NaN if one is empty.</summary>
+    public static double Ratio(double[] ours, double[] theirs) =>
+        ours.Length > 0 && theirs.Length > 0 ? Median(ours) / Median(theirs) : double.NaN;
+
     private void Write(string line)
     {
         Console.Error.WriteLine(line);

@@ -12,7 +12,7 @@ internal sealed record Settings(int Rounds, double Seconds, IReadOnlyList<Row> R
     public int Turns { get; } = (int)Number("TURNS", 3);
 
     /// <summary>The most attempts at one turn, which is repeated while the JIT compilers are busy.</summary>
-    public int Attempts { get; } = (int)Number("ATTEMPTS", 10);
+    public int Attempts { get; init; } = (int)Number("ATTEMPTS", 10);
 
     /// <summary>For how long the servers are left alone before it is measured what they take then.</summary>
     public double SettlingSeconds { get; } = Number("SETTLING_SECS", 20);

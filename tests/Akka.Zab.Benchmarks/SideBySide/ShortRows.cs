@@ -64,6 +64,11 @@ internal static class ShortRows
         foreach (var mode in (string[])["ephemeral", "create"])
             await FloodAsync(turns, mode, $"-m {mode} -d {seconds}");
         await IdleAsync(benches, settings, "idle");
+        await FloodAsync(turns, "set-4k", $"-m set -v 4096 -c 12 -w 16 -d {seconds}");
+        await FloodAsync(turns, "set-64k", $"-m set -v 65536 -c 6 -w 4 -k 8 -d {seconds}");
+        // Each attempt leaves its znodes, and ZooKeeper's heap has no room for many.
+        var once = new Turns(benches, settings with { Attempts = 1 });
+        await FloodAsync(once, "set-spread", $"-m set -k 10000 -d {seconds}");
     }
 
     private static FormattableString Watchers(Settings settings) => $"-m watch -c {settings.Clients} -w 4 -n {WatchRounds}";

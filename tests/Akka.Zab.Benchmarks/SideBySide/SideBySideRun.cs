@@ -43,7 +43,7 @@ internal static class SideBySideRun
             for (var round = 1; settings.Wants(Part.Rounds) && round <= settings.Rounds; round++)
                 await RoundAsync(rounds, settings, $"round {round} of {settings.Rounds}", watch);
             await DelayedWrites.RunAsync(both, settings, tools);
-            if (settings.Wants(Part.Tail))
+            for (var round = 1; settings.Wants(Part.Tail) && round <= settings.Rounds; round++)
                 await EachAsync(both, TailLatency.RunAsync, "slowest writes", watch);
             if (settings.Wants(Part.Connections))
                 await EachAsync(both, KeptConnections.RunAsync, "connections through leader kills", watch);

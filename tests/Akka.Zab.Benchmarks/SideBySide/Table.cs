@@ -6,8 +6,8 @@ namespace Akka.Zab.Benchmarks.SideBySide;
 /// <summary>Prints the samples as a Markdown table of medians, ranges and ratios.</summary>
 internal static class Table
 {
-    private const string Ours = "Akka.Zab";
-    private const string ZooKeeper = "ZooKeeper";
+    public const string Ours = "Akka.Zab";
+    public const string ZooKeeper = "ZooKeeper";
     private static readonly string[] More = ["etcd", FloorEnsemble.Floor];
 
     public static void Print(Samples samples, string how)
@@ -26,7 +26,7 @@ internal static class Table
             var (ours, theirs) = (samples.Of(Ours, row.Key), samples.Of(beside, row.Key));
             if (ours.Length + theirs.Length + more.Sum(system => samples.Of(system, row.Key).Length) == 0)
                 continue;
-            var ratio = ours.Length > 0 && theirs.Length > 0 ? Samples.Median(ours) / Samples.Median(theirs) : double.NaN;
+            var ratio = Samples.Ratio(ours, theirs);
             var verdict = !isBuild ? "" : row.IsWorse(ratio) ? " **worse** |" : " |";
             Console.WriteLine(
                 $"| {row.What} | {Cell(ours)} | {Cell(theirs)} | {Number(ratio)} |{verdict}"

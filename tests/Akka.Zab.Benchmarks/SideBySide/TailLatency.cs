@@ -3,7 +3,7 @@ using Akka.Zab.Benchmarks.Ensembles;
 
 namespace Akka.Zab.Benchmarks.SideBySide;
 
-/// <summary>The slowest of many single writes: in a warm ensemble, and directly after leader kills.</summary>
+/// <summary>The slowest of many single writes: in a warm ensemble, after leader kills, and with a large tree.</summary>
 internal static class TailLatency
 {
     private const int Kills = 3;
@@ -24,6 +24,12 @@ internal static class TailLatency
             }
 
             await MeasureAsync(bench, "after-kills");
+        }
+
+        if (Wants(bench, "million"))
+        {
+            await bench.FloodAsync($"-m fill -n {bench.Settings.Znodes}");
+            await MeasureAsync(bench, "million");
         }
 
         await bench.Ensemble.StopAsync();

@@ -1,0 +1,93 @@
+using System.Xml.Linq;
+
+namespace Akka.Zab.Benchmarks.SideBySide;
+
+/// <summary>Draws the headline rows as SVG bars: how many times better or worse than ZooKeeper each is.</summary>
+internal static class Chart
+{
+    private const int Width = 800, Top = 68, RowHeight = 26, BarHeight = 16, Margin = 16;
+    private const int BarsStart = 390, BarsEnd = 730;
+    private const string Better = "#1f6fb5", Worse = "#c4560c", Ink = "#24292f";
+
+    private static readonly XNamespace Svg = "http://www.w3.org/2000/svg";
+
+    private static readonly (string Key, string Label)[] Headlines =
+    [
+        ("get", "Pipelined reads"),
+        ("set", "Pipelined sets"),
+        ("set-spread", "Sets spread over a large tree"),
+        ("set-4k", "Sets of 4 KB"),
+        ("set-64k", "Sets of 64 KB"),
+        ("set-one", "One set at a time, loopback"),
+        ("follower-3-10ms", "One set through a follower, 10 ms round trip"),
+        (MutexHandOffs.Key, "Lock hand-offs, 1 ms round trip"),
+        ("max-set", "Slowest write in a minute"),
+        ("max-million", "Slowest write with a million znodes"),
+        ("gap", "Failover after a leader kill"),
+        ("resident", "Memory with a million znodes"),
+        ("idle", "CPU time while idle"),
+    ];
+
+    /// <exception cref="ArgumentException">No headline row has samples of both systems.</exception>
+    public static XElement Draw(Samples samples)
+    {
+        var bars = (
+            from headline in Headlines
+            let advantage = Advantage(samples, headline.Key)
+            where double.IsNormal(advantage)
+            orderby advantage descending
+            select (headline.Label, Log: Math.Log(advantage))).ToArray();
+        if (bars.Length == 0)
+        {
+            var keys = string.Join(", ", Headlines.Select(static headline => headline.Key));
+            throw new ArgumentException($"The chart needs samples of both systems for one of these rows: {keys}.");
+        }
+
+        var (low, high) = (Math.Min(bars[^1].Log, -0.5), Math.Max(bars[0].Log, 0.5));
+        var (axis, height) = (X(0), Top + (bars.Length * RowHeight) + Margin);
+        var title = $"{Table.Ours} against {string.Join(" and ", samples.Releases.DefaultIfEmpty(Table.ZooKeeper))}";
+        var svg = Element(
+            "svg", ("width", Width), ("height", height), ("viewBox", $"0 0 {Width} {height}"), ("role", "img"),
+            ("font-family", "sans-serif"), ("font-size", 13));
+        svg.Add(
+            new XElement(Svg + "title", title),
+            Rectangle(0, 0, Width, height, "white"),
+            Text(Margin, 26, "start", Ink, $"{title}: ratios of medians, on a logarithmic scale"),
+            Text(axis - 8, Top - 12, "end", Worse, "worse"),
+            Text(axis + 8, Top - 12, "start", Better, "better"));
+        foreach (var (index, (label, log)) in bars.Index())
+        {
+            var (y, end) = (Top + (index * RowHeight), X(log));
+            var (colour, anchor, gap) = log >= 0 ? (Better, "start", 6) : (Worse, "end", -6);
+            svg.Add(
+                Text(Margin, y + 13, "start", Ink, label),
+                Rectangle(Math.Min(axis, end), y, Math.Abs(end - axis), BarHeight, colour),
+                Text(end + gap, y + 13, anchor, colour, FormattableString.Invariant($"{Math.Exp(Math.Abs(log)):f1}×")));
+        }
+
+        svg.Add(Rectangle(axis, Top - 5, 1, bars.Length * RowHeight, Ink));
+        return svg;
+
+        int X(double log) => (int)double.Lerp(BarsStart, BarsEnd, (log - low) / (high - low));
+    }
+
+    /// <summary>The ratio of the medians, above 1 where Akka.Zab is better; NaN if a system has no samples.</summary>
+    private static double Advantage(Samples samples, string key)
+    {
+        var ratio = Samples.Ratio(samples.Of(Table.Ours, key), samples.Of(Table.ZooKeeper, key));
+        return Row.All.Single(row => row.Key == key).HigherIsBetter ? ratio : 1 / ratio;
+    }
+
+    private static XElement Rectangle(int x, int y, int width, int height, string colour) =>
+        Element("rect", ("x", x), ("y", y), ("width", width), ("height", height), ("fill", colour));
+
+    private static XElement Text(int x, int y, string anchor, string colour, string text)
+    {
+        var element = Element("text", ("x", x), ("y", y), ("text-anchor", anchor), ("fill", colour));
+        element.Value = text;
+        return element;
+    }
+
+    private static XElement Element(string name, params (string Name, object Value)[] attributes) =>
+        new(Svg + name, attributes.Select(static attribute => new XAttribute(attribute.Name, attribute.Value)));
+}

@@ -1,0 +1,45 @@
+using System.Xml.Linq;
+using Akka.Zab.Server.Tests.Examples;
+
+namespace Akka.Zab.Server.Tests.Manual;
+
+/// <summary>The chart that the benchmarks draw for README.</summary>
+public sealed class ChartTests : IDisposable
+{
+    readonly string _samples = Path.GetTempFileName();
+
+    public void Dispose() => File.Delete(_samples);
+
+    [Fact]
+    public async Task A_higher_rate_is_a_win_and_a_longer_time_is_a_loss()
+    {
+        var (_, output) = await DrawAsync(
+            "Akka.Zab\tget\t40", "ZooKeeper\tget\t10", "Akka.Zab\tset-one\t2", "ZooKeeper\tset-one\t1");
+
+        var svg = XElement.Parse(output);
+        var rectangles = svg.Elements(svg.Name.Namespace + "rect")
+            .Select(bar => (X: (int)bar.Attribute("x")!, Width: (int)bar.Attribute("width")!)).ToArray();
+        var (win, loss, axis) = (rectangles[1], rectangles[2], rectangles[3].X);
+        Assert.Equal((axis, axis), (win.X, loss.X + loss.Width));
+        Assert.Equal(2, (double)win.Width / loss.Width, precision: 1);
+        Assert.Matches(@"Pipelined reads4\.0.One set at a time, loopback2\.0", svg.Value);
+    }
+
+    [Fact]
+    public async Task Samples_of_one_system_are_refused()
+    {
+        var (exitCode, output) = await DrawAsync("Akka.Zab\tget\t40");
+
+        Assert.Equal(2, exitCode);
+        Assert.Contains("needs samples of both systems", output, StringComparison.Ordinal);
+    }
+
+    async Task<(int ExitCode, string Output)> DrawAsync(params string[] samples)
+    {
+        await File.WriteAllLinesAsync(_samples, samples);
+        var own = new DirectoryInfo(AppContext.BaseDirectory);
+        var program = Path.Combine(
+            Repository.Folder, "tests", "Akka.Zab.Benchmarks", "bin", own.Parent!.Name, own.Name, "zab-benchmarks.dll");
+        return await new Command(Command.DotNetHost, program, "chart", _samples).RunAsync();
+    }
+}
