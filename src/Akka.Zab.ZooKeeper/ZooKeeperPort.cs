@@ -63,7 +63,6 @@ public sealed class ZooKeeperPort : IExtension
             ? await TlsOptions.ReadAsync(secure, system, log).ConfigureAwait(false)
             : null;
         var port = PortSettings.Of(_settings, tls);
-        metrics.Stages.Keep(TimeProvider.System);
         port = port with
         {
             Limits = port.Limits with

@@ -4,7 +4,7 @@ namespace Akka.Zab;
 
 /// <summary>What is logged and, for the server program, where.</summary>
 /// <param name="SlowFsync">Journal writes that take longer are logged.</param>
-/// <param name="SlowRequest">Requests of ZooKeeper clients that take longer are logged.</param>
+/// <param name="SlowRequest">Writes, and reads of ZooKeeper clients, that take longer are logged.</param>
 /// <param name="HasAudit">Whether the audit log is on.</param>
 /// <param name="IsJson">Whether each entry is a JSON object.</param>
 /// <param name="File">Empty for standard output.</param>

@@ -26,15 +26,9 @@ internal sealed class SlowRequests(TimeSpan limit, WriteStages stages, RefusalLo
             isWarning: true);
     }
 
-    string Stages(in LastAnswer last)
-    {
-        if (!PortMetrics.IsUpdate((OpCode)last.Operation) || stages.Find(last.Zxid) is not (var proposed, var committed)) return "";
-        var read = last.AnsweredAt - last.Latency;
-        // A rejected write has no transaction. Its reply carries an earlier zxid.
-        if (proposed < read) return "";
-        return FormattableString.Invariant(
-            $": {Milliseconds(proposed - read)} until it was proposed, {Milliseconds(committed - proposed)} until a quorum held it, {Milliseconds(last.AnsweredAt - committed)} until it was answered");
-    }
+    string Stages(in LastAnswer last) => PortMetrics.IsUpdate((OpCode)last.Operation)
+        ? stages.Describe(last.Zxid, last.AnsweredAt - last.Latency, last.AnsweredAt)
+        : "";
 
     static long Milliseconds(long ticks) => Math.Max(0, ticks) * 1000 / Stopwatch.Frequency;
 }

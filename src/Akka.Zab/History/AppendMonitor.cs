@@ -23,6 +23,7 @@ internal sealed class AppendMonitor(HistorySettings settings, ILoggingAdapter lo
     {
         inFlight--;
         var took = settings.Time.GetElapsedTime(startedAt);
+        settings.Metrics.Stages.Written(row.LastZxid, took);
         if (settings.Metrics.Fsync.IsWanted)
             settings.Metrics.Fsync.Record(took);
         if (took >= settings.SlowAppend)

@@ -88,8 +88,16 @@ internal sealed class ZabSupervisor : UntypedActor
         var history = Start(HistoryActor.Props(_settings.History with { Metrics = _metrics }, replica), "history");
         _archives.Start(history);
         var queries = new HistoryQueries(_archives.History, replica, _settings.Peer.Rules.DenyOpen, _settings.Memory.MaxTree, _log);
-        var sessions = Start(
-            SessionRegistry.Props(_settings.Sessions with { Metrics = _metrics, Audit = audit, Queries = queries }, replica), "sessions");
+        var (time, slowLog) = (TimeProvider.System, new RefusalLog(_log, TimeProvider.System));
+        _metrics.Stages.Keep(time);
+        var sessionSettings = _settings.Sessions with
+        {
+            Metrics = _metrics,
+            Audit = audit,
+            Queries = queries,
+            CreateSlowWrites = () => new SlowWrites(_settings.Log.SlowRequest, _metrics.Stages, slowLog, time),
+        };
+        var sessions = Start(SessionRegistry.Props(sessionSettings, replica), "sessions");
         var hasRemoting = ((ExtendedActorSystem)Context.System).Provider.DefaultAddress.HasGlobalScope;
         var world = Wiring.Peer(
             _settings, _directory, history, replica, sessions, FrameSize.Of(Context.System), hasRemoting, _metrics,

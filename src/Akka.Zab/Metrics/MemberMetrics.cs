@@ -94,7 +94,7 @@ internal sealed class MemberMetrics : IDisposable
     public Meter Meter { get; }
 
     /// <summary>Batch times for the log, which breaks a slow write down by stage.</summary>
-    public WriteStages Stages { get; } = new();
+    public WriteStages Stages { get; } = new(GC.GetTotalPauseDuration);
 
     public Timing Fsync { get; }
     public Timing Snapshot { get; }

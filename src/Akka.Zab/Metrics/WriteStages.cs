@@ -1,16 +1,17 @@
 namespace Akka.Zab.Metrics;
 
 /// <summary>
-/// The times at which the latest batches reached this server and were known to be committed. Thread-safe. Nothing is recorded until
-/// <see cref="Keep"/> is called.
+/// The times at which the latest batches reached this server, were in its journal, and were known to be committed.
+/// Thread-safe. Nothing is recorded until <see cref="Keep"/> is called.
 /// </summary>
-internal sealed class WriteStages
+/// <param name="totalGcPause">Returns for how long the garbage collector has paused this process so far.</param>
+internal sealed class WriteStages(Func<TimeSpan> totalGcPause)
 {
     // This exceeds the number of batches in flight to a server that keeps up.
     private const int Kept = 256;
 
     private readonly Lock _lock = new();
-    private readonly (long LastZxid, long CameAt, long HeldAt)[] _latest = new (long, long, long)[Kept];
+    private readonly Batch[] _latest = new Batch[Kept];
     private int _next;
     private TimeProvider? _time;
 
@@ -24,8 +25,20 @@ internal sealed class WriteStages
             return;
         lock (_lock)
         {
-            _latest[_next] = (lastZxid, time.GetTimestamp(), 0);
+            _latest[_next] = new Batch(lastZxid, time.GetTimestamp(), totalGcPause());
             _next = (_next + 1) % Kept;
+        }
+    }
+
+    /// <summary>Records how long the journal took for the batch that ends with this transaction.</summary>
+    public void Written(long lastZxid, TimeSpan took)
+    {
+        if (Volatile.Read(ref _time) is null)
+            return;
+        lock (_lock)
+        {
+            if (IndexOf(lastZxid) is { } index && _latest[index].LastZxid == lastZxid)
+                _latest[index].JournalTime = took;
         }
     }
 
@@ -48,21 +61,44 @@ internal sealed class WriteStages
         }
     }
 
-    /// <summary>Returns when a transaction's batch arrived and when a quorum held it; null if either is unknown.</summary>
-    public (long CameAt, long HeldAt)? Find(long zxid)
+    /// <summary>Says where a write has waited, as the end of a log line; empty if that is unknown.</summary>
+    /// <param name="zxid">The zxid in its reply.</param>
+    /// <param name="receivedAt">The timestamp of its arrival.</param>
+    /// <param name="answeredAt">The timestamp of its reply.</param>
+    public string Describe(long zxid, long receivedAt, long answeredAt)
     {
+        Batch batch;
         lock (_lock)
-        {
-            (long CameAt, long HeldAt)? found = null;
-            for (var back = 1; back <= Kept; back++)
-            {
-                var (lastZxid, cameAt, heldAt) = _latest[(_next - back + Kept) % Kept];
-                if (cameAt == 0 || lastZxid < zxid)
-                    break;
-                found = heldAt == 0 ? null : (cameAt, heldAt);
-            }
-
-            return found;
-        }
+            batch = IndexOf(zxid) is { } index ? _latest[index] : default;
+        // A write without a transaction is answered with an earlier zxid.
+        if (batch.HeldAt == 0 || batch.CameAt < receivedAt)
+            return "";
+        var journal = batch.JournalTime is { } took ? $"took {Milliseconds(took)} ms" : "has not finished";
+        return $": {Between(receivedAt, batch.CameAt)} until it was proposed, "
+            + $"{Between(batch.CameAt, batch.HeldAt)} until a quorum held it, "
+            + $"{Between(batch.HeldAt, answeredAt)} until it was answered. "
+            + $"After the proposal, this server's journal {journal}, "
+            + $"and its GC pauses took {Milliseconds(totalGcPause() - batch.GcPauseBefore)} ms";
     }
+
+    private static long Milliseconds(TimeSpan time) => Math.Max(0, (long)time.TotalMilliseconds);
+
+    private long Between(long start, long end) => Milliseconds(_time!.GetElapsedTime(start, end));
+
+    private int? IndexOf(long zxid)
+    {
+        int? found = null;
+        for (var back = 1; back <= Kept; back++)
+        {
+            var index = (_next - back + Kept) % Kept;
+            if (_latest[index].CameAt == 0 || _latest[index].LastZxid < zxid)
+                break;
+            found = index;
+        }
+
+        return found;
+    }
+
+    private record struct Batch(
+        long LastZxid, long CameAt, TimeSpan GcPauseBefore, long HeldAt = 0, TimeSpan? JournalTime = null);
 }

@@ -19,6 +19,7 @@ internal sealed partial class SessionActor
     private readonly int _maxInFlight;
     private readonly WriteBudget.Account? _writesInFlight;
     private readonly Dictionary<long, WriteRequest>? _audited;
+    private readonly SlowWrites? _slowWrites;
     private HashSet<long>? _treeDeletes;
     private long _lastWrite;
     private BackupCursor? _backup;
@@ -144,6 +145,7 @@ internal sealed partial class SessionActor
         }
         if (_writes.Count > 0)
         {
+            _slowWrites?.Submitted(_lastWrite);
             _channel.Submit(new SubmitWrites(_sessionId, _writes.ToArray(), _identity.Who, _local) { Period = _channel.Period });
             _writes.Clear();
         }
@@ -163,6 +165,7 @@ internal sealed partial class SessionActor
             // Request ids wrap around, so a stale one could be mistaken for a future write's.
             if (result.RequestId == _lastWrite) _lastWrite = 0;
             _writesInFlight?.Release(result.RequestId);
+            _slowWrites?.Answered(result.RequestId, result.Zxid, _sessionId);
             var reply = (Reply)result.Content;
             // The replica knows a subtree delete only as a multi of deletes.
             if (_treeDeletes?.Remove(result.RequestId) == true && reply is MultiReply) reply = DoneReply.Instance;

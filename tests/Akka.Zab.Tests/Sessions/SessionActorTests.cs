@@ -1,10 +1,12 @@
 using Akka.Actor;
 using Akka.TestKit;
 using Akka.Zab.Client;
+using Akka.Zab.Metrics;
 using Akka.Zab.Protocol;
 using Akka.Zab.Replica;
 using Akka.Zab.Sessions;
 using Akka.Zab.Tree;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Tests.Sessions;
 
@@ -193,6 +195,34 @@ public class SessionActorTests : ActorTest
 
         void Expect(string line, int write, Reply reply) => EventFilter.Info(who + line)
             .ExpectOne(() => session.Tell(Result(writes[write].RequestId, 2, reply), _replica));
+    }
+
+    [Fact]
+    public void A_slow_write_is_logged_with_its_stages_and_a_faster_one_is_not()
+    {
+        var (time, stages) = (new FakeTimeProvider(), new WriteStages(() => TimeSpan.Zero));
+        stages.Keep(time);
+        _settings = _settings with
+        {
+            CreateSlowWrites = () => new(TimeSpan.FromSeconds(1), stages, new RefusalLog(Sys.Log, time), time),
+        };
+        var session = Connect();
+        var log = CreateTestProbe();
+        Sys.EventStream.Subscribe(log, typeof(Event.Warning));
+
+        foreach (var (zxid, milliseconds) in ((long, int)[])[(2, 999), (3, 1000)])
+        {
+            Send(session, new Delete("/a"));
+            var write = Assert.Single(_peer.ExpectMsg<SubmitWrites>().Writes);
+            stages.Came(zxid);
+            time.Advance(TimeSpan.FromMilliseconds(milliseconds));
+            stages.Held(zxid);
+            session.Tell(Result(write.RequestId, zxid, DoneReply.Instance), _replica);
+        }
+
+        Assert.StartsWith(
+            "A write of session 0x100000000000005 took 1000 ms: 0 until it was proposed, 1000 until a quorum held it",
+            $"{log.ExpectMsg<Event.Warning>().Message}", StringComparison.Ordinal);
     }
 
     [Fact]

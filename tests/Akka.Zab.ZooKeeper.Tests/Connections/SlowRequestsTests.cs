@@ -3,30 +3,37 @@ using Akka.Zab.Metrics;
 using Akka.Zab.Sessions;
 using Akka.Zab.ZooKeeper.Connections;
 using Akka.Zab.ZooKeeper.Jute;
-using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.ZooKeeper.Tests.Connections;
 
 public class SlowRequestsTests : ActorTest
 {
-    readonly FakeTimeProvider _clock = new(DateTimeOffset.MinValue);
-    readonly WriteStages _stages = new();
+    readonly StopwatchClock _clock = new();
+    readonly WriteStages _stages;
     readonly SlowRequests _slow;
+    TimeSpan _gcPause = TimeSpan.FromSeconds(5);
 
     public SlowRequestsTests()
     {
+        _stages = new WriteStages(() => _gcPause);
         _stages.Keep(_clock);
         _slow = new SlowRequests(TimeSpan.FromSeconds(1), _stages, new RefusalLog(Sys.Log, _clock));
     }
 
-    [Fact]
-    public void A_slow_write_is_told_with_the_stage_in_which_its_time_went()
+    [Theory]
+    [InlineData(7, "took 1400 ms")]
+    [InlineData(5, "has not finished")]
+    public void A_slow_write_is_told_with_the_stage_in_which_its_time_went(long written, string journal)
     {
         At(10).Came(5);
         At(20).Came(7);
+        _gcPause += TimeSpan.FromMilliseconds(70);
+        _stages.Written(written, TimeSpan.FromMilliseconds(1400));
         At(1500).Held(7);
         EventFilter.Warning("SETD of session 0x2a at 127.0.0.1:5 took 1510 ms: 20 until it was proposed, "
-            + "1480 until a quorum held it, 10 until it was answered.").ExpectOne(() => Answer(OpCode.SetData, 6, 1510));
+            + "1480 until a quorum held it, 10 until it was answered. "
+            + $"After the proposal, this server's journal {journal}, and its GC pauses took 70 ms.")
+            .ExpectOne(() => Answer(OpCode.SetData, 6, 1510));
     }
 
     [Fact]
@@ -34,14 +41,14 @@ public class SlowRequestsTests : ActorTest
     {
         At(10).Came(5);
         EventFilter.Warning("GETD of session 0x2a at 127.0.0.1:5 took 1000 ms.").ExpectOne(() => Answer(OpCode.GetData, 5, 1000));
-        Assert.Null(_stages.Find(5));
+        Assert.Empty(_stages.Describe(5, 0, Ticks(20)));
         At(20).Held(5);
-        Assert.NotNull(_stages.Find(5));
+        Assert.NotEmpty(_stages.Describe(5, 0, Ticks(20)));
 
         // A second later, for one in a second is told; batch 5 was there before this write was read.
         At(5000);
         EventFilter.Warning("SETD of session 0x2a at 127.0.0.1:5 took 1000 ms.").ExpectOne(() => Answer(OpCode.SetData, 5, 1000, answeredAt: 5000));
-        Assert.Null(_stages.Find(6));
+        Assert.Empty(_stages.Describe(6, 0, Ticks(5000)));
     }
 
     [Fact]
@@ -51,8 +58,7 @@ public class SlowRequestsTests : ActorTest
 
     WriteStages At(int milliseconds)
     {
-        // The fake's timestamp is its time in ticks, and SlowRequests reads timestamps at the Stopwatch's frequency.
-        _clock.SetUtcNow(DateTimeOffset.MinValue.AddTicks(Ticks(milliseconds)));
+        _clock.Now = Ticks(milliseconds);
         return _stages;
     }
 
@@ -61,4 +67,12 @@ public class SlowRequestsTests : ActorTest
         new LastAnswer((int)operation, 1, zxid, Ticks(answeredAt ?? milliseconds), Ticks(milliseconds)), 42, "127.0.0.1:5");
 
     static long Ticks(int milliseconds) => milliseconds * Stopwatch.Frequency / 1000;
+
+    /// <summary>A manual clock with the Stopwatch's frequency, at which the port reads timestamps.</summary>
+    sealed class StopwatchClock : TimeProvider
+    {
+        public long Now { get; set; }
+
+        public override long GetTimestamp() => Now;
+    }
 }
