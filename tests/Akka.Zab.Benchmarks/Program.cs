@@ -47,7 +47,8 @@ try
 {
     return await RunAsync(args);
 }
-catch (Exception e) when (e is ArgumentException or FormatException or InvalidOperationException or IOException)
+catch (Exception e) when (e is ArgumentException or FormatException or InvalidOperationException or IOException
+    or UnauthorizedAccessException)
 {
     await Console.Error.WriteLineAsync(e.Message);
     return 2;

@@ -29,15 +29,23 @@ internal sealed class Samples(string? file)
         Write($"release\t{release}");
     }
 
+    /// <exception cref="FormatException">A line is not a sample.</exception>
     public void Read(string from)
     {
-        foreach (var fields in File.ReadLines(from).Select(static line => line.Split('\t')))
+        foreach (var (index, line) in File.ReadLines(from).Index())
         {
-            if (fields is [var system, var key, var value])
-                all.Add((system, key, double.Parse(value, CultureInfo.InvariantCulture)));
+            var fields = line.Split('\t');
+            if (fields is [var system, var key, var text] && Parse(text) is { } value)
+                all.Add((system, key, value));
             else if (fields is ["release", var release])
                 Releases.Add(release);
+            else if (!string.IsNullOrWhiteSpace(line))
+                throw new FormatException($"{from}, line {index + 1}: expected a system, a row and a number like 1.5.");
         }
+
+        static double? Parse(string text) =>
+            double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var value)
+            && double.IsFinite(value) ? value : null;
     }
 
     public double[] Of(string system, string key) =>

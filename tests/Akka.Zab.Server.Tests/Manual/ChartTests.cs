@@ -25,13 +25,16 @@ public sealed class ChartTests : IDisposable
         Assert.Matches(@"Pipelined reads4\.0.One set at a time, loopback2\.0", svg.Value);
     }
 
-    [Fact]
-    public async Task Samples_of_one_system_are_refused()
+    [Theory]
+    [InlineData("40", "needs samples of both systems")]
+    [InlineData("136,8", "line 1: expected")]
+    [InlineData("-5", "line 1: expected")]
+    public async Task Unusable_samples_are_refused(string value, string error)
     {
-        var (exitCode, output) = await DrawAsync("Akka.Zab\tget\t40");
+        var (exitCode, output) = await DrawAsync($"Akka.Zab\tget\t{value}");
 
         Assert.Equal(2, exitCode);
-        Assert.Contains("needs samples of both systems", output, StringComparison.Ordinal);
+        Assert.Contains(error, output, StringComparison.Ordinal);
     }
 
     async Task<(int ExitCode, string Output)> DrawAsync(params string[] samples)
