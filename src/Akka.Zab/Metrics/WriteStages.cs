@@ -15,8 +15,20 @@ internal sealed class WriteStages(Func<TimeSpan> totalGcPause)
     private int _next;
     private TimeProvider? _time;
 
+    // The end of the last time without a leader; long.MaxValue while it lasts.
+    private long _leaderlessUntil;
+
+    public bool HasLeader => Volatile.Read(ref _leaderlessUntil) != long.MaxValue;
+
     /// <summary>Starts recording.</summary>
     public void Keep(TimeProvider time) => Volatile.Write(ref _time, time);
+
+    /// <summary>Records that the server has started or stopped serving as a member of a quorum.</summary>
+    public void ServingChanged(bool isServing)
+    {
+        if (Volatile.Read(ref _time) is { } time)
+            Volatile.Write(ref _leaderlessUntil, isServing ? time.GetTimestamp() : long.MaxValue);
+    }
 
     /// <summary>Records the arrival of the batch that ends with this transaction.</summary>
     public void Came(long lastZxid)
@@ -67,6 +79,8 @@ internal sealed class WriteStages(Func<TimeSpan> totalGcPause)
     /// <param name="answeredAt">The timestamp of its reply.</param>
     public string Describe(long zxid, long receivedAt, long answeredAt)
     {
+        if (Volatile.Read(ref _leaderlessUntil) > receivedAt)
+            return ". This server lost its leader meanwhile";
         Batch batch;
         lock (_lock)
             batch = IndexOf(zxid) is { } index ? _latest[index] : default;

@@ -105,6 +105,7 @@ internal sealed partial class ReplicaActor : UntypedActor
             case ClientsServed clients:
                 _isRecovered = true;
                 foreach (var archive in _archives) archive.ServingChanged(clients.Serving);
+                _metrics.Stages.ServingChanged(clients.Serving);
                 // These may wait for a zxid that is about to be truncated.
                 if (!clients.Serving) ClearWaiting();
                 if (!_suspensions.Change(clients)) Forget();

@@ -165,7 +165,9 @@ internal sealed partial class SessionActor
             // Request ids wrap around, so a stale one could be mistaken for a future write's.
             if (result.RequestId == _lastWrite) _lastWrite = 0;
             _writesInFlight?.Release(result.RequestId);
-            _slowWrites?.Answered(result.RequestId, result.Zxid, _sessionId);
+            // The client port logs its slow replies itself.
+            if (_sink.HoldsBack) _slowWrites?.Forget(result.RequestId);
+            else _slowWrites?.Answered(result.RequestId, result.Zxid, _sessionId);
             var reply = (Reply)result.Content;
             // The replica knows a subtree delete only as a multi of deletes.
             if (_treeDeletes?.Remove(result.RequestId) == true && reply is MultiReply) reply = DoneReply.Instance;

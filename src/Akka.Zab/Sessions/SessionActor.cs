@@ -64,7 +64,7 @@ internal sealed partial class SessionActor : UntypedActor
         _channel = new WriteChannel(_sessionId, neighbours.Peer, settings.HoldMs > 0 ? new UnansweredWrites(_queue) : null);
         _maxInFlight = sink.HoldsBack ? int.MaxValue : settings.MaxOutstandingRequests;
         _writesInFlight = sink.HoldsBack || settings.AkkaWrites is null ? null : new WriteBudget.Account(settings.AkkaWrites);
-        _slowWrites = sink.HoldsBack ? null : settings.CreateSlowWrites?.Invoke();
+        _slowWrites = settings.CreateSlowWrites?.Invoke();
         _audited = settings.Audit is null ? null : [];
         _timeoutMs = Math.Clamp(request.TimeoutMs, settings.MinTimeoutMs, settings.MaxTimeoutMs);
     }
@@ -85,6 +85,7 @@ internal sealed partial class SessionActor : UntypedActor
         _backup?.Close();
         _holdTimer?.Cancel();
         _writesInFlight?.Close();
+        _slowWrites?.ConnectionEnded(_sessionId);
         AuditUnanswered();
         _tellEnd?.Invoke(DisconnectReason.NotServing);
     }

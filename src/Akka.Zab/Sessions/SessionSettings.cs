@@ -116,7 +116,7 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
     /// <summary>Tells who changed what; null if nobody wants to know.</summary>
     public AuditLog? Audit { get; init; }
 
-    /// <summary>Creates the timer for the writes of an Akka client; null if they are not timed.</summary>
+    /// <summary>Creates the timer for the writes of a connection; null if they are not timed.</summary>
     public Func<SlowWrites>? CreateSlowWrites { get; init; }
 
     /// <summary>Milliseconds of a clock that only goes forward.</summary>

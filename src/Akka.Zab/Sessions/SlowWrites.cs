@@ -2,7 +2,7 @@ using Akka.Zab.Metrics;
 
 namespace Akka.Zab.Sessions;
 
-/// <summary>Logs the slow writes of one Akka client. The client port times its requests itself.</summary>
+/// <summary>Logs the slow writes of one connection.</summary>
 /// <param name="limit">Writes that take at least this long are logged.</param>
 /// <param name="stages">The timestamps of the member's recent batches.</param>
 /// <param name="log">Logs one write per second for all clients.</param>
@@ -14,6 +14,19 @@ internal sealed class SlowWrites(TimeSpan limit, WriteStages stages, RefusalLog 
     /// <summary>Starts timing a write. Of writes that arrive together, the last is the slowest.</summary>
     public void Submitted(long requestId) => _submittedAt[requestId] = time.GetTimestamp();
 
+    /// <summary>Stops timing an answered write without logging it.</summary>
+    public void Forget(long requestId) => _submittedAt.Remove(requestId);
+
+    /// <summary>Logs the oldest unanswered write if it is slow, because the next connection starts at zero.</summary>
+    public void ConnectionEnded(long sessionId)
+    {
+        if (_submittedAt.Count == 0) return;
+        var waited = time.GetElapsedTime(_submittedAt.Values.Min());
+        if (waited < limit) return;
+        var cause = stages.HasLeader ? "" : ". This server has no leader";
+        Log(sessionId, $"had waited {(long)waited.TotalMilliseconds} ms when its connection ended{cause}");
+    }
+
     /// <summary>Logs a write if it was timed and slow.</summary>
     public void Answered(long requestId, long zxid, long sessionId)
     {
@@ -21,9 +34,9 @@ internal sealed class SlowWrites(TimeSpan limit, WriteStages stages, RefusalLog 
         var now = time.GetTimestamp();
         var took = time.GetElapsedTime(submittedAt, now);
         if (took < limit) return;
-        var waits = stages.Describe(zxid, submittedAt, now);
-        log.Note(
-            nameof(SlowWrites), $"A write of session 0x{sessionId:x} took {(long)took.TotalMilliseconds} ms{waits}",
-            isWarning: true);
+        Log(sessionId, $"took {(long)took.TotalMilliseconds} ms{stages.Describe(zxid, submittedAt, now)}");
     }
+
+    private void Log(long sessionId, string what) =>
+        log.Note(nameof(SlowWrites), $"A write of session 0x{sessionId:x} {what}", isWarning: true);
 }

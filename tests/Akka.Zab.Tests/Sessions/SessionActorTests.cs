@@ -198,7 +198,7 @@ public class SessionActorTests : ActorTest
     }
 
     [Fact]
-    public void A_slow_write_is_logged_with_its_stages_and_a_faster_one_is_not()
+    public void A_slow_write_is_logged_when_it_is_answered_or_its_connection_ends()
     {
         var (time, stages) = (new FakeTimeProvider(), new WriteStages(() => TimeSpan.Zero));
         stages.Keep(time);
@@ -222,6 +222,15 @@ public class SessionActorTests : ActorTest
 
         Assert.StartsWith(
             "A write of session 0x100000000000005 took 1000 ms: 0 until it was proposed, 1000 until a quorum held it",
+            $"{log.ExpectMsg<Event.Warning>().Message}", StringComparison.Ordinal);
+
+        Send(session, new Delete("/a"));
+        _peer.ExpectMsg<SubmitWrites>();
+        stages.ServingChanged(isServing: false);
+        time.Advance(TimeSpan.FromSeconds(2));
+        session.Tell(new Detach());
+        Assert.EndsWith(
+            "had waited 2000 ms when its connection ended. This server has no leader.",
             $"{log.ExpectMsg<Event.Warning>().Message}", StringComparison.Ordinal);
     }
 

@@ -52,6 +52,17 @@ public class SlowRequestsTests : ActorTest
     }
 
     [Fact]
+    public void An_election_is_named_only_for_writes_that_arrived_before_its_end()
+    {
+        At(500).ServingChanged(isServing: false);
+        At(1400).ServingChanged(isServing: true);
+
+        EventFilter.Warning(contains: "took 1500 ms. This server lost its leader meanwhile.")
+            .ExpectOne(() => Answer(OpCode.SetData, 6, 1500));
+        Assert.Empty(_stages.Describe(6, Ticks(1401), Ticks(3000)));
+    }
+
+    [Fact]
     public void What_is_quick_enough_is_not_told() =>
         EventFilter.Warning(contains: "took")
             .Expect(0, TimeSpan.FromSeconds(3), () => Answer(OpCode.SetData, 6, 999));
