@@ -353,7 +353,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
     /// <summary>As <see cref="Opinion"/>, with the ensemble's configuration for a server that may not have it.</summary>
     public Notification FullOpinion => Opinion with
     {
-        Config = EnsembleText.Of(Membership.Latest.Members, Membership.Latest.Version),
+        Config = EnsembleText.Of(Membership.MembersForHint(), Membership.Latest.Version),
     };
 
     /// <summary>How things stand, to a server that has just said how they stand with it.</summary>

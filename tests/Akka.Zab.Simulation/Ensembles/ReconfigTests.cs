@@ -78,6 +78,33 @@ public class ReconfigTests
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_wiped_server_finds_the_voter_that_an_uncommitted_change_takes_out(bool staysAsObserver)
+    {
+        using var ensemble = Serving(seed: 1);
+        var (world, leaving, wiped) = (ensemble.World, ensemble.World.Servers[2], ensemble.World.Servers[3]);
+        wiped.Start();
+        ensemble.Until(() => ensemble.HaveCaughtUp(4));
+        ensemble.Change(joining: [4], leaving: [2]);
+        ensemble.Until(() => ensemble.HaveCaughtUp(1, 3, 4));
+        world.Servers[1].Crash();
+        Assert.Same(leaving, ensemble.Leader);
+
+        // The change needs server 4, which loses its disk and then knows only the address of server 1.
+        wiped.Crash(noticed: false);
+        wiped.Wipe();
+        ensemble.Administer(leaving, staysAsObserver
+            ? new Reconfigure(ensemble.Spec(3, MemberRole.Observer), null, null)
+            : new Reconfigure(null, "3", null));
+        ensemble.Until(() => !world.Servers[0].Peer!.Membership.IsSettled && world.Leader is null);
+        wiped.Start();
+
+        ensemble.Until(() => ensemble.HaveCaughtUp(1, 4));
+        ensemble.AwaitDone(ensemble.WriteAtLast(wiped));
+    }
+
+    [Theory]
     [MemberData(nameof(Seeds))]
     public void A_whole_new_ensemble_takes_over_in_one_change(int seed)
     {

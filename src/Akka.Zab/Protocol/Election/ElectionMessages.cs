@@ -11,7 +11,10 @@ namespace Akka.Zab.Protocol;
 /// <param name="Round">The election that the sender takes or last took part in.</param>
 /// <param name="Vote">Whom it votes for or, when it is not looking any more, whom it follows.</param>
 /// <param name="Version">The version of the last configuration of the ensemble in its history.</param>
-/// <param name="Config">That configuration in ZooKeeper's text, to one that does not have it; otherwise null.</param>
+/// <param name="Config">
+/// That configuration in ZooKeeper's text, to one that does not have it; otherwise null. See
+/// <see cref="Membership.MembersForHint"/>.
+/// </param>
 /// <param name="Settled">The version of the last configuration that it knows to be committed.</param>
 /// <param name="IsAnswer">
 /// Whether this answers a server that is looking. Of an answer only a vote that differs is worth another one; two that

@@ -248,7 +248,8 @@ internal sealed class Looking(Peer peer, Vote preferred = default, int excluded 
     private void Broadcast()
     {
         var opinion = Peer.Opinion;
-        Peer.TellAll(Membership.Voters.Or(Peer.ConfigHint?.Quorum.Voters ?? default), opinion);
+        // An observer in the hint still votes if that configuration is not committed.
+        Peer.TellAll(Membership.Voters.Or(Peer.ConfigHint?.All ?? default), opinion);
         foreach (var moved in Context.Directory.Elsewhere)
             Peer.Filter.Tell(moved, opinion);
         if (Membership.Active.Has(Self))

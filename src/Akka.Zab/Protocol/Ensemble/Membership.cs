@@ -66,6 +66,21 @@ internal sealed class Membership : IQuorum
         Latest.Quorum.CanLead(server) || (!IsSettled && known[^2].Ensemble.Quorum.CanLead(server));
 
     /// <summary>
+    /// The latest members, and as observers the voters that an uncommitted change removes. One of those may have to
+    /// lead, so a server without a history needs its address.
+    /// </summary>
+    public IReadOnlyList<Member> MembersForHint()
+    {
+        if (IsSettled)
+            return Latest.Members;
+        var leaving = known[^2].Ensemble.Members
+            .Where(member => Voters.Contains(member.Id) && !Latest.Has(member.Id))
+            .Select(static member => member with { Role = MemberRole.Observer });
+        // A new member may have taken over the address of a leaving one.
+        return EnsembleText.TryMake([.. Latest.Members, .. leaving], 0, out var hint) ? hint.Members : Latest.Members;
+    }
+
+    /// <summary>
     /// The quorum of one configuration: its participants, counted by weight and group if they have any.
     /// </summary>
     /// <exception cref="ArgumentException">The weights or groups are invalid.</exception>
