@@ -30,18 +30,34 @@ public sealed class LeaderEarlyCommitTests : LeaderTest
         Assert.Equal([typeof(Propose), typeof(Commit)], Kinds(2));
     }
 
-    [Fact]
-    public void Every_follower_may_commit_a_delete_early_but_not_the_next_write()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Every_follower_may_commit_a_delete_early_but_not_the_next_write(bool inMulti)
     {
         ServeSession();
         Acknowledge(1, Write("/a"));
         Told(2);
 
-        Acknowledge(2, Write(new Delete("/a")));
+        Acknowledge(2, Write(inMulti ? new Multi([Create("/c"), new Delete("/a")]) : new Delete("/a")));
         Assert.Equal([typeof(Propose), typeof(Held)], Kinds(2));
 
         Acknowledge(2, Write("/b"));
         Assert.Equal([typeof(Propose), typeof(Commit)], Kinds(2));
+    }
+
+    [Theory]
+    [InlineData(CreateMode.Ephemeral, true)]
+    [InlineData(CreateMode.Persistent, false)]
+    public void The_end_of_a_session_counts_as_a_delete_if_it_has_ephemerals(CreateMode mode, bool isEarly)
+    {
+        ServeSession();
+        Acknowledge(1, Write(Create("/a") with { Mode = mode }));
+        Told(2);
+
+        Acknowledge(2, Write(new CloseSession()));
+
+        Assert.Equal([typeof(Propose), isEarly ? typeof(Held) : typeof(Commit)], Kinds(2));
     }
 
     [Fact]

@@ -77,7 +77,7 @@ internal sealed class Broadcast : PeerComponent
         announced = window.Committed;
         if (TxnCodec.IsReconfig(batch))
             PromoteNewVoters(batch.FirstZxid - 1);
-        var origins = early.TakeOrigins(batch);
+        var origins = early.TakeOrigins(batch, txns);
         foreach (var learner in learners.All)
         {
             if (learner.Votes && learner.Phase >= LearnerPhase.Establishing)

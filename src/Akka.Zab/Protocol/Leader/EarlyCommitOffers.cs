@@ -11,7 +11,6 @@ internal sealed class EarlyCommitOffers(Peer peer, LearnerSet learners) : PeerCo
 {
     private readonly List<byte> needPeers = [];
     private ServerSet origins;
-    private bool hasDelete;
     private long token;
 
     /// <summary>The last zxid in any HELD. No follower has committed beyond both this and the leader's commit.</summary>
@@ -20,12 +19,11 @@ internal sealed class EarlyCommitOffers(Peer peer, LearnerSet learners) : PeerCo
     /// <summary>Notes the origin of a transaction in the next batch.</summary>
     public void AddOrigin(int server) => origins.Add(server);
 
-    /// <summary>Notes a delete in the next batch. It may release a lock whose next holder is on any server.</summary>
-    public void AddDelete() => hasDelete = true;
-
     /// <summary>Ends a batch. Returns its origins that need the acknowledgements of other followers; null if there is none.</summary>
-    public byte[]? TakeOrigins(TxnBatch batch)
+    public byte[]? TakeOrigins(TxnBatch batch, LoggedTxn[] txns)
     {
+        // A delete may release a lock whose next holder is on any server.
+        var hasDelete = Array.Exists(txns, static txn => Deletes(txn.Body));
         needPeers.Clear();
         foreach (var learner in learners.All)
         {
@@ -39,7 +37,6 @@ internal sealed class EarlyCommitOffers(Peer peer, LearnerSet learners) : PeerCo
         }
 
         origins.Clear();
-        hasDelete = false;
         return needPeers.Count == 0 ? null : [.. needPeers];
     }
 
@@ -73,6 +70,9 @@ internal sealed class EarlyCommitOffers(Peer peer, LearnerSet learners) : PeerCo
             learner.Send(learner.LastHeld);
         }
     }
+
+    private static bool Deletes(Txn txn) => txn is DeleteTxn or CloseSessionTxn { Ephemerals.Length: > 0 }
+        || (txn is MultiTxn multi && Array.Exists(multi.Parts, Deletes));
 
     private bool TakesPart(LearnerLink learner) =>
         learner is { CommitsEarly: true, Votes: true, HasVote: true, Phase: LearnerPhase.Serving } && Membership.IsSettled;

@@ -86,8 +86,6 @@ internal sealed class WriteProcessor(
             var outcome = proposer.Validate(write, time, out var answer);
             if (proposer.Last != before)
                 early.AddOrigin(write.Origin);
-            if (proposer.Last != before && write.Operation is Delete)
-                early.AddDelete();
             // A client renews its session lease with every successful write or sync, so each counts as a heartbeat.
             if (outcome != WriteOutcome.Answered && write.RequestId != 0 && write.SessionId != touched)
                 sessions.Touch(touched = write.SessionId);
