@@ -13,7 +13,7 @@ internal sealed class ReceiveBuffer(Frames frames)
     private byte[]? _large;
     private int _start;
     private int _end;
-    private long _received;
+    private int _largestFrame;
 
     /// <summary>The space for the next read. It is not empty after <see cref="Take"/> has returned null.</summary>
     public Memory<byte> Free => Current.AsMemory(_end);
@@ -27,11 +27,7 @@ internal sealed class ReceiveBuffer(Frames frames)
     private byte[] Current => _large ?? _shared;
 
     /// <summary>Accepts the bytes that were read into <see cref="Free"/>.</summary>
-    public void Advance(int count)
-    {
-        _end += count;
-        _received += count;
-    }
+    public void Advance(int count) => _end += count;
 
     /// <summary>Returns the payload of the next frame; null if that is incomplete.</summary>
     /// <exception cref="InvalidDataException">The frame's length is negative or above the limit.</exception>
@@ -49,6 +45,7 @@ internal sealed class ReceiveBuffer(Frames frames)
             _start += size;
             return ByteString.CopyFrom(rest.Span[Frames.Header..size]);
         }
+        _largestFrame = Math.Max(_largestFrame, size);
         // ByteString requires that nothing writes to the array again.
         (_large, _end) = (null, 0);
         return UnsafeByteOperations.UnsafeWrap(rest[Frames.Header..]);
@@ -57,8 +54,9 @@ internal sealed class ReceiveBuffer(Frames frames)
     private void MakeRoom(ReadOnlySpan<byte> partial, int frameSize)
     {
         var mustGrow = partial.Length == Current.Length;
-        // The array is bounded by the bytes received, because a peer could inflate the announced length.
-        if (mustGrow) _large = GC.AllocateUninitializedArray<byte>((int)Math.Min(frameSize, 2 * _received));
+        // The array is bounded by what the peer has sent in one frame, because it could inflate the announced length.
+        var limit = 2L * Math.Max(partial.Length, _largestFrame);
+        if (mustGrow) _large = GC.AllocateUninitializedArray<byte>((int)Math.Min(frameSize, limit));
         if (mustGrow || _start > 0) partial.CopyTo(Current);
         (_start, _end) = (0, partial.Length);
     }

@@ -36,8 +36,21 @@ public sealed class ReceiveBufferTests
     }
 
     [Fact]
-    public void An_announced_length_reserves_no_more_than_has_been_received()
+    public void A_frame_no_larger_than_an_earlier_one_is_allocated_once()
     {
+        var frame = Frame(300_000, seed: 1);
+        Assert.Single(Receive(frame));
+
+        Assert.Empty(Receive(frame.AsSpan(..40_000)));
+        Assert.Equal(frame.Length - 40_000, _buffer.Free.Length);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(100)]
+    public void An_announced_length_reserves_no_more_than_has_been_received(int earlierFrames)
+    {
+        for (var i = 0; i < earlierFrames; i++) Assert.Single(Receive(Frame(10_000, seed: i)));
         var start = new byte[100_000];
         Framing.WriteHeader(start, 15 << 20);
 
