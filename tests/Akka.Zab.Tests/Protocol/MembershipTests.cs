@@ -41,6 +41,17 @@ public class MembershipTests
     }
 
     [Fact]
+    public void A_hint_lists_every_leaving_voter_whose_address_no_new_member_takes()
+    {
+        var successor = Voter(4) with { Host = Voter(3).Host };
+        membership.Append(ChangeTo(Zxid.Of(1, 5), [Voter(1), successor]));
+
+        Assert.Equal(
+            [(1, MemberRole.Participant), (2, MemberRole.Observer), (4, MemberRole.Participant)],
+            membership.MembersForHint().Select(member => (member.Id, member.Role)).Order());
+    }
+
+    [Fact]
     public void That_a_change_in_the_history_is_committed_another_server_may_know()
     {
         membership.Append(Change(1, 5, 4, 5, 6));
@@ -168,11 +179,13 @@ public class MembershipTests
     internal static Member Voter(int id) =>
         new(id, MemberRole.Participant) { Host = $"a{id}", Port = 1, ElectionPort = 2 };
 
-    internal static TxnBatch Change(int epoch, uint counter, params int[] voters)
+    internal static TxnBatch Change(int epoch, uint counter, params int[] voters) =>
+        ChangeTo(Zxid.Of(epoch, counter), [.. voters.Select(Voter)]);
+
+    private static TxnBatch ChangeTo(long zxid, Member[] members)
     {
         var encoder = new BatchEncoder();
-        var zxid = Zxid.Of(epoch, counter);
-        var config = Encoding.UTF8.GetBytes(EnsembleText.Of([.. voters.Select(Voter)], zxid));
+        var config = Encoding.UTF8.GetBytes(EnsembleText.Of(members, zxid));
         encoder.Add(new LoggedTxn(new TxnHeader(zxid, 0, 0, 0), new ReconfigTxn(config)));
         return encoder.Finish();
     }

@@ -76,8 +76,15 @@ internal sealed class Membership : IQuorum
         var leaving = known[^2].Ensemble.Members
             .Where(member => Voters.Contains(member.Id) && !Latest.Has(member.Id))
             .Select(static member => member with { Role = MemberRole.Observer });
-        // A new member may have taken over the address of a leaving one.
-        return EnsembleText.TryMake([.. Latest.Members, .. leaving], 0, out var hint) ? hint.Members : Latest.Members;
+        var members = Latest.Members;
+        foreach (var member in leaving)
+        {
+            // A new member may have taken over the address of a leaving one.
+            if (EnsembleText.TryMake([.. members, member], 0, out var hint))
+                members = hint.Members;
+        }
+
+        return members;
     }
 
     /// <summary>
