@@ -52,6 +52,7 @@ internal static class UsageErrors
         var options = command.Options.Where(option => !option.Hidden).Select(option => option.Name).ToArray();
         var suggestion = options.FirstOrDefault(option => option.EndsWith($"-{name.TrimStart('-')}", StringComparison.OrdinalIgnoreCase))
             ?? Suggestion.For(name, options);
+        if (name == "--config" && command.Name == "check") suggestion = "zab check FILE";
         if (suggestion is null && options.Contains("--set")
             && Suggestion.ForSetting(name, isSection: false, ZabSettings.Reference.GetConfig(ZabSettings.Path)) is { } setting)
             suggestion = $"--set {ZabSettings.Path}.{setting}=...";
