@@ -35,7 +35,7 @@ public sealed class ZooKeeperPort : IExtension
         // Programs read Endpoint at once, and count on the exception that says that the port is taken. So the port is open
         // when this ends. It waits for no actor and no thread, but may wait for the addresses of a name, and for a folder
         // of certificates to be read.
-        _port = OpenAsync(system, zab.Metrics).GetAwaiter().GetResult();
+        _port = OpenAsync(system, zab.Metrics, zab.SlowLog).GetAwaiter().GetResult();
         _stopped = new Lazy<Task>(() => _port.DisposeAsync().AsTask());
         system.RegisterOnTermination(() => _ = StopAsync());
     }
@@ -56,7 +56,7 @@ public sealed class ZooKeeperPort : IExtension
     /// <summary>Closes the port and its connections. The clients' sessions stay open until they time out.</summary>
     public Task StopAsync() => _stopped.Value;
 
-    async Task<ClientPort> OpenAsync(ExtendedActorSystem system, MemberMetrics metrics)
+    async Task<ClientPort> OpenAsync(ExtendedActorSystem system, MemberMetrics metrics, SlowLog slowLog)
     {
         var log = Logging.GetLogger(system, typeof(ZooKeeperPort));
         var tls = _settings.TlsPort is { } secure
@@ -68,8 +68,7 @@ public sealed class ZooKeeperPort : IExtension
             Limits = port.Limits with
             {
                 Metrics = new PortMetrics(metrics.Meter),
-                Slow = new SlowRequests(
-                    _settings.Log.SlowRequest, metrics.Stages, new RefusalLog(log, TimeProvider.System)),
+                Slow = new SlowRequests(_settings.Log.SlowRequest, metrics.Stages, slowLog),
             },
         };
         return await ClientPort.OpenAsync(port, SessionsAsync(), SnapshotAsync, log).ConfigureAwait(false);

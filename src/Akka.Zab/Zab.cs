@@ -51,7 +51,9 @@ public sealed class Zab : IExtension
             system.ActorOf(PublicPaths.Props, ZabSupervisor.Name);
             Metrics = new MemberMetrics(Settings.ServerId);
             Archives = new MemberArchives(Settings, Metrics.Meter, Logging.GetLogger(system, typeof(Zab)));
-            system.SystemActorOf(ZabSupervisor.Props(Settings, Metrics, Archives, _state, _actors), ZabSupervisor.Name);
+            SlowLog = new SlowLog(Logging.GetLogger(system, typeof(Zab)), TimeProvider.System);
+            system.SystemActorOf(
+                ZabSupervisor.Props(Settings, Metrics, Archives, SlowLog, _state, _actors), ZabSupervisor.Name);
         }
         catch
         {
@@ -98,6 +100,8 @@ public sealed class Zab : IExtension
     internal bool IsFailurePermanent => _state.IsFailurePermanent;
 
     internal ZabSettings Settings { get; }
+
+    internal SlowLog SlowLog { get; }
 
     /// <summary>What the member tells of itself, before its actors are there.</summary>
     internal MemberMetrics Metrics { get; }

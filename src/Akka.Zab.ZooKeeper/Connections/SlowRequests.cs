@@ -9,7 +9,7 @@ namespace Akka.Zab.ZooKeeper.Connections;
 /// <param name="limit">Requests that take at least this long are logged.</param>
 /// <param name="stages">The timestamps of the member's recent writes.</param>
 /// <param name="log">Logs one request per second, with the number of suppressed ones.</param>
-internal sealed class SlowRequests(TimeSpan limit, WriteStages stages, RefusalLog log)
+internal sealed class SlowRequests(TimeSpan limit, WriteStages stages, SlowLog log)
 {
     readonly long _limit = (long)(limit.TotalSeconds * Stopwatch.Frequency);
 
@@ -20,10 +20,8 @@ internal sealed class SlowRequests(TimeSpan limit, WriteStages stages, RefusalLo
     public void Answered(in LastAnswer last, long session, string remote)
     {
         if (last.Latency < _limit) return;
-        log.Note(
-            nameof(SlowRequests),
-            $"{ConnectionAnswers.NameOf(last.Operation)} of session 0x{session:x} at {remote} took {Milliseconds(last.Latency)} ms{Stages(last)}",
-            isWarning: true);
+        var name = ConnectionAnswers.NameOf(last.Operation);
+        log.Note($"{name} of session 0x{session:x} at {remote} took {Milliseconds(last.Latency)} ms{Stages(last)}");
     }
 
     string Stages(in LastAnswer last) => PortMetrics.IsUpdate((OpCode)last.Operation)

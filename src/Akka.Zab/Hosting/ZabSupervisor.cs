@@ -34,24 +34,28 @@ internal sealed class ZabSupervisor : UntypedActor
     private readonly PeerDirectory _directory;
     private readonly MemberMetrics _metrics;
     private readonly MemberArchives _archives;
+    private readonly SlowLog _slowLog;
     private IActorRef _reconnector = ActorRefs.Nobody;
     private IActorRef _healthProbe = ActorRefs.Nobody;
     private string? _failure;
 
     public ZabSupervisor(
-        ZabSettings settings, MemberMetrics metrics, MemberArchives archives, MemberState state, TaskCompletionSource<MemberActors> started)
+        ZabSettings settings, MemberMetrics metrics, MemberArchives archives, SlowLog slowLog, MemberState state,
+        TaskCompletionSource<MemberActors> started)
     {
         _settings = settings;
         _state = state;
         _started = started;
         _metrics = metrics;
         _archives = archives;
+        _slowLog = slowLog;
         _directory = new PeerDirectory((ExtendedActorSystem)Context.System, settings);
     }
 
     public static Props Props(
-        ZabSettings settings, MemberMetrics metrics, MemberArchives archives, MemberState state, TaskCompletionSource<MemberActors> started) =>
-        Actor.Props.Create(() => new ZabSupervisor(settings, metrics, archives, state, started));
+        ZabSettings settings, MemberMetrics metrics, MemberArchives archives, SlowLog slowLog, MemberState state,
+        TaskCompletionSource<MemberActors> started) =>
+        Actor.Props.Create(() => new ZabSupervisor(settings, metrics, archives, slowLog, state, started));
 
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(failure =>
     {
@@ -88,14 +92,14 @@ internal sealed class ZabSupervisor : UntypedActor
         var history = Start(HistoryActor.Props(_settings.History with { Metrics = _metrics }, replica), "history");
         _archives.Start(history);
         var queries = new HistoryQueries(_archives.History, replica, _settings.Peer.Rules.DenyOpen, _settings.Memory.MaxTree, _log);
-        var (time, slowLog) = (TimeProvider.System, new RefusalLog(_log, TimeProvider.System));
+        var time = TimeProvider.System;
         _metrics.Stages.Keep(time);
         var sessionSettings = _settings.Sessions with
         {
             Metrics = _metrics,
             Audit = audit,
             Queries = queries,
-            CreateSlowWrites = () => new SlowWrites(_settings.Log.SlowRequest, _metrics.Stages, slowLog, time),
+            CreateSlowWrites = () => new SlowWrites(_settings.Log.SlowRequest, _metrics.Stages, _slowLog, time),
         };
         var sessions = Start(SessionRegistry.Props(sessionSettings, replica), "sessions");
         var hasRemoting = ((ExtendedActorSystem)Context.System).Provider.DefaultAddress.HasGlobalScope;

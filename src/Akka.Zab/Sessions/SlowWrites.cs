@@ -7,7 +7,7 @@ namespace Akka.Zab.Sessions;
 /// <param name="stages">The timestamps of the member's recent batches.</param>
 /// <param name="log">Logs one write per second for all clients.</param>
 /// <param name="time">The clock of those timestamps.</param>
-internal sealed class SlowWrites(TimeSpan limit, WriteStages stages, RefusalLog log, TimeProvider time)
+internal sealed class SlowWrites(TimeSpan limit, WriteStages stages, SlowLog log, TimeProvider time)
 {
     private readonly Dictionary<long, long> _submittedAt = [];
 
@@ -37,6 +37,5 @@ internal sealed class SlowWrites(TimeSpan limit, WriteStages stages, RefusalLog 
         Log(sessionId, $"took {(long)took.TotalMilliseconds} ms{stages.Describe(zxid, submittedAt, now)}");
     }
 
-    private void Log(long sessionId, string what) =>
-        log.Note(nameof(SlowWrites), $"A write of session 0x{sessionId:x} {what}", isWarning: true);
+    private void Log(long sessionId, string what) => log.Note($"A write of session 0x{sessionId:x} {what}");
 }

@@ -204,7 +204,7 @@ public class SessionActorTests : ActorTest
         stages.Keep(time);
         _settings = _settings with
         {
-            CreateSlowWrites = () => new(TimeSpan.FromSeconds(1), stages, new RefusalLog(Sys.Log, time), time),
+            CreateSlowWrites = () => new(TimeSpan.FromSeconds(1), stages, new SlowLog(Sys.Log, time), time),
         };
         var session = Connect();
         var log = CreateTestProbe();

@@ -10,6 +10,7 @@ public class SlowRequestsTests : ActorTest
 {
     readonly StopwatchClock _clock = new();
     readonly WriteStages _stages;
+    readonly SlowLog _log;
     readonly SlowRequests _slow;
     TimeSpan _gcPause = TimeSpan.FromSeconds(5);
 
@@ -17,7 +18,8 @@ public class SlowRequestsTests : ActorTest
     {
         _stages = new WriteStages(() => _gcPause);
         _stages.Keep(_clock);
-        _slow = new SlowRequests(TimeSpan.FromSeconds(1), _stages, new RefusalLog(Sys.Log, _clock));
+        _log = new SlowLog(Sys.Log, _clock);
+        _slow = new SlowRequests(TimeSpan.FromSeconds(1), _stages, _log);
     }
 
     [Theory]
@@ -60,6 +62,19 @@ public class SlowRequestsTests : ActorTest
         EventFilter.Warning(contains: "took 1500 ms. This server lost its leader meanwhile.")
             .ExpectOne(() => Answer(OpCode.SetData, 6, 1500));
         Assert.Empty(_stages.Describe(6, Ticks(1401), Ticks(3000)));
+    }
+
+    [Fact]
+    public void Answered_and_unanswered_requests_share_one_rate_limit()
+    {
+        var writes = new SlowWrites(TimeSpan.FromSeconds(1), _stages, _log, _clock);
+        writes.Submitted(requestId: 1);
+        At(1000);
+        writes.ConnectionEnded(sessionId: 7);
+        Answer(OpCode.SetData, 6, 1000);
+
+        At(2000);
+        EventFilter.Warning(contains: "happened 1 more").ExpectOne(() => Answer(OpCode.SetData, 7, 2000));
     }
 
     [Fact]
