@@ -5,6 +5,7 @@ using Akka.Zab.Client;
 using Akka.Zab.Client.Jute;
 using Akka.Zab.Client.Transport;
 using Akka.Zab.Simulation.Checking;
+using Akka.Zab.Simulation.Clients;
 
 namespace Akka.Zab.Nemesis;
 
@@ -27,6 +28,8 @@ internal sealed class RecordedClient(
     int _xid;
     int _epoch; // of the last reply on this connection; 0 before the first
     bool _isClosing;
+
+    public SubtreeMix Subtree { get; } = new();
 
     /// <summary>How often a connection had replies from before and after an election. Read it after <see cref="RunAsync"/>.</summary>
     public int ElectionsSurvived { get; private set; }

@@ -120,7 +120,7 @@ internal sealed class Round(FaultMode mode, int seed, TimeSpan faultTime, string
         while (!stop.IsCancellationRequested)
         {
             await Task.Delay(random.Next(1, ThinkMs * 2), CancellationToken.None);
-            switch (RequestMix.Next(random, _log.NextValue))
+            switch (RequestMix.Next(random, _log.NextValue, client.Subtree))
             {
                 case null:
                     break;

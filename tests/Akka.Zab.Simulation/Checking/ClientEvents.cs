@@ -1,3 +1,4 @@
+using System.Globalization;
 using Akka.Zab.Client;
 
 namespace Akka.Zab.Simulation.Checking;
@@ -99,4 +100,11 @@ internal static class Values
 
     /// <summary>The value in a znode's data; 0 for a znode that no client has written to.</summary>
     public static long In(byte[]? data) => data is { Length: 8 } ? BitConverter.ToInt64(data) : 0;
+
+    /// <summary>An ACL entry that carries a value, as the hash of a user that no client logs in as.</summary>
+    public static Acl AclOf(long value) => new(Permissions.Read, "digest", $"value:{value}");
+
+    /// <summary>The value in an ACL; 0 if it has none.</summary>
+    public static long InAcl(IReadOnlyList<Acl> acl) => acl.Sum(entry =>
+        entry.Id.Split(':') is ["value", var digits] ? long.Parse(digits, CultureInfo.InvariantCulture) : 0);
 }

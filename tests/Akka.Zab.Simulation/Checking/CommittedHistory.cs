@@ -22,6 +22,9 @@ internal sealed class CommittedHistory
         }
     }
 
+    /// <summary>The identity with which checks read the trees, whatever their ACLs.</summary>
+    public static Identities Superuser { get; } = Identities.Of([new(Identities.Super, "")]);
+
     public IReadOnlyList<Committed> Txns { get; }
 
     /// <summary>How many transactions there are.</summary>

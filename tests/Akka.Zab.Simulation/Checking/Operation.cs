@@ -55,6 +55,8 @@ internal sealed record Operation(
         SetData set => $"set {set.Path} = {Values.In(set.Data)}{AtVersion(set.Version)}",
         Delete delete => $"delete {delete.Path}{AtVersion(delete.Version)}",
         Multi multi => $"multi [{string.Join("; ", multi.Operations.Select(Text))}]",
+        SetAcl set => $"set the ACL of {set.Path}{AtVersion(set.Version)}",
+        IExtendedWrite write => $"{write.GetType().Name} {write.Path}",
         ReadRequest read => $"{read.GetType().Name} {read.Path}",
         _ => request.GetType().Name,
     };

@@ -37,6 +37,8 @@ internal static class Operations
                 // Refused for a reason that has nothing to do with the tree: it changed nothing, and shows nothing.
                 if (answer.Event.Reply is ErrorReply { Error: var error } && !IsOfTheTree(error))
                     continue;
+                if (ZxidConditions.Refused(invoked.Request, answer.Event.Reply))
+                    continue;
                 operations.Add(operation with
                 {
                     Return = answer.Place,
@@ -55,7 +57,18 @@ internal static class Operations
         }
 
         operations.AddRange(Expirations(events, committed, places));
+        operations.AddRange(Reaped(committed ?? [], places));
         return operations;
+    }
+
+    /// <summary>The leaders' own deletes of containers and of znodes with a time to live.</summary>
+    private static IEnumerable<Operation> Reaped(IReadOnlyList<Committed> committed, Places places)
+    {
+        foreach (var (at, txn) in committed)
+        {
+            if (txn is { Body: DeleteTxn delete, Header.SessionId: 0 })
+                yield return new Operation(0, 0, places.After(at), new Reap(delete.Path, 0), null, Outcome.Happened);
+        }
     }
 
     /// <summary>
@@ -151,6 +164,9 @@ internal static class Operations
                 case SetDataTxn set:
                     writtenAt.TryAdd(Values.In(set.Data), at);
                     break;
+                case SetAclTxn set:
+                    writtenAt.TryAdd(Values.InAcl(set.Acl), at);
+                    break;
                 case MultiTxn multi:
                     foreach (var part in multi.Parts)
                         Note(part, at);
@@ -162,6 +178,7 @@ internal static class Operations
         {
             Create create => Values.In(create.Data),
             SetData set => Values.In(set.Data),
+            SetAcl set => Values.InAcl(set.Acl),
             Multi multi => multi.Operations.Select(ValueIn).FirstOrDefault(value => value != 0),
             _ => 0,
         };

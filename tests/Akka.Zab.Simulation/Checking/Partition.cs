@@ -1,4 +1,5 @@
 using Akka.Zab.Client;
+using Akka.Zab.Tree;
 
 namespace Akka.Zab.Simulation.Checking;
 
@@ -60,6 +61,9 @@ internal sealed class Partition
         SetData set => [TopOf(set.Path)],
         Delete delete => [TopOf(delete.Path)],
         Check check => [TopOf(check.Path)],
+        SetAcl set => [TopOf(set.Path)],
+        IExtendedWrite write => [TopOf(write.Path)],
+        Reap reap => [TopOf(reap.Path)],
         ReadRequest read => [TopOf(read.Path)],
         _ => [],
     };

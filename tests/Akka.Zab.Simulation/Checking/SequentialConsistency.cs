@@ -12,6 +12,7 @@ internal sealed class SequentialConsistency
     private const string Back = "a session never goes back in time";
     private const string OwnWrites = "a session's requests take effect in their order";
     private const string Once = "a write is answered by its own transaction, and no other is";
+    private const string Condition = "a write is refused for its zxid condition exactly if that does not hold";
     private const string RealTime = "what is linearizable comes after everything that was seen before it began";
 
     private readonly CommittedHistory history;
@@ -66,7 +67,7 @@ internal sealed class SequentialConsistency
 
         if (zxid < session.Seen)
             Violated(Back, returned, invoked, $"it had seen {Violation.Zxid(session.Seen)} before");
-        var fails = returned.Reply is ErrorReply or MultiReply { Error: not ZabError.Ok };
+        var fails = Replies.IsRefusal(returned.Reply);
         if (invoked.Kind != OperationKind.Write)
         {
             OnRead(returned, invoked, history.IndexOf(zxid));
@@ -75,6 +76,11 @@ internal sealed class SequentialConsistency
         else if (!fails)
         {
             OnWritten(returned, invoked, history.IndexOf(zxid), session);
+        }
+        else if (ZxidConditions.Refused(invoked.Request, returned.Reply)
+            && ZxidConditions.Hold(invoked.Request, history.Tree(history.IndexOf(zxid))))
+        {
+            Violated(Condition, returned, invoked, "its condition still holds");
         }
 
         if (invoked.Kind == OperationKind.SyncedRead ? zxid < begun.SeenBefore
@@ -88,7 +94,7 @@ internal sealed class SequentialConsistency
     {
         if (invoked.Request is not (GetData or Exists or GetChildren))
             return;
-        var expected = history.Tree(index).Read((ReadRequest)invoked.Request);
+        var expected = history.Tree(index).Read((ReadRequest)invoked.Request, CommittedHistory.Superuser);
         if (!Replies.AreEqual(expected, returned.Reply))
             Violated(State, returned, invoked, $"after that transaction it is {Operation.Text(expected)}");
     }
@@ -98,8 +104,10 @@ internal sealed class SequentialConsistency
         var header = index == 0 ? default : history.Txn(index).Txn.Header;
         if (header.SessionId != invoked.Session || header.RequestId == 0)
             Violated(Once, returned, invoked, "that transaction is not of this session");
-        else if (!Replies.AreEqual(history.Reply(index), returned.Reply))
+        else if (!Replies.AreEqual(Replies.To(invoked.Request, history.Reply(index)), returned.Reply))
             Violated(Once, returned, invoked, $"that transaction's answer is {Operation.Text(history.Reply(index))}");
+        else if (!ZxidConditions.Hold(invoked.Request, history.Tree(index - 1)))
+            Violated(Condition, returned, invoked, "its condition did not hold");
         if (!acknowledged.Add(returned.Zxid))
             Violated(Once, returned, invoked, "that transaction has answered another write already");
         if (returned.Zxid <= session.Read)
@@ -115,6 +123,12 @@ internal sealed class SequentialConsistency
 /// <summary>Answers compared by what they hold.</summary>
 internal static class Replies
 {
+    public static bool IsRefusal(Reply reply) => reply is ErrorReply or MultiReply { Error: not ZabError.Ok };
+
+    /// <summary>The reply to a request, given its transaction's result. A subtree delete is logged as a multi.</summary>
+    public static Reply To(Request request, Reply result) =>
+        request is DeleteTree && result is MultiReply ? DoneReply.Instance : result;
+
     public static bool AreEqual(Reply one, Reply other) => (one, other) switch
     {
         (DataReply a, DataReply b) => a.Stat == b.Stat && AreEqual(a.Data, b.Data),

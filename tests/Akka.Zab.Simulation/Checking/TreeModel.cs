@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Zab.Client;
+using Akka.Zab.Tree;
 
 namespace Akka.Zab.Simulation.Checking;
 
@@ -16,7 +17,10 @@ internal sealed class TreeModel
     /// <param name="Version">How often it was set.</param>
     /// <param name="Owner">Its session, if it is ephemeral.</param>
     /// <param name="Creations">How many children it ever had.</param>
-    private readonly record struct Node(string? Data, int Version, long Owner, int Creations);
+    /// <param name="Mode">How it was created.</param>
+    /// <param name="AclVersion">The version of its ACL, which always permits everything.</param>
+    private readonly record struct Node(
+        string? Data, int Version, long Owner, int Creations, CreateMode Mode = default, int AclVersion = 0);
 
     private TreeModel(ImmutableSortedDictionary<string, Node> nodes, ulong hash)
     {
@@ -41,7 +45,7 @@ internal sealed class TreeModel
     {
         var (next, reply) = Do(operation.Session, operation.Request);
         return operation.Reply is null
-            ? operation.Outcome == Outcome.Happened && reply is ErrorReply ? null : next
+            ? operation.Outcome == Outcome.Happened && Replies.IsRefusal(reply) ? null : next
             : IsSame(operation.Reply, reply) ? next : null;
     }
 
@@ -52,6 +56,9 @@ internal sealed class TreeModel
         Delete delete => Deleted(delete),
         SetData set => WithData(set),
         Check check => (this, Checked(check)),
+        SetAcl set => WithAcl(set),
+        IExtendedWrite write => Extended(write),
+        Reap reap => IsReapable(reap.Path) ? Deleted(new Delete(reap.Path)) : Refuse(ZabError.NoNode),
         Multi multi => AllOf(session, multi),
         CloseSession => (Close(session), DoneReply.Instance),
         ReadRequest read => (this, Read(read)),
@@ -60,7 +67,8 @@ internal sealed class TreeModel
 
     /// <summary>Whether the model knows what the request does.</summary>
     public static bool Knows(Request request) =>
-        request is Create or Delete or SetData or Multi or CloseSession or GetData or Exists or GetChildren;
+        request is Create or Delete or DeleteTree or SetData or SetAcl or Multi or CloseSession
+            or GetData or Exists or GetChildren;
 
     private (TreeModel, Reply) Created(long session, Create create)
     {
@@ -74,7 +82,7 @@ internal sealed class TreeModel
             return Refuse(ZabError.NoChildrenForEphemerals);
         var owner = create.Mode.IsEphemeral() ? session : 0;
         var next = With(parentPath, parent with { Creations = parent.Creations + 1 })
-            .With(path, new Node(Hex(create.Data), 0, owner, 0));
+            .With(path, new Node(Hex(create.Data), 0, owner, 0, create.Mode));
         return (next, new CreatedReply(path, default));
     }
 
@@ -95,9 +103,45 @@ internal sealed class TreeModel
             return Refuse(ZabError.NoNode);
         if (set.Version != -1 && set.Version != node.Version)
             return Refuse(ZabError.BadVersion);
-        var next = node with { Data = Hex(set.Data), Version = node.Version + 1 };
-        return (With(set.Path, next), StatOf(next));
+        return Updated(set.Path, node with { Data = Hex(set.Data), Version = node.Version + 1 });
     }
+
+    private (TreeModel, Reply) WithAcl(SetAcl set)
+    {
+        if (!nodes.TryGetValue(set.Path, out var node))
+            return Refuse(ZabError.NoNode);
+        if (set.Version != -1 && set.Version != node.AclVersion)
+            return Refuse(ZabError.BadVersion);
+        return Updated(set.Path, node with { AclVersion = node.AclVersion + 1 });
+    }
+
+    /// <summary>Assumes that no quota is set, and that the <see cref="ZxidConditions"/> hold.</summary>
+    private (TreeModel, Reply) Extended(IExtendedWrite write)
+    {
+        var (path, done) = (write.Path, DoneReply.Instance);
+        if (!nodes.TryGetValue(path, out var node))
+            return write is CheckAbsent or CheckQuota ? (this, done) : Refuse(ZabError.NoNode);
+        return write switch
+        {
+            CheckAbsent => Refuse(ZabError.NodeExists),
+            CheckUnchanged or CheckAccess or CheckQuota => (this, done),
+            RaiseSequence raise => (With(path, node with { Creations = Math.Max(node.Creations, raise.Next) }), done),
+            RaiseVersion { IsOfAcl: true } raise =>
+                Updated(path, node with { AclVersion = Math.Max(node.AclVersion + 1, raise.Version) }),
+            RaiseVersion raise => Updated(path, node with { Version = Math.Max(node.Version + 1, raise.Version) }),
+            DeleteTree => (WithoutSubtree(path), done),
+            _ => throw new NotSupportedException($"The model lacks {write.GetType().Name}."),
+        };
+    }
+
+    // Clocks jump, so such a znode can be due at any time, even a container that never had a child.
+    private bool IsReapable(string path) =>
+        nodes.TryGetValue(path, out var node) && (node.Mode.HasTimeToLive() || node.Mode.IsContainer());
+
+    private (TreeModel, Reply) Updated(string path, Node node) => (With(path, node), StatOf(node));
+
+    private TreeModel WithoutSubtree(string path) =>
+        ChildrenOf(path).Aggregate(Without(path), (state, name) => state.WithoutSubtree($"{path}/{name}"));
 
     private Reply Checked(Check check)
     {
@@ -174,7 +218,7 @@ internal sealed class TreeModel
 
     private (TreeModel, Reply) Refuse(ZabError error) => (this, new ErrorReply(error));
 
-    private static StatReply StatOf(Node node) => new(new Stat { Version = node.Version });
+    private static StatReply StatOf(Node node) => new(new Stat { Version = node.Version, AclVersion = node.AclVersion });
 
     private static string? Hex(byte[]? data) => data is null ? null : Convert.ToHexString(data);
 
@@ -185,7 +229,8 @@ internal sealed class TreeModel
     {
         (ErrorReply one, ErrorReply other) => one.Error == other.Error,
         (CreatedReply one, CreatedReply other) => one.Path == other.Path,
-        (StatReply one, StatReply other) => one.Stat.Version == other.Stat.Version,
+        (StatReply one, StatReply other) =>
+            one.Stat.Version == other.Stat.Version && one.Stat.AclVersion == other.Stat.AclVersion,
         (DataReply one, DataReply other) => one.Stat.Version == other.Stat.Version && Hex(one.Data) == Hex(other.Data),
         (ChildrenReply one, ChildrenReply other) => one.Names.SequenceEqual(other.Names),
         (MultiReply { Error: not ZabError.Ok } one, MultiReply other) => one.Error == other.Error,
@@ -199,7 +244,7 @@ internal sealed class TreeModel
         var hash = Mix(14695981039346656037, (ulong)node.Version, (ulong)node.Owner, (ulong)node.Creations);
         foreach (var letter in path)
             hash = (hash ^ letter) * 1099511628211;
-        hash = Mix(hash, node.Data is null ? 0UL : 1UL);
+        hash = Mix(hash, node.Data is null ? 0UL : 1UL, (ulong)node.Mode, (ulong)node.AclVersion);
         foreach (var letter in node.Data ?? "")
             hash = (hash ^ letter) * 1099511628211;
         return Mix(hash);

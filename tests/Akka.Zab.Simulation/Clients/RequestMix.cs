@@ -14,15 +14,18 @@ internal static class RequestMix
     /// <summary>Chooses a client's next action.</summary>
     /// <param name="chance">The seeded random source.</param>
     /// <param name="value">Returns a unique value to write.</param>
+    /// <param name="subtree">The client's source of the other kinds of write.</param>
     /// <returns>The requests to send; empty to disconnect, null to stay idle.</returns>
-    public static (OperationKind Kind, Request Request)[]? Next(Random chance, Func<long> value)
+    public static (OperationKind Kind, Request Request)[]? Next(Random chance, Func<long> value, SubtreeMix subtree)
     {
         var path = $"/k{chance.Next(Paths)}";
         switch (chance.Next(100))
         {
-            case < 22:
+            case < 12:
+                return subtree.Next(chance, value);
+            case < 28:
                 return [(OperationKind.Read, new GetData(path, Watch: chance.Next(3) == 0))];
-            case < 40:
+            case < 41:
                 return [(OperationKind.Write, Set(path))];
             case < 48:
                 return [(OperationKind.Write, Set(path) with { Version = chance.Next(6) })];

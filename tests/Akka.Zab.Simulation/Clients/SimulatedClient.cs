@@ -44,6 +44,8 @@ internal sealed class SimulatedClient(World world, int id) : ILinkClient
 
     public int Id => id;
 
+    public SubtreeMix Subtree { get; } = new();
+
     /// <summary>The timeout that it asks for.</summary>
     public int WantedTimeoutMs { get; init; } = 2000;
 
@@ -249,6 +251,7 @@ internal sealed class SimulatedClient(World world, int id) : ILinkClient
             return;
         var reply = (Reply)output.Content;
         operation.Reply = reply;
+        Subtree.Answered(operation.Request, reply, output.Zxid);
         if (IsAdministrator)
             return;
         world.ClientEvents.Add(new Returned(world.Now, id, Session, operation.Number, reply, output.Zxid));

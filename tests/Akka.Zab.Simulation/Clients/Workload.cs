@@ -65,7 +65,7 @@ internal sealed class Workload(World world, int clients, int thinkMs)
 
     private void Ask(SimulatedClient client)
     {
-        switch (RequestMix.Next(world.Chance, world.Clients.NextValue))
+        switch (RequestMix.Next(world.Chance, world.Clients.NextValue, client.Subtree))
         {
             case null:
                 break;

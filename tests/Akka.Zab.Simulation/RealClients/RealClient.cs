@@ -17,6 +17,12 @@ internal enum CallKind
 
     /// <summary>A write beyond <see cref="RealClient.MaxTransactionBytes"/>.</summary>
     OversizedWrite,
+
+    /// <summary>A multi that creates a subtree, with operations that ZooKeeper does not have.</summary>
+    CreateSubtree,
+
+    /// <summary>Deletes the subtree of the preceding <see cref="CreateSubtree"/>.</summary>
+    DeleteSubtree,
 }
 
 /// <summary>
@@ -39,6 +45,7 @@ internal sealed class RealClient
         [CallKind.Write, CallKind.Read],
         [CallKind.Read, CallKind.Write],
         [CallKind.RefusedWrite, CallKind.Write],
+        [CallKind.CreateSubtree, CallKind.DeleteSubtree],
         [CallKind.Sync, CallKind.Read, CallKind.Write],
         [CallKind.Write, CallKind.Read, CallKind.Write, CallKind.Read],
     ];
@@ -46,6 +53,7 @@ internal sealed class RealClient
     private readonly World world;
     private readonly ZabClientOptions options;
     private OwnZnode znode;
+    private string subtree = "";
     private bool isOn = true;
 
     public RealClient(World world, int id, ZabClientOptions options)
@@ -100,6 +108,8 @@ internal sealed class RealClient
         CallKind.Write => Write(znode),
         CallKind.Sync => Counted(new Sync("/"), static _ => { }),
         CallKind.RefusedWrite => Counted(new Multi([new Check("/", -1), new Delete("/missing")]), static _ => { }),
+        CallKind.CreateSubtree => Counted(CreateSubtree(world.Clients.NextValue()), static _ => { }),
+        CallKind.DeleteSubtree => Counted(new DeleteTree(subtree), static _ => { }),
         _ => Counted(new SetData("/oversized", Oversized), reply =>
         {
             if (reply is ErrorReply { Error: not (ZabError.ConnectionLoss or ZabError.SessionExpired) }
@@ -109,6 +119,17 @@ internal sealed class RealClient
             }
         }),
     };
+
+    private Multi CreateSubtree(long value)
+    {
+        subtree = $"/subtree{value}";
+        return new Multi(
+        [
+            new CheckAbsent(subtree), new Create(subtree, null, Acl.Open), new RaiseSequence(subtree, 7),
+            new SetAcl(subtree, Acl.Open),
+            new Create($"{subtree}/", Values.Of(value), Acl.Open, CreateMode.PersistentSequential),
+        ]);
+    }
 
     private InlineCall Read(OwnZnode own)
     {

@@ -18,9 +18,9 @@ internal sealed class WriteOutcomes
     private readonly ClientContext client;
     private readonly Dictionary<Request, Write> byRequest = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<long, Write> byRequestId = [];
-    private readonly Dictionary<long, Write> byValue = [];
+    private readonly Dictionary<string, Write> byEffect = [];
 
-    // The session writes only a znode of its own, so its own transactions determine its results.
+    // The session writes only znodes of its own, so its own transactions determine its results.
     private readonly TreeEdit tree = ZnodeTree.Empty.Edit();
     private Connection? latest;
     private int lastCommitted;
@@ -43,8 +43,8 @@ internal sealed class WriteOutcomes
             return;
         var write = new Write(byRequest.Count + 1);
         byRequest.Add(request, write);
-        if (Values.In((request as Create)?.Data ?? (request as SetData)?.Data) is var value and not 0)
-            byValue.Add(value, write);
+        if (EffectOf(request) is { } effect)
+            byEffect[effect] = write;
     }
 
     public void Sent(NumberedRequest request)
@@ -73,9 +73,9 @@ internal sealed class WriteOutcomes
             return;
         }
 
-        write.IsRefused = reply is ErrorReply or MultiReply { Error: not ZabError.Ok };
+        write.IsRefused = Replies.IsRefusal(reply);
         var plain = reply is ErrorReply error ? new ErrorReply(error.Error) : reply;
-        if (write.Result is null ? !write.IsRefused : !Replies.AreEqual(write.Result, plain))
+        if (write.Result is null ? !write.IsRefused : !Replies.AreEqual(Replies.To(request, write.Result), plain))
             Fail("TrueResult", write, $"returns {reply}, but the log yields {write.Result?.ToString() ?? "nothing"}");
         if (write.Result is not null && write.SentOn != latest)
             world.Coverage.Hit(write.IsRefused ? RealClientGoals.RecoveredRefusal : RealClientGoals.RecoveredResult);
@@ -85,8 +85,8 @@ internal sealed class WriteOutcomes
     {
         if (txn.Header.SessionId != latest?.Grant.SessionId)
             return;
-        var value = Values.In((txn.Body as CreateTxn)?.Data ?? (txn.Body as SetDataTxn)?.Data);
-        if (!byRequestId.TryGetValue(txn.Header.RequestId, out var write) && !byValue.TryGetValue(value, out write))
+        if (!byRequestId.TryGetValue(txn.Header.RequestId, out var write)
+            && !(EffectOf(txn.Body) is { } effect && byEffect.TryGetValue(effect, out write)))
             return;
         if (write.Number <= lastCommitted)
             Fail("ExactlyOnce", write, $"is committed after write {lastCommitted}");
@@ -95,6 +95,20 @@ internal sealed class WriteOutcomes
         else
             (lastCommitted, write.Zxid, write.Result) = (write.Number, txn.Header.Zxid, tree.Apply(txn));
     }
+
+    /// <summary>The unique value or path that identifies a write in the log if its connection is not tracked.</summary>
+    private static string? EffectOf(object requestOrTxn) => requestOrTxn switch
+    {
+        Create create => $"{Values.In(create.Data)}",
+        CreateTxn create => $"{Values.In(create.Data)}",
+        SetData set => $"{Values.In(set.Data)}",
+        SetDataTxn set => $"{Values.In(set.Data)}",
+        DeleteTree delete => delete.Path,
+        DeleteTxn delete => delete.Path,
+        Multi multi => EffectOf(multi.Operations[^1]),
+        MultiTxn multi => EffectOf(multi.Parts[^1]),
+        _ => null,
+    };
 
     private string? WhyUnknown(Write write)
     {

@@ -83,6 +83,8 @@ internal sealed class Run : IDisposable
                 RefreshSpeculativeTreeAfter = 2_000,
                 ReportsLimits = true,
                 DigestInterval = TimeSpan.FromSeconds(2),
+                ReapInterval = TimeSpan.FromSeconds(1),
+                Rules = PeerSettings.Default.Rules with { TimeToLive = true },
                 MaxBatchBytes = chance.Next(3) == 0 ? 200 : 256 * 1024,
                 MaxTransactionBytes = RealClient.MaxTransactionBytes,
                 MaxOutstandingBatches = chance.Next(1, 5),
