@@ -18,9 +18,6 @@ public sealed class ZabProcess : IAsyncDisposable
     {
         // With W^X the runtime maps its code from a file, to which a wrapper's file size limit would apply.
         if (command.Line[0] != Command.DotNetHost) command = command.With("DOTNET_EnableWriteXorExecute", "0");
-        // The variable is passed on under another name, because the test processes themselves need optimized code.
-        if (Environment.GetEnvironmentVariable("ZAB_TEST_JIT_DELAY") is { } delay)
-            command = command.With("DOTNET_TC_CallCountingDelayMs", delay);
         _process = command.InOwnSession().Start();
         _process.OutputDataReceived += (_, line) => Received(line.Data);
         _process.ErrorDataReceived += (_, line) => Received(line.Data);

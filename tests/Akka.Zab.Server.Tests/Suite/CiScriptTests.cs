@@ -1,0 +1,79 @@
+using Akka.Zab.Server.Tests.Examples;
+using Akka.Zab.Server.Tests.Settings;
+
+namespace Akka.Zab.Server.Tests.Suite;
+
+/// <summary>Runs a copy of <c>.ci/run</c> with a fake SDK, as a user who cannot install anything.</summary>
+[Trait("Tier", "System")]
+public sealed class CiScriptTests : IDisposable
+{
+    readonly FolderOfFiles _clone = new();
+
+    string[] Calls => File.ReadAllLines(Path.Combine(_clone.Folder, "calls"));
+
+    public void Dispose() => _clone.Dispose();
+
+    [Theory]
+    [InlineData("true", 3, 0, 0, 0)]
+    [InlineData("true", 3, 0, 1, 1)]
+    [InlineData("", 3, 0, 1, 0)]
+    [InlineData("", 3, 1, 0, 1)]
+    [InlineData("", 0, 0, 0, 1)]
+    public async Task The_verdict_follows_from_the_counts(string ci, int passed, int failed, int skipped, int exitCode)
+    {
+        var project = $"Passed!  - Failed:     {failed}, Passed:    {passed}, Skipped:     {skipped}, Total: 4";
+        var run = await RunAsync("", ci, $"{project}\n{project}");
+        Assert.Equal(exitCode, run.ExitCode);
+        Assert.EndsWith($"\n{2 * passed} passed, {2 * failed} failed, {2 * skipped} skipped\n", run.Output);
+    }
+
+    [Theory]
+    [InlineData("format")]
+    [InlineData("restore")]
+    [InlineData("build")]
+    [InlineData("publish")]
+    [InlineData("test")]
+    public async Task A_failed_step_fails_the_run(string step)
+    {
+        Assert.Equal(1, (await RunAsync("", failing: step)).ExitCode);
+        Assert.StartsWith(step, Calls[^1]);
+    }
+
+    [Theory]
+    [InlineData("", "format restore build publish test", "test -p:SystemTests=true")]
+    [InlineData("--filter A", "format restore build publish test", "test -p:SystemTests=true --filter A")]
+    [InlineData("format", "format", "--verify-no-changes")]
+    [InlineData("build", "restore build", "build --no-restore")]
+    [InlineData("first-tier", "restore build test", "test -p:SystemTests=false")]
+    [InlineData("nemesis --filter A", "restore build publish test", "Nemesis -p:SystemTests=true --filter A")]
+    public async Task A_part_runs_only_its_steps(string arguments, string steps, string lastCall)
+    {
+        Assert.Equal(0, (await RunAsync(arguments)).ExitCode);
+        Assert.Equal(steps.Split(' '), Calls.Select(call => call.Split(' ')[0]));
+        Assert.Contains(lastCall, Calls[^1]);
+    }
+
+    [Fact]
+    public async Task An_unknown_part_is_refused()
+    {
+        var (exitCode, output) = await RunAsync("tset");
+        Assert.Equal(1, exitCode);
+        Assert.Contains("there is no part 'tset'", output);
+    }
+
+    Task<(int ExitCode, string Output)> RunAsync(
+        string arguments, string ci = "true", string results = "Passed: 1", string failing = "")
+    {
+        foreach (var file in (string[])[".ci/run", "README.md"])
+            _clone.Write(file, File.ReadAllBytes(Path.Combine(Repository.Folder, file)));
+        _clone.Write("bin/id", "#!/bin/sh\necho 1000");
+        _clone.Write("bin/dotnet", $"""
+            #!/bin/sh
+            echo "$*" >>calls
+            [ "$1" != test ] || echo "{results}"
+            [ "$1" != "{failing}" ]
+            """);
+        var script = $"chmod +x bin/* && bin/id >/dev/null && PATH=$PWD/bin:$PATH bash .ci/run {arguments} 2>&1";
+        return new Command("/bin/bash", "-c", script) { Folder = _clone.Folder }.With("CI", ci).RunAsync();
+    }
+}
