@@ -69,6 +69,7 @@ internal sealed class LocalEnsemble(string settings = "") : IDisposable
               akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = {{Ports[id - 1]}}, maximum-frame-size = {{Frame}} }
               akka.remote.dot-netty.tcp { {{Transport}} }
               akka.extensions = ["Akka.Zab.ZabExtensionProvider, Akka.Zab"]
+              {{FixtureSettings.SlowFailover}}
               akka.zab {
                 server-id = {{id}}, members = [{{members}}], tick-time = 200ms, data-dir = "{{DataOf(id)}}"
                 init-limit = 300, sync-limit = 300, session-timeout { min = 10m, max = 1h }

@@ -19,7 +19,8 @@ public sealed class MemberArchiveTests : IDisposable
     public async Task A_member_archives_every_write_and_fills_a_lost_tail_from_its_journal()
     {
         using var timeout = new CancellationTokenSource(ServerSystems.Timeout);
-        await using var ensemble = await TestEnsemble.StartAsync(settings: $"akka.zab {{ backup.folder = \"{backups}\", snapshot.every-transactions = 100 }}");
+        await using var ensemble = await InMemoryEnsemble.StartAsync(
+            settings: $"akka.zab {{ backup.folder = \"{backups}\", snapshot.every-transactions = 100 }}");
         var member = Zab.Get(ensemble.SystemOf(1));
         await using (var client = await ensemble.ConnectAsync())
         {
@@ -57,7 +58,7 @@ public sealed class MemberArchiveTests : IDisposable
     [Fact]
     public async Task The_archive_is_closed_before_the_first_termination_callback()
     {
-        await using var ensemble = await TestEnsemble.StartAsync();
+        await using var ensemble = await InMemoryEnsemble.StartAsync();
         var member = Zab.Get(ensemble.SystemOf(1));
         await member.Archive!.FlushAsync(CancellationToken.None).WaitAsync(ServerSystems.Timeout);
         var segment = ArchiveRun.List(member.Settings.HistoryArchive!.Folder)[0].Segments[^1].Path;

@@ -8,7 +8,7 @@ namespace Akka.Zab.Tests.Protocol;
 public class AfterDurableTests
 {
     private readonly PeerHistory history = new(
-        ActorRefs.Nobody, ActorRefs.Nobody, new Membership(Ensemble.Unknown), PeerSettings.Default, MemberMetrics.None);
+        ActorRefs.Nobody, ActorRefs.Nobody, new Membership(Ensemble.Unknown), ProbeSettings.Peer, MemberMetrics.None);
 
     private readonly List<string> said = [];
     private readonly AfterDurable afterDurable;

@@ -105,7 +105,8 @@ public class BroadcastTests : LeaderTest
         Join(2, 0);
         Promise(2);
         Assert.Equal(
-            ["LeaderInfo", "SyncDiff", "SyncBatch", "SyncBatch", "NewLeader"], Told(2).Select(m => m.GetType().Name));
+            ["LeaderInfo", "Heartbeat", "SyncDiff", "SyncBatch", "SyncBatch", "NewLeader"],
+            Told(2).Select(m => m.GetType().Name));
 
         Submit(Self, Create("/b"));
         var second = Given<AppendBatch>().Batch;
@@ -223,12 +224,19 @@ public class BroadcastTests : LeaderTest
         Assert.Equal(1, Given<AppendBatch>().Batch.Count);
     }
 
+    /// <summary>While an older server is connected, a refusal is an answer instead of a transaction.</summary>
+    private void ServeWithoutLoggedRefusals(params int[] servers)
+    {
+        Versions[1] = ProtocolVersion.WithLoggedRefusals - 1;
+        Serve(servers);
+    }
+
     private void SubmitMany(int count) => Submit(Self, [.. Enumerable.Range(0, count).Select(_ => new SetData("/", [], -1))]);
 
     [Fact]
     public void A_refused_write_gets_no_zxid_and_is_answered_after_what_it_was_judged_against()
     {
-        Serve(1);
+        ServeWithoutLoggedRefusals(1);
         OpenSession();
 
         Submit(Self, Create("/a"), Create("/a"));
@@ -245,7 +253,7 @@ public class BroadcastTests : LeaderTest
     [Fact]
     public void Nothing_is_refused_by_a_leader_that_no_quorum_has_confirmed_since()
     {
-        Serve(1, 2);
+        ServeWithoutLoggedRefusals(1, 2);
         OpenSession();
         Told(1);
 
@@ -262,7 +270,7 @@ public class BroadcastTests : LeaderTest
     [Fact]
     public void A_quorum_that_holds_a_later_batch_confirms_a_refusal_and_the_session_hears_of_it_first()
     {
-        Serve(1);
+        ServeWithoutLoggedRefusals(1);
         OpenSession();
 
         Submit(Self, new SetData("/a", [1]), Create("/a"));
@@ -280,7 +288,7 @@ public class BroadcastTests : LeaderTest
     [Fact]
     public void The_answer_to_a_forwarded_write_goes_back_where_it_came_from()
     {
-        Serve(1);
+        ServeWithoutLoggedRefusals(1);
         OpenSession(origin: 1);
 
         Submit(1, new Delete("/none"));
@@ -372,7 +380,7 @@ public class BroadcastTests : LeaderTest
     }
 
     [Fact]
-    public void A_session_that_moves_is_watched_anew_and_answered_where_it_moved_to()
+    public void A_session_that_moves_is_watched_anew_and_refused_where_it_was()
     {
         Serve(1);
         OpenSession();
@@ -380,8 +388,7 @@ public class BroadcastTests : LeaderTest
         Submit(1, new ReattachSession(Session, Secret, 4000));
 
         Assert.Equal([Session], Watched());
-        Confirm(1);
-        var answer = Assert.Single(AnswerCodec.Decode(Next<ForwardAnswers>(1).Bytes, (_, _, _, reply) => reply));
+        var answer = Committed.Edit().Apply(Assert.Single(TxnCodec.Decode(Given<AppendBatch>().Batch)));
         Assert.Equal(4000, Assert.IsType<SessionReply>(answer).TimeoutMs);
         Submit(Self, Create("/a"));
         Confirm(1);

@@ -13,7 +13,7 @@ public class ElectionTests : PeerTest
     {
         Start(1, currentEpoch: 2, batches: [Batch(2, 1, 5)]);
 
-        var expected = new Notification(1, ServerRole.Looking, 1, new Vote(1, Zxid.Of(2, 5), 2));
+        var expected = new Notification(1, ServerRole.Looking, 1, new Vote(1, Zxid.Of(2, 5), 2)) { HasFailover = true };
         Assert.Equal([expected], Told(2));
         Assert.Equal([expected], Told(3));
     }
@@ -30,7 +30,11 @@ public class ElectionTests : PeerTest
             Vote(server, new Vote(3, 0, 0));
 
         Assert.Equal(
-            new FollowerInfo(0, 1, ProtocolVersion.Current, 1, MemberRole.Participant, 0) { CommitsEarly = true },
+            new FollowerInfo(0, 1, ProtocolVersion.Current, 1, MemberRole.Participant, 0)
+            {
+                CommitsEarly = true,
+                HasFailover = true,
+            },
             Next<FollowerInfo>(3) with { Link = 0 });
         Assert.Equal((ServerRole.Following, 3), (Status().Role, Status().Leader));
     }
@@ -200,8 +204,7 @@ public class ElectionTests : PeerTest
         Vote(2, new Vote(2, 0, 0), round: 5);
 
         Assert.Equal(
-            new Notification(
-                1, ServerRole.Following, 1, new Vote(3, 0, 0), IsAnswer: true),
+            new Notification(1, ServerRole.Following, 1, new Vote(3, 0, 0), IsAnswer: true) { HasFailover = true },
             Assert.Single(Told(2).OfType<Notification>()));
     }
 

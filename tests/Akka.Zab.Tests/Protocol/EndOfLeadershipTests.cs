@@ -44,8 +44,9 @@ public class EndOfLeadershipTests : LeaderTest
         MakeDurable();
 
         AssertLooking();
-        Assert.Equal(new ServingChanged(ServerRole.Looking, 0, 0, false) { Period = 1 }, Sessions.ExpectMsg<ServingChanged>());
-        Assert.Equal(new ServingChanged(ServerRole.Looking, 0, 0, false) { Period = 1 }, Replica.ExpectMsg<ServingChanged>());
+        var ended = new ServingChanged(ServerRole.Looking, 0, 0, false) { Period = 1, Holds = true };
+        Assert.Equal(ended, Sessions.ExpectMsg<ServingChanged>());
+        Assert.Equal(ended, Replica.ExpectMsg<ServingChanged>());
         ExpectNothing(Replica);
     }
 

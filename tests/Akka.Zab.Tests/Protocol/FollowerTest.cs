@@ -13,7 +13,7 @@ public abstract class FollowerTest : PeerTest
     protected long sent;
 
     /// <summary>Whether the leader announces heartbeats.</summary>
-    protected bool LeaderHasFailover { get; set; }
+    protected bool LeaderHasFailover { get; set; } = true;
 
     protected int LeaderVersion { get; set; } = ProtocolVersion.Current;
 

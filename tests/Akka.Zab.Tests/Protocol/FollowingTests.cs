@@ -70,9 +70,9 @@ public class FollowingTests : FollowerTest
 
         var command = Given<EstablishEpoch>();
         Assert.Equal((5, Zxid.Of(4, 2), 1), (command.Epoch, command.KeepUpTo, command.Batches.Length));
-        Assert.Empty(Told(Leader));
+        Assert.IsType<MemoryLimits>(Assert.Single(Told(Leader)));
         MakeDurable();
-        Assert.Equal(new AckNewLeader(link, 3, Zxid.Of(4, 7)), Assert.Single(Told(Leader)));
+        Assert.Equal(new AckNewLeader(link, 4, Zxid.Of(4, 7)), Assert.Single(Told(Leader)));
     }
 
     [Fact]
@@ -208,7 +208,7 @@ public class FollowingTests : FollowerTest
         Given<AppendBatch>();
         Given<AppendBatch>();
         MakeDurable();
-        Assert.Equal(["AckNewLeader", "Ack"], Told(Leader).Select(m => m.GetType().Name));
+        Assert.Equal(["MemoryLimits", "AckNewLeader", "Ack"], Told(Leader).Select(m => m.GetType().Name));
 
         Send(new UpToDate(link, ++sent, Zxid.Of(5, 3)));
 

@@ -156,5 +156,9 @@ public abstract class LeaderTest : PeerTest
         From(origin, new ForwardWrites(Link(origin), Number(origin), encoder.Finish()));
     }
 
+    /// <summary>The error of the logged refusal that ends a batch.</summary>
+    internal static ZabError RefusalIn(TxnBatch batch) =>
+        Assert.IsType<ErrorReply>(ZnodeTree.Empty.Edit().Apply(TxnCodec.Decode(batch).Last())).Error;
+
     internal static Create Create(string path, int bytes = 0) => new(path, new byte[bytes], Acl.Open);
 }

@@ -222,9 +222,17 @@ public class LeadingReconfigTests : LeaderTest
 
     private ZabError Ask(WriteRequest request, Identities? who = null)
     {
+        var before = Status();
         Request(request, who);
-        Confirm(1);
-        return Refusal();
+        var batch = Given<AppendBatch>().Batch;
+        // An acknowledgement would also commit a change that is in flight.
+        if (before.LastProposed == before.LastCommitted)
+        {
+            MakeDurable();
+            Acknowledge(1, batch.LastZxid);
+        }
+
+        return RefusalIn(batch);
     }
 
     private ZabError Refusal()

@@ -26,13 +26,16 @@ public class LeadingTests : LeaderTest
         Elect();
         Join(1);
         Given<AcceptEpoch>();
-        Assert.Empty(Told(1));
+        Assert.IsType<Heartbeat>(Assert.Single(Told(1)));
 
         MakeDurable();
-        Assert.Equal(new LeaderInfo(Link(1), 1, ProtocolVersion.Current, 1), Assert.Single(Told(1)));
+        Assert.Equal(
+            new LeaderInfo(Link(1), 1, ProtocolVersion.Current, 1) { HasFailover = true }, Assert.Single(Told(1)));
 
         Join(2);
-        Assert.Equal(new LeaderInfo(Link(2), 1, ProtocolVersion.Current, 1), Assert.Single(Told(2)));
+        Assert.Equal(
+            new LeaderInfo(Link(2), 1, ProtocolVersion.Current, 1) { HasFailover = true },
+            Assert.Single(Told(2), message => message is not Heartbeat));
     }
 
     [Fact]
@@ -159,7 +162,7 @@ public class LeadingTests : LeaderTest
                 new SyncDiff(Link(1), 2, Zxid.Of(2, 4)),
                 new SyncBatch(Link(1), 3, Zxid.Of(2, 5), Zxid.Of(2, 5), []),
                 new SyncBatch(Link(1), 4, Zxid.Of(2, 6), Zxid.Of(2, 9), []),
-                new NewLeader(Link(1), 5, 3, Zxid.Of(2, 9)),
+                new NewLeader(Link(1), 5, 3, Zxid.Of(2, 9)) { RecordedSince = 3 },
             ],
             Told(1).Select(m => m is SyncBatch batch ? batch with { Bytes = [] } : m).Cast<LinkMessage>(),
             new WithoutBytes());

@@ -29,7 +29,6 @@ public sealed class LearnerDigestTests : FollowerTest
     [InlineData(5, 1)]
     public void A_learner_reports_its_limits_only_to_a_leader_that_can_read_them(int version, int reports)
     {
-        Settings = Settings with { ReportsLimits = true };
         Elect();
         Send(new LeaderInfo(link, ++sent, version, 5));
         Given<AcceptEpoch>();

@@ -44,7 +44,6 @@ public sealed class LoggedRefusalTests : LeaderTest
 
     private void Start()
     {
-        Settings = Settings with { HoldsConnections = true };
         Elect();
         Serve(1);
         OpenSession();

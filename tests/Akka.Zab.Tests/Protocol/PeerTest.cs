@@ -25,7 +25,7 @@ public abstract class PeerTest : ActorTest
         Journal = CreateTestProbe("journal");
         Replica = CreateTestProbe("replica");
         Sessions = CreateTestProbe("sessions");
-        launcher = new PeerLauncher(Sys);
+        launcher = new PeerLauncher(Sys) { Settings = ProbeSettings.Peer };
     }
 
     internal PeerSettings Settings { get => launcher.Settings; set => launcher.Settings = value; }
@@ -88,7 +88,7 @@ public abstract class PeerTest : ActorTest
     internal void From(int server, object message) => Peer.Tell(message, servers[server]);
 
     internal void Vote(int from, Vote vote, long round = 1, ServerRole state = ServerRole.Looking) =>
-        From(from, new Notification(from, state, round, vote));
+        From(from, new Notification(from, state, round, vote) { HasFailover = Settings.Failover is not null });
 
     /// <summary>What the peer told the journal next.</summary>
     internal T Given<T>()

@@ -108,11 +108,8 @@ public class RefusedWriteTests : LeaderTest
         Acknowledge(1, underWay);
 
         var waited = Given<AppendBatch>().Batch;
-        Assert.Equal((underWay + 1, underWay + 1), (waited.FirstZxid, waited.LastZxid));
-        Replica.ExpectMsg<CommitBatches>();
-        Confirm(1);
-        var answer = Assert.Single(Replica.ExpectMsg<DeliverAnswers>().Answers);
-        Assert.Equal((2, waited.LastZxid), (answer.RequestId, answer.After));
-        Assert.Equal(new ErrorReply(ZabError.ThrottledOp), answer.Reply);
+        Assert.Equal((underWay + 1, underWay + 2), (waited.FirstZxid, waited.LastZxid));
+        Assert.Equal([1, 2], TxnCodec.Decode(waited).Select(txn => txn.Header.RequestId));
+        Assert.Equal(ZabError.ThrottledOp, RefusalIn(waited));
     }
 }

@@ -41,10 +41,10 @@ public class ReapTests : LeaderTest
         Submit(
             Self, new Create("/c", null, Acl.Open, CreateMode.Container), Create("/c/child"), new Delete("/c/child"),
             new Create("/t", null, Acl.Open, CreateMode.PersistentWithTtl) { TimeToLiveMs = 10 });
-        Confirm(1);
-        Assert.Equal(
-            new ErrorReply(ZabError.Unimplemented), Assert.Single(Replica.ExpectMsg<DeliverAnswers>().Answers).Reply);
-        Commit();
+        var batch = Given<AppendBatch>().Batch;
+        Assert.Equal(ZabError.Unimplemented, RefusalIn(batch));
+        MakeDurable();
+        Acknowledge(1, batch.LastZxid);
         Time.Advance(Settings.Tick / 2);
         Assert.False(Journal.HasMessages);
     }

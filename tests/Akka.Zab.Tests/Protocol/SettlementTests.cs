@@ -8,7 +8,7 @@ namespace Akka.Zab.Tests.Protocol;
 /// <summary>What a leader does so that other servers can hold their connections.</summary>
 public class SettlementTests : LeaderTest
 {
-    public SettlementTests() => Settings = Settings with { HoldsConnections = true, MaxOutstandingBatches = 1 };
+    public SettlementTests() => Settings = Settings with { MaxOutstandingBatches = 1 };
 
     [Fact]
     public void A_reattachment_is_a_transaction()

@@ -59,7 +59,7 @@ public class SynchronisationTests : LeaderTest
         Journal.ExpectMsg<FindInJournal>();
         Told(2);
 
-        Tell(new FoundInJournal(Link(2), new HistoryExtent(last, 1000, 40 << 20), Checksum: 55));
+        Tell(new FoundInJournal(Link(2), new HistoryExtent(last, 1000, 400 << 20), Checksum: 55));
         GiveTree();
 
         var first = Told(2)[0];

@@ -172,7 +172,7 @@ public sealed class HistoryClientTests(OneServer server) : IClassFixture<OneServ
     [Fact]
     public async Task A_server_without_history_names_the_setting()
     {
-        await using var ensemble = await TestEnsemble.StartAsync(1, "akka.zab.history.retention = 0");
+        await using var ensemble = await InMemoryEnsemble.StartAsync(1, "akka.zab.history.retention = 0");
         await using var zab = await ensemble.ConnectAsync();
 
         var refusal = await Assert.ThrowsAsync<HistoryUnavailableException>(() => zab.GetHistoryRangeAsync());

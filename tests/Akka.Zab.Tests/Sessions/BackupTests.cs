@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Zab.Client;
 using Akka.Zab.Replica;
 using Akka.Zab.Sessions;
-using Akka.Zab.TestKit;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Tests.Sessions;
@@ -17,7 +16,7 @@ public class BackupTests
     [Fact]
     public async Task A_backup_is_the_state_at_its_start_while_writes_continue()
     {
-        await using var ensemble = await TestEnsemble.StartAsync(3, WithSuperuser);
+        await using var ensemble = await InMemoryEnsemble.StartAsync(3, WithSuperuser);
         await using var writer = await ensemble.ConnectAsync();
         var follower = await ensemble.WaitForLeaderAsync() % 3 + 1;
         await using var admin = await LogInAsync(await ZabClient.ConnectAsync(ensemble.ConnectionStringOf(follower)));
@@ -47,7 +46,7 @@ public class BackupTests
     [Fact]
     public async Task A_backup_needs_permission_to_read_every_znode_and_acl()
     {
-        await using var ensemble = await TestEnsemble.StartAsync(1, WithSuperuser);
+        await using var ensemble = await InMemoryEnsemble.StartAsync(1, WithSuperuser);
         await using var owner = await LogInAsync(await ensemble.ConnectAsync(), "alice:pw");
         await using var other = await LogInAsync(await ensemble.ConnectAsync(), "super:wrong");
         Acl[] ownersOnly = [new(Permissions.All, "auth", "")];
@@ -71,7 +70,7 @@ public class BackupTests
     [Fact]
     public async Task With_open_acls_denied_and_no_superuser_nobody_gets_a_backup()
     {
-        await using var ensemble = await TestEnsemble.StartAsync(1, "akka.zab.acl.deny-open = on");
+        await using var ensemble = await InMemoryEnsemble.StartAsync(1, "akka.zab.acl.deny-open = on");
         await using var client = await LogInAsync(await ensemble.ConnectAsync(), "super:");
 
         await Assert.ThrowsAsync<NoAuthException>(() => client.BackupAsync(Stream.Null));
@@ -80,7 +79,7 @@ public class BackupTests
     [Fact]
     public async Task Ordinary_clients_get_two_backups_at_a_time()
     {
-        await using var ensemble = await TestEnsemble.StartAsync(1, WithSuperuser);
+        await using var ensemble = await InMemoryEnsemble.StartAsync(1, WithSuperuser);
         await using var first = await ensemble.ConnectAsync();
         await using var second = await ensemble.ConnectAsync();
         await using var third = await ensemble.ConnectAsync();
@@ -110,7 +109,7 @@ public class BackupTests
     [Fact]
     public async Task An_interrupted_backup_fails_and_the_next_one_is_complete()
     {
-        await using var ensemble = await TestEnsemble.StartAsync(1, WithSuperuser);
+        await using var ensemble = await InMemoryEnsemble.StartAsync(1, WithSuperuser);
         await using var client = await LogInAsync(await ensemble.ConnectAsync());
         using var disconnects = new Destination(() =>
         {
@@ -129,7 +128,7 @@ public class BackupTests
     [Fact]
     public async Task An_embedded_client_takes_a_backup_and_can_release_one()
     {
-        await using var ensemble = await TestEnsemble.StartAsync(1, WithSuperuser);
+        await using var ensemble = await InMemoryEnsemble.StartAsync(1, WithSuperuser);
         await using var client = await LogInAsync(await ZabClient.ConnectAsync(ensemble.SystemOf(1)));
         using var file = new MemoryStream();
 

@@ -108,7 +108,7 @@ public class DirectReadsTests : ActorTest
     private IActorRef Here(Props props) => ActorOfAsTestActorRef<ActorBase>(props, TestActor);
 
     private void Connect(params string[] required) => _session = Here(SessionActor.Props(
-        new SessionSettings(1, 2000, 4000, 40_000) { Time = Time.Clock, RequiredSchemes = required },
+        ProbeSettings.Sessions() with { Time = Time.Clock, RequiredSchemes = required },
         new SessionNeighbours(TestActor, _replica), new Connect(0, [], 4000, 0), _connection, 7,
         new SessionOpening(Admission.OpenLocal, SessionId, []), Identities.None));
 

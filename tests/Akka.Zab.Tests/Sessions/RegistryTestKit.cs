@@ -36,8 +36,12 @@ public abstract class RegistryTestKit : ActorTest
 
     private protected void Start(Func<SessionSettings, SessionSettings> change) =>
         Registry = ChildActorOf(SessionRegistry.Props(
-            change(new SessionSettings(3, TickMs, 2000, 20_000)
+            change(ProbeSettings.Sessions() with
             {
+                ServerId = 3,
+                TickMs = TickMs,
+                MinTimeoutMs = 2000,
+                MaxTimeoutMs = 20_000,
                 Time = Time.Clock,
                 FillRandom = bytes => BinaryPrimitives.WriteInt32LittleEndian(bytes, ++_random),
             }),

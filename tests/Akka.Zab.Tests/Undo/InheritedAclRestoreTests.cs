@@ -3,7 +3,6 @@ using Akka.Zab.Client;
 using Akka.Zab.Client.Restoring;
 using Akka.Zab.Client.Subtrees;
 using Akka.Zab.Client.Transport;
-using Akka.Zab.TestKit;
 
 namespace Akka.Zab.Tests.Undo;
 
@@ -15,7 +14,7 @@ public sealed class InheritedAclRestoreTests
     [Fact, Trait("Tier", "System")]
     public async Task Open_znodes_return_through_leader_and_follower_without_ADMIN_on_the_parent()
     {
-        await using var ensemble = await TestEnsemble.StartAsync(3, "akka.zab.acl.inherit = on");
+        await using var ensemble = await InMemoryEnsemble.StartAsync(3, "akka.zab.acl.inherit = on");
         foreach (var (index, server) in ensemble.ConnectionString.Split(',').Index())
         {
             await using var zab = await ZabClient.ConnectAsync(server);

@@ -32,7 +32,7 @@ public sealed class UndoPropertyTests(ITestOutputHelper output)
         var restored = 0;
         foreach (var seeds in Enumerable.Range(0, count).Chunk(45))
         {
-            await using var ensemble = await TestEnsemble.StartAsync(1, Settings);
+            await using var ensemble = await InMemoryEnsemble.StartAsync(1, Settings);
             ZabClient[] clients = [await LoginAsync("super"), await LoginAsync("alice"), await ensemble.ConnectAsync()];
             foreach (var seed in seeds)
             {

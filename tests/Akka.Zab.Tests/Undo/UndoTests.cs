@@ -368,7 +368,7 @@ public sealed class UndoTests(UndoTests.Server server) : IClassFixture<UndoTests
         public async Task InitializeAsync()
         {
             // The ensemble's own deletes would come between the zxids that the tests compare.
-            _ensemble = await TestEnsemble.StartAsync(
+            _ensemble = await InMemoryEnsemble.StartAsync(
                 1, "akka.zab { extended-types = on, enforce-quota = on, container.check-interval = 1h }");
             Alice = await ConnectAsync("alice");
             Bob = await ConnectAsync("bob");
