@@ -3,10 +3,15 @@ namespace Akka.Zab.Client;
 /// <summary>The per-connection state that must be restored after each reconnect: credentials and watches.</summary>
 internal sealed class ConnectionSetup
 {
+    // Elections can interrupt a few restores in a row.
+    private const int MaxFailedRestores = 10;
+
     private readonly List<AddAuth> _credentials = [];
     private readonly ClientWatches _watches = new();
     private long? _watchesSince;
     private int _watchPartsInFlight;
+    private int _failedRestores;
+    private long _failingSince;
 
     public IReadOnlyList<AddAuth> Credentials => _credentials;
 
@@ -23,16 +28,30 @@ internal sealed class ConnectionSetup
     {
         var setWatches = _watches.ToRequests(_watchesSince ?? lastZxid);
         _watchPartsInFlight = setWatches.Count;
-        if (setWatches.Count == 0) _watchesSince = null;
+        if (setWatches.Count == 0) Restored();
         return [.. _credentials, .. setWatches];
+    }
+
+    /// <summary>
+    /// Records a lost connection. Returns true if restoring the watches has failed on many connections in a row, for a
+    /// whole session timeout. Each of them renews the session, which would otherwise keep its locks forever.
+    /// </summary>
+    public bool GivesUpAfterLoss(TimeProvider time, TimeSpan sessionTimeout)
+    {
+        if (_watchPartsInFlight == 0) return false;
+        _watchPartsInFlight = 0;
+        if (_failedRestores++ == 0) _failingSince = time.GetTimestamp();
+        return _failedRestores >= MaxFailedRestores && time.GetElapsedTime(_failingSince) >= sessionTimeout;
     }
 
     public void Fired(WatchEvent fired) => _watches.Fired(fired);
 
     public void Answered(Request request, Reply reply)
     {
-        if (request is SetWatches && --_watchPartsInFlight == 0) _watchesSince = null;
+        if (request is SetWatches && --_watchPartsInFlight == 0) Restored();
         else if (request is AddAuth auth && reply is DoneReply && !_credentials.Exists(auth.IsSame)) _credentials.Add(auth);
         else _watches.Answered(request, reply);
     }
+
+    private void Restored() => (_watchesSince, _failedRestores) = (null, 0);
 }

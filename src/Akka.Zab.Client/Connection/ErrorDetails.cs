@@ -6,6 +6,10 @@ namespace Akka.Zab.Client;
 /// <summary>Sentences that name the cause of an error, where the protocol has only a code.</summary>
 internal static class ErrorDetails
 {
+    public const string WatchesNotRestored =
+        "The client gave up its session, because no server restored its watches. Use fewer watches, or raise the "
+        + "servers' limit: akka.zab.memory.max-watches, or ZooKeeper's jute.maxbuffer.";
+
     public const string Disposed = "The client was disposed, which closed its session. Use a new client.";
 
     // The default of ZooKeeper's jute.maxbuffer.

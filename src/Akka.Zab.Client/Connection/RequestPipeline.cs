@@ -65,8 +65,8 @@ internal sealed class RequestPipeline(
         while (HasRoom(connection) && watches.NextRemoval() is { } removal) SendOwn(connection, removal);
     }
 
-    /// <summary>Adds a request of the session itself, ahead of the calls that wait.</summary>
-    public void SendOwn(IServerConnection connection, Request request) => TrySend(connection, request, null);
+    /// <summary>Adds a request of the session itself, ahead of the calls that wait; false if it is refused.</summary>
+    public bool SendOwn(IServerConnection connection, Request request) => TrySend(connection, request, null) is null;
 
     /// <summary>Gets the oldest request in flight; false if there is none.</summary>
     public bool TryPeek(out InFlight oldest) => _inFlight.TryPeek(out oldest);

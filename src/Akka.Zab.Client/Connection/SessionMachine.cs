@@ -277,7 +277,12 @@ internal sealed class SessionMachine
         _deadlines.Cancel(SessionTimer.Expiry);
         _hub.Outage.Reconnected();
         _watches.Connected(mixesTypes: !_session.IsRenewedBySync);
-        foreach (var request in _setup.Requests(_pipeline.LastZxid)) _pipeline.SendOwn(connection, request);
+        foreach (var request in _setup.Requests(_pipeline.LastZxid))
+        {
+            if (_pipeline.SendOwn(connection, request) || request is not SetWatches) continue;
+            Lose("its watches exceed the server's request limit");
+            return;
+        }
         _pipeline.Recover(connection);
         if (_isClosing && !_pipeline.IsUnsettled) _pipeline.SendOwn(connection, new CloseSession());
         if (_session.IsReadOnly) _deadlines.Start(SessionTimer.Probe, _options.AttemptTimeout);
@@ -358,6 +363,11 @@ internal sealed class SessionMachine
             OnLogin(attached, reply);
             return;
         }
+        if (request is SetWatches && reply is ErrorReply refusal)
+        {
+            Lose($"the server refused its watches with {refusal.Error}");
+            return;
+        }
         if (call is not null || request is Ping) _reconnects.Answered();
         _setup.Answered(request, reply);
         _watches.Answered(request, call, reply);
@@ -420,6 +430,11 @@ internal sealed class SessionMachine
         _environment.Log(isWarning: false, $"The connection of session 0x{_session.SessionId:x} is lost: {why}.");
         var wasLoggingIn = _attached!.Login is not null;
         Detach();
+        if (_setup.GivesUpAfterLoss(_options.Time, SessionTimeout))
+        {
+            End(ConnectionState.Expired, ErrorDetails.WatchesNotRestored);
+            return;
+        }
         if (_options.ExpireSessionLocally && _hub.FirstConnection.Task.IsCompleted && !_deadlines.IsRunning(SessionTimer.Expiry))
             _deadlines.Start(SessionTimer.Expiry, SessionTimeout - silentFor);
         var pause = wasLoggingIn

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
 using Akka.Zab.Client;
+using Akka.Zab.Sessions;
 
 namespace Akka.Zab.ZooKeeper.Jute;
 
@@ -29,6 +30,7 @@ internal sealed class LongSetWatches(ReadOnlySpan<byte> header, int length, int 
     int? _count;
     int _bytes;
     bool _malformed;
+    bool _hasLongPath;
 
     /// <summary>The number of paths decoded so far.</summary>
     public int Paths { get; private set; }
@@ -53,6 +55,7 @@ internal sealed class LongSetWatches(ReadOnlySpan<byte> header, int length, int 
         Advance(ref received, skipped);
         if (_rest > 0) return false;
         if (!_malformed) Add(requests, shapes, ReplyShape.Bare);
+        else if (_hasLongPath) requests.Add(new NumberedRequest(_xid, new OversizedWatches()));
         else requests.Add(RequestDecoder.Malformed(_xid, shapes));
         return true;
     }
@@ -87,6 +90,7 @@ internal sealed class LongSetWatches(ReadOnlySpan<byte> header, int length, int 
         if (length < 0 || length > maxPath || length > _rest - sizeof(int))
         {
             _malformed = true;
+            _hasLongPath = length > maxPath && length <= _rest - sizeof(int);
             return true;
         }
         if (received.Length < sizeof(int) + length) return false;

@@ -312,7 +312,11 @@ internal sealed partial class ReplicaActor : UntypedActor
         // A reply would move the client's zxid past changes that its watches have not reported.
         attachment.TakeResults();
         attachment.Direct.Announce();
-        attachment.Session.Tell(new SessionDropped(DisconnectReason.NotServing), Self);
+        // The session's previous connection is about to release its watches, so the next attempt may fit.
+        var isTransient = _attachments.OfSession(attachment.SessionId) is { } previous
+            && _watches.BytesOf(previous.Connection) > 0;
+        attachment.Session.Tell(
+            isTransient ? new SessionDropped(DisconnectReason.NotServing) : new WatchesRefused(), Self);
     }
 
     private IEnumerable<SessionWatch> Find(FindWatches query)

@@ -93,9 +93,12 @@ internal sealed record SessionSuspended(TimeSpan Silence = default);
 /// <param name="IsGlobal">Whether the session is in the tree.</param>
 internal sealed record SessionResumed(int Period, bool IsGlobal);
 
-/// <summary>Replica to session: the connection cannot be held or resumed, or its watches do not fit.</summary>
+/// <summary>Replica to session: the connection cannot be held or resumed.</summary>
 /// <param name="Reason">What the client is told.</param>
 internal sealed record SessionDropped(DisconnectReason Reason);
+
+/// <summary>Replica to session: the watches that the client restores do not fit, so the connection ends.</summary>
+internal sealed record WatchesRefused;
 
 /// <summary>Session to replica: answered by <see cref="ResultsTold"/>.</summary>
 internal sealed record TellResults;

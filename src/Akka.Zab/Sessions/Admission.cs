@@ -24,6 +24,9 @@ internal enum Admission
     /// <summary>This server is not for it; another may be.</summary>
     TurnAway,
 
+    /// <summary>Its local session is refused and left to expire: see <see cref="FailedRestores"/>.</summary>
+    Barred,
+
     /// <summary>It is told that the session it asks for is over.</summary>
     Expired,
 
@@ -40,8 +43,8 @@ internal enum Admission
     ReattachLocal,
 
     /// <summary>
-    /// It asks for a session that is not one of this server's own, and there is no leader to ask. If the tree has it, it
-    /// may be alive and the client is turned away; otherwise it is over.
+    /// It asks for a session that is not one of this server's own, and there is no leader to ask, or it is barred.
+    /// If the tree has it, it may be alive and the client is turned away; otherwise it is over.
     /// </summary>
     LookUp,
 }
@@ -53,13 +56,16 @@ internal static class Admissions
     /// <param name="localSessions">Whether sessions are local ones at first.</param>
     /// <param name="request">What the client asks for.</param>
     /// <param name="own">The session that it asks for, if that is a local one of this server's.</param>
-    public static Admission Decide(Service service, bool localSessions, Connect request, LocalSession? own)
+    /// <param name="isBarred">True if this server must not renew that session.</param>
+    public static Admission Decide(
+        Service service, bool localSessions, Connect request, LocalSession? own, bool isBarred = false)
     {
         if (service == Service.None) return Admission.Wait;
         if (service == Service.ReadOnly && !request.ReadOnlyAllowed) return Admission.TurnAway;
         // While there is no leader, no transaction can open a session.
         var local = localSessions || service == Service.ReadOnly;
         if (request.SessionId == 0) return local ? Admission.OpenLocal : Admission.Open;
+        if (isBarred) return own is null ? Admission.LookUp : Admission.Barred;
         if (own is null) return service == Service.ReadOnly ? Admission.LookUp : Admission.Reattach;
         if (!own.IsSecret(request.Secret)) return Admission.Expired;
         // One that was opened while there was no leader becomes one of the ensemble when there are no others.

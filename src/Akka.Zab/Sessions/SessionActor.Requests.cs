@@ -56,6 +56,8 @@ internal sealed partial class SessionActor
     {
         // A client that keeps sending without waiting for its throttling errors is disconnected.
         var isWithinLimit = _queue.Count < (long)_maxInFlight * 2;
+        if (request.Operation is OversizedWatches || (!isWithinLimit && request.Operation is SetWatches))
+            return FailRestore();
         var isTracked = _isTracked && request.Operation is WriteRequest;
         if (isTracked && request.Xid <= _queue.LastTrackedXid) return DisconnectReason.ProtocolError;
         var requestId = isTracked ? _queue.AddTracked(request.Xid) : _queue.Add(request.Xid);
@@ -72,12 +74,19 @@ internal sealed partial class SessionActor
         return isWithinLimit ? null : DisconnectReason.ProtocolError;
     }
 
+    /// <summary>Reports watches that cannot be restored. They get no error, because clients would ignore it.</summary>
+    private DisconnectReason FailRestore()
+    {
+        Context.Parent.Tell(new RestoreFailed(_sessionId, _timeoutMs));
+        return DisconnectReason.NotServing;
+    }
+
     private ZabError Validate(Request operation)
     {
         if (!_identity.IsKnownAsRequired() && operation is not (AddAuth or SaslLogin))
             return ZabError.SessionClosedRequireAuth;
         var verdict = RequestCheck.Verdict(operation);
-        return verdict == ZabError.Ok && _queue.Count > _maxInFlight && operation is not CloseSession
+        return verdict == ZabError.Ok && _queue.Count > _maxInFlight && operation is not (CloseSession or SetWatches)
             ? ZabError.ThrottledOp
             : verdict;
     }

@@ -248,6 +248,9 @@ internal sealed partial class SessionActor : UntypedActor
             case SessionDropped dropped:
                 Drop(dropped.Reason);
                 break;
+            case WatchesRefused:
+                Drop(FailRestore());
+                break;
             case ReleaseClient release:
                 End(release.Reason);
                 break;

@@ -64,6 +64,12 @@ internal sealed record AttachClient(Connect Request, IClientSink Sink, string Re
 /// <summary>Session to registry, at most once in a while: the session's client was heard from.</summary>
 internal sealed record SessionTouched(long SessionId);
 
+/// <summary>Client port to session: replaces a setWatches with a path that exceeds the request limit.</summary>
+internal sealed record OversizedWatches : Request;
+
+/// <summary>Session to registry: the connection ends because its watches exceed a limit.</summary>
+internal sealed record RestoreFailed(long SessionId, int TimeoutMs);
+
 /// <summary>Session to registry: the client has proved that the session is its own, and is attached to it.</summary>
 internal sealed record SessionEstablished(long SessionId)
 {

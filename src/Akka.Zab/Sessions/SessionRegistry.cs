@@ -39,6 +39,7 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
     private readonly Queue<(AttachClient Attach, long RefuseAtMs)> _held = [];
     private readonly List<long> _expired = [];
     private readonly LocalSessions _local;
+    private readonly FailedRestores _failedRestores = new();
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly RefusalLog _refusals;
     private AwakeClock _clock;
@@ -99,6 +100,9 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
                     nameof(DisconnectReason.Behind),
                     $"The client {ahead.Remote} is refused: it has seen transaction 0x{ahead.Seen:x}, but this server has only applied 0x{ahead.Applied:x}. The client has to try another server");
                 break;
+            case RestoreFailed failed:
+                OnRestoreFailed(failed);
+                break;
             case LocalSessionClosed closed:
                 CloseLocal(closed.SessionId, Sender);
                 break;
@@ -127,7 +131,8 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
     {
         var request = attach.Request;
         _local.TryFind(request.SessionId, out var own);
-        var admission = Admissions.Decide(_service, _settings.LocalSessions, request, own);
+        var admission = Admissions.Decide(
+            _service, _settings.LocalSessions, request, own, _failedRestores.IsBarred(request.SessionId));
         switch (admission)
         {
             case Admission.Wait:
@@ -139,6 +144,9 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
                 _refusals.Note(
                     nameof(Admission.TurnAway),
                     $"The client {attach.Remote} is refused: there is no leader, and the client does not accept a read-only session");
+                attach.Sink.Refused(DisconnectReason.NotServing);
+                return;
+            case Admission.Barred:
                 attach.Sink.Refused(DisconnectReason.NotServing);
                 return;
             case Admission.Expired:
@@ -204,6 +212,15 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
         Touch(sessionId);
     }
 
+    private void OnRestoreFailed(RestoreFailed failed)
+    {
+        _failedRestores.Record(failed.SessionId, failed.TimeoutMs, Now());
+        if (!_failedRestores.IsBarred(failed.SessionId)) return;
+        const string why = "its watches cannot be restored within memory.max-watches, client-port.max-request and "
+            + "max-outstanding-requests. It expires unless another server accepts them";
+        _refusals.Note(nameof(RestoreFailed), $"Session 0x{failed.SessionId:x} is refused: {why}", isWarning: true);
+    }
+
     private void Upgrade(SessionUpgraded upgraded, IActorRef session)
     {
         _local.Remove(upgraded.SessionId);
@@ -267,6 +284,7 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
             _held.Dequeue().Attach.Sink.Refused(DisconnectReason.NotServing);
         }
 
+        _failedRestores.Expire(now);
         if (_local.Count > 0 && _service != Service.None) ExpireLocal(now);
         // The leader expires sessions at each of these: it must know of all that was heard before.
         if (_touched.Count == 0 && !_leads) return;

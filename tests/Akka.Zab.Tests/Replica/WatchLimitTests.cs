@@ -52,10 +52,24 @@ public class WatchLimitTests : ActorTest
 
         Submit(replica, 1, new SetWatches(0, ["/gone"], ["/a", "/b"], []), new Exists("/c", Watch: true));
 
-        client.ExpectMsg<SessionDropped>();
+        client.ExpectMsg<WatchesRefused>();
         replica.Tell(new GetTree(), client);
         client.ExpectMsg<TreeSnapshot>();
         Assert.Equal((0, 0, 1), Status(replica));
+    }
+
+    [Fact]
+    public void A_restore_that_competes_with_the_previous_connection_does_not_count_against_the_session()
+    {
+        var replica = Sys.ActorOf(ReplicaActor.Props(new TreeRules { MaxWatchBytes = 250 }));
+        Attach(replica, 1);
+        Submit(replica, 1, new Exists("/a", Watch: true));
+        replica.Tell(new AttachSession(2, 1, TestActor, Identities.None));
+        ExpectMsg<SessionAttached>();
+
+        Submit(replica, 2, new SetWatches(0, [], ["/a"], []));
+
+        ExpectMsg<SessionDropped>();
     }
 
     [Theory]

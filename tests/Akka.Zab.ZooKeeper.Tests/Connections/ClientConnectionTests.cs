@@ -188,7 +188,7 @@ public class ClientConnectionTests : ConnectionTestKit
         await client.SendAsync(
             Frame.Request(-8, 101).Long(17).Strings(paths).Int(77).Int(-5).WithLength(),
             Frame.Request(-8, 101).Long(17).Strings(paths).Int(int.MaxValue).WithLength(),
-            Frame.Request(-8, 101).Long(17).Strings(new string('x', 1001)).Strings().Strings().WithLength(),
+            Frame.Request(-8, 101).Long(17).Strings(paths).Int(1).Int(1001).WithLength(),
             Frame.Request(-8, 101).Long(17).Strings(paths).Strings().WithLength(), Get(1, "/a"));
         var requests = new List<NumberedRequest>();
         while (requests.Count < 5) requests.AddRange((await Session.ExpectMsgAsync<ClientRequests>()).Requests);
