@@ -38,6 +38,8 @@ internal sealed class ConnectionHandshake(IDuplexPipe transport, ConnectionLimit
             else if (TryDecode(ref rest, out _request))
             {
                 input.AdvanceTo(rest.Start);
+                // Only ZabClient announces the extensions, and it reads every frame that has arrived.
+                if (_request is { KnowsExtensions: true }) (transport as TlsTransport)?.ShareRecords();
                 return _request?.ToConnect();
             }
 

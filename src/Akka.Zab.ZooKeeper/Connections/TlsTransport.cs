@@ -1,5 +1,5 @@
+using System.Buffers;
 using System.IO.Pipelines;
-using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Connections;
@@ -9,11 +9,11 @@ namespace Akka.Zab.ZooKeeper.Connections;
 /// <summary>Adds TLS to a connection's pipes.</summary>
 internal sealed class TlsTransport : IDuplexPipe, IAsyncDisposable
 {
-    readonly SslStream _stream;
+    readonly FramedSslStream _stream;
     readonly ConnectionContext _connection;
     readonly TimeSpan _timeout;
 
-    TlsTransport(SslStream stream, ConnectionContext connection, TimeSpan timeout)
+    TlsTransport(FramedSslStream stream, ConnectionContext connection, TimeSpan timeout)
     {
         (_stream, _connection, _timeout) = (stream, connection, timeout);
         Input = PipeReader.Create(stream, new StreamPipeReaderOptions(bufferSize: 16 * 1024, leaveOpen: true));
@@ -37,7 +37,7 @@ internal sealed class TlsTransport : IDuplexPipe, IAsyncDisposable
     {
         var closed = connection.ConnectionClosed;
         var pipes = new PipeStream(connection.Transport) { IsHandshaking = true };
-        var stream = new SslStream(pipes);
+        var stream = new FramedSslStream(pipes);
         string? refusal = null;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(closed);
         limit.CancelAfter(timeout);
@@ -56,6 +56,9 @@ internal sealed class TlsTransport : IDuplexPipe, IAsyncDisposable
         }
     }
 
+    /// <summary>Lets frames share TLS records, which saves CPU time on both sides.</summary>
+    public void ShareRecords() => _stream.SharesRecords = true;
+
     public async ValueTask DisposeAsync()
     {
         var shutdown = ShutDownAsync();
@@ -73,6 +76,7 @@ internal sealed class TlsTransport : IDuplexPipe, IAsyncDisposable
             await Input.CompleteAsync().ConfigureAwait(false);
             await Output.CompleteAsync().ConfigureAwait(false);
             await _stream.ShutdownAsync().ConfigureAwait(false);
+            await _stream.FlushAsync().ConfigureAwait(false);
         }
         catch (Exception)
         {
@@ -83,6 +87,9 @@ internal sealed class TlsTransport : IDuplexPipe, IAsyncDisposable
     /// <summary>The two pipes of a connection as one stream.</summary>
     sealed class PipeStream(IDuplexPipe transport) : Stream
     {
+        // Records wait for the flush, so that they share a system call. The limit keeps the pipe's backpressure.
+        const int MaxUnflushed = 32 << 10;
+
         readonly Stream _input = transport.Input.AsStream(leaveOpen: true);
         readonly Stream _output = transport.Output.AsStream(leaveOpen: true);
 
@@ -111,7 +118,12 @@ internal sealed class TlsTransport : IDuplexPipe, IAsyncDisposable
 
         public override ValueTask WriteAsync(
             ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
-            => _output.WriteAsync(buffer, cancellationToken);
+        {
+            if (IsHandshaking || transport.Output.UnflushedBytes + buffer.Length >= MaxUnflushed)
+                return _output.WriteAsync(buffer, cancellationToken);
+            transport.Output.Write(buffer.Span);
+            return ValueTask.CompletedTask;
+        }
 
         public override Task FlushAsync(CancellationToken cancellationToken) => _output.FlushAsync(cancellationToken);
 
