@@ -8,6 +8,10 @@ using Spectre.Console;
 args = RawArguments.Recover(args);
 if (args is [Supervisor.Verb, .. var supervised]) return Supervisor.Run(supervised);
 
+// The pool starts with one thread for each core. With a CPU limit, one long request would leave none for heartbeats.
+ThreadPool.GetMinThreads(out var workers, out var completionPorts);
+ThreadPool.SetMinThreads(Math.Max(workers, 4), completionPorts);
+
 if (Console.IsOutputRedirected)
 {
     if (args is ["server" or "dev", ..] or ["migrate", "follow", ..]) Console.SetOut(new LogWriter(Console.OpenStandardOutput()));

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
 using Akka.Dispatch;
 
 namespace Akka.Zab.Client.Dispatch;
@@ -17,6 +19,8 @@ internal static class InlineDispatch
     /// <summary>The maximum number of actors run in a row, so that other work on this thread is not starved.</summary>
     private const int MaxRun = 32;
 
+    private static ImmutableArray<InlineQueue> _all = [];
+
     [ThreadStatic]
     private static InlineQueue? _thread;
 
@@ -25,10 +29,7 @@ internal static class InlineDispatch
     public static bool TryTake(IRunnable actor)
     {
         // An actor that reschedules itself has used up its throughput, and must not overtake others.
-        if (_thread is not { Capacity: > 0 } thread || thread.Next.Count >= thread.Capacity || ReferenceEquals(thread.Running, actor))
-            return false;
-        thread.Next.Enqueue(actor);
-        return true;
+        return _thread is { Capacity: > 0 } own && !ReferenceEquals(own.Running, actor) && own.TryEnqueue(actor);
     }
 
     /// <summary>Starts to keep the actors that this thread schedules.</summary>
@@ -36,7 +37,7 @@ internal static class InlineDispatch
     /// <returns>True if the caller must call <see cref="Close"/>; false if inline dispatch is already open.</returns>
     public static bool Open(int capacity = 1)
     {
-        var thread = _thread ??= new InlineQueue();
+        var thread = _thread ??= Register();
         if (thread.Capacity > 0) return false;
         thread.Capacity = capacity;
         return true;
@@ -47,12 +48,34 @@ internal static class InlineDispatch
     public static void Close(Func<bool>? shouldYield = null)
     {
         var thread = _thread!;
-        if (thread.Next.TryDequeue(out var next)) Run(thread, next, shouldYield);
+        if (thread.TryDequeue(out var next)) Run(thread, next, shouldYield);
         thread.Capacity = 0;
     }
 
     /// <summary>Schedules an actor on the thread pool.</summary>
     public static void Queue(IRunnable actor) => ThreadPool.UnsafeQueueUserWorkItem(new Item(actor), preferLocal: false);
+
+    /// <summary>Passes the actors that are queued on this thread to the thread pool.</summary>
+    public static void ReleaseOwn() => _thread?.Release();
+
+    /// <summary>
+    /// Passes the actors that are queued on other threads to the thread pool, because the actor before them may run for
+    /// long.
+    /// </summary>
+    public static void ReleaseOthers()
+    {
+        foreach (var thread in _all)
+        {
+            if (thread != _thread) thread.Release();
+        }
+    }
+
+    private static InlineQueue Register()
+    {
+        var added = new InlineQueue();
+        ImmutableInterlocked.Update(ref _all, all => all.RemoveAll(static one => !one.Owner.IsAlive).Add(added));
+        return added;
+    }
 
     private static void Run(InlineQueue thread, IRunnable actor, Func<bool>? shouldYield = null)
     {
@@ -62,7 +85,7 @@ internal static class InlineDispatch
             {
                 thread.Running = actor;
                 actor.Run();
-                if (left <= 1 || shouldYield?.Invoke() == true || !thread.Next.TryDequeue(out var next)) return;
+                if (left <= 1 || shouldYield?.Invoke() == true || !thread.TryDequeue(out var next)) return;
                 actor = next;
             }
         }
@@ -71,7 +94,7 @@ internal static class InlineDispatch
             thread.Running = null;
             thread.Capacity = 0;
             // Actors are left if the run was cut short or an actor threw.
-            while (thread.Next.TryDequeue(out var next)) Queue(next);
+            thread.Release();
         }
     }
 
@@ -79,7 +102,7 @@ internal static class InlineDispatch
     {
         public void Execute()
         {
-            var thread = _thread ??= new InlineQueue();
+            var thread = _thread ??= Register();
             thread.Capacity = Usual;
             Run(thread, actor);
         }
@@ -89,6 +112,28 @@ internal static class InlineDispatch
     {
         public int Capacity;
         public IRunnable? Running;
-        public readonly Queue<IRunnable> Next = new();
+        public readonly Thread Owner = Thread.CurrentThread;
+        private readonly Lock _lock = new();
+        private readonly Queue<IRunnable> _next = new();
+
+        public bool TryEnqueue(IRunnable actor)
+        {
+            lock (_lock)
+            {
+                if (_next.Count >= Capacity) return false;
+                _next.Enqueue(actor);
+                return true;
+            }
+        }
+
+        public bool TryDequeue([NotNullWhen(true)] out IRunnable? actor)
+        {
+            lock (_lock) return _next.TryDequeue(out actor);
+        }
+
+        public void Release()
+        {
+            while (TryDequeue(out var actor)) Queue(actor);
+        }
     }
 }

@@ -31,6 +31,7 @@ internal sealed class SocketAssociation : AssociationHandle
 
     // When bytes of a frame that is still incomplete last arrived; 0 between frames.
     private long _partialAt;
+    private volatile bool _isDispatching;
 
     /// <param name="local">The address of this actor system.</param>
     /// <param name="remote">The peer's address; for an inbound connection, its source endpoint.</param>
@@ -67,9 +68,23 @@ internal sealed class SocketAssociation : AssociationHandle
     /// <summary>The frame that Akka.Remote then writes: an instruction (field 2) of the kind DISASSOCIATE (field 1 = 2).</summary>
     public static ReadOnlySpan<byte> DisassociateFrame => [0x12, 2, 0x08, 2];
 
-    /// <summary>True if bytes of a frame that is still incomplete have arrived within this time.</summary>
-    public bool IsReceiving(TimeSpan within) =>
-        Volatile.Read(ref _partialAt) is not 0 and var at && TimeProvider.System.GetElapsedTime(at) <= within;
+    /// <summary>
+    /// True if bytes of a frame that is still incomplete have arrived within this time, or if bytes are unread because
+    /// the reading thread runs an actor.
+    /// </summary>
+    public bool IsReceiving(TimeSpan within)
+    {
+        if (Volatile.Read(ref _partialAt) is not 0 and var at && TimeProvider.System.GetElapsedTime(at) <= within)
+            return true;
+        try
+        {
+            return _isDispatching && _socket.Available > 0;
+        }
+        catch (Exception e) when (SendQueue.IsLost(e))
+        {
+            return false;
+        }
+    }
 
     /// <summary>Closes the connection as if the peer had closed it.</summary>
     public void Abort() => _socket.Dispose();
@@ -147,6 +162,7 @@ internal sealed class SocketAssociation : AssociationHandle
         while (await _stream.ReadAsync(frames.Free).ConfigureAwait(false) is var read and > 0)
         {
             frames.Advance(read);
+            _isDispatching = true;
             // The recipients run inline, unless the buffer is full and more data is waiting.
             var isOpen = !frames.IsFull
                 && InlineDispatch.Open(frames.Length < SmallRead ? InlineDispatch.Few : InlineDispatch.Usual);
@@ -157,6 +173,7 @@ internal sealed class SocketAssociation : AssociationHandle
             finally
             {
                 if (isOpen) InlineDispatch.Close();
+                _isDispatching = false;
             }
             Volatile.Write(ref _partialAt, frames.Length == 0 ? 0 : TimeProvider.System.GetTimestamp());
         }

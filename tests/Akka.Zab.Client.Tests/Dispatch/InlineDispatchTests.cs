@@ -79,6 +79,27 @@ public sealed class InlineDispatchTests
         Assert.False(await second.Task.WaitAsync(_timeout));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_released_actor_does_not_wait_for_the_busy_one_before_it(bool byAnotherThread)
+    {
+        using var hasRun = new ManualResetEventSlim();
+        var ranMeanwhile = false;
+        InlineDispatch.Open(InlineDispatch.Few);
+        _executor.Execute(new Actor(() =>
+        {
+            var other = new Thread(InlineDispatch.ReleaseOthers);
+            if (byAnotherThread) other.Start();
+            else InlineDispatch.ReleaseOwn();
+            ranMeanwhile = hasRun.Wait(_timeout);
+            if (byAnotherThread) other.Join();
+        }));
+        _executor.Execute(new Actor(hasRun.Set));
+        InlineDispatch.Close();
+        Assert.True(ranMeanwhile);
+    }
+
     [Fact]
     public async Task An_endless_exchange_moves_to_the_pool()
     {
