@@ -6,7 +6,10 @@ namespace Akka.Zab.Benchmarks.Failures;
 internal static class SilentLeaderRun
 {
     private static readonly Dictionary<string, int> DefaultFaults =
-        new() { ["zab"] = 100, ["etcd"] = 100, ["zookeeper"] = 10 };
+        new() { ["zab"] = 20, ["etcd"] = 20, ["zookeeper"] = 4 };
+
+    // Akka.Zab waits longer after each election, so by default every fault gets a new ensemble.
+    private static readonly int FaultsInARow = (int)Settings.Number("IN_A_ROW", 1);
 
     /// <param name="arguments">The systems, each as NAME or NAME=FAULTS; all by default.</param>
     /// <param name="network">The servers' network.</param>
@@ -51,13 +54,17 @@ internal static class SilentLeaderRun
     private static async Task<List<SilentFault>> MeasureAsync(Ensemble ensemble, int count, ServerNetwork network)
     {
         await using var stopping = ensemble;
-        await ensemble.StartAsync(new Shape { Network = network });
-        using (var warmUp = new Writers(ensemble, ensemble.Shape.Ids))
-            await warmUp.WritePastAsync(Task.Delay(TimeSpan.FromSeconds(3)));
         var leader = new SilentLeader(ensemble, network);
         List<SilentFault> faults = [];
         while (faults.Count < count)
         {
+            if (faults.Count % FaultsInARow == 0)
+            {
+                await ensemble.StartAsync(new Shape { Network = network });
+                using var warmUp = new Writers(ensemble, ensemble.Shape.Ids);
+                await warmUp.WritePastAsync(Task.Delay(TimeSpan.FromSeconds(3)));
+            }
+
             if (await leader.TryMeasureAsync(isCut: faults.Count % 2 == 1) is not { } fault)
             {
                 await Console.Error.WriteLineAsync($"{ensemble.Name}: the leader changed without a fault");
