@@ -16,8 +16,8 @@ internal sealed class StallDetector(TimeProvider time)
     private (Type Type, long Bytes)? _suspect;
 
     /// <summary>
-    /// How long a server may be silent: a quarter of the session timeout. A server holds a connection through an
-    /// election for up to a fifth, and no lease survives round trips of more than a quarter.
+    /// How long a server may be silent: a quarter of the session timeout. It may be holding the connection through an
+    /// election, but no lease survives round trips of more than a quarter.
     /// </summary>
     public TimeSpan Limit { get; private set; }
 

@@ -18,6 +18,7 @@ internal static class ServerConfig
             init-limit = 300
             sync-limit = 300
             session-timeout { min = 400ms, max = 1h }
+            sessions.hold = 2s
             election { finalize-wait = 20ms, resend = 10ms, longest-resend = 20ms }
           }
         }

@@ -49,6 +49,7 @@ internal static class Wiring
             Metrics = metrics ?? MemberMetrics.None,
             OnVote = onVote,
             Random = new SecureRandom(),
+            RepeaterTime = TimeProvider.System,
             Secrets = settings.Secrets,
             Settings = settings.Peer with
             {

@@ -34,7 +34,10 @@ internal sealed class Peer : UntypedActor, IWithTimers
         periods = new ServicePeriods(world.Settings.HoldsConnections);
         events = new PeerEvents(() => WallClock);
         clock = new PeerClock(world.Settings, () => Now);
-        FalseAlarms = new FalseAlarms(world.Settings.Tick * world.Settings.SyncLimit);
+        Backoff = new ElectionBackoff(world.Settings);
+        CutOff = new CutOffNotice(this);
+        if (world is { RepeaterTime: { } time, Settings.Failover: { } times })
+            Repeater = new HeartbeatRepeater(time, times, world.Settings.SyncTimeout, Self);
         Membership = new Membership(world.Ensemble, world.Reconfigurable, world.Directory.Update);
         Log = UntypedActor.Context.GetLogger();
         History = new PeerHistory(
@@ -85,7 +88,11 @@ internal sealed class Peer : UntypedActor, IWithTimers
     /// <summary>The servers whose last vote said that they send no heartbeats.</summary>
     public ref readonly ServerSet WithoutFailover => ref withoutFailover;
 
-    public FalseAlarms FalseAlarms { get; }
+    public ElectionBackoff Backoff { get; }
+
+    public CutOffNotice CutOff { get; }
+
+    public HeartbeatRepeater? Repeater { get; }
 
     /// <summary>The latest epoch that any server is known to have accepted.</summary>
     public int HighestEpochSeen => Math.Max(highestEpochSeen, History.AcceptedEpoch);
@@ -118,7 +125,11 @@ internal sealed class Peer : UntypedActor, IWithTimers
     protected override void PreStart() => World.History.Tell(new OpenHistory(), Self);
 
     // A server that stops in good order lets the others know, so that they need not find out.
-    protected override void PostStop() => role?.Leave();
+    protected override void PostStop()
+    {
+        Repeater?.Dispose();
+        role?.Leave();
+    }
 
     // A client's request outside a session is left unhandled, which gets its sender an answer.
     protected override bool AroundReceive(Receive receive, object message) => message is Client.Request
@@ -171,6 +182,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
             events.Add(cause, role!.Leader, successor: preferred.Leader, reason: reason);
         Log.Info("Server {0}: looking for a leader: {1}", World.Self, reason);
         withoutLeader ??= (Now, reason);
+        Backoff.OnElection();
         BeginRole(new Looking(this, preferred, departure.Excluded), departure.Silence);
     }
 
@@ -272,7 +284,6 @@ internal sealed class Peer : UntypedActor, IWithTimers
             withoutFailover.Remove(notification.Sender);
         else
             withoutFailover.Add(notification.Sender);
-        FalseAlarms.Heard(notification, Now);
         if (notification is { State: ServerRole.Looking, IsAnswer: false } && World.Settings.Failover is not null)
             World.OnVote?.Invoke(Sender.Path.Address);
         Reached(notification.Sender);
@@ -538,6 +549,8 @@ internal sealed class Peer : UntypedActor, IWithTimers
         var served = Serving || ReadOnly;
         role?.Leave();
         Timers.CancelAll();
+        Repeater?.Clear();
+        silence = CutOff.End() ?? silence;
         clock.HasHeartbeat = false;
         Digests.Cancel();
         TimeElection(next);

@@ -22,7 +22,7 @@ internal interface IPeerDirectory
     /// <summary>Whether a server is at another of its addresses than was thought; it is there from now on.</summary>
     bool HasFound(int server, IActorRef peer) => false;
 
-    /// <summary>True if bytes of an incomplete frame have arrived from a server within this time.</summary>
+    /// <summary>True if a server's bytes are unread, or a part of its frame has arrived within this time.</summary>
     bool IsReceiving(int server, TimeSpan within) => false;
 
     /// <summary>The addresses of these servers are those of this configuration from now on.</summary>
@@ -79,6 +79,9 @@ internal sealed class PeerContext
 
     /// <summary>The time that only goes forward; that of the actor system's scheduler if it is null.</summary>
     public TimeProvider? Time { get; init; }
+
+    /// <summary>The timers of the <see cref="HeartbeatRepeater"/>; null where work takes no time.</summary>
+    public TimeProvider? RepeaterTime { get; init; }
 
     /// <summary>For the ids of links.</summary>
     public required Random Random { get; init; }

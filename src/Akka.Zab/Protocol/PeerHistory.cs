@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Akka.Zab.Client.Dispatch;
 using Akka.Zab.History;
 using Akka.Zab.Metrics;
 using Akka.Zab.Replica;
@@ -16,6 +17,8 @@ internal sealed class PeerHistory(
     IActorRef journal, IActorRef replica, Membership membership, PeerSettings settings, MemberMetrics metrics,
     ILoggingAdapter? log = null, Func<TimeSpan>? clock = null)
 {
+    private const int LargeBatchBytes = 512 << 10;
+
     // Transactions as they were before they were encoded, or as they were read when they came, until they are committed: the
     // replica need not decode them, and its tree and the leader's head hold the same data once.
     private readonly Queue<(long LastZxid, LoggedTxn[] Txns)> made = [];
@@ -222,6 +225,9 @@ internal sealed class PeerHistory(
         if (log?.IsDebugEnabled == true)
             log.Debug("Commits {0}", MessageText.Of(batches[0].FirstZxid, zxid));
         replica.Tell(new CommitBatches(batches) { Made = TakeMade(batches) }, ActorRefs.NoSender);
+        // This thread may be the journal's, which would count as stalled while it applies a large transaction.
+        if (Array.Exists(batches, static batch => batch.Bytes.Length >= LargeBatchBytes))
+            InlineDispatch.ReleaseOwn();
         Committed = zxid;
         membership.Commit(zxid);
         Readmitted.Clear();

@@ -60,6 +60,10 @@ internal sealed record ServingChanged(ServerRole Role, int Leader, int Epoch, bo
     public bool ReadOnly { get; init; }
 }
 
+/// <summary>Peer to the session registry, which tells each session: see <see cref="CutOffNotice"/>.</summary>
+/// <param name="Silence">For how long this server has been cut off; null if that is over.</param>
+internal sealed record CutOffChanged(TimeSpan? Silence) : Event.IDeadLetterSuppression;
+
 /// <summary>
 /// Anyone to peer, of the sessions of the ensemble, or to the session registry, of the local ones: answered by
 /// <see cref="SessionExpiry"/>.

@@ -6,6 +6,12 @@ namespace Akka.Zab.Protocol;
 /// <summary>What can be set about the protocol. Every server of an ensemble should have the same.</summary>
 internal sealed record PeerSettings
 {
+    /// <summary>Stands for <c>sessions.hold = auto</c> where a hold is given in milliseconds.</summary>
+    public const int AutoHoldMs = int.MaxValue;
+
+    /// <summary>The longest time that any connection is held, in milliseconds.</summary>
+    public const int LongestHoldMs = 60_000;
+
     /// <summary>
     /// What reference.conf says for a server with plenty of memory, without a tree limit, digest checks, held
     /// connections, failover and archives.
@@ -81,6 +87,9 @@ internal sealed record PeerSettings
 
     /// <summary>In ticks: how long leader and learner may hear nothing from each other.</summary>
     public required int SyncLimit { get; init; }
+
+    /// <summary><see cref="SyncLimit"/> as a time.</summary>
+    public TimeSpan SyncTimeout => Tick * SyncLimit;
 
     /// <summary>The timers that replace a silent leader sooner than that; null if they are off.</summary>
     public FailoverTimes? Failover { get; init; }
@@ -176,7 +185,8 @@ internal sealed record PeerSettings
     public uint LastCounter { get; init; } = Zxid.LastCounter;
 
     /// <summary>Reads how long connections are held through an election, in milliseconds; null for not at all.</summary>
-    public static int? ReadHoldMs(SettingsReader reader) => reader.MillisecondsOrOff("sessions.hold", 1, 60_000);
+    public static int? ReadHoldMs(SettingsReader reader) =>
+        reader.Is("sessions.hold", "auto") ? AutoHoldMs : reader.MillisecondsOrOff("sessions.hold", 1, LongestHoldMs);
 
     private static TimeSpan TimeOf(SettingsReader reader, string key, int minMs, int maxMs) =>
         TimeSpan.FromMilliseconds(reader.Milliseconds(key, minMs, maxMs));

@@ -34,6 +34,7 @@ internal sealed partial class SessionActor : UntypedActor
     private long _touchedMs;
     private DirectReads? _direct;
     private ICancelable? _holdTimer;
+    private ICancelable? _cutOffTimer;
 
     // How the client is told that the connection is over; null when the client knows.
     private Action<DisconnectReason>? _tellEnd;
@@ -84,6 +85,7 @@ internal sealed partial class SessionActor : UntypedActor
         _queries?.Dispose();
         _backup?.Close();
         _holdTimer?.Cancel();
+        _cutOffTimer?.Cancel();
         _writesInFlight?.Close();
         _slowWrites?.ConnectionEnded(_sessionId);
         AuditUnanswered();
@@ -245,6 +247,11 @@ internal sealed partial class SessionActor : UntypedActor
             case HoldExpired expired:
                 if (_channel.IsSuspended && expired.Period == _channel.Period) Drop(DisconnectReason.NotServing);
                 break;
+            case CutOffChanged changed:
+                _cutOffTimer?.Cancel();
+                if (changed.Silence is { } silence)
+                    _cutOffTimer = AfterHold(silence, new SessionDropped(DisconnectReason.NotServing));
+                break;
             case SessionDropped dropped:
                 Drop(dropped.Reason);
                 break;
@@ -355,9 +362,14 @@ internal sealed partial class SessionActor : UntypedActor
             End(DisconnectReason.NotServing);
             return;
         }
-        var hold = TimeSpan.FromMilliseconds(Math.Max(0, _settings.HoldMsFor(_timeoutMs) - silence.TotalMilliseconds));
         _holdTimer?.Cancel();
-        _holdTimer = Context.System.Scheduler.ScheduleTellOnceCancelable(hold, Self, new HoldExpired(_channel.Period), Self);
+        _holdTimer = AfterHold(silence, new HoldExpired(_channel.Period));
+    }
+
+    private ICancelable AfterHold(TimeSpan silence, object message)
+    {
+        var hold = TimeSpan.FromMilliseconds(Math.Max(0, _settings.HoldMsFor(_timeoutMs) - silence.TotalMilliseconds));
+        return Context.System.Scheduler.ScheduleTellOnceCancelable(hold, Self, message, Self);
     }
 
     private void Resume(SessionResumed resumed)

@@ -48,6 +48,7 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
     private int _epoch;
     private bool _leads;
     private bool _holdsConnections;
+    private bool _isCutOff;
 
     public SessionRegistry(SessionSettings settings, IActorRef replica)
     {
@@ -115,6 +116,9 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
             case ServingChanged changed:
                 OnServing(changed);
                 break;
+            case CutOffChanged changed:
+                OnCutOff(changed);
+                break;
             case GetSessionExpiry:
                 Sender.Tell(new SessionExpiry(LocalExpiry()));
                 break;
@@ -132,7 +136,8 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
         var request = attach.Request;
         _local.TryFind(request.SessionId, out var own);
         var admission = Admissions.Decide(
-            _service, _settings.LocalSessions, request, own, _failedRestores.IsBarred(request.SessionId));
+            _isCutOff ? Service.None : _service, _settings.LocalSessions, request, own,
+            _failedRestores.IsBarred(request.SessionId));
         switch (admission)
         {
             case Admission.Wait:
@@ -263,8 +268,20 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
         _service = service;
         _epoch = changed.Epoch;
         _leads = changed is { Serving: true, Role: ServerRole.Leading };
-        while (_service != Service.None && _held.TryDequeue(out var held)) Attach(held.Attach);
+        AttachHeld();
         Context.Parent.Tell(changed);
+    }
+
+    private void OnCutOff(CutOffChanged changed)
+    {
+        _isCutOff = changed.Silence is not null;
+        foreach (var session in _clients.Keys) session.Tell(changed);
+        AttachHeld();
+    }
+
+    private void AttachHeld()
+    {
+        while (_service != Service.None && !_isCutOff && _held.TryDequeue(out var held)) Attach(held.Attach);
     }
 
     private void Touch(long sessionId)

@@ -124,9 +124,11 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
 
     /// <summary>
     /// How long the connection of a session is held, in milliseconds. If the server is cut off, the client needs the rest of its
-    /// timeout to move to another one.
+    /// timeout to move to another one: a third may have passed since its last ping, and clients reconnect in a third.
     /// </summary>
-    public int HoldMsFor(int timeoutMs) => Math.Min(HoldMs, timeoutMs / 5);
+    public int HoldMsFor(int timeoutMs) => HoldMs == PeerSettings.AutoHoldMs
+        ? Math.Min(PeerSettings.LongestHoldMs, timeoutMs / 3)
+        : Math.Min(HoldMs, timeoutMs / 5);
 
     private static string ReadSuperDigest(SettingsReader reader)
     {

@@ -108,7 +108,8 @@ internal sealed class HoldMonitor(World world, Server server)
 
     private void Suspend(AttachSession connection, int timeout, TimeSpan silence)
     {
-        var holdMs = Math.Min(world.Options.HoldMsOf(server.Id), timeout / 5);
+        var setting = world.Options.HoldMsOf(server.Id);
+        var holdMs = setting == PeerSettings.AutoHoldMs ? timeout / 3 : Math.Min(setting, timeout / 5);
         var limit = TimeSpan.FromMilliseconds(Math.Max(0, holdMs - silence.TotalMilliseconds));
         var begun = hold = new Hold(world.Now + (long)limit.TotalMicroseconds, server.Taps.LastServed!);
         // The check queues behind the session's own timer, so a pause of the machine delays both.

@@ -130,7 +130,7 @@ public class ReconfigTests
     [MemberData(nameof(Seeds))]
     public void Leadership_is_transferred_to_the_named_server_without_any_timeout(int seed)
     {
-        using var ensemble = Serving(seed, PeerSettings.Default);
+        using var ensemble = Serving(seed, WorldOptions.Shipped);
         var servers = ensemble.World.Servers[..3];
         var first = ensemble.Leader;
         var successor = servers.First(server => server != first && server.Id != seed % 3);

@@ -18,7 +18,7 @@ internal sealed partial class FaultPlan : IFaultSchedule
         "isolation", "one-way cut", "split", "heal", "weather", "broken connection", "slow disk", "stalled disk",
         "full disk", "pause", "clock jump", "wiped observer", "wiped voter", "client cut off", "silent client",
         "stop in good order", "change of the ensemble", "hand-over", "link breaks under load", "descheduled sessions",
-        "learner misses its own writes",
+        "learner misses its own writes", "long work",
     ];
 
     private readonly World world;
@@ -115,6 +115,9 @@ internal sealed partial class FaultPlan : IFaultSchedule
             case "full disk":
                 server.Disk.Manners = new DiskManners { IsFull = true };
                 Later(1_000, () => server.Disk.Manners = DiskManners.Good);
+                return true;
+            case "long work":
+                server.ExtraWork = world.Chance.Next(2_000_000);
                 return true;
             case "pause":
                 return Pause(server);

@@ -56,8 +56,9 @@ internal sealed class Machine
     private readonly Dictionary<IRunnable, int> numbers = [];
     private readonly List<Action> missed = [];
     private World? world;
+    private IRunnable? running;
+    private Busy? busy;
     private bool turnIsDue;
-    private bool isInTurn;
 
     private Machine()
     {
@@ -111,6 +112,7 @@ internal sealed class Machine
     /// <summary>The world has ended: every actor that it started stops, and the machine is there for another.</summary>
     public void GiveBack(IActorRef? root)
     {
+        EndWork();
         world = null;
         IsPaused = false;
         missed.Clear();
@@ -127,12 +129,13 @@ internal sealed class Machine
     /// <summary>The process that runs here is gone: its actors stop, and get to do nothing else before that.</summary>
     public void EndProcess(IActorRef root)
     {
+        EndWork();
         // A turn that was missed is not taken up again.
         turnIsDue &= !IsPaused;
         IsPaused = false;
         missed.Clear();
         System.Stop(root);
-        if (!isInTurn)
+        if (running is null)
             Drain();
     }
 
@@ -146,6 +149,12 @@ internal sealed class Machine
             return;
         }
 
+        if (busy is { } work && work.Mailbox == mailbox)
+        {
+            work.HasMessage = true;
+            return;
+        }
+
         if (!numbers.TryGetValue(mailbox, out var number))
             numbers[mailbox] = number = numbers.Count;
         ready.Add(number, mailbox);
@@ -154,6 +163,26 @@ internal sealed class Machine
             turnIsDue = true;
             ScheduleTurn();
         }
+    }
+
+    /// <summary>Keeps the running actor from its next message for some microseconds. The others continue.</summary>
+    public void Work(long microseconds)
+    {
+        if (microseconds == 0 || running is null)
+            return;
+        var work = busy ??= new Busy(running) { Until = world!.Now };
+        world!.At(work.Until += microseconds, () =>
+        {
+            if (busy == work && world.Now >= work.Until)
+                EndWork();
+        });
+    }
+
+    public void EndWork()
+    {
+        (var ended, busy) = (busy, null);
+        if (ended is { HasMessage: true })
+            Ready(ended.Mailbox);
     }
 
     /// <summary>Something that happens here, unless it is cancelled; later if the machine is paused then.</summary>
@@ -209,9 +238,9 @@ internal sealed class Machine
         turnIsDue = ready.Count > 0;
         if (turnIsDue)
             ScheduleTurn();
-        isInTurn = true;
+        running = mailbox;
         mailbox.Run();
-        isInTurn = false;
+        running = null;
         if (Server!.IsUp)
             world!.AfterTurn(Server);
         else
@@ -226,6 +255,15 @@ internal sealed class Machine
             ready.RemoveAt(ready.Count - 1);
             mailbox.Run();
         }
+    }
+
+    private sealed class Busy(IRunnable mailbox)
+    {
+        public IRunnable Mailbox => mailbox;
+
+        public long Until { get; set; }
+
+        public bool HasMessage { get; set; }
     }
 
     private sealed class FirstActor : UntypedPersistentActor

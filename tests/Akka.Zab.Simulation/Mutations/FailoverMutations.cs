@@ -26,6 +26,7 @@ internal sealed class FailoverMutation(string name, string invariant, Action<Wor
         new FailoverMutation("count the hold from the suspension", "HoldLimit", HoldFromSuspension),
         new FailoverMutation("a leader ignores its stalled journal", "Progress", IgnoreJournal(whileServing: true)),
         new FailoverMutation("a candidate ignores its stalled journal", "Progress", IgnoreJournal(whileServing: false)),
+        new FailoverMutation("never back off", "DeadSession", NeverBackOff, isLasting: false),
         new FailoverMutation("a follower's own refusal overtakes writes", "CallOrder", RefuseAtOnce, isLasting: false),
         new FailoverMutation("a refused sync releases a barrier", "CallOrder", ReleaseBarrier, isLasting: false),
     ];
@@ -40,6 +41,9 @@ internal sealed class FailoverMutation(string name, string invariant, Action<Wor
 
     private static void SuspectLate(World world) => AlterHeartbeats(
         world, static heartbeat => heartbeat with { SuspectAfterMs = 10_000, DeposeAfterMs = 10_000 });
+
+    private static void NeverBackOff(World world) =>
+        AlterHeartbeats(world, static heartbeat => heartbeat with { DeposeAfterMs = heartbeat.SuspectAfterMs });
 
     private static void ClaimToHear(World world) =>
         AlterHeartbeats(world, static heartbeat => heartbeat with { Hears = true });

@@ -28,6 +28,7 @@ public class MutationTests(ITestOutputHelper output)
         ["ignore the service period"] = 7,
         ["keep the writes of an ended link"] = 4,
         ["last xid too low"] = 2,
+        ["never back off"] = 19,
         ["results dropped too early"] = 2,
         ["resume a superseded connection"] = 2,
         ["resume over a lost refusal"] = 3,

@@ -57,7 +57,7 @@ internal static class CoverageGoals
                 yield return $"crash at: {point}";
             foreach (var fault in FaultPlan.Kinds)
                 yield return $"fault: {fault}";
-            foreach (var goal in Clients.HoldGoals.All.Concat(LastingFaultPlan.Goals))
+            foreach (var goal in Clients.HoldGoals.All.Concat(LastingFaultPlan.Goals).Concat(RecurringFaultPlan.Goals))
                 yield return goal;
             foreach (var goal in RealClients.RealClientGoals.All.Concat(RealClientFaults.Goals))
                 yield return goal;

@@ -22,6 +22,9 @@ internal sealed class Run : IDisposable
     /// <summary>One seed in so many has lasting faults and the default timers.</summary>
     private const int LastingEvery = 5;
 
+    /// <summary>One seed in so many has a recurring fault and the default timers.</summary>
+    private const int RecurringEvery = 20;
+
     private readonly IFaultSchedule[] faults;
     private readonly Workload workload;
 
@@ -45,6 +48,14 @@ internal sealed class Run : IDisposable
             return;
         }
 
+        if (HasRecurringFault(seed))
+        {
+            var fault = RecurringFault.All[seed / RecurringEvery % RecurringFault.All.Count];
+            faults = [new RecurringFaultPlan(World, fault, lengthMs: World.Chance.Next(500, 4_000))];
+            workload = new Workload(World, clients: 2, thinkMs: 200) { TimeoutMs = 30_000, RealClients = 1 };
+            return;
+        }
+
         faults = [new FaultPlan(World, meanGapMs: 100 + World.Chance.Next(900)), new RealClientFaults(World)];
         workload = new Workload(World, clients: 4, thinkMs: 100) { RealClients = 2 };
     }
@@ -55,11 +66,13 @@ internal sealed class Run : IDisposable
 
     public static bool HasLastingFaults(int seed) => seed % LastingEvery == 0;
 
+    public static bool HasRecurringFault(int seed) => seed % RecurringEvery == RecurringEvery - 1;
+
     /// <summary>What the seed says the ensemble is like.</summary>
     public static WorldOptions OptionsFor(int seed)
     {
         var chance = new Random(seed * 7919);
-        if (HasLastingFaults(seed))
+        if (HasLastingFaults(seed) || HasRecurringFault(seed))
             return WithDefaultTimers(seed, chance);
         var kind = chance.Next(10);
         var options = new WorldOptions
@@ -73,15 +86,17 @@ internal sealed class Run : IDisposable
             Spares = kind is 3 or 4 or 5 ? chance.Next(1, 3) : 0,
             SnapshotAfterTxns = chance.Next(20, 300),
             KeepSnapshots = chance.Next(1, 4),
-            Peers = PeerSettings.Default with
+            WorkPerByte = seed % 3 == 0 ? 2 : 0,
+            Peers = WorldOptions.Shipped with
             {
+                // One seed in four keeps this, to test the fallback on sync-limit.
+                Failover = null,
                 Tick = TimeSpan.FromMilliseconds(chance.Next(100, 400)),
                 // Where this limit outlasts the run, it cannot hide servers that wait for each other.
                 InitLimit = chance.Next(5, 15) * (seed < 1_000 && seed % 2 == 1 ? 1_000 : 1),
                 SyncLimit = chance.Next(3, 8),
                 HistoryInMemory = chance.Next(2) == 0 ? chance.Next(200, 5_000) : 1 << 20,
                 RefreshSpeculativeTreeAfter = 2_000,
-                ReportsLimits = true,
                 DigestInterval = TimeSpan.FromSeconds(2),
                 ReapInterval = TimeSpan.FromSeconds(1),
                 Rules = PeerSettings.Default.Rules with { TimeToLive = true },
@@ -132,6 +147,8 @@ internal sealed class Run : IDisposable
         workload.Start();
         Array.ForEach(faults, static schedule => schedule.Start());
         World.RunFor(faultsFor);
+        while (!Array.TrueForAll(faults, static schedule => schedule.MayStop))
+            World.RunFor(TimeSpan.FromSeconds(1));
         Array.ForEach(faults, static schedule => schedule.StopAll());
         World.RunUntil(
             () => World.Members.All(server => server.Serves), ServesAgainWithin, "that every server serves again");
@@ -161,9 +178,8 @@ internal sealed class Run : IDisposable
         SnapshotAfterTxns = chance.Next(50, 500),
         KeepJournalBytes = chance.Next(2) == 0 ? 0 : 100_000,
         // The byte limits are as small as the workload, so that a server that cannot write reaches them.
-        Peers = WorldOptions.DefaultTimers with
+        Peers = WorldOptions.Shipped with
         {
-            ReportsLimits = true,
             HistoryInMemory = chance.Next(2_000, 20_000),
             MaxBehind = chance.Next(5_000, 20_000),
             MaxOutstandingBytes = chance.Next(5_000, 20_000),

@@ -89,7 +89,7 @@ public class StabilityTests
         int seed, Action<World> disturb, bool sparesFollowers = true, Weather? weather = null)
     {
         using var world = new World(
-            new WorldOptions { Seed = seed, Participants = seed % 2 == 0 ? 5 : 3, Peers = WorldOptions.DefaultTimers });
+            new WorldOptions { Seed = seed, Participants = seed % 2 == 0 ? 5 : 3, Peers = WorldOptions.Shipped });
         world.Network.Weather = weather ?? Weather.Calm;
         world.StartAll();
         AwaitService(world);

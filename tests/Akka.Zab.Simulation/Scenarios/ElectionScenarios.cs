@@ -15,7 +15,7 @@ public class ElectionScenarios : Scenario
     [Fact]
     public void ZooKeeper_1277_the_counter_never_runs_over_into_the_epoch()
     {
-        Stage = new Stage(settings: PeerSettings.Default with { LastCounter = 6 });
+        Stage = new Stage(settings: Worlds.WorldOptions.Shipped with { LastCounter = 6 });
         Serve(1, 2, 3);
         var written = 0;
         for (var round = 0; round < 8; round++)

@@ -116,7 +116,9 @@ public class SynchronisationScenarios : Scenario
         Stage.DeliverAll(3, 1);
 
         Assert.Equal(1, Stage.Disk(1).Pending);
-        Assert.Empty(Stage.Waiting(1, 3));
+        Assert.Equal(
+            [typeof(HeartbeatReply), typeof(MemoryLimits)], Stage.Waiting(1, 3).Select(message => message.GetType()));
+        Stage.DeliverAll(1, 3);
         Stage.Flush(1);
         Assert.IsType<AckNewLeader>(Assert.Single(Stage.Waiting(1, 3)));
         Stage.Flush(1);

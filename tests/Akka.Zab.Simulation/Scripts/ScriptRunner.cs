@@ -67,6 +67,8 @@ internal sealed class ScriptRunner(StageOptions? defaults = null) : IDisposable
                 "weights" => options with { Weights = Numbers(value) },
                 "groups" => options with { Groups = Numbers(value) },
                 "hold" => options with { HoldMs = value == "off" ? 0 : (int)Time(value).TotalMilliseconds },
+                "failover-after" when value == "off" =>
+                    options with { Settings = options.Settings with { Failover = null } },
                 "failover-after" =>
                     options with { Settings = options.Settings with { Failover = new FailoverTimes(Time(value)) } },
                 "history-in-memory" =>

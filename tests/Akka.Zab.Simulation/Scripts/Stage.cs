@@ -4,6 +4,7 @@ using Akka.Zab.History;
 using Akka.Zab.Protocol;
 using Akka.Zab.Sessions;
 using Akka.Zab.Simulation.Exploration;
+using Akka.Zab.Simulation.Worlds;
 using Akka.Zab.Tree;
 using Microsoft.Extensions.Time.Testing;
 
@@ -40,7 +41,7 @@ internal sealed partial class Stage : IDisposable
     /// <param name="observers">How many do not: the next numbers.</param>
     /// <param name="settings">The settings of every peer.</param>
     public Stage(int voters = 3, int observers = 0, PeerSettings? settings = null)
-        : this(new StageOptions { Voters = voters, Observers = observers, Settings = settings ?? PeerSettings.Default })
+        : this(new() { Voters = voters, Observers = observers, Settings = settings ?? WorldOptions.Shipped })
     {
     }
 

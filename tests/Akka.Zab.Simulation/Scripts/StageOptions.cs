@@ -30,7 +30,7 @@ internal sealed record StageOptions
     public int HoldMs { get; init; } = Worlds.WorldOptions.DefaultHoldMs;
 
     /// <summary>The settings of every peer.</summary>
-    public PeerSettings Settings { get; init; } = PeerSettings.Default;
+    public PeerSettings Settings { get; init; } = Worlds.WorldOptions.Shipped;
 
     /// <summary>False leaves messages and log lines out of the trace, which makes a run cheaper.</summary>
     public bool IsTraced { get; init; } = true;

@@ -85,6 +85,9 @@ internal sealed class Server
     /// <summary>The present leadership, as far as it was seen.</summary>
     public Leading? Leadership { get; set; }
 
+    /// <summary>Microseconds that the next batch takes the peer, as if it had a very large transaction.</summary>
+    public long ExtraWork { get; set; }
+
     public void Start()
     {
         Assert.False(IsUp, $"server {Id} is up already");
@@ -199,6 +202,8 @@ internal sealed class Server
                 break;
             case AppendBatch append:
                 world.Safety.Appends(this, append.Batch);
+                Machine.Work(ExtraWork + (long)(append.Batch.Bytes.Length * world.Options.WorkPerByte));
+                ExtraWork = 0;
                 world.Reached(this, CrashPoint.BatchAppending);
                 break;
         }
@@ -305,6 +310,7 @@ internal sealed class Server
                     HoldsConnections = holdMs > 0,
                 },
                 Random = new Random(world.Chance.Next()),
+                RepeaterTime = options.RepeatsHeartbeats ? new MachineTime(server.Machine) : null,
             };
             server.PeerRef = Context.ActorOf(ActorMaker.Props(() => server.Peer = new Peer(context)), "peer");
             server.ReplicaRef = replica;

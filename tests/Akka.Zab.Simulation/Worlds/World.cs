@@ -157,6 +157,8 @@ internal sealed class World : IDisposable
         foreach (var server in Servers)
         {
             server.Disk.Manners = DiskManners.Good;
+            server.ExtraWork = 0;
+            server.Machine.EndWork();
             if (server.Machine.IsPaused)
                 server.Resume();
             if (server.Disk.IsHeld)

@@ -6,10 +6,11 @@ namespace Akka.Zab.Simulation.Worlds;
 internal sealed record WorldOptions
 {
     /// <summary>The default of <c>sessions.hold</c>, in milliseconds.</summary>
-    public const int DefaultHoldMs = 2_000;
+    public static readonly int DefaultHoldMs = ZabSettings.Read(Configuration.Config.Empty).Sessions.HoldMs;
 
-    /// <summary>Peers with the timers of <c>reference.conf</c>.</summary>
-    public static PeerSettings DefaultTimers { get; } = PeerSettings.Default with { Failover = FailoverTimes.Default };
+    /// <summary>Peers as <c>reference.conf</c> has them, on a server with plenty of memory.</summary>
+    public static PeerSettings Shipped { get; } =
+        ZabSettings.Read(Configuration.ConfigurationFactory.ParseString("akka.zab.memory.available = 16GiB")).Peer;
 
     /// <summary>Chooses everything that is left to chance.</summary>
     public int Seed { get; init; } = 1;
@@ -42,7 +43,7 @@ internal sealed record WorldOptions
     public int OlderServer { get; init; }
 
     /// <summary>The settings of every peer.</summary>
-    public PeerSettings Peers { get; init; } = PeerSettings.Default with { Tick = TimeSpan.FromMilliseconds(200) };
+    public PeerSettings Peers { get; init; } = Shipped with { Tick = TimeSpan.FromMilliseconds(200) };
 
     /// <summary>How long a server holds connections at most, in milliseconds, by its id; 0 for not at all.</summary>
     public Func<int, int> HoldMsOf { get; init; } = static _ => DefaultHoldMs;
@@ -55,6 +56,12 @@ internal sealed record WorldOptions
 
     /// <summary>How many snapshots are kept.</summary>
     public int KeepSnapshots { get; init; } = 2;
+
+    /// <summary>How long a peer works on each byte of a batch that it appends, in microseconds.</summary>
+    public double WorkPerByte { get; init; }
+
+    /// <summary>False switches the <see cref="HeartbeatRepeater"/> off, to show what it prevents.</summary>
+    public bool RepeatsHeartbeats { get; init; } = true;
 
     /// <summary>Whether the whole trace is kept as text.</summary>
     public bool KeepTrace { get; init; }

@@ -114,6 +114,21 @@ public class LeaderHeartbeatsTests : LeaderTest
     }
 
     [Fact]
+    public void Slow_writes_end_their_batch_early_so_that_other_messages_get_a_turn()
+    {
+        Elect();
+        Serve(1, 2);
+        OpenSession();
+        Time.Clock.AutoAdvanceAmount = TimeSpan.FromMilliseconds(50);
+
+        Submit(Self, [.. Enumerable.Range(0, 100).Select(static i => Create($"/{i}"))]);
+
+        var first = Given<AppendBatch>().Batch;
+        Assert.InRange(first.LastZxid - first.FirstZxid, 0, 10);
+        Assert.True(Status().LastProposed > first.LastZxid);
+    }
+
+    [Fact]
     public void An_elected_server_that_nobody_joins_steps_down()
     {
         Elect();

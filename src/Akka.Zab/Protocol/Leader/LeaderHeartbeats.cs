@@ -7,8 +7,8 @@ namespace Akka.Zab.Protocol;
 /// own journal is stalled and the followers can do without it.
 /// </summary>
 internal sealed class LeaderHeartbeats(
-    Peer peer, LeaderTerm term, Bootstrap bootstrap, LearnerSet learners, SessionTracker sessions,
-    LeadershipTransfer transfer, FailoverTimes times) : PeerComponent(peer)
+    Peer peer, LeaderTerm term, Bootstrap bootstrap, LearnerSet learners, LeadershipTransfer transfer,
+    FailoverTimes times) : PeerComponent(peer)
 {
     // A follower's journal counts as healthy if it is this many times quicker, so that slow disks do not take turns.
     private const int HealthyFactor = 4;
@@ -27,6 +27,7 @@ internal sealed class LeaderHeartbeats(
             return;
         Peer.StartHeartbeat();
         Send(learner, health);
+        SetRepeater();
     }
 
     public void OnReply(HeartbeatReply reply)
@@ -39,6 +40,7 @@ internal sealed class LeaderHeartbeats(
 
     public void OnTick()
     {
+        Peer.Backoff.ResetIfLasted(Peer.Awake);
         var isDue = Peer.Awake - sentAt >= times.Heartbeat - (times.Check / 2);
         if (isDue)
             sentAt = Peer.Awake;
@@ -48,10 +50,11 @@ internal sealed class LeaderHeartbeats(
                 continue;
             if (SilenceOf(learner, health) > times.Check && Context.Directory.IsReceiving(learner.Server, times.Check))
                 learner.Heard = Peer.Awake;
-            if (isDue || Hears(learner, health) != health.WasHeard)
+            if (isDue || Hears(learner, health) != health.LastSent?.Hears)
                 Send(learner, health);
         }
 
+        SetRepeater();
         CheckContact(waitsForSnapshots: true);
         CheckJournal();
     }
@@ -65,30 +68,47 @@ internal sealed class LeaderHeartbeats(
     {
         // The initial members of a bootstrap must at least join.
         var isExempt = NeedsEveryServer && (term.Epoch != 0 || bootstrap.IsUnanimousRecovery);
-        if (isExempt || (!term.IsEstablished && Peer.Awake - began < times.Attempt(Settings.FinalizeWait)))
+        var attempt = Peer.Backoff.ForAttempt(times.Attempt(Settings.FinalizeWait));
+        if (isExempt || (!term.IsEstablished && Peer.Awake - began < attempt))
             return;
+        var silence = times.Isolation(times.After) + times.Reply;
+        if (HearsQuorum(factor: 1, waitsForSnapshots))
+        {
+            Peer.CutOff.End();
+        }
+        else if (HearsQuorum(Peer.Backoff.Factor, waitsForSnapshots))
+        {
+            Peer.CutOff.Begin(silence);
+        }
+        else
+        {
+            var limit = times.Isolation(times.After * Peer.Backoff.Factor);
+            term.StepDown($"no quorum was heard for {limit.TotalMilliseconds:0} ms", new Departure(Silence: silence));
+        }
+    }
+
+    private bool HearsQuorum(int factor, bool waitsForSnapshots)
+    {
         var heard = new ServerSet(Self);
         foreach (var learner in learners.All)
         {
             var isExcused = waitsForSnapshots && learner.WasSentSnapshot && learner.Phase < LearnerPhase.Established;
             if (learner.Votes && (learner.Health is not { } health || isExcused
-                || SilenceOf(learner, health) < times.Isolation(times.Suspicion(health.RoundTrip))))
+                || SilenceOf(learner, health) < times.Isolation(times.Suspicion(health.RoundTrip) * factor)))
             {
                 heard.Add(learner.Server);
             }
         }
 
-        if (bootstrap.RequiredSupport.IsReachedBy(heard))
-            return;
-        var limit = times.Isolation(times.After);
-        term.StepDown(
-            $"no quorum was heard for {limit.TotalMilliseconds:0} ms", new Departure(Silence: limit + times.Reply));
+        return bootstrap.RequiredSupport.IsReachedBy(heard);
     }
 
     private void CheckJournal()
     {
         var waiting = History.Health.Waiting;
-        var limit = term.IsEstablished ? JournalHealth.StallLimit : times.Withdrawal;
+        var limit = term.IsEstablished
+            ? JournalHealth.StallLimit * Peer.Backoff.Factor
+            : Peer.Backoff.ForAttempt(times.Withdrawal);
         if (transferBegan is null && (NeedsEveryServer || waiting < limit || !Quorum.IsReachedBy(Healthy(waiting))))
             return;
         if (transferBegan is null && term.IsEstablished)
@@ -129,13 +149,20 @@ internal sealed class LeaderHeartbeats(
 
     private void Send(LearnerLink learner, LearnerHealth health)
     {
-        var fallback = Settings.Tick * Settings.SyncLimit;
+        var fallback = Settings.SyncTimeout;
         var suspectAfter = NeedsEveryServer && fallback > times.After ? fallback : times.Suspicion(health.RoundTrip);
-        var deposeAfter = suspectAfter * Peer.FalseAlarms.Factor(Peer.Now, sessions.HasUnheardOwners);
-        health.WasHeard = Hears(learner, health);
-        learner.Send(new Heartbeat(
+        var deposeAfter = suspectAfter * Peer.Backoff.Factor;
+        learner.Send(health.LastSent = new Heartbeat(
             learner.Link, (long)Peer.Awake.TotalMilliseconds, (int)times.After.TotalMilliseconds,
             (int)suspectAfter.TotalMilliseconds, (int)Math.Min(int.MaxValue, deposeAfter.TotalMilliseconds),
-            health.WasHeard));
+            Hears(learner, health)));
     }
+
+    // A busy leader reads no replies, so it cannot tell a learner that it is unheard.
+    private void SetRepeater() => Peer.Repeater?.Set(
+        [
+            .. learners.All.Where(static learner => learner.Health?.LastSent is not null)
+                .Select(static learner => (learner.Peer, learner.Health!.LastSent! with { Hears = true })),
+        ],
+        sentAt + times.Heartbeat + times.Check - Peer.Awake);
 }

@@ -51,7 +51,7 @@ internal sealed class Leading : PeerRole
         sessions = new SessionTracker(peer, learners, batcher, answers);
         transfer = new LeadershipTransfer(peer, term, learners, broadcast, batcher, answers);
         if (Settings.Failover is { } times)
-            heartbeats = new LeaderHeartbeats(peer, term, bootstrap, learners, sessions, transfer, times);
+            heartbeats = new LeaderHeartbeats(peer, term, bootstrap, learners, transfer, times);
         changes = new MembershipChanges(peer, term, bootstrap, learners, broadcast, batcher, answers, transfer);
         treeLimit = new TreeLimit(Self, Settings.Rules.MaxBytes);
         writes = new WriteProcessor(

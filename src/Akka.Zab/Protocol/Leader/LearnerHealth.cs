@@ -8,8 +8,8 @@ internal sealed class LearnerHealth(TimeSpan journalLatency, TimeSpan joinedAt)
     /// <summary>When its last reply arrived; before the first, when it joined.</summary>
     public TimeSpan RepliedAt { get; private set; } = joinedAt;
 
-    /// <summary>The <see cref="Heartbeat.Hears"/> that it was sent last.</summary>
-    public bool WasHeard { get; set; }
+    /// <summary>The heartbeat that it was sent last.</summary>
+    public Heartbeat? LastSent { get; set; }
 
     /// <summary>The shorter of the last two round trips, so that one pause does not pass for distance.</summary>
     public TimeSpan RoundTrip { get; private set; }

@@ -138,8 +138,7 @@ internal sealed class LearnerSet(
     }
 
     public void DropSilent() => DropWhere(
-        learner => Peer.Awake - learner.Heard > Settings.Tick * Settings.SyncLimit
-            && learner.Phase > LearnerPhase.Informed,
+        learner => Peer.Awake - learner.Heard > Settings.SyncTimeout && learner.Phase > LearnerPhase.Informed,
         $"nothing was heard from it for {Settings.SyncLimit} ticks");
 
     /// <summary>Forgets a link but keeps the server's support, for a server that rejoins on a new link.</summary>

@@ -15,7 +15,6 @@ internal sealed class SessionTracker : PeerComponent
     private readonly ConfirmedAnswers answers;
     private readonly ExpiryQueue expiry;
     private readonly List<long> expired = [];
-    private readonly HashSet<long> unheardOwners = [];
     private AwakeClock awake;
 
     // The ping that collects the learners' reports before sessions expire, and the time up to which it covers them.
@@ -39,42 +38,25 @@ internal sealed class SessionTracker : PeerComponent
             DateTimeOffset.FromUnixTimeMilliseconds(wallClock + bucket.Due - now), bucket.Sessions))];
     }
 
-    /// <summary>
-    /// True if elections have been frequent, and a session with ephemeral znodes has not been heard from since the
-    /// last.
-    /// </summary>
-    public bool HasUnheardOwners => unheardOwners.Count > 0;
-
     /// <summary>Gives every session of a new epoch its full timeout.</summary>
     public void Start(ZnodeTree tree)
     {
-        var notesOwners = Peer.FalseAlarms.AreFrequent(Peer.Now);
+        var longestMs = 0;
         foreach (var (id, session) in tree.Sessions)
         {
             Track(id, session.TimeoutMs);
-            if (notesOwners && tree.EphemeralsOf(id).Count > 0)
-                unheardOwners.Add(id);
+            longestMs = Math.Max(longestMs, session.TimeoutMs);
         }
+
+        Peer.Backoff.Lead(Peer.Awake, TimeSpan.FromMilliseconds(longestMs));
     }
 
-    public void Track(long session, int timeoutMs)
-    {
-        unheardOwners.Remove(session);
-        expiry.Track(session, timeoutMs, AwakeMs());
-    }
+    public void Track(long session, int timeoutMs) => expiry.Track(session, timeoutMs, AwakeMs());
 
-    public void Untrack(long session)
-    {
-        unheardOwners.Remove(session);
-        expiry.Untrack(session);
-    }
+    public void Untrack(long session) => expiry.Untrack(session);
 
     /// <summary>Extends a session. Servers report at intervals, so a report covers the time until the next one is due.</summary>
-    public void Touch(long session)
-    {
-        unheardOwners.Remove(session);
-        expiry.Touch(session, AwakeMs() + (TickMs / ExpiryQueue.TouchesPerTick));
-    }
+    public void Touch(long session) => expiry.Touch(session, AwakeMs() + (TickMs / ExpiryQueue.TouchesPerTick));
 
     public void Touch(long[] sessions)
     {

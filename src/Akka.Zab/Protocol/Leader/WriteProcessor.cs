@@ -14,6 +14,9 @@ internal sealed class WriteProcessor(
 {
     private const int MaxReapedAtOnce = 10_000;
 
+    // Refused subtree deletes are slow and fill no batch, so only time bounds how long other messages wait for them.
+    private static readonly TimeSpan LongestFlush = TimeSpan.FromMilliseconds(500);
+
     /// <summary>The owner of the speculative tree; null until the leader serves.</summary>
     public Proposer? Proposer { get; private set; }
 
@@ -51,8 +54,15 @@ internal sealed class WriteProcessor(
             return;
         if (batcher.Pending.Count > 0)
             Peer.Metrics.WritesWaiting.Record(batcher.Pending.Count);
+        var deadline = Peer.Now + LongestFlush;
         while (batcher.Pending.Count > 0 && batcher.IsDue)
         {
+            if (Peer.Now >= deadline)
+            {
+                batcher.ScheduleFlush();
+                break;
+            }
+
             if (proposer.Counter >= Settings.LastCounter)
             {
                 // A new epoch is needed; the proposals in flight are committed first.
@@ -62,7 +72,7 @@ internal sealed class WriteProcessor(
             }
 
             var began = Peer.Metrics.Validation.Begin();
-            ValidateBatch(proposer);
+            ValidateBatch(proposer, deadline);
             Peer.Metrics.Validation.End(began);
             if (proposer.HasBatch)
                 broadcast.Propose(proposer);
@@ -71,7 +81,7 @@ internal sealed class WriteProcessor(
         answers.PingIfNeeded();
     }
 
-    private void ValidateBatch(Proposer proposer)
+    private void ValidateBatch(Proposer proposer, TimeSpan deadline)
     {
         var time = Peer.WallClock;
         proposer.LimitTree(treeLimit.Lowest.Bytes);
@@ -80,7 +90,7 @@ internal sealed class WriteProcessor(
         proposer.LogsRefusals = Settings.HoldsConnections && lowestVersion >= ProtocolVersion.WithLoggedRefusals;
         var touched = 0L;
         while (proposer.BatchBytes < Settings.MaxBatchBytes && proposer.Counter < Settings.LastCounter
-            && batcher.Pending.TryTake(out var write))
+            && Peer.Now < deadline && batcher.Pending.TryTake(out var write))
         {
             var before = proposer.Last;
             var outcome = proposer.Validate(write, time, out var answer);

@@ -388,7 +388,7 @@ internal sealed class Following : PeerRole
 
     private void OnTick()
     {
-        if (Phase > JoinPhase.Joining && Peer.Awake - link.Heard > Settings.Tick * Settings.SyncLimit)
+        if (Phase > JoinPhase.Joining && Peer.Awake - link.Heard > Settings.SyncTimeout)
             Peer.Look($"nothing was heard from server {Leader} for {Settings.SyncLimit} ticks", cause: PeerEventKind.LeaderLost);
         else if (join.IsStuck)
             Peer.Look($"joining server {Leader} made no progress for {Settings.InitLimit} ticks");

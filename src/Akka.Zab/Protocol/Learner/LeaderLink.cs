@@ -9,9 +9,11 @@ internal sealed class LeaderLink(Peer peer, int leader) : PeerComponent(peer)
     private LinkOut output = null!;
     private LinkIn input = null!;
     private PartSender sender = null!;
-    private IActorRef? leaderPeer;
 
     public int Leader => leader;
+
+    /// <summary>The leader's peer; null before LEADERINFO.</summary>
+    public IActorRef? LeaderPeer { get; private set; }
 
     public long Id => output.Link;
 
@@ -34,7 +36,7 @@ internal sealed class LeaderLink(Peer peer, int leader) : PeerComponent(peer)
     /// <summary>Completes the link with the sender of LEADERINFO, and the largest frame that it accepts, in bytes.</summary>
     public void Connect(IActorRef answered, int frame)
     {
-        leaderPeer = answered;
+        LeaderPeer = answered;
         sender.Frame = Math.Min(Context.Frame, frame);
     }
 
@@ -47,6 +49,6 @@ internal sealed class LeaderLink(Peer peer, int leader) : PeerComponent(peer)
     public void Send(IServerMessage message)
     {
         Peer.Show(leader, message);
-        sender.Send(leaderPeer!, message, Peer.Me);
+        sender.Send(LeaderPeer!, message, Peer.Me);
     }
 }

@@ -44,7 +44,7 @@ internal sealed class LeaderWatch : PeerComponent
         (this.link, this.join, this.times, leaders) = (link, join, times, times);
         contact = peer.Awake;
         // The first heartbeat tells the limits. Until then the leader may still be deciding the election.
-        suspectAfter = deposeAfter = leaveAfter = times.Attempt(Settings.FinalizeWait);
+        suspectAfter = deposeAfter = leaveAfter = peer.Backoff.ForAttempt(times.Attempt(Settings.FinalizeWait));
     }
 
     /// <summary>The time since the last sign that the link works in both directions.</summary>
@@ -78,7 +78,8 @@ internal sealed class LeaderWatch : PeerComponent
         leaders = new FailoverTimes(TimeSpan.FromMilliseconds(heartbeat.AfterMs));
         suspectAfter = TimeSpan.FromMilliseconds(Math.Max(heartbeat.SuspectAfterMs, times.After.TotalMilliseconds));
         deposeAfter = TimeSpan.FromMilliseconds(heartbeat.DeposeAfterMs);
-        leaveAfter = times.Isolation(suspectAfter);
+        leaveAfter = times.Isolation(deposeAfter > suspectAfter ? deposeAfter : suspectAfter);
+        Peer.Backoff.Follow(heartbeat, join.Phase == JoinPhase.Serving);
         Heard();
         heartbeatAt = isUnheard ? null : contact;
         ReplyAfter(leaders.Reply - (leaders.Heartbeat / 2), heartbeat.SentAtMs);
@@ -119,10 +120,18 @@ internal sealed class LeaderWatch : PeerComponent
         }
 
         // Heartbeats wait behind large messages, and the leader must hear of this learner meanwhile.
-        if (Peer.Awake - link.Heard < suspectAfter)
+        var hearsLeader = Peer.Awake - link.Heard < suspectAfter;
+        if (hearsLeader)
             ReplyAfter(leaders.Reply + (leaders.Check / 2), HeartbeatReply.Unasked);
+        Peer.Repeater?.Set(
+            hearsLeader && link.LeaderPeer is { } leader ? [(leader, Reply(HeartbeatReply.Unasked))] : [],
+            (repliedAt + leaders.Reply + leaders.Check - Peer.Awake) ?? TimeSpan.Zero);
         if (!Suspects)
+        {
+            Peer.CutOff.End();
             return LeaderVerdict.Stay;
+        }
+
         var verdict = Conclude(leaveAfter);
         if (verdict == LeaderVerdict.Stay)
             Peer.TellAll(Membership.Voters.Except(new ServerSet(link.Leader)), Peer.Opinion);
@@ -139,11 +148,13 @@ internal sealed class LeaderWatch : PeerComponent
                 sharing.Add(server);
         }
 
-        var silence = Silence;
-        var verdict = Judge(silence, Quorum.IsReachedBy(sharing), deposeAfter, leaveAfter);
-        if (verdict == LeaderVerdict.Depose)
-            Peer.FalseAlarms.Deposed(link.Leader, Peer.Now - silence, deposeAfter);
-        return verdict;
+        var (silence, isShared) = (Silence, Quorum.IsReachedBy(sharing));
+        // A leader that no quorum hears expires no session, so clients need not move.
+        if (isShared)
+            Peer.CutOff.End();
+        else if (silence >= times.Isolation(suspectAfter) && silence < this.leaveAfter)
+            Peer.CutOff.Begin(SinceContact);
+        return Judge(silence, isShared, deposeAfter, leaveAfter);
     }
 
     private void ReplyAfter(TimeSpan interval, long sentAtMs)
@@ -152,6 +163,9 @@ internal sealed class LeaderWatch : PeerComponent
         if (join.Phase == JoinPhase.Joining || Peer.Awake - repliedAt < interval)
             return;
         repliedAt = Peer.Awake;
-        link.Send(new HeartbeatReply(link.Id, sentAtMs, (long)History.Health.Latency.TotalMilliseconds));
+        link.Send(Reply(sentAtMs));
     }
+
+    private HeartbeatReply Reply(long sentAtMs) =>
+        new(link.Id, sentAtMs, (long)History.Health.Latency.TotalMilliseconds);
 }

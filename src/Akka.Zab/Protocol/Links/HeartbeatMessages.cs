@@ -9,7 +9,10 @@ namespace Akka.Zab.Protocol;
 /// <param name="SuspectAfterMs">
 /// The silence after which the learner asks the voters whether they hear the leader.
 /// </param>
-/// <param name="DeposeAfterMs">The silence after which a quorum that does not may elect another leader.</param>
+/// <param name="DeposeAfterMs">
+/// The silence after which a quorum that does not may elect another leader: <paramref name="SuspectAfterMs"/> times the
+/// factor of the <see cref="ElectionBackoff"/>.
+/// </param>
 /// <param name="Hears">False if the leader has not heard the learner for <paramref name="SuspectAfterMs"/>.</param>
 internal sealed record Heartbeat(
     long Link, long SentAtMs, int AfterMs, int SuspectAfterMs, int DeposeAfterMs, bool Hears) : IServerMessage;
