@@ -50,7 +50,7 @@ internal static class Operations
             {
                 operations.Add(operation);
             }
-            else if (fates.Of(operation) is { } known)
+            else if (!IsRepeatedClose(events, i) && fates.Of(operation) is { } known)
             {
                 operations.Add(known);
             }
@@ -60,6 +60,11 @@ internal static class Operations
         operations.AddRange(Reaped(committed ?? [], places));
         return operations;
     }
+
+    /// <summary>True for a close that was lost, because the client still had its session and closed it again.</summary>
+    private static bool IsRepeatedClose(IReadOnlyList<ClientEvent> events, int index) =>
+        events[index] is Invoked { Request: CloseSession, Session: var session }
+        && events.Skip(index + 1).Any(later => later is Invoked { Request: CloseSession } && later.Session == session);
 
     /// <summary>The leaders' own deletes of containers and of znodes with a time to live.</summary>
     private static IEnumerable<Operation> Reaped(IReadOnlyList<Committed> committed, Places places)
