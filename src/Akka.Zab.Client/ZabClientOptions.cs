@@ -76,7 +76,8 @@ public sealed record ZabClientOptions
 
     /// <summary>
     /// TLS options for ZooKeeper's protocol, including a client certificate if the server requires one. The server's
-    /// certificate is checked against the host name unless a target host is set. Default null: no TLS.
+    /// certificate is checked against the host name unless a target host is set. Use <see cref="ZabTlsOptions"/> for
+    /// certificates in files that get renewed. Default null: no TLS.
     /// </summary>
     public SslClientAuthenticationOptions? Tls { get; init; }
 

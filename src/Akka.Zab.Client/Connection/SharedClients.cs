@@ -36,7 +36,7 @@ internal sealed class SharedClients : IExtension
     /// <exception cref="ConfigurationException">Something is wrong.</exception>
     public ZabSessions SessionsOf(Config section)
     {
-        // The settings are kept, because each shard has a lease, and reading them parses certificates.
+        // The settings are kept, because each shard has a lease, and reading them opens certificate files.
         var settings = _settings ??= ZabClientSettings.Of(_system);
         var options = settings.Options with
         {

@@ -1,9 +1,8 @@
-using System.Net.Security;
-using System.Security.Cryptography.X509Certificates;
+using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Zab.Client.Remoting;
 using Akka.Zab.Client.Transport;
 
 namespace Akka.Zab.Client;
@@ -19,6 +18,10 @@ internal sealed record ZabClientSettings(bool OverTheWire, IReadOnlyList<string>
 
     private const int Hour = 3_600_000;
 
+    // Each new session reads the settings again, and must not fail because a file is being replaced at that moment.
+    private static readonly ConditionalWeakTable<object, ConcurrentDictionary<TlsFileNames, ClientTlsFiles>>
+        TlsFilesByOwner = [];
+
     /// <summary>The defaults.</summary>
     public static Config Reference { get; } = ConfigurationFactory.FromResource(
         "Akka.Zab.Client.reference.conf", typeof(ZabClientSettings).Assembly);
@@ -29,7 +32,7 @@ internal sealed record ZabClientSettings(bool OverTheWire, IReadOnlyList<string>
     {
         var redirect = ClientRedirect.Find(system);
         // A test's machine need not have the certificate files.
-        var settings = Read(system.Settings.Config, skipTls: redirect is not null);
+        var settings = Read(system.Settings.Config, skipTls: redirect is not null, system);
         var setup = system.Settings.Setup.Get<ClientOptionsSetup>();
         var options = setup.HasValue ? setup.Value.Apply(settings.Options) : settings.Options;
         options.Validate();
@@ -46,7 +49,7 @@ internal sealed record ZabClientSettings(bool OverTheWire, IReadOnlyList<string>
     /// <exception cref="ConfigurationException">
     /// Something is wrong; the message is one sentence that names the key.
     /// </exception>
-    public static ZabClientSettings Read(Config config, bool skipTls = false)
+    public static ZabClientSettings Read(Config config, bool skipTls = false, ActorSystem? system = null)
     {
         var reference = Reference.GetConfig(Path);
         var given = SettingsReader.SectionOf(config, Path);
@@ -75,7 +78,7 @@ internal sealed record ZabClientSettings(bool OverTheWire, IReadOnlyList<string>
             Credentials = ReadCredentials(reader),
             DefaultAcl = ReadDefaultAcl(reader),
             Sasl = ReadSasl(reader),
-            Tls = skipTls ? null : ReadTls(reader, wire),
+            Tls = skipTls ? null : ReadTls(reader, wire, owner: (object?)system ?? config),
         });
 
         TimeSpan Time(string key, int max) => TimeSpan.FromMilliseconds(reader.Milliseconds(key, 1, max));
@@ -157,38 +160,18 @@ internal sealed record ZabClientSettings(bool OverTheWire, IReadOnlyList<string>
         return user.Length == 0 ? null : new SaslCredentials(user, password);
     }
 
-    private static SslClientAuthenticationOptions? ReadTls(SettingsReader reader, bool wire)
+    private static ZabTlsOptions? ReadTls(SettingsReader reader, bool wire, object owner)
     {
         if (!reader.Flag("tls.enabled")) return null;
         if (!wire)
             throw reader.Wrong("tls.enabled", "off with transport = akka, where akka.remote.dot-netty.tcp encrypts");
         var host = reader.Text("tls.host");
-        var tls = new SslClientAuthenticationOptions { TargetHost = host.Length == 0 ? null : host };
-        var authorities = reader.Text("tls.authorities");
-        if (authorities.Length > 0)
-        {
-            var policy = new X509ChainPolicy
-            {
-                TrustMode = X509ChainTrustMode.CustomRootTrust,
-                RevocationMode = X509RevocationMode.NoCheck,
-            };
-            policy.CustomTrustStore.AddRange(Load("tls.authorities", authorities, CertificateFiles.Authorities));
-            tls.CertificateChainPolicy = policy;
-        }
-        var certificate = reader.Text("tls.certificate");
-        if (certificate.Length == 0) return tls;
-        var password = reader.Text("tls.certificate-password");
-        tls.ClientCertificateContext = Load("tls.certificate", certificate, content =>
-        {
-            var own = CertificateFiles.Own(content, password, X509KeyStorageFlags.DefaultKeySet);
-            return SslStreamCertificateContext.Create(own.Certificate, own.Others, offline: true);
-        });
-        return tls;
+        var names = new TlsFileNames(
+            reader.Text("tls.authorities"), reader.Text("tls.certificate"), reader.Text("tls.certificate-password"));
+        var files = TlsFilesByOwner.GetOrCreateValue(owner).GetOrAdd(
+            names, static of => ClientTlsFiles.Open($"{Path}.tls.", of.Authorities, of.Certificate, of.Password));
+        return new ZabTlsOptions(files) { TargetHost = host.Length == 0 ? null : host };
     }
 
-    // An error about the file would print a pasted key as its name.
-    private static T Load<T>(string key, string path, Func<byte[], T> parse) =>
-        path.Contains("-----BEGIN", StringComparison.Ordinal)
-            ? throw SettingsReader.WrongSecret(Path, key, "the name of a file, not its content")
-            : CertificateFiles.Read($"{Path}.{key}", path, parse)();
+    private sealed record TlsFileNames(string Authorities, string Certificate, string Password);
 }

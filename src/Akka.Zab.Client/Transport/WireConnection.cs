@@ -80,6 +80,7 @@ internal sealed class WireConnection(
         try
         {
             var stream = _stream = _socket.Connect(server, addresses, options.Tls);
+            host.ReportTlsFiles(_socket.TlsFileProblem);
             var handshake = new ArrayBufferWriter<byte>();
             WireRequests.Handshake(handshake, connect);
             stream.Write(handshake.WrittenSpan);
@@ -202,6 +203,7 @@ internal sealed class WireConnection(
     {
         if (_isDetached) return;
         Detach();
+        if (_codec is null && _socket.TlsFileProblem is { } problem) why = $"{why} (TLS renewal failed: {problem})";
         if (_codec is null) machine.OnRefused(reason, why);
         else machine.OnDisconnected(reason, why);
     }

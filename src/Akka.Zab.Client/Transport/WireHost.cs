@@ -17,6 +17,7 @@ internal sealed class WireHost : ISessionHost, ISessionEnvironment
     private readonly Dictionary<string, HostAddresses> _addresses = new(StringComparer.Ordinal);
     private WireConnection? _attempt;
     private volatile WireConnection? _attached;
+    private string? _tlsFileProblem;
 
     /// <param name="servers">The servers, as <c>host:port</c>.</param>
     /// <param name="context">The client.</param>
@@ -85,6 +86,13 @@ internal sealed class WireHost : ISessionHost, ISessionEnvironment
         if (!connection.IsDetached) return;
         _attached = before;
         Signal();
+    }
+
+    /// <summary>Warns of an unusable TLS file, once for as long as the problem stays the same.</summary>
+    public void ReportTlsFiles(string? problem)
+    {
+        if (Interlocked.Exchange(ref _tlsFileProblem, problem) != problem && problem is not null)
+            _log?.Invoke(true, $"{problem}. The earlier version stays in use.");
     }
 
     void ISessionEnvironment.Ask(Connect connect)

@@ -18,6 +18,9 @@ internal sealed class WireSocket : IDisposable
     private int _connecting;
     private bool _isDisposed;
 
+    /// <summary>Why the handshake used an earlier version of a TLS file; null if it did not.</summary>
+    public string? TlsFileProblem { get; private set; }
+
     /// <summary>Connects to the first address of a server that accepts, and does the TLS handshake if there are options.</summary>
     /// <exception cref="SocketException">The name is unknown, or no address accepts.</exception>
     /// <exception cref="ObjectDisposedException">The attempt was given up.</exception>
@@ -110,12 +113,14 @@ internal sealed class WireSocket : IDisposable
         _sockets.RemoveAll(socket => socket != kept);
     }
 
-    private static SslStream Encrypt(Stream stream, DnsEndPoint server, SslClientAuthenticationOptions tls)
+    private SslStream Encrypt(Stream stream, DnsEndPoint server, SslClientAuthenticationOptions tls)
     {
+        var own = For(server, tls);
+        TlsFileProblem = (tls as ZabTlsOptions)?.Renew(own);
         var encrypted = new SslStream(stream, leaveInnerStreamOpen: false);
         try
         {
-            encrypted.AuthenticateAsClient(For(server, tls));
+            encrypted.AuthenticateAsClient(own);
             return encrypted;
         }
         catch (IOException e)
@@ -125,14 +130,13 @@ internal sealed class WireSocket : IDisposable
     }
 
     /// <summary>
-    /// The options for one server, whose certificate is checked for its own name: those of the client stay as they are.
+    /// Copies the options for one connection. Without a target host, the server's certificate must have its own name.
     /// </summary>
     private static SslClientAuthenticationOptions For(DnsEndPoint server, SslClientAuthenticationOptions tls)
     {
-        if (tls.TargetHost is not null) return tls;
         var own = new SslClientAuthenticationOptions
         {
-            TargetHost = server.Host,
+            TargetHost = tls.TargetHost ?? server.Host,
             AllowRenegotiation = tls.AllowRenegotiation,
             AllowTlsResume = tls.AllowTlsResume,
             ApplicationProtocols = tls.ApplicationProtocols,

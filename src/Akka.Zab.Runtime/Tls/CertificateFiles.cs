@@ -1,3 +1,4 @@
+using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Configuration;
@@ -14,6 +15,7 @@ internal static class CertificateFiles
     private static readonly Pkcs12LoaderLimits TrustStoreLimits = new() { MaxCertificates = null, IgnorePrivateKeys = true };
 
     /// <summary>Returns a function that reads a file on every call, and parses it only if its content has changed.</summary>
+    /// <remarks>A pipe is read only once. A relative path keeps its meaning if the working folder changes.</remarks>
     /// <param name="key">The setting that names the file, for messages.</param>
     /// <param name="path">The file.</param>
     /// <param name="parse">Parses the content.</param>
@@ -21,14 +23,17 @@ internal static class CertificateFiles
     public static Func<T> Read<T>(string key, string path, Func<byte[], T> parse)
     {
         var known = (Content: (byte[]?)null, Value: default(T)!);
+        var (fullPath, isPipe) = ((string?)null, false);
         return () =>
         {
             try
             {
-                var content = File.ReadAllBytes(path);
+                if (isPipe && known.Content is not null) return known.Value;
+                var content = ReadShared(fullPath ??= Path.GetFullPath(path), out isPipe);
                 if (JavaKeyStore.FormatOf(content) is { } format) throw new FormatException(JavaKeyStore.Remedy(path, format));
-                if (known.Content is null || !content.AsSpan().SequenceEqual(known.Content))
-                    known = (content, parse(content));
+                if (known.Content is not null && content.AsSpan().SequenceEqual(known.Content)) return known.Value;
+                if (known.Content is not null && IsTruncatedPem(content)) throw new FormatException("it is incomplete");
+                known = (content, parse(content));
                 return known.Value;
             }
             catch (Exception e) when (e is IOException or CryptographicException or UnauthorizedAccessException
@@ -47,6 +52,13 @@ internal static class CertificateFiles
             ?? all.FirstOrDefault(static certificate => certificate.HasPrivateKey)
             ?? throw new CryptographicException("it holds no private key");
         return new OwnCertificate(own, [.. all.Where(certificate => certificate != own)]);
+    }
+
+    /// <summary>Parses a client certificate with its private key and chain, from PKCS #12 or PEM.</summary>
+    public static SslStreamCertificateContext Client(byte[] content, string? password)
+    {
+        var own = Own(content, password, X509KeyStorageFlags.DefaultKeySet);
+        return SslStreamCertificateContext.Create(own.Certificate, own.Others, offline: true);
     }
 
     /// <summary>Parses CA certificates: any number in PEM, or one in DER.</summary>
@@ -104,6 +116,24 @@ internal static class CertificateFiles
             : X509Certificate2.CreateFromPem(text, text);
         all[0] = X509CertificateLoader.LoadPkcs12(own.Export(X509ContentType.Pkcs12), null, flags);
         return all;
+    }
+
+    // On Windows, a reader that shares less would make the program that renews the file fail.
+    private static byte[] ReadShared(string path, out bool isPipe)
+    {
+        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        using var content = new MemoryStream();
+        isPipe = !file.CanSeek;
+        file.CopyTo(content);
+        return content.ToArray();
+    }
+
+    // The parser skips an unfinished block, so a half-written file would lose a CA or a part of its chain.
+    private static bool IsTruncatedPem(byte[] content)
+    {
+        var text = IsBinary(content) ? "" : Text(content);
+        var last = text.LastIndexOf("-----BEGIN", StringComparison.Ordinal);
+        return last >= 0 && text.AsSpan(last).Count("-----") < 4;
     }
 
     private static bool IsAuthority(X509Certificate2 certificate) =>

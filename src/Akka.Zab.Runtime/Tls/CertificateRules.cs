@@ -39,8 +39,7 @@ internal static class CertificateRules
     {
         var (old, next) = (current[0], renewed[0]);
         if (OutOfDate([old], now) is not null) return null;
-        var added = renewed.ExceptBy(current.Select(static one => one.Thumbprint), static one => one.Thumbprint);
-        if (OutOfDate(added, now) is { } outOfDate) return outOfDate;
+        if (RefuseDates(current, renewed, now) is { } outOfDate) return outOfDate;
         if (hosts.FirstOrDefault(host => Matches(old, host) && !Matches(next, host)) is { } lost)
             return NotFor(next, [lost]);
         if (hosts.Any(host => Matches(next, host) && !(IsLoopback(host) && Matches(old, host)))) return null;
@@ -51,6 +50,13 @@ internal static class CertificateRules
         var isSameHost = names.Count == 0 || names.Exists(name => Matches(next, name))
             || NamesOf(next).Exists(name => !IsLoopback(name) && Matches(old, name));
         return isSameHost ? null : NotFor(next, names);
+    }
+
+    /// <summary>Like <see cref="RefuseRenewal"/>, but checks only the dates.</summary>
+    public static string? RefuseDates(X509Certificate2[] current, X509Certificate2[] renewed, DateTimeOffset now)
+    {
+        var added = renewed.ExceptBy(current.Select(static one => one.Thumbprint), static one => one.Thumbprint);
+        return OutOfDate([current[0]], now) is null ? OutOfDate(added, now) : null;
     }
 
     /// <summary>True if a certificate is valid for a host name, a wildcard or an IP address.</summary>

@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Transport;
 using Akka.Zab.Server.Cli.Connections;
 using Akka.Zab.Server.Tests.Admin;
 
@@ -45,8 +46,8 @@ public sealed class CommandTlsTests(SecuredServer server) : IClassFixture<Secure
     {
         using var other = new Authority("CN=Other");
         var valid = Tls(server.Authority.Sign("CN=client"));
-        await FailsAsync(valid with { Authorities = [other.Certificate] }, "untrusted CA \"CN=Root\"");
-        await FailsAsync(valid with { Authorities = null }, "with --ca");
+        await FailsAsync(new ClientTls([other.Certificate]), "untrusted CA \"CN=Root\"");
+        await FailsAsync(new ClientTls(new ClientTlsFiles(null, null)), "with --ca");
         await FailsAsync(valid with { ServerName = "zab9" }, "is for 127.0.0.1, not for the name zab9");
     }
 
@@ -91,7 +92,8 @@ public sealed class CommandTlsTests(SecuredServer server) : IClassFixture<Secure
         Assert.Contains(new Identity("x509", "CN=client"), await client.WhoAmIAsync());
     }
 
-    ClientTls Tls(X509Certificate2 own) => new([server.Authority.Certificate], SslStreamCertificateContext.Create(own, null, offline: true));
+    ClientTls Tls(X509Certificate2 own) => new(new ClientTlsFiles(
+        () => [server.Authority.Certificate], () => SslStreamCertificateContext.Create(own, null, offline: true)));
 
     async Task FailsAsync(ClientTls? tls, string cause, string? address = null) => Assert.Contains(
         cause, (await Assert.ThrowsAsync<RefusedException>(

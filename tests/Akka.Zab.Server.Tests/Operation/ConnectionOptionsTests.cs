@@ -72,6 +72,22 @@ public sealed class ConnectionOptionsTests : IDisposable
     [InlineData("ZAB_CERT_PASSWORD=wrong --cert ~/crt --key ~/encrypted --cert-password-file ~/password")]
     public void A_client_certificate_is_read(string line) => Assert.Equal("CN=client", Read(line).Tls!.Certificate!.TargetCertificate.Subject);
 
+    [Fact]
+    public void A_running_command_takes_a_renewed_certificate_once_its_key_is_there_too()
+    {
+        var tls = Read("--cert ~/crt --key ~/key").Tls!;
+        var session = Assert.IsType<ZabTlsOptions>(tls.CreateOptions());
+        using var renewed = _authority.Sign("CN=renewed");
+        using var key = renewed.GetECDsaPrivateKey()!;
+
+        File.WriteAllText(Path.Combine(_folder, "crt"), renewed.ExportCertificatePem());
+        Assert.Equal("CN=client", tls.CreateOptions().ClientCertificateContext!.TargetCertificate.Subject);
+        File.WriteAllText(Path.Combine(_folder, "key"), key.ExportPkcs8PrivateKeyPem());
+
+        Assert.Null(session.Renew(session));
+        Assert.Equal("CN=renewed", session.ClientCertificateContext!.TargetCertificate.Subject);
+    }
+
     [Theory]
     [InlineData(31, "^$")]
     [InlineData(5.5, "^warning: .* expires in 5 days, on .*/soon")]

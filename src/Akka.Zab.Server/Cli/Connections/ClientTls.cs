@@ -1,27 +1,34 @@
 using System.Globalization;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using Akka.Zab.Client;
+using Akka.Zab.Client.Transport;
 using Akka.Zab.Server.Cli.Output;
 
 namespace Akka.Zab.Server.Cli.Connections;
 
 /// <summary>The TLS settings of a command, and the reasons why a handshake with them fails.</summary>
-/// <param name="Authorities">The CAs to trust; null for the machine's.</param>
-/// <param name="Certificate">The client certificate, if any.</param>
+/// <param name="Files">The CAs to trust, and the client certificate.</param>
 /// <param name="ServerName">The name that servers' certificates must have; null for the host that is dialled.</param>
-internal sealed record ClientTls(
-    X509Certificate2Collection? Authorities = null, SslStreamCertificateContext? Certificate = null, string? ServerName = null)
+internal sealed record ClientTls(ClientTlsFiles Files, string? ServerName = null)
 {
+    /// <summary>Trusts fixed CAs, and presents no certificate.</summary>
+    public ClientTls(X509Certificate2Collection authorities) : this(new ClientTlsFiles(() => authorities, null))
+    {
+    }
+
+    /// <summary>The client certificate in use, if any.</summary>
+    public SslStreamCertificateContext? Certificate => Files.Last.Certificate;
+
+    X509Certificate2Collection? Authorities => Files.Last.Authorities;
+
     /// <summary>Creates handshake options. They download nothing, because an untrusted certificate could name any URL.</summary>
     public SslClientAuthenticationOptions CreateOptions()
     {
-        var policy = new X509ChainPolicy { RevocationMode = X509RevocationMode.NoCheck, DisableCertificateDownloads = true };
-        if (Authorities is not null)
-        {
-            policy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-            policy.CustomTrustStore.AddRange(Authorities);
-        }
-        return new() { TargetHost = ServerName, ClientCertificateContext = Certificate, CertificateChainPolicy = policy, AllowTlsResume = false };
+        var options = new ZabTlsOptions(Files) { TargetHost = ServerName, AllowTlsResume = false };
+        options.CertificateChainPolicy ??= new X509ChainPolicy { RevocationMode = X509RevocationMode.NoCheck };
+        options.CertificateChainPolicy.DisableCertificateDownloads = true;
+        return options;
     }
 
     /// <summary>Explains why a server's certificate failed validation.</summary>

@@ -75,10 +75,8 @@ internal sealed class ConnectionOptions(Func<string, string?>? environment = nul
         if (cert is null && (key ?? parsed.GetValue(_passwordFile)) is not null)
             throw new RefusedException("A private key or its password needs a certificate. Name it with --cert or ZAB_CERT.");
         if ((ca ?? cert ?? name) is null && !(parsed.GetValue(_tls) ?? IsOn("ZAB_TLS"))) return null;
-        var tls = new ClientTls(
-            ca is null ? null : TlsFiles.ReadAuthorities(ca),
-            cert is null ? null : TlsFiles.ReadCertificate(cert, key, ReadSecret(parsed, _passwordFile) ?? Variable("ZAB_CERT_PASSWORD")),
-            name);
+        var password = ReadSecret(parsed, _passwordFile) ?? Variable("ZAB_CERT_PASSWORD");
+        var tls = new ClientTls(TlsFiles.Open(ca, cert, key, password), name);
         if (tls.Certificate is { } own
             && CertificateRules.DateWarning(CertificateRules.ChainOf(own), DateTimeOffset.UtcNow) is { } warning)
         {

@@ -1,9 +1,9 @@
 using System.Net.Security;
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Akka.Configuration;
 using Akka.Zab.Client.Remoting;
+using Akka.Zab.Client.Transport;
 
 namespace Akka.Zab.Server.Cli.Connections;
 
@@ -12,18 +12,33 @@ internal static class TlsFiles
 {
     const string PasswordAdvice = "Give the password with --cert-password-file or ZAB_CERT_PASSWORD.";
 
-    public static X509Certificate2Collection ReadAuthorities(string file) =>
-        Read("--ca or ZAB_CA", file, static content => CertificateFiles.Authorities(content));
+    /// <summary>Reads the files that are named. The key file is used only if the certificate's has no key.</summary>
+    public static ClientTlsFiles Open(string? ca, string? certificate, string? key, string? password) => new(
+        ca is null ? null : Reader("--ca or ZAB_CA", ca, CertificateFiles.Authorities),
+        certificate is null ? null : CertificateReader(certificate, key, password));
 
-    /// <summary>Reads a client certificate with its chain. The key file is used only if the certificate's file has no key.</summary>
-    public static SslStreamCertificateContext ReadCertificate(string file, string? keyFile, string? password)
+    static Func<SslStreamCertificateContext> CertificateReader(string file, string? keyFile, string? password)
     {
-        var content = Read("--cert or ZAB_CERT", file, static content => content);
-        var pem = CertificateFiles.IsBinary(content) ? null : WithKey(CertificateFiles.Text(content), file, keyFile);
+        var readCertificate = Reader("--cert or ZAB_CERT", file, static content => content);
+        var readKey = keyFile is null ? null : Reader("--key or ZAB_KEY", keyFile, CertificateFiles.Text);
+        (byte[]? Content, string? Pem, SslStreamCertificateContext? Parsed) known = default;
+        return () =>
+        {
+            var content = readCertificate();
+            var pem = CertificateFiles.IsBinary(content)
+                ? null
+                : WithKey(CertificateFiles.Text(content), file, keyFile, readKey);
+            if (content != known.Content || pem != known.Pem)
+                known = (content, pem, Parse(file, content, pem, password));
+            return known.Parsed!;
+        };
+    }
+
+    static SslStreamCertificateContext Parse(string file, byte[] content, string? pem, string? password)
+    {
         try
         {
-            var own = CertificateFiles.Own(pem is null ? content : Encoding.UTF8.GetBytes(pem), password, X509KeyStorageFlags.DefaultKeySet);
-            return SslStreamCertificateContext.Create(own.Certificate, own.Others, offline: true);
+            return CertificateFiles.Client(pem is null ? content : Encoding.UTF8.GetBytes(pem), password);
         }
         catch (Exception e) when (e is CryptographicException or ArgumentException or NotSupportedException)
         {
@@ -39,24 +54,30 @@ internal static class TlsFiles
         }
     }
 
-    static string WithKey(string pem, string file, string? keyFile)
+    static string WithKey(string pem, string file, string? keyFile, Func<string>? readKey)
     {
         if (!pem.Contains("BEGIN CERTIFICATE-----", StringComparison.Ordinal)) throw new RefusedException($"{file} has no certificate as PEM or PKCS #12.");
         if (HasKey(pem)) return pem;
-        if (keyFile is null) throw new RefusedException($"{file} has no private key. Name the key's file with --key or ZAB_KEY.");
-        var key = Read("--key or ZAB_KEY", keyFile, CertificateFiles.Text);
+        if (readKey is null) throw new RefusedException($"{file} has no private key. Name the key's file with --key or ZAB_KEY.");
+        var key = readKey();
         return HasKey(key) ? $"{pem}\n{key}" : throw new RefusedException($"{keyFile} has no private key as PEM.");
     }
 
     static bool HasKey(string pem) => pem.Contains("PRIVATE KEY-----", StringComparison.Ordinal);
 
-    static T Read<T>(string source, string file, Func<byte[], T> parse)
+    static Func<T> Reader<T>(string source, string file, Func<byte[], T> parse)
+    {
+        var read = CertificateFiles.Read(source, file, parse);
+        return () => Read(source, file, read);
+    }
+
+    static T Read<T>(string source, string file, Func<T> read)
     {
         // An error about the file would print the key as its name.
         if (file.Contains("-----BEGIN", StringComparison.Ordinal)) throw new RefusedException($"{source} must be the name of a file, not its content.");
         try
         {
-            return CertificateFiles.Read(source, file, parse)();
+            return read();
         }
         catch (ConfigurationException e)
         {

@@ -1,6 +1,6 @@
 using System.Net.Security;
-using System.Security.Cryptography.X509Certificates;
 using Akka.Zab.Client.Remoting;
+using Akka.Zab.Client.Transport;
 using Akka.Zab.Migration;
 using Akka.Zab.Server.Cli.Connections;
 using Akka.Zab.Server.Configuration;
@@ -11,8 +11,6 @@ namespace Akka.Zab.Server.Cli.Migration;
 /// <summary>What a zoo.cfg says about the connections between ZooKeeper's servers.</summary>
 internal sealed class QuorumSettings(string file)
 {
-    const X509KeyStorageFlags Flags = X509KeyStorageFlags.DefaultKeySet;
-
     readonly IReadOnlyList<ZooKeeperLine> _lines = ZooKeeperFile.AllLines(TextFile.Read(file), file);
 
     public ZooKeeperEnsemble? Ensemble => ZooKeeperEnsemble.Parse(string.Join('\n', _lines.Select(line => $"{line.Key}={line.Value}")), "localhost");
@@ -21,24 +19,23 @@ internal sealed class QuorumSettings(string file)
     public Func<string, SslClientAuthenticationOptions>? ReadTls()
     {
         if (_lines.Flag("sslQuorum") != true) return null;
-        var own = ReadStore("keyStore", (content, password) => CertificateFiles.Own(content, password, Flags));
-        var trusted = ReadStore("trustStore", CertificateFiles.Authorities);
-        var identity = SslStreamCertificateContext.Create(own.Certificate, own.Others, offline: true);
+        var own = StoreReader("keyStore", CertificateFiles.Client);
+        var files = new ClientTlsFiles(StoreReader("trustStore", CertificateFiles.Authorities), own);
         var ignored = _lines.Flag("ssl.quorum.hostnameVerification") == false ? SslPolicyErrors.RemoteCertificateNameMismatch : SslPolicyErrors.None;
         return host =>
         {
-            var options = new ClientTls(trusted, identity, host).CreateOptions();
+            var options = new ClientTls(files, host).CreateOptions();
             // Without a callback, the error names the cause.
             if (ignored != SslPolicyErrors.None) options.RemoteCertificateValidationCallback = (_, _, _, errors) => (errors & ~ignored) == 0;
             return options;
         };
     }
 
-    T ReadStore<T>(string name, Func<byte[], string?, T> parse)
+    Func<T> StoreReader<T>(string name, Func<byte[], string?, T> parse)
     {
         var key = $"ssl.quorum.{name}";
         var store = ZooKeeperStore.Read(_lines, key)
             ?? throw new RefusedException($"{file} has sslQuorum=true, but no {key}.location. If that is a Java property, add it to the file.");
-        return CertificateFiles.Read(store.File.Key, store.File.Value, content => parse(content, store.Password?.Value))();
+        return CertificateFiles.Read(store.File.Key, store.File.Value, content => parse(content, store.Password?.Value));
     }
 }

@@ -1,0 +1,75 @@
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
+using Akka.Configuration;
+using Akka.Zab.Client.Remoting;
+
+namespace Akka.Zab.Client.Transport;
+
+/// <summary>The last usable content of a client's TLS files.</summary>
+/// <param name="Authorities">The CAs to trust; null for the machine's.</param>
+/// <param name="Certificate">The client certificate, if any.</param>
+/// <param name="Problem">Why an earlier version of a file is still in use; null if none is.</param>
+internal sealed record ClientTlsContent(
+    X509Certificate2Collection? Authorities, SslStreamCertificateContext? Certificate, string? Problem = null);
+
+/// <summary>
+/// Follows the renewals of a client's CAs and certificate. Only the first read, in the constructor, throws: a file that
+/// is being replaced must not fail a connection that its earlier version would allow.
+/// </summary>
+/// <param name="authorities">Reads the CAs; null for the machine's.</param>
+/// <param name="certificate">Reads the client certificate; null for none.</param>
+internal sealed class ClientTlsFiles(
+    Func<X509Certificate2Collection>? authorities, Func<SslStreamCertificateContext>? certificate)
+{
+    private readonly Lock _lock = new();
+
+    /// <summary>The result of the last read.</summary>
+    public ClientTlsContent Last { get; private set; } = new(authorities?.Invoke(), certificate?.Invoke());
+
+    /// <summary>Reads the files that are named. In messages, the prefix precedes the names of the settings.</summary>
+    /// <exception cref="ConfigurationException">A file cannot be used.</exception>
+    public static ClientTlsFiles Open(string prefix, string? authorities, string? certificate, string? password) => new(
+        Reader($"{prefix}authorities", authorities, CertificateFiles.Authorities),
+        Reader($"{prefix}certificate", certificate, content => CertificateFiles.Client(content, password)));
+
+    /// <summary>Reads the files again.</summary>
+    public ClientTlsContent Read()
+    {
+        string? problem = null;
+        lock (_lock)
+        {
+            var (trusted, own) = (OrLast(authorities, Last.Authorities), OrLast(ReadCertificate, Last.Certificate));
+            return Last = new ClientTlsContent(trusted, own, problem);
+        }
+
+        T OrLast<T>(Func<T>? read, T last)
+        {
+            try
+            {
+                return read is null ? last : read();
+            }
+            catch (Exception e) when (e is not OutOfMemoryException)
+            {
+                problem = e.Message.TrimEnd('.');
+                return last;
+            }
+        }
+    }
+
+    private SslStreamCertificateContext? ReadCertificate()
+    {
+        if (certificate?.Invoke() is not { } next) return null;
+        var refusal = CertificateRules.RefuseDates(
+            CertificateRules.ChainOf(Last.Certificate!), CertificateRules.ChainOf(next), DateTimeOffset.UtcNow);
+        return refusal is null ? next : throw new ConfigurationException(refusal);
+    }
+
+    private static Func<T>? Reader<T>(string key, string? path, Func<byte[], T> parse)
+    {
+        if (string.IsNullOrEmpty(path)) return null;
+        // An error about the file would print a pasted key as its name.
+        return path.Contains("-----BEGIN", StringComparison.Ordinal)
+            ? throw new ConfigurationException($"{key} must be the name of a file, not its content.")
+            : CertificateFiles.Read(key, path, parse);
+    }
+}
