@@ -2,6 +2,7 @@ using System.Text;
 using Akka.Configuration;
 using Akka.Zab.Client;
 using Akka.Zab.Server.Cli.Migration;
+using Akka.Zab.Server.Configuration.ZooCfg;
 using Akka.Zab.Server.Tests.Settings;
 using Akka.Zab.Tree;
 
@@ -89,6 +90,41 @@ public sealed class MigrationReportTests
         Assert.Contains("akka.zab.container.max-never-used = off", other[1].Text);
         Assert.Contains("akka.zab.enforce-quota", other[2].Text);
         Assert.Equal("error settings", Summary(invalid));
+    }
+
+    [Theory]
+    [InlineData("clientPort=2181", "", null)]
+    [InlineData("clientPort=2181", "enabled = off, tls { enabled = on, port = 2181 }", "plaintext client port 2181.")]
+    [InlineData("clientPort=2181", "port = 2182", "2181, and opens 2182")]
+    [InlineData("clientPort=2181", "host = localhost", "every address but localhost")]
+    [InlineData("clientPort=2181\nclientPortAddress=127.0.0.1", "host = localhost", null)]
+    [InlineData("clientPort=2181\nclient.portUnification=true", "", "both plaintext and TLS")]
+    [InlineData("server.2=b:1:2;2181\nserver.1=a:1:2;2191", "", "2191, and opens 2181")]
+    [InlineData("secureClientPort=2281", "", "TLS client port 2281.")]
+    [InlineData("secureClientPort=2281", "enabled = off, tls.enabled = on", null)]
+    [InlineData("secureClientPort=2282", "tls.enabled = on", "2282, and opens 2281")]
+    [InlineData("secureClientPort=2281\nssl.clientAuth=none", "tls.enabled = on", "without a certificate")]
+    [InlineData(null, "enabled = off, tls.enabled = on", "no plaintext port")]
+    [InlineData(null, "", null)]
+    public void A_client_port_that_the_move_closes_is_named(string? zooCfg, string port, string? expected)
+    {
+        var lines = zooCfg is null ? null : ZooKeeperFile.AllLines(zooCfg, "zoo.cfg");
+
+        var findings = PortFindings.Of(lines, Settings($"client-port {{ {port} }}"));
+
+        if (expected is null) Assert.Empty(findings);
+        else Assert.Contains(expected, Assert.Single(findings).Text);
+    }
+
+    [Fact]
+    public void A_client_port_that_the_command_line_closes_is_named()
+    {
+        using var files = new FolderOfFiles();
+        var zooCfg = files.Write("zoo.cfg", $"dataDir={files.Folder}\nclientPort=2181");
+
+        var findings = MigrationCheckCommand.ReadSettings(null, ["akka.zab.client-port.port=2182"], zooCfg).Findings;
+
+        Assert.Contains("warning client-port", Summary(findings));
     }
 
     static CreateTxn Create(string path, byte[] data) => new(path, data, Acl.Open, 0, 1);

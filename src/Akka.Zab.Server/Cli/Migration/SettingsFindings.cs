@@ -10,7 +10,8 @@ internal static class SettingsFindings
     public const string Topic = "settings";
 
     /// <summary>The settings that describe a server's place and not its behaviour, and may well change in a move.</summary>
-    static readonly string[] _placement = ["akka.zab.data-dir", "akka.zab.server-id", "akka.zab.members"];
+    static readonly string[] _placement =
+        ["akka.zab.data-dir", "akka.zab.server-id", "akka.zab.members", "akka.zab.report-standalone"];
 
     /// <summary>Returns the findings about the new settings and, if they are another file, about ZooKeeper's.</summary>
     /// <param name="given">The new server's settings.</param>
@@ -25,6 +26,12 @@ internal static class SettingsFindings
         var plan = ServerCheck.Of(given).Plan;
 
         foreach (var note in notes) yield return new Finding(Topic, note);
+        if (plan is not null)
+        {
+            // The same file can lose a port too, through --set.
+            var before = isSame && zooCfg is not null ? ReadLines(zooCfg) : lines;
+            foreach (var finding in PortFindings.Of(before, plan.Settings)) yield return finding;
+        }
         var lost = protections.Where(one => plan is not null && !one.IsKept(plan)).DistinctBy(one => one.Loss);
         foreach (var one in lost) yield return new Finding("protection", one.Warning);
         if (lines?.Flag("localSessionsEnabled") ?? plan?.Settings.Sessions.LocalSessions ?? false)
