@@ -144,6 +144,7 @@ public sealed class ZooKeeperPort : IExtension
             SecureClientPort = _port?.SecureEndpoint?.Port ?? -1,
             MaxConnectionsPerAddress = settings.MaxConnectionsPerAddress,
             InheritsAcls = settings.Peer.Rules.InheritAcl,
+            ReportsStandalone = settings.ReportsStandalone,
         };
     }
 }

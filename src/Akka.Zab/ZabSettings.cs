@@ -120,6 +120,9 @@ internal sealed record ZabSettings
     public required int MaxReplyBytes { get; init; }
     public required IReadOnlyList<string> FourLetterWords { get; init; }
 
+    /// <summary>False if a single server reports as a leader.</summary>
+    public required bool ReportsStandalone { get; init; }
+
     /// <summary>Where the program sends its metrics; empty for nowhere.</summary>
     public required string MetricsCollector { get; init; }
 
@@ -226,6 +229,7 @@ internal sealed record ZabSettings
             MaxReplyBytes = (int)reader.Bytes("client-port.max-reply", 1 << 10, 1 << 30),
             MaxOutstandingBytes = reader.Bytes("client-port.max-outstanding-bytes", 1 << 20, 64L << 30),
             FourLetterWords = [.. reader.Texts("four-letter-words")],
+            ReportsStandalone = reader.Flag("report-standalone"),
             Journal = ReadStore(reader, "journal"),
             Snapshots = ReadStore(reader, "snapshots"),
         };

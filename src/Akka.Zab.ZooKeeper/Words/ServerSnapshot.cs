@@ -43,8 +43,9 @@ internal sealed record ServerSnapshot(
     /// <summary>Whether it serves anybody, be it those who only read.</summary>
     public bool AnswersWords => Peer.Serving || Peer.ReadOnly;
 
-    /// <summary>Whether it leads an ensemble of itself, which ZooKeeper calls standalone.</summary>
-    public bool IsAlone => Peer is { Role: ServerRole.Leading, Ensemble.Members.Count: 1 };
+    /// <summary>True if it is the only member, and reports that as standalone.</summary>
+    public bool IsAlone =>
+        Configuration.ReportsStandalone && Peer is { Role: ServerRole.Leading, Ensemble.Members.Count: 1 };
 
     /// <summary>The committed tree; only for the words that tell of it.</summary>
     public ZnodeTree? Tree { get; init; }
@@ -118,4 +119,7 @@ internal sealed record ServerConfiguration(
 
     /// <summary>As in <see cref="TreeRules.InheritAcl"/>; <c>zab status</c> compares it between servers.</summary>
     public bool InheritsAcls { get; init; }
+
+    /// <summary>False if a single server reports as a leader.</summary>
+    public bool ReportsStandalone { get; init; } = true;
 }

@@ -36,6 +36,7 @@ public sealed class ZooKeeperMeaningTests : IDisposable
     [InlineData("kerberos.removeHostFromPrincipal=True", "sasl.kerberos.remove-host", "off", "is off")]
     [InlineData("enforceQuota=yes", "enforce-quota", "on", "as false")]
     [InlineData("audit.enable=true\nzookeeper.audit.enable=false", "log.audit", "on", "ignored")]
+    [InlineData("standaloneEnabled=false", "report-standalone", "off", null)]
     [InlineData("ssl.clientAuth=", "client-port.tls.client-certificates", "required", null)]
     [InlineData("snapCount=0x1000", "snapshot.every-transactions", "4096", null)]
     [InlineData("maxCnxns=0100", "client-port.max-connections", "64", null)]

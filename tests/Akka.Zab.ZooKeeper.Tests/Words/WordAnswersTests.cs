@@ -69,6 +69,16 @@ public class WordAnswersTests
         }
     }
 
+    [Fact]
+    public async Task A_single_server_can_report_as_a_leader()
+    {
+        await using var server = await OneServer.StartAsync("akka.zab.report-standalone = off");
+
+        Assert.Contains("Mode: leader\n", await server.WordAsync("srvr"));
+        Assert.Contains("zk_synced_followers\t0\n", await server.WordAsync("mntr"));
+        Assert.Contains("membership", await server.WordAsync("conf"));
+    }
+
     [Theory]
     [InlineData(2, "observer", "observing - broadcast")]
     [InlineData(4, "follower", "following - broadcast")]

@@ -45,6 +45,7 @@ internal static class ZooKeeperKeys
             "a number of bytes", value => ParseNumber(value) is { } bytes ? [($"{Port}.max-request", $"{bytes}b")] : null).Within(1 << 10, 256 << 20),
         ["systemName"] = Text("akka.zab.system-name"),
         ["reconfigEnabled"] = Flag("akka.zab.reconfig"),
+        ["standaloneEnabled"] = Flag("akka.zab.report-standalone"),
         ["localSessionsEnabled"] = Flag("akka.zab.sessions.local"),
         ["localSessionsUpgradingEnabled"] = Flag("akka.zab.sessions.local-upgrade"),
         ["readonlymode.enabled"] = Flag("akka.zab.read-only-mode"),
@@ -90,7 +91,6 @@ internal static class ZooKeeperKeys
         ["enforce.auth.enabled"] = CheckedFlag,
         ["enforce.auth.schemes"] = new("a comma-separated list", _ => []),
         // These are validated, but need no setting.
-        ["standaloneEnabled"] = CheckedFlag,
         ["peerType"] = new("participant or observer", value => value is "participant" or "observer" ? [] : null),
         ["electionAlg"] = new("a number", value => IsNumber(value) ? [] : null),
         ["serverCnxnFactory"] = new("a class name", _ => []),
