@@ -20,6 +20,8 @@ internal static class ExactlyOnce
         {
             var reply = tree.Apply(txn);
             if (WriteCall.AppliedBy(txn.Body) is not var (writer, number)) continue;
+            // A subtree delete is logged as a multi of deletes.
+            if (txn.Body is MultiTxn { Parts: [DeleteTxn, ..] }) reply = DoneReply.Instance;
             if (last.TryGetValue(writer, out var previous) && number <= previous)
                 yield return new Violation(
                     InOrder, at, $"writer {writer}: {number} follows {previous}, at {Violation.Zxid(txn.Header.Zxid)}");

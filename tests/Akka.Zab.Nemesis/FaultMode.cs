@@ -8,4 +8,7 @@ internal enum FaultMode
 
     /// <summary>Long faults of one server at a time; see <see cref="LastingFaults"/>.</summary>
     Lasting,
+
+    /// <summary>One brief fault, again and again; see <see cref="RecurringFaults"/>.</summary>
+    Recurring,
 }

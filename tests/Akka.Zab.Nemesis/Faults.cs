@@ -27,8 +27,9 @@ internal sealed class Faults(
             : LaneAsync(
                 new Random(seed + 2), stop,
                 ("the database is down", StopDatabaseAsync), ("the database closes its connections", DisconnectAsync)),
-        setup.Certificates is null ? Task.CompletedTask
+        setup is { Certificates: null, Init: null } ? Task.CompletedTask
             : LaneAsync(new Random(seed + 3), stop, ("a certificate has expired", ExpireAsync)),
+        setup.Init is null ? Task.CompletedTask : AdministerAsync(new Administrator(setup.Init, servers), stop),
         LaneAsync(
             new Random(~seed), stop,
             ("a server is isolated", IsolateAsync), ("two servers are partitioned", CutPairAsync),
@@ -58,6 +59,23 @@ internal sealed class Faults(
                 lock (_lock) _counts[name]++;
                 await happen(random, stop);
             }
+        }
+    }
+
+    /// <summary>Sends the writes that change the ensemble, and counts those that succeed.</summary>
+    async Task AdministerAsync(Administrator administrator, CancellationToken stop)
+    {
+        for (var random = new Random(seed + 4); !stop.IsCancellationRequested;)
+        {
+            Count("the ensemble is reconfigured", await administrator.TryReconfigureAsync(stop));
+            await WaitAsync(random.Next(500, 8000), stop);
+            Count("the leadership is transferred", await administrator.TryTransferAsync(Any(random).Id, stop));
+            await WaitAsync(random.Next(500, 8000), stop);
+        }
+
+        void Count(string name, bool hasSucceeded)
+        {
+            lock (_lock) _counts[name] = _counts.GetValueOrDefault(name) + (hasSucceeded ? 1 : 0);
         }
     }
 
@@ -133,9 +151,9 @@ internal sealed class Faults(
     async Task ExpireAsync(Random random, CancellationToken stop)
     {
         var server = Any(random).Id;
-        setup.Certificates!.Issue(server, isValid: false);
+        setup.IssueCertificate(server, isValid: false);
         await WaitAsync(random.Next(100, 5000), stop);
-        setup.Certificates.Issue(server, isValid: true);
+        setup.IssueCertificate(server, isValid: true);
     }
 
     Task IsolateAsync(Random random, CancellationToken stop)

@@ -25,9 +25,12 @@ internal sealed class JournalCopy(int server, Func<DbConnection> connect)
     readonly Lock _lock = new();
     readonly List<Segment> _earlier = [];
     readonly List<(long Number, HistoryEvent Row)> _read = [];
+    readonly HashSet<long> _startingPoints = [];
     List<TxnBatch> _batches = [];
     long _after;
     long _lastRow;
+    long _lastSnapshot;
+    bool _hasRestarted;
     bool _beganWithVote = true;
     bool _isSuspended;
 
@@ -38,6 +41,19 @@ internal sealed class JournalCopy(int server, Func<DbConnection> connect)
 
     /// <summary>False while the server has lost data and is not yet re-admitted as a voter.</summary>
     public bool HasVote { get; private set; } = true;
+
+    /// <summary>The zxids of the snapshots from which the server has restarted or caught up.</summary>
+    public IReadOnlyCollection<long> StartingPoints => _startingPoints;
+
+    /// <summary>Records that the server starts from its last snapshot, whose row may not be read yet.</summary>
+    public void NoteRestart()
+    {
+        lock (_lock)
+        {
+            _startingPoints.Add(_lastSnapshot);
+            _hasRestarted = true;
+        }
+    }
 
     /// <summary>Reads the new rows, ignoring database errors.</summary>
     public void TryRead()
@@ -130,6 +146,8 @@ internal sealed class JournalCopy(int server, Func<DbConnection> connect)
             _lastRow = row.GetInt64(0);
             _read.Add((_lastRow, next));
         }
+        if (_hasRestarted) _startingPoints.Add(_lastSnapshot);
+        _hasRestarted = false;
     }
 
     void Apply(HistoryEvent row)
@@ -145,7 +163,11 @@ internal sealed class JournalCopy(int server, Func<DbConnection> connect)
             case HistoryTruncated truncated:
                 _batches.RemoveAll(batch => batch.LastZxid > truncated.KeepUpTo);
                 break;
+            case SnapshotTaken taken:
+                _lastSnapshot = taken.Snapshot.Zxid;
+                break;
             case HistoryReplaced replaced:
+                _startingPoints.Add(replaced.Snapshot.Zxid);
                 _earlier.Add(Current);
                 (_after, _batches) = (replaced.Snapshot.Zxid, []);
                 break;

@@ -26,6 +26,10 @@ internal sealed record LastingFault(LastingFaultKind Kind, bool HitsLeader)
 
     public bool AffectsDisk => DelaysSyncs || Kind == LastingFaultKind.DiskFull;
 
+    /// <summary>How much later it is detected after so many elections, each of which doubles the limit.</summary>
+    public TimeSpan BackoffAfter(int elections) =>
+        TimeSpan.FromSeconds(AffectsDisk ? 2 : 0.4) * ((1 << Math.Min(elections, 10)) - 1);
+
     /// <summary>The two faults of a round. Seven consecutive seeds have every fault once.</summary>
     public static LastingFault[] For(int seed) => _all.Chunk(2).ElementAt((int)((uint)seed % (_all.Length / 2)));
 

@@ -30,12 +30,12 @@ internal sealed class LastingFaults(
         foreach (var fault in faults)
         {
             tally.AddFault($"{fault}", 1);
-            violations.AddRange(await RunAsync(fault, faultTime / faults.Length));
+            violations.AddRange(await RunAsync(fault, faultTime / faults.Length, tally));
         }
         return violations;
     }
 
-    async Task<Violation[]> RunAsync(LastingFault fault, TimeSpan duration)
+    async Task<Violation[]> RunAsync(LastingFault fault, TimeSpan duration, Tally tally)
     {
         // Each server has a client that writes, and one that only pings.
         ProgressProbe[] probes =
@@ -49,34 +49,51 @@ internal sealed class LastingFaults(
             using var timeout = new CancellationTokenSource(_timeout);
             // A write through every server shows that the previous fault is over.
             await Task.WhenAll(probes.Select(probe => probe.StartAsync(timeout.Token)));
+            await CalmDownAsync();
             var target = await ChooseAsync(fault, timeout.Token);
             var writers = probes.Where(probe => probe.Writes && probe.Home != target).ToArray();
             // The other clients stay at their servers, so that the writes measure the servers and not a reconnection.
             foreach (var probe in probes.Where(probe => probe.Home == target)) probe.AllowServers(servers);
 
+            var backoff = fault.BackoffAfter(Progress.ElectionsInARow(log.Events));
+            var cpu = new CpuWait(servers);
             await InjectAsync(fault.Kind, target);
             var from = log.Now;
             if (fault.AffectsDisk)
                 foreach (var writer in writers) writer.WriteBulk(BulkBytes);
             await Task.Delay(duration);
-            var period = new FaultPeriod($"{fault} (server {target.Id})", from, log.Now);
+            var period = new FaultPeriod($"{fault} (server {target.Id})", from, log.Now)
+            {
+                Backoff = backoff,
+                CpuWait = cpu.Measure(),
+            };
+            tally.AddWork("faults on an overloaded machine", period.IsOverloaded ? 1 : 0);
             await HealAsync(fault.Kind, target);
 
             // A client learns of an expiry only when it reaches a server that serves.
             await Task.WhenAll(probes.Select(probe => probe.SyncAsync()));
             var events = log.Events;
             var longest = writers.Max(writer => Progress.LongestWithoutWrite(events, writer.Id, period));
-            Console.WriteLine($"  {period.Fault}: at most {longest.TotalSeconds:f1} s without a write");
+            Console.WriteLine(
+                $"  {period.Fault}: at most {longest.TotalSeconds:f1} s without a write "
+                + $"(back-off {backoff.TotalSeconds:f1} s, CPU wait {period.CpuWait.TotalSeconds:f1} s)");
             return
             [
                 .. Progress.CheckWrites(events, writers.Select(writer => writer.Id), period),
-                .. Progress.CheckSessions(events, [.. probes.Select(probe => probe.Id)], period),
+                .. period.IsOverloaded ? [] : Progress.CheckSessions(events, [.. probes.Select(one => one.Id)], period),
             ];
         }
         finally
         {
             foreach (var probe in probes) await probe.DisposeAsync();
         }
+    }
+
+    /// <summary>Gives the epoch time to last, if the back-off would otherwise hide the next fault.</summary>
+    async Task CalmDownAsync()
+    {
+        var until = log.Now + Progress.EpochLasts.TotalMicroseconds;
+        while (Progress.ElectionsInARow(log.Events) > 1 && log.Now < until) await Task.Delay(1000);
     }
 
     async Task<ServerProcess> ChooseAsync(LastingFault fault, CancellationToken timeout)

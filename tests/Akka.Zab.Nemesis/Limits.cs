@@ -16,7 +16,7 @@ internal sealed record Limits(int Batch, int Frame, int Request, int Reply, int 
     /// <summary>Limits so low that most large requests are split, queued or refused.</summary>
     public static Limits Low { get; } = new(64 << 10, 32_000, 128 << 10, 96 << 10, 1 << 20);
 
-    public string Hocon => $$"""
+    public string Hocon => this == Default ? "" : $$"""
         akka.remote.dot-netty.tcp.maximum-frame-size = {{Frame}}b
         akka.zab {
           batch { max-bytes = {{Batch}}b, max-waiting = {{Waiting}}b }

@@ -20,7 +20,7 @@ internal sealed class LoopbackServer(int id, string folder, int port) : IAsyncDi
 
     string Data => Path.Combine(folder, $"{id}");
 
-    /// <summary>Configures an ensemble, with additional settings within <c>akka.zab</c>.</summary>
+    /// <summary>Configures an ensemble, with additional settings.</summary>
     public static LoopbackServer[] Ensemble(string folder, string settings)
     {
         var servers = Enumerable.Range(1, 3).Select(n => new LoopbackServer(n, folder, FreePorts.InARow(2))).ToArray();
@@ -32,8 +32,8 @@ internal sealed class LoopbackServer(int id, string folder, int port) : IAsyncDi
                   server-id = {{server.Id}}
                   members = [{{string.Join(", ", members)}}]
                   client-port { host = "127.0.0.1", port = {{server.ClientPort}} }
-                  {{settings}}
                 }
+                {{settings}}
                 """);
         }
         return servers;

@@ -9,8 +9,11 @@ namespace Akka.Zab.Nemesis;
 [Collection(nameof(NemesisTests))]
 public sealed class NemesisTests(ITestOutputHelper output)
 {
-    // TLS, SQLite and a secret. Its lasting faults are a frozen leader and a leader's full disk.
-    const int DefaultSeed = 14;
+    // The set-up of zab init. Its recurring fault is a stall of each leader's disk.
+    const int InitSeed = 14;
+
+    // A plain client port. Its lasting faults are a frozen leader and a leader's full disk.
+    const int PlainSeed = 28;
 
     [NemesisFact]
     public void Every_step_of_the_start_waits_for_disk_space()
@@ -21,23 +24,26 @@ public sealed class NemesisTests(ITestOutputHelper output)
     }
 
     [NemesisFact]
-    public Task The_guarantees_hold_under_random_faults() => RunAsync(FaultMode.Random);
+    public Task The_guarantees_hold_under_random_faults() => RunAsync(FaultMode.Random, InitSeed);
 
     [NemesisFact]
-    public Task A_healthy_quorum_serves_under_lasting_faults() => RunAsync(FaultMode.Lasting);
+    public Task A_healthy_quorum_serves_under_lasting_faults() => RunAsync(FaultMode.Lasting, PlainSeed);
 
-    /// <summary>Runs rounds for half of the time, which the two modes share.</summary>
-    async Task RunAsync(FaultMode mode)
+    [NemesisFact]
+    public Task Only_dead_sessions_end_under_recurring_faults() => RunAsync(FaultMode.Recurring, InitSeed);
+
+    /// <summary>Runs rounds for a third of the time, which the three modes share.</summary>
+    async Task RunAsync(FaultMode mode, int defaultSeed)
     {
         var duration = Environment.GetEnvironmentVariable("NEMESIS_MINUTES");
-        var minutes = int.Parse(duration ?? "1", CultureInfo.InvariantCulture);
+        var minutes = int.Parse(duration ?? "0", CultureInfo.InvariantCulture);
         var seed = Environment.GetEnvironmentVariable("NEMESIS_SEED")
-            ?? $"{(duration is null ? DefaultSeed : Random.Shared.Next(1_000_000))}";
+            ?? $"{(duration is null ? defaultSeed : Random.Shared.Next(1_000_000))}";
         var folder = Directory.CreateTempSubdirectory("zab-nemesis-").FullName;
         var keep = false;
         try
         {
-            using var run = Command.For(typeof(NemesisTests).Assembly, $"{mode}", seed, $"{minutes * 30}", folder)
+            using var run = Command.For(typeof(NemesisTests).Assembly, $"{mode}", seed, $"{minutes * 20}", folder)
                 .Under(ServerNetwork.Namespaces).Start();
             var errors = run.StandardError.ReadToEndAsync();
             while (await run.StandardOutput.ReadLineAsync() is { } line) output.WriteLine(line);
@@ -52,7 +58,7 @@ public sealed class NemesisTests(ITestOutputHelper output)
     }
 }
 
-/// <summary>A fact that is skipped unless the user may create Linux namespaces.</summary>
+/// <summary>A fact that is skipped unless the user may create Linux namespaces, and has gcc.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class NemesisFactAttribute : FactAttribute
 {
@@ -61,10 +67,11 @@ public sealed class NemesisFactAttribute : FactAttribute
         try
         {
             new Command([.. ServerNetwork.Namespaces, "ip", "link", "set", "lo", "up"]).Run();
+            new Command("gcc", "--version").Run();
         }
         catch (Exception e) when (e is InvalidOperationException or Win32Exception)
         {
-            Skip = $"This needs root, iproute2, and Linux's namespaces. {e.Message}";
+            Skip = $"This needs root, iproute2, gcc, and Linux's namespaces. {e.Message}";
         }
     }
 }

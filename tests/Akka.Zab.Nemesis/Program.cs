@@ -16,11 +16,9 @@ var whole = TimeSpan.FromSeconds(int.Parse(args[2], CultureInfo.InvariantCulture
 var began = Stopwatch.GetTimestamp();
 ServerNetwork.ExitWhenInputEnds();
 
-// A round also needs time for its start, the recovery period and the checks. Lasting faults get the larger share of a
-// short run, because each must outlast a session timeout.
-var longestFaultTime = TimeSpan.FromSeconds(45);
-var share = whole * (mode == FaultMode.Lasting ? 0.8 : 0.4);
-var faultTime = share < longestFaultTime ? share : longestFaultTime;
+// With 0 seconds there is one round, whose lasting or recurring faults only just outlast a session timeout.
+var faultTime = TimeSpan.FromSeconds(
+    whole > TimeSpan.Zero ? 45 : mode switch { FaultMode.Lasting => 24, FaultMode.Recurring => 15, _ => 45 });
 var tally = new Tally();
 var network = new ServerNetwork([1, 2, 3]);
 IReadOnlyList<Violation> violations = [];
@@ -38,8 +36,7 @@ do
     if (violations.Count == 0) Directory.Delete(folder, recursive: true);
     seed++;
 }
-// A short run has exactly one round.
-while (violations.Count == 0 && Stopwatch.GetElapsedTime(began) + longestFaultTime < whole);
+while (violations.Count == 0 && Stopwatch.GetElapsedTime(began) + faultTime < whole);
 
 Console.WriteLine(tally);
 if (violations.Count > 0) return 1;

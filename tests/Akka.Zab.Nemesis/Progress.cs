@@ -4,19 +4,38 @@ using Akka.Zab.Simulation.Checking;
 namespace Akka.Zab.Nemesis;
 
 /// <summary>A fault, and when it began and ended in the time of the <see cref="ClientLog"/>.</summary>
-internal sealed record FaultPeriod(string Fault, long From, long To);
+internal sealed record FaultPeriod(string Fault, long From, long To)
+{
+    /// <summary>How much later than usual the fault is detected, because of the elections before it.</summary>
+    public TimeSpan Backoff { get; init; }
+
+    /// <summary>How long the servers waited for a CPU meanwhile.</summary>
+    public TimeSpan CpuWait { get; init; }
+
+    /// <summary>True if the machine was so busy that no server counts as healthy.</summary>
+    public bool IsOverloaded => CpuWait.TotalMicroseconds > (To - From) / 3;
+}
 
 /// <summary>Checks that a healthy quorum serves while one server has a fault.</summary>
 internal static class Progress
 {
     /// <summary>
-    /// The longest permitted time without an acknowledged write. It leaves room for a busy machine, and is less than
-    /// the 10 seconds after which <c>sync-limit</c> detects a silent leader.
+    /// The longest permitted time without an acknowledged write, before the back-off and the wait for a CPU are added.
+    /// It is less than the 10 seconds after which <c>sync-limit</c> detects a silent leader.
     /// </summary>
     public static readonly TimeSpan WriteBound = TimeSpan.FromSeconds(7);
 
     /// <summary>The session timeout of the clients that must keep their sessions.</summary>
     public static readonly TimeSpan SessionTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>After so long, an epoch restores the short failover limits: 15 ticks, and one to spare.</summary>
+    public static readonly TimeSpan EpochLasts = TimeSpan.FromSeconds(32);
+
+    /// <summary>The number of elections that the clients have seen since an epoch has lasted.</summary>
+    public static int ElectionsInARow(IReadOnlyList<ClientEvent> events) => events.OfType<Returned>()
+        .Where(reply => reply.Zxid != 0).GroupBy(reply => reply.Zxid >> 32, reply => reply.At)
+        .OrderByDescending(epoch => epoch.Key).SkipLast(1)
+        .TakeWhile(epoch => epoch.Max() - epoch.Min() < EpochLasts.TotalMicroseconds).Count();
 
     /// <summary>The longest part of the period in which no write of the client succeeded.</summary>
     public static TimeSpan LongestWithoutWrite(IReadOnlyList<ClientEvent> events, int client, FaultPeriod period)
@@ -39,7 +58,7 @@ internal static class Progress
         IReadOnlyList<ClientEvent> events, IEnumerable<int> writers, FaultPeriod period) =>
         from writer in writers
         let longest = LongestWithoutWrite(events, writer, period)
-        where longest > WriteBound
+        where longest > WriteBound + period.Backoff + period.CpuWait
         select new Violation(
             $"a healthy quorum commits within {WriteBound.TotalSeconds} s", period.To,
             $"{period.Fault}, and no write of client {writer} succeeds for {longest.TotalSeconds:f1} s");
@@ -53,4 +72,13 @@ internal static class Progress
             .Select(expiry => new Violation(
                 "a client that can reach a healthy server keeps its session", expiry.At,
                 $"{period.Fault}, and the session of client {expiry.Client} expires"));
+
+    /// <summary>Checks that none of the clients lost its connection.</summary>
+    public static IEnumerable<Violation> CheckConnections(
+        IReadOnlyList<ClientEvent> events, IReadOnlyCollection<int> clients, FaultPeriod period) =>
+        from lost in events.OfType<ConnectionLost>()
+        where lost.At > period.From && clients.Contains(lost.Client)
+        select new Violation(
+            "a connection outlasts a fault that is shorter than its hold", lost.At,
+            $"{period.Fault}, and client {lost.Client} is disconnected");
 }

@@ -1,4 +1,3 @@
-using System.Net;
 using Akka.Zab.Client;
 using Akka.Zab.Simulation.Checking;
 
@@ -18,7 +17,7 @@ internal sealed class ProgressProbe : IAsyncDisposable
     readonly CancellationTokenSource _stopWriting = new();
     readonly Task _connecting;
     Task _writing = Task.CompletedTask;
-    volatile IPEndPoint[] _servers;
+    volatile ServerProcess[] _servers;
     volatile int _bulkBytes;
     int _attempts;
 
@@ -29,7 +28,7 @@ internal sealed class ProgressProbe : IAsyncDisposable
     /// <param name="random">The source of its values.</param>
     public ProgressProbe(ClientLog log, int id, ServerProcess home, bool writes, Random random)
     {
-        (_log, Id, Home, Writes, _random, _servers) = (log, id, home, writes, random, [home.Endpoint]);
+        (_log, Id, Home, Writes, _random, _servers) = (log, id, home, writes, random, [home]);
         _client = new RecordedClient(
             log, id, NextServer, new Random(random.Next()), (int)Progress.SessionTimeout.TotalMilliseconds);
         _connecting = _client.RunAsync(_stopConnecting.Token);
@@ -59,8 +58,7 @@ internal sealed class ProgressProbe : IAsyncDisposable
     }
 
     /// <summary>Lets it try these servers in turn when it loses its connection, as ZooKeeper's clients do.</summary>
-    public void AllowServers(IEnumerable<ServerProcess> servers) =>
-        _servers = [.. servers.Select(server => server.Endpoint)];
+    public void AllowServers(IEnumerable<ServerProcess> servers) => _servers = [.. servers];
 
     /// <summary>Makes its next writes large, until it has sent that many bytes.</summary>
     public void WriteBulk(int bytes) => _bulkBytes = bytes;
@@ -93,7 +91,7 @@ internal sealed class ProgressProbe : IAsyncDisposable
         }
     }
 
-    IPEndPoint NextServer()
+    ServerProcess NextServer()
     {
         var servers = _servers;
         return servers[_attempts++ % servers.Length];

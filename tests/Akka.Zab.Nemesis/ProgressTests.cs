@@ -43,6 +43,24 @@ public class ProgressTests
         Assert.Equal([31, 32], Progress.CheckSessions(events, [1, 2, 3], _period).Select(one => one.At / Second));
     }
 
+    [Theory]
+    [InlineData(0, 5)]
+    [InlineData(2, 5, 5, 5)]
+    [InlineData(1, 5, 40, 5)]
+    [InlineData(0, 5, 5, 40)]
+    public void Elections_count_from_the_last_epoch_that_lasted(int elections, params int[] epochSeconds)
+    {
+        ClientEvent[] events =
+        [
+            .. from epoch in epochSeconds.Index()
+               from second in (int[])[0, epoch.Item]
+               select new Returned(
+                   ((epoch.Index * 100) + second) * Second, 1, 1, 1, new DoneReply(), (epoch.Index + 1L) << 32),
+        ];
+
+        Assert.Equal(elections, Progress.ElectionsInARow(events));
+    }
+
     [Fact]
     public void Seven_consecutive_seeds_have_every_lasting_fault() => Assert.Equal(
         2 * Enum.GetValues<LastingFaultKind>().Length,

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Net;
 using System.Net.Sockets;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Jute;
@@ -11,7 +10,7 @@ namespace Akka.Zab.Nemesis;
 
 /// <summary>A ZooKeeper client that moves its session between servers and records every request, reply and event.</summary>
 internal sealed class RecordedClient(
-    ClientLog log, int id, Func<IPEndPoint> nextServer, Random random, int wantedMs)
+    ClientLog log, int id, Func<ServerProcess> nextServer, Random random, int wantedMs)
 {
     static readonly TimeSpan _connectTimeout = TimeSpan.FromSeconds(1);
 
@@ -21,6 +20,7 @@ internal sealed class RecordedClient(
     readonly Lock _lock = new();
     readonly Queue<(int WireXid, Invoked? Operation, Request Request)> _inFlight = new();
     Socket? _socket; // null while there is no session on it
+    Stream _stream = Stream.Null;
     long _session;
     byte[] _secret = [];
     long _lastZxid;
@@ -29,7 +29,7 @@ internal sealed class RecordedClient(
     int _epoch; // of the last reply on this connection; 0 before the first
     bool _isClosing;
 
-    public SubtreeMix Subtree { get; } = new();
+    public SubtreeMix Subtree { get; init; } = new();
 
     /// <summary>How often a connection had replies from before and after an election. Read it after <see cref="RunAsync"/>.</summary>
     public int ElectionsSurvived { get; private set; }
@@ -53,6 +53,12 @@ internal sealed class RecordedClient(
             Send(frames.WrittenSpan);
             return true;
         }
+    }
+
+    /// <summary>Chooses the next action, as <see cref="RequestMix.Next"/> does.</summary>
+    public (OperationKind Kind, Request Request)[]? Choose(Random chance)
+    {
+        lock (_lock) return RequestMix.Next(chance, log.NextValue, Subtree);
     }
 
     /// <summary>True if the client is connected and has no request in flight.</summary>
@@ -105,28 +111,31 @@ internal sealed class RecordedClient(
             {
                 // Try another server.
             }
-            Lost();
             await Task.Delay(random.Next(5, 60), CancellationToken.None);
         }
     }
 
     async Task ServeAsync(Socket socket, CancellationToken stop)
     {
-        using (var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop))
-        {
-            timeout.CancelAfter(_connectTimeout);
-            await socket.ConnectAsync(nextServer(), timeout.Token);
-        }
-        socket.NoDelay = true;
-        using var stream = new NetworkStream(socket);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        timeout.CancelAfter(_connectTimeout);
+        var stream = _stream = await nextServer().ConnectAsync(socket, timeout.Token);
         using var frames = new FrameStream(stream);
         var hello = new ArrayBufferWriter<byte>();
         WireRequests.Handshake(hello, new Connect(_session, _secret, wantedMs, _lastZxid));
         await stream.WriteAsync(hello.WrittenMemory, stop);
         if (!OnHandshake(socket, await ReadAsync(frames, _connectTimeout, stop))) return;
         using var pings = new Timer(_ => SendPing(), null, _timeoutMs / 3, _timeoutMs / 3);
-        while (OnFrame(await ReadAsync(frames, TimeSpan.FromMilliseconds(_timeoutMs * 2 / 3), stop)))
+        try
         {
+            while (OnFrame(await ReadAsync(frames, TimeSpan.FromMilliseconds(_timeoutMs * 2 / 3), stop)))
+            {
+            }
+        }
+        finally
+        {
+            // Sending has to end before the stream is disposed.
+            Lost();
         }
     }
 
@@ -183,6 +192,7 @@ internal sealed class RecordedClient(
                 return true;
             }
             log.Add(at => new Returned(at, id, _session, operation.Operation, reply, header.Zxid));
+            Subtree.Answered(request, reply, header.Zxid);
             if (request is not CloseSession || reply is ErrorReply) return true;
             GiveUp();
             log.Add(at => new SessionClosed(at, id, _session));
@@ -222,9 +232,9 @@ internal sealed class RecordedClient(
     {
         try
         {
-            _socket!.Send(frames);
+            _stream.Write(frames);
         }
-        catch (SocketException)
+        catch (IOException)
         {
             // The read loop detects the broken connection.
         }

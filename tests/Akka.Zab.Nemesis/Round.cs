@@ -24,10 +24,11 @@ internal sealed class Round(FaultMode mode, int seed, TimeSpan faultTime, string
     /// <param name="tally">Counts the faults and the operations.</param>
     public async Task<IReadOnlyList<Violation>> RunAsync(ServerNetwork network, Tally tally)
     {
-        var setup = RoundSetup.For(mode, seed, _ids);
+        var setup = RoundSetup.For(mode, seed, _ids, folder);
         using var database = setup.Database;
         Console.WriteLine($"seed {seed}: {setup}");
-        var delaysSyncs = mode == FaultMode.Lasting && LastingFault.For(seed).Any(fault => fault.DelaysSyncs);
+        var delaysSyncs = mode == FaultMode.Recurring
+            || (mode == FaultMode.Lasting && LastingFault.For(seed).Any(fault => fault.DelaysSyncs));
         var syncLibrary = delaysSyncs ? SyncDelay.Compile(folder) : null;
         var servers = _ids.Select(id =>
         {
@@ -40,6 +41,9 @@ internal sealed class Round(FaultMode mode, int seed, TimeSpan faultTime, string
         var journals = servers.Select(server => server.Journal).ToArray();
         foreach (var server in servers) server.Start();
         await AllServeAsync(servers, "at the start");
+        if (_violations.Count > 0) return _violations;
+        var administrator = setup.Init is null ? null : new Administrator(setup.Init, servers);
+        if (administrator is not null) await administrator.CloseRootAsync();
 
         using var copied = new CancellationTokenSource();
         var copying = CopyAsync(journals, copied.Token);
@@ -48,7 +52,10 @@ internal sealed class Round(FaultMode mode, int seed, TimeSpan faultTime, string
         var clients = Enumerable.Range(1, Clients).Select(id =>
         {
             var random = new Random(seed + (id * 1000));
-            return new RecordedClient(_log, id, () => servers[random.Next(servers.Length)].Endpoint, random, 1000 * id);
+            return new RecordedClient(_log, id, () => servers[random.Next(servers.Length)], random, 1000 * id)
+            {
+                Subtree = new SubtreeMix { SharedAcl = setup.WorkloadAcl },
+            };
         }).ToArray();
         var connected = Task.WhenAll(clients.Select(client => client.RunAsync(left.Token)));
         var large = new LargeRequests(setup.Limits, new Random(seed));
@@ -58,13 +65,62 @@ internal sealed class Round(FaultMode mode, int seed, TimeSpan faultTime, string
         var hosts = string.Join(',', servers.Select(server => server.Endpoint));
         var writers = Enumerable.Range(1, Writers)
             .Select(id => new PipelinedWriter(id, new Random(seed - id), () => 2 * ThinkMs)).ToArray();
-        var writing = Task.WhenAll(writers.Select(writer => writer.RunAsync(hosts, silent.Token)));
+        var options = new ZabClientOptions { Tls = setup.Init?.TlsOf(InitSetup.App), DefaultAcl = setup.WorkloadAcl };
+        var writing = Task.WhenAll(writers.Select(writer => writer.RunAsync(hosts, options, silent.Token)));
 
-        IReadOnlyList<Violation> progress = [];
+        var progress = await InjectAndRecoverAsync(servers, network, setup, tally);
+        await silent.CancelAsync();
+        await asking;
+        // The timeout only keeps a call that is never answered from hanging the run.
+        if (await Task.WhenAny(writing, Task.Delay(TimeSpan.FromMinutes(2))) == writing) await writing;
+        else Report("every call is answered", "a ZabClient still waits after the recovery period");
+        // After a synced read, a client has received every watch event that is due.
+        if (_violations.Count == 0) await Task.WhenAll(clients.Select(client => client.SyncAsync()));
+        await left.CancelAsync();
+        await connected;
+        if (administrator is not null && _violations.Count == 0) await CheckAclsAsync(administrator, servers, writers);
+        foreach (var server in servers)
+        {
+            await server.StopAsync();
+            if (server.Failure is { } failure && _violations.Count == 0) Report(NoUnexpectedExit, failure);
+        }
+        await copied.CancelAsync();
+        await copying;
+        foreach (var server in servers.Where(server => _violations.Count == 0 && !server.Journal.HasVote))
+            Report("every server has its vote again", $"server {server.Id} has no vote after the recovery period:\n{server.Tail()}");
+        if (_violations.Count == 0) Check(journals, large, writers, tally);
+        if (administrator is not null && await administrator.FindBackupProblemAsync() is { } problem)
+            Report("the scheduled backups are intact", problem);
+        // Added last, because a stall is no reason to skip the other checks.
+        _violations.AddRange(progress);
+        Count(tally, clients);
+        foreach (var writer in writers) writer.Count(tally);
+        foreach (var server in servers)
+            server.Disk.Remove(_violations.Count == 0 ? null : Path.Combine(folder, $"copy-{server.Id}"));
+        return _violations;
+    }
+
+    /// <summary>Lets a client die, injects the faults, and returns the violations of time bounds.</summary>
+    async Task<List<Violation>> InjectAndRecoverAsync(
+        ServerProcess[] servers, ServerNetwork network, RoundSetup setup, Tally tally)
+    {
+        const int FirstProbe = Clients + 3;
+        var dead = new DeadClient(_log, servers, Clients + 1);
+        await dead.DieAsync();
+        using var deadline = new CancellationTokenSource();
+        // Random faults can leave no quorum, so there the bound counts from the recovery.
+        if (mode != FaultMode.Random) deadline.CancelAfter(DeadClient.Bound);
+        var expiry = dead.WaitForExpiryAsync(deadline.Token);
+
+        List<Violation> late = [];
         if (mode == FaultMode.Lasting)
         {
-            var faults = new LastingFaults(servers, network, _log, seed, firstClient: Clients + 1);
-            progress = await faults.RunAsync(faultTime, tally);
+            late.AddRange(await new LastingFaults(servers, network, _log, seed, FirstProbe).RunAsync(faultTime, tally));
+        }
+        else if (mode == FaultMode.Recurring)
+        {
+            var until = Task.WhenAll(expiry, Task.Delay(faultTime));
+            late.AddRange(await new RecurringFaults(servers, network, _log, seed, FirstProbe).RunAsync(until, tally));
         }
         else
         {
@@ -75,32 +131,22 @@ internal sealed class Round(FaultMode mode, int seed, TimeSpan faultTime, string
         }
 
         await AllServeAsync(servers, "after the faults");
-        await silent.CancelAsync();
-        await asking;
-        // The timeout only keeps a call that is never answered from hanging the run.
-        if (await Task.WhenAny(writing, Task.Delay(TimeSpan.FromMinutes(2))) == writing) await writing;
-        else Report("every call is answered", "a ZabClient still waits after the recovery period");
-        // After a synced read, a client has received every watch event that is due.
-        if (_violations.Count == 0) await Task.WhenAll(clients.Select(client => client.SyncAsync()));
-        await left.CancelAsync();
-        await connected;
+        if (mode == FaultMode.Random) deadline.CancelAfter(DeadClient.Bound);
+        if (!await expiry)
+            late.Add(new Violation(
+                $"a dead client's session ends within {DeadClient.Bound.TotalSeconds} s", _log.Now,
+                "its ephemeral znode was not seen to be deleted"));
+        return late;
+    }
+
+    async Task CheckAclsAsync(Administrator administrator, ServerProcess[] servers, PipelinedWriter[] writers)
+    {
+        // The creates in the writers' transactions name no ACL of their own.
+        var last = writers.SelectMany(writer => writer.Calls).LastOrDefault(call => call.Reply is MultiReply);
+        if (last?.Reply is not MultiReply { Results: [CreatedReply created, ..] }) return;
         foreach (var server in servers)
-        {
-            await server.StopAsync();
-            if (server.Failure is { } failure && _violations.Count == 0) Report(NoUnexpectedExit, failure);
-        }
-        await copied.CancelAsync();
-        await copying;
-        foreach (var server in servers.Where(server => _violations.Count == 0 && !server.Journal.HasVote))
-            Report("every server has its vote again", $"server {server.Id} has no vote after the recovery period:\n{server.Tail()}");
-        if (_violations.Count == 0) Check(journals, large, writers);
-        // Added last, because a stall is no reason to skip the other checks.
-        _violations.AddRange(progress);
-        Count(tally, clients);
-        foreach (var writer in writers) writer.Count(tally);
-        foreach (var server in servers)
-            server.Disk.Remove(_violations.Count == 0 ? null : Path.Combine(folder, $"copy-{server.Id}"));
-        return _violations;
+            if (!await administrator.IsProtectedAsync(server, created.Path))
+                Report("inherited ACLs hold", $"server {server.Id} does not deny {created.Path} to another client");
     }
 
     /// <summary>Waits until every server serves.</summary>
@@ -115,12 +161,12 @@ internal sealed class Round(FaultMode mode, int seed, TimeSpan faultTime, string
         }
     }
 
-    async Task AskAsync(RecordedClient client, Random random, CancellationToken stop)
+    static async Task AskAsync(RecordedClient client, Random random, CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)
         {
             await Task.Delay(random.Next(1, ThinkMs * 2), CancellationToken.None);
-            switch (RequestMix.Next(random, _log.NextValue, client.Subtree))
+            switch (client.Choose(random))
             {
                 case null:
                     break;
@@ -161,13 +207,20 @@ internal sealed class Round(FaultMode mode, int seed, TimeSpan faultTime, string
         }
     }
 
-    void Check(JournalCopy[] journals, LargeRequests large, PipelinedWriter[] writers)
+    void Check(JournalCopy[] journals, LargeRequests large, PipelinedWriter[] writers, Tally tally)
     {
         var events = _log.Events;
         var committed = CommittedHistories.Of(journals, _log, _violations);
         var history = new CommittedHistory(committed);
         _violations.AddRange(large.Check(events));
         _violations.AddRange(ExactlyOnce.Check(writers.SelectMany(writer => writer.Calls), committed));
+        long[] snapshots = [.. journals.SelectMany(journal => journal.StartingPoints)];
+        var unknown = writers.SelectMany(writer => UnknownOutcomes.Explain(writer.Calls, committed, snapshots));
+        foreach (var (call, cause) in unknown)
+        {
+            if (cause is null) Report("an unknown outcome has a documented cause", $"{call}");
+            else tally.AddWork($"ZabClient writes with an unknown outcome because {cause}", 1);
+        }
         _violations.AddRange(SequentialConsistency.Check(events, history));
         _violations.AddRange(WatchStreams.Check(events, history, settled: false));
         // Timing bounds are not checked: the test cannot know when the leader last heard from a session.
@@ -180,6 +233,8 @@ internal sealed class Round(FaultMode mode, int seed, TimeSpan faultTime, string
     void Count(Tally tally, RecordedClient[] clients)
     {
         var events = _log.Events;
+        var succeeded = WriteKinds.Succeeded(events).ToLookup(kind => kind);
+        foreach (var kind in WriteKinds.All) tally.AddFault($"writes of the kind {kind}", succeeded[kind].Count());
         tally.AddWork("operations answered", events.OfType<Returned>().Count());
         tally.AddWork("operations with an unknown outcome", events.OfType<GaveUp>().Count());
         tally.AddWork("watch events", events.OfType<WatchFired>().Count());

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Net;
+using Akka.Zab.Client;
 using Microsoft.Data.Sqlite;
 using Npgsql;
 
@@ -16,53 +17,69 @@ internal sealed record RoundSetup(
     IReadOnlyList<int> Servers, ServerCertificates? Certificates, PostgresServer? Database, Limits Limits, bool HasSecret,
     bool HasOwnTransport)
 {
-    public const int ClientPort = 2181;
-
-    const string ShortTimers = "tick-time = 200ms, sync-limit = 10, init-limit = 50";
-
     const string DotNettyTransport = """transport-class = "Akka.Remote.Transport.DotNetty.TcpTransport, Akka.Remote" """;
 
     /// <summary>True for the product's timers; false for short ones, which brief faults can exceed.</summary>
     public bool HasDefaultTimers { get; private init; }
 
+    /// <summary>The output of <c>zab init</c>, if the round runs on that. It has its own certificates.</summary>
+    public InitSetup? Init { get; private init; }
+
+    public int ClientPort => Init is null ? 2181 : InitSetup.ClientPort;
+
+    /// <summary>The ACL of the workload's subtrees.</summary>
+    public IReadOnlyList<Acl> WorkloadAcl => Init is null ? Acl.Open : Administrator.AppOnly;
+
     /// <summary>Derives the configuration from the seed. PostgreSQL is used only where it is installed.</summary>
-    public static RoundSetup For(FaultMode mode, int seed, IReadOnlyList<int> servers)
+    public static RoundSetup For(FaultMode mode, int seed, IReadOnlyList<int> servers, string folder)
     {
-        var certificates = seed % 2 == 0 ? new ServerCertificates() : null;
-        foreach (var server in servers) certificates?.Issue(server, isValid: true);
-        var hasSecret = seed % 5 > 1;
         // With the low limits, a server that cannot write exhausts the buffers after a few megabytes.
-        if (mode == FaultMode.Lasting)
-            return new(servers, certificates, null, Limits.Low, hasSecret, true) { HasDefaultTimers = true };
+        var hasLowLimits = mode == FaultMode.Lasting || (mode == FaultMode.Random && seed % 4 >= 2);
+        var setup = new RoundSetup(servers, null, null, hasLowLimits ? Limits.Low : Limits.Default, true, true)
+        {
+            HasDefaultTimers = mode != FaultMode.Random,
+        };
+        if (seed % 3 == 2) return setup with { Init = new InitSetup(folder, servers) };
+
+        setup = setup with { Certificates = seed % 2 == 0 ? new() : null, HasSecret = seed % 5 > 1 };
+        foreach (var server in servers) setup.IssueCertificate(server, isValid: true);
         var hasDatabase = seed % 3 == 0 && PostgresServer.Programs is not null;
-        return new RoundSetup(
-            servers, certificates, hasDatabase ? PostgresServer.Start("10.77.0.0/16") : null,
-            seed % 4 < 2 ? Limits.Default : Limits.Low, hasSecret,
+        return mode != FaultMode.Random ? setup : setup with
+        {
+            Database = hasDatabase ? PostgresServer.Start("10.77.0.0/16") : null,
             // DotNetty ends the process when a TLS handshake fails.
-            HasOwnTransport: certificates is not null || seed % 7 > 2);
+            HasOwnTransport = setup.Certificates is not null || seed % 7 > 2,
+        };
     }
 
     public override string ToString() =>
-        $"{(Certificates is null ? "no TLS" : "TLS")}, {(Database is null ? "SQLite" : "PostgreSQL")}, "
+        $"{(Init is not null ? "zab init" : Certificates is null ? "no TLS" : "TLS")}, "
+        + $"{(Database is null ? "SQLite" : "PostgreSQL")}, "
         + $"{(Limits == Limits.Default ? "default" : "low")} limits, {(HasSecret ? "a" : "no")} secret, "
         + $"{(HasOwnTransport ? "own" : "Akka.NET's")} transport";
 
+    /// <inheritdoc cref="ServerCertificates.Issue"/>
+    public void IssueCertificate(int server, bool isValid)
+    {
+        Certificates?.Issue(server, isValid);
+        Init?.Issue(server, isValid);
+    }
+
     /// <summary>The settings of a server.</summary>
-    public string Hocon(int server)
+    public string Hocon(int server) => string.Join(
+        '\n', Init?.Hocon(server) ?? WithoutInit(server), NemesisSettings.Round, Limits.Hocon,
+        HasDefaultTimers ? "" : NemesisSettings.ShortTimers);
+
+    string WithoutInit(int server)
     {
         var scheme = Certificates is null ? "akka.tcp" : "akka.ssl.tcp";
         var members = string.Join(", ", Servers.Select(id =>
             $$"""{ id = {{id}}, address = "{{scheme}}://zab@{{ServerNetwork.AddressOf(id)}}:4051" }"""));
         return $$"""
-            {{Limits.Hocon}}
             akka.zab {
               secret = "{{(HasSecret ? "the shared secret of this run" : "")}}"
               server-id = {{server}}
               members = [{{members}}]
-              {{(HasDefaultTimers ? "" : ShortTimers)}}
-              # Keeps the whole history for the checks.
-              history-on-disk = 8GiB
-              snapshot.every-transactions = 500
               client-port { host = "{{ServerNetwork.AddressOf(server)}}", port = {{ClientPort}} }
               {{Store("journal", server)}}
               {{Store("snapshots", server)}}

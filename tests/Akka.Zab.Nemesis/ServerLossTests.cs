@@ -14,8 +14,6 @@ namespace Akka.Zab.Nemesis;
 [Collection(nameof(NemesisTests))]
 public sealed class ServerLossTests(ITestOutputHelper output) : IAsyncLifetime
 {
-    const string LongTimeouts = "sessions.hold = 60s, session-timeout.max = 1h";
-
     static readonly int? _faults = Variable("SERVER_LOSS_FAULTS");
     static readonly int _seed = Variable("NEMESIS_SEED") ?? (IsShort ? 1 : Random.Shared.Next(1_000_000));
 
@@ -58,7 +56,7 @@ public sealed class ServerLossTests(ITestOutputHelper output) : IAsyncLifetime
 
     public Task InitializeAsync()
     {
-        _servers = LoopbackServer.Ensemble(_folder, IsShort ? LongTimeouts : "");
+        _servers = LoopbackServer.Ensemble(_folder, IsShort ? NemesisSettings.LongTimeouts : "");
         return Task.CompletedTask;
     }
 

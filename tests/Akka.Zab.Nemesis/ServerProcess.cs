@@ -1,5 +1,8 @@
 using System.Diagnostics;
 using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
 
 namespace Akka.Zab.Nemesis;
 
@@ -17,6 +20,8 @@ internal sealed class ServerProcess(
 
     public int Id => id;
 
+    public int ProcessId => _process!.Id;
+
     public SmallDisk Disk => disk;
 
     /// <summary>Delays its <c>fsync</c> calls; null if the round does not need that.</summary>
@@ -30,7 +35,7 @@ internal sealed class ServerProcess(
 
     string Log => Path.Combine(folder, "server.log");
 
-    public IPEndPoint Endpoint { get; } = new(ServerNetwork.AddressOf(id), RoundSetup.ClientPort);
+    public IPEndPoint Endpoint { get; } = new(ServerNetwork.AddressOf(id), setup.ClientPort);
 
     /// <summary>Describes an unexpected or unclean exit; null if there was none.</summary>
     public string? Failure => _failure ??= _isMeantToRun && _process!.HasExited
@@ -39,6 +44,7 @@ internal sealed class ServerProcess(
 
     public void Start()
     {
+        if (_process is not null) Journal.NoteRestart();
         _process?.Dispose();
         _process = ZabProcess.CommandFor(["server", "--config", Configuration(), "--data", Data, "--log", Log])
             .With(Syncs?.Variables ?? []).Under(network.In(id)).InOwnSession().Start();
@@ -47,6 +53,26 @@ internal sealed class ServerProcess(
         _process.BeginErrorReadLine();
         _process.BeginOutputReadLine();
         _isMeantToRun = true;
+    }
+
+    /// <summary>Connects to the client port, with TLS if the round has that. The caller keeps the socket.</summary>
+    public async Task<Stream> ConnectAsync(Socket socket, CancellationToken timeout)
+    {
+        socket.NoDelay = true;
+        await socket.ConnectAsync(Endpoint, timeout);
+        if (setup.Init?.TlsOf(InitSetup.App) is not { } tls) return new NetworkStream(socket);
+        tls.TargetHost = $"{Endpoint.Address}";
+        var stream = new SslStream(new NetworkStream(socket));
+        try
+        {
+            await stream.AuthenticateAsClientAsync(tls, timeout);
+            return stream;
+        }
+        catch (Exception e) when (e is AuthenticationException or IOException or OperationCanceledException)
+        {
+            await stream.DisposeAsync();
+            throw new IOException($"The TLS handshake with server {id} failed.", e);
+        }
     }
 
     public void Kill()
@@ -65,7 +91,11 @@ internal sealed class ServerProcess(
         if (setup.Database is null) Journal.Replace(Lose);
         else Lose();
 
-        void Lose() => Directory.Delete(Data, recursive: true);
+        void Lose()
+        {
+            // The server may not have created its folder again since the previous loss.
+            if (Directory.Exists(Data)) Directory.Delete(Data, recursive: true);
+        }
     }
 
     /// <summary>Damages one file of the stopped server, starts it, and waits until it has verified its data folder.</summary>
@@ -123,8 +153,21 @@ internal sealed class ServerProcess(
     }
 
     /// <summary>True if the server answers <c>srvr</c>, and the answer contains the text.</summary>
-    async Task<bool> AnswersAsync(string text) =>
-        (await FourLetterClient.TryAskAsync(Endpoint, "srvr", TimeSpan.FromSeconds(2)))?.Contains(text, StringComparison.Ordinal) ?? false;
+    async Task<bool> AnswersAsync(string text)
+    {
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(2));
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            using var answer = new StreamReader(await ConnectAsync(socket, timeout.Token));
+            await answer.BaseStream.WriteAsync("srvr"u8.ToArray(), timeout.Token);
+            return (await answer.ReadToEndAsync(timeout.Token)).Contains(text, StringComparison.Ordinal);
+        }
+        catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
+        {
+            return false;
+        }
+    }
 
     /// <summary>The end of its log.</summary>
     public string Tail() => string.Join('\n', File.ReadLines(Log).TakeLast(15));

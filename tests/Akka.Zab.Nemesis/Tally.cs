@@ -21,6 +21,8 @@ internal sealed class Tally
     public override string ToString() =>
         string.Join('\n', _faults.Concat(_work).Select(counted => $"{counted.Value,7}  {counted.Key}"));
 
-    static void Add(SortedDictionary<string, int> counts, string name, int times) =>
-        counts[name] = counts.GetValueOrDefault(name) + times;
+    static void Add(SortedDictionary<string, int> counts, string name, int times)
+    {
+        lock (counts) counts[name] = counts.GetValueOrDefault(name) + times;
+    }
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Akka.Zab.Client;
 using Akka.Zab.Tree;
 
@@ -13,7 +14,21 @@ internal sealed record WriteCall(int Writer, long Number, bool IsInvalid, Reply 
     // No other client of the nemesis writes values of this length.
     const int TagLength = sizeof(int) + sizeof(long);
 
-    public bool IsUnknown => Reply is ErrorReply { Error: ZabError.ConnectionLoss or ZabError.SessionExpired };
+    public bool IsUnknown => Reply is ErrorReply { Error: ZabError.ConnectionLoss };
+
+    public long Session { get; init; }
+
+    /// <summary>True if the session expired, at any time.</summary>
+    public bool HasSessionExpired { get; init; }
+
+    /// <summary>The last zxid that the client had seen before the call.</summary>
+    public long ZxidSeen { get; init; }
+
+    /// <summary>How many connections the client lost during the call.</summary>
+    public int Losses { get; init; }
+
+    /// <summary>The root of the subtree that a call deletes, which identifies it in the transaction log.</summary>
+    public static string Subtree(int writer, long number) => $"/subtree-{writer}-{number}";
 
     /// <summary>The data that identifies a call in the transaction log.</summary>
     public static byte[] Tag(int writer, long number) =>
@@ -24,6 +39,8 @@ internal sealed record WriteCall(int Writer, long Number, bool IsInvalid, Reply 
     {
         SetDataTxn set => Parse(set.Data),
         CreateTxn create => Parse(create.Data),
+        DeleteTxn delete when delete.Path.Split('/', '-') is ["", "subtree", var writer, var number, ..] =>
+            (int.Parse(writer, CultureInfo.InvariantCulture), long.Parse(number, CultureInfo.InvariantCulture)),
         MultiTxn { Parts: [var first, ..] } => AppliedBy(first),
         _ => null,
     };

@@ -1,6 +1,6 @@
 namespace Akka.Zab.Testing;
 
-/// <summary>The HOCON by which the nemesis departs from the shipped settings, apart from what its seed chooses.</summary>
+/// <summary>How the nemesis departs from the shipped settings, apart from what its seed chooses.</summary>
 public static class NemesisSettings
 {
     /// <summary>
@@ -17,7 +17,7 @@ public static class NemesisSettings
         }
         """;
 
-    /// <summary>For random faults, which are brief and should exceed <c>sync-limit</c> and session timeouts too.</summary>
+    /// <summary>For random faults, which should exceed <c>sync-limit</c> and session timeouts too.</summary>
     public const string ShortTimers = "akka.zab { tick-time = 400ms, init-limit = 25 }";
 
     /// <summary>For the short run of the server loss test, which sessions and held connections outlast.</summary>

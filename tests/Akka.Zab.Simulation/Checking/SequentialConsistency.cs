@@ -125,7 +125,7 @@ internal static class Replies
 {
     public static bool IsRefusal(Reply reply) => reply is ErrorReply or MultiReply { Error: not ZabError.Ok };
 
-    /// <summary>The reply to a request, given its transaction's result. A subtree delete is logged as a multi.</summary>
+    /// <summary>The reply to a request, given its logged result. A subtree delete is logged as a multi.</summary>
     public static Reply To(Request request, Reply result) =>
         request is DeleteTree && result is MultiReply ? DoneReply.Instance : result;
 

@@ -218,7 +218,8 @@ internal sealed class TreeModel
 
     private (TreeModel, Reply) Refuse(ZabError error) => (this, new ErrorReply(error));
 
-    private static StatReply StatOf(Node node) => new(new Stat { Version = node.Version, AclVersion = node.AclVersion });
+    private static StatReply StatOf(Node node) =>
+        new(new Stat { Version = node.Version, AclVersion = node.AclVersion });
 
     private static string? Hex(byte[]? data) => data is null ? null : Convert.ToHexString(data);
 

@@ -17,7 +17,7 @@ internal static class ZxidConditions
         _ => false,
     };
 
-    /// <summary>True if the request has no condition, or the tree meets it. One that failed never holds again.</summary>
+    /// <summary>True if the request has no condition, or the tree meets it. A failed one never holds again.</summary>
     public static bool Hold(Request request, ZnodeTree tree) => request switch
     {
         Multi { Operations: [var first, ..] } => Hold(first, tree),
