@@ -5,7 +5,7 @@ namespace Akka.Zab.Server.Tests.Compatibility;
 /// another server when theirs is killed.
 /// </summary>
 [Trait("Tier", "System")]
-public class ClientLibraryTests(ScenarioRunner runner) : IClassFixture<ScenarioRunner>, IDisposable
+public abstract class ClientLibraryTests(ScenarioRunner runner) : IDisposable
 {
     const string Java = "/usr/bin/java";
     const string Javac = "/usr/bin/javac";
@@ -27,6 +27,7 @@ public class ClientLibraryTests(ScenarioRunner runner) : IClassFixture<ScenarioR
     const string Npm = "/usr/bin/npm";
     const string NodeClient = "node-zookeeper-client@1.1.3";
 
+    readonly ScenarioRunner _runner = runner;
     readonly string _folder = Directory.CreateTempSubdirectory("zab-test-").FullName;
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
@@ -41,39 +42,49 @@ public class ClientLibraryTests(ScenarioRunner runner) : IClassFixture<ScenarioR
     [ToolFact(Java, Javac, ZooKeeperJar, CuratorJar)]
     public Task Curators_framework_and_recipes_work() => JavaAsync("CuratorScenario", ZooKeeperJar, CuratorJar);
 
-    [ToolFact(Gcc, CHeader)]
-    public async Task ZooKeepers_client_for_C_completes_its_scenario()
-    {
-        var program = Path.Combine(_folder, "scenario");
-        var (exitCode, output) = await ScenarioRunner.ToolAsync(
-            Gcc, "-Wall", "-DTHREADED", "-o", program, ScenarioRunner.File("scenario.c"), "-l:libzookeeper_mt.so.2", "-lpthread");
-        if (output.Contains("cannot find -l:libzookeeper_mt")) throw new MissingException("libzookeeper-mt2 is not installed.");
-        Assert.True(exitCode == 0, output);
-        await runner.RunAsync(program, ScenarioRunner.Hosts);
-    }
-
     [ToolFact(Python, KazooRecipes)]
     public Task Kazoos_recipes_work()
-        => runner.RunAsync(Python, ScenarioRunner.File("kazoo_recipes.py"), ScenarioRunner.Hosts);
-
-    [ToolFact(Node, Npm)]
-    public async Task The_client_for_Node_completes_its_scenario()
-    {
-        var (exitCode, _) = await ScenarioRunner.ToolAsync(
-            Npm, "install", "--prefix", _folder, "--no-audit", "--no-fund", "--silent", "--ignore-scripts",
-            "--fetch-retries=0", NodeClient);
-        if (exitCode != 0) throw new MissingException($"npm could not install {NodeClient}.");
-        await runner.RunAsync(
-            Node, ScenarioRunner.File("scenario.js"), ScenarioRunner.Hosts,
-            Path.Combine(_folder, "node_modules", "node-zookeeper-client"));
-    }
+        => _runner.RunAsync(Python, ScenarioRunner.File("kazoo_recipes.py"), ScenarioRunner.Hosts);
 
     async Task JavaAsync(string scenario, params string[] jars)
     {
-        var path = string.Join(':', [_folder, NoLogJar, .. jars]);
+        var path = string.Join(':', [_folder, NoLogJar, ScenarioRunner.NettyJars, .. jars]);
         var (exitCode, output) = await ScenarioRunner.ToolAsync(
             Javac, "-d", _folder, "-cp", path, ScenarioRunner.File("Talk.java"), ScenarioRunner.File($"{scenario}.java"));
         Assert.True(exitCode == 0, output);
-        await runner.RunAsync(Java, "-Xmx256m", "-cp", path, scenario, ScenarioRunner.Hosts);
+        await _runner.RunAsync(Java, "-Xmx256m", "-cp", path, scenario, ScenarioRunner.Hosts);
+    }
+
+    public sealed class OnZabInit(SecuredScenarioRunner runner)
+        : ClientLibraryTests(runner), IClassFixture<SecuredScenarioRunner>;
+
+    /// <summary>Adds the clients without TLS: the one for Node, and Debian's build of the one for C.</summary>
+    public sealed class OnZabDev(DevScenarioRunner runner)
+        : ClientLibraryTests(runner), IClassFixture<DevScenarioRunner>
+    {
+        [ToolFact(Gcc, CHeader)]
+        public async Task ZooKeepers_client_for_C_completes_its_scenario()
+        {
+            var program = Path.Combine(_folder, "scenario");
+            var (exitCode, output) = await ScenarioRunner.ToolAsync(
+                Gcc, "-Wall", "-DTHREADED", "-o", program, ScenarioRunner.File("scenario.c"),
+                "-l:libzookeeper_mt.so.2", "-lpthread");
+            if (output.Contains("cannot find -l:libzookeeper_mt"))
+                throw new MissingException("libzookeeper-mt2 is not installed.");
+            Assert.True(exitCode == 0, output);
+            await _runner.RunAsync(program, ScenarioRunner.Hosts);
+        }
+
+        [ToolFact(Node, Npm)]
+        public async Task The_client_for_Node_completes_its_scenario()
+        {
+            var (exitCode, _) = await ScenarioRunner.ToolAsync(
+                Npm, "install", "--prefix", _folder, "--no-audit", "--no-fund", "--silent", "--ignore-scripts",
+                "--fetch-retries=0", NodeClient);
+            if (exitCode != 0) throw new MissingException($"npm could not install {NodeClient}.");
+            await _runner.RunAsync(
+                Node, ScenarioRunner.File("scenario.js"), ScenarioRunner.Hosts,
+                Path.Combine(_folder, "node_modules", "node-zookeeper-client"));
+        }
     }
 }

@@ -147,13 +147,22 @@ public final class JavaScenario {
     }
 
     private static void acls(Client zk, Client other) throws Exception {
-        Talk.fails(Code.INVALIDACL, () -> zk.create("/java/mine", null, Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT));
+        boolean secure = Boolean.getBoolean("zookeeper.client.secure");
+        Id bob = new Id("digest", DigestAuthenticationProvider.generateDigest("bob:pw"));
+        if (!secure)
+            Talk.fails(Code.INVALIDACL, () -> zk.create("/java/no", null, Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT));
         zk.addAuthInfo("digest", bytes("bob:pw"));
         zk.create("/java/mine", bytes("m"), Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
+        if (secure) {
+            Talk.equal(Set.of(new ACL(Perms.ALL, bob), new ACL(Perms.ALL, new Id("x509", "CN=app"))),
+                Set.copyOf(zk.getACL("/java/mine", null)));
+            // The other client has the same certificate, so the checks below need an ACL without it.
+            zk.delete("/java/mine", 0);
+            zk.create("/java/mine", bytes("m"), Arrays.asList(new ACL(Perms.ALL, bob)), CreateMode.PERSISTENT);
+        }
         Talk.catchUp(other);
         Talk.fails(Code.NOAUTH, () -> other.getData("/java/mine", false, null));
         Stat stat = new Stat();
-        Id bob = new Id("digest", DigestAuthenticationProvider.generateDigest("bob:pw"));
         Talk.equal(List.of(new ACL(Perms.ALL, bob)), zk.getACL("/java/mine", stat));
         zk.setACL("/java/mine", Arrays.asList(new ACL(Perms.ALL, bob), new ACL(Perms.READ, Ids.ANYONE_ID_UNSAFE)), 0);
         Talk.catchUp(other);
@@ -164,6 +173,7 @@ public final class JavaScenario {
         Talk.fails(Code.BADVERSION, () -> zk.setACL("/java/mine", Ids.OPEN_ACL_UNSAFE, 0));
         Set<String> who = new TreeSet<>();
         zk.whoAmI().forEach(info -> who.add(info.getAuthScheme() + ":" + info.getUser()));
+        Talk.equal(secure, who.remove("x509:CN=app"));
         Talk.equal(Set.of("digest:bob", "ip:127.0.0.1"), who);
     }
 

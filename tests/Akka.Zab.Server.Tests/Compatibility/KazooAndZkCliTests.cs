@@ -2,14 +2,14 @@ namespace Akka.Zab.Server.Tests.Compatibility;
 
 /// <summary>Clients that know nothing of Akka: kazoo and zkCli.sh.</summary>
 [Trait("Tier", "System")]
-public class KazooAndZkCliTests(ServerProcesses shared) : IClassFixture<ServerProcesses>
+public abstract class KazooAndZkCliTests(ScenarioRunner runner)
 {
     const string Python = "/usr/bin/python3";
     const string Kazoo = "/usr/lib/python3/dist-packages/kazoo/client.py";
     const string ZkCli = "/usr/share/zookeeper/bin/zkCli.sh";
 
     const string KazooScenario = """
-        import sys, threading
+        import json, os, sys, threading
         from kazoo.client import KazooClient
         from kazoo.exceptions import NodeExistsError, NoNodeError, BadVersionError, NotEmptyError, InvalidACLError
         from kazoo.exceptions import NoAuthError
@@ -21,7 +21,8 @@ public class KazooAndZkCliTests(ServerProcesses shared) : IClassFixture<ServerPr
             except kind: return
             raise AssertionError("%s was not raised" % kind)
 
-        zk = KazooClient(hosts=sys.argv[1], timeout=10); zk.start()
+        options = json.loads(os.environ.get("KAZOO_OPTIONS", "{}"))
+        zk = KazooClient(hosts=sys.argv[1], timeout=10, **options); zk.start()
         assert zk.command(b"ruok") == "imok"
         zk.ensure_path("/scenario/deep")
         assert zk.create("/scenario/a", b"1") == "/scenario/a"
@@ -47,7 +48,7 @@ public class KazooAndZkCliTests(ServerProcesses shared) : IClassFixture<ServerPr
         result = t.commit(); assert isinstance(result[1], NoNodeError), result
         assert zk.exists("/scenario/u") is None and zk.get("/scenario/a")[0] == b"3"
 
-        other = KazooClient(hosts=sys.argv[1], timeout=10); other.start()
+        other = KazooClient(hosts=sys.argv[1], timeout=10, **options); other.start()
         heard, done = [], threading.Event()
         def on(event): heard.append((event.type, event.path)); done.set()
         zk.get("/scenario/a", watch=on); other.sync("/scenario"); other.set("/scenario/a", b"4")
@@ -71,7 +72,11 @@ public class KazooAndZkCliTests(ServerProcesses shared) : IClassFixture<ServerPr
         assert zk.set_acls("/scenario/mine", [bobs, make_acl("world", "anyone", read=True)]).aversion == 1
         other.sync("/scenario"); assert other.get("/scenario/mine")[0] == b"m" and other.get_acls("/scenario/mine")[0][0].id.id == "bob:x"
         raises(BadVersionError, zk.set_acls, "/scenario/mine", [bobs], version=0)
-        raises(InvalidACLError, other.set_acls, "/scenario/a", [make_acl("auth", "", all=True)])
+        own = [make_acl("auth", "", all=True)]
+        if options.get("use_ssl"):
+            other.set_acls("/scenario/a", own)
+            assert other.get_acls("/scenario/a")[0] == [make_acl("x509", "CN=app", all=True)]
+        else: raises(InvalidACLError, other.set_acls, "/scenario/a", own)
         raises(InvalidACLError, zk.create, "/scenario/bad", acl=[make_acl("ip", "nowhere", all=True)])
         zk.create("/scenario/here", acl=[make_acl("ip", "127.0.0.0/8", all=True)])
         other.sync("/scenario"); assert other.get("/scenario/here")
@@ -81,18 +86,14 @@ public class KazooAndZkCliTests(ServerProcesses shared) : IClassFixture<ServerPr
         other.stop(); print("scenario done")
         """;
 
+    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(90);
+
     [ToolFact(Python, Kazoo)]
-    public async Task Kazoo_completes_its_scenario()
-    {
-        var ensemble = await shared.SharedAsync();
-        var (exitCode, output) = await RunAsync(Python, null, "-c", KazooScenario, ensemble.Hosts);
-        Assert.True(exitCode == 0 && output.Contains("scenario done"), output);
-    }
+    public Task Kazoo_completes_its_scenario() => runner.RunAsync(Python, "-c", KazooScenario, ScenarioRunner.Hosts);
 
     [ToolFact(ZkCli)]
     public async Task ZkCli_completes_its_scenario()
     {
-        var ensemble = await shared.SharedAsync();
         const string commands = """
             create /cli first
             create -e /cli/e ephemeral
@@ -127,7 +128,8 @@ public class KazooAndZkCliTests(ServerProcesses shared) : IClassFixture<ServerPr
             quit
 
             """;
-        var (exitCode, output) = await RunAsync(ZkCli, commands, "-server", ensemble.Hosts);
+        var zkCli = await runner.CommandAsync(ZkCli, "-server", ScenarioRunner.Hosts);
+        var (exitCode, output) = await zkCli.RunAsync(_timeout, commands);
         Assert.Equal(0, exitCode);
         foreach (var expected in (string[])[
             "Created /cli\n", "Created /cli/e\n", "Created /cli/s-0000000001\n",
@@ -140,5 +142,11 @@ public class KazooAndZkCliTests(ServerProcesses shared) : IClassFixture<ServerPr
     }
 
     internal static Task<(int ExitCode, string Output)> RunAsync(string program, string? input, params string[] arguments) =>
-        new Command([program, .. arguments]).RunAsync(TimeSpan.FromSeconds(90), input);
+        new Command([program, .. arguments]).RunAsync(_timeout, input);
+
+    public sealed class OnZabDev(DevScenarioRunner runner)
+        : KazooAndZkCliTests(runner), IClassFixture<DevScenarioRunner>;
+
+    public sealed class OnZabInit(SecuredScenarioRunner runner)
+        : KazooAndZkCliTests(runner), IClassFixture<SecuredScenarioRunner>;
 }

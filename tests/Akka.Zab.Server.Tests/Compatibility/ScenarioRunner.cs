@@ -9,14 +9,17 @@ namespace Akka.Zab.Server.Tests.Compatibility;
 /// and then reads "killed". It prints "scenario done" at its end. The killed server stays down until then, so that no client
 /// reconnects to it.
 /// </summary>
-public sealed class ScenarioRunner : IAsyncDisposable, IAsyncLifetime
+public abstract class ScenarioRunner : IAsyncDisposable, IAsyncLifetime
 {
     /// <summary>A placeholder for the connect string in a program's arguments.</summary>
     public const string Hosts = "HOSTS";
 
+    /// <summary>The jars for TLS that the class path of Debian's <c>zookeeper.jar</c> lacks.</summary>
+    public const string NettyJars = $"{ZooKeeperProcess.Codec}:{ZooKeeperProcess.Resolver}";
+
     static readonly TimeSpan _patience = TimeSpan.FromSeconds(120);
 
-    ServerProcesses? _ensemble;
+    Task<string>? _hosts;
 
     Task IAsyncLifetime.InitializeAsync() => Task.CompletedTask;
 
@@ -28,12 +31,9 @@ public sealed class ScenarioRunner : IAsyncDisposable, IAsyncLifetime
     /// <summary>Runs a scenario, and fails with its output if it does not complete.</summary>
     public async Task RunAsync(string program, params string[] arguments)
     {
-        _ensemble ??= await ServerProcesses.StartAsync();
-        for (var i = 0; i < arguments.Length; i++)
-            if (arguments[i] == Hosts) arguments[i] = _ensemble.Hosts;
         var output = new StringBuilder();
         var killed = 0;
-        using var process = new Command([program, .. arguments]).Start();
+        using var process = (await CommandAsync(program, arguments)).Start();
         process.ErrorDataReceived += (_, line) => { lock (output) output.AppendLine(line.Data); };
         process.BeginErrorReadLine();
         using var patience = new CancellationTokenSource(_patience);
@@ -43,10 +43,8 @@ public sealed class ScenarioRunner : IAsyncDisposable, IAsyncLifetime
             {
                 lock (output) output.AppendLine(line);
                 if (!line.StartsWith("kill ", StringComparison.Ordinal)) continue;
-                killed = _ensemble.ServerAt(int.Parse(line.AsSpan(5), CultureInfo.InvariantCulture));
-                // zab dev would restart the server at once.
-                ZabProcess.Signal(_ensemble.Dev.Id, "STOP");
-                _ensemble.Kill(killed);
+                killed = int.Parse(line.AsSpan(5), CultureInfo.InvariantCulture);
+                await KillAsync(killed);
                 await process.StandardInput.WriteAsync("killed\n");
                 await process.StandardInput.FlushAsync(patience.Token);
             }
@@ -59,9 +57,8 @@ public sealed class ScenarioRunner : IAsyncDisposable, IAsyncLifetime
         }
         finally
         {
-            if (killed != 0) ZabProcess.Signal(_ensemble.Dev.Id, "CONT");
+            if (killed != 0) await RestartAsync(killed);
         }
-        if (killed != 0) await _ensemble.ServeAgainAsync(killed);
         lock (output)
             Assert.True(process.ExitCode == 0 && output.ToString().Contains("scenario done"), output.ToString());
     }
@@ -79,9 +76,22 @@ public sealed class ScenarioRunner : IAsyncDisposable, IAsyncLifetime
         }
     }
 
-    public async ValueTask DisposeAsync()
+    /// <summary>Starts the ensemble on first use, and returns a client's command for it.</summary>
+    public async Task<Command> CommandAsync(string program, params string[] arguments)
     {
-        if (_ensemble is not null) await _ensemble.DisposeAsync();
-        _ensemble = null;
+        var hosts = await (_hosts ??= StartAsync());
+        return Configure(new Command([program, .. arguments.Select(argument => argument == Hosts ? hosts : argument)]));
     }
+
+    public abstract ValueTask DisposeAsync();
+
+    /// <summary>Starts the ensemble, and returns its connect string.</summary>
+    protected abstract Task<string> StartAsync();
+
+    /// <summary>Adds what a client needs to connect, apart from the addresses.</summary>
+    protected virtual Command Configure(Command client) => client;
+
+    protected abstract Task KillAsync(int port);
+
+    protected abstract Task RestartAsync(int port);
 }

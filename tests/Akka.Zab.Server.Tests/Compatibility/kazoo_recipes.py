@@ -1,4 +1,6 @@
 """kazoo's recipes, each between three clients, and a server that dies under them."""
+import json
+import os
 import sys
 import threading
 from datetime import timedelta
@@ -31,7 +33,7 @@ class Heard:
 
 
 def connect():
-    zk = KazooClient(hosts=HOSTS, timeout=10)
+    zk = KazooClient(hosts=HOSTS, timeout=10, **json.loads(os.environ.get("KAZOO_OPTIONS", "{}")))
     zk.start(PATIENCE)
     return zk
 

@@ -6,43 +6,31 @@ using System.Text.RegularExpressions;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
 using Akka.Zab.Server.Tests.Examples;
-using Akka.Zab.Server.Tests.Settings;
 
 namespace Akka.Zab.Server.Tests.Init;
 
 /// <summary>Three servers from <c>zab init</c>, operated as the manual says. They have no plaintext port.</summary>
 [Trait("Tier", "System")]
-public sealed class SecuredEnsembleTests : IAsyncLifetime
+public sealed class SecuredEnsembleTests : IAsyncDisposable, IAsyncLifetime
 {
     const string NewSecret = "the-secret-after-the-rotation";
 
     static readonly TimeSpan _timeout = TimeSpan.FromSeconds(60);
-    static readonly int[] _ids = [1, 2, 3];
 
-    readonly FolderOfFiles _files = new();
-    readonly Dictionary<int, ZabProcess> _servers = [];
-    readonly int _clientPort = FreePorts.InARow(3), _httpPort = FreePorts.InARow(3);
+    readonly SecuredEnsemble _servers = new();
 
-    public async Task InitializeAsync()
-    {
-        var (exitCode, output) = await ZabProcess.RunAsync(
-            "init", "127.0.0.1", "127.0.0.1", "127.0.0.1", "--out", PathOf(""), "--akka-port", $"{FreePorts.InARow(3)}",
-            "--client-port", $"{_clientPort}", "--http-port", $"{_httpPort}", "--client", "app", "--client", "orders");
-        Assert.True(exitCode == 0, output);
-    }
+    public ValueTask DisposeAsync() => _servers.DisposeAsync();
 
-    public async Task DisposeAsync()
-    {
-        foreach (var server in _servers.Values) await server.DisposeAsync();
-        _files.Dispose();
-    }
+    Task IAsyncLifetime.InitializeAsync() => Task.CompletedTask;
+
+    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
 
     [Fact]
     public async Task The_secret_is_rotated_by_rolling_restarts_while_a_client_writes_and_keeps_its_session()
     {
-        await Task.WhenAll(_ids.Select(StartAsync));
+        await _servers.StartAsync();
         await using var client = await ZabClient.ConnectAsync(
-            string.Join(',', _ids.Select(id => $"127.0.0.1:{_clientPort + id - 1}")),
+            _servers.Hosts,
             new ZabClientOptions { Tls = Tls("clients/app.p12"), SessionTimeout = TimeSpan.FromSeconds(40), ConnectTimeout = _timeout });
         await client.CreateAsync("/alive", [], CreateMode.Ephemeral, [new Acl(Permissions.All, "x509", "CN=app")]);
         var session = client.SessionId;
@@ -56,19 +44,18 @@ public sealed class SecuredEnsembleTests : IAsyncLifetime
         var old = Regex.Match(File.ReadAllText(PathOf("server-1/zab.conf")), " secret = \"(.+)\"").Groups[1].Value;
         foreach (var (secret, accepted) in ((string, string)[])[(old, NewSecret), (NewSecret, old), (NewSecret, "")])
         {
-            foreach (var id in _ids)
+            foreach (var id in SecuredEnsemble.Ids)
             {
                 await AsAdminAsync($"until $ZAB status --can-stop {id}; do :; done");
                 _servers[id].Terminate();
                 Assert.Equal(0, await _servers[id].ExitAsync());
                 Assert.DoesNotContain("secret differs", _servers[id].Output);
-                await _servers[id].DisposeAsync();
-                _servers.Remove(id);
+                await _servers.KillAsync(id);
                 if (id == 1 && secret == old) await AsAdminAsync("! $ZAB status --can-stop 2");
                 // With server 2 down, this write needs two servers that are at different steps.
                 await CreateAsync(client).WaitAsync(_timeout);
                 File.AppendAllText(PathOf($"server-{id}/zab.conf"), $"akka.zab {{ secret = \"{secret}\", accepted-secret = \"{accepted}\" }}\n");
-                await StartAsync(id);
+                await _servers.StartAsync(id);
             }
         }
 
@@ -88,7 +75,7 @@ public sealed class SecuredEnsembleTests : IAsyncLifetime
             .Where(line => line.Split(' ') is ["zab", "create" or "acl", ..]).Select(line => $"$ZAB{line[3..]}");
         await AsAdminAsync(string.Join(" && ", commands.Prepend("$ZAB get /alive")));
         await using var orders = await ZabClient.ConnectAsync(
-            $"127.0.0.1:{_clientPort}/orders", new ZabClientOptions { Tls = Tls("clients/orders.p12") });
+            $"127.0.0.1:{_servers.ClientPort}/orders", new ZabClientOptions { Tls = Tls("clients/orders.p12") });
         await new ZabQueue(orders, "/queue").EnqueueAsync([1]);
         await orders.CreatePathAsync("/leases");
         await using var hold = await new ZabMutex(orders, "/lock").AcquireAsync();
@@ -125,15 +112,7 @@ public sealed class SecuredEnsembleTests : IAsyncLifetime
         }
     }
 
-    // The quotation mark checks the quoting in env.sh.
-    string PathOf(string file) => Path.Combine(_files.Folder, "it's here", file);
-
-    async Task StartAsync(int id)
-    {
-        var server = _servers[id] = ZabProcess.Start("server", "--config", PathOf($"server-{id}/zab.conf"));
-        await server.LineAsync("https://");
-        if (!server.Output.Contains("serves after", StringComparison.Ordinal)) await server.LineAsync("serves after");
-    }
+    string PathOf(string file) => _servers.PathOf(file);
 
     async Task AsAdminAsync(string script)
     {
@@ -146,7 +125,7 @@ public sealed class SecuredEnsembleTests : IAsyncLifetime
         using var http = new HttpClient(new SocketsHttpHandler { SslOptions = Tls(null), UseProxy = false });
         var password = File.ReadAllText(PathOf($"{passwordFolder}/password")).Trim();
         http.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{user}:{password}")));
-        using var response = await http.GetAsync($"https://127.0.0.1:{_httpPort}{path}");
+        using var response = await http.GetAsync($"https://127.0.0.1:{_servers.HttpPort}{path}");
         return response.StatusCode;
     }
 

@@ -1,0 +1,55 @@
+using Akka.Zab.Server.Tests.Settings;
+
+namespace Akka.Zab.Server.Tests.Init;
+
+/// <summary>Three server processes on the files of <c>zab init</c>, with the clients "app" and "orders".</summary>
+internal sealed class SecuredEnsemble : IAsyncDisposable
+{
+    public static readonly int[] Ids = [1, 2, 3];
+
+    readonly FolderOfFiles _files = new();
+    readonly Dictionary<int, ZabProcess> _servers = [];
+
+    /// <summary>The TLS port of the first server; those of the others follow it.</summary>
+    public int ClientPort { get; } = FreePorts.InARow(3);
+
+    /// <summary>The HTTPS port of the first server.</summary>
+    public int HttpPort { get; } = FreePorts.InARow(3);
+
+    public string Hosts => string.Join(',', Ids.Select(id => $"127.0.0.1:{ClientPort + id - 1}"));
+
+    public ZabProcess this[int id] => _servers[id];
+
+    // The quotation mark checks the quoting in env.sh.
+    public string PathOf(string file) => Path.Combine(_files.Folder, "it's here", file);
+
+    /// <summary>Runs <c>zab init</c>, and starts all servers.</summary>
+    public async Task StartAsync()
+    {
+        var (exitCode, output) = await ZabProcess.RunAsync(
+            "init", "127.0.0.1", "127.0.0.1", "127.0.0.1", "--out", PathOf(""), "--akka-port", $"{FreePorts.InARow(3)}",
+            "--client-port", $"{ClientPort}", "--http-port", $"{HttpPort}", "--client", "app", "--client", "orders");
+        Assert.True(exitCode == 0, output);
+        await Task.WhenAll(Ids.Select(StartAsync));
+    }
+
+    /// <summary>Starts a server, and waits until it serves on all ports.</summary>
+    public async Task StartAsync(int id)
+    {
+        var server = _servers[id] = ZabProcess.Start("server", "--config", PathOf($"server-{id}/zab.conf"));
+        await server.LineAsync("https://");
+        if (!server.Output.Contains("serves after", StringComparison.Ordinal)) await server.LineAsync("serves after");
+    }
+
+    /// <summary>Kills a server, unless it has exited.</summary>
+    public async Task KillAsync(int id)
+    {
+        if (_servers.Remove(id, out var server)) await server.DisposeAsync();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var id in Ids) await KillAsync(id);
+        _files.Dispose();
+    }
+}
