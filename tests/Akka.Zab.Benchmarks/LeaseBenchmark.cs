@@ -10,7 +10,7 @@ internal static class LeaseBenchmark
 {
     public static async Task RunAsync(int count)
     {
-        await using var ensemble = await TestEnsemble.StartAsync(3);
+        await using var ensemble = await TestEnsemble.StartAsync(3, FixtureSettings.SlowFailover);
         var settings = $"""
             lease.lease-class = "Akka.Zab.Client.Coordination.ZabLease, Akka.Zab.Client"
             lease.connect-string = "{ensemble.ConnectionString}"

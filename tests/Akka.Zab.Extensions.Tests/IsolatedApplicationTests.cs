@@ -25,7 +25,7 @@ public sealed class IsolatedApplicationTests : IAsyncLifetime
     public async Task InitializeAsync()
     {
         _real.Start();
-        _ensemble = await TestEnsemble.StartAsync();
+        _ensemble = await InMemoryEnsemble.StartAsync();
     }
 
     public async Task DisposeAsync()

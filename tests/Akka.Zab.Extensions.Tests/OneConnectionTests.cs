@@ -29,7 +29,7 @@ public sealed class OneConnectionTests(OneServer server)
     [InlineData("last")]
     public async Task Every_part_uses_the_same_servers_and_credentials(string redirected)
     {
-        await using var ensemble = await TestEnsemble.StartAsync();
+        await using var ensemble = await InMemoryEnsemble.StartAsync();
         var zab = await ensemble.ConnectAsync(new ZabClientOptions { Credentials = [Login] });
         await zab.SetAclAsync("/", Acl.Creator);
         var root = await server.RootAsync();
@@ -74,7 +74,7 @@ public sealed class OneConnectionTests(OneServer server)
     [Fact]
     public async Task Faults_reach_the_sessions_of_an_application_that_has_only_HOCON()
     {
-        await using var ensemble = await TestEnsemble.StartAsync();
+        await using var ensemble = await InMemoryEnsemble.StartAsync();
         var root = await server.RootAsync();
         var builder = OneServer.Builder();
         builder.Services.UseTestEnsemble(ensemble).AddAkka("orders", akka => akka.AddHocon(
@@ -123,7 +123,7 @@ public sealed class OneConnectionTests(OneServer server)
         using var ofServer = authority.Sign("CN=server");
         using var ofClient = authority.Sign("CN=app");
         var (port, trusted) = (FreePorts.One(), $"authorities = \"{authority.PemFile()}\"");
-        await using var ensemble = await TestEnsemble.StartAsync(settings: $$"""
+        await using var ensemble = await InMemoryEnsemble.StartAsync(settings: $$"""
             akka.remote.dot-netty.tcp.ssl.certificate.path = "{{authority.File(ofServer)}}"
             akka.remote.dot-netty.tcp.ssl.certificate.password = "{{Authority.Password}}"
             akka.zab.client-port.tls { enabled = on, host = "127.0.0.1", port = {{port}}, {{trusted}} }

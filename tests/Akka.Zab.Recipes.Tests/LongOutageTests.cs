@@ -33,7 +33,7 @@ public sealed class LongOutageTests : IAsyncLifetime, IDisposable
 
     public async Task InitializeAsync()
     {
-        _ensemble = await TestEnsemble.StartAsync(settings: "akka.zab.session-timeout.max = 10m");
+        _ensemble = await InMemoryEnsemble.StartAsync(settings: "akka.zab.session-timeout.max = 10m");
         _zab = await _ensemble.ConnectAsync(Options);
         _other = await _ensemble.ConnectAsync(new ZabClientOptions { SessionTimeout = SessionTimeout });
     }

@@ -7,6 +7,10 @@ public sealed class DevSmokeTests : IDisposable
 {
     static readonly TimeSpan _timeout = TimeSpan.FromMinutes(3);
 
+    /// <summary>A busy machine must cause neither an election nor an expiry.</summary>
+    internal static readonly string[] Settings =
+        ["akka.zab.sync-limit=60", "akka.zab.failover-after=60s", "akka.zab.session-timeout.min=40s"];
+
     readonly string _folder = Directory.CreateTempSubdirectory("zab-smoke-").FullName;
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
@@ -20,8 +24,7 @@ public sealed class DevSmokeTests : IDisposable
         [
             "dev", "--data", _folder, "--client-port", $"{clientPort}", "--http-port", "0",
             "--akka-port", $"{FreePorts.InARow(3)}",
-            // A busy machine must cause neither an election nor an expiry.
-            "--set", "akka.zab.sync-limit=60", "--set", "akka.zab.session-timeout.min=40s",
+            .. Settings.SelectMany(setting => (string[])["--set", setting]),
         ]).Start();
         var errors = dev.StandardError.ReadToEndAsync();
         try

@@ -97,22 +97,28 @@ public sealed class ServerProcesses : IAsyncDisposable, IAsyncLifetime
     /// <summary>Starts servers that nothing restarts. Their cluster downs an unreachable node within seconds.</summary>
     public void Start(params int[] servers)
     {
-        var members = string.Join(", ", Enumerable.Range(1, Servers).Select(
-            id => $$"""{ id = {{id}}, address = "{{Address(id)}}", client = "{{ClientAddress(id)}}" }"""));
         foreach (var id in servers)
         {
             var config = Path.Combine(Folder, $"{id}.conf");
-            File.WriteAllText(config, $$"""
-                akka.zab {
-                  server-id = {{id}}
-                  members = [{{members}}]
-                  tick-time = 500ms
-                  client-port { host = "127.0.0.1", port = {{Ports[id - 1]}} }
-                }
-                akka.cluster.split-brain-resolver { stable-after = 3s, down-all-when-unstable = off }
-                """);
+            File.WriteAllText(config, Hocon(id));
             _unsupervised[id] = ZabProcess.Start("server", "--config", config, "--data", Path.Combine(Folder, $"{id}"));
         }
+    }
+
+    /// <summary>The settings with which <see cref="Start"/> starts a server.</summary>
+    public string Hocon(int server)
+    {
+        var members = string.Join(", ", Enumerable.Range(1, Servers).Select(
+            id => $$"""{ id = {{id}}, address = "{{Address(id)}}", client = "{{ClientAddress(id)}}" }"""));
+        return $$"""
+            akka.zab {
+              server-id = {{server}}
+              members = [{{members}}]
+              tick-time = 500ms
+              client-port { host = "127.0.0.1", port = {{Ports[server - 1]}} }
+            }
+            akka.cluster.split-brain-resolver.stable-after = 3s
+            """;
     }
 
     /// <summary>Kills servers that <see cref="Start"/> has started, and waits until they have exited.</summary>

@@ -54,7 +54,7 @@ public class OneServer : IAsyncLifetime, IAsyncDisposable
         return server;
     }
 
-    public virtual async Task InitializeAsync() => Ensemble = await TestEnsemble.StartAsync(settings: $$"""
+    public virtual async Task InitializeAsync() => Ensemble = await InMemoryEnsemble.StartAsync(settings: $$"""
         akka.loglevel = WARNING
         akka.zab { tick-time = 200ms, session-timeout.min = 10m }
         {{Settings}}

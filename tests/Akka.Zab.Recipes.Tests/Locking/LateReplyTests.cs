@@ -26,7 +26,7 @@ public sealed class LateReplyTests : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        _server = await TestEnsemble.StartAsync(settings: "akka.zab.session-timeout.max = 60s");
+        _server = await InMemoryEnsemble.StartAsync(settings: "akka.zab.session-timeout.max = 60s");
         _proxy = FaultyProxy.Start(_server.ConnectionString);
         _zab = await ZabClient.ConnectAsync(
             $"127.0.0.1:{_proxy.Port}", new ZabClientOptions { SessionTimeout = SessionTimeout, Time = _clock });

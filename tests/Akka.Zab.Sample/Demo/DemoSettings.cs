@@ -8,7 +8,8 @@ internal static class DemoSettings
     /// <summary>Servers and nodes need the same resolver, because either may be the one that decides.</summary>
     public const string Cluster = """
         akka.cluster {
-          split-brain-resolver { stable-after = 6s, down-all-when-unstable = off }
+          # 15s is what Akka's defaults give. It must not shrink, because servers notice a crash later than nodes do.
+          split-brain-resolver { stable-after = 6s, down-all-when-unstable = 15s }
           gossip-interval = 500ms
           leader-actions-interval = 500ms
         }

@@ -49,16 +49,8 @@ internal sealed class AdminServer : IAsyncDisposable
         // The metrics of several members in one process are told apart by their ids.
         var id = Interlocked.Increment(ref _lastId);
         var metrics = new MetricsRegistry(id);
-        var system = ActorSystem.Create("zab", ConfigurationFactory.ParseString(settings).WithFallback(ConfigurationFactory.ParseString(
-            $$"""
-              akka.loglevel = WARNING
-              akka.zab {
-                server-id = {{id}}, data-dir = "{{folder}}", tick-time = 500ms
-                session-timeout { min = 10m, max = 1h }
-                client-port { host = "127.0.0.1", port = 0 }
-                admin { host = "127.0.0.1", port = 0 }
-              }
-              """)));
+        var system = ActorSystem.Create(
+            "zab", ConfigurationFactory.ParseString(settings).WithFallback(ConfigOf(id, folder)));
         try
         {
             if (serves) await Zab.Get(system).WhenServingAsync().WaitAsync(_timeout);
@@ -72,6 +64,17 @@ internal sealed class AdminServer : IAsyncDisposable
             throw;
         }
     }
+
+    /// <summary>The settings that a test does not override.</summary>
+    public static Config ConfigOf(int id, string folder) => ConfigurationFactory.ParseString($$"""
+        akka.loglevel = WARNING
+        akka.zab {
+          server-id = {{id}}, data-dir = "{{folder}}", tick-time = 500ms
+          session-timeout { min = 10m, max = 1h }
+          client-port { host = "127.0.0.1", port = 0 }
+          admin { host = "127.0.0.1", port = 0 }
+        }
+        """);
 
     /// <summary>Creates a client with its own handler, such as one with a certificate.</summary>
     public HttpClient Client(HttpMessageHandler handler) => new(handler) { BaseAddress = Address, Timeout = _timeout };

@@ -11,11 +11,11 @@ namespace Akka.Zab.Server.Tests.ClusterMembership;
 [Trait("Tier", "System")]
 public sealed class ApplicationMajorityTests
 {
-    const string Fast = """
+    internal const string Fast = """
         akka.cluster {
           gossip-interval = 200ms
           failure-detector { heartbeat-interval = 300ms, acceptable-heartbeat-pause = 3s }
-          split-brain-resolver { stable-after = 2s, down-all-when-unstable = off }
+          split-brain-resolver.stable-after = 2s
         }
         """;
 

@@ -15,10 +15,10 @@ public sealed class ServerOutageTests
 {
     const string Name = "akka.zab.system-name = orders";
 
-    const string Fast = """
+    internal const string Fast = """
         akka.cluster {
           failure-detector { heartbeat-interval = 300ms, acceptable-heartbeat-pause = 3s }
-          split-brain-resolver { stable-after = 4s, down-all-when-unstable = off }
+          split-brain-resolver.stable-after = 4s
         }
         """;
 

@@ -15,6 +15,8 @@ internal sealed class InProcessServer : IAsyncDisposable
 
     public ExtendedActorSystem System { get; private set; } = null!;
 
+    public ServerPlan Plan { get; private set; } = null!;
+
     public Address Address => System.Provider.DefaultAddress;
 
     /// <summary>Warnings, errors, and the ends of associations.</summary>
@@ -38,6 +40,7 @@ internal sealed class InProcessServer : IAsyncDisposable
             {{settings}}
             """);
         var plan = ServerPlan.Read(new ServerOptions(file, Path.Combine(server._folder, "data"), [], null, false));
+        server.Plan = plan;
         Observer.Starting.Value = server;
         server._server = await ServerSystem.StartAsync(plan, ClusterPlan.Of(plan), knownNodes ?? new KnownNodes());
         return server;

@@ -19,7 +19,7 @@ public sealed class HeldConnectionsTests
     [Fact]
     public async Task Clients_of_the_survivors_do_not_notice_a_leader_kill()
     {
-        await using var ensemble = await TestEnsemble.StartAsync(3, LongHold);
+        await using var ensemble = await InMemoryEnsemble.StartAsync(3, LongHold);
         var leader = await ensemble.WaitForLeaderAsync();
         var survivors = ensemble.ServerIds.Except([leader]).Select(ensemble.SystemOf).ToArray();
         await using var load = await PipelinedLoad.StartAsync(survivors);
@@ -32,7 +32,7 @@ public sealed class HeldConnectionsTests
     [Fact]
     public async Task Clients_of_a_deposed_leader_continue_with_what_was_committed_without_it()
     {
-        await using var ensemble = await TestEnsemble.StartAsync(3, LongHold);
+        await using var ensemble = await InMemoryEnsemble.StartAsync(3, LongHold);
         var leader = await ensemble.WaitForLeaderAsync();
         await using var load = await PipelinedLoad.StartAsync([.. ensemble.ServerIds.Select(ensemble.SystemOf)]);
 
@@ -89,7 +89,8 @@ public sealed class HeldConnectionsTests
     [Fact]
     public async Task Local_sessions_are_upgraded_once_whether_they_ask_before_or_during_the_hold()
     {
-        await using var ensemble = await TestEnsemble.StartAsync(3, $"akka.zab.sessions {{ local = on, local-upgrade = on }}\n{LongHold}");
+        await using var ensemble = await InMemoryEnsemble.StartAsync(
+            3, $"akka.zab.sessions {{ local = on, local-upgrade = on }}\n{LongHold}");
         var leader = await ensemble.WaitForLeaderAsync();
         var sessions = await Task.WhenAll(Enumerable.Range(0, 12).Select(_ => RawSession.OpenAsync(PortOf(ensemble, leader), LongSessionMs)));
         using var staysLocal = await RawSession.OpenAsync(PortOf(ensemble, leader), LongSessionMs);
@@ -115,7 +116,7 @@ public sealed class HeldConnectionsTests
     [Fact]
     public async Task A_held_write_is_not_applied_after_its_client_has_moved()
     {
-        await using var ensemble = await TestEnsemble.StartAsync(3, LongHold);
+        await using var ensemble = await InMemoryEnsemble.StartAsync(3, LongHold);
         var (leader, follower) = await RolesAsync(ensemble);
         using var session = await RawSession.OpenAsync(PortOf(ensemble, follower), LongSessionMs);
         await CutOffAsync(ensemble, follower);
@@ -133,7 +134,7 @@ public sealed class HeldConnectionsTests
     [InlineData($"akka.zab.read-only-mode = on\n{LongHold}", 2000)]
     public async Task A_server_without_a_quorum_answers_nothing_until_the_hold_ends_or_read_only_mode_starts(string settings, int heldMs)
     {
-        await using var ensemble = await TestEnsemble.StartAsync(3, settings);
+        await using var ensemble = await InMemoryEnsemble.StartAsync(3, settings);
         var (_, follower) = await RolesAsync(ensemble);
         using var session = await RawSession.OpenAsync(PortOf(ensemble, follower), LongSessionMs);
         Assert.Equal(0, await session.CreateAsync("/a"));
@@ -158,7 +159,7 @@ public sealed class HeldConnectionsTests
     [Trait("Tier", "System")]
     public async Task A_cut_off_server_releases_a_client_with_the_shortest_default_timeout_before_its_session_expires()
     {
-        await using var ensemble = await TestEnsemble.StartAsync(3, LongHold);
+        await using var ensemble = await InMemoryEnsemble.StartAsync(3, LongHold);
         var (leader, follower) = await RolesAsync(ensemble);
         using var session = await RawSession.OpenAsync(PortOf(ensemble, follower), timeoutMs: 4000);
         Assert.Equal(0, await session.CreateAsync("/mine", "kept"u8.ToArray(), flags: 1));
@@ -173,7 +174,7 @@ public sealed class HeldConnectionsTests
     [Fact]
     public async Task With_the_hold_off_an_election_closes_connections_and_keeps_sessions()
     {
-        await using var ensemble = await TestEnsemble.StartAsync(3, "akka.zab.sessions.hold = off");
+        await using var ensemble = await InMemoryEnsemble.StartAsync(3, "akka.zab.sessions.hold = off");
         var (_, follower) = await RolesAsync(ensemble);
         using var session = await RawSession.OpenAsync(PortOf(ensemble, follower), LongSessionMs);
         Assert.Equal(0, await session.CreateAsync("/mine", "kept"u8.ToArray(), flags: 1));
