@@ -32,16 +32,21 @@ internal sealed class ConnectionReset
         MatchesActorNames);
 
     /// <summary>Closes the connections with these actor systems. On DotNetty, only outbound connections are closed.</summary>
-    public void Reset(IEnumerable<Address> peers)
+    /// <returns>True if there was any.</returns>
+    public bool Reset(IEnumerable<Address> peers)
     {
-        if (_transport is not null)
-        {
-            _transport.Reset(peers);
-            return;
-        }
-        foreach (var peer in peers)
-            _system.ActorSelection($"/system/transports/*/{ActorPattern(peer)}").Tell(new Disassociated(DisassociateInfo.Unknown));
+        if (_transport is not null) return _transport.Reset(peers);
+        var managers = ChildrenOf(((ExtendedActorSystem)_system).SystemGuardian.GetChild(["transports"]));
+        var open = (
+            from pattern in peers.Select(ActorPattern)
+            from connection in managers.SelectMany(ChildrenOf)
+            where FileSystemName.MatchesSimpleExpression(pattern, connection.Path.Name, ignoreCase: false)
+            select connection).ToList();
+        foreach (var connection in open) connection.Tell(new Disassociated(DisassociateInfo.Unknown));
+        return open.Count > 0;
     }
+
+    private static IEnumerable<IActorRef> ChildrenOf(IActorRef actor) => (actor as ActorRefWithCell)?.Children ?? [];
 
     private static string ActorPattern(Address peer) => $"akkaProtocol-*{Uri.EscapeDataString($"@{peer.Host}:{peer.Port}")}-*";
 

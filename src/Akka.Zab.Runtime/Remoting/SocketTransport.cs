@@ -123,7 +123,8 @@ internal sealed class SocketTransport : Akka.Remote.Transport.Transport
         return true;
     }
 
-    private async Task<Connection> ConnectAsync(Address remote, CancellationToken timeout)
+    /// <summary>Opens a connection, with its TLS handshake, that Akka.Remote does not know of.</summary>
+    public async Task<Connection> ConnectAsync(Address remote, CancellationToken timeout)
     {
         var addresses = await Sockets.ResolveAsync(remote.Host, _settings, timeout).ConfigureAwait(false);
         var socket = await Sockets.ConnectAsync(
@@ -191,13 +192,13 @@ internal sealed class SocketTransport : Akka.Remote.Transport.Transport
     }
 
     /// <summary>Closes all connections with these actor systems, so that Akka.Remote opens new ones.</summary>
-    public void Reset(IEnumerable<Address> others)
+    /// <returns>True if there was any.</returns>
+    public bool Reset(IEnumerable<Address> others)
     {
         var peers = others.Select(static other => (other.Host, other.Port)).ToHashSet();
-        foreach (var association in _associations.Keys)
-        {
-            if (peers.Contains(PeerOf(association))) association.Abort();
-        }
+        var open = _associations.Keys.Where(association => peers.Contains(PeerOf(association))).ToList();
+        foreach (var association in open) association.Abort();
+        return open.Count > 0;
     }
 
     /// <summary>

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Akka.Actor;
 using Akka.Zab.Protocol;
 
@@ -11,7 +12,7 @@ namespace Akka.Zab.Hosting;
 /// <remarks>
 /// Connections that reply are kept, because an application may share them. Any running actor system replies to the probe, with or
 /// without a member. Whatever its own role, this server also probes those that are looking for a leader: see
-/// <see cref="UnansweredProbes"/>.
+/// <see cref="UnansweredProbes"/>. A slow server gets more time: see <see cref="ResetBackoff"/>.
 /// </remarks>
 internal sealed class Reconnector : UntypedActor, IWithTimers
 {
@@ -26,26 +27,33 @@ internal sealed class Reconnector : UntypedActor, IWithTimers
 
     private readonly IActorRef _peer;
     private readonly Func<IReadOnlyDictionary<Address, ICanTell>> _others;
-    private readonly Action<IReadOnlyCollection<Address>> _reconnect;
-    private readonly UnansweredProbes _voters = new(TimeProvider.System);
+    private readonly Func<Address, bool> _reconnect;
+    private readonly UnansweredProbes _voters;
+    private readonly ResetBackoff _backoff;
+    private readonly TimeProvider _time;
     private Dictionary<Address, ICanTell> _silent = [];
     private int _probesSent;
     private bool _serves;
 
     /// <param name="peer">This server's peer.</param>
     /// <param name="others">Returns an actor at each of the other servers.</param>
-    /// <param name="reconnect">Closes the connections to these addresses, so that Akka.Remote reconnects.</param>
+    /// <param name="reconnect">Closes the connections to an address; returns true if there was any.</param>
+    /// <param name="time">Measures round trips and the backoff.</param>
     public Reconnector(
-        IActorRef peer, Func<IReadOnlyDictionary<Address, ICanTell>> others, Action<IReadOnlyCollection<Address>> reconnect) =>
-        (_peer, _others, _reconnect) = (peer, others, reconnect);
+        IActorRef peer, Func<IReadOnlyDictionary<Address, ICanTell>> others, Func<Address, bool> reconnect,
+        TimeProvider time)
+    {
+        (_peer, _others, _reconnect, _time) = (peer, others, reconnect, time);
+        (_voters, _backoff) = (new UnansweredProbes(time), new ResetBackoff(time));
+    }
 
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <inheritdoc cref="Reconnector(IActorRef, Func{IReadOnlyDictionary{Address, ICanTell}}, Action{IReadOnlyCollection{Address}})"/>
     public static Props Props(
-        IActorRef peer, Func<IReadOnlyDictionary<Address, ICanTell>> others, Action<IReadOnlyCollection<Address>> reconnect) =>
-        Actor.Props.Create(() => new Reconnector(peer, others, reconnect));
+        IActorRef peer, Func<IReadOnlyDictionary<Address, ICanTell>> others, Func<Address, bool> reconnect,
+        TimeProvider time) =>
+        Actor.Props.Create(() => new Reconnector(peer, others, reconnect, time));
 
     protected override void PreStart() => AskPeerLater();
 
@@ -71,22 +79,19 @@ internal sealed class Reconnector : UntypedActor, IWithTimers
                 AskPeerLater();
                 break;
             case VoteHeard { From: var voter } when _others().TryGetValue(voter, out var target):
-                if (_voters.IsOverdueAtVote(voter)) _reconnect([voter]);
-                else target.Tell(new Identify(voter.ToString()), Self);
+                if (!_voters.IsOverdueAtVote(voter) || !TryReset(voter)) Probe(voter, target);
                 break;
             case VoteHeard:
                 break;
             // Any process can send this, with any id.
             case ActorIdentity { MessageId: string id }:
-                if (_others().Keys.FirstOrDefault(address => address.ToString() == id) is not { } answered) break;
-                _silent.Remove(answered);
-                _voters.Answered(answered);
+                OnAnswer(id);
                 break;
             case ProbesTimedOut when _silent.Count > 0 && _probesSent < Probes:
                 ProbeSilent();
                 break;
             case ProbesTimedOut:
-                if (_silent.Count > 0) _reconnect(_silent.Keys);
+                foreach (var server in _silent.Keys) TryReset(server);
                 AskPeerLater();
                 break;
             default:
@@ -95,10 +100,34 @@ internal sealed class Reconnector : UntypedActor, IWithTimers
         }
     }
 
+    private void Probe(Address server, ICanTell target) =>
+        target.Tell(new Identify(FormattableString.Invariant($"{server} {_time.GetTimestamp()}")), Self);
+
+    private void OnAnswer(string id)
+    {
+        if (id.Split(' ') is not [var address, var timestamp]
+            || !long.TryParse(timestamp, CultureInfo.InvariantCulture, out var sentAt)
+            || _others().Keys.FirstOrDefault(other => other.ToString() == address) is not { } server)
+        {
+            return;
+        }
+        _silent.Remove(server);
+        _voters.Answered(server);
+        _backoff.Answered(server, _time.GetElapsedTime(sentAt));
+    }
+
+    // A server that is down has no connection, so it causes no backoff that would delay its return.
+    private bool TryReset(Address server)
+    {
+        if (!_backoff.Allows(server) || !_reconnect(server)) return false;
+        _backoff.Closed(server);
+        return true;
+    }
+
     private void ProbeSilent()
     {
         _probesSent++;
-        foreach (var (address, target) in _silent) target.Tell(new Identify(address.ToString()), Self);
+        foreach (var (address, target) in _silent) Probe(address, target);
         Timers.StartSingleTimer(nameof(ProbeTimeout), new ProbesTimedOut(), ProbeTimeout);
     }
 

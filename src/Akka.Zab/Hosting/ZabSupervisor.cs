@@ -115,8 +115,10 @@ internal sealed class ZabSupervisor : UntypedActor
             ClientGateway.Props(sessions, Wiring.LongestRequest(_settings), logins), PublicPaths.Clients);
         Start(Reachability.Props(peer, _directory.ServerAt), "reachability");
         _healthProbe = Start(HealthProbeActor.Props(peer), PublicPaths.HealthProbe);
+        var connections = new ConnectionReset(Context.System);
         _reconnector = Start(
-            Reconnector.Props(peer, () => _directory.Others, new ConnectionReset(Context.System).Reset), "reconnector");
+            Reconnector.Props(peer, () => _directory.Others, server => connections.Reset([server]), time),
+            "reconnector");
         var actors = new MemberActors(peer, history, replica, sessions, clients, _healthProbe) { Metrics = _metrics, Archive = _archives.History };
         _ = new MemberGauges(_metrics, actors);
         HostGauges.Create(_metrics.Meter, _settings, Context.System);

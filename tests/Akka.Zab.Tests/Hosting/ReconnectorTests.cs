@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.TestKit;
 using Akka.Zab.Hosting;
 using Akka.Zab.Protocol;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Tests.Hosting;
 
@@ -17,13 +18,15 @@ public sealed class ReconnectorTests : ActorTest
     private readonly TestProbe _well;
     private readonly TestProbe _ended;
     private readonly IActorRef _reconnector;
+    private readonly FakeTimeProvider _time = new();
+    private readonly List<DateTimeOffset> _resets = [];
+    private bool _isConnected = true;
 
     public ReconnectorTests() : base(Settings)
     {
         (_deaf, _well, _ended) = (CreateTestProbe(), CreateTestProbe(), CreateTestProbe());
-        var ended = _ended.Ref;
         var others = new Dictionary<Address, ICanTell> { [Deaf] = new Server(_deaf), [Well] = new Server(_well) };
-        _reconnector = Sys.ActorOf(Reconnector.Props(TestActor, () => others, silent => ended.Tell(silent.ToArray())));
+        _reconnector = Sys.ActorOf(Reconnector.Props(TestActor, () => others, Reset, _time));
     }
 
     [Fact]
@@ -36,7 +39,7 @@ public sealed class ReconnectorTests : ActorTest
             Wait(Reconnector.ProbeTimeout);
             _deaf.ExpectMsg<Asked>();
             Wait(Reconnector.ProbeTimeout);
-            Assert.Equal([Deaf], _ended.ExpectMsg<Address[]>());
+            _ended.ExpectMsg(Deaf);
         }
     }
 
@@ -48,7 +51,7 @@ public sealed class ReconnectorTests : ActorTest
         _reconnector.Tell(new ActorIdentity("hello", null));
         Wait(Reconnector.ProbeTimeout);
         Wait(Reconnector.ProbeTimeout);
-        Assert.Equal([Deaf], _ended.ExpectMsg<Address[]>());
+        _ended.ExpectMsg(Deaf);
     }
 
     [Fact]
@@ -72,7 +75,7 @@ public sealed class ReconnectorTests : ActorTest
         Wait(Reconnector.ProbeTimeout);
         _deaf.ExpectMsg<Asked>();
         Wait(Reconnector.ProbeTimeout);
-        Assert.Equal([Deaf], _ended.ExpectMsg<Address[]>());
+        _ended.ExpectMsg(Deaf);
     }
 
     /// <summary>A leader may need minutes to send a tree, and the learner does not serve meanwhile.</summary>
@@ -102,7 +105,72 @@ public sealed class ReconnectorTests : ActorTest
         _reconnector.Tell(new ServingChanged(ServerRole.Following, 3, 1, Serving: true));
         _reconnector.Tell(new Reconnector.VoteHeard(new Address("akka.tcp", "zab", "unknown", 4051)));
         _reconnector.Tell(new Reconnector.VoteHeard(Deaf));
-        Assert.Equal(Deaf.ToString(), _deaf.ExpectMsg<Asked>().Id);
+        Assert.StartsWith($"{Deaf} ", (string)_deaf.ExpectMsg<Asked>().Id);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_slow_handshake_gets_up_to_a_minute(bool votes)
+    {
+        if (votes) Vote(seconds: 260);
+        else Look(rounds: 65);
+        var gaps = _resets.Zip(_resets.Skip(1), (earlier, later) => (later - earlier).TotalSeconds).ToList();
+        Assert.InRange(gaps[0], 1, 4);
+        Assert.All(gaps.TakeLast(2), gap => Assert.InRange(gap, 60, 62));
+    }
+
+    [Fact]
+    public void A_server_that_is_down_causes_no_backoff()
+    {
+        _isConnected = false;
+        Look(rounds: 10);
+        Assert.Equal(10, _resets.Count);
+    }
+
+    [Theory]
+    [InlineData(0, 1)]
+    [InlineData(3, 0)]
+    public void Only_a_prompt_reply_ends_the_backoff(int roundTripSeconds, int resets)
+    {
+        Look(rounds: 15);
+        _deaf.ReceiveN(30);
+        _resets.Clear();
+        Vote(seconds: 1);
+        _time.Advance(TimeSpan.FromSeconds(roundTripSeconds));
+        Answer(_deaf);
+        Vote(seconds: 2);
+        Assert.Equal(resets, _resets.Count);
+    }
+
+    private bool Reset(Address server)
+    {
+        _resets.Add(_time.GetUtcNow());
+        _ended.Ref.Tell(server);
+        return _isConnected;
+    }
+
+    private void Look(int rounds)
+    {
+        for (var i = 0; i < rounds; i++)
+        {
+            Say(ServerRole.Looking);
+            Answer(_well);
+            Wait(Reconnector.ProbeTimeout);
+            Wait(Reconnector.ProbeTimeout);
+        }
+        Wait(TimeSpan.Zero);
+    }
+
+    private void Vote(int seconds)
+    {
+        _reconnector.Tell(new ServingChanged(ServerRole.Following, 3, 1, Serving: true));
+        for (var i = 0; i < seconds; i++)
+        {
+            Wait(TimeSpan.FromSeconds(1));
+            _reconnector.Tell(new Reconnector.VoteHeard(Deaf));
+        }
+        Wait(TimeSpan.Zero);
     }
 
     private void Say(ServerRole role, bool unanswered = false)
@@ -119,6 +187,7 @@ public sealed class ReconnectorTests : ActorTest
         // The reconnector has set its timers when it answers.
         _reconnector.Tell(new Identify(null));
         ExpectMsg<ActorIdentity>();
+        _time.Advance(time);
         ((TestScheduler)Sys.Scheduler).Advance(time);
     }
 

@@ -14,8 +14,8 @@ public class UnansweredProbesTests
     public UnansweredProbesTests() => _probes = new UnansweredProbes(_time);
 
     [Fact]
-    public void A_server_that_votes_and_answers_no_probe_is_reset_with_a_growing_timeout() => Assert.Equal(
-        [false, false, true, false, false, true], [Vote(0), Vote(300), Vote(300), Vote(0), Vote(600), Vote(600)]);
+    public void A_server_that_votes_and_answers_no_probe_is_overdue() => Assert.Equal(
+        [false, false, true, false, false, true], [Vote(0), Vote(300), Vote(300), Vote(0), Vote(300), Vote(300)]);
 
     [Fact]
     public void A_server_that_answers_keeps_its_connections()

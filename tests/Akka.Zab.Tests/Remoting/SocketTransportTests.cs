@@ -60,11 +60,11 @@ public sealed class SocketTransportTests : IAsyncLifetime
         var here = await client.ConnectAsync(server.Address);
         var there = await server.AcceptedAsync();
 
-        new ConnectionReset(_system).Reset([new Address("akka.tcp", "test", "127.0.0.1", 1)]);
+        Assert.False(new ConnectionReset(_system).Reset([new Address("akka.tcp", "test", "127.0.0.1", 1)]));
         Assert.True(here.Handle.Write(Pattern(1)));
         Assert.Equal(Pattern(1), await there.ReceiveAsync());
 
-        new ConnectionReset(_system).Reset([server.Address]);
+        Assert.True(new ConnectionReset(_system).Reset([server.Address]));
         await here.DisassociatedAsync();
         await there.DisassociatedAsync();
     }
