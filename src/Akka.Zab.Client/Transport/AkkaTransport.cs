@@ -27,6 +27,7 @@ internal sealed class AkkaTransport(ActorSystem system, ServerRotation servers, 
     {
         var server = ClientsOf(servers.Next(), ((ExtendedActorSystem)client.System).Provider);
         SocketTransport.Of(client.System)?.RequireServer(server.Path.Address);
+        IdleEndpoints.CoverServer(client.System, server.Path.Address);
         return _try(client, server);
     }
 

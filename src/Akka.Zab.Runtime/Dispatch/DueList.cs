@@ -17,8 +17,12 @@ internal sealed class DueList(long tolerance)
     // Periodic timers tolerate this many times more delay, because their interval is preserved.
     private const int PeriodicToleranceFactor = 5;
 
+    // A cancelled timer keeps its recipient in memory, and Akka.Remote cancels one of two days for each lost peer.
+    private const long PurgeInterval = 10 * TimeSpan.TicksPerSecond;
+
     private readonly PriorityQueue<Item, (long Due, long Number)> _items = new();
     private long _number;
+    private long _purgedAt;
     private int _purgeThreshold = 1_024;
 
     /// <summary>The due time of the next timer; <see cref="long.MaxValue"/> if there is none.</summary>
@@ -35,7 +39,7 @@ internal sealed class DueList(long tolerance)
     /// <param name="cancelable">Cancels the timer; may be null.</param>
     public void Add(long now, long delay, long interval, IRunnable work, ICancelable? cancelable)
     {
-        if (_items.Count >= _purgeThreshold) PurgeCancelled();
+        if (_items.Count >= _purgeThreshold || now - _purgedAt >= PurgeInterval) PurgeCancelled(now);
         Add(new Item(work, cancelable, Math.Min(interval, Never), now + Math.Min(delay, Never)), Math.Min(delay / 8, tolerance));
     }
 
@@ -75,8 +79,9 @@ internal sealed class DueList(long tolerance)
     private void Add(Item item, long step) => _items.Enqueue(item, (RoundUp(item.Planned, Math.Max(step, 1)), _number++));
 
     /// <summary>Removes cancelled timeouts, which would otherwise stay until they are due.</summary>
-    private void PurgeCancelled()
+    private void PurgeCancelled(long now)
     {
+        _purgedAt = now;
         (Item Element, (long Due, long Number) Priority)[] left = [.. _items.UnorderedItems.Where(each => !each.Element.IsCancelled)];
         _items.Clear();
         _items.EnqueueRange(left);

@@ -4,9 +4,11 @@ using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Event;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.History;
 using Akka.Zab.Hosting;
 using Akka.Zab.Journal;
+using Akka.Zab.Remoting;
 using Akka.Zab.Server.Configuration;
 using Akka.Zab.Server.Host.ClusterMembership;
 using Akka.Zab.Server.Host.Logs;
@@ -47,6 +49,7 @@ internal sealed class ServerSystem
         {
             system = Create(plan, cluster.Config, tree);
             BackgroundGcThread.Start(system.Scheduler);
+            IdleEndpoints.CoverAll(system);
             var member = Zab.Get(system);
             var port = ZooKeeperPort.Get(system);
             var actors = await member.Actors.ConfigureAwait(false);
@@ -123,10 +126,15 @@ internal sealed class ServerSystem
         RefuseTakenPorts(plan, config);
         try
         {
+            PortGuard? guard = null;
+            var disconnects = new DisconnectLogFilter(peer => guard?.IsServer(peer) ?? true);
             var setup = ActorSystemSetup.Create(
                 BootstrapSetup.Create().WithConfig(config),
-                new LogFilterSetup([new ReconnectLogFilter(TimeProvider.System)]));
-            return ActorSystem.Create(plan.SystemName, tree is null ? setup : setup.And(new EarlyTreeSetup(tree)));
+                new LogFilterSetup([disconnects, new ReconnectLogFilter(TimeProvider.System)]));
+            if (tree is not null) setup = setup.And(new EarlyTreeSetup(tree));
+            var system = ActorSystem.Create(plan.SystemName, setup);
+            guard = GuardedTransport.GuardOf(system);
+            return system;
         }
         catch (Exception e) when (Refusals.OfPort(e) is { } wrong)
         {

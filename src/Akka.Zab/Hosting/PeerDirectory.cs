@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.Protocol;
 using Akka.Zab.Remoting;
 
@@ -59,7 +60,7 @@ internal sealed class PeerDirectory : IPeerDirectory
     }
 
     public bool IsReceiving(int server, TimeSpan within) => _addresses.TryGetValue(server, out var address)
-        && Client.Remoting.SocketTransport.Of(_system)?.IsReceiving(address, within) == true;
+        && SocketTransport.Of(_system)?.IsReceiving(address, within) == true;
 
     public bool HasFound(int server, IActorRef peer)
     {
@@ -98,6 +99,7 @@ internal sealed class PeerDirectory : IPeerDirectory
         foreach (var (server, address) in _addresses) servers[address] = server;
         _servers = servers;
         GuardedTransport.GuardOf(_system)?.Protect(servers.Keys);
+        foreach (var server in servers.Keys.Union(_join)) IdleEndpoints.CoverServer(_system, server);
     }
 
     // A reference by path, without the incarnation: it holds across restarts of that server.

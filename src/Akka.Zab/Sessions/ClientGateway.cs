@@ -35,6 +35,7 @@ internal sealed class ClientGateway(IActorRef registry, int longestRequest, Cert
 
     protected override void OnReceive(object message)
     {
+        if (message is Connect) IdleEndpoints.CoverClient(Context.System, Sender.Path.Address);
         switch (message)
         {
             case Connect connect when ClientVersion.InCommon(connect) == 0:

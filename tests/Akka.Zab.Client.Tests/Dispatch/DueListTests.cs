@@ -94,6 +94,16 @@ public sealed class DueListTests
     }
 
     [Fact]
+    public void A_long_timer_is_released_soon_after_it_is_cancelled()
+    {
+        using var cancelable = new Cancelable((IActionScheduler)null!);
+        _list.Add(0, TimeSpan.TicksPerDay, 0, new Named("cancelled"), cancelable);
+        cancelable.Cancel();
+        _list.Add(10 * Second, Second, 0, new Named("left"), null);
+        Assert.Equal(1, _list.Count);
+    }
+
+    [Fact]
     public void The_maximum_delay_does_not_overflow()
     {
         _list.Add(Second, TimeSpan.MaxValue.Ticks, 0, new Named("never"), null);
