@@ -1,4 +1,5 @@
 using Akka.Zab.Benchmarks.Ensembles;
+using Akka.Zab.Benchmarks.SideBySide;
 
 namespace Akka.Zab.Benchmarks.Failures;
 
