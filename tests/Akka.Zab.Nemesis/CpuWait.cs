@@ -19,6 +19,8 @@ internal sealed class CpuWait(IReadOnlyList<ServerProcess> servers)
         {
             try
             {
+                // The background JIT compiler of a new server is always runnable, and no request waits for it.
+                if (File.ReadAllText($"{thread}/comm").StartsWith(".NET Tiered", StringComparison.Ordinal)) continue;
                 var fields = File.ReadAllText($"{thread}/schedstat").Split(' ');
                 waits[thread] = long.Parse(fields[1], CultureInfo.InvariantCulture);
             }

@@ -13,14 +13,14 @@ internal sealed record FaultPeriod(string Fault, long From, long To)
     public TimeSpan CpuWait { get; init; }
 
     /// <summary>True if the machine was so busy that no server counts as healthy.</summary>
-    public bool IsOverloaded => CpuWait.TotalMicroseconds > (To - From) / 3;
+    public bool IsOverloaded => CpuWait.TotalMicroseconds > (To - From) * 2 / 3;
 }
 
 /// <summary>Checks that a healthy quorum serves while one server has a fault.</summary>
 internal static class Progress
 {
     /// <summary>
-    /// The longest permitted time without an acknowledged write, before the back-off and the wait for a CPU are added.
+    /// The longest permitted time without an acknowledged write, before the back-off and an overload are added.
     /// It is less than the 10 seconds after which <c>sync-limit</c> detects a silent leader.
     /// </summary>
     public static readonly TimeSpan WriteBound = TimeSpan.FromSeconds(7);
@@ -58,7 +58,7 @@ internal static class Progress
         IReadOnlyList<ClientEvent> events, IEnumerable<int> writers, FaultPeriod period) =>
         from writer in writers
         let longest = LongestWithoutWrite(events, writer, period)
-        where longest > WriteBound + period.Backoff + period.CpuWait
+        where longest > WriteBound + period.Backoff + (period.IsOverloaded ? period.CpuWait : TimeSpan.Zero)
         select new Violation(
             $"a healthy quorum commits within {WriteBound.TotalSeconds} s", period.To,
             $"{period.Fault}, and no write of client {writer} succeeds for {longest.TotalSeconds:f1} s");
