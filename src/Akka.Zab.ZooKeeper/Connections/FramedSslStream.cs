@@ -3,8 +3,9 @@ using System.Net.Security;
 namespace Akka.Zab.ZooKeeper.Connections;
 
 /// <summary>
-/// Starts a new TLS record for each frame. kazoo reads one frame each time its socket becomes readable, so a second
-/// frame in a record that it has already decrypted would wait until more arrives.
+/// Starts a new TLS record for the last frame of each write. kazoo reads one frame each time its socket is readable, so
+/// it would not notice further frames in a record that it has decrypted. The last record keeps the socket readable
+/// until it has read them all, which costs far less than a record for every frame.
 /// </summary>
 internal sealed class FramedSslStream(Stream inner) : SslStream(inner)
 {
@@ -18,11 +19,9 @@ internal sealed class FramedSslStream(Stream inner) : SslStream(inner)
 
     async ValueTask WriteFramesAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken)
     {
-        while (!buffer.IsEmpty)
-        {
-            var length = _frames.Take(buffer.Span);
-            await base.WriteAsync(buffer[..length], cancellationToken).ConfigureAwait(false);
-            buffer = buffer[length..];
-        }
+        var last = 0;
+        for (var next = 0; next < buffer.Length; next += _frames.Take(buffer.Span[next..])) last = next;
+        if (last > 0) await base.WriteAsync(buffer[..last], cancellationToken).ConfigureAwait(false);
+        await base.WriteAsync(buffer[last..], cancellationToken).ConfigureAwait(false);
     }
 }

@@ -5,7 +5,7 @@ using Akka.Zab.ZooKeeper.Connections;
 
 namespace Akka.Zab.ZooKeeper.Tests.Whole;
 
-/// <summary>No two messages share a TLS record, because kazoo would not notice the second.</summary>
+/// <summary>kazoo reads one message each time its socket is readable, so none may hide in a TLS record.</summary>
 public sealed class TlsRecordTests
 {
     [Fact]
@@ -23,7 +23,7 @@ public sealed class TlsRecordTests
     }
 
     [Fact]
-    public async Task Pipelined_replies_events_and_large_replies_each_end_their_record()
+    public async Task The_socket_stays_readable_until_the_last_reply_or_event_is_read()
     {
         using var files = new TlsFiles();
         await using var server = await OneServer.StartAsync(files.Settings("client-certificates = none"));
@@ -49,11 +49,9 @@ public sealed class TlsRecordTests
             var buffer = new byte[1 << 20];
             for (var i = 0; i < messages; i++)
             {
-                var read = await tls.ReadAtLeastAsync(buffer, sizeof(int), true, timeout.Token);
-                var length = sizeof(int) + BinaryPrimitives.ReadInt32BigEndian(buffer);
-                if (read < length)
-                    read += await tls.ReadAtLeastAsync(buffer.AsMemory(read), length - read, true, timeout.Token);
-                Assert.Equal(length, read);
+                Assert.Equal(1, await socket.ReceiveAsync(new byte[1], SocketFlags.Peek, timeout.Token));
+                await tls.ReadExactlyAsync(buffer, 0, sizeof(int), timeout.Token);
+                await tls.ReadExactlyAsync(buffer, 0, BinaryPrimitives.ReadInt32BigEndian(buffer), timeout.Token);
             }
         }
     }
