@@ -23,7 +23,7 @@ namespace Akka.Zab.Sessions;
 internal sealed class ClientGateway(IActorRef registry, int longestRequest, CertificateLogins? logins) : UntypedActor
 {
     private readonly LimitedLog _log = new(Context.GetLogger(), TimeProvider.System);
-    private readonly Dictionary<IActorRef, IActorRef> _sessionOf = [];
+    private readonly Dictionary<IActorRef, HashSet<IActorRef>> _sessionsOf = [];
     private readonly Dictionary<IActorRef, IActorRef> _clientOf = [];
 
     public static Props Props(IActorRef registry, int longestRequest, CertificateLogins? logins = null) =>
@@ -85,14 +85,9 @@ internal sealed class ClientGateway(IActorRef registry, int longestRequest, Cert
 
     private void Attached(IActorRef client, IActorRef session)
     {
-        // A client has one connection here; the one before is given up by the client's own connecting again.
-        if (_sessionOf.TryGetValue(client, out var earlier) && !earlier.Equals(session))
-        {
-            earlier.Tell(new ClientGone());
-            _clientOf.Remove(earlier);
-            Context.Unwatch(earlier);
-        }
-        _sessionOf[client] = session;
+        // A client that asked a slow server twice keeps the first connection, and ends the other one itself.
+        if (!_sessionsOf.TryGetValue(client, out var sessions)) _sessionsOf[client] = sessions = [];
+        sessions.Add(session);
         _clientOf[session] = client;
         if (client.Path.Address.HasLocalScope) Context.Watch(client);
         Context.Watch(session);
@@ -100,21 +95,26 @@ internal sealed class ClientGateway(IActorRef registry, int longestRequest, Cert
 
     private void LetGo(Address address)
     {
-        foreach (var (client, session) in _sessionOf)
+        foreach (var (session, client) in _clientOf)
             if (client.Path.Address.Equals(address)) session.Tell(new ReleaseClient(DisconnectReason.NotServing));
     }
 
     private void Ended(IActorRef actor)
     {
-        if (_sessionOf.Remove(actor, out var session))
+        if (_sessionsOf.Remove(actor, out var sessions))
         {
-            _clientOf.Remove(session);
-            Context.Unwatch(session);
-            session.Tell(new ClientGone());
+            foreach (var session in sessions)
+            {
+                _clientOf.Remove(session);
+                Context.Unwatch(session);
+                session.Tell(new ClientGone());
+            }
         }
         else if (_clientOf.Remove(actor, out var client))
         {
-            _sessionOf.Remove(client);
+            _sessionsOf[client].Remove(actor);
+            if (_sessionsOf[client].Count > 0) return;
+            _sessionsOf.Remove(client);
             Context.Unwatch(client);
         }
     }

@@ -57,13 +57,16 @@ public class ClientGatewayTests : ActorTest
     }
 
     [Fact]
-    public void A_client_that_connects_again_gives_up_its_earlier_connection()
+    public void A_repeated_connect_leaves_the_first_connection_open_until_the_client_stops()
     {
         var client = CreateTestProbe();
         var first = Connect(client);
         var second = Connect(client);
-        first.ExpectMsg<ClientGone>();
+        _gateway.Tell(new Identify(null), TestActor);
+        ExpectMsg<ActorIdentity>();
+        first.ExpectNoMsg(TimeSpan.Zero);
         Sys.Stop(client);
+        first.ExpectMsg<ClientGone>();
         second.ExpectMsg<ClientGone>();
     }
 
