@@ -24,7 +24,7 @@ public sealed class AgeingTests : IAsyncLifetime
     public enum Deployment { Cluster, NoCluster, Embedded }
 
     string MemberSettings => $"""
-        akka.zab.failover-after = 20s
+        {FixtureSettings.SlowFailover}
         akka.zab.backup.folder = "{_folder}/backups"
         """;
 
