@@ -9,6 +9,7 @@ using Akka.Zab.Benchmarks.Parts;
 using Akka.Zab.Benchmarks.RuntimeParts;
 using Akka.Zab.Benchmarks.Scaling;
 using Akka.Zab.Benchmarks.SideBySide;
+using Akka.Zab.Benchmarks.Soak;
 using Akka.Zab.Benchmarks.Stages;
 
 const string usage = """
@@ -21,6 +22,7 @@ const string usage = """
                                                  zab=100, etcd=100, zookeeper=10; needs root
       stability [MINUTES=10] [PART...]           needless elections, and the CPU time of idle servers: idle, pause-all,
                                                  pause-one, flapping, distant, load; needs root
+      soak [MINUTES=60]                          heap, threads and descriptors under churn; fails unless they level off
       scaling [SECS=3] [DIMENSION...]            servers, observers, values, connections, znodes, watches, sessions,
                                                  children; SYSTEMS=zab or SYSTEMS=zookeeper for one of the two
       size [SECS=3] [DIMENSION...]               the same at ten times the usual size: values, watches, sessions, znodes, folders, children
@@ -107,6 +109,10 @@ static async Task<int> RunAsync(string[] args)
             await StabilityRun.RunAsync(
                 hasMinutes ? Number(rest, 0, 0) : 10, hasMinutes ? rest[1..] : rest, Namespaces.CreateNetwork(), work);
             return 0;
+        case ["soak", .. var rest] when rest.Length <= 1:
+            var (duration, passed) = (TimeSpan.FromMinutes(Number(rest, 0, 60)), false);
+            await InFolderAsync(async work => passed = await SoakRun.RunAsync(duration, work));
+            return passed ? 0 : 1;
         case ["recover", var folder]:
             await SnapshotBenchmark.RecoverAsync(folder);
             return 0;

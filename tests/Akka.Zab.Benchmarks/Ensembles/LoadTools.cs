@@ -12,7 +12,8 @@ internal sealed partial class LoadTools(string built)
 {
     public static string Sources => Path.Combine(Repository.Root, "tests", "Akka.Zab.Benchmarks", "Load");
 
-    public static async Task<LoadTools> CompileAsync(string into)
+    /// <summary>Compiles all tools, or only the named one.</summary>
+    public static async Task<LoadTools> CompileAsync(string into, string? only = null)
     {
         Directory.CreateDirectory(into);
         foreach (var (name, libraries) in ((string, string[])[])
@@ -21,6 +22,7 @@ internal sealed partial class LoadTools(string built)
                 ("zkdelay", ["-lpthread"]),
             ])
         {
+            if (only is not null && name != only) continue;
             var source = Path.Combine(Sources, name + ".c");
             await new Command(["gcc", "-O2", "-o", Path.Combine(into, name), source, .. libraries]).OutputAsync();
         }

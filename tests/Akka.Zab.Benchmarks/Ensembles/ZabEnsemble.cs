@@ -50,11 +50,15 @@ internal sealed class ZabEnsemble(string folder, string? otherBuild = null, int 
         return await Mntr.ReadAsync(Port(id), "zk_gc_heap_bytes");
     }
 
+    public string AkkaAddress(int id) => $"{Protocol}://zab@{Address(id)}:{AdvertisedPort(id)}";
+
+    public string Log(int id) => Path.Combine(Folder(id), "server.log");
+
     protected override void Configure(int id)
     {
         var members = string.Concat(Shape.Ids.Select(member =>
             $$"""
-            { id = {{member}}, address = "{{Protocol}}://zab@{{Address(member)}}:{{AdvertisedPort(member)}}"
+            { id = {{member}}, address = "{{AkkaAddress(member)}}"
               role = {{(Shape.Observes(member) ? "observer" : "participant")}}, client = "{{Host(member)}}" }
 
             """));
@@ -76,7 +80,7 @@ internal sealed class ZabEnsemble(string folder, string? otherBuild = null, int 
 
     protected override Command Program(int id) => ZabProcess
         .CommandFor(
-            ["server", "--config", Config(id), "--data", Folder(id), "--log", Path.Combine(Folder(id), "server.log")],
+            ["server", "--config", Config(id), "--data", Folder(id), "--log", Log(id)],
             otherBuild ?? Repository.Server)
         .With(Variables);
 
