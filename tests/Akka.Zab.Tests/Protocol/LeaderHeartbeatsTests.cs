@@ -125,6 +125,7 @@ public class LeaderHeartbeatsTests : LeaderTest
 
         var first = Given<AppendBatch>().Batch;
         Assert.InRange(first.LastZxid - first.FirstZxid, 0, 10);
+        MakeDurable();
         Assert.True(Status().LastProposed > first.LastZxid);
     }
 
