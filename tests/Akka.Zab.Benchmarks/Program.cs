@@ -19,7 +19,7 @@ const string usage = """
       table FILE...                              print the table from the samples of earlier side-by-side runs
       chart FILE...                              print the headline rows of those samples as an SVG chart
       silent-leader [SYSTEM[=FAULTS]...]         the time without writes after the leader freezes or is cut off:
-                                                 zab=100, etcd=100, zookeeper=10; needs root
+                                                 zab=20, etcd=20, zookeeper=4; needs root
       stability [MINUTES=10] [PART...]           needless elections, and the CPU time of idle servers: idle, pause-all,
                                                  pause-one, flapping, distant, load; needs root
       soak [MINUTES=60]                          heap, threads and descriptors under churn; fails unless they level off

@@ -47,7 +47,8 @@ internal static class WordClient
         if ((tls is not null || asked.IsCompleted) && await asked != _closed) return await asked;
 
         using var probe = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var other = AskOnceAsync(server, word, tls is null ? new ClientTls(authorities: []) : null, timeout + _silence, probe.Token);
+        var other = AskOnceAsync(
+            server, word, tls is null ? new ClientTls(authorities: []) : null, timeout + _silence, probe.Token);
         var answer = await asked;
         if (answer.Text is not null) await probe.CancelAsync();
         return answer.Text is not null || await other is { Text: null, IsTlsFailure: false } ? answer

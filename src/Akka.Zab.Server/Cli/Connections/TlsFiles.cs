@@ -58,7 +58,8 @@ internal static class TlsFiles
     {
         if (!pem.Contains("BEGIN CERTIFICATE-----", StringComparison.Ordinal)) throw new RefusedException($"{file} has no certificate as PEM or PKCS #12.");
         if (HasKey(pem)) return pem;
-        if (readKey is null) throw new RefusedException($"{file} has no private key. Name the key's file with --key or ZAB_KEY.");
+        if (readKey is null)
+            throw new RefusedException($"{file} has no private key. Name the key's file with --key or ZAB_KEY.");
         var key = readKey();
         return HasKey(key) ? $"{pem}\n{key}" : throw new RefusedException($"{keyFile} has no private key as PEM.");
     }

@@ -36,6 +36,7 @@ internal sealed class QuorumSettings(string file)
         var key = $"ssl.quorum.{name}";
         var store = ZooKeeperStore.Read(_lines, key)
             ?? throw new RefusedException($"{file} has sslQuorum=true, but no {key}.location. If that is a Java property, add it to the file.");
-        return CertificateFiles.Read(store.File.Key, store.File.Value, content => parse(content, store.Password?.Value));
+        return CertificateFiles.Read(
+            store.File.Key, store.File.Value, content => parse(content, store.Password?.Value));
     }
 }
