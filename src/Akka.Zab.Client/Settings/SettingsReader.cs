@@ -60,8 +60,8 @@ internal sealed class SettingsReader(Config config, string section)
     public int Milliseconds(string key, int min, int max) => Milliseconds(key, min, max, alternative: "");
 
     /// <summary>A time in milliseconds, or null for <c>off</c> and the other words that turn a flag off.</summary>
-    public int? MillisecondsOrOff(string key, int min, int max) =>
-        Is(key, "off") || Is(key, "false") || Is(key, "no") ? null : Milliseconds(key, min, max, ", or off");
+    public int? MillisecondsOrOff(string key, int min, int max, string words = "off") =>
+        Is(key, "off") || Is(key, "false") || Is(key, "no") ? null : Milliseconds(key, min, max, $", or {words}");
 
     private int Milliseconds(string key, int min, int max, string alternative)
     {

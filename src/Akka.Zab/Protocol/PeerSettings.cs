@@ -185,8 +185,9 @@ internal sealed record PeerSettings
     public uint LastCounter { get; init; } = Zxid.LastCounter;
 
     /// <summary>Reads how long connections are held through an election, in milliseconds; null for not at all.</summary>
-    public static int? ReadHoldMs(SettingsReader reader) =>
-        reader.Is("sessions.hold", "auto") ? AutoHoldMs : reader.MillisecondsOrOff("sessions.hold", 1, LongestHoldMs);
+    public static int? ReadHoldMs(SettingsReader reader) => reader.Is("sessions.hold", "auto")
+        ? AutoHoldMs
+        : reader.MillisecondsOrOff("sessions.hold", 1, LongestHoldMs, "off, or auto");
 
     private static TimeSpan TimeOf(SettingsReader reader, string key, int minMs, int maxMs) =>
         TimeSpan.FromMilliseconds(reader.Milliseconds(key, minMs, maxMs));
