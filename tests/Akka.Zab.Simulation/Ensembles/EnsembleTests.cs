@@ -123,7 +123,8 @@ public class EnsembleTests
     [Trait("Tier", "System")]
     public void A_snapshot_whose_link_breaks_resumes_where_it_stopped(int seed)
     {
-        var settings = Forgetful with { SnapshotChunksInFlight = 2 };
+        // A leader keeps twice the batches in flight, and prefers them because a snapshot leaves a gap in the history.
+        var settings = Forgetful with { SnapshotChunksInFlight = 2, MaxOutstandingBatches = 1 };
         using var ensemble = ScriptedEnsemble.Serving(
             new WorldOptions { Seed = seed, Peers = settings, SnapshotAfterTxns = 1, KeepSnapshots = 1 });
         var leader = ensemble.Leader;
