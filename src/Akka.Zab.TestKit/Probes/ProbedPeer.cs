@@ -94,7 +94,7 @@ public sealed class ProbedPeer : IDisposable
     public TimeSpan InitTimeout => Tick * launcher.Settings.InitLimit;
 
     /// <summary>How long a leader or a follower may be silent: <c>sync-limit</c> ticks.</summary>
-    public TimeSpan SyncTimeout => Tick * launcher.Settings.SyncLimit;
+    public TimeSpan SyncTimeout => launcher.Settings.SyncTimeout;
 
     /// <summary>Starts a peer. When this returns, it is looking for a leader and has sent every voter its first vote.</summary>
     /// <param name="options">The ensemble and the peer's history. The default is server 1 of three, with an empty history.</param>

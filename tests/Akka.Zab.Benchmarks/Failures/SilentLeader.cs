@@ -43,8 +43,8 @@ internal sealed class SilentLeader(Ensemble ensemble, ServerNetwork network)
 
     private async Task SilenceAsync(int leader, bool isCut)
     {
-        // The random part keeps the faults from falling into step with a heartbeat.
-        await Task.Delay(random.Next(100, 200));
+        // The random part spans a whole heartbeat interval, because a new ensemble is always at the same point of it.
+        await Task.Delay(random.Next(100, 400));
         if (isCut)
             await network.IsolateAsync(leader);
         else
