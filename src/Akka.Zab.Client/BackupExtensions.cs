@@ -26,6 +26,7 @@ public static class BackupExtensions
     /// <exception cref="ConnectionLossException">
     /// The connection ended, or the client started another backup. It is safe to start again.
     /// </exception>
+    /// <exception cref="IOException">The destination cannot be written or synced. Discard it.</exception>
     /// <exception cref="ZabException">The session has expired, or no server with a leader answered.</exception>
     public static async Task<long> BackupAsync(
         this ZabClient client, Stream destination, IProgress<long>? progress = null, CancellationToken cancellationToken = default)

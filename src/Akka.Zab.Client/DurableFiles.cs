@@ -5,11 +5,37 @@ using Microsoft.Win32.SafeHandles;
 namespace Akka.Zab;
 
 /// <summary>
-/// Makes the names of files survive a power failure. A name belongs to the folder, so syncing the file is not enough.
+/// A sync has failed. The data since the last successful one counts as lost: the operating system still serves it from
+/// its cache, and reports success for the next sync without writing it.
+/// </summary>
+internal sealed class SyncFailedException(string path, string cause)
+    : IOException($"{path} could not be written to its disk: {cause.TrimEnd('.')}.");
+
+/// <summary>
+/// Makes files survive a power failure, or throws <see cref="SyncFailedException"/>. A name belongs to the folder, so
+/// syncing the file is not enough.
 /// </summary>
 internal static class DurableFiles
 {
-    private const int EACCES = 13;
+    private const int EINTR = 4, EACCES = 13, EINVAL = 22, ENOTTY = 25, F_FULLFSYNC = 51;
+
+    // .NET's own methods return normally after a failed fsync. A DllImport would bypass a preloaded library's fsync.
+    private static readonly Lazy<FsyncFunction> Fsync = new(static () =>
+        Marshal.GetDelegateForFunctionPointer<FsyncFunction>(
+            NativeLibrary.GetExport(NativeLibrary.GetMainProgramHandle(), "fsync")));
+
+    [UnmanagedFunctionPointer(CallingConvention.Cdecl, SetLastError = true)]
+    private delegate int FsyncFunction(SafeFileHandle file);
+
+    private static int ENOTSUP => OperatingSystem.IsLinux() ? 95 : 45;
+
+    /// <summary>Copies a file to a new name.</summary>
+    public static void Copy(string from, string to)
+    {
+        File.Copy(from, to);
+        using var copy = File.Open(to, FileMode.Open, FileAccess.Write);
+        Sync(copy);
+    }
 
     /// <summary>Renames a file whose content is synced. An existing file is replaced atomically.</summary>
     public static void Move(string from, string to)
@@ -29,9 +55,34 @@ internal static class DurableFiles
     /// <summary>Syncs an open file and its name. A stream that was made from a handle may have no name.</summary>
     public static void Sync(FileStream file)
     {
-        file.Flush(flushToDisk: true);
+        SyncContent(file);
         if (File.Exists(file.Name))
             SyncParent(file.Name);
+    }
+
+    /// <summary>Syncs an open file, without its name.</summary>
+    public static void SyncContent(FileStream file)
+    {
+        file.Flush();
+        SyncContent(file.SafeFileHandle, file.Name);
+    }
+
+    /// <inheritdoc cref="SyncContent(FileStream)"/>
+    public static void SyncContent(SafeFileHandle handle, string path)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            if (!FlushFileBuffers(handle))
+                throw new SyncFailedException(path, Marshal.GetLastPInvokeErrorMessage());
+            return;
+        }
+
+        // On macOS, fsync leaves the data in the drive's cache. Network file systems there have nothing stronger.
+        var error = OperatingSystem.IsMacOS() ? ErrorOf(() => Control(handle, F_FULLFSYNC)) : EINVAL;
+        if (IsUnsupported(error))
+            error = ErrorOf(() => Fsync.Value(handle));
+        if (error != 0 && !IsUnsupported(error))
+            throw new SyncFailedException(path, Marshal.GetPInvokeErrorMessage(error));
     }
 
     /// <summary>Makes the creation or deletion of a file or folder durable.</summary>
@@ -57,13 +108,34 @@ internal static class DurableFiles
         try
         {
             using var handle = new SafeFileHandle(DescriptorOf(directory), ownsHandle: false);
-            RandomAccess.FlushToDisk(handle);
+            SyncContent(handle, folder);
         }
         finally
         {
             _ = CloseDirectory(directory);
         }
     }
+
+    private static bool IsUnsupported(int error) => error is EINVAL or ENOTTY || error == ENOTSUP;
+
+    private static int ErrorOf(Func<int> call)
+    {
+        while (call() == -1)
+        {
+            if (Marshal.GetLastPInvokeError() is var error and not EINTR)
+                return error;
+        }
+
+        return 0;
+    }
+
+    [DllImport("libc", EntryPoint = "fcntl", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int Control(SafeFileHandle file, int command);
+
+    [DllImport("kernel32", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
+    private static extern bool FlushFileBuffers(SafeFileHandle file);
 
     [DllImport("libc", EntryPoint = "opendir", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

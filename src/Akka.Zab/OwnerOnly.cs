@@ -32,6 +32,34 @@ internal static class OwnerOnly
         return new FileStream(path, options);
     }
 
+    /// <summary>Replaces a small file atomically. A failure leaves the old content or the new one.</summary>
+    /// <param name="path">The file.</param>
+    /// <param name="content">Its new content.</param>
+    /// <param name="syncs">False if a power failure may damage the file.</param>
+    public static void Replace(string path, ReadOnlySpan<byte> content, bool syncs = true)
+    {
+        var partial = $"{path}.partial";
+        try
+        {
+            using (var file = Open(partial, FileMode.Create))
+            {
+                file.Write(content);
+                if (syncs)
+                    DurableFiles.SyncContent(file);
+            }
+
+            File.Move(partial, path, overwrite: true);
+        }
+        catch when (File.Exists(partial))
+        {
+            File.Delete(partial);
+            throw;
+        }
+
+        if (syncs)
+            DurableFiles.SyncParent(path);
+    }
+
     /// <summary>Creates an empty file with mode 0600, unless the file exists.</summary>
     public static void CreateFile(string path)
     {

@@ -4,6 +4,7 @@ using Akka.Event;
 using Akka.Zab.Archive;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Discovery;
+using Akka.Zab.History;
 using Akka.Zab.Hosting;
 using Akka.Zab.Metrics;
 using Akka.Zab.Protocol;
@@ -52,8 +53,9 @@ public sealed class Zab : IExtension
             Metrics = new MemberMetrics(Settings.ServerId);
             Archives = new MemberArchives(Settings, Metrics.Meter, Logging.GetLogger(system, typeof(Zab)));
             SlowLog = new SlowLog(Logging.GetLogger(system, typeof(Zab)), TimeProvider.System);
-            system.SystemActorOf(
+            var supervisor = system.SystemActorOf(
                 ZabSupervisor.Props(Settings, Metrics, Archives, SlowLog, _state, _actors), ZabSupervisor.Name);
+            folder.JournalLock?.Lost.PipeTo(supervisor, success: static reason => new HistoryFailed(reason));
         }
         catch
         {
@@ -96,8 +98,8 @@ public sealed class Zab : IExtension
     /// </summary>
     public Task<string?> WhenStopped => _state.Stopped;
 
-    /// <summary>True if a restart cannot fix the failure that <see cref="WhenStopped"/> reports.</summary>
-    internal bool IsFailurePermanent => _state.IsFailurePermanent;
+    /// <summary>The failure that <see cref="WhenStopped"/> reports, if the stored data is its cause.</summary>
+    internal HistoryFailed? StorageFailure => _state.StorageFailure;
 
     internal ZabSettings Settings { get; }
 

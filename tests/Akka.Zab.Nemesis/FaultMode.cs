@@ -11,4 +11,7 @@ internal enum FaultMode
 
     /// <summary>One brief fault, again and again; see <see cref="RecurringFaults"/>.</summary>
     Recurring,
+
+    /// <summary>Random faults, while one server's PostgreSQL fails over to standbys that lack its last rows.</summary>
+    DatabaseFailover,
 }

@@ -20,10 +20,11 @@ internal sealed class Faults(
             [
                 ("a server is killed", KillAsync), ("all servers are killed", KillAllAsync),
                 ("a server is paused", PauseAsync), ("a server is stopped", StopAsync),
-                ("a server loses its data folder", LoseFolderAsync), .. FileFaults,
+                .. setup.FailsOver is null ? FileFaults.Prepend(("a server loses its data folder", LoseFolderAsync)) : [],
             ]),
         LaneAsync(new Random(seed + 1), stop, ("a disk is full", FillAsync)),
         setup.Database is null ? Task.CompletedTask
+            : setup.FailsOver is not null ? FailOverAsync(new Random(seed + 2), stop)
             : LaneAsync(
                 new Random(seed + 2), stop,
                 ("the database is down", StopDatabaseAsync), ("the database closes its connections", DisconnectAsync)),
@@ -140,6 +141,24 @@ internal sealed class Faults(
         setup.Database!.Stop();
         await WaitAsync(random.Next(100, 5000), stop);
         setup.Database.Restart();
+    }
+
+    async Task FailOverAsync(Random random, CancellationToken stop)
+    {
+        const string Name = "the database fails over to a standby that lags";
+        var (database, journal) = (setup.Database!, servers.Single(server => server.Id == setup.FailsOver).Journal);
+        await Task.Yield();
+        while (!stop.IsCancellationRequested)
+        {
+            database.StartStandby();
+            database.StopStandby();
+            await WaitAsync(random.Next(300, 1500), stop);
+            journal.Suspend();
+            database.FailOver();
+            journal.Resume(isNew: false);
+            lock (_lock) _counts[Name] = _counts.GetValueOrDefault(Name) + 1;
+            await WaitAsync(random.Next(8000, 20_000), stop);
+        }
     }
 
     Task DisconnectAsync(Random random, CancellationToken stop)

@@ -37,6 +37,8 @@ internal sealed class JournalCopy(int server, Func<DbConnection> connect)
     /// <summary>The current history, and the history before each snapshot that the server received.</summary>
     public IEnumerable<Segment> Segments => _earlier.Append(Current);
 
+    public long LastRow => _lastRow;
+
     public Segment Current => new(_after, _batches);
 
     /// <summary>False while the server has lost data and is not yet re-admitted as a voter.</summary>

@@ -32,7 +32,10 @@ public sealed class NemesisTests(ITestOutputHelper output)
     [NemesisFact]
     public Task Only_dead_sessions_end_under_recurring_faults() => RunAsync(FaultMode.Recurring, InitSeed);
 
-    /// <summary>Runs rounds for a third of the time, which the three modes share.</summary>
+    [NemesisFact(needsPostgres: true)]
+    public Task A_server_whose_database_goes_back_is_repaired() => RunAsync(FaultMode.DatabaseFailover, PlainSeed);
+
+    /// <summary>Runs rounds for a quarter of the time, which the four modes share.</summary>
     async Task RunAsync(FaultMode mode, int defaultSeed)
     {
         var duration = Environment.GetEnvironmentVariable("NEMESIS_MINUTES");
@@ -43,7 +46,7 @@ public sealed class NemesisTests(ITestOutputHelper output)
         var keep = false;
         try
         {
-            using var run = Command.For(typeof(NemesisTests).Assembly, $"{mode}", seed, $"{minutes * 20}", folder)
+            using var run = Command.For(typeof(NemesisTests).Assembly, $"{mode}", seed, $"{minutes * 15}", folder)
                 .Under(ServerNetwork.Namespaces).Start();
             var errors = run.StandardError.ReadToEndAsync();
             while (await run.StandardOutput.ReadLineAsync() is { } line) output.WriteLine(line);
@@ -62,8 +65,9 @@ public sealed class NemesisTests(ITestOutputHelper output)
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class NemesisFactAttribute : FactAttribute
 {
-    public NemesisFactAttribute()
+    public NemesisFactAttribute(bool needsPostgres = false)
     {
+        if (needsPostgres && PostgresServer.Programs is null) Skip = "PostgreSQL is not installed.";
         try
         {
             new Command([.. ServerNetwork.Namespaces, "ip", "link", "set", "lo", "up"]).Run();

@@ -18,7 +18,7 @@ ServerNetwork.ExitWhenInputEnds();
 
 // With 0 seconds there is one round, whose lasting or recurring faults only just outlast a session timeout.
 var faultTime = TimeSpan.FromSeconds(
-    whole > TimeSpan.Zero ? 45 : mode switch { FaultMode.Lasting => 24, FaultMode.Recurring => 15, _ => 45 });
+    whole > TimeSpan.Zero ? 45 : mode switch { FaultMode.Lasting => 24, FaultMode.Random => 45, _ => 15 });
 var tally = new Tally();
 var network = new ServerNetwork([1, 2, 3]);
 IReadOnlyList<Violation> violations = [];

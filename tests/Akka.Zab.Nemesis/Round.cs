@@ -109,7 +109,8 @@ internal sealed class Round(FaultMode mode, int seed, TimeSpan faultTime, string
         await dead.DieAsync();
         using var deadline = new CancellationTokenSource();
         // Random faults can leave no quorum, so there the bound counts from the recovery.
-        if (mode != FaultMode.Random) deadline.CancelAfter(DeadClient.Bound);
+        var isRandom = mode is FaultMode.Random or FaultMode.DatabaseFailover;
+        if (!isRandom) deadline.CancelAfter(DeadClient.Bound);
         var expiry = dead.WaitForExpiryAsync(deadline.Token);
 
         List<Violation> late = [];
@@ -131,7 +132,9 @@ internal sealed class Round(FaultMode mode, int seed, TimeSpan faultTime, string
         }
 
         await AllServeAsync(servers, "after the faults");
-        if (mode == FaultMode.Random) deadline.CancelAfter(DeadClient.Bound);
+        // A server finds the loss only at its next write.
+        if (setup.FailsOver is { } id) await servers[id - 1].AwaitRepairAsync();
+        if (isRandom) deadline.CancelAfter(DeadClient.Bound);
         if (!await expiry)
             late.Add(new Violation(
                 $"a dead client's session ends within {DeadClient.Bound.TotalSeconds} s", _log.Now,

@@ -25,6 +25,9 @@ internal sealed record RoundSetup(
     /// <summary>The output of <c>zab init</c>, if the round runs on that. It has its own certificates.</summary>
     public InitSetup? Init { get; private init; }
 
+    /// <summary>The server whose database fails over, while the others use SQLite; null if there is none.</summary>
+    public int? FailsOver { get; private init; }
+
     public int ClientPort => Init is null ? 2181 : InitSetup.ClientPort;
 
     /// <summary>The ACL of the workload's subtrees.</summary>
@@ -37,8 +40,10 @@ internal sealed record RoundSetup(
         var hasLowLimits = mode == FaultMode.Lasting || (mode == FaultMode.Random && seed % 4 >= 2);
         var setup = new RoundSetup(servers, null, null, hasLowLimits ? Limits.Low : Limits.Default, true, true)
         {
-            HasDefaultTimers = mode != FaultMode.Random,
+            HasDefaultTimers = mode is FaultMode.Lasting or FaultMode.Recurring,
         };
+        if (mode == FaultMode.DatabaseFailover)
+            return setup with { Database = PostgresServer.Start("10.77.0.0/16"), FailsOver = servers[seed % 3] };
         if (seed % 3 == 2) return setup with { Init = new InitSetup(folder, servers) };
 
         setup = setup with { Certificates = seed % 2 == 0 ? new() : null, HasSecret = seed % 5 > 1 };
@@ -95,7 +100,7 @@ internal sealed record RoundSetup(
 
     /// <summary>Creates a connection to a server's journal.</summary>
     /// <param name="file">The SQLite file, which is opened read-only.</param>
-    public DbConnection ConnectTo(string file) => Database is null
+    public DbConnection ConnectTo(int server, string file) => UsesSqlite(server)
         ? new SqliteConnection($"Data Source={file};Mode=ReadOnly;Pooling=False")
         : new NpgsqlConnection(Connection(IPAddress.Loopback));
 
@@ -109,7 +114,9 @@ internal sealed record RoundSetup(
         command.ExecuteNonQuery();
     }
 
-    string Store(string name, int server) => Database is null ? "" : $$"""
+    bool UsesSqlite(int server) => Database is null || server != (FailsOver ?? server);
+
+    string Store(string name, int server) => UsesSqlite(server) ? "" : $$"""
         {{name}} {
             provider-name = "PostgreSQL.15"
             connection-string = "{{Connection(ServerNetwork.RouterOf(server))}};Maximum Pool Size=10"

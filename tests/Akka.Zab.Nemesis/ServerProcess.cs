@@ -29,7 +29,7 @@ internal sealed class ServerProcess(
 
     /// <summary>The copy of its journal.</summary>
     public JournalCopy Journal { get; } =
-        new(id, () => setup.ConnectTo(Path.Combine(folder, "data", "journal.db")));
+        new(id, () => setup.ConnectTo(id, Path.Combine(folder, "data", "journal.db")));
 
     string Data => Path.Combine(folder, "data");
 
@@ -139,6 +139,15 @@ internal sealed class ServerProcess(
     /// <summary>Waits up to two minutes for the server to lead or follow.</summary>
     /// <returns>False if it did not.</returns>
     public Task<bool> ServesAgainAsync() => WaitForAnswerAsync("Mode: ");
+
+    /// <summary>Waits up to two minutes until the journal grows, and records a vote.</summary>
+    public async Task AwaitRepairAsync()
+    {
+        Journal.TryRead();
+        var (began, end) = (Stopwatch.GetTimestamp(), Journal.LastRow);
+        while (!(Journal.LastRow > end && Journal.HasVote) && Stopwatch.GetElapsedTime(began) < _timeout)
+            await Task.Delay(50);
+    }
 
     public Task<bool> LeadsAsync() => AnswersAsync("Mode: leader");
 

@@ -14,6 +14,12 @@ internal static class Program
 {
     static async Task Main(string[] arguments)
     {
+        if (arguments is [Files.FailingDiskTests.Mode, var folder])
+        {
+            Files.FailingDiskTests.Run(folder);
+            return;
+        }
+
         var system = ActorSystem.Create("owner", ConfigurationFactory.ParseString(arguments[1]));
         var lease = LeaseProvider.Get(system).GetLease("resource", "my-lease", arguments[0]);
         Console.WriteLine("made");

@@ -50,8 +50,11 @@ internal static class ZooKeeperFolder
             DurableFiles.MoveFolder(temporary, data);
             return Path.Combine(data, snapshot);
         }
-        catch
+        catch (Exception e)
         {
+            // The last sync comes after the rename.
+            if (e is SyncFailedException && File.Exists(Path.Combine(data, snapshot)) && !Directory.Exists(temporary))
+                Directory.Move(data, temporary);
             if (Directory.Exists(temporary))
                 Directory.Delete(temporary, recursive: true);
             if (isNew && Directory.Exists(folder) && !Directory.EnumerateFileSystemEntries(folder).Any())
@@ -63,7 +66,7 @@ internal static class ZooKeeperFolder
         {
             using var file = OwnerOnly.Open(Path.Combine(temporary, name), FileMode.CreateNew);
             write(file);
-            file.Flush(flushToDisk: true);
+            DurableFiles.SyncContent(file);
         }
     }
 }

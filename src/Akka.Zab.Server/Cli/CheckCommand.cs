@@ -32,6 +32,8 @@ internal static class CheckCommand
         if (differences.Length > 0) Console.WriteLine($"{(check.Plan is null ? "" : "\n")}changed from the defaults:");
         foreach (var (name, value, location) in differences) Console.WriteLine($"  {name} = {value}   ({location.Short})");
         foreach (var warning in check.Warnings) Console.WriteLine($"warning: {warning}");
+        if (check.Plan is not null && DatabaseCheck.FindSharing(check.Plan) is { } shared)
+            Console.WriteLine($"warning: {shared}");
         foreach (var problem in check.Problems) Console.Error.WriteLine($"zab: {problem}");
         return check.Problems.Count == 0 ? ExitCode.Ok : ExitCode.Refused;
     }

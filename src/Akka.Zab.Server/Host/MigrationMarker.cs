@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Akka.Zab.Server.Host;
 
 /// <summary>The files that say whether a data folder holds a copy of ZooKeeper's data, and whether that has been cut over.</summary>
@@ -15,12 +17,8 @@ internal sealed class MigrationMarker(string folder)
     public string? ZooCfg => IsFollowing && File.ReadAllText(_following) is { Length: > 0 } path ? path : null;
 
     /// <summary>Marks the folder before the first write.</summary>
-    public void Begin(string? zooCfg = null)
-    {
-        OwnerOnly.CreateFile(_following);
-        if (zooCfg is not null) File.WriteAllText(_following, Path.GetFullPath(zooCfg));
-        DurableFiles.SyncFolder(folder);
-    }
+    public void Begin(string? zooCfg = null) =>
+        OwnerOnly.Replace(_following, Encoding.UTF8.GetBytes(zooCfg is null ? ZooCfg ?? "" : Path.GetFullPath(zooCfg)));
 
     /// <summary>Notes the identity of a folder that ZooKeeper was seen to use, for an import from files.</summary>
     public void AddOwnFolder(string identity)

@@ -61,13 +61,5 @@ internal sealed record MigrationSource(IReadOnlyList<ImportedLogs> Logs, IReadOn
 
     static string RecordFile(string folder) => Path.Combine(folder, "migration-source");
 
-    static void Replace(string path, string text)
-    {
-        using (var file = OwnerOnly.Open($"{path}.part", FileMode.Create))
-        {
-            file.Write(Encoding.UTF8.GetBytes(text));
-            file.Flush(flushToDisk: true);
-        }
-        DurableFiles.Move($"{path}.part", path);
-    }
+    static void Replace(string path, string text) => OwnerOnly.Replace(path, Encoding.UTF8.GetBytes(text));
 }

@@ -105,7 +105,9 @@ internal sealed class ServerSystem
     {
         await Task.WhenAny(_stopped, _restartRequested).ConfigureAwait(false);
         if (!_stopped.IsCompleted || await _stopped.ConfigureAwait(false) is not { } failure) return;
-        var exitCode = Zab.Get(_system).IsFailurePermanent ? ExitCode.DataError : ExitCode.Refused;
+        var storage = Zab.Get(_system).StorageFailure;
+        if (storage is { HasLostRows: true }) return;
+        var exitCode = storage is { IsPermanent: true } ? ExitCode.DataError : ExitCode.Refused;
         await Task.WhenAny(StopAsync(), Task.Delay(_stopTimeout)).ConfigureAwait(false);
         throw new RefusedException(failure, exitCode);
     }

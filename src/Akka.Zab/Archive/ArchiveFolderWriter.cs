@@ -15,7 +15,8 @@ internal sealed class ArchiveFolderWriter(string folder, long segmentBytes = Arc
     // Operating systems write modified data to disk well within this time.
     private static readonly TimeSpan Writeback = TimeSpan.FromMinutes(1);
 
-    private readonly HashSet<string> unsynced = [];
+    // The segments that need a sync, each with its length before the writes in question.
+    private readonly Dictionary<string, long> unsynced = [];
     private readonly ByteWriter buffer = new();
     private FileStream? segment;
     private long segmentStart;
@@ -33,32 +34,12 @@ internal sealed class ArchiveFolderWriter(string folder, long segmentBytes = Arc
     /// <summary>The size of the segments after the newest base.</summary>
     public long BytesSinceBase { get; set; }
 
-    /// <summary>True if data was written since the last <see cref="TakeUnsynced"/>.</summary>
-    public bool HasUnsynced => unsynced.Count > 0;
+    /// <summary>The segments that were written since their last sync.</summary>
+    public IReadOnlyCollection<string> Unsynced => unsynced.Keys;
 
     /// <summary>Keeps other writers out of an archive until the result is disposed.</summary>
     public static FileStream Lock(string folder) =>
         OwnerOnly.Open(Path.Combine(folder, "lock"), FileMode.OpenOrCreate, FileShare.None);
-
-    /// <summary>Flushes files and their names to disk. A file that retention has deleted is skipped.</summary>
-    public static void Sync(IEnumerable<string> paths, Action? onProgress = null)
-    {
-        var folders = new HashSet<string?>();
-        foreach (var path in paths)
-        {
-            onProgress?.Invoke();
-            try
-            {
-                using var file = new FileStream(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
-                file.Flush(flushToDisk: true);
-                if (folders.Add(Path.GetDirectoryName(path)))
-                    DurableFiles.SyncParent(path);
-            }
-            catch (IOException e) when (e is FileNotFoundException or DirectoryNotFoundException)
-            {
-            }
-        }
-    }
 
     /// <summary>Removes what a crash has left incomplete, and continues after the last intact batch.</summary>
     /// <param name="onDamage">Receives the description of damage that was cut off.</param>
@@ -92,7 +73,8 @@ internal sealed class ArchiveFolderWriter(string folder, long segmentBytes = Arc
             segment.SetLength(contents.IntactBytes);
         (segment.Position, segmentLength, segmentStart) = (contents.IntactBytes, contents.IntactBytes, recent[last].Zxid);
         BytesSinceBase = recent[..last].Sum(static file => file.Bytes) + segmentLength;
-        unsynced.UnionWith(recent[..(last + 1)].Select(static file => file.Path));
+        foreach (var file in recent[..(last + 1)])
+            unsynced.TryAdd(file.Path, file == recent[last] ? segmentLength : file.Bytes);
         return Remaining();
 
         ArchiveRun Remaining() => newest with { Segments = [.. newest.Segments.Except(recent[(last + 1)..])] };
@@ -157,12 +139,13 @@ internal sealed class ArchiveFolderWriter(string folder, long segmentBytes = Arc
             throw new IOException($"The file {segment.Name} has disappeared.");
     }
 
-    /// <summary>Returns the files that were written since the last call, for <see cref="Sync"/>.</summary>
-    public string[] TakeUnsynced()
+    /// <summary>Syncs the segments and their names.</summary>
+    /// <exception cref="SyncFailedException">The writer must be opened again, and then ends earlier.</exception>
+    public void Sync()
     {
-        string[] paths = [.. unsynced];
-        unsynced.Clear();
-        return paths;
+        foreach (var path in unsynced.Keys.ToArray())
+            Sync(path);
+        DurableFiles.SyncFolder(run);
     }
 
     /// <summary>Starts a segment at the tree's zxid, which must be the end of the run, and returns the work of storing the tree.</summary>
@@ -171,8 +154,10 @@ internal sealed class ArchiveFolderWriter(string folder, long segmentBytes = Arc
         Invariant.Holds(tree.LastZxid == End!.Value.Zxid, "a base is taken at the end of the archive", tree.LastZxid, End.Value.Zxid);
         if (segment is null || segmentStart != tree.LastZxid)
             StartSegment();
+        // A power failure must damage only the segments after the newest base.
+        Sync();
         BytesSinceBase = 0;
-        return new PendingBase(tree, time, Path.Combine(run, ArchiveFile.NameOfBase(tree.LastZxid, time)), TakeUnsynced());
+        return new PendingBase(tree, time, Path.Combine(run, ArchiveFile.NameOfBase(tree.LastZxid, time)));
     }
 
     /// <summary>Writes a base before it returns.</summary>
@@ -227,8 +212,8 @@ internal sealed class ArchiveFolderWriter(string folder, long segmentBytes = Arc
         else
         {
             // Left to the operating system, many segments reach the disk at once, and stall the journal's fsync.
-            if (segment is not null && unsynced.Remove(segment.Name))
-                segment.Flush(flushToDisk: true);
+            if (segment is not null && unsynced.ContainsKey(segment.Name))
+                Sync(segment.Name);
             segment?.Dispose();
             segment = null;
             segment = OwnerOnly.Open(Path.Combine(run, ArchiveFile.NameOfSegment(end.Zxid, startTime)), FileMode.CreateNew);
@@ -237,6 +222,26 @@ internal sealed class ArchiveFolderWriter(string folder, long segmentBytes = Arc
         Segment.WriteHeader(buffer, end);
         (segmentStart, segmentLength) = (end.Zxid, Segment.HeaderBytes);
         Write();
+    }
+
+    private void Sync(string path)
+    {
+        // Retention may have deleted the file.
+        if (!unsynced.Remove(path, out var syncedBytes) || !File.Exists(path))
+            return;
+        // Only a descriptor that was open during a failed write-back is sure to report it.
+        using var opened = segment?.Name == path ? null : OwnerOnly.Open(path, FileMode.OpenOrCreate);
+        var file = opened ?? segment!;
+        try
+        {
+            DurableFiles.SyncContent(file);
+        }
+        catch (SyncFailedException)
+        {
+            // The rest would look intact in the cache, and never be written again from the journal.
+            file.SetLength(Math.Min(syncedBytes, file.Length));
+            throw;
+        }
     }
 
     private void Put(ReadOnlySpan<byte> bytes)
@@ -255,8 +260,8 @@ internal sealed class ArchiveFolderWriter(string folder, long segmentBytes = Arc
     {
         if (buffer.Length == 0)
             return;
-        segment!.Write(buffer.Written);
-        unsynced.Add(segment.Name);
+        unsynced.TryAdd(segment!.Name, segment.Position);
+        segment.Write(buffer.Written);
         buffer.Clear();
     }
 }

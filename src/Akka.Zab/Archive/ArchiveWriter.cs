@@ -39,6 +39,9 @@ internal sealed class ArchiveWriter(
     private (string Reason, long At)? failure;
     private int failuresInRow;
 
+    // True from a failed sync until the next base, which depends on nothing that the sync may have lost.
+    private bool needsBase;
+
     // True if a readable run was written since the replica's last reset, which proves the same history.
     private bool wasAttached;
     private long? cleanedAt, unsyncedSince;
@@ -101,7 +104,7 @@ internal sealed class ArchiveWriter(
             {
                 Append(work.Batches, work.Tree.LastZxid, work.Arrivals);
                 if (settings.IsBackup)
-                    ArchiveFolderWriter.Sync(files.TakeUnsynced());
+                    files.Sync();
                 recorder!.Observe(work, isLast: true);
             }
 
@@ -291,7 +294,7 @@ internal sealed class ArchiveWriter(
             if (recorder!.Add(batch, arrivals?[i]) is { } step)
             {
                 health.Log(LogLevel.InfoLevel, FormattableString.Invariant(
-                    $"the leader's clock appears to step by {step.Size / 1000.0:0.#} s after {Zxid.Text(step.Zxid)}."));
+                    $"the leader's clock has stepped by {step.Size / 1000.0:0.#} s after {Zxid.Text(step.Zxid)}."));
             }
 
             if (files.End.Value.EnsembleId == 0 && TxnCodec.IsReadmit(batch))
@@ -302,7 +305,7 @@ internal sealed class ArchiveWriter(
         health.Grew(files.BytesSinceBase - before);
     }
 
-    private bool IsBaseDue(ZnodeTree tree) => schedule is null || schedule.IsDue(
+    private bool IsBaseDue(ZnodeTree tree) => schedule is null || needsBase || schedule.IsDue(
         settings, tree.LastZxid == schedule.Last.Zxid ? 0 : files.BytesSinceBase, tree.Footprint, SizeLimit());
 
     private void BeginBase(ZnodeTree tree, DateTimeOffset time)
@@ -341,6 +344,7 @@ internal sealed class ArchiveWriter(
         }
 
         health.Scheduled(schedule = task.GetAwaiter().GetResult());
+        needsBase = false;
         Succeed();
         if (settings.IsBackup)
             health.Log(LogLevel.InfoLevel, $"wrote and verified {Path.GetRelativePath(settings.Folder, schedule.Last.Path)} ({schedule.Last.Bytes} bytes).");
@@ -360,13 +364,13 @@ internal sealed class ArchiveWriter(
 
     private void SyncIfDue()
     {
-        if (!settings.IsBackup || !files.HasUnsynced)
+        if (!settings.IsBackup || files.Unsynced.Count == 0)
         {
             unsyncedSince = null;
         }
         else if (Time.GetElapsedTime(unsyncedSince ??= Time.GetTimestamp()) >= SyncDelay)
         {
-            ArchiveFolderWriter.Sync(files.TakeUnsynced());
+            files.Sync();
             unsyncedSince = null;
         }
     }
@@ -404,6 +408,7 @@ internal sealed class ArchiveWriter(
     {
         failure = (cause.Message, Time.GetTimestamp());
         failuresInRow++;
+        needsBase |= cause is SyncFailedException;
         health.Failed(cause.Message);
     }
 

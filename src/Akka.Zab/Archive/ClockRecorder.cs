@@ -3,8 +3,8 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Archive;
 
 /// <summary>
-/// Keeps the <see cref="RunClock"/> of the run that is being written, by comparing the times of its batches with this
-/// server's monotonic clock. For one thread.
+/// Keeps the <see cref="RunClock"/> of the run that is being written. This server's clocks only say until when an idle
+/// run was current. For one thread.
 /// </summary>
 /// <param name="settings">The archive's settings.</param>
 /// <param name="run">The run's folder.</param>
@@ -12,11 +12,9 @@ namespace Akka.Zab.Archive;
 /// <param name="startsNow">True if the clock's last time is the present.</param>
 internal sealed class ClockRecorder(ArchiveSettings settings, string run, RunClock clock, bool startsNow)
 {
-    // A slow commit looks like a step back. So a smaller step counts only if this server's clock made it too.
-    private const long SlowCommit = 5000;
-
     private readonly Instant opened = Instant.Now(settings.Time);
     private readonly long confirmedBefore = clock.Confirmed;
+    private readonly long? ownStart = startsNow ? clock.LastZxid : null;
     private Instant? lastArrival = startsNow ? Instant.Now(settings.Time) : null;
     private (QuorumState Quorum, long Timestamp, long Time)? unconfirmed;
     private long? savedAt;
@@ -32,8 +30,13 @@ internal sealed class ClockRecorder(ArchiveSettings settings, string run, RunClo
         if (batch.LastZxid <= clock.LastZxid)
             return null;
         var steps = clock.Steps.Count;
-        var (elapsed, tolerance) = arrival is { } at ? Measure(at) : (null, RunClock.Jitter);
-        clock.Add(batch.LastZxid, Segment.StampOf(batch.Bytes), elapsed, tolerance);
+        var stamp = Segment.StampOf(batch.Bytes);
+        if (clock.LastZxid == ownStart && Zxid.Epoch(batch.LastZxid) == Zxid.Epoch(clock.LastZxid))
+            clock.StartBefore(stamp);
+        // What this process has confirmed is no evidence against a stamp, because the batch may only be late.
+        if (lastArrival is not null || arrival is not { } at || !HasSteppedIntoRun(at))
+            clock.Confirmed = Math.Min(clock.Confirmed, confirmedBefore);
+        clock.Add(batch.LastZxid, stamp, ClockMark.Read(batch));
         lastArrival = arrival;
         if (clock.Steps.Count == steps)
             return null;
@@ -54,27 +57,15 @@ internal sealed class ClockRecorder(ArchiveSettings settings, string run, RunClo
         if (isLast || clock.IsCutOff != wasCutOff || (work.Flushed is not null && clock.Setback is not null)
             || savedAt is not { } at || settings.Time.GetElapsedTime(at) >= ArchiveWriter.SyncDelay)
         {
-            // Measured steps cannot be recovered from the segments.
+            // A step between two leaders cannot always be recovered from the segments.
             clock.Save(run, syncs: settings.IsBackup || clock.Steps.Count > 0);
             savedAt = settings.Time.GetTimestamp();
         }
     }
 
-    private (long? Elapsed, long Tolerance) Measure(Instant arrival)
-    {
-        var since = lastArrival ?? opened;
-        var elapsed = Between(since, arrival);
-        var hasOwnStep = Math.Abs(arrival.WallClock - since.WallClock - elapsed) > RunClock.Jitter;
-        if (lastArrival is not null)
-            return (Math.Max(0, elapsed), hasOwnStep ? RunClock.Jitter : SlowCommit);
-        // The clock at the start stands in for the previous batch, unless it may have been the wrong one.
-        var pause = opened.WallClock + elapsed - clock.Last;
-        if (hasOwnStep && arrival.WallClock >= opened.WallClock + elapsed && pause >= 0 && clock.Setback is null)
-            return (pause, RunClock.Jitter);
-        if (hasOwnStep && arrival.WallClock >= Math.Max(clock.Last, confirmedBefore))
-            clock.Confirmed = Math.Min(clock.Confirmed, confirmedBefore);
-        return (null, RunClock.Jitter);
-    }
+    /// <summary>True if this server's clock was set back since the start, to a time that the run had reached.</summary>
+    private bool HasSteppedIntoRun(Instant now) => now.WallClock < Math.Max(clock.Last, confirmedBefore)
+        && now.WallClock < opened.WallClock + Between(opened, now) - ClockMark.Jitter;
 
     /// <summary>A time counts once the server has stayed in the quorum for as long as a cut can go unnoticed.</summary>
     private void Confirm(QuorumState quorum, Instant now)

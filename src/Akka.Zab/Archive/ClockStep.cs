@@ -13,4 +13,10 @@ internal sealed record ClockStep(long Zxid, long Last, long Until, long From, lo
 {
     /// <summary>Negative for a step back.</summary>
     public long Size => Next - Until;
+
+    /// <summary>True if a step back was measured by a monotonic clock, and not derived from two stamps.</summary>
+    public bool IsMeasured => From < Next;
+
+    /// <summary>True if release 0.4 recorded this step back only because a batch arrived late.</summary>
+    public bool IsLateArrival => IsMeasured && Size < 0 && Next >= Last;
 }

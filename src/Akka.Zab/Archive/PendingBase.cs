@@ -6,8 +6,7 @@ namespace Akka.Zab.Archive;
 /// <param name="Tree">The tree.</param>
 /// <param name="Time">A time at which the tree was current.</param>
 /// <param name="Path">The file.</param>
-/// <param name="Unsynced">The segments to flush first, so that a power failure can only damage segments after the newest base.</param>
-internal sealed record PendingBase(ZnodeTree Tree, DateTimeOffset Time, string Path, string[] Unsynced)
+internal sealed record PendingBase(ZnodeTree Tree, DateTimeOffset Time, string Path)
 {
     /// <summary>True if a base holds exactly this tree.</summary>
     public static bool Holds(ArchiveFile file, ZnodeTree tree)
@@ -28,7 +27,6 @@ internal sealed record PendingBase(ZnodeTree Tree, DateTimeOffset Time, string P
     /// <param name="onProgress">Called between the steps; an exception abandons the file.</param>
     public ArchiveFile Write(bool verifies, Action onProgress)
     {
-        ArchiveFolderWriter.Sync(Unsynced, onProgress);
         var partial = Path + ArchiveFile.PartialExtension;
         try
         {
@@ -43,11 +41,11 @@ internal sealed record PendingBase(ZnodeTree Tree, DateTimeOffset Time, string P
                     if (file.Position - synced < ArchiveSettings.MaxSegmentBytes)
                         continue;
                     // One fsync of a large file would stall that of the journal.
-                    file.Flush(flushToDisk: true);
+                    DurableFiles.SyncContent(file);
                     synced = file.Position;
                 }
 
-                file.Flush(flushToDisk: true);
+                DurableFiles.SyncContent(file);
                 bytes = file.Length;
             }
 
@@ -56,6 +54,12 @@ internal sealed record PendingBase(ZnodeTree Tree, DateTimeOffset Time, string P
             onProgress();
             DurableFiles.Move(partial, Path);
             return new ArchiveFile(Tree.LastZxid, Time, Path, bytes);
+        }
+        catch (SyncFailedException) when (!File.Exists(partial))
+        {
+            // Retention would delete older bases for one whose name may not be on the disk.
+            File.Delete(Path);
+            throw;
         }
         finally
         {

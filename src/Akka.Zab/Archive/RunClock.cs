@@ -10,8 +10,10 @@ internal sealed class RunClock(long zxid, long time)
 {
     public const string FileName = "clock";
 
-    /// <summary>The largest difference that is never taken for a step.</summary>
-    public const long Jitter = 500;
+    private const long Jitter = ClockMark.Jitter;
+
+    // With the default tick, a leader notices a step of its clock within this time.
+    private const long NoticeDelay = 1000;
 
     // The largest step forward that there may have been.
     private long longestLeap;
@@ -51,8 +53,18 @@ internal sealed class RunClock(long zxid, long time)
             IsCutOff = reader.Byte() != 0,
             Setback = reader.Byte() != 0 ? ReadStep(ref reader) : null,
         };
-        while (reader.Remaining > 0)
-            clock.Steps.Add(ReadStep(ref reader));
+        if (clock.Setback is { IsLateArrival: true })
+            clock.Setback = null;
+        for (var delay = 0L; reader.Remaining > 0;)
+        {
+            // The catch-up after a late arrival was recorded as steps forward.
+            var step = ReadStep(ref reader);
+            if (step.IsLateArrival || (step.Size > 0 && step.Size <= delay + Jitter))
+                delay -= step.Size;
+            else
+                clock.Steps.Add(step);
+        }
+
         return clock;
     }
 
@@ -71,55 +83,32 @@ internal sealed class RunClock(long zxid, long time)
             for (var i = segment.IndexAfter(clock.LastZxid); i < segment.Count; i++)
             {
                 var (end, stamp) = segment.StampOf(i);
-                clock.Add(end, stamp);
+                clock.Add(end, stamp, segment.MarkAt(i));
             }
         }
 
         return clock;
     }
 
-    /// <summary>Examines the next batch.</summary>
+    /// <summary>Examines the next batch. When it arrived is irrelevant, because that differs between servers.</summary>
     /// <param name="lastZxid">Its last transaction.</param>
-    /// <param name="stamp">Its time.</param>
-    /// <param name="elapsed">The monotonic time since the previous batch; null if it was not measured.</param>
-    /// <param name="tolerance">How much the delay of a commit may add to the measured time, or take from it.</param>
-    public void Add(long lastZxid, long stamp, long? elapsed = null, long tolerance = Jitter)
+    /// <param name="stamp">The time of its first transaction.</param>
+    /// <param name="mark">The step that it records, if any.</param>
+    public void Add(long lastZxid, long stamp, ClockMark? mark = null)
     {
-        var until = Last + elapsed ?? Math.Max(Last, Confirmed);
-        var leap = stamp - Last - (elapsed ?? 0);
-        // A pause that is as long as the last step back may be its correction.
-        var corrects = Setback is { } open && leap > Jitter && leap >= -open.Size - tolerance;
-        ClockStep? step = null;
-        if (stamp < until - tolerance || stamp < Last - Jitter)
+        if (mark is not { After: var after })
         {
-            // A clock that was ahead may also have confirmed the run, without dating any write.
-            step = Step(isDoubtful: longestLeap >= Math.Max(Jitter, until - stamp - tolerance)
-                || (elapsed is null && stamp >= Last));
-            // An earlier step back stays open if it repeats later times.
-            Setback = Setback is { IsDoubtful: false } earlier && earlier.Until > until ? earlier : step;
-        }
-        else if (elapsed is null ? corrects : leap > tolerance)
-        {
-            step = Step(isDoubtful: elapsed is null && Setback!.IsDoubtful);
-            longestLeap = Math.Max(longestLeap, leap + (Setback is { IsDoubtful: false } back ? back.Size : 0));
-        }
-        else if (elapsed is null)
-        {
-            longestLeap = Math.Max(longestLeap, leap);
+            Advance(lastZxid, stamp, FindUnmarkedStep(lastZxid, stamp));
+            return;
         }
 
-        if (step is not null)
-        {
-            Steps.Add(step);
-            (Seen, Confirmed) = (0, 0);
-        }
-
-        (LastZxid, Last) = (lastZxid, step is null ? Math.Max(Last, stamp) : stamp);
-        if (Last >= Setback?.Until - Jitter)
-            Setback = null;
-
-        ClockStep Step(bool isDoubtful) => new(LastZxid, Last, until, stamp - (elapsed ?? 0), stamp, isDoubtful);
+        Add(lastZxid - 1, stamp);
+        var isDoubtful = after < stamp && MayCorrectLeap(stamp - after);
+        Advance(lastZxid, after, new ClockStep(LastZxid, Last, Last, after - NoticeDelay, after, isDoubtful));
     }
+
+    /// <summary>Corrects the start of a new run, which this server has dated, by the time of its first batch.</summary>
+    public void StartBefore(long stamp) => Last = Math.Min(Last, stamp);
 
     /// <summary>Turns this into the clock of the next run, which inherits the doubts but not the steps.</summary>
     public void StartRun(long firstZxid, long firstTime)
@@ -142,6 +131,46 @@ internal sealed class RunClock(long zxid, long time)
             writer.Byte(Convert.ToByte(step.IsDoubtful));
         }
     });
+
+    /// <summary>Finds a step between two leaders, or one that a leader of an earlier release did not mark.</summary>
+    private ClockStep? FindUnmarkedStep(long lastZxid, long stamp)
+    {
+        var isNewLeader = Zxid.Epoch(lastZxid) != Zxid.Epoch(LastZxid);
+        var until = isNewLeader ? Math.Max(Last, Confirmed) : Last;
+        // A clock that was ahead may also have confirmed the run, without dating any write.
+        if (stamp < until - Jitter)
+            return new(LastZxid, Last, until, stamp, stamp, stamp >= Last - Jitter || MayCorrectLeap(until - stamp));
+        // A pause that is as long as the last step back may be its correction, unless the leader would have marked it.
+        if (Setback is { } back && (isNewLeader || !back.IsMeasured)
+            && stamp - Last > Math.Max(Jitter, -back.Size - Jitter))
+        {
+            return new(LastZxid, Last, until, Math.Min(stamp, until - back.Size), stamp, back.IsDoubtful);
+        }
+
+        longestLeap = Math.Max(longestLeap, stamp - Last);
+        return null;
+    }
+
+    private bool MayCorrectLeap(long setback) => longestLeap >= Math.Max(Jitter, setback - Jitter);
+
+    private void Advance(long lastZxid, long stamp, ClockStep? step)
+    {
+        if (step is not null)
+        {
+            Steps.Add(step);
+            (Seen, Confirmed) = (0, 0);
+            var certain = Setback is { IsDoubtful: false } ? Setback : null;
+            // An earlier step back stays open if it repeats later times.
+            if (step.Size < -Jitter)
+                Setback = certain?.Until > step.Until ? certain : step;
+            else
+                longestLeap = Math.Max(longestLeap, stamp - Last + (certain?.Size ?? 0));
+        }
+
+        (LastZxid, Last) = (lastZxid, step is null ? Math.Max(Last, stamp) : stamp);
+        if (Last >= Setback?.Until - Jitter)
+            Setback = null;
+    }
 
     private static ClockStep ReadStep(ref ByteReader reader) =>
         new(reader.Int64(), reader.Int64(), reader.Int64(), reader.Int64(), reader.Int64(), reader.Byte() != 0);

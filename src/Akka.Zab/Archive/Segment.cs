@@ -120,6 +120,12 @@ internal sealed class Segment
     public (long LastZxid, long Time) StampOf(int index) =>
         (entries[index].LastZxid, StampOf(bytes.AsSpan(entries[index].Offset, entries[index].BatchBytes)));
 
+    /// <summary>Returns the step of the leader's clock that a batch records, if any.</summary>
+    public ClockMark? MarkAt(int index) =>
+        entries[index] is var entry && ClockMark.MayBeIn(entry.LastZxid - entry.FirstZxid + 1, entry.BatchBytes)
+            ? ClockMark.Read(this[index])
+            : null;
+
     /// <summary>Returns the position of the first batch that ends after a zxid; <see cref="Count"/> if there is none.</summary>
     public int IndexAfter(long zxid) => entries.FindIndex(entry => entry.LastZxid > zxid) is >= 0 and var index ? index : Count;
 

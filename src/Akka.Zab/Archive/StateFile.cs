@@ -35,15 +35,6 @@ internal static class StateFile
         writer.Byte(Version);
         writeContents(writer);
         writer.PutUInt32(0, Checksum.Crc32C(writer.Written[sizeof(uint)..]));
-        var partial = path + ArchiveFile.PartialExtension;
-        using (var file = OwnerOnly.Open(partial, FileMode.Create))
-        {
-            file.Write(writer.Written);
-            file.Flush(flushToDisk: syncs);
-        }
-
-        File.Move(partial, path, overwrite: true);
-        if (syncs)
-            DurableFiles.SyncParent(path);
+        OwnerOnly.Replace(path, writer.Written, syncs);
     }
 }

@@ -10,6 +10,20 @@ namespace Akka.Zab.History;
 /// <param name="Repair">The warning about damaged files that were moved aside, until the server has logged it; else null.</param>
 internal sealed record MarkValue(long Row, string? Repair = null);
 
+/// <summary>The part of a <see cref="HighWaterMark"/> that a running server uses.</summary>
+internal interface IHighWaterMark : IDisposable
+{
+    /// <summary>The content at the time the mark was opened.</summary>
+    MarkValue Initial { get; }
+
+    /// <summary>Records that a row is durable. Called by one thread at a time; does not wait for the disk.</summary>
+    void Advance(long row);
+
+    /// <summary>Replaces the content, also by a lower row, and waits for the disk.</summary>
+    /// <exception cref="IOException">The file cannot be written.</exception>
+    void Reset(MarkValue value);
+}
+
 /// <summary>
 /// The number of the last acknowledged journal row, in a file outside the database. A database that has lost its tail looks
 /// consistent, so only a record elsewhere can show the loss.
@@ -18,7 +32,7 @@ internal sealed record MarkValue(long Row, string? Repair = null);
 /// The mark is written after the row is durable and before it is acknowledged, without an fsync. It is therefore never ahead
 /// of an intact journal, exact after a crash of the process, and about a second behind after a power failure.
 /// </remarks>
-internal sealed class HighWaterMark : IDisposable
+internal sealed class HighWaterMark : IHighWaterMark
 {
     // CRC-32C of the rest, server id, row; little-endian. The text of a repair follows in UTF-8.
     private const int HeaderBytes = 16;
@@ -30,7 +44,7 @@ internal sealed class HighWaterMark : IDisposable
     private readonly SafeFileHandle handle;
     private readonly int server;
     private readonly ManualResetEventSlim closed = new(initialState: false, spinCount: 0);
-    private volatile bool isFlushPending;
+    private volatile bool isFlushPending, isFailing;
 
     /// <summary>Opens the mark, and creates it if it is missing or unreadable.</summary>
     /// <exception cref="IOException">The file cannot be written.</exception>
@@ -54,11 +68,10 @@ internal sealed class HighWaterMark : IDisposable
         }
     }
 
-    /// <summary>The content at the time the mark was opened.</summary>
     public MarkValue Initial { get; }
 
-    /// <summary>True if no row had been recorded when the mark was opened.</summary>
-    public bool IsNew => Initial.Row == 0;
+    /// <summary>Receives a warning when updates start to fail, on any thread.</summary>
+    public Action<string>? Warn { get; init; }
 
     /// <summary>Reads a mark; null if it is missing (earlier releases wrote none), unreadable or another server's.</summary>
     public static MarkValue? Read(string path, int server)
@@ -83,16 +96,16 @@ internal sealed class HighWaterMark : IDisposable
         : lastRow == 0 ? $"the journal is missing or empty, but this server had acknowledged {mark} rows"
         : $"the journal ends at row {lastRow}, but this server had acknowledged row {mark}";
 
-    /// <summary>Records that a row is durable. Called by one thread at a time; does not wait for the disk.</summary>
     public void Advance(long row)
     {
         try
         {
             Write(stackalloc byte[HeaderBytes], row);
         }
-        catch (IOException)
+        catch (IOException e)
         {
             // A copy-on-write file system may be full. The row is durable, and the next update catches up.
+            Report(e);
             return;
         }
 
@@ -103,14 +116,12 @@ internal sealed class HighWaterMark : IDisposable
         new Thread(FlushLater) { IsBackground = true, Name = "zab-mark-flush" }.UnsafeStart();
     }
 
-    /// <summary>Replaces the content, also by a lower row, and waits for the disk.</summary>
-    /// <exception cref="IOException">The file cannot be written.</exception>
     public void Reset(MarkValue value)
     {
         byte[] bytes = [.. new byte[HeaderBytes], .. Encoding.UTF8.GetBytes(value.Repair ?? "")];
         Write(bytes, value.Row);
         file.SetLength(bytes.Length);
-        file.Flush(flushToDisk: true);
+        DurableFiles.SyncContent(file);
     }
 
     public void Dispose()
@@ -141,11 +152,28 @@ internal sealed class HighWaterMark : IDisposable
     {
         try
         {
-            RandomAccess.FlushToDisk(handle);
+            DurableFiles.SyncContent(handle, file.Name);
+            isFailing = false;
         }
-        catch (Exception e) when (e is IOException or ObjectDisposedException)
+        catch (IOException e)
         {
-            // A mark that lags is still a valid lower bound.
+            // A mark that lags is still a valid lower bound, and the next update writes all of it again.
+            Report(e);
         }
+        catch (ObjectDisposedException)
+        {
+            // The server has stopped.
+        }
+    }
+
+    private void Report(IOException failure)
+    {
+        if (!isFailing)
+        {
+            Warn?.Invoke(
+                $"The high-water mark cannot be updated, so a loss of journal rows may go unnoticed. {failure.Message}");
+        }
+
+        isFailing = true;
     }
 }

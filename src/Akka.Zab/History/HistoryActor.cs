@@ -17,6 +17,7 @@ internal sealed class HistoryActor : UntypedPersistentActor
     private readonly IActorRef replica;
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly JournalState state;
+    private readonly JournalReplay replay;
     private readonly AppendMonitor appends;
     private SnapshotManager snapshots = null!;
     private EarlyBatches early;
@@ -42,6 +43,7 @@ internal sealed class HistoryActor : UntypedPersistentActor
         this.settings = settings;
         this.replica = replica;
         state = new JournalState(settings.KeepJournalBytes);
+        replay = new JournalReplay(state);
         appends = new AppendMonitor(settings, log);
         early = new EarlyBatches(state, settings.KeepInMemory);
         JournalPluginId = settings.JournalPluginId;
@@ -81,7 +83,7 @@ internal sealed class HistoryActor : UntypedPersistentActor
         if (message is HistoryEvent row)
         {
             recoveredBytes += (row as BatchAppended)?.Size ?? 0;
-            state.Apply(row, LastSequenceNr, keep: !IsTooLongToKeep);
+            replay.Apply(row, LastSequenceNr, keep: !IsTooLongToKeep);
             ApplyEarly(row);
         }
         else if (message is RecoveryCompleted)
@@ -92,6 +94,8 @@ internal sealed class HistoryActor : UntypedPersistentActor
 
     protected override void OnCommand(object message)
     {
+        if (replay.Hole is not null && message is HistoryCommand)
+            AcceptLoss();
         switch (message)
         {
             case AppendBatch append:
@@ -126,6 +130,10 @@ internal sealed class HistoryActor : UntypedPersistentActor
             case SnapshotWriter.Failed failed when snapshots.IsCurrent(failed.Number):
                 snapshots.OnWriteFailed();
                 log.Warning("History {0}: the snapshot could not be written, and will be retried: {1}", PersistenceId, failed.Reason);
+                break;
+            case SaveSnapshotFailure { Cause: LostRowsException lost }:
+                log.Warning("{0} This server writes a new snapshot.", lost.Message);
+                snapshots.OnRowsLost();
                 break;
             case SnapshotLoader.Loaded loaded:
                 OnLoaded(loaded.Tree);
@@ -176,14 +184,16 @@ internal sealed class HistoryActor : UntypedPersistentActor
     }
 
     protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) =>
-        Report($"The journal of '{PersistenceId}' could not be written at row {sequenceNr}: {cause.Message}");
+        Report(new HistoryFailed(
+            $"The journal of '{PersistenceId}' could not be written at row {sequenceNr}: {cause.Message}",
+            HasLostRows: cause is LostRowsException));
 
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) =>
         Fail($"The journal of '{PersistenceId}' refused row {sequenceNr}: {cause.Message}");
 
     protected override void OnRecoveryFailure(Exception reason, object? message = null) =>
-        Report(
-            $"The journal of '{PersistenceId}' cannot be read after row {LastSequenceNr}: {Innermost(reason).Message}");
+        Report(new HistoryFailed(
+            $"The journal of '{PersistenceId}' cannot be read after row {LastSequenceNr}: {Innermost(reason).Message}"));
 
     private void Append(AppendBatch append)
     {
@@ -198,6 +208,13 @@ internal sealed class HistoryActor : UntypedPersistentActor
 
     private void EndRecovery()
     {
+        replay.Expect(LastSequenceNr);
+        if (replay.LacksStart)
+        {
+            Fail($"The first rows of the journal of '{PersistenceId}' are missing.", isPermanent: true);
+            return;
+        }
+
         try
         {
             state.Check();
@@ -223,12 +240,13 @@ internal sealed class HistoryActor : UntypedPersistentActor
     private void CheckLength(bool hasOrphanedSnapshots)
     {
         var mark = settings.Mark?.Initial ?? new MarkValue(0);
-        var shortfall = hasOrphanedSnapshots
-            ? "the journal is empty, but snapshots exist" : HighWaterMark.Shortfall(mark.Row, LastSequenceNr);
+        var shortfall = hasOrphanedSnapshots ? "the journal is empty, but snapshots exist"
+            : replay.Hole is { } hole ? $"row {hole} of the journal is missing"
+            : HighWaterMark.Shortfall(mark.Row, LastSequenceNr);
         var damage = mark.Repair ?? (shortfall is null ? null : $"The data of '{PersistenceId}' is damaged: {shortfall}.");
         if (damage is null)
         {
-            if (settings.Mark is { IsNew: true } && LastSequenceNr > 0)
+            if (settings.Mark is { Initial.Row: 0 } && LastSequenceNr > 0)
             {
                 log.Info(
                     "The data of '{0}' had no valid high-water mark, as is normal after an upgrade. This start cannot verify that the "
@@ -237,13 +255,17 @@ internal sealed class HistoryActor : UntypedPersistentActor
 
             loader.Tell(new TreeLoader.Want(state.Snapshot));
         }
+        else if (settings.IsOffline)
+        {
+            log.Warning("{0} A change discards the rows after it.", damage);
+            loader.Tell(new TreeLoader.Want(state.Snapshot));
+        }
         else if (settings.CanCatchUp)
         {
             log.Warning("{0} This server starts without its vote, and catches up from the leader.", damage);
-            PersistAsync(vote = new VoteChanged(VoteState.Lost, vote?.EnsembleId ?? 0), row =>
+            AcceptLoss(() =>
             {
-                state.Apply(row, LastSequenceNr, keep: false);
-                settings.Mark!.Reset(new MarkValue(LastSequenceNr));
+                settings.Mark?.Reset(new MarkValue(LastSequenceNr));
                 loader.Tell(new TreeLoader.Want(state.Snapshot));
             });
         }
@@ -252,6 +274,18 @@ internal sealed class HistoryActor : UntypedPersistentActor
             Fail($"{damage} No other server can bring it up to date. Restore the database, or run 'zab begin' to continue "
                 + "without the lost writes.", isPermanent: true);
         }
+    }
+
+    private void AcceptLoss(Action? whenDurable = null)
+    {
+        var rows = replay.AcceptLoss();
+        vote = rows.OfType<VoteChanged>().Single();
+        PersistAllAsync(rows, row =>
+        {
+            state.Apply(row, LastSequenceNr, keep: false);
+            if (row is VoteChanged)
+                whenDurable?.Invoke();
+        });
     }
 
     private IActorRef Load() => Context.ActorOf(TreeLoader.Props(SnapshotStoreRef, PersistenceId, settings.Tree));
@@ -405,15 +439,15 @@ internal sealed class HistoryActor : UntypedPersistentActor
         snapshots.RequestTreeIfDue();
     }
 
-    private void Report(string reason, bool isPermanent = false)
+    private void Report(HistoryFailed failure)
     {
-        log.Error("{0}", reason);
-        Context.Parent.Tell(new HistoryFailed(reason, isPermanent));
+        log.Error("{0}", failure.Reason);
+        Context.Parent.Tell(failure);
     }
 
     private void Fail(string reason, bool isPermanent = false)
     {
-        Report(reason, isPermanent);
+        Report(new HistoryFailed(reason, isPermanent));
         Context.Stop(Self);
     }
 

@@ -105,7 +105,8 @@ internal sealed record Durable(long Number);
 /// </summary>
 /// <param name="Reason">One sentence that says what is wrong, and which row, if one is.</param>
 /// <param name="IsPermanent">True if the stored data is the cause, so that a restart would fail in the same way.</param>
-internal sealed record HistoryFailed(string Reason, bool IsPermanent = false);
+/// <param name="HasLostRows">True if the journal has gone back, which the next start repairs if it can.</param>
+internal sealed record HistoryFailed(string Reason, bool IsPermanent = false, bool HasLostRows = false);
 
 /// <summary>Anyone to history: answered by <see cref="HistoryStatus"/>.</summary>
 internal sealed record GetHistoryStatus;

@@ -82,13 +82,16 @@ internal sealed record HistorySettings
     public EarlyTree? Tree { get; init; }
 
     /// <summary>Records how far the journal was acknowledged; null if that is not tracked. The history closes it.</summary>
-    public HighWaterMark? Mark { get; init; }
+    public IHighWaterMark? Mark { get; init; }
 
     /// <summary>Why the stored data must not be opened; null if it may be.</summary>
     public string? Refusal { get; init; }
 
     /// <summary>True if other servers can bring this one up to date when its journal has lost rows.</summary>
     public bool CanCatchUp { get; init; }
+
+    /// <summary>True for an operator's command, whose first write discards the rows after a hole.</summary>
+    public bool IsOffline { get; init; }
 
     /// <summary>An append that takes longer is told in the log.</summary>
     public required TimeSpan SlowAppend { get; init; }

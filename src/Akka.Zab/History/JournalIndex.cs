@@ -30,6 +30,9 @@ internal sealed class JournalIndex
 
     public long Last => entries[^1].LastZxid;
 
+    /// <summary>True if the last snapshot has the first batch, so that no earlier row is needed.</summary>
+    public bool StartsInSnapshot => covered > 0;
+
     /// <summary>Transactions after the last snapshot.</summary>
     public long Txns { get; private set; }
 

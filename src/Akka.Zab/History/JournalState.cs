@@ -12,7 +12,7 @@ namespace Akka.Zab.History;
 /// </param>
 internal sealed class JournalState(long keepBytes = 0)
 {
-    private readonly JournalIndex index = new();
+    private JournalIndex index = new();
 
     public int AcceptedEpoch { get; private set; }
 
@@ -78,6 +78,13 @@ internal sealed class JournalState(long keepBytes = 0)
                 Take(replaced.Snapshot, replaced.AcceptedEpoch, replaced.CurrentEpoch, replaced.Earlier);
                 break;
         }
+    }
+
+    /// <summary>Takes over the state of later rows, whose snapshot has made the rows so far obsolete.</summary>
+    public void ContinueAs(JournalState later)
+    {
+        (index, VoteRow, Committed) = (later.index, later.VoteRow ?? VoteRow, later.Committed);
+        Take(later.Snapshot, later.AcceptedEpoch, later.CurrentEpoch, later.Earlier);
     }
 
     /// <summary>

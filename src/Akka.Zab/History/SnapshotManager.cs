@@ -27,6 +27,9 @@ internal sealed class SnapshotManager
     private int lastNumber;
     private bool isTreeRequested;
 
+    // True if the store has lost a part of the last snapshot, until the next one is written.
+    private bool isLost;
+
     // True from when a snapshot is written until its journal row is durable. No other snapshot may start meanwhile: if it
     // shared the number and failed, its cleanup would delete both.
     private bool isAwaitingRow;
@@ -60,8 +63,8 @@ internal sealed class SnapshotManager
 
     private double ThresholdFactor => 1 - settings.SnapshotEarlier;
 
-    private bool IsDue =>
-        state.Txns >= settings.SnapshotAfterTxns * ThresholdFactor || state.Bytes >= settings.SnapshotAfterBytes * ThresholdFactor;
+    private bool IsDue => isLost || state.Txns >= settings.SnapshotAfterTxns * ThresholdFactor
+        || state.Bytes >= settings.SnapshotAfterBytes * ThresholdFactor;
 
     private bool MayBeCheap => saved is not null
         && state.Txns >= Math.Max(nextEstimateAt, settings.CheapSnapshotAfterTxns * ThresholdFactor) && Now >= noCheapSnapshotBefore;
@@ -118,7 +121,7 @@ internal sealed class SnapshotManager
     public void Take(ZnodeTree committed)
     {
         isTreeRequested = false;
-        if (IsBusy || committed.LastZxid <= state.Snapshot.Zxid)
+        if (IsBusy || committed.LastZxid < state.Snapshot.Zxid + (isLost ? 0 : 1))
             return;
         nextEstimateAt = 0;
         var parts = saved is { HasRoom: true } ? saved : new SavedParts(++lastNumber);
@@ -170,6 +173,13 @@ internal sealed class SnapshotManager
         noSnapshotBefore = Now + settings.SnapshotRetry;
     }
 
+    /// <summary>Replaces the last snapshot by a complete one, even if nothing has changed.</summary>
+    public void OnRowsLost()
+    {
+        (saved, isLost) = (null, true);
+        RequestTreeIfDue();
+    }
+
     /// <summary>Deletes the hint to the newest snapshot, which is outdated once the leader's snapshot has replaced the history.</summary>
     public void DeleteHint() =>
         store.Tell(new DeleteSnapshots(SnapshotNames.Newest(settings.PersistenceId), SnapshotNames.All), context.Self);
@@ -200,7 +210,7 @@ internal sealed class SnapshotManager
         settings.Metrics.Snapshot.End(writeStartedAt);
         LastWrittenAt = settings.Time.GetUtcNow();
         noCheapSnapshotBefore = Now + settings.CheapSnapshotPause;
-        writer = null;
+        (writer, isLost) = (null, false);
         DeleteDropped([.. abandoned]);
         abandoned.Clear();
         SnapshotRef[] earlier = state.Snapshot.Number == 0 ? [] : [state.Snapshot, .. state.Earlier];

@@ -28,6 +28,9 @@ internal sealed class DataFolder : IDisposable
 
     public string Snapshots => System.IO.Path.Combine(Path, SnapshotsName);
 
+    /// <summary>The lock on a journal outside the folder, which is released with it; null if there is none.</summary>
+    public JournalLock? JournalLock { get; set; }
+
     /// <summary>The file of the <see cref="HighWaterMark"/>.</summary>
     public string Mark => System.IO.Path.Combine(Path, MarkName);
 
@@ -88,7 +91,8 @@ internal sealed class DataFolder : IDisposable
 
     /// <summary>Opens the high-water mark of a server.</summary>
     /// <exception cref="ConfigurationException">The file cannot be written.</exception>
-    public HighWaterMark OpenMark(int server) => Access(() => new HighWaterMark(Mark, server));
+    public HighWaterMark OpenMark(int server, Action<string>? warn = null) =>
+        Access(() => new HighWaterMark(Mark, server) { Warn = warn });
 
     /// <summary>Works with the folder's files, and reports their errors as those of the setting.</summary>
     /// <exception cref="ConfigurationException">A file cannot be read or written.</exception>
@@ -121,5 +125,9 @@ internal sealed class DataFolder : IDisposable
     }
 
     /// <summary>Lets go of the folder.</summary>
-    public void Dispose() => _lock.Dispose();
+    public void Dispose()
+    {
+        JournalLock?.Dispose();
+        _lock.Dispose();
+    }
 }

@@ -51,7 +51,7 @@ internal sealed record DatabaseFiles(string Journal, string Snapshots)
     public void MoveTo(string name) => SetAside(name, DurableFiles.Move);
 
     /// <summary>Copies the files into a new folder beside each.</summary>
-    public void CopyTo(string name) => SetAside(name, static (from, to) => File.Copy(from, to));
+    public void CopyTo(string name) => SetAside(name, DurableFiles.Copy);
 
     /// <summary>The files as they were set aside under a name.</summary>
     public DatabaseFiles In(string name) => new(
@@ -66,7 +66,7 @@ internal sealed record DatabaseFiles(string Journal, string Snapshots)
             {
                 File.Delete(to + suffix);
                 if (File.Exists(from + suffix))
-                    File.Copy(from + suffix, to + suffix);
+                    DurableFiles.Copy(from + suffix, to + suffix);
             }
         }
     }

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Zab.Archive;
+using Akka.Zab.History;
 using Akka.Zab.Metrics;
 using Akka.Zab.Protocol;
 
@@ -40,8 +41,8 @@ internal sealed class MemberState
     /// <summary>Completes when the member has stopped: with a sentence that says what failed, or with null.</summary>
     public Task<string?> Stopped => _stopped.Task;
 
-    /// <summary>True if a restart cannot fix the failure. It is set before <see cref="Stopped"/> completes.</summary>
-    public bool IsFailurePermanent { get; set; }
+    /// <summary>The failure, if it concerns storage. It is set before <see cref="Stopped"/> completes.</summary>
+    public HistoryFailed? StorageFailure { get; set; }
 
     /// <summary>The supervisor heard from the peer.</summary>
     public void Changed(ServingChanged changed)

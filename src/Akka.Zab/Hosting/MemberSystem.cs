@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Event;
 using Akka.Zab.Client.Codecs;
 using Akka.Zab.History;
 using Akka.Zab.Journal;
@@ -59,7 +60,7 @@ internal static class MemberSystem
         // alone knows only by the exception that it did not, and ends, so that it is started again until the database answers.
         StoreSettings[] stores = [settings.Journal, settings.Snapshots];
         foreach (var store in stores.Where(static store => store.IsPostgres).DistinctBy(static store => store.ConnectionString))
-            PostgresDatabase.Verify(store.ConnectionString, $"{store.Key}.{ConnectionString}");
+            PostgresDatabase.Verify(store);
         return Store<SqliteJournal>(settings.Journal, folder.Journal, settings.ServerId)
             .WithFallback(Store<SqliteSnapshots>(settings.Snapshots, folder.Snapshots, settings.ServerId))
             .WithFallback(ZabSettings.Reference);
@@ -85,6 +86,8 @@ internal static class MemberSystem
                 using var folder = DataFolder.Open(settings.DataFolder);
                 StorageRepair.BeforeStart(settings, config, folder);
                 folder.OpenMark(settings.ServerId).Dispose();
+                if (settings.Journal.IsPostgres)
+                    PostgresDatabase.RequirePrimary(settings.Journal);
                 return Configuration(settings, folder);
             }
             catch (ConfigurationException e) when (DatabaseLoss.IsTransient(e))
@@ -119,9 +122,12 @@ internal static class MemberSystem
 
         system.Settings.InjectTopLevelFallback(Configuration(settings, folder));
         var config = system.Settings.Config;
+        folder.JournalLock = JournalLock.Acquire(settings, config);
         return settings.History with
         {
-            Mark = DatabaseFiles.IsSql(settings.Journal, config) ? folder.OpenMark(settings.ServerId) : null,
+            Mark = DatabaseFiles.IsSql(settings.Journal, config)
+                ? folder.OpenMark(settings.ServerId, warning => system.Log.Warning("{0}", warning))
+                : null,
             Tree = early.HasValue ? early.Value.Tree : ReadTree(settings, config),
             CanCatchUp = StorageRepair.CanCatchUp(settings),
         };

@@ -1,4 +1,8 @@
 using Akka.Configuration;
+using Akka.Persistence.Sql;
+using Akka.Persistence.Sql.Config;
+using Akka.Zab.History;
+using Akka.Zab.Journal;
 using Npgsql;
 
 namespace Akka.Zab.Hosting;
@@ -12,36 +16,79 @@ internal static class PostgresDatabase
     private const int PatienceSeconds = 5;
 
     /// <summary>Verifies that the database can be used, and that what it commits is durable.</summary>
-    /// <param name="connectionString">How it is reached.</param>
-    /// <param name="key">The setting that says so, for messages, which never show the connection string itself.</param>
+    /// <param name="store">The store. Messages name its setting, and never show the connection string.</param>
     /// <exception cref="ConfigurationException">
     /// It cannot be used, or an acknowledged write could be lost with it.
     /// </exception>
-    public static void Verify(string connectionString, string key)
+    public static void Verify(StoreSettings store) => Use(store, connection =>
+    {
+        // As they are for this user in this database: both may set them differently from the server.
+        foreach (var setting in (ReadOnlySpan<string>)["fsync", "synchronous_commit"])
+            if (connection.Query($"SHOW {setting}") is ["off"])
+                throw new ConfigurationException(
+                    $"{NameOf(store)} runs with {setting} = off: an acknowledged write could be lost.");
+    });
+
+    /// <summary>Refuses a standby as a transient error. One that lags would look as if it had lost rows.</summary>
+    /// <exception cref="ConfigurationException">The database is a standby, or cannot be used.</exception>
+    public static void RequirePrimary(StoreSettings store) => Use(store, static connection =>
+    {
+        if (connection.Query("SELECT pg_is_in_recovery()") is [true])
+            throw new IOException("it is a standby.");
+    });
+
+    /// <summary>Returns the other members that have rows in this server's journal table.</summary>
+    /// <exception cref="ConfigurationException">The database cannot be used, or has no such table.</exception>
+    public static int[] FindOtherMembers(ZabSettings settings, Config config)
+    {
+        var tables = TablesOf(settings.Journal, config);
+        var query = $"SELECT true FROM {PostgresAppender.TableOf(tables)} "
+            + $"WHERE {PostgresAppender.Quoted(tables.EventJournalTable.ColumnNames.PersistenceId)} = $1 LIMIT 1";
+        int[] others = [.. settings.Members.Select(static member => member.Id).Except([settings.ServerId])];
+        Use(settings.Journal, connection =>
+            others = Array.FindAll(others, id => connection.Query(query, HistorySettings.NameOf(id)) is [true]));
+        return others;
+    }
+
+    public static JournalTableConfig TablesOf(StoreSettings journal, Config config) => new JournalConfig(
+        config.GetConfig(journal.Key).WithFallback(SqlPersistence.DefaultJournalConfiguration)).TableConfig;
+
+    /// <summary>Opens a connection outside the pool, with short timeouts.</summary>
+    public static NpgsqlConnection Open(StoreSettings store, string? applicationName = null)
+    {
+        var options = new NpgsqlConnectionStringBuilder(store.ConnectionString) { Pooling = false };
+        options.Timeout = options.CommandTimeout = PatienceSeconds;
+        options.ApplicationName = applicationName ?? options.ApplicationName;
+        var connection = new NpgsqlConnection(options.ConnectionString);
+        connection.Open();
+        return connection;
+    }
+
+    /// <summary>Returns the values of the first row; none if there is no row.</summary>
+    public static object[] Query(this NpgsqlConnection connection, string sql, params ReadOnlySpan<object> parameters)
+    {
+        using var command = new NpgsqlCommand(sql, connection);
+        foreach (var parameter in parameters)
+            command.Parameters.AddWithValue(parameter);
+        using var rows = command.ExecuteReader();
+        return rows.Read() ? [.. Enumerable.Range(0, rows.FieldCount).Select(rows.GetValue)] : [];
+    }
+
+    public static ConfigurationException Unusable(StoreSettings store, Exception cause) =>
+        new($"{NameOf(store)} cannot be used: {(cause as PostgresException)?.MessageText ?? cause.Message}", cause);
+
+    private static string NameOf(StoreSettings store) => $"The PostgreSQL database of {store.Key}.connection-string";
+
+    private static void Use(StoreSettings store, Action<NpgsqlConnection> use)
     {
         try
         {
-            var options = new NpgsqlConnectionStringBuilder(connectionString) { Pooling = false };
-            options.Timeout = options.CommandTimeout = PatienceSeconds;
-            using var connection = new NpgsqlConnection(options.ConnectionString);
-            connection.Open();
-            // As they are for this user in this database: both may set them differently from the server.
-            foreach (var setting in (ReadOnlySpan<string>)["fsync", "synchronous_commit"])
-                if (Show(connection, setting) == "off")
-                    throw new ConfigurationException(
-                        $"The PostgreSQL database of {key} runs with {setting} = off: an acknowledged write could be " +
-                        "lost.");
+            using var connection = Open(store);
+            use(connection);
         }
-        catch (Exception e) when (e is NpgsqlException or ArgumentException or TimeoutException)
+        catch (Exception e) when (e is NpgsqlException or ArgumentException || DatabaseLoss.IsTransient(e))
         {
-            var reason = e is PostgresException answer ? answer.MessageText : e.Message;
-            throw new ConfigurationException($"The PostgreSQL database of {key} cannot be used: {reason}", e);
+            throw Unusable(store, e);
         }
-    }
-
-    private static string Show(NpgsqlConnection connection, string setting)
-    {
-        using var command = new NpgsqlCommand($"SHOW {setting}", connection);
-        return command.ExecuteScalar()?.ToString() ?? "";
     }
 }

@@ -147,7 +147,7 @@ internal sealed class ZabSupervisor : UntypedActor
                 Context.Stop(Self);
                 break;
             case HistoryFailed failed:
-                if (_failure is null) _state.IsFailurePermanent = failed.IsPermanent;
+                if (_failure is null) _state.StorageFailure = failed;
                 Fail(failed.Reason);
                 break;
             case Terminated terminated:

@@ -1,20 +1,17 @@
 using System.Data.Common;
 using System.Net.Sockets;
-using Akka.Event;
 using Microsoft.Data.Sqlite;
 using Npgsql;
 
 namespace Akka.Zab.Journal;
 
-/// <summary>
-/// Classifies database errors, and retries the transient ones: an outage, a full disk, a busy file. All others are fatal.
-/// </summary>
+/// <summary>Classifies database errors.</summary>
 internal static class DatabaseLoss
 {
     /// <summary>The interval between retries.</summary>
     public static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    /// <summary>True if the same operation may succeed later.</summary>
+    /// <summary>True for an outage, a full disk or a busy file. A start waits only for these.</summary>
     public static bool IsTransient(Exception? e) => e switch
     {
         null => false,
@@ -34,53 +31,17 @@ internal static class DatabaseLoss
         _ => IsDuplicate(e.InnerException),
     };
 
-    /// <summary>Runs an idempotent operation, and retries it while the error is transient.</summary>
-    public static async Task<T> RetryAsync<T>(Func<Task<T>> action, ILoggingAdapter log, CancellationToken cancellation)
-    {
-        for (var isLogged = false; ; isLogged = true)
-        {
-            try
-            {
-                var result = await action().ConfigureAwait(false);
-                if (isLogged) log.Info("The database is available again.");
-                return result;
-            }
-            catch (Exception e) when (IsTransient(e) && !cancellation.IsCancellationRequested)
-            {
-                await WaitAsync(e, log, isLogged, cancellation).ConfigureAwait(false);
-            }
-        }
-    }
-
-    /// <inheritdoc cref="RetryAsync{T}"/>
-    public static Task RetryAsync(Func<Task> action, ILoggingAdapter log, CancellationToken cancellation) =>
-        RetryAsync(
-            async () =>
-            {
-                await action().ConfigureAwait(false);
-                return true;
-            },
-            log, cancellation);
-
     /// <summary>
-    /// Logs the first failure, and waits before later retries. The first retry is immediate, because often only a pooled connection
-    /// was closed.
+    /// True if a running store retries. A database server's errors can all be remedied while it waits, except for a row
+    /// conflict. A SQLite file that has failed needs the verification of a start.
     /// </summary>
-    public static Task WaitAsync(Exception e, ILoggingAdapter log, bool isLogged, CancellationToken cancellation)
+    public static bool IsRetried(Exception? e) => !IsDuplicate(e) && e switch
     {
-        if (isLogged)
-            return Task.Delay(Pause, cancellation);
-        log.Warning("The database is unavailable: {0}. Retrying now, and then every second.", Reason(e));
-        return Task.CompletedTask;
-    }
-
-    // The innermost exception is the most specific; in an aggregate, the last one is the root cause.
-    private static string Reason(Exception e)
-    {
-        while ((e is AggregateException several ? several.InnerExceptions[^1] : e.InnerException) is { } inner)
-            e = inner;
-        return e is PostgresException answer ? answer.MessageText : e.Message.TrimEnd('.');
-    }
+        null => false,
+        AggregateException several => several.InnerExceptions.Any(IsRetried),
+        DbException and not SqliteException => true,
+        _ => IsTransient(e) || IsRetried(e.InnerException),
+    };
 
     // The disk is full, or another connection is writing. SQLite has rolled the transaction back.
     private static bool IsTransientCode(SqliteException e) =>

@@ -59,7 +59,9 @@ internal sealed class JournalFile : IDisposable
                 $"""
                 INSERT INTO {table} ({columns.Created}, {deleted}, {id}, {number}, {columns.Message}, {columns.Tags},
                   {columns.Manifest}, {columns.Identifier}{(uuid ? $", {columns.WriterUuid}" : "")})
-                VALUES (?1, 0, ?2, ?3, ?4, ?5, ?6, ?7{(uuid ? ", ?8" : "")})
+                VALUES (?1, 0, ?2,
+                  CASE WHEN ?3 = 1 OR EXISTS (SELECT 1 FROM {table} WHERE {id} = ?2 AND {number} = ?3 - 1) THEN ?3 END,
+                  ?4, ?5, ?6, ?7{(uuid ? ", ?8" : "")})
                 """,
                 uuid);
             statements.Add(insert);
@@ -86,6 +88,7 @@ internal sealed class JournalFile : IDisposable
 
     /// <summary>Inserts rows atomically. They are durable when it returns.</summary>
     /// <exception cref="SqliteException">No row was written.</exception>
+    /// <exception cref="LostRowsException">A row would have no predecessor; none was written.</exception>
     public void Write(IReadOnlyList<JournalRow> rows)
     {
         // A single statement is its own transaction.

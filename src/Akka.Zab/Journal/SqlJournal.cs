@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Actor.Internal;
@@ -6,20 +7,44 @@ using Akka.Event;
 using Akka.Pattern;
 using Akka.Persistence;
 using Akka.Persistence.Journal;
+using Akka.Persistence.Sql;
+using Akka.Persistence.Sql.Config;
 using Akka.Persistence.Sql.Journal;
+using Akka.Persistence.Sql.Journal.Dao;
+using Akka.Persistence.Sql.Journal.Types;
 
 namespace Akka.Zab.Journal;
 
 /// <summary>
-/// The journal of Akka.Persistence.Sql, with retries while the database is unavailable. A write whose reply was lost may have been
-/// committed, so its rows are looked up before it is retried.
+/// The journal of Akka.Persistence.Sql, with retries while the database is unavailable. It appends a row only after its
+/// predecessor, so a database that has gone back in time fails the write.
 /// </summary>
-internal sealed class SqlJournal(Config config) : SqlWriteJournal(config)
+internal sealed class SqlJournal : SqlWriteJournal
 {
-    private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly Akka.Serialization.Serialization serialization = Context.System.Serialization;
     private readonly CancellationTokenSource stopped = new();
     private readonly IActorRef self = Context.Self;
+    private readonly DatabaseRetry retry;
+    private readonly ByteArrayJournalSerializer serializer;
+    private readonly PostgresAppender? appender;
+
+    // The last confirmed row of each persistence id.
+    private readonly ConcurrentDictionary<string, long> written = new();
+
+    public SqlJournal(Config config)
+        : base(config)
+    {
+        var journal = new JournalConfig(config.WithFallback(SqlPersistence.DefaultJournalConfiguration));
+        retry = new DatabaseRetry(Context.GetLogger(), stopped.Token, DatabaseRetry.PostgresOf(journal));
+        serializer = new ByteArrayJournalSerializer(
+            journal, serialization, journal.PluginConfig.TagSeparator, Guid.NewGuid().ToString("N"));
+        // An application's data options take the place of the connection string.
+        var setup = Context.System.Settings.Setup;
+        var hasOptions = setup.Get<DataOptionsSetup>().HasValue
+            || setup.Get<MultiDataOptionsSetup>().Select(all => all.TryGetDataOptionsFor(journal.PluginId ?? "", out _))
+                .GetOrElse(false);
+        appender = !hasOptions && PostgresAppender.Supports(journal) ? new PostgresAppender(journal) : null;
+    }
 
     protected override void PostStop()
     {
@@ -39,47 +64,75 @@ internal sealed class SqlJournal(Config config) : SqlWriteJournal(config)
         IEnumerable<AtomicWrite> messages, CancellationToken cancellation)
     {
         var writes = messages.ToList();
-        var uncertain = false;
-        while (true)
-        {
-            try
-            {
-                if (uncertain && await IsStoredAsync(writes).ConfigureAwait(false))
-                    return null!;
-                return await InActorAsync(() => base.WriteMessagesAsync(writes, cancellation)).ConfigureAwait(false);
-            }
-            catch (Exception e) when (
-                !stopped.IsCancellationRequested && (DatabaseLoss.IsTransient(e) || (uncertain && DatabaseLoss.IsDuplicate(e))))
-            {
-                await DatabaseLoss.WaitAsync(e, log, uncertain, stopped.Token).ConfigureAwait(false);
-                uncertain = true;
-            }
-        }
+        var serialized = serializer.Serialize(writes, DateTime.UtcNow.Ticks);
+        JournalRow[] rows = [.. serialized.SelectMany(static write => write.IsSuccess ? write.Success.Value : [])];
+        // A rejected event must not leave a hole either.
+        if (rows.Length > 0 && rows[^1].SequenceNumber - rows[0].SequenceNumber != rows.Length - 1)
+            throw new IllegalStateException($"The rows from {rows[0].SequenceNumber} on are not consecutive.");
+        var attempts = 0;
+        if (rows.Length > 0)
+            await retry.RunAsync(() => AppendAsync(writes, rows, isRetry: attempts++ > 0)).ConfigureAwait(false);
+        return [.. serialized.Select(static write => write.IsSuccess ? null! : write.Failure.Value)];
     }
 
     public override Task<long> ReadHighestSequenceNrAsync(
         string persistenceId, long fromSequenceNr, CancellationToken cancellation) =>
-        DatabaseLoss.RetryAsync(
-            () => InActorAsync(() => base.ReadHighestSequenceNrAsync(persistenceId, fromSequenceNr, cancellation)), log,
-            stopped.Token);
+        retry.RunAsync(
+            () => InActorAsync(() => base.ReadHighestSequenceNrAsync(persistenceId, fromSequenceNr, cancellation)));
 
     /// <summary>Resumes after the last replayed row when the connection is lost.</summary>
     public override Task ReplayMessagesAsync(
         IActorContext context, string persistenceId, long fromSequenceNr, long toSequenceNr, long max,
         Action<IPersistentRepresentation> recoveryCallback) =>
-        DatabaseLoss.RetryAsync(
+        retry.RunAsync(
             () => base.ReplayMessagesAsync(context, persistenceId, fromSequenceNr, toSequenceNr, max, persistent =>
             {
                 recoveryCallback(persistent);
                 fromSequenceNr = persistent.SequenceNr + 1;
                 max--;
-            }),
-            log, stopped.Token);
+            }));
 
     protected override Task DeleteMessagesToAsync(
         string persistenceId, long toSequenceNr, CancellationToken cancellation) =>
-        DatabaseLoss.RetryAsync(
-            () => base.DeleteMessagesToAsync(persistenceId, toSequenceNr, cancellation), log, stopped.Token);
+        retry.RunAsync(() => DeleteAsync(persistenceId, toSequenceNr));
+
+    /// <summary>A database that has gone back may lack the snapshot that has made the rows obsolete.</summary>
+    private async Task DeleteAsync(string persistenceId, long last)
+    {
+        await RequireRowAsync(persistenceId, written.GetValueOrDefault(persistenceId)).ConfigureAwait(false);
+        await base.DeleteMessagesToAsync(persistenceId, last, stopped.Token).ConfigureAwait(false);
+    }
+
+    /// <summary>A retry can conflict with an earlier attempt whose reply was lost.</summary>
+    private async Task AppendAsync(List<AtomicWrite> writes, JournalRow[] rows, bool isRetry)
+    {
+        var (id, first) = (rows[0].PersistenceId, rows[0].SequenceNumber);
+        try
+        {
+            if (appender is not null)
+            {
+                await appender.AppendAsync(rows, stopped.Token).ConfigureAwait(false);
+            }
+            else if (!isRetry || !await IsStoredAsync(writes).ConfigureAwait(false))
+            {
+                await RequireRowAsync(id, first - 1).ConfigureAwait(false);
+                await InActorAsync(() => base.WriteMessagesAsync(writes, stopped.Token)).ConfigureAwait(false);
+            }
+        }
+        catch (Exception e) when (isRetry && DatabaseLoss.IsDuplicate(e))
+        {
+            if (!await IsStoredAsync(writes).ConfigureAwait(false))
+                throw;
+        }
+
+        written[id] = rows[^1].SequenceNumber;
+    }
+
+    private async Task RequireRowAsync(string id, long row)
+    {
+        if (await InActorAsync(() => base.ReadHighestSequenceNrAsync(id, 0, stopped.Token)).ConfigureAwait(false) < row)
+            throw new LostRowsException(id, row);
+    }
 
     /// <summary>True if the events are in the journal. They are written in one transaction, so it has all or none.</summary>
     /// <exception cref="IllegalStateException">Other events have the same sequence numbers.</exception>

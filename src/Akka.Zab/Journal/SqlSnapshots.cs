@@ -1,18 +1,32 @@
-using Akka.Actor;
+using System.Collections.Concurrent;
 using Akka.Configuration;
 using Akka.Event;
 using Akka.Persistence;
+using Akka.Persistence.Sql;
+using Akka.Persistence.Sql.Config;
 using Akka.Persistence.Sql.Snapshot;
 
 namespace Akka.Zab.Journal;
 
 /// <summary>
-/// The snapshot store of Akka.Persistence.Sql, with retries while the database is unavailable. All its operations are idempotent.
+/// The snapshot store of Akka.Persistence.Sql, with retries while the database is unavailable. A snapshot consists of
+/// many rows, so a save fails if the database has lost the one before it.
 /// </summary>
-internal sealed class SqlSnapshots(Config config) : SqlSnapshotStore(config)
+internal sealed class SqlSnapshots : SqlSnapshotStore
 {
-    private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly CancellationTokenSource stopped = new();
+    private readonly DatabaseRetry retry;
+
+    // The last confirmed row of each persistence id, and the id of the very last.
+    private readonly ConcurrentDictionary<string, long> saved = new();
+    private string lastId = "";
+
+    public SqlSnapshots(Config config)
+        : base(config)
+    {
+        var store = new SnapshotConfig(config.WithFallback(SqlPersistence.DefaultSnapshotConfiguration));
+        retry = new DatabaseRetry(Context.GetLogger(), stopped.Token, DatabaseRetry.PostgresOf(store));
+    }
 
     protected override void PostStop()
     {
@@ -22,15 +36,35 @@ internal sealed class SqlSnapshots(Config config) : SqlSnapshotStore(config)
 
     protected override Task<SelectedSnapshot?> LoadAsync(
         string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellation) =>
-        DatabaseLoss.RetryAsync(() => base.LoadAsync(persistenceId, criteria, cancellation), log, stopped.Token);
+        retry.RunAsync(() => base.LoadAsync(persistenceId, criteria, cancellation));
 
-    protected override Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken cancellation) =>
-        DatabaseLoss.RetryAsync(() => base.SaveAsync(metadata, snapshot, cancellation), log, stopped.Token);
+    protected override async Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken cancellation)
+    {
+        await retry.RunAsync(() => base.SaveAsync(metadata, snapshot, cancellation)).ConfigureAwait(false);
+        // The check comes last, so that it also covers a failover during the save.
+        foreach (var id in new[] { metadata.PersistenceId, lastId }.Distinct())
+        {
+            if (!saved.TryGetValue(id, out var row))
+                continue;
+            var found = await LoadAsync(id, new SnapshotSelectionCriteria(row), cancellation).ConfigureAwait(false);
+            // The entry is gone if a deletion has started in the meantime.
+            if (found?.Metadata.SequenceNr != row && saved.TryRemove(id, out _))
+                throw new LostRowsException(id, row);
+        }
 
-    protected override Task DeleteAsync(SnapshotMetadata metadata, CancellationToken cancellation) =>
-        DatabaseLoss.RetryAsync(() => base.DeleteAsync(metadata, cancellation), log, stopped.Token);
+        (saved[metadata.PersistenceId], lastId) = (metadata.SequenceNr, metadata.PersistenceId);
+    }
+
+    protected override Task DeleteAsync(SnapshotMetadata metadata, CancellationToken cancellation)
+    {
+        saved.TryRemove(metadata.PersistenceId, out _);
+        return retry.RunAsync(() => base.DeleteAsync(metadata, cancellation));
+    }
 
     protected override Task DeleteAsync(
-        string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellation) =>
-        DatabaseLoss.RetryAsync(() => base.DeleteAsync(persistenceId, criteria, cancellation), log, stopped.Token);
+        string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellation)
+    {
+        saved.TryRemove(persistenceId, out _);
+        return retry.RunAsync(() => base.DeleteAsync(persistenceId, criteria, cancellation));
+    }
 }

@@ -25,6 +25,8 @@ internal sealed class SqliteSnapshots : SnapshotStore
     /// <param name="config">The plug-in's configuration, with the settings of Akka.Persistence.Sql.</param>
     public SqliteSnapshots(Config config) => table = new SnapshotTable(config);
 
+    private DatabaseRetry Retry => new(log, stopped.Token);
+
     protected override void PostStop()
     {
         stopped.Cancel();
@@ -75,7 +77,7 @@ internal sealed class SqliteSnapshots : SnapshotStore
             metadata, serialization.Deserialize(row.GetFieldValue<byte[]>(2), row.GetInt32(3), row.GetString(4)));
     }
 
-    private Task<T> WithFileAsync<T>(string sql, Func<SqliteCommand, T> use) => DatabaseLoss.RetryAsync(
+    private Task<T> WithFileAsync<T>(string sql, Func<SqliteCommand, T> use) => Retry.RunAsync(
         () =>
         {
             using var connection = new SqliteConnection(table.Settings.ConnectionString);
@@ -88,6 +90,5 @@ internal sealed class SqliteSnapshots : SnapshotStore
             hasTable = true;
             command.CommandText = sql;
             return Task.FromResult(use(command));
-        },
-        log, stopped.Token);
+        });
 }

@@ -62,9 +62,12 @@ internal sealed class OfflineJournal : IAsyncDisposable
             // A database that exists already is marked only once it is known to be empty.
             if (installs && settings.Journal.ConnectionString.Length == 0 && !File.Exists(folder.Journal))
                 RestoreMarker.Create(folder);
-            system = ActorSystem.Create("zab-vote", ConfigurationFactory.ParseString(OfflineConfig)
-                .WithFallback(config).WithFallback(MemberSystem.Configuration(settings, folder)));
-            var journal = new OfflineJournal(folder, system, system.ActorOf(OfflinePeer.Props(settings.History)))
+            config = ConfigurationFactory.ParseString(OfflineConfig)
+                .WithFallback(config).WithFallback(MemberSystem.Configuration(settings, folder));
+            folder.JournalLock = JournalLock.Acquire(settings, config);
+            system = ActorSystem.Create("zab-vote", config);
+            var peer = system.ActorOf(OfflinePeer.Props(settings.History with { IsOffline = true }));
+            var journal = new OfflineJournal(folder, system, peer)
             {
                 Damage = damage,
                 WasIncomplete = wasIncomplete,

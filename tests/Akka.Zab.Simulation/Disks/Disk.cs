@@ -32,12 +32,15 @@ internal sealed record DiskManners
 /// </summary>
 internal sealed class Disk(World world, Server server)
 {
-    private readonly List<(long Row, HistoryEvent Event)> rows = [];
-    private readonly Dictionary<(string Name, long Number), object> snapshots = [];
+    private List<(long Row, HistoryEvent Event)> rows = [];
+    private Dictionary<(string Name, long Number), object> snapshots = [];
     private readonly Queue<(WriteMessages Request, int Life)> pending = new();
     private readonly Queue<Action> heldSnapshots = new();
     private long highestRow;
     private bool isBusy;
+
+    // The life in which the disk last went back. The deletions that were in flight then are lost with it.
+    private int wentBackIn;
     private long lastSnapshotWrite;
     private readonly List<DurableHistory> lost = [];
 
@@ -49,6 +52,8 @@ internal sealed class Disk(World world, Server server)
 
     /// <summary>What the rows that are durable add up to.</summary>
     public DurableHistory History { get; private set; } = new();
+
+    public SimulatedMark Mark { get; } = new();
 
     /// <summary>How many writes are not durable yet.</summary>
     public int Pending => pending.Count;
@@ -115,6 +120,8 @@ internal sealed class Disk(World world, Server server)
         var life = server.Life;
         world.After(world.Chance.Next(100, 3_000), () => WhenStillThere(life, () =>
         {
+            if (wentBackIn == life)
+                return;
             rows.RemoveAll(row => row.Row <= request.ToSequenceNr);
             world.Trace.Add(TraceKind.Disk, server.Id, 0, $"rows up to {request.ToSequenceNr} deleted");
             world.Coverage.Hit("disk: journal behind a snapshot deleted");
@@ -162,6 +169,8 @@ internal sealed class Disk(World world, Server server)
         var life = server.Life;
         world.After(world.Chance.Next(100, 1_000), () => WhenStillThere(life, () =>
         {
+            if (wentBackIn == life)
+                return;
             foreach (var key in snapshots.Keys)
             {
                 if (key.Name == request.PersistenceId)
@@ -177,7 +186,7 @@ internal sealed class Disk(World world, Server server)
     {
         isBusy = false;
         var kept = pending.Count == 0 || IsHeld || Manners.IsFull ? 0 : world.Chance.Next(pending.Count + 1);
-        while (kept-- > 0)
+        while (kept-- > 0 && IsNext(pending.Peek().Request))
         {
             MakeDurable(pending.Dequeue().Request);
             world.Coverage.Hit("crash: a write is durable that was not acknowledged");
@@ -188,6 +197,31 @@ internal sealed class Disk(World world, Server server)
         if (pending.Count > 0)
             world.Coverage.Hit("crash: a write is lost");
         pending.Clear();
+        // The mutation stands for a server that writes in this order, so its rows would have no hole.
+        if (Split is null || rows.Count == 0)
+            return;
+        rows.Sort(static (one, other) => one.Row.CompareTo(other.Row));
+        for (var i = 0; i < rows.Count; i++)
+            rows[i] = (highestRow = rows[0].Row + i, rows[i].Event);
+    }
+
+    /// <summary>Copies the database, and returns the action that silently goes back to that copy.</summary>
+    internal Action Replicate()
+    {
+        var copy = (Rows: rows.ToArray(), Snapshots: new Dictionary<(string, long), object>(snapshots), highestRow);
+        var (history, losses) = (History.Copy(), lost.Count);
+        return () =>
+        {
+            // Only a missing row can reveal the loss of a snapshot's parts here; SqlSnapshots has its own check.
+            if (lost.Count != losses || Mark.Initial.Row <= copy.highestRow)
+                return;
+            world.Trace.Add(TraceKind.Fault, server.Id, 0, $"disk goes back to row {copy.highestRow}");
+            world.Coverage.Hit("disk: acknowledged rows are lost silently");
+            lost.Add(History);
+            (rows, snapshots, highestRow, History) = ([.. copy.Rows], copy.Snapshots, copy.highestRow, history);
+            History.Apply(new VoteChanged(VoteState.Lost, 0));
+            wentBackIn = server.Life;
+        };
     }
 
     /// <summary>Everything is gone.</summary>
@@ -196,6 +230,7 @@ internal sealed class Disk(World world, Server server)
         rows.Clear();
         snapshots.Clear();
         highestRow = 0;
+        Mark.Advance(0);
         lost.Add(History);
         History = new DurableHistory();
         foreach (var row in LeftByWipe)
@@ -209,6 +244,10 @@ internal sealed class Disk(World world, Server server)
     public bool HasHeld(long zxid) => History.Holds(zxid) || lost.Exists(history => history.Holds(zxid));
 
     private static bool HasSeveralRows(WriteMessages request) => request.Messages.Any(static write => write.Size > 1);
+
+    /// <summary>The rule of the real stores, which the journal's contract tests check.</summary>
+    private bool IsNext(WriteMessages request) =>
+        request.Messages.First() is not AtomicWrite first || first.LowestSequenceNr <= highestRow + 1;
 
     private int WriteTime() => Manners.WriteTime + world.Chance.Next(Manners.Jitter + 1);
 
@@ -241,7 +280,7 @@ internal sealed class Disk(World world, Server server)
         if (IsHeld)
             return;
         var (request, _) = pending.Dequeue();
-        if (Manners.IsFull)
+        if (Manners.IsFull || !IsNext(request))
         {
             Refuse(request, life);
             return;
@@ -301,12 +340,12 @@ internal sealed class Disk(World world, Server server)
 
     private void Refuse(WriteMessages request, int life)
     {
-        if (world.Chance.Next(2) == 0)
+        Exception cause = IsNext(request) ? new IOException("disk full") : new LostRowsException("zab", highestRow + 1);
+        if (IsNext(request) && world.Chance.Next(2) == 0)
             MakeDurable(request);
-        world.Trace.Add(TraceKind.Disk, server.Id, 0, "disk full");
+        world.Trace.Add(TraceKind.Disk, server.Id, 0, cause.Message);
         WhenStillThere(life, () =>
         {
-            var cause = new IOException("disk full");
             request.PersistentActor.Tell(new WriteMessagesFailed(cause, request.Messages.Count()));
             foreach (var envelope in request.Messages)
             {

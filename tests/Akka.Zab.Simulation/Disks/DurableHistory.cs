@@ -7,7 +7,7 @@ namespace Akka.Zab.Simulation.Disks;
 /// <summary>What the durable rows of a journal add up to, as the world reckons it by itself.</summary>
 internal sealed class DurableHistory
 {
-    private readonly List<BatchAppended> batches = [];
+    private List<BatchAppended> batches = [];
 
     /// <summary>The latest epoch that is accepted.</summary>
     public int AcceptedEpoch { get; private set; }
@@ -37,6 +37,13 @@ internal sealed class DurableHistory
 
     private long snapshot;
     private long committed;
+
+    public DurableHistory Copy()
+    {
+        var copy = (DurableHistory)MemberwiseClone();
+        copy.batches = [.. batches];
+        return copy;
+    }
 
     public void Apply(HistoryEvent row)
     {

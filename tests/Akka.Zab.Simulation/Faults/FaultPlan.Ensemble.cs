@@ -29,6 +29,18 @@ internal sealed partial class FaultPlan
         return true;
     }
 
+    /// <summary>A server's database fails over to a standby that lags. A start has to finish reading first.</summary>
+    private bool GoBack(Server server)
+    {
+        var goBack = server.Disk.Replicate();
+        Later(1_000, () =>
+        {
+            if (isOn && CanSpare(server) && (!server.IsUp || server.Serving is not null))
+                goBack();
+        });
+        return true;
+    }
+
     private bool CanSpare(Server server)
     {
         var others = ThatRemember(but: server);

@@ -18,7 +18,7 @@ internal sealed partial class FaultPlan : IFaultSchedule
         "isolation", "one-way cut", "split", "heal", "weather", "broken connection", "slow disk", "stalled disk",
         "full disk", "pause", "clock jump", "wiped observer", "wiped voter", "client cut off", "silent client",
         "stop in good order", "change of the ensemble", "hand-over", "link breaks under load", "descheduled sessions",
-        "learner misses its own writes", "long work",
+        "learner misses its own writes", "long work", "disk goes back",
     ];
 
     private readonly World world;
@@ -39,7 +39,8 @@ internal sealed partial class FaultPlan : IFaultSchedule
         world.MayFail = (server, reason) =>
         {
             StartLater(server);
-            return reason.Contains("disk full", StringComparison.Ordinal);
+            return reason.Contains("disk full", StringComparison.Ordinal)
+                || reason.Contains("has lost row", StringComparison.Ordinal);
         };
     }
 
@@ -126,6 +127,8 @@ internal sealed partial class FaultPlan : IFaultSchedule
                 return true;
             case "wiped observer":
                 return Wipe(server, votes: false);
+            case "disk goes back":
+                return GoBack(server);
             case "wiped voter":
                 return Wipe(server, votes: true);
             case "stop in good order":

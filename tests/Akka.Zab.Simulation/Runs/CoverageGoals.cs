@@ -70,6 +70,7 @@ internal static class CoverageGoals
             yield return "DIFF or TRUNC alone";
             yield return "DIFF or TRUNC, and batches";
             yield return "disk: journal behind a snapshot deleted";
+            yield return "disk: acknowledged rows are lost silently";
             yield return "epoch is full";
             foreach (var kind in (string[])["3 voters", "5 voters", "weights", "groups", "a server that has it off", "a changed ensemble"])
                 yield return $"early commit with {kind}";

@@ -81,6 +81,7 @@ internal sealed class StageDisk
         var before = rows.Count;
         pending.Dequeue().Make();
         rows.RemoveRange(before + rowsKept, rows.Count - before - rowsKept);
+        lastRow = rows[^1].SequenceNr;
         pending.Clear();
     }
 

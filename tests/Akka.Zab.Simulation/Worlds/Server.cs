@@ -270,6 +270,8 @@ internal sealed class Server
                     {
                         PersistenceId = $"zab-{server.Id}",
                         SnapshotAfterTxns = options.SnapshotAfterTxns,
+                        Mark = server.Disk.Mark,
+                        CanCatchUp = true,
                         KeepSnapshots = options.KeepSnapshots,
                         KeepJournalBytes = options.KeepJournalBytes,
                         // A few batches: so some of what is committed is applied while the rest is read, and some is not.

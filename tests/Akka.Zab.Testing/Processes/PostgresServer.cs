@@ -57,23 +57,21 @@ public sealed class PostgresServer : IDisposable
         $"Host=127.0.0.1;Port={Port};Database={database};Username=tester;Pooling=false";
 
     /// <summary>Crashes the server and restarts it; its connections are lost.</summary>
-    public void Restart()
-    {
-        Tell("restart");
-        while (_shell.StandardOutput.ReadLine() is { } line)
-            if (line == "ready")
-                return;
-        throw new InvalidOperationException($"PostgreSQL did not restart: {_shell.StandardError.ReadToEnd()}");
-    }
+    public void Restart() => Run("crash; start");
 
     /// <summary>Stops the server and keeps its data, until <see cref="Restart"/>.</summary>
-    public void Stop()
-    {
-        Tell("stop");
-        while (_shell.StandardOutput.ReadLine() is { } line && line != "stopped")
-        {
-        }
-    }
+    public void Stop() => Run("crash");
+
+    /// <summary>Starts an asynchronous standby from a new base backup.</summary>
+    public void StartStandby() => Run(
+        $"pg_basebackup -h \"$dir\" -p {Port} -U tester -D standby -R -N -c fast "
+        + "&& ctl standby start -o \"-p 1 -k $dir -c listen_addresses=\"");
+
+    /// <summary>Stops the standby, so that it lacks all later commits.</summary>
+    public void StopStandby() => Run("ctl standby stop -m fast");
+
+    /// <summary>Crashes the primary, and promotes the stopped standby at its address.</summary>
+    public void FailOver() => Run("crash; rm -rf data; mv standby data; start && ctl data promote");
 
     public void Dispose()
     {
@@ -82,10 +80,12 @@ public sealed class PostgresServer : IDisposable
         _shell.Dispose();
     }
 
-    void Tell(string order)
+    void Run(string order)
     {
         _shell.StandardInput.Write(order + "\n");
         _shell.StandardInput.Flush();
+        if (_shell.StandardOutput.ReadLine() != "ready")
+            throw new InvalidOperationException($"'{order}' failed: {File.ReadAllText(Path.Combine(Directory, "log"))}");
     }
 
     // The shell lives for as long as its input is open, which is at most as long as this process.
@@ -94,16 +94,17 @@ public sealed class PostgresServer : IDisposable
         var script = new StringBuilder(
             $$"""
             dir=$(mktemp -d "${TMPDIR:-/tmp}/akka-postgres-XXXXXX"); cd "$dir"; trap '' INT TERM
-            ctl() { {{Programs}}/pg_ctl -D "$dir/data" -l "$dir/log" -s -w "$@" >&2; }
-            start() { ctl start -o "-p {{port}} -k $dir -c listen_addresses={{(clients.StartsWith("127.", StringComparison.Ordinal) ? "127.0.0.1" : "0.0.0.0")}}" && echo ready; }
+            PATH={{Programs}}:$PATH
+            ctl() { pg_ctl -l "$dir/log" -s -w -D "$@" >&2; }
+            crash() { ctl data stop -m immediate || true; }
+            start() { ctl data start -o "-p {{port}} -k $dir -c listen_addresses={{(clients.StartsWith("127.", StringComparison.Ordinal) ? "127.0.0.1" : "0.0.0.0")}}"; }
             {{Programs}}/initdb -D "$dir/data" -U tester -A trust -E UTF8 --locale=C -N >/dev/null || exit 1
             echo "host all all {{clients}} trust" >> "$dir/data/pg_hba.conf"
-            echo "$dir"; start || { cat "$dir/log" >&2; rm -rf "$dir"; exit 1; }
+            echo "$dir"; start && echo ready || { cat "$dir/log" >&2; rm -rf "$dir"; exit 1; }
             while read -r order; do
-              ctl stop -m immediate
-              [ "$order" = restart ] && start || echo stopped
+              eval "$order" >>log 2>&1 && echo ready || echo failed
             done
-            ctl stop -m immediate; rm -rf "$dir"
+            crash; [ ! -d standby ] || ctl standby stop -m immediate; rm -rf "$dir"
 
             """).Replace("\r", "");
         var shell = new Command("sh", "-c", script.ToString());

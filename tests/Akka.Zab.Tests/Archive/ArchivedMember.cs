@@ -1,6 +1,7 @@
 using Akka.Event;
 using Akka.Zab.Archive;
 using Akka.Zab.Client;
+using Akka.Zab.Protocol;
 using Akka.Zab.Tree;
 using Microsoft.Extensions.Time.Testing;
 
@@ -14,6 +15,8 @@ internal sealed class ArchivedMember : IArchiveJournal, IDisposable
     private long journalStart;
     private long nextZxid = Zxid.Of(1, 1);
     private ArchiveWriter writer = null!;
+    private LeaderClock leaderClock = null!;
+    private bool hasDatedWrites;
 
     public ArchivedMember(Func<ArchiveSettings, ArchiveSettings>? change = null)
     {
@@ -61,12 +64,14 @@ internal sealed class ArchivedMember : IArchiveJournal, IDisposable
     /// <summary>Commits the requests that succeed as one batch, and returns the last zxid.</summary>
     public long Commit(params (WriteRequest Request, long Session)[] requests)
     {
+        var (time, step) = leaderClock.Read(hasDatedWrites);
+        hasDatedWrites = true;
+        if (step is { } mark)
+            Commit(mark.ToTxns(nextZxid));
         var (edit, encoder) = (Tree.Edit(), new BatchEncoder());
         foreach (var (request, session) in requests)
         {
-            var header = new TxnHeader(
-                nextZxid, (Settings.Time.GetUtcNow() + Skew).ToUnixTimeMilliseconds(),
-                (request as OpenSession)?.SessionId ?? session, 0);
+            var header = new TxnHeader(nextZxid, time, (request as OpenSession)?.SessionId ?? session, 0);
             if (Preparation.Prepare(edit, request, header, Identities.None).Txn is not { } body)
                 continue;
             encoder.Add(new LoggedTxn(header, body));
@@ -108,6 +113,9 @@ internal sealed class ArchivedMember : IArchiveJournal, IDisposable
     /// <summary>Starts a process that has recovered the tree at a zxid, and commits the rest of its journal again.</summary>
     public void Start(long? recovered = null, bool joins = true)
     {
+        leaderClock = new LeaderClock(
+            () => Clock.GetElapsedTime(0), () => (Settings.Time.GetUtcNow() + Skew).ToUnixTimeMilliseconds());
+        leaderClock.Read(hasDatedWrites = false);
         Feed = new ArchiveFeed(Settings.MaxQueueBytes, static _ => { }, Settings.Time);
         Health = new ArchiveHealth(Settings, (level, message) => Warnings.AddRange(level == LogLevel.WarningLevel ? [message] : []));
         writer = new ArchiveWriter(Settings, Feed, this, Health, RunNow);
@@ -144,14 +152,14 @@ internal sealed class ArchivedMember : IArchiveJournal, IDisposable
     }
 
     /// <summary>Commits a transaction as it is.</summary>
-    public void Commit(Txn body)
+    public void Commit(Txn body) =>
+        Commit([new LoggedTxn(new TxnHeader(nextZxid, Clock.GetUtcNow().ToUnixTimeMilliseconds(), 0, 0), body)]);
+
+    /// <summary>Commits the batches that only the leader has.</summary>
+    public void Follow(ArchivedMember leader)
     {
-        var txn = new LoggedTxn(new TxnHeader(nextZxid++, Clock.GetUtcNow().ToUnixTimeMilliseconds(), 0, 0), body);
-        var (edit, encoder) = (Tree.Edit(), new BatchEncoder());
-        encoder.Add(txn);
-        edit.ApplyUnanswered(txn);
-        journal.Add(encoder.Finish());
-        Feed.Committed([journal[^1]], Tree = Trees[txn.Header.Zxid] = edit.Commit());
+        foreach (var batch in leader.journal.Skip(journal.Count))
+            Commit(TxnCodec.Decode(batch));
     }
 
     /// <summary>Deletes the files that release 0.3 did not write.</summary>
@@ -191,6 +199,20 @@ internal sealed class ArchivedMember : IArchiveJournal, IDisposable
     {
         writer.Dispose();
         Directory.Delete(root, recursive: true);
+    }
+
+    private void Commit(LoggedTxn[] txns)
+    {
+        var (edit, encoder) = (Tree.Edit(), new BatchEncoder());
+        foreach (var txn in txns)
+        {
+            encoder.Add(txn);
+            edit.ApplyUnanswered(txn);
+            Tree = Trees[nextZxid++] = edit.Commit();
+        }
+
+        journal.Add(encoder.Finish());
+        Feed.Committed([journal[^1]], Tree);
     }
 
     private static Task<BaseSchedule> RunNow(Func<BaseSchedule> write)

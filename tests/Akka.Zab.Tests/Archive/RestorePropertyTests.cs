@@ -8,12 +8,14 @@ namespace Akka.Zab.Tests.Archive;
 /// <summary>Random writes, restarts, lost folders and clock steps. ZAB_RESTORE_SEEDS sets the number of runs.</summary>
 public sealed class RestorePropertyTests
 {
+    internal static int Seeds =>
+        int.TryParse(Environment.GetEnvironmentVariable("ZAB_RESTORE_SEEDS"), out var count) ? count : 8;
+
     [Fact]
     [Trait("Tier", "System")]
     public void A_restore_to_any_moment_gives_its_state_or_is_refused()
     {
-        var seeds = int.TryParse(Environment.GetEnvironmentVariable("ZAB_RESTORE_SEEDS"), out var count) ? count : 8;
-        var restored = Enumerable.Range(0, seeds).SelectMany(Run).ToArray();
+        var restored = Enumerable.Range(0, Seeds).SelectMany(Run).ToArray();
 
         Assert.InRange(restored.Count(static isRestored => isRestored), restored.Length * 2 / 3, restored.Length);
     }

@@ -20,7 +20,7 @@ public sealed class SegmentWritingTests : IDisposable
 
         var segments = Assert.Single(ArchiveRun.List(_folder)).Segments;
         Assert.Equal(4, segments.Length);
-        Assert.Equal([segments[^1].Path], writer.TakeUnsynced());
+        Assert.Equal([segments[^1].Path], writer.Unsynced);
     }
 
     [Fact]

@@ -148,6 +148,7 @@ public sealed class WorstDayTests : IDisposable
             if (kind == "restart")
             {
                 server.Kill();
+                server.Elect();
                 server.Start();
             }
 

@@ -27,9 +27,8 @@ public class DatabaseLossTests
     {
         var tries = 0;
 
-        var result = DatabaseLoss.RetryAsync(
-            () => tries++ > 0 ? Task.FromResult("done") : Task.FromException<string>(new IOException("closed")),
-            NoLogger.Instance, CancellationToken.None);
+        var result = new DatabaseRetry(NoLogger.Instance, CancellationToken.None).RunAsync(
+            () => tries++ > 0 ? Task.FromResult("done") : Task.FromException<string>(new IOException("closed")));
 
         Assert.True(result.IsCompletedSuccessfully);
     }

@@ -106,3 +106,10 @@ internal sealed class RunningJournal(Config config) : ActorTest(config)
         }
     }
 }
+
+/// <summary>The test is run with each plug-in.</summary>
+public sealed class CombinatorialPlugInsAttribute : Xunit.Sdk.DataAttribute
+{
+    public override IEnumerable<object[]> GetData(System.Reflection.MethodInfo testMethod) =>
+        Enum.GetValues<PlugIn>().Select(plugIn => new object[] { plugIn });
+}

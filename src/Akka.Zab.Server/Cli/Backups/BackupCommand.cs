@@ -53,6 +53,10 @@ internal static class BackupCommand
         {
             throw new RefusedException($"The backup was interrupted. {path} was not changed.");
         }
+        catch (UnsyncedNameException e)
+        {
+            throw new RefusedException($"The backup failed: {e.Message}");
+        }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException or RefusedException { Code: ExitCode.Refused })
         {
             throw new RefusedException($"The backup failed, and {path} was not changed. {Refusals.Sentence(e)}");

@@ -2,6 +2,9 @@ using Akka.Zab.Tree;
 
 namespace Akka.Zab.Server.Cli.Backups;
 
+/// <summary>A file was renamed, and the sync of its folder has failed.</summary>
+internal sealed class UnsyncedNameException(string message) : IOException(message);
+
 /// <summary>A temporary file beside the path of a backup or an export, which either replaces that path or is deleted.</summary>
 internal sealed class BackupTarget : IDisposable
 {
@@ -47,11 +50,20 @@ internal sealed class BackupTarget : IDisposable
         return kept;
     }
 
-    /// <summary>Replaces the target atomically and durably.</summary>
+    /// <summary>Replaces the target by the synced temporary file, atomically and durably.</summary>
+    /// <exception cref="UnsyncedNameException">The target was replaced, but not durably.</exception>
     public void Commit()
     {
         Temporary.Dispose();
-        DurableFiles.Move(Temporary.Name, _path);
+        try
+        {
+            DurableFiles.Move(Temporary.Name, _path);
+        }
+        catch (SyncFailedException e)
+        {
+            throw new UnsyncedNameException(
+                $"{_path} is complete, but a power failure can bring back the earlier file, or none. {e.Message}");
+        }
     }
 
     public void Dispose()

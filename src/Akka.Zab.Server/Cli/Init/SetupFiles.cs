@@ -76,6 +76,7 @@ internal sealed class SetupFiles
                 OwnerOnly.CreateFolder(Path.GetDirectoryName(path)!);
                 using var file = OwnerOnly.Open(path, FileMode.CreateNew);
                 file.Write(content);
+                DurableFiles.Sync(file);
             }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

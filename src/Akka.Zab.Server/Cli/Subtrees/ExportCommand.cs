@@ -69,7 +69,7 @@ internal static class ExportCommand
                 using var line = new ProgressLine();
                 using var ticks = line.Keep("Writing the file");
                 await export.SaveAsync(target.Temporary, signal.Token);
-                target.Temporary.Flush(flushToDisk: true);
+                DurableFiles.Sync(target.Temporary);
                 target.Commit();
             });
             var count = export.Znodes.Count;

@@ -365,6 +365,7 @@ internal sealed class Leading : PeerRole
         if (term.IsEnding)
             return;
         answers.Ping();
+        writes.CheckClock();
         if (writes.Proposer is { } proposer && transfer.CancelIfOverdue(proposer))
             writes.Flush();
         // A server that was down during reconfigurations may know none of the current members.

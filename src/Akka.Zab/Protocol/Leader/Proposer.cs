@@ -222,6 +222,13 @@ internal sealed class Proposer(
     public void Readmit(long time, long link, long ensembleId) =>
         Add(new TxnHeader(NextZxid, time, 0, 0), new ReadmitTxn(link, ensembleId), who: null, int.MaxValue);
 
+    /// <summary>Records a step of the wall clock. It belongs in a batch by itself.</summary>
+    public void Add(ClockMark mark)
+    {
+        foreach (var txn in mark.ToTxns(NextZxid))
+            Add(txn.Header, txn.Body, who: null, int.MaxValue);
+    }
+
     private WriteOutcome Open(in OriginWrite write, OpenSession open, long time, out Reply? answer)
     {
         if (!TryPropose(write, time, out answer))

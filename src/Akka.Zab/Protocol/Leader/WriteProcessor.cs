@@ -17,6 +17,8 @@ internal sealed class WriteProcessor(
     // Refused subtree deletes are slow and fill no batch, so only time bounds how long other messages wait for them.
     private static readonly TimeSpan LongestFlush = TimeSpan.FromMilliseconds(500);
 
+    private readonly LeaderClock clock = new(() => peer.Now, () => peer.WallClock);
+
     /// <summary>The owner of the speculative tree; null until the leader serves.</summary>
     public Proposer? Proposer { get; private set; }
 
@@ -33,6 +35,7 @@ internal sealed class WriteProcessor(
         changes.RecordSettings(tree);
         sessions.Start(tree);
         Peer.StartServing(settledAt: tree.LastZxid);
+        CheckClock();
         Flush();
     }
 
@@ -45,6 +48,13 @@ internal sealed class WriteProcessor(
         foreach (var path in Proposer.FindDue(Peer.WallClock, maxNeverUsedMs, MaxReapedAtOnce))
             batcher.AddOwn(new Reap(path, maxNeverUsedMs));
         batcher.ScheduleFlush();
+    }
+
+    /// <summary>Records a step of the wall clock, also while no client writes.</summary>
+    public void CheckClock()
+    {
+        if (Proposer is { } proposer && batcher.HasRoom)
+            ReadClock(proposer);
     }
 
     /// <summary>Proposes batches while they are due. The remaining writes wait for the journal or for the next commit.</summary>
@@ -71,8 +81,10 @@ internal sealed class WriteProcessor(
                 break;
             }
 
+            if (ReadClock(proposer) is not { } time)
+                continue;
             var began = Peer.Metrics.Validation.Begin();
-            ValidateBatch(proposer, deadline);
+            ValidateBatch(proposer, time, deadline);
             Peer.Metrics.Validation.End(began);
             if (proposer.HasBatch)
                 broadcast.Propose(proposer);
@@ -81,9 +93,19 @@ internal sealed class WriteProcessor(
         answers.PingIfNeeded();
     }
 
-    private void ValidateBatch(Proposer proposer, TimeSpan deadline)
+    /// <summary>Returns the time for the next batch; null if it has proposed a <see cref="ClockMark"/>.</summary>
+    private long? ReadClock(Proposer proposer)
     {
-        var time = Peer.WallClock;
+        var (time, step) = clock.Read(hasDatedWrites: proposer.Counter > 0);
+        if (step is not { } mark || !Settings.IsArchived || Settings.LastCounter - proposer.Counter < ClockMark.TxnCount)
+            return time;
+        proposer.Add(mark);
+        broadcast.Propose(proposer);
+        return null;
+    }
+
+    private void ValidateBatch(Proposer proposer, long time, TimeSpan deadline)
+    {
         proposer.LimitTree(treeLimit.Lowest.Bytes);
         var lowestVersion = learners.LowestVersion;
         proposer.RefusesExtendedWrites = lowestVersion < ProtocolVersion.WithExtendedWrites;

@@ -1,0 +1,76 @@
+using Akka.Persistence.Sql.Config;
+using Akka.Persistence.Sql.Journal.Types;
+using Npgsql;
+
+namespace Akka.Zab.Journal;
+
+/// <summary>
+/// Appends to the journal table of Akka.Persistence.Sql in PostgreSQL, if the preceding row is there. The check is part
+/// of the INSERT, so it costs no round trip, and no failover can come between the two.
+/// </summary>
+internal sealed class PostgresAppender
+{
+    // PostgreSQL limits a statement's parameters to 1 GiB.
+    private const int RowsPerStatement = 64;
+
+    private readonly string connectionString;
+    private readonly string insert;
+
+    public PostgresAppender(JournalConfig config)
+    {
+        connectionString = config.ConnectionString;
+        var journal = config.TableConfig.EventJournalTable;
+        var names = journal.ColumnNames;
+        var table = TableOf(config.TableConfig);
+        List<(string Name, string Value)> columns =
+        [
+            (names.PersistenceId, "$1"), (names.SequenceNumber, "$2 + added.place"), (names.Created, "$3"),
+            (names.Deleted, "false"), (names.Message, "added.message"), (names.Manifest, "added.manifest"),
+            (names.Identifier, "added.serializer"), (names.Tags, "added.tags"),
+        ];
+        if (journal.UseWriterUuidColumn)
+            columns.Add((names.WriterUuid, "$4"));
+        insert = $"""
+            INSERT INTO {table} ({string.Join(", ", columns.Select(static column => Quoted(column.Name)))})
+            SELECT {string.Join(", ", columns.Select(static column => column.Value))}
+            FROM unnest($5, $6, $7, $8) WITH ORDINALITY AS added (message, manifest, serializer, tags, place)
+            WHERE $2 = 0 OR EXISTS (
+              SELECT FROM {table} WHERE {Quoted(names.PersistenceId)} = $1 AND {Quoted(names.SequenceNumber)} = $2)
+            """;
+    }
+
+    /// <summary>True if the journal is in PostgreSQL, and has no tables or columns that this class omits.</summary>
+    public static bool Supports(JournalConfig config) => StoreSettings.NamesPostgres(config.ProviderName)
+        && config is { PluginConfig.TagMode: TagMode.Csv, TableConfig.UseEventManifestColumn: false };
+
+    /// <summary>Inserts consecutive rows of one persistence id, atomically.</summary>
+    /// <exception cref="LostRowsException">The preceding row is missing; nothing was written.</exception>
+    public async Task AppendAsync(JournalRow[] rows, CancellationToken cancellationToken)
+    {
+        using var connection = new NpgsqlConnection(connectionString);
+        await connection.OpenAsync(cancellationToken).ConfigureAwait(false);
+        // The statements of a batch share one implicit transaction.
+        using var batch = new NpgsqlBatch(connection);
+        foreach (var part in rows.Chunk(RowsPerStatement))
+        {
+            var (first, command) = (part[0], new NpgsqlBatchCommand(insert));
+            object[] values =
+            [
+                first.PersistenceId, first.SequenceNumber - 1, first.Timestamp, first.WriterUuid ?? "",
+                Array.ConvertAll(part, static row => row.Message), Array.ConvertAll(part, static row => row.Manifest),
+                Array.ConvertAll(part, static row => row.Identifier), Array.ConvertAll(part, static row => row.Tags),
+            ];
+            foreach (var value in values)
+                command.Parameters.AddWithValue(value);
+            batch.BatchCommands.Add(command);
+        }
+
+        if (await batch.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false) != rows.Length)
+            throw new LostRowsException(rows[0].PersistenceId, rows[0].SequenceNumber - 1);
+    }
+
+    public static string TableOf(JournalTableConfig tables) =>
+        (tables.SchemaName is { Length: > 0 } schema ? $"{Quoted(schema)}." : "") + Quoted(tables.EventJournalTable.Name);
+
+    public static string Quoted(string name) => $"\"{name.Replace("\"", "\"\"")}\"";
+}

@@ -1,0 +1,193 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Event;
+using Akka.Persistence;
+using Akka.Zab.Client;
+using Akka.Zab.History;
+using Akka.Zab.Hosting;
+using Akka.Zab.Offline;
+using Akka.Zab.Tests.Journal;
+
+namespace Akka.Zab.Tests.Hosting;
+
+/// <summary>Failovers, maintenance, and a second writer.</summary>
+[Trait("Tier", "System")]
+public sealed class PostgresFaultTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>, IAsyncLifetime
+{
+    private const string Disconnect =
+        "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE pid <> pg_backend_pid() AND datname IS NOT NULL";
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60), Quick = TimeSpan.FromMilliseconds(10);
+
+    private readonly string folder = Directory.CreateTempSubdirectory("zab-").FullName;
+    private readonly string database = postgres.CreateDatabase();
+    private ActorSystem? system;
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        if (system is not null) await system.Terminate();
+        Directory.Delete(folder, recursive: true);
+    }
+
+    [PostgresFact]
+    public async Task A_single_server_acknowledges_nothing_after_a_failover_that_loses_rows()
+    {
+        var member = await RestartAsync();
+        var client = await ZabClient.ConnectAsync(system!, []);
+        await client.CreateAsync("/kept", []);
+        postgres.Server.StartStandby();
+        postgres.Server.StopStandby();
+        await client.CreateAsync("/lost", []);
+        postgres.Server.FailOver();
+
+        var later = client.CreateAsync("/later", []);
+
+        Assert.Contains("has lost row", await member.WhenStopped.WaitAsync(Timeout));
+        Assert.True(member.StorageFailure!.HasLostRows);
+        Assert.False(later.IsCompletedSuccessfully);
+        await AssertOnlyBeginContinuesAsync("had acknowledged row");
+    }
+
+    [PostgresFact]
+    public async Task A_single_server_does_not_start_on_a_hole()
+    {
+        await RestartAsync();
+        await using (var client = await ZabClient.ConnectAsync(system!, []))
+        {
+            foreach (var path in new[] { "/kept", "/lost", "/later" })
+                await client.CreateAsync(path, []);
+        }
+
+        Sql("DELETE FROM journal WHERE position('/lost' IN message) > 0");
+
+        await AssertOnlyBeginContinuesAsync("of the journal is missing");
+    }
+
+    [PostgresFact]
+    public void A_write_outlasts_any_error_on_new_connections()
+    {
+        using var journal = new RunningJournal(Settings());
+        var (log, row) = (journal.CreateTestProbe(), 1);
+        journal.Sys.EventStream.Subscribe(log, typeof(Warning));
+        journal.Write(row, new EpochAccepted(1));
+        using var admin = PostgresDatabase.Open(ZabSettings.Read(Settings()).Journal);
+        var alter = $"ALTER DATABASE {admin.Database}";
+
+        // A connection keeps this setting, as it would keep a former primary.
+        Outlast("read-only", $"{alter} SET default_transaction_read_only = on", "SELECT 1", $"{alter} RESET ALL");
+        Outlast("timeout", $"{alter} SET statement_timeout = 100", "BEGIN; LOCK journal", $"{alter} RESET ALL; COMMIT");
+        Outlast("not exist", "ALTER TABLE journal RENAME TO old", "SELECT 1", "ALTER TABLE old RENAME TO journal");
+
+        void Outlast(string error, string change, string begin, string end)
+        {
+            Array.ForEach([change, Disconnect, begin], sql => admin.Query(sql));
+            journal.Send(++row, new EpochAccepted(row));
+            log.FishForMessage(warning => $"{warning}".Contains(error), Timeout);
+            admin.Query(end);
+            journal.ExpectMsg<WriteMessagesSuccessful>(Timeout);
+            journal.ExpectMsg<WriteMessageSuccess>(Timeout);
+        }
+    }
+
+    [PostgresFact]
+    public void A_snapshot_fails_if_an_earlier_part_is_lost()
+    {
+        using var kit = new RunningJournal(Settings());
+        var store = Persistence.Persistence.Instance.Apply(kit.Sys).SnapshotStoreFor("akka.zab.snapshots");
+        foreach (var next in new[] { "parts", "hint" })
+        {
+            Assert.IsType<SaveSnapshotSuccess>(Save("parts", 1));
+            Sql("DELETE FROM snapshot");
+            Assert.IsType<LostRowsException>(Assert.IsType<SaveSnapshotFailure>(Save(next, 2)).Cause);
+        }
+
+        object Save(string id, int row)
+        {
+            store.Tell(new SaveSnapshot(new(id, row, DateTime.UnixEpoch), new SnapshotPart(new byte[1])), kit.TestActor);
+            return kit.ExpectMsg<object>(Timeout);
+        }
+    }
+
+    [PostgresFact]
+    public async Task A_journal_has_one_writer_whatever_its_data_folder()
+    {
+        await (await RestartAsync()).WhenServingAsync().WaitAsync(Timeout);
+        var elsewhere = $"data-dir = \"{folder}/new\"";
+
+        var refusal = await Assert.ThrowsAsync<ConfigurationException>(() => StoredData.OpenAsync(Settings(elsewhere)));
+
+        Assert.Contains("is in use by another server", refusal.Message);
+        Lock("server-id = 2", Quick).Dispose();
+        Lock("journal.default.journal.table-name = other", Quick).Dispose();
+        await (await RestartAsync(elsewhere)).WhenServingAsync().WaitAsync(Timeout);
+    }
+
+    [PostgresFact]
+    public void Only_its_own_ensemble_replaces_a_silent_writer()
+    {
+        using var silent = Lock("name = production", TimeSpan.FromDays(1));
+
+        Assert.Contains("akka.zab.name", Assert.Throws<ConfigurationException>(() => Lock("name = test", Quick)).Message);
+        Lock("name = production", Quick).Dispose();
+    }
+
+    [PostgresFact]
+    public async Task A_member_stops_when_another_process_has_taken_its_lock()
+    {
+        var member = await RestartAsync();
+        using var other = PostgresDatabase.Open(member.Settings.Journal);
+
+        other.Query("""
+            SELECT pg_terminate_backend(pid), pg_advisory_lock((classid::bigint << 32) | objid::bigint)::text
+            FROM pg_locks JOIN pg_stat_activity USING (pid) WHERE application_name LIKE 'zab-1 of%'
+              AND locktype = 'advisory' AND datname = current_database()
+            """);
+
+        Assert.Contains("is in use by another server", await member.WhenStopped.WaitAsync(Timeout));
+    }
+
+    [PostgresFact]
+    public void Members_that_share_the_database_are_found()
+    {
+        Sql("CREATE TABLE journal AS SELECT unnest(ARRAY['zab-1', 'zab-3', 'zab-9']) AS persistence_id");
+        var members = string.Join(',', "123".Select(id => $"{{ id = {id}, address = \"127.0.0.1:405{id}\" }}"));
+        var config = Settings($"members = [{members}]");
+
+        Assert.Equal([3], PostgresDatabase.FindOtherMembers(ZabSettings.Read(config), config));
+    }
+
+    private async Task AssertOnlyBeginContinuesAsync(string damage)
+    {
+        Assert.Contains(damage, await (await RestartAsync()).WhenStopped.WaitAsync(Timeout));
+        await system!.Terminate();
+        await using (var stored = await StoredData.OpenAsync(Settings()))
+            await stored.BeginAsync(new Jump());
+        await RestartAsync();
+        await using var client = await ZabClient.ConnectAsync(system, []);
+        Assert.NotNull(await client.ExistsAsync("/kept"));
+        Assert.Null(await client.ExistsAsync("/later"));
+    }
+
+    private async Task<Zab> RestartAsync(string more = "")
+    {
+        if (system is not null) await system.Terminate();
+        return Zab.Get(system = ActorSystem.Create("zab", Settings(more)));
+    }
+
+    private JournalLock Lock(string more, TimeSpan heartbeat) =>
+        JournalLock.Acquire(ZabSettings.Read(Settings(more)), Settings(more), heartbeat)!;
+
+    private void Sql(string sql) => SharedPostgres.Rows(database, sql);
+
+    private Config Settings(string more = "") => ConfigurationFactory.ParseString($$"""
+        akka.loglevel = WARNING
+        akka.zab {
+          data-dir = "{{folder}}"
+          journal { provider-name = "PostgreSQL.15", connection-string = "{{database}}" }
+          snapshots { provider-name = "PostgreSQL.15", connection-string = "{{database}}" }
+          {{more}}
+        }
+        """).WithFallback(ZabSettings.Reference);
+}
