@@ -272,7 +272,7 @@ internal sealed class HistoryActor : UntypedPersistentActor
         else
         {
             Fail($"{damage} No other server can bring it up to date. Restore the database, or run 'zab begin' to continue "
-                + "without the lost writes.", isPermanent: true);
+                + "without the lost writes. 'zab restore' may find them in the folder 'history'.", isPermanent: true);
         }
     }
 

@@ -84,6 +84,9 @@ internal sealed record HistorySettings
     /// <summary>Records how far the journal was acknowledged; null if that is not tracked. The history closes it.</summary>
     public IHighWaterMark? Mark { get; init; }
 
+    /// <summary>Returns false while another process may have taken the journal over; null if none can.</summary>
+    public Func<bool>? IsOnlyWriter { get; init; }
+
     /// <summary>Why the stored data must not be opened; null if it may be.</summary>
     public string? Refusal { get; init; }
 

@@ -23,6 +23,7 @@ internal sealed class JournalLock : IDisposable
     private readonly ManualResetEventSlim disposed = new(initialState: false, spinCount: 0);
     private readonly TaskCompletionSource<string> lost = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private NpgsqlConnection? connection;
+    private long confirmedAt;
 
     private JournalLock(ZabSettings settings, Config config, TimeSpan heartbeat)
     {
@@ -34,6 +35,9 @@ internal sealed class JournalLock : IDisposable
 
     /// <summary>Completes with the reason if another process has taken the lock while this one was absent.</summary>
     public Task<string> Lost => lost.Task;
+
+    /// <summary>False once the database has not confirmed the lock for three heartbeats. Thread-safe.</summary>
+    public bool IsCertain => Stopwatch.GetElapsedTime(Volatile.Read(ref confirmedAt)) < heartbeat * 3;
 
     /// <summary>The silence after which a holder with the same ensemble name counts as a failed machine.</summary>
     private TimeSpan SilenceLimit => heartbeat * 15;
@@ -65,6 +69,7 @@ internal sealed class JournalLock : IDisposable
             throw e as ConfigurationException ?? PostgresDatabase.Unusable(settings.Journal, e);
         }
 
+        confirmedAt = Stopwatch.GetTimestamp();
         // A busy thread pool must not make the holder look silent.
         new Thread(Keep) { IsBackground = true, Name = "zab-journal-lock" }.Start();
         return this;
@@ -83,7 +88,10 @@ internal sealed class JournalLock : IDisposable
                 if (!isHeld && ConnectAndLock() is { } refusal)
                     lost.SetResult(refusal);
                 // A lock on a standby excludes nobody from the primary.
-                isHeld = connection!.Query("SELECT pg_is_in_recovery()") is [false];
+                var askedAt = Stopwatch.GetTimestamp();
+                isHeld = !Lost.IsCompleted && connection!.Query("SELECT pg_is_in_recovery()") is [false];
+                if (isHeld)
+                    Volatile.Write(ref confirmedAt, askedAt);
             }
             catch (Exception)
             {

@@ -129,6 +129,7 @@ internal static class MemberSystem
                 ? folder.OpenMark(settings.ServerId, warning => system.Log.Warning("{0}", warning))
                 : null,
             Tree = early.HasValue ? early.Value.Tree : ReadTree(settings, config),
+            IsOnlyWriter = folder.JournalLock is { } held ? () => held.IsCertain : null,
             CanCatchUp = StorageRepair.CanCatchUp(settings),
         };
     }

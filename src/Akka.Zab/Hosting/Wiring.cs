@@ -45,6 +45,7 @@ internal static class Wiring
             Replica = replica,
             Sessions = sessions,
             DataFolder = settings.DataFolder,
+            IsOnlyWriter = settings.History.IsOnlyWriter,
             Frame = frame,
             Metrics = metrics ?? MemberMetrics.None,
             OnVote = onVote,

@@ -119,10 +119,10 @@ internal sealed class SqlJournal : SqlWriteJournal
                 await InActorAsync(() => base.WriteMessagesAsync(writes, stopped.Token)).ConfigureAwait(false);
             }
         }
-        catch (Exception e) when (isRetry && DatabaseLoss.IsDuplicate(e))
+        catch (Exception e) when (DatabaseLoss.IsDuplicate(e))
         {
-            if (!await IsStoredAsync(writes).ConfigureAwait(false))
-                throw;
+            if (!isRetry || !await IsStoredAsync(writes).ConfigureAwait(false))
+                throw new IllegalStateException($"Another process has written to this journal: {e.Message}", e);
         }
 
         written[id] = rows[^1].SequenceNumber;

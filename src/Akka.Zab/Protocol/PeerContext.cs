@@ -83,6 +83,9 @@ internal sealed class PeerContext
     /// <summary>The timers of the <see cref="HeartbeatRepeater"/>; null where work takes no time.</summary>
     public TimeProvider? RepeaterTime { get; init; }
 
+    /// <inheritdoc cref="History.HistorySettings.IsOnlyWriter"/>
+    public Func<bool>? IsOnlyWriter { get; init; }
+
     /// <summary>For the ids of links.</summary>
     public required Random Random { get; init; }
 }

@@ -6,6 +6,7 @@ using Akka.Zab.Client;
 using Akka.Zab.History;
 using Akka.Zab.Hosting;
 using Akka.Zab.Offline;
+using Akka.Zab.Protocol;
 using Akka.Zab.Tests.Journal;
 
 namespace Akka.Zab.Tests.Hosting;
@@ -146,6 +147,26 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IClassFixture<
             """);
 
         Assert.Contains("is in use by another server", await member.WhenStopped.WaitAsync(Timeout));
+    }
+
+    [PostgresFact]
+    public async Task A_single_server_answers_no_sync_while_it_may_have_been_replaced()
+    {
+        var member = await RestartAsync();
+        await using var client = await ZabClient.ConnectAsync(system!, []);
+        using var timeout = new CancellationTokenSource(Timeout);
+        postgres.Server.Stop();
+        while (member.Settings.History.IsOnlyWriter!()) await Task.Delay(Quick, timeout.Token);
+
+        var sync = client.SyncAsync(timeout.Token);
+
+        var peer = (await member.Actors).Peer;
+        while (!sync.IsCompleted && (await peer.Ask<PeerStatus>(new GetPeerStatus(), Timeout)).PendingSyncs == 0)
+            await Task.Delay(Quick);
+        var wasAnswered = sync.IsCompleted;
+        postgres.Server.Restart();
+        Assert.False(wasAnswered);
+        await sync;
     }
 
     [PostgresFact]

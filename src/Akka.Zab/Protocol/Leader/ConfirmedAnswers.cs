@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using Akka.Zab.Client;
 using Akka.Zab.Replica;
 using Akka.Zab.Tree;
@@ -16,6 +17,7 @@ internal sealed class ConfirmedAnswers(Peer peer, LearnerSet learners, Broadcast
     private readonly Queue<Unconfirmed> unconfirmed = new();
     private readonly Dictionary<int, AnswerEncoder> remote = [];
     private readonly List<Answer> local = [];
+    private bool wasInDoubt;
 
     /// <param name="Question">The number of the first ping after the validation.</param>
     /// <param name="Proposed">The last zxid that was proposed before the validation.</param>
@@ -72,6 +74,8 @@ internal sealed class ConfirmedAnswers(Peer peer, LearnerSet learners, Broadcast
     /// <summary>Pings the learners, and returns the number of the ping.</summary>
     public long Ping()
     {
+        if (MayBeReplaced())
+            return confirmation.Asked + 1;
         var question = confirmation.Ask();
         foreach (var learner in learners.All)
         {
@@ -127,6 +131,20 @@ internal sealed class ConfirmedAnswers(Peer peer, LearnerSet learners, Broadcast
         SendBuffered();
         PingIfNeeded();
         batcher.ScheduleFlush();
+    }
+
+    /// <summary>Nobody tells the only voter of a successor, so the lock on its journal stands in for a quorum.</summary>
+    private bool MayBeReplaced()
+    {
+        var isInDoubt = Context.IsOnlyWriter?.Invoke() == false && Quorum.IsReachedBy(new ServerSet(Self));
+        if (isInDoubt && !wasInDoubt)
+        {
+            Log.Warning(
+                "The database does not confirm this server's lock on its journal. Syncs wait, and clients' locks are "
+                + "not renewed, because another process may have taken over.");
+        }
+
+        return wasInDoubt = isInDoubt;
     }
 
     private void Buffer(int origin, in Answer answer)
