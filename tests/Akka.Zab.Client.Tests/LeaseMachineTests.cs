@@ -19,6 +19,7 @@ public sealed class LeaseMachineTests
         Deny,
         Fail,
         Lose,
+        StopTime,
     }
 
     [Fact]
@@ -81,6 +82,10 @@ public sealed class LeaseMachineTests
                 case Step.Lose when _exists:
                     Require(_machine.OnLost() == _believes, "exactly a holder is told of a loss");
                     (_wasLost, _believes) = (_wasLost || _believes, false);
+                    break;
+                case Step.StopTime when _exists:
+                    _wasLost = false;
+                    _machine.OnStopTimeElapsed();
                     break;
                 default:
                     return false;

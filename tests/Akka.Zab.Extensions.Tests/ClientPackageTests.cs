@@ -38,6 +38,19 @@ public sealed class ClientPackageTests
     public void A_type_is_found_under_its_released_name(Type type) =>
         Assert.Same(type, Type.GetType($"Akka.Zab.Hosting.{type.Name}, Akka.Zab.Hosting"));
 
+    /// <summary>F# cannot pass a literal as an "in" parameter, and programs compiled against 0.4 need those.</summary>
+    [Fact]
+    public void Each_call_with_an_in_parameter_has_an_overload_without_it()
+    {
+        var methods = typeof(ZabLeaseOption).Assembly.GetExportedTypes().SelectMany(type => type.GetMethods())
+            .Where(method => method.GetParameters().Any(parameter => parameter.IsIn)).ToList();
+
+        Assert.Equal(3, methods.Count);
+        Assert.All(methods, method => Assert.NotNull(method.DeclaringType!.GetMethod(
+            method.Name,
+            [.. method.GetParameters().Select(one => one.ParameterType.GetElementType() ?? one.ParameterType)])));
+    }
+
     [Fact]
     public void The_released_static_methods_configure_the_builder()
     {

@@ -17,13 +17,13 @@ internal sealed class InitSetup
     readonly X509Certificate2 _ca;
 
     /// <summary>Runs <c>zab init</c>, with its output and the backups below the folder.</summary>
-    public InitSetup(string folder, IEnumerable<int> servers)
+    public InitSetup(string folder, IEnumerable<int> servers, params string[] options)
     {
         (_folder, Backups) = (Path.Combine(folder, "setup"), Path.Combine(folder, "backups"));
         ZabProcess.CommandFor(
         [
             "init", .. servers.Select(id => $"{ServerNetwork.AddressOf(id)}"), "--output", _folder,
-            "--backup-dir", Backups, "--client", App, "--client", OtherApp,
+            "--backup-dir", Backups, "--client", App, "--client", OtherApp, .. options,
         ]).Run();
         _ca = X509Certificate2.CreateFromPemFile($"{_folder}/ca/ca.pem", $"{_folder}/ca/ca.key");
         foreach (var name in (string[])[Admin, App, OtherApp])
@@ -32,6 +32,8 @@ internal sealed class InitSetup
             _clients[name] = SslStreamCertificateContext.Create(X509Certificate2.CreateFromPemFile(file), null, true);
         }
     }
+
+    public string Folder => _folder;
 
     public string Backups { get; }
 

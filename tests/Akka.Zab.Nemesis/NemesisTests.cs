@@ -36,7 +36,9 @@ public sealed class NemesisTests(ITestOutputHelper output)
     public Task A_server_whose_database_goes_back_is_repaired() => RunAsync(FaultMode.DatabaseFailover, PlainSeed);
 
     /// <summary>Runs rounds for a quarter of the time, which the four modes share.</summary>
-    async Task RunAsync(FaultMode mode, int defaultSeed)
+    Task RunAsync(FaultMode mode, int defaultSeed) => RunAsync(output, $"{mode}", defaultSeed, share: 4);
+
+    internal static async Task RunAsync(ITestOutputHelper output, string mode, int defaultSeed, int share)
     {
         var duration = Environment.GetEnvironmentVariable("NEMESIS_MINUTES");
         var minutes = int.Parse(duration ?? "0", CultureInfo.InvariantCulture);
@@ -46,7 +48,7 @@ public sealed class NemesisTests(ITestOutputHelper output)
         var keep = false;
         try
         {
-            using var run = Command.For(typeof(NemesisTests).Assembly, $"{mode}", seed, $"{minutes * 15}", folder)
+            using var run = Command.For(typeof(NemesisTests).Assembly, mode, seed, $"{minutes * 60 / share}", folder)
                 .Under(ServerNetwork.Namespaces).Start();
             var errors = run.StandardError.ReadToEndAsync();
             while (await run.StandardOutput.ReadLineAsync() is { } line) output.WriteLine(line);

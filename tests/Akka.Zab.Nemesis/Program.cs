@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Akka.Zab.Nemesis;
+using Akka.Zab.Nemesis.SeedNodes;
 using Akka.Zab.Simulation.Checking;
 
 if (args is [FullDiskStart.Mode, var disk])
@@ -10,12 +11,17 @@ if (args is [FullDiskStart.Mode, var disk])
 }
 
 // Arguments: MODE SEED SECONDS FOLDER. Runs inside the namespaces that NemesisTests creates.
-var mode = Enum.Parse<FaultMode>(args[0]);
 var seed = int.Parse(args[1], CultureInfo.InvariantCulture);
 var whole = TimeSpan.FromSeconds(int.Parse(args[2], CultureInfo.InvariantCulture));
 var began = Stopwatch.GetTimestamp();
 ServerNetwork.ExitWhenInputEnds();
+if (args[0] == SampleRound.Mode)
+{
+    await SampleRound.RunAsync(seed, whole, args[3]);
+    return 0;
+}
 
+var mode = Enum.Parse<FaultMode>(args[0]);
 // With 0 seconds there is one round, whose lasting or recurring faults only just outlast a session timeout.
 var faultTime = TimeSpan.FromSeconds(
     whole > TimeSpan.Zero ? 45 : mode switch { FaultMode.Lasting => 24, FaultMode.Random => 45, _ => 15 });

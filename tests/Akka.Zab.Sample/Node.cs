@@ -23,17 +23,19 @@ internal static class Node
         """;
 
     /// <summary>Runs until the process is asked to stop, or the cluster removes this node.</summary>
+    /// <param name="address">This node's host.</param>
     /// <param name="port">This node's Akka.Remote port.</param>
     /// <param name="servers">The servers' Akka.Remote ports, such as <c>zab1:4051,zab2:4051,zab3:4051</c>.</param>
     /// <param name="folder">The folder that <c>zab init</c> wrote.</param>
-    public static async Task RunAsync(int port, string servers, string folder)
+    /// <param name="timers">HOCON that shortens the cluster's timers.</param>
+    public static async Task RunAsync(string address, int port, string servers, string folder, string timers)
     {
         Environment.CurrentDirectory = folder;
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddAkka("orders", akka =>
         {
-            akka.AddHocon(Tls, HoconAddMode.Prepend).AddHocon(DemoSettings.Node, HoconAddMode.Prepend);
-            Configure(akka, "127.0.0.1", port, servers);
+            akka.AddHocon($"{Tls}\n{DemoSettings.FewerThreads}\n{timers}", HoconAddMode.Prepend);
+            Configure(akka, address, port, servers);
         });
         using var host = builder.Build();
         DemoSettings.StopWhenInputEnds(host.Services.GetRequiredService<IHostApplicationLifetime>());

@@ -20,15 +20,11 @@ internal sealed class Shop : ReceiveActor, IWithTimers
         Receive<WatchEvent>(_ => zab.Tell(new GetData("/price")));
         Receive<WatchEventsMissed>(_ => zab.Tell(new GetData("/price")));
         Receive<DataReply>(reply => SetPrice(reply.Data));
+        Receive<Status.Failure>(
+            failure => failure.Cause is OperationTimeoutException or ConnectionLossException or SessionExpiredException,
+            failure => zab.Tell(failure.State));   // repeats the request until an outage is over
 
-        // A failure carries its request, which is repeated until the outage is over.
-        Receive<Status.Failure>(failure =>
-        {
-            Console.WriteLine($"the price cannot be read: {failure.Cause.Message}");
-            if (failure.Cause is OperationTimeoutException or ConnectionLossException or SessionExpiredException)
-                zab.Tell(failure.State);
-        });
-
+        Receive<Status.Failure>(failure => Console.WriteLine($"the price cannot be read: {failure.Cause.Message}"));
         Receive<Sell>(sell =>
         {
             foreach (var customer in _customers) accounts.Tell(new Order(customer, sell.Price));

@@ -22,4 +22,16 @@ public static class NemesisSettings
 
     /// <summary>For the short run of the server loss test, which sessions and held connections outlast.</summary>
     public const string LongTimeouts = "akka.zab { sessions.hold = 60s, session-timeout.max = 1h }";
+
+    public static readonly TimeSpan ShortStableAfter = TimeSpan.FromSeconds(10);
+
+    /// <summary>Akka's resolver and gossip at half their times. Servers get the nodes' failure detector.</summary>
+    public static readonly string ShortCluster = $$"""
+        akka.cluster {
+          split-brain-resolver { stable-after = {{ShortStableAfter.Seconds}}s, lease-majority.release-after = 20s }
+          failure-detector { heartbeat-interval = 1s, acceptable-heartbeat-pause = 3s }
+          gossip-interval = 500ms
+          leader-actions-interval = 500ms
+        }
+        """;
 }

@@ -13,8 +13,7 @@ namespace Akka.Zab.Hosting;
 internal sealed class ApplicationActorRefProvider(string name, Settings settings, EventStream events)
     : ClusterActorRefProvider(name, settings, events), IRemoteActorRefProvider
 {
-    private readonly HashSet<Address> _servers =
-        [.. settings.Config.GetStringList(SeedNodeSettings.Servers, []).Select(Address.Parse)];
+    private readonly HashSet<Address> _servers = SeedNodeSettings.ServersOf(settings.Config);
 
     public static ProviderSelection Selection { get; } =
         new ProviderSelection.Custom(typeof(ApplicationActorRefProvider).TypeQualifiedName(), "cluster", true);

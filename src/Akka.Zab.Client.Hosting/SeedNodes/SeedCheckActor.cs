@@ -7,9 +7,8 @@ using Akka.Zab.Client;
 namespace Akka.Zab.Hosting;
 
 /// <summary>
-/// Logs why this node's cluster has none of its seed nodes. It sends them <see cref="Identify"/>; a server that was dialled by a wrong
-/// address answers with its own, as UTF-8. A node that is up also tells the servers that its cluster lacks them, so
-/// that they rejoin.
+/// Reports this node's cluster to the servers, and downs the node if they answer that another one is the application's.
+/// It also logs why the cluster has no server. One that was dialled by a wrong address answers with its own, as UTF-8.
 /// </summary>
 internal sealed class SeedCheckActor : ReceiveActor, IWithTimers
 {
@@ -21,6 +20,7 @@ internal sealed class SeedCheckActor : ReceiveActor, IWithTimers
     private readonly Cluster.Cluster _cluster = Cluster.Cluster.Get(Context.System);
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly HashSet<Address> _reported = [];
+    private readonly HashSet<Address> _servers = SeedNodeSettings.ServersOf(Context.System.Settings.Config);
     private int _checks;
     private int _answeredChecks;
     private bool _isAnswered;
@@ -28,13 +28,11 @@ internal sealed class SeedCheckActor : ReceiveActor, IWithTimers
     public SeedCheckActor()
     {
         Receive<Tick>(_ => Check());
-        Receive<ActorIdentity>(_ => _isAnswered = true);
-        Receive<byte[]>(answer => OnCorrection(Encoding.UTF8.GetString(answer)));
+        Receive<ActorIdentity>(_ => OnAnswered());
+        Receive<byte[]>(answer => OnText(Encoding.UTF8.GetString(answer)));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
-
-    private IEnumerable<Address> Seeds => _cluster.Settings.SeedNodes;
 
     /// <summary>The error for a server whose actor system has another name than the application's.</summary>
     public static string NameMismatch(Address server, string systemName) =>
@@ -46,7 +44,10 @@ internal sealed class SeedCheckActor : ReceiveActor, IWithTimers
     private void Check()
     {
         var members = _cluster.State.Members;
-        if (_cluster.IsTerminated || members.Any(member => member.HasRole(ClusterNames.ServerRole) || Seeds.Contains(member.Address)))
+        if (_cluster.IsTerminated || _servers.Count == 0) return;
+        // Servers of 0.4 do not answer this. They take any report to mean that the cluster has no server.
+        foreach (var seed in _servers) Context.ActorSelection(new RootActorPath(seed) / "user").Tell(new Identify(null));
+        if (members.Any(member => member.IsServer() || _servers.Contains(member.Address)))
         {
             (_checks, _answeredChecks, _isAnswered) = (0, 0, false);
             return;
@@ -57,9 +58,39 @@ internal sealed class SeedCheckActor : ReceiveActor, IWithTimers
             if (_reported.Count == 0) Warn(hasJoined: !members.IsEmpty);
             _reported.Clear();
         }
-        foreach (var seed in Seeds) Context.ActorSelection(new RootActorPath(seed) / "user").Tell(new Identify(null), Self);
-        if (_cluster.SelfMember.Status != MemberStatus.Up) return;
-        foreach (var seed in Seeds) Context.ActorSelection($"{seed}{ClusterNames.Applications}").Tell(new byte[1]);
+        foreach (var seed in _servers) Report(seed);
+    }
+
+    private void OnAnswered()
+    {
+        _isAnswered = true;
+        if (_checks == 0) Report(Sender.Path.Address);
+    }
+
+    private void Report(Address server)
+    {
+        if (_cluster.SelfMember.Status != MemberStatus.Up || !_servers.Contains(server)) return;
+        var state = _cluster.State;
+        var uids = state.Members.Where(ClusterMembers.IsActive)
+            .ToLookup(ClusterMembers.IsApplication, static member => member.UniqueAddress.Uid);
+        var isResolving = state.Unreachable.Any(static member => member.IsApplication() && member.IsActive());
+        var report = new ClusterReport([.. uids[false]], isResolving ? [] : [.. uids[true]]);
+        Context.ActorSelection($"{server}{ClusterNames.Applications}").Tell(report.ToBytes());
+    }
+
+    private void OnText(string text)
+    {
+        if (text != ClusterReport.Superseded)
+        {
+            OnCorrection(text);
+        }
+        else if (_servers.Contains(Sender.Path.Address) && _cluster.SelfMember.Status == MemberStatus.Up)
+        {
+            _log.Error(
+                "This node downs itself, because it is in a second cluster of the application, as after a partition or "
+                + "a long pause. The servers have recorded the other one. Restart this node to join it.");
+            _cluster.Down(_cluster.SelfAddress);
+        }
     }
 
     private void Warn(bool hasJoined)
@@ -70,13 +101,13 @@ internal sealed class SeedCheckActor : ReceiveActor, IWithTimers
                 "This node has not joined the cluster of {0} after {1} s. Check that the servers have a leader, that these are their "
                 + "Akka.Remote ports, that they can reach {2}, that they have akka.zab.system-name = {3}, and that "
                 + "both sides or neither use TLS, with a CA that the other side trusts.",
-                string.Join(", ", Seeds), _checks * Interval.TotalSeconds, _cluster.SelfAddress, Context.System.Name);
+                string.Join(", ", _servers), _checks * Interval.TotalSeconds, _cluster.SelfAddress, Context.System.Name);
         }
         else if (_answeredChecks >= ChecksPerReport)
         {
             _log.Warning(
-                "The servers are reachable, but none of them is in this node's cluster, so nodes that start now form a second cluster. "
-                + "Restart the application's nodes that log this warning.");
+                "The servers are reachable, but none of them is in this node's cluster. Either they cannot reach all "
+                + "of its nodes, or they are in a second cluster. Their logs say which.");
         }
     }
 

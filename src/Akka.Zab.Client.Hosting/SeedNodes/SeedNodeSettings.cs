@@ -27,6 +27,9 @@ internal static class SeedNodeSettings
     public static string? SystemNameOf(AkkaConfigurationBuilder builder) => typeof(AkkaConfigurationBuilder)
         .GetField("ActorSystemName", BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)?.GetValue(builder) as string;
 
+    public static HashSet<Address> ServersOf(Config config) =>
+        [.. config.GetStringList(Servers, []).Select(Address.Parse)];
+
     /// <summary>Parses a comma-separated list of <c>HOST:PORT</c> or complete addresses.</summary>
     /// <exception cref="ArgumentException">The list is empty, or an entry is malformed or has another actor system name.</exception>
     public static Address[] Parse(string servers, string? systemName, Config current)
@@ -101,7 +104,7 @@ internal static class SeedNodeSettings
     /// <summary>Returns a warning if this node and a server would resolve a partition differently; otherwise null.</summary>
     public static string? ResolverWarning(Config config)
     {
-        const string Section = "akka.cluster.split-brain-resolver";
+        const string Section = ClusterMembers.Resolver;
         var strategy = config.GetString($"{Section}.active-strategy");
         var role = config.GetString($"{Section}.{strategy}.role");
         return (strategy, role) is ("keep-majority", ClusterNames.ApplicationRole)

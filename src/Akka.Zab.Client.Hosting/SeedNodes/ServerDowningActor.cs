@@ -1,51 +1,63 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
-using Akka.Zab.Client;
 
 namespace Akka.Zab.Hosting;
 
 /// <summary>
-/// Downs unreachable servers before lease-majority decides, if every application node is reachable. No other side
-/// runs application actors then. The resolver would ask those servers for its lease, fail, and down the application.
+/// Downs unreachable servers before Akka's resolver can down application nodes for them. Servers run it too, for
+/// applications without this package.
 /// </summary>
 internal sealed class ServerDowningActor : ReceiveActor, IWithTimers
 {
-    private const string Resolver = "akka.cluster.split-brain-resolver";
+    private readonly Cluster.Cluster _cluster;
+    private readonly Func<Member, bool> _hears;
+    private readonly HashSet<UniqueAddress> _unreachable = [];
 
-    private readonly Cluster.Cluster _cluster = Cluster.Cluster.Get(Context.System);
-
-    public ServerDowningActor()
+    /// <param name="cluster">This node.</param>
+    /// <param name="hears">True if a member answers this node's own heartbeats.</param>
+    public ServerDowningActor(Cluster.Cluster cluster, Func<Member, bool> hears)
     {
-        var delay = Context.System.Settings.Config.GetTimeSpan($"{Resolver}.stable-after") / 2;
-        Receive<ClusterEvent.IReachabilityEvent>(_ => Timers.StartSingleTimer(nameof(Stable), new Stable(), delay));
-        Receive<Stable>(_ => DownServers());
+        (_cluster, _hears) = (cluster, hears);
+        Receive<ClusterEvent.ReachabilityEvent>(change => Track(change.Member, change is ClusterEvent.UnreachableMember));
+        Receive<ClusterEvent.IMemberEvent>(
+            change => Track(change.Member, _unreachable.Contains(change.Member.UniqueAddress)));
+        Receive<Due>(_ => DownServers());
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static bool IsNeeded(ActorSystem system) =>
-        system.Settings.Config.GetString($"{Resolver}.active-strategy") == "lease-majority";
-
-    protected override void PreStart() =>
-        _cluster.Subscribe(Self, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IReachabilityEvent));
+    protected override void PreStart() => _cluster.Subscribe(
+        Self, ClusterEvent.InitialStateAsEvents,
+        typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
 
     protected override void PostStop() => _cluster.Unsubscribe(Self);
 
-    private static bool IsServer(Member member) =>
-        member.HasRole(ClusterNames.ServerRole) && !member.HasRole(ClusterNames.ApplicationRole);
+    // Further changes do not restart the timer, because they do not restart Akka's clock of instability.
+    private void Track(Member member, bool isUnreachable)
+    {
+        if (isUnreachable && member.IsServer() && member.IsActive()) _unreachable.Add(member.UniqueAddress);
+        else _unreachable.Remove(member.UniqueAddress);
+        if (_unreachable.Count == 0) Timers.CancelAll();
+        else if (!Timers.IsTimerActive(nameof(Due)))
+            Timers.StartPeriodicTimer(nameof(Due), new Due(), _cluster.StableAfter() / 4);
+    }
 
     private void DownServers()
     {
-        var unreachable = _cluster.State.Unreachable
-            .Where(static member => member.Status is not (MemberStatus.Down or MemberStatus.Exiting)).ToList();
-        if (_cluster.IsTerminated || !unreachable.TrueForAll(IsServer)) return;
-        foreach (var server in unreachable)
+        // A node that is cut off must not have all servers restart when it returns.
+        var nodes = _cluster.Applications();
+        if (_cluster.IsTerminated || 2 * nodes.Count(IsInReach) <= nodes.Length) return;
+        foreach (var server in _unreachable)
         {
-            Context.GetLogger().Info("The server {0} is unreachable, and is downed without the lease.", server.Address);
+            Context.GetLogger().Info("The server {0} is unreachable, and is downed. It can rejoin.", server.Address);
             _cluster.Down(server.Address);
         }
     }
 
-    private sealed record Stable;
+    // In a large cluster, a node monitors only some members.
+    private bool IsInReach(Member node) =>
+        _cluster.FailureDetector.IsMonitoring(node.Address) ? _hears(node) : !_cluster.State.Unreachable.Contains(node);
+
+    private sealed record Due;
 }

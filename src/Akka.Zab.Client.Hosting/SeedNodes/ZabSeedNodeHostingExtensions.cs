@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
@@ -28,7 +29,7 @@ public static class ZabSeedNodeHostingExtensions
     /// <exception cref="ArgumentException">
     /// The list is empty, or an entry is malformed or names another actor system.
     /// </exception>
-    public static AkkaConfigurationBuilder WithZabSeedNodes(this AkkaConfigurationBuilder builder, in string servers)
+    public static AkkaConfigurationBuilder WithZabSeedNodes(this AkkaConfigurationBuilder builder, string servers)
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(servers);
@@ -42,15 +43,22 @@ public static class ZabSeedNodeHostingExtensions
             .AddClientDefaults()
             .WithActors(static (system, _) =>
             {
-                SeedNodeSettings.Verify(Cluster.Cluster.Get(system));
+                var cluster = Cluster.Cluster.Get(system);
+                SeedNodeSettings.Verify(cluster);
                 if (SeedNodeSettings.ResolverWarning(system.Settings.Config) is { } warning)
                     system.Log.Warning("{0}", warning);
-                if (SeedNodeSettings.MinimumWarning(Cluster.Cluster.Get(system).Settings) is { } minimum)
+                if (SeedNodeSettings.MinimumWarning(cluster.Settings) is { } minimum)
                     system.Log.Warning("{0}", minimum);
                 ((ExtendedActorSystem)system).SystemActorOf(
                     Props.Create(static () => new SeedCheckActor()), ClusterNames.SeedCheck);
-                if (ServerDowningActor.IsNeeded(system))
-                    ((ExtendedActorSystem)system).SystemActorOf(Props.Create(static () => new ServerDowningActor()));
+                var hears = (Cluster.Member node) => cluster.FailureDetector.IsAvailable(node.Address);
+                ((ExtendedActorSystem)system).SystemActorOf(Props.Create(() => new ServerDowningActor(cluster, hears)));
             });
     }
+
+    /// <inheritdoc cref="WithZabSeedNodes(AkkaConfigurationBuilder, string)"/>
+    /// <remarks>Programs that were compiled against 0.4 call this overload.</remarks>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public static AkkaConfigurationBuilder WithZabSeedNodes(this AkkaConfigurationBuilder builder, in string servers) =>
+        WithZabSeedNodes(builder, servers);
 }

@@ -35,6 +35,9 @@ internal sealed class LeaseHold : Hold
         return new LeaseHold(zab, path, created);
     }
 
+    /// <summary>Gives the owner of a lost lease more time to stop than an expiry of its session would.</summary>
+    public Task WaitForOwnerAsync() => Task.Delay(_zab.Hub.Lease.SessionTimeout, _zab.Hub.Time);
+
     private static async Task<long?> CreateAsync(ZabClient zab, string path, byte[] owner)
     {
         var options = new CreateOptions { Mode = CreateMode.Ephemeral, Parents = MissingParents.Create };

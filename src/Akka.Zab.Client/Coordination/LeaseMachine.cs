@@ -25,7 +25,7 @@ internal sealed class LeaseMachine(ILeaseHost host)
         Creating,
         Held,
 
-        /// <summary>The znode may still exist. It stays until the next call, so the owner has time to stop.</summary>
+        /// <summary>The znode may still exist. It stays until the next call, or while the owner stops.</summary>
         Lost,
         Deleting,
     }
@@ -85,6 +85,12 @@ internal sealed class LeaseMachine(ILeaseHost host)
         if (!IsHeld) return false;
         _phase = Phase.Lost;
         return true;
+    }
+
+    /// <summary>Deletes the znode of a lost lease, whose owner may never call again.</summary>
+    public void OnStopTimeElapsed()
+    {
+        if (_phase == Phase.Lost) Delete();
     }
 
     private static void Complete(List<TaskCompletionSource<bool>> calls, bool result, Exception? error = null)

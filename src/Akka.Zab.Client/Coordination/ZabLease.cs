@@ -27,6 +27,7 @@ namespace Akka.Zab.Client.Coordination;
 /// the last half of the session timeout, or the znode has been deleted. A process that was paused for longer sees false
 /// as soon as it resumes. A restarted owner takes over the lease of its previous run, so two running processes must
 /// never use the same owner name. Neither <see cref="CheckLease"/> nor the lease-lost callback needs the thread pool.
+/// A lost lease is released one session timeout after the callback, if its session has survived.
 /// <para>
 /// All leases of an actor system that use the same servers share one session, which is closed with the actor system.
 /// <c>heartbeat-timeout</c> and <c>heartbeat-interval</c> have no effect, because the session has its own heartbeat.
@@ -178,8 +179,22 @@ public sealed class ZabLease : Lease, ILeaseHost
     private void OnLost(object? hold)
     {
         Action<Exception?>? callback;
-        lock (_lock) callback = ReferenceEquals(_hold, hold) && _machine.OnLost() ? _lost : null;
+        lock (_lock)
+        {
+            if (!ReferenceEquals(_hold, hold) || !_machine.OnLost()) return;
+            callback = _lost;
+        }
+        FreeLaterAsync((LeaseHold)hold!).Forget();
         callback?.Invoke(null);
+    }
+
+    private async Task FreeLaterAsync(LeaseHold lost)
+    {
+        await lost.WaitForOwnerAsync().ConfigureAwait(false);
+        lock (_lock)
+        {
+            if (_hold == lost) _machine.OnStopTimeElapsed();
+        }
     }
 
     /// <summary>

@@ -12,7 +12,7 @@ internal static class ClusterNames
     /// <summary>The application's system actor that a server tells its address if it was dialled by another one.</summary>
     public const string SeedCheck = "zab-seed-check";
 
-    /// <summary>The server's actor to which a node sends any bytes while its cluster has no server.</summary>
+    /// <summary>The server's actor to which a node sends its <see cref="ClusterReport"/>.</summary>
     public const string Applications = "/user/seat/applications";
 
     /// <summary>The settings that restrict each split-brain strategy to a role.</summary>

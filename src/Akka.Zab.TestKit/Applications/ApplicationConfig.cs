@@ -40,6 +40,7 @@ internal static class ApplicationConfig
         var extensions = config.GetStringList("akka.extensions", []).Append(typeof(ClusterJoin).AssemblyQualifiedName);
         return $"""
             akka.cluster.seed-nodes = []
+            akka.cluster.zab-servers = []
             akka.extensions = {JsonSerializer.Serialize(extensions)}
             """;
     }

@@ -14,6 +14,7 @@ internal sealed class HealthProbeActor : ReceiveActor
     private readonly Cluster.Cluster? _cluster =
         ((ExtendedActorSystem)Context.System).Provider is IClusterActorRefProvider ? Cluster.Cluster.Get(Context.System) : null;
 
+    private Func<Cluster.Member, bool> _hears = static _ => true;
     private bool _serving;
     private bool _withdrawn;
 
@@ -23,6 +24,7 @@ internal sealed class HealthProbeActor : ReceiveActor
         Receive<ServingChanged>(changed => { _serving = changed.Serving; });
         Receive<Withdraw>(_ => { _withdrawn = true; });
         Receive<Stay>(_ => { _withdrawn = false; });
+        Receive<Hearing>(hearing => _hears = hearing.Hears);
         Receive<HealthProbe>(asked =>
         {
             // A server whose journal is stalled cannot take the place of one that restarts.
@@ -37,7 +39,7 @@ internal sealed class HealthProbeActor : ReceiveActor
     /// <summary>Probes members. Those that do not reply in time are left out of the result.</summary>
     /// <param name="system">The actor system of the member that asks.</param>
     /// <param name="members">The members to probe.</param>
-    /// <param name="node">The uid of this node in the Akka cluster; 0 if target is none.</param>
+    /// <param name="node">The uid of the node in question; 0 for none.</param>
     /// <param name="timeout">The timeout of each probe.</param>
     public static async Task<Dictionary<int, HealthReport>> AskAsync(
         ActorSystem system, IEnumerable<Protocol.Member> members, int node, TimeSpan timeout)
@@ -68,13 +70,16 @@ internal sealed class HealthProbeActor : ReceiveActor
     {
         var nodes = _cluster is null or { IsTerminated: true } ? []
             : _cluster.State.Members.Where(member => member.Status is not (MemberStatus.Down or MemberStatus.Removed))
-                .Select(member => member.UniqueAddress.Uid).ToArray();
+                .Where(_hears).Select(member => member.UniqueAddress.Uid).ToArray();
         return new HealthReport(
             _serving && !_withdrawn, nodes.Contains(_cluster?.SelfUniqueAddress.Uid ?? 0), nodes.Contains(node));
     }
 
     /// <summary>From this process: report this server as unavailable from now on.</summary>
     internal sealed record Withdraw;
+
+    /// <summary>From this process: report a node only while it answers this server's heartbeats.</summary>
+    internal sealed record Hearing(Func<Cluster.Member, bool> Hears) : INoSerializationVerificationNeeded;
 
     /// <summary>From this process: cancel the withdrawal.</summary>
     internal sealed record Stay;

@@ -86,6 +86,27 @@ public sealed class LateReplyTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_lost_lease_whose_session_survives_is_free_after_one_session_timeout()
+    {
+        var lost = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Assert.True(await NewLease().Acquire(_ => lost.SetResult()));
+        await DelayAsync("/stalled", async () =>
+        {
+            await Task.WhenAll(_zab.ExistsAsync("/stalled"), lost.Task);
+            return true;
+        });
+
+        for (var fifth = 0; fifth < 5; fifth++)
+        {
+            Assert.NotNull(await _zab.ExistsAsync("/r/a"));
+            _clock.Advance(SessionTimeout / 5);
+        }
+
+        using var timeout = new CancellationTokenSource(SessionTimeout);
+        await _zab.WatchDataAsync("/r/a", timeout.Token).FirstAsync(static znode => !znode.Exists);
+    }
+
+    [Fact]
     public async Task A_znode_is_deleted_if_its_confirmation_is_cancelled()
     {
         var created = await _zab.CreateAsync("/r/a", [], CreateMode.Ephemeral);

@@ -8,7 +8,9 @@ internal static class DemoSettings
     /// <summary>Servers and nodes need the same resolver, because either may be the one that decides.</summary>
     public const string Cluster = """
         akka.cluster {
-          # 15s is what Akka's defaults give. It must not shrink, because servers notice a crash later than nodes do.
+          # A server must notice a crash of all nodes before its resolver decides.
+          failure-detector { heartbeat-interval = 1s, acceptable-heartbeat-pause = 3s }
+          # 15s is what Akka's defaults give.
           split-brain-resolver { stable-after = 6s, down-all-when-unstable = 15s }
           gossip-interval = 500ms
           leader-actions-interval = 500ms
@@ -18,8 +20,10 @@ internal static class DemoSettings
     public const string Node = $$"""
         {{Cluster}}
         akka.cluster { singleton.lease-retry-interval = 1s, sharding.lease-retry-interval = 1s }
+        """;
 
-        # All nodes share one machine, so they poll less and have fewer threads that spin while idle.
+    /// <summary>All nodes share one machine, so they poll less and have fewer threads that spin while idle.</summary>
+    public const string FewerThreads = """
         akka.scheduler.tick-duration = 50ms
         akka.actor.internal-dispatcher.executor = default-executor
         akka.remote.default-remote-dispatcher.executor = default-executor

@@ -3,20 +3,27 @@ using Akka.Cluster;
 
 namespace Akka.Zab.Sample.Demo;
 
-/// <summary>Prints the size of this node's cluster whenever a member comes up or is removed.</summary>
+/// <summary>Prints the size of this node's cluster whenever it changes.</summary>
 internal sealed class MembersReport : ReceiveActor
 {
-    readonly HashSet<Member> _members = [];
+    readonly HashSet<Member> _members = [], _unreachable = [];
 
-    public MembersReport() => Receive<ClusterEvent.IMemberEvent>(change =>
+    public MembersReport()
     {
-        if (change is ClusterEvent.MemberUp) _members.Add(change.Member);
-        else if (change is ClusterEvent.MemberRemoved) _members.Remove(change.Member);
-        else return;
-        var servers = _members.Count(member => member.HasRole("znode"));
-        Console.WriteLine($"members: servers {servers}, nodes {_members.Count - servers}");
-    });
+        Receive<ClusterEvent.MemberUp>(change => Print(_members.Add(change.Member)));
+        Receive<ClusterEvent.MemberRemoved>(gone => Print(_members.Remove(gone.Member) | _unreachable.Remove(gone.Member)));
+        Receive<ClusterEvent.UnreachableMember>(change => Print(_unreachable.Add(change.Member)));
+        Receive<ClusterEvent.ReachableMember>(change => Print(_unreachable.Remove(change.Member)));
+    }
 
-    protected override void PreStart() => Cluster.Cluster.Get(Context.System)
-        .Subscribe(Self, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
+    protected override void PreStart() => Cluster.Cluster.Get(Context.System).Subscribe(
+        Self, ClusterEvent.InitialStateAsEvents,
+        typeof(ClusterEvent.MemberUp), typeof(ClusterEvent.MemberRemoved), typeof(ClusterEvent.IReachabilityEvent));
+
+    void Print(bool hasChanged)
+    {
+        var servers = _members.Count(member => member.HasRole("znode"));
+        var unreachable = _unreachable.Count == 0 ? "" : $", unreachable {_unreachable.Count}";
+        if (hasChanged) Console.WriteLine($"members: servers {servers}, nodes {_members.Count - servers}{unreachable}");
+    }
 }

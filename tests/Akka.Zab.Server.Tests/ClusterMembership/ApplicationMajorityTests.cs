@@ -41,9 +41,9 @@ public sealed class ApplicationMajorityTests
     }
 
     [Fact]
-    public async Task A_server_with_lease_majority_keeps_the_second_of_two_application_nodes()
+    public async Task A_server_with_lease_majority_keeps_the_second_of_two_nodes_and_frees_the_lease()
     {
-        const string Settings = $"{Fast}\nakka.cluster.split-brain-resolver.lease-majority.release-after = 1h";
+        const string Settings = $"{Fast}\nakka.cluster.split-brain-resolver.lease-majority.release-after = 12s";
         int[] ports = [.. FreePorts.Of(3).Order()];
         await using var server = await InProcessServer.StartAsync(1, [ports[0]], $"""
             akka.zab.system-name = orders
@@ -52,12 +52,17 @@ public sealed class ApplicationMajorityTests
             """);
         var resolver = new LeaseMajorityOption { LeaseImplementation = new ZabLeaseOption() };
         await using var second = await StartAsync(ports[2]);
+        await using var zab = await ZabClient.ConnectAsync(server.System);
         await using (await StartAsync(ports[1])) await second.HasNodesAsync(3);
 
         await HostedApplication.UntilAsync(() => second.Node.IsTerminated || second.Node.State.Members.Count == 2);
         Assert.Equal(Cluster.MemberStatus.Up, second.Node.SelfMember.Status);
-        await using var zab = await ZabClient.ConnectAsync(second.System);
         Assert.NotNull(await zab.ExistsAsync("/leases/orders-akka-sbr"));
+
+        // The server stops its resolver when it hears no node any more.
+        await second.System.Terminate();
+        using var timeout = new CancellationTokenSource(HostedApplication.Timeout);
+        while (await zab.ExistsAsync("/leases/orders-akka-sbr") is not null) await Task.Delay(100, timeout.Token);
 
         Task<HostedApplication> StartAsync(int port) => HostedApplication.StartAsync(akka => akka
             .WithClustering(new ClusterOptions { SplitBrainResolver = resolver })

@@ -21,9 +21,25 @@ public class MembershipStateTests
     [InlineData(NodeState.Removed, true, true, true, Long - 1, MembershipAction.None)]
     [InlineData(NodeState.Removed, true, true, true, Long, MembershipAction.RollingRestart)]
     public void The_ensemble_decides(object node, bool serves, bool leads, bool allSynced, int seconds, object action) =>
-        Assert.Equal((MembershipAction)action, new MembershipState((NodeState)node, false, serves, leads, allSynced, TimeSpan.FromSeconds(seconds)).Next);
+        Assert.Equal((MembershipAction)action, new MembershipState((NodeState)node, serves, leads, allSynced, TimeSpan.FromSeconds(seconds)).Next);
 
     [Fact]
-    public void A_server_leaves_a_cluster_that_the_other_servers_are_not_in() =>
-        Assert.Equal(MembershipAction.Leave, new MembershipState(NodeState.Joined, IsMissing: true, true, false, false, TimeSpan.Zero).Next);
+    public void Only_signs_that_keep_coming_are_evidence()
+    {
+        var evidence = new Evidence();
+        int[] seconds = [0, 1, 20, 23, 26, 27, 40];
+        Assert.Equal([26, 27], Array.FindAll(seconds, second => evidence.Add(TimeSpan.FromSeconds(second))));
+    }
+
+    [Fact]
+    public void A_server_waits_longer_after_each_brief_membership()
+    {
+        var backoff = new RejoinBackoff();
+        var delays = Array.ConvertAll([9, 9, 9, 9, 9, 9, 40], seconds =>
+        {
+            backoff.OnRemoved(TimeSpan.FromSeconds(seconds), stableAfter: TimeSpan.FromSeconds(20));
+            return (int)backoff.Delay.TotalSeconds;
+        });
+        Assert.Equal([0, 20, 60, 140, 300, 300, 0], delays);
+    }
 }

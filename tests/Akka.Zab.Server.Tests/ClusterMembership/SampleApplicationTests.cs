@@ -91,21 +91,10 @@ public sealed class SampleApplicationTests(ITestOutputHelper output) : IAsyncLif
         }
     }
 
-    bool AllSee(int servers, int nodes) => nodes == RunningNodes.Count(node =>
-        node.Output.Split('\n').LastOrDefault(line => line.StartsWith("members: ", StringComparison.Ordinal))
-        == $"members: servers {servers}, nodes {nodes}");
+    bool AllSee(int servers, int nodes) =>
+        nodes == RunningNodes.Count(node => NodeOutput.Sees(node.Output, servers, nodes));
 
-    /// <summary>The singleton and entities that run on a node.</summary>
-    static HashSet<string> ActorsOn(ZabProcess node)
-    {
-        HashSet<string> running = [];
-        foreach (var words in node.Output.Split('\n').Select(line => line.Split(' ', 2)))
-        {
-            if (words is [var started, "has started"]) running.Add(started);
-            if (words is [var stopped, "has stopped"]) running.Remove(stopped);
-        }
-        return running;
-    }
+    static HashSet<string> ActorsOn(ZabProcess node) => NodeOutput.RunningActors(node.Output);
 
     static async Task StopAsync(ZabProcess process)
     {

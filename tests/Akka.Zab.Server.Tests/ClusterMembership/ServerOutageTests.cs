@@ -26,6 +26,23 @@ public sealed class ServerOutageTests
     public Task The_application_outlasts_its_servers_and_gets_them_back() =>
         Task.WhenAll(FreezeAsync(), FreezeUnderPlainHoconAsync(), LoseDataUnderLeaseMajorityAsync());
 
+    [Fact]
+    public async Task A_node_in_a_second_cluster_downs_itself_whatever_the_ACLs()
+    {
+        var port = FreePorts.One();
+        await using var server = await InProcessServer.StartAsync(1, [port], $"{Name}\nakka.zab.acl.deny-open = on");
+        await using var first = await JoinAsync(port);
+        await first.HasNodesAsync(2);
+
+        await using var second = await HostedApplication.StartAsync(akka => akka
+            .WithZabSeedNodes($"127.0.0.1:{port}").AddHocon("akka.cluster.seed-nodes = []", HoconAddMode.Prepend));
+        second.Node.Join(second.Node.SelfAddress);
+
+        await second.LogsAsync("it is in a second cluster");
+        await second.System.WhenTerminated.WaitAsync(HostedApplication.Timeout);
+        Assert.Equal(Cluster.MemberStatus.Up, first.Node.SelfMember.Status);
+    }
+
     static async Task FreezeAsync()
     {
         var port = FreePorts.Of(1)[0];

@@ -82,6 +82,8 @@ public sealed class PackagesTests : IDisposable
             Path.Combine(_folder, "seeds.cs"),
             $"#:property NoWarn=NU1603\n{MarkdownPage.Read(SeedNodesPage).Programs.Single().Replace(DevSeedNodes, seedNodes)}");
         Assert.Contains("akka.tcp://orders@", await DotNet.RunUntilAsync(_folder, "The singleton runs on", "run", "seeds.cs"));
+        File.WriteAllText(Path.Combine(_folder, "readme.cs"), ReadmeProgram.For(seedNodes));
+        Assert.Contains("The price is 7", await DotNet.RunUntilAsync(_folder, "The price is", "run", "readme.cs"));
         Assert.Matches("Process [0-9]+ holds the lock, fencing token [0-9]+", await locking.StandardOutput.ReadToEndAsync());
         await locking.WaitForExitAsync();
         Assert.Equal(0, locking.ExitCode);

@@ -78,7 +78,8 @@ public sealed class FixtureSettingsTests : IDisposable
         yield return (nameof(DemoSettings), program, OfProgram($"{Member}\n{DemoSettings.Cluster}"));
         foreach (var cluster in (string[])[ApplicationMajorityTests.Fast, ServerOutageTests.Fast])
             yield return (nameof(ClusterMembership), program, OfProgram($"{Member}\n{cluster}"));
-        foreach (var times in (string[])["", NemesisSettings.ShortTimers, NemesisSettings.LongTimeouts])
+        string[] timers = ["", NemesisSettings.ShortTimers, NemesisSettings.LongTimeouts, NemesisSettings.ShortCluster];
+        foreach (var times in timers)
             yield return (nameof(NemesisSettings), program, OfProgram($"{Member}\n{NemesisSettings.Round}\n{times}"));
     }
 

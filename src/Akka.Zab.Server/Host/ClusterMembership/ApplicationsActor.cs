@@ -1,9 +1,16 @@
+using System.Text;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
 using Akka.Remote;
 using Akka.Zab.Client;
+using Akka.Zab.Hosting;
+using Akka.Zab.Protocol;
 using Akka.Zab.Remoting;
+using Akka.Zab.Replica;
+using Akka.Zab.Sessions;
+using Akka.Zab.Tree;
+using Member = Akka.Cluster.Member;
 
 namespace Akka.Zab.Server.Host.ClusterMembership;
 
@@ -23,8 +30,13 @@ internal sealed class ApplicationsActor : ReceiveActor, IWithTimers
 
     readonly Cluster.Cluster _cluster = Cluster.Cluster.Get(Context.System);
     readonly ILoggingAdapter _log = Context.GetLogger();
-    readonly ApplicationView _view = new();
+    readonly Heartbeats _heartbeats = Heartbeats.Of(Cluster.Cluster.Get(Context.System));
+    readonly ClusterArbiter _arbiter = new();
+    readonly Evidence _outside = new();
+    readonly Dictionary<Address, Member> _nodes = [];
     readonly Dictionary<JoinRequested, TimeSpan> _waiting = [];
+    readonly ClusterPlan _plan;
+    readonly MemberActors _server;
     readonly KnownNodes _knownNodes;
 
     Address[] _servers = [];
@@ -33,17 +45,16 @@ internal sealed class ApplicationsActor : ReceiveActor, IWithTimers
     bool _wasRemoved;
     bool _hasWarnedOfRole;
 
-    public ApplicationsActor(KnownNodes knownNodes)
+    public ApplicationsActor(ClusterPlan plan, MemberActors server, KnownNodes knownNodes)
     {
-        _knownNodes = knownNodes;
+        (_plan, _server, _knownNodes) = (plan, server, knownNodes);
         Receive<Servers>(OnServers);
         Receive<ClusterEvent.IMemberEvent>(OnMember);
-        Receive<ClusterEvent.ReachabilityEvent>(
-            change => _view.OnReachability(change.Member.Address, change is ClusterEvent.ReachableMember));
         Receive<JoinRequested>(OnJoinRequested);
         Receive<Retry>(_ => OnRetry());
+        Receive<Outside>(sign => Suspect(sign.Reason));
         Receive<ThisActorSystemQuarantinedEvent>(quarantine => OnQuarantined(quarantine.RemoteAddress));
-        Receive<byte[]>(_ => OnExcluded(Sender.Path.Address));
+        Receive<byte[]>(report => OnReport(Sender.Path.Address, ClusterReport.Parse(report)));
         Receive<object>(answer => answer.GetType().Name == "InitJoinAck", OnProbeAnswered);
     }
 
@@ -53,13 +64,13 @@ internal sealed class ApplicationsActor : ReceiveActor, IWithTimers
 
     IEnumerable<Address> Known => _knownNodes.ApplicationsOf(_cluster.SelfAddress);
 
-    IEnumerable<Address> Candidates => _view.Reachable.Any() && !_wasRemoved ? _view.Reachable : Known;
+    IEnumerable<Address> Heard => _nodes.Values.Where(_heartbeats.Hears).Select(node => node.Address);
+
+    IEnumerable<Address> Candidates => !_wasRemoved && Heard.Any() ? Heard : Known;
 
     protected override void PreStart()
     {
-        _cluster.Subscribe(
-            Self, ClusterEvent.InitialStateAsEvents,
-            typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
+        _cluster.Subscribe(Self, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
         Context.System.EventStream.Subscribe(Self, typeof(JoinRequested));
         Context.System.EventStream.Subscribe(Self, typeof(ThisActorSystemQuarantinedEvent));
     }
@@ -70,7 +81,7 @@ internal sealed class ApplicationsActor : ReceiveActor, IWithTimers
     void OnServers(Servers servers)
     {
         _servers = servers.Addresses;
-        if (_view.Members.Count > 0) (_lastContact, _nextSearch) = (Now, Now);
+        if (_nodes.Count > 0) (_lastContact, _nextSearch) = (Now, Now);
         else if (Now >= _nextSearch)
         {
             _nextSearch = Now + ((Now - _lastContact) / 4);
@@ -83,15 +94,13 @@ internal sealed class ApplicationsActor : ReceiveActor, IWithTimers
     {
         var (member, node) = (change.Member, change.Member.Address);
         var isGone = change is ClusterEvent.MemberDowned or ClusterEvent.MemberRemoved;
-        var isSelf = member.UniqueAddress.Equals(_cluster.SelfUniqueAddress);
-        _wasRemoved |= isGone && isSelf;
+        _wasRemoved |= isGone && member.UniqueAddress.Equals(_cluster.SelfUniqueAddress);
         if (_wasRemoved) return;
-        if (isSelf) _view.OnJoined(member.Status == MemberStatus.Up, Now);
         var isServer = member.HasRole(ClusterNames.ServerRole) || node.Equals(_cluster.SelfAddress)
             || _servers.Contains(node);
         if (isGone)
         {
-            _view.OnRemoved(node);
+            _nodes.Remove(node);
             // A downed application node may still run, on the other side of a partition.
             if (isServer || change is ClusterEvent.MemberRemoved { PreviousStatus: MemberStatus.Exiting })
                 Save(() => _knownNodes.Remove(node));
@@ -99,18 +108,22 @@ internal sealed class ApplicationsActor : ReceiveActor, IWithTimers
         }
         Save(() => _knownNodes.Add(node, isServer));
         if (isServer) return;
-        _view.OnMember(node);
+        _nodes[node] = member;
         if (change is not ClusterEvent.MemberUp) return;
-        Save(() => _knownNodes.Retain(_view.Members));
+        Save(() => _knownNodes.Retain(_nodes.Keys));
         if (!member.HasRole(ClusterNames.ApplicationRole)) WarnOfMissingRole(node);
     }
 
     void OnJoinRequested(JoinRequested request)
     {
-        var joiner = request.Joiner.Path.Address;
-        // Servers contact the application nodes themselves.
-        if (_servers.Contains(joiner) || Candidates.All(joiner.Equals)) request.Daemon.Tell(request);
+        if (Candidates.All(request.Joiner.Path.Address.Equals)) Admit(request);
         else if (_waiting.Count < MaxWaiting && _waiting.TryAdd(request, Now) && _waiting.Count == 1) OnRetry();
+    }
+
+    void Admit(JoinRequested request)
+    {
+        if (!_servers.Contains(request.Joiner.Path.Address) && _cluster.State.Members.IsEmpty) _plan.Backoff.Reset();
+        if (!_outside.IsRecent(Now)) request.Daemon.Tell(request);
     }
 
     void OnProbeAnswered(object ack)
@@ -118,27 +131,48 @@ internal sealed class ApplicationsActor : ReceiveActor, IWithTimers
         if (!Candidates.Contains(Sender.Path.Address)) return;
         foreach (var request in _waiting.Keys)
         {
-            request.Joiner.Tell(ack);
-            // A server that is not in the ensemble yet accepts an answer only from the node that it names.
+            // A server accepts an answer only from the node that it names.
+            if (!_servers.Contains(request.Joiner.Path.Address)) request.Joiner.Tell(ack);
             Sender.Tell(request.InitJoin, request.Joiner);
         }
         _waiting.Clear();
-        _view.OnRunning(Sender.Path.Address, Now);
-        LeaveIfStale();
+        OnRunning(Sender.Path.Address);
     }
 
     void OnQuarantined(Address node)
     {
-        if (Known.Contains(node)) OnExcluded(node);
+        if (_nodes.ContainsKey(node) || (Known.Contains(node) && !Heard.Any())) Leave($"{node} has removed it");
     }
 
-    void OnExcluded(Address node)
+    void OnReport(Address node, ClusterReport report)
     {
-        if (node.System != _cluster.SelfAddress.System || node.HasLocalScope) return;
-        if (!_view.IsInDoubt && !_view.Reachable.Any() && Known.Count() < MaxWaiting)
-            Save(() => _knownNodes.Add(node, isServer: false));
-        _view.OnExcluded(node, Now);
-        LeaveIfStale();
+        if (!_plan.Joins || node.System != _cluster.SelfAddress.System || node.HasLocalScope) return;
+        if (!report.Servers.Contains(_cluster.SelfUniqueAddress.Uid) && _nodes.ContainsKey(node))
+            Suspect($"{node} has removed it");
+        OnRunning(node);
+        if (_arbiter.FindRivals(node, report.Nodes, Now) is [_, ..] rivals)
+            _ = ArbitrateAsync(report.Nodes, rivals, Sender, Self);
+    }
+
+    void OnRunning(Address node)
+    {
+        // With application nodes in both clusters, a server that changed sides would change again forever.
+        if (_nodes.ContainsKey(node) || (!_wasRemoved && Heard.Any())) return;
+        if (Known.Count() < MaxWaiting) Save(() => _knownNodes.Add(node, isServer: false));
+        Suspect($"the application runs in another one, with {node}");
+    }
+
+    async Task ArbitrateAsync(int[] nodes, int[][] rivals, IActorRef reporter, IActorRef self)
+    {
+        var committed = await _server.Replica.Ask<TreeSnapshot>(new GetTree(), _answerTimeout).ConfigureAwait(false);
+        // Outside the quorum, the record may be outdated.
+        if (!Zab.Get(_cluster.System).WhenServingAsync().IsCompleted) return;
+        int[] own = [.. _cluster.State.Members.Select(member => member.UniqueAddress.Uid)];
+        var (write, hasLost) = ClusterArbiter.Decide(nodes, rivals, own, committed.Tree);
+        if (hasLost) reporter.Tell(Encoding.UTF8.GetBytes(ClusterReport.Superseded), self);
+        if (write is null) return;
+        var superuser = ClientIdentities.AsSuper(Identities.None);
+        _server.Peer.Tell(new SubmitWrites(0, [new NumberedWrite(0, write)], superuser, Local: true), self);
     }
 
     void OnRetry()
@@ -146,22 +180,26 @@ internal sealed class ApplicationsActor : ReceiveActor, IWithTimers
         foreach (var (request, _) in _waiting.Where(entry => Now - entry.Value >= _answerTimeout).ToArray())
         {
             _waiting.Remove(request);
-            if (!_view.IsInDoubt) request.Daemon.Tell(request);
+            Admit(request);
         }
-        if (_waiting.Count > 0) Probe();
-        LeaveIfStale();
+        if (_waiting.Count == 0 && !_outside.IsRecent(Now)) return;
+        Probe();
+        Timers.StartSingleTimer(nameof(Retry), new Retry(), _retryInterval);
     }
 
-    void LeaveIfStale()
+    void Suspect(string reason)
     {
-        if (!_wasRemoved && _view.MustLeave(Now))
-        {
-            _wasRemoved = true;
-            _log.Info("The application's Akka cluster has continued without this server; leaving this one to join it");
-            _cluster.Down(_cluster.SelfAddress);
-        }
-        if ((_waiting.Count > 0 || (_view.IsInDoubt && !_wasRemoved)) && !Timers.IsTimerActive(nameof(Retry)))
-            Timers.StartSingleTimer(nameof(Retry), new Retry(), _retryInterval);
+        if (_wasRemoved || _cluster.State.Members.IsEmpty) return;
+        if (_outside.Add(Now)) Leave(reason);
+        else if (!Timers.IsTimerActive(nameof(Retry))) OnRetry();
+    }
+
+    void Leave(string reason)
+    {
+        if (_wasRemoved || _cluster.State.Members.IsEmpty) return;
+        _wasRemoved = true;
+        _log.Info("This server leaves its Akka cluster to join again, because {0}", reason);
+        _cluster.Down(_cluster.SelfAddress);
     }
 
     /// <summary>Sends Akka's own first contact, which every member of a cluster acknowledges.</summary>
@@ -201,6 +239,9 @@ internal sealed class ApplicationsActor : ReceiveActor, IWithTimers
 
     /// <summary>The other members of the ensemble, sent with every check of the membership.</summary>
     internal sealed record Servers(Address[] Addresses);
+
+    /// <summary>A sign that this server is not in the cluster in which it should be.</summary>
+    internal sealed record Outside(string Reason);
 
     sealed record Retry;
 }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Configuration;
+using Akka.Util;
 using Akka.Zab.Client.Coordination;
 using Akka.Zab.Hosting;
 using Akka.Zab.Server.Configuration;
@@ -18,12 +19,16 @@ internal sealed record ClusterPlan(Config Config, ImmutableArray<Address> Seeds,
     const string Provider = "akka.actor.provider";
     const string SeedNodes = "akka.cluster.seed-nodes";
     const string Downing = "akka.cluster.downing-provider-class";
+    const string Detector = "akka.cluster.failure-detector.implementation-class";
     const string Strategy = "akka.cluster.split-brain-resolver.active-strategy";
     const string Lease = "akka.cluster.split-brain-resolver.lease-majority.lease-implementation";
     const string SplitBrainResolver = "Akka.Cluster.SBR.SplitBrainResolverProvider, Akka.Cluster";
 
     /// <summary>False if the server stays out of any cluster.</summary>
     public bool Joins => Bootstraps || !Seeds.IsEmpty;
+
+    /// <summary>Outlives the server's actor systems.</summary>
+    public RejoinBackoff Backoff { get; } = new();
 
     public static ClusterPlan Of(ServerPlan plan)
     {
@@ -40,6 +45,8 @@ internal sealed record ClusterPlan(Config Config, ImmutableArray<Address> Seeds,
         if (config.GetString(Downing, SplitBrainResolver) == SplitBrainResolver)
         {
             ours = ours.WithFallback(ConfigurationFactory.ParseString($"{Downing} = \"{ServerDowningProvider.FullName}\""));
+            config = config.WithFallback(ConfigurationFactory.ParseString(
+                $"{Detector} = \"{typeof(ServerFailureDetector).TypeQualifiedName()}\""));
             if (config.GetString(Strategy) == "lease-majority") config = WithLease(config);
         }
         var bootstraps = seeds is [var first, ..]

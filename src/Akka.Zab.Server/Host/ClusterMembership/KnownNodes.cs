@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text;
 using Akka.Actor;
 using Akka.Zab.Client;
 
@@ -69,7 +70,7 @@ internal sealed class KnownNodes
         if (applications.SetEquals(_applications)) return;
         _applications = applications;
         if (_file is null) return;
-        File.WriteAllLines($"{_file}.new", applications.Select(node => node.ToString()));
-        File.Move($"{_file}.new", _file, overwrite: true);
+        var lines = string.Concat(applications.Select(node => $"{node}\n"));
+        OwnerOnly.Replace(_file, Encoding.UTF8.GetBytes(lines), syncs: false);
     }
 }

@@ -10,15 +10,14 @@ namespace Akka.Zab.Server.Host.ClusterMembership;
 /// <summary><c>/user/seat</c>: keeps this server in the Akka cluster, as <see cref="MembershipState"/> decides.</summary>
 internal sealed class MembershipActor : ReceiveActor, IWithTimers
 {
-    /// <summary>The consecutive checks in which the others must lack this node. Fewer could mean that it is still joining.</summary>
-    const int MissingThreshold = 4;
-
     static readonly TimeSpan _fastInterval = TimeSpan.FromSeconds(1);
-    static readonly TimeSpan _suspectInterval = TimeSpan.FromSeconds(3);
+    static readonly TimeSpan _watchInterval = TimeSpan.FromSeconds(2);
     static readonly TimeSpan _slowInterval = TimeSpan.FromSeconds(10);
 
     readonly Cluster.Cluster _cluster = Cluster.Cluster.Get(Context.System);
     readonly ILoggingAdapter _log = Context.GetLogger();
+    readonly Heartbeats _heartbeats = Heartbeats.Of(Cluster.Cluster.Get(Context.System));
+    readonly TimeSpan _startedAt = Now;
     readonly ClusterPlan _plan;
     readonly MemberActors _server;
     readonly KnownNodes _knownNodes;
@@ -28,17 +27,19 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
     (bool Serves, bool Leads) _role;
     TimeSpan _since = Now;
     TimeSpan _nextRestartCheck;
-    int _missing;
+    TimeSpan? _joinedAt, _lostApplicationAt;
     Address[] _servers = [];
     ImmutableArray<Address> _seeds = [];
 
     public MembershipActor(ClusterPlan plan, MemberActors server, KnownNodes knownNodes, TaskCompletionSource restartRequested)
     {
         (_plan, _server, _knownNodes, _restartRequested) = (plan, server, knownNodes, restartRequested);
-        _applications = Context.ActorOf(Props.Create(() => new ApplicationsActor(knownNodes)), "applications");
+        _applications = Context.ActorOf(
+            Props.Create(() => new ApplicationsActor(plan, server, knownNodes)), "applications");
+        server.HealthProbe.Tell(new HealthProbeActor.Hearing(node => !node.IsApplication() || _heartbeats.Hears(node)));
         Receive<Tick>(_ => _server.Peer.Tell(new GetPeerStatus()));
         Receive<PeerStatus>(OnStatus);
-        Receive<VisibilityChecked>(visibility => _missing = visibility.IsMissing ? _missing + 1 : 0);
+        Receive<Finding>(OnFinding);
         Receive<RestartChecked>(restart =>
         {
             if (restart.IsSafe) Restart();
@@ -63,27 +64,28 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
     void OnStatus(PeerStatus status)
     {
         var node = Node;
+        if (node == NodeState.Removed && _joinedAt is { } joinedAt)
+            _plan.Backoff.OnRemoved(Now - joinedAt, _cluster.StableAfter());
+        _joinedAt = node == NodeState.Joined ? _joinedAt ?? Now : null;
         _servers = [.. Others(status).Select(member => HealthProbeActor.AddressOf(member, Context.System))];
         _applications.Tell(new ApplicationsActor.Servers(_servers));
-        Timers.StartSingleTimer(nameof(Tick), new Tick(), node != NodeState.Joined ? _fastInterval : _missing > 0 ? _suspectInterval : _slowInterval);
+        CheckAfter(node != NodeState.Joined ? _fastInterval
+            : _cluster.Applications().Length > 0 ? _watchInterval
+            : _slowInterval);
         var role = (status.Serving, status.Serving && status.Role == ServerRole.Leading);
         if (role != _role) (_role, _since) = (role, Now);
         var allSynced = status.SyncedFollowers + status.SyncedObservers + 1 >= status.Ensemble.Members.Count;
-        var state = new MembershipState(node, _missing >= MissingThreshold, _role.Serves, _role.Leads, allSynced, Now - _since);
+        var state = new MembershipState(node, _role.Serves, _role.Leads, allSynced, Now - _since);
         switch (state.Next)
         {
             case MembershipAction.None when node == NodeState.Joined:
-                if (status.Serving) CheckVisibilityAsync(Context.System, status, _cluster.SelfUniqueAddress.Uid).PipeTo(Self);
+                AskOtherServers(status);
                 break;
             case MembershipAction.Join:
                 JoinCluster(bootstraps: false);
                 break;
             case MembershipAction.Bootstrap:
                 JoinCluster(_plan.Bootstraps);
-                break;
-            case MembershipAction.Leave:
-                _log.Info("This server is in a different Akka cluster from the other servers; leaving it to join theirs");
-                _cluster.Down(_cluster.SelfAddress);
                 break;
             case MembershipAction.Restart:
                 Restart();
@@ -97,6 +99,32 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
         }
     }
 
+    void CheckAfter(TimeSpan delay) => Timers.StartSingleTimer(nameof(Tick), new Tick(), delay);
+
+    /// <summary>A server that hears the application needs no second opinion.</summary>
+    void AskOtherServers(PeerStatus status)
+    {
+        _lostApplicationAt = _heartbeats.HasLostApplication ? _lostApplicationAt ?? Now : null;
+        if (Now - _lostApplicationAt >= _cluster.StableAfter() && _cluster.DowningProvider is ServerDowningProvider)
+            CheckApplicationAsync(Context.System, status, _cluster.Applications()).PipeTo(Self);
+        else if (status.Serving && !_heartbeats.HearsApplication)
+            CheckVisibilityAsync(Context.System, status, _cluster.SelfUniqueAddress.Uid).PipeTo(Self);
+    }
+
+    void OnFinding(Finding finding)
+    {
+        if (finding == Finding.Outside)
+        {
+            _applications.Tell(new ApplicationsActor.Outside("the other servers do not share its view"));
+            CheckAfter(_watchInterval);
+        }
+        else if (finding == Finding.ApplicationFailed && _heartbeats.HasLostApplication)
+        {
+            _log.Info("No server hears the application's nodes, so they are downed");
+            foreach (var node in _cluster.Applications()) _cluster.Down(node.Address);
+        }
+    }
+
     /// <summary>
     /// Contacts the seed nodes. Akka lets the first seed node start a cluster, so a bootstrapping server lists itself first.
     /// </summary>
@@ -106,6 +134,7 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
         var others = _plan.Seeds.Concat(_servers).Concat(_knownNodes.PeersOf(self)).Where(address => !address.Equals(self)).Distinct();
         ImmutableArray<Address> seeds = bootstraps ? [self, .. others] : [.. others];
         if (!_plan.Joins || seeds.IsEmpty || seeds.SequenceEqual(_seeds)) return;
+        if (Now - _startedAt < _plan.Backoff.Delay) return;
         _seeds = seeds;
         _cluster.JoinSeedNodes(seeds);
     }
@@ -116,11 +145,22 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
     /// <summary>
     /// Checks whether the other servers see this node in their cluster. The leader's answer decides, or that of a quorum.
     /// </summary>
-    static async Task<VisibilityChecked> CheckVisibilityAsync(ActorSystem system, PeerStatus status, int node)
+    static async Task<Finding> CheckVisibilityAsync(ActorSystem system, PeerStatus status, int node)
     {
         var others = await HealthProbeActor.AskAsync(system, Others(status), node, _fastInterval);
         var without = Matching(others, other => other.InCluster && !other.SeesNode);
-        return new VisibilityChecked(IsMissing: without.Contains(status.Leader) || status.Ensemble.Quorum.IsReachedBy(without));
+        var isMissing = without.Contains(status.Leader) || status.Ensemble.Quorum.IsReachedBy(without);
+        return isMissing ? Finding.Outside : Finding.None;
+    }
+
+    /// <summary>Checks whether silent application nodes have failed, or only this server is cut off from them.</summary>
+    static async Task<Finding> CheckApplicationAsync(ActorSystem system, PeerStatus status, Cluster.Member[] nodes)
+    {
+        var answers = await Task.WhenAll(nodes.Select(
+            node => HealthProbeActor.AskAsync(system, Others(status), node.UniqueAddress.Uid, _fastInterval)));
+        var haveFailed = answers.All(others => !others.Values.Any(other => other.SeesNode)
+            && status.Ensemble.Quorum.IsReachedBy(new ServerSet([status.ServerId, .. others.Keys])));
+        return haveFailed ? Finding.ApplicationFailed : Finding.Outside;
     }
 
     /// <summary>Checks whether the ensemble keeps its quorum while this server restarts.</summary>
@@ -138,6 +178,8 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
 
     void Restart()
     {
+        // A server that stops has left the cluster on purpose.
+        if (CoordinatedShutdown.Get(Context.System).ShutdownReason is not null) return;
         _log.Info("The Akka cluster has removed this server; it restarts its actor system to join again");
         _restartRequested.TrySetResult();
         Context.Stop(Self);
@@ -146,8 +188,13 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
     /// <summary>Triggers the next check.</summary>
     sealed record Tick;
 
-    /// <summary>Reports whether the other servers' cluster lacks this node.</summary>
-    sealed record VisibilityChecked(bool IsMissing);
+    /// <summary>What the other servers' answers show.</summary>
+    enum Finding
+    {
+        None,
+        Outside,
+        ApplicationFailed,
+    }
 
     /// <summary>Reports whether this server may restart now.</summary>
     sealed record RestartChecked(bool IsSafe);

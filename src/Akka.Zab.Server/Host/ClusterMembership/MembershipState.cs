@@ -25,9 +25,6 @@ internal enum MembershipAction
     /// <summary>Join an existing cluster, or start one if there is none.</summary>
     Bootstrap,
 
-    /// <summary>Leave the cluster: the other servers are in a different one, or this node missed its own removal.</summary>
-    Leave,
-
     /// <summary>Restart the actor system once the ensemble has a quorum without this server.</summary>
     RollingRestart,
 
@@ -40,13 +37,12 @@ internal enum MembershipAction
 /// start one at once. Removal from the cluster never costs the ensemble its quorum.
 /// </summary>
 /// <param name="Node">The state of this server's node.</param>
-/// <param name="IsMissing">True if the other servers' cluster has lacked this node for several checks.</param>
 /// <param name="Serves">True if this server leads or follows a leader.</param>
 /// <param name="Leads">True if this server leads.</param>
 /// <param name="AllMembersSynced">True if every member of the ensemble follows this leader.</param>
 /// <param name="Since">The time since <paramref name="Serves"/> or <paramref name="Leads"/> last changed.</param>
 internal readonly record struct MembershipState(
-    NodeState Node, bool IsMissing, bool Serves, bool Leads, bool AllMembersSynced, TimeSpan Since)
+    NodeState Node, bool Serves, bool Leads, bool AllMembersSynced, TimeSpan Since)
 {
     /// <summary>
     /// How long a leader waits for absent members, which may still be in a cluster, before it starts a new one. A removed server also
@@ -58,7 +54,7 @@ internal readonly record struct MembershipState(
     /// <summary>The action to take.</summary>
     public MembershipAction Next => this switch
     {
-        { Node: NodeState.Joined } => IsMissing ? MembershipAction.Leave : MembershipAction.None,
+        { Node: NodeState.Joined } => MembershipAction.None,
         { Node: NodeState.NotJoined, Leads: true } when AllMembersSynced || Since >= GracePeriod => MembershipAction.Bootstrap,
         { Node: NodeState.NotJoined } => MembershipAction.Join,
         { Serves: true, Leads: false } => MembershipAction.RollingRestart,

@@ -2,7 +2,9 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.SBR;
 using Akka.Configuration;
+using Akka.Coordination;
 using Akka.Zab.Client;
+using Akka.Zab.Hosting;
 
 namespace Akka.Zab.Server.Host.ClusterMembership;
 
@@ -22,7 +24,7 @@ internal sealed class ServerDowningProvider : IDowningProvider
         system.Settings.InjectTopLevelFallback(ConfigurationFactory.ParseString(
             string.Join('\n', ClusterNames.ResolverRoleKeys.Select(key => $"{key} = {ClusterNames.ApplicationRole}"))));
         _applicationNodes = new SplitBrainResolverProvider(system, cluster);
-        DowningActorProps = Props.Create(() => new ResolverSwitch(cluster, _allNodes, _applicationNodes));
+        DowningActorProps = Props.Create(() => new ResolverSwitch(cluster, this));
     }
 
     /// <summary>The type name for <c>akka.cluster.downing-provider-class</c>.</summary>
@@ -34,57 +36,77 @@ internal sealed class ServerDowningProvider : IDowningProvider
     public Props DowningActorProps { get; }
 
     /// <summary>
-    /// Runs the resolver for application nodes while one of them is reachable. Without one, that resolver would down every server on
-    /// this side, for example when the only application node crashes.
+    /// Runs the resolver for application nodes while this server hears one, and that for all nodes if there are none.
+    /// In between it runs neither, because it cannot tell the application's failure from its own isolation.
     /// </summary>
-    sealed class ResolverSwitch : ReceiveActor
+    sealed class ResolverSwitch : ReceiveActor, IWithTimers
     {
         readonly Cluster.Cluster _cluster;
-        readonly HashSet<UniqueAddress> _applications = [];
-        readonly HashSet<UniqueAddress> _unreachable = [];
-        (IDowningProvider Provider, IActorRef Actor)? _running;
+        readonly Heartbeats _heartbeats;
+        readonly ServerDowningProvider _providers;
+        readonly SplitBrainResolverSettings _settings = new(Context.System.Settings.Config);
+        IDowningProvider? _provider;
+        IActorRef? _resolver;
 
-        public ResolverSwitch(Cluster.Cluster cluster, IDowningProvider allNodes, IDowningProvider applicationNodes)
+        public ResolverSwitch(Cluster.Cluster cluster, ServerDowningProvider providers)
         {
-            _cluster = cluster;
-            Receive<ClusterEvent.IClusterDomainEvent>(change =>
-            {
-                Track(change);
-                Run(_applications.IsSubsetOf(_unreachable) ? allNodes : applicationNodes);
-            });
+            (_cluster, _heartbeats, _providers) = (cluster, Heartbeats.Of(cluster), providers);
+            Receive<ClusterEvent.IMemberEvent>(_ => CheckSoon());
+            Receive<Check>(_ => Choose());
         }
 
-        protected override void PreStart() => _cluster.Subscribe(
-            Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents,
-            typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
+        public ITimerScheduler Timers { get; set; } = null!;
 
-        protected override void PostStop() => _cluster.Unsubscribe(Self);
-
-        void Track(ClusterEvent.IClusterDomainEvent change)
+        protected override void PreStart()
         {
-            switch (change)
-            {
-                case ClusterEvent.UnreachableMember { Member: var member }:
-                    _unreachable.Add(member.UniqueAddress);
-                    break;
-                case ClusterEvent.ReachableMember { Member: var member }:
-                    _unreachable.Remove(member.UniqueAddress);
-                    break;
-                case ClusterEvent.IMemberEvent { Member: { Status: MemberStatus.Up or MemberStatus.Leaving } member }:
-                    if (member.HasRole(ClusterNames.ApplicationRole)) _applications.Add(member.UniqueAddress);
-                    break;
-                case ClusterEvent.IMemberEvent { Member: var member }:
-                    _applications.Remove(member.UniqueAddress);
-                    if (member.Status == MemberStatus.Removed) _unreachable.Remove(member.UniqueAddress);
-                    break;
-            }
+            Context.ActorOf(Props.Create<ServerDowningActor>(_cluster, (Func<Member, bool>)_heartbeats.Hears));
+            _cluster.Subscribe(Self, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
         }
 
-        void Run(IDowningProvider provider)
+        protected override void PostStop()
         {
-            if (_running?.Provider == provider) return;
-            if (_running is { } earlier) Context.Stop(earlier.Actor);
-            _running = (provider, Context.ActorOf(provider.DowningActorProps));
+            _cluster.Unsubscribe(Self);
+            StopResolver();
         }
+
+        // The cluster's state may lag behind its events, and silence causes no event.
+        void CheckSoon()
+        {
+            if (!Timers.IsTimerActive(nameof(Check)))
+                Timers.StartSingleTimer(nameof(Check), new Check(), _cluster.StableAfter() / 20);
+        }
+
+        void Choose()
+        {
+            var nodes = _cluster.Applications();
+            if (nodes.Length > 0) CheckSoon();
+            var provider = _heartbeats.HasLostApplication ? null
+                : nodes.Any(ClusterMembers.IsCounted) ? _providers._applicationNodes
+                : _providers._allNodes;
+            if (provider == _provider) return;
+            StopResolver();
+            (_provider, _resolver) = (provider, provider is null ? null : Context.ActorOf(provider.DowningActorProps));
+        }
+
+        void StopResolver()
+        {
+            if (_resolver is null) return;
+            Context.Stop(_resolver);
+            if (_settings.DowningStrategy != "lease-majority") return;
+            var settings = _settings.LeaseMajoritySettings;
+            var lease = LeaseProvider.Get(Context.System).GetLease(
+                settings.SafeLeaseName(Context.System.Name), settings.LeaseImplementation,
+                _cluster.SelfAddress.HostPort());
+            // The other side of a partition must not get the lease while it may still decide.
+            _ = ReleaseAsync(lease, lease.CheckLease() ? settings.ReleaseAfter : TimeSpan.Zero);
+        }
+
+        static async Task ReleaseAsync(Lease lease, TimeSpan delay)
+        {
+            await Task.Delay(delay).ConfigureAwait(false);
+            await ((Task)lease.Release()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        sealed record Check;
     }
 }

@@ -19,7 +19,8 @@ internal class HistoryConflictException(string message) : Exception(message)
     /// <param name="folder">This server's data folder.</param>
     public virtual string Explain(string folder) =>
         $"{Message} {Finding(folder)}: do not delete it. To keep that data, stop all servers, move the data folders of the others "
-        + "away, and run 'zab begin' for this one. To give it up, move this folder away and start this server again.";
+        + "away, and run 'zab begin' for this one. To give it up, move this folder away and start this server again."
+        + " With PostgreSQL, delete a server's rows too.";
 
     /// <summary>Says what the folder holds that the leader lacks.</summary>
     protected virtual string Finding(string folder) => $"The folder {folder} has the later data";

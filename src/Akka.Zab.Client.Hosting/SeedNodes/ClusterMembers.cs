@@ -1,0 +1,31 @@
+using Akka.Cluster;
+using Akka.Zab.Client;
+
+namespace Akka.Zab.Hosting;
+
+/// <summary>How servers and application nodes classify the members of their cluster. Both compile this file.</summary>
+internal static class ClusterMembers
+{
+    public const string Resolver = "akka.cluster.split-brain-resolver";
+
+    public static TimeSpan StableAfter(this Cluster.Cluster cluster) =>
+        cluster.System.Settings.Config.GetTimeSpan($"{Resolver}.stable-after");
+
+    public static bool IsApplication(this Member member) => member.HasRole(ClusterNames.ApplicationRole);
+
+    public static bool IsServer(this Member member) => member.HasRole(ClusterNames.ServerRole) && !member.IsApplication();
+
+    /// <summary>False for a member that only waits for its removal.</summary>
+    public static bool IsActive(this Member member) =>
+        member.Status is not (MemberStatus.Down or MemberStatus.Exiting or MemberStatus.Removed);
+
+    /// <summary>True for the members that Akka's resolver counts.</summary>
+    public static bool IsCounted(this Member member) => member.Status is MemberStatus.Up or MemberStatus.Leaving;
+
+    /// <summary>The application nodes that are counted; if there are none, those that are joining.</summary>
+    public static Member[] Applications(this Cluster.Cluster cluster)
+    {
+        Member[] nodes = [.. cluster.State.Members.Where(static member => member.IsApplication() && member.IsActive())];
+        return Array.Exists(nodes, IsCounted) ? Array.FindAll(nodes, IsCounted) : nodes;
+    }
+}

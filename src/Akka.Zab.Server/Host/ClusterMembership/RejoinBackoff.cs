@@ -1,0 +1,23 @@
+namespace Akka.Zab.Server.Host.ClusterMembership;
+
+/// <summary>
+/// Delays the join of a server that the cluster keeps removing, as when one application node cannot reach it. Each
+/// removal restarts its actor system, and so disconnects its clients.
+/// </summary>
+internal sealed class RejoinBackoff
+{
+    const int MaxDoublings = 4;
+
+    int _briefInRow;
+
+    public TimeSpan Delay { get; private set; }
+
+    public void OnRemoved(TimeSpan membership, TimeSpan stableAfter)
+    {
+        _briefInRow = membership < 2 * stableAfter ? _briefInRow + 1 : 0;
+        Delay = stableAfter * ((1 << Math.Clamp(_briefInRow - 1, 0, MaxDoublings)) - 1);
+    }
+
+    /// <summary>Ends the delay, because a new node finds no other member to join.</summary>
+    public void Reset() => (_briefInRow, Delay) = (0, TimeSpan.Zero);
+}
