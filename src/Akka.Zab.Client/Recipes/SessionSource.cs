@@ -41,14 +41,51 @@ internal sealed class SessionSource
 
     /// <summary>Runs a call, and again in the next session if the session ends. Fails if no session can be opened.</summary>
     public Task<T> RunAsync<T>(Func<ZabClient, Task<T>> call, CancellationToken cancellationToken) =>
-        RunAsync(call, static _ => false, cancellationToken);
+        RetryAsync(call, new RetryPolicy(RetryScope.Expiry), cancellationToken);
 
     /// <summary>Runs a call, and again in the next session if the session ends.</summary>
     /// <param name="call">The call; it must be safe to repeat.</param>
     /// <param name="shouldRetry">Receives the other transient errors, such as those of an outage; returns false to fail.</param>
     /// <param name="cancellationToken">Ends the retries.</param>
     public Task<T> RunAsync<T>(Func<ZabClient, Task<T>> call, Func<ZabError, bool> shouldRetry, CancellationToken cancellationToken) =>
-        _only is null ? RetryAsync(call, shouldRetry, cancellationToken) : call(_only);
+        _only is not null ? call(_only) : RetryAsync(call, new RetryPolicy(RetryScope.Transient)
+        {
+            IsFatal = e => e is ZabException { Error: not ZabError.SessionExpired and var error } && !shouldRetry(error),
+        }, cancellationToken);
+
+    /// <summary>Repeats an attempt until it succeeds, or fails in a way that the policy does not retry.</summary>
+    public Task<T> RetryAsync<T>(
+        Func<ZabClient, Task<T>> attempt, RetryPolicy policy, CancellationToken cancellationToken) =>
+        LoopAsync(
+            zab =>
+            {
+                if (Renews) zab.Hub.Outage.ExpectSuccessor();
+                return attempt(zab);
+            },
+            policy, cancellationToken);
+
+    /// <summary>Repeats an attempt that has no result.</summary>
+    public Task RetryAsync(Func<ZabClient, Task> attempt, RetryPolicy policy, CancellationToken cancellationToken) =>
+        RetryAsync(zab => WithResultAsync(attempt(zab)), policy, cancellationToken);
+
+    /// <summary>Retries background work, and also restarts it when it completes. Returns when cancelled.</summary>
+    public async Task RepeatAsync(
+        Func<ZabClient, CancellationToken, Task> work, RetryPolicy policy, CancellationToken cancellationToken)
+    {
+        try
+        {
+            while (true)
+            {
+                await LoopAsync(zab => WithResultAsync(work(zab, cancellationToken)), policy, cancellationToken)
+                    .ConfigureAwait(false);
+                policy.Reset();
+            }
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            // Cancellation is the normal end.
+        }
+    }
 
     /// <summary>
     /// Yields the items of a stream that is restarted in each session. An outage ends it only before the first item.
@@ -109,10 +146,16 @@ internal sealed class SessionSource
         }
     }
 
-    private async Task<T> RetryAsync<T>(Func<ZabClient, Task<T>> call, Func<ZabError, bool> shouldRetry, CancellationToken cancellationToken)
+    private static async Task<bool> WithResultAsync(Task task)
+    {
+        await task.ConfigureAwait(false);
+        return true;
+    }
+
+    private async Task<T> LoopAsync<T>(
+        Func<ZabClient, Task<T>> attempt, RetryPolicy policy, CancellationToken cancellationToken)
     {
         ZabClient? ended = null;
-        var backoff = new RetryBackoff();
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -120,24 +163,28 @@ internal sealed class SessionSource
             try
             {
                 zab = await _clients(cancellationToken).ConfigureAwait(false);
-                zab.Hub.Outage.ExpectSuccessor();
-                return await call(zab).ConfigureAwait(false);
+                return await attempt(zab).ConfigureAwait(false);
             }
-            catch (SessionExpiredException) when (zab is not null)
+            catch (Exception e) when (e is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
             {
-                // A source that returns an ended client again has no further sessions.
-                if (zab == ended) throw;
-                if (!ZabSessions.IsAlive(zab))
-                {
-                    ended = zab;
-                    continue;
-                }
+                policy.Observe?.Invoke(e);
+                if (policy.IsFatal?.Invoke(e) == true) throw;
+                var scope = policy.Scope;
+                var isChrootMissing = RetryRules.DependsOnChroot(e, scope)
+                    && (zab is null || await zab.ProbeMissingChrootAsync(cancellationToken).ConfigureAwait(false));
+                var action = RetryRules.Decide(e, scope, FateOf(zab, ended), isChrootMissing);
+                if (action == RetryAction.Fail) throw;
+                if (action == RetryAction.NextSession) ended = zab;
+                else await policy.PauseAsync(e, zab, cancellationToken).ConfigureAwait(false);
             }
-            catch (ZabException e) when (IsTransient(e) && shouldRetry(e.Error))
-            {
-                // Retried after the delay.
-            }
-            await backoff.WaitAsync(zab?.Hub.Time ?? TimeProvider.System, cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    private SessionFate FateOf(ZabClient? zab, ZabClient? ended)
+    {
+        if (zab is null) return SessionFate.NotOpened;
+        // A source that returns an ended client again has no further sessions.
+        if (!Renews || zab == ended) return SessionFate.Last;
+        return ZabSessions.IsAlive(zab) ? SessionFate.Alive : SessionFate.Ended;
     }
 }
