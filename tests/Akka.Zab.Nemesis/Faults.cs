@@ -20,7 +20,8 @@ internal sealed class Faults(
             [
                 ("a server is killed", KillAsync), ("all servers are killed", KillAllAsync),
                 ("a server is paused", PauseAsync), ("a server is stopped", StopAsync),
-                .. setup.FailsOver is null ? FileFaults.Prepend(("a server loses its data folder", LoseFolderAsync)) : [],
+                .. setup.FailsOver is not null ? []
+                    : FileFaults.Prepend(("a server loses its data folder", LoseFolderAsync)),
             ]),
         LaneAsync(new Random(seed + 1), stop, ("a disk is full", FillAsync)),
         setup.Database is null ? Task.CompletedTask

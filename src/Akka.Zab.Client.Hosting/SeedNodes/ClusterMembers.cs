@@ -13,7 +13,8 @@ internal static class ClusterMembers
 
     public static bool IsApplication(this Member member) => member.HasRole(ClusterNames.ApplicationRole);
 
-    public static bool IsServer(this Member member) => member.HasRole(ClusterNames.ServerRole) && !member.IsApplication();
+    public static bool IsServer(this Member member) =>
+        member.HasRole(ClusterNames.ServerRole) && !member.IsApplication();
 
     /// <summary>False for a member that only waits for its removal.</summary>
     public static bool IsActive(this Member member) =>

@@ -46,7 +46,7 @@ internal sealed class SeedCheckActor : ReceiveActor, IWithTimers
         var members = _cluster.State.Members;
         if (_cluster.IsTerminated || _servers.Count == 0) return;
         // Servers of 0.4 do not answer this. They take any report to mean that the cluster has no server.
-        foreach (var seed in _servers) Context.ActorSelection(new RootActorPath(seed) / "user").Tell(new Identify(null));
+        foreach (var seed in _servers) Context.ActorSelection($"{seed}/user").Tell(new Identify(null));
         if (members.Any(member => member.IsServer() || _servers.Contains(member.Address)))
         {
             (_checks, _answeredChecks, _isAnswered) = (0, 0, false);
@@ -101,7 +101,8 @@ internal sealed class SeedCheckActor : ReceiveActor, IWithTimers
                 "This node has not joined the cluster of {0} after {1} s. Check that the servers have a leader, that these are their "
                 + "Akka.Remote ports, that they can reach {2}, that they have akka.zab.system-name = {3}, and that "
                 + "both sides or neither use TLS, with a CA that the other side trusts.",
-                string.Join(", ", _servers), _checks * Interval.TotalSeconds, _cluster.SelfAddress, Context.System.Name);
+                string.Join(", ", _servers), _checks * Interval.TotalSeconds, _cluster.SelfAddress,
+                Context.System.Name);
         }
         else if (_answeredChecks >= ChecksPerReport)
         {

@@ -19,7 +19,8 @@ internal sealed class ServerDowningActor : ReceiveActor, IWithTimers
     public ServerDowningActor(Cluster.Cluster cluster, Func<Member, bool> hears)
     {
         (_cluster, _hears) = (cluster, hears);
-        Receive<ClusterEvent.ReachabilityEvent>(change => Track(change.Member, change is ClusterEvent.UnreachableMember));
+        Receive<ClusterEvent.ReachabilityEvent>(
+            change => Track(change.Member, change is ClusterEvent.UnreachableMember));
         Receive<ClusterEvent.IMemberEvent>(
             change => Track(change.Member, _unreachable.Contains(change.Member.UniqueAddress)));
         Receive<Due>(_ => DownServers());

@@ -171,7 +171,7 @@ internal sealed class HighWaterMark : IHighWaterMark
         if (!isFailing)
         {
             Warn?.Invoke(
-                $"The high-water mark cannot be updated, so a loss of journal rows may go unnoticed. {failure.Message}");
+                $"The high-water mark cannot be updated, so lost journal rows may go unnoticed. {failure.Message}");
         }
 
         isFailing = true;

@@ -193,7 +193,8 @@ internal sealed class HistoryActor : UntypedPersistentActor
 
     protected override void OnRecoveryFailure(Exception reason, object? message = null) =>
         Report(new HistoryFailed(
-            $"The journal of '{PersistenceId}' cannot be read after row {LastSequenceNr}: {Innermost(reason).Message}"));
+            $"The journal of '{PersistenceId}' cannot be read after row {LastSequenceNr}: "
+            + Innermost(reason).Message));
 
     private void Append(AppendBatch append)
     {

@@ -70,7 +70,8 @@ internal sealed class PostgresAppender
     }
 
     public static string TableOf(JournalTableConfig tables) =>
-        (tables.SchemaName is { Length: > 0 } schema ? $"{Quoted(schema)}." : "") + Quoted(tables.EventJournalTable.Name);
+        (tables.SchemaName is { Length: > 0 } schema ? $"{Quoted(schema)}." : "")
+        + Quoted(tables.EventJournalTable.Name);
 
     public static string Quoted(string name) => $"\"{name.Replace("\"", "\"\"")}\"";
 }

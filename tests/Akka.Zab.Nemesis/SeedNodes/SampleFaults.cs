@@ -98,5 +98,6 @@ internal sealed class SampleFaults(SampleSite site, Random random, TimeSpan stab
     int[] Shuffled(int[] hosts) => [.. hosts.OrderBy(_ => random.Next())];
 
     /// <summary>Waits for a random multiple of <c>stable-after</c>.</summary>
-    Task WaitAsync(double least, double most) => Task.Delay(stableAfter * double.Lerp(least, most, random.NextDouble()));
+    Task WaitAsync(double least, double most) =>
+        Task.Delay(stableAfter * double.Lerp(least, most, random.NextDouble()));
 }

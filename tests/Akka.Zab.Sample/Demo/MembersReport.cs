@@ -11,7 +11,8 @@ internal sealed class MembersReport : ReceiveActor
     public MembersReport()
     {
         Receive<ClusterEvent.MemberUp>(change => Print(_members.Add(change.Member)));
-        Receive<ClusterEvent.MemberRemoved>(gone => Print(_members.Remove(gone.Member) | _unreachable.Remove(gone.Member)));
+        Receive<ClusterEvent.MemberRemoved>(
+            gone => Print(_members.Remove(gone.Member) | _unreachable.Remove(gone.Member)));
         Receive<ClusterEvent.UnreachableMember>(change => Print(_unreachable.Add(change.Member)));
         Receive<ClusterEvent.ReachableMember>(change => Print(_unreachable.Remove(change.Member)));
     }

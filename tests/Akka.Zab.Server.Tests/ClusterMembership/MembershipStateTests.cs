@@ -1,3 +1,4 @@
+using Akka.Zab.Protocol;
 using Akka.Zab.Server.Host.ClusterMembership;
 
 namespace Akka.Zab.Server.Tests.ClusterMembership;
@@ -21,7 +22,25 @@ public class MembershipStateTests
     [InlineData(NodeState.Removed, true, true, true, Long - 1, MembershipAction.None)]
     [InlineData(NodeState.Removed, true, true, true, Long, MembershipAction.RollingRestart)]
     public void The_ensemble_decides(object node, bool serves, bool leads, bool allSynced, int seconds, object action) =>
-        Assert.Equal((MembershipAction)action, new MembershipState((NodeState)node, serves, leads, allSynced, TimeSpan.FromSeconds(seconds)).Next);
+        Assert.Equal(
+            (MembershipAction)action,
+            new MembershipState((NodeState)node, serves, leads, allSynced, TimeSpan.FromSeconds(seconds)).Next);
+
+    /// <summary>Server 1 asks, and server 3 leads. Each digit is a server.</summary>
+    [Theory]
+    [InlineData("23", "3", null, Finding.None)]
+    [InlineData("23", "2", null, Finding.Outside)]
+    [InlineData("2", "2", "", Finding.ApplicationFailed)]
+    [InlineData("23", "23", "2", Finding.Outside)]
+    [InlineData("", "", "", Finding.Outside)]
+    public void Only_a_quorum_finds_the_application_failed(string answer, string seeIt, string? hearNode, object found)
+    {
+        var ensemble = new Protocol.Ensemble([.. "123".Select(id => new Member(id - '0', MemberRole.Participant))]);
+        Assert.Equal(found, SecondOpinion.Conclude(ensemble, 1, 3, Of(seeIt), hearNode is null ? [] : [Of(hearNode)]));
+
+        SecondOpinion Of(string seeing) => new(Set(answer), Set(seeing), Set(answer));
+        static ServerSet Set(string digits) => new([.. digits.Select(digit => digit - '0')]);
+    }
 
     [Fact]
     public void Only_signs_that_keep_coming_are_evidence()

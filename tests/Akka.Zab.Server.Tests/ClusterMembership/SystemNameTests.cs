@@ -63,8 +63,7 @@ public sealed class SystemNameTests : IDisposable
     {
         Address Node(string name, int port) => new("akka.tcp", name, "a", port);
         var before = new KnownNodes(_files.Folder);
-        before.Add(Node("orders", 1), isServer: true);
-        foreach (var port in (int[])[2, 3]) before.Add(Node("orders", port), isServer: false);
+        foreach (var port in (int[])[2, 3]) before.Add(Node("orders", port));
         before.Remove(Node("orders", 3));
         File.AppendAllText(Path.Combine(_files.Folder, "cluster-nodes"), "damaged\n");
 

@@ -152,6 +152,21 @@ public class EnsembleTests
         ensemble.AllIsWell();
     }
 
+    [Fact]
+    public void An_idle_leader_records_a_step_of_its_own_clock_only()
+    {
+        using var ensemble = ScriptedEnsemble.Serving(new WorldOptions());
+        ensemble.AwaitDone(ensemble.WriteAtLast(ensemble.Leader));
+
+        foreach (var server in ensemble.World.Servers)
+            server.Machine.ClockError -= TimeSpan.FromSeconds(server == ensemble.Leader ? 60 : 9);
+        ensemble.World.RunFor(TimeSpan.FromSeconds(1));
+
+        var mark = ensemble.World.Committed.Select(one => one.Txn).Where(txn => txn.Body is CheckTxn).ToArray();
+        Assert.Equal(2, mark.Length);
+        Assert.InRange(mark[0].Header.Time - mark[1].Header.Time, 59_990, 60_010);
+    }
+
     [Theory]
     [MemberData(nameof(Seeds))]
     public void All_servers_crash_at_once_and_every_delivered_write_is_there_afterwards(int seed)

@@ -85,19 +85,20 @@ public sealed class PostgresServer : IDisposable
         _shell.StandardInput.Write(order + "\n");
         _shell.StandardInput.Flush();
         if (_shell.StandardOutput.ReadLine() != "ready")
-            throw new InvalidOperationException($"'{order}' failed: {File.ReadAllText(Path.Combine(Directory, "log"))}");
+            throw new InvalidOperationException($"'{order}' failed: {File.ReadAllText($"{Directory}/log")}");
     }
 
     // The shell lives for as long as its input is open, which is at most as long as this process.
     static Command Shell(int port, string clients)
     {
+        var host = clients.StartsWith("127.", StringComparison.Ordinal) ? "127.0.0.1" : "0.0.0.0";
         var script = new StringBuilder(
             $$"""
             dir=$(mktemp -d "${TMPDIR:-/tmp}/akka-postgres-XXXXXX"); cd "$dir"; trap '' INT TERM
             PATH={{Programs}}:$PATH
             ctl() { pg_ctl -l "$dir/log" -s -w -D "$@" >&2; }
             crash() { ctl data stop -m immediate || true; }
-            start() { ctl data start -o "-p {{port}} -k $dir -c listen_addresses={{(clients.StartsWith("127.", StringComparison.Ordinal) ? "127.0.0.1" : "0.0.0.0")}}"; }
+            start() { ctl data start -o "-p {{port}} -k $dir -c listen_addresses={{host}}"; }
             {{Programs}}/initdb -D "$dir/data" -U tester -A trust -E UTF8 --locale=C -N >/dev/null || exit 1
             echo "host all all {{clients}} trust" >> "$dir/data/pg_hba.conf"
             echo "$dir"; start && echo ready || { cat "$dir/log" >&2; rm -rf "$dir"; exit 1; }

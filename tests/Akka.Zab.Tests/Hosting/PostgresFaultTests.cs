@@ -106,7 +106,8 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IClassFixture<
 
         object Save(string id, int row)
         {
-            store.Tell(new SaveSnapshot(new(id, row, DateTime.UnixEpoch), new SnapshotPart(new byte[1])), kit.TestActor);
+            var part = new SnapshotPart(new byte[1]);
+            store.Tell(new SaveSnapshot(new(id, row, DateTime.UnixEpoch), part), kit.TestActor);
             return kit.ExpectMsg<object>(Timeout);
         }
     }
@@ -130,7 +131,8 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IClassFixture<
     {
         using var silent = Lock("name = production", TimeSpan.FromDays(1));
 
-        Assert.Contains("akka.zab.name", Assert.Throws<ConfigurationException>(() => Lock("name = test", Quick)).Message);
+        var refusal = Assert.Throws<ConfigurationException>(() => Lock("name = test", Quick));
+        Assert.Contains("akka.zab.name", refusal.Message);
         Lock("name = production", Quick).Dispose();
     }
 

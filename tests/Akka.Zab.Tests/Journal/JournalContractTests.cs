@@ -181,7 +181,9 @@ public sealed class JournalContractTests(SharedPostgres postgres) : JournalTestK
     private RunningJournal Open(Store store, string more = "")
     {
         if (store == Store.Postgres)
-            more += $"\nprovider-name = PostgreSQL.15, connection-string = \"{database ??= postgres.CreateDatabase()}\"";
+            database ??= postgres.CreateDatabase();
+        if (database is not null)
+            more += $"\nprovider-name = PostgreSQL.15, connection-string = \"{database}\"";
         if (store >= Store.SqlOnSqlite)
             more += "\nclass = \"Akka.Zab.Journal.SqlJournal, Akka.Zab\"";
         var journal = Open(store == Store.Sqlite ? PlugIn.Own : PlugIn.Sql, more);

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 namespace Akka.Zab.Tests.Journal;
 
 /// <summary>
-/// A proxy for the test's PostgreSQL server. On request it forwards the next INSERT, then drops the connection before the reply.
+/// A proxy for the test's PostgreSQL server. On request it forwards the next INSERT, and drops the reply.
 /// </summary>
 internal sealed class LosingProxy : IDisposable
 {
@@ -48,7 +48,8 @@ internal sealed class LosingProxy : IDisposable
         await database.ConnectAsync(IPAddress.Loopback, server);
         var (near, far) = (client.GetStream(), database.GetStream());
         var answers = PumpAsync(far, near, _ => false);
-        var requests = PumpAsync(near, far, bytes => bytes.IndexOf("INSERT"u8) >= 0 && Interlocked.Exchange(ref armed, 0) == 1);
+        var requests = PumpAsync(
+            near, far, bytes => bytes.IndexOf("INSERT"u8) >= 0 && Interlocked.Exchange(ref armed, 0) == 1);
         await Task.WhenAny(answers, requests);
     }
 

@@ -62,7 +62,7 @@ internal sealed class ApplicationsActor : ReceiveActor, IWithTimers
 
     static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
-    IEnumerable<Address> Known => _knownNodes.ApplicationsOf(_cluster.SelfAddress);
+    IEnumerable<Address> Known => _knownNodes.PeersOf(_cluster.SelfAddress);
 
     IEnumerable<Address> Heard => _nodes.Values.Where(_heartbeats.Hears).Select(node => node.Address);
 
@@ -89,25 +89,23 @@ internal sealed class ApplicationsActor : ReceiveActor, IWithTimers
         }
     }
 
-    /// <summary>Tracks the cluster's nodes, until this one is removed: it rejoins through them.</summary>
+    /// <summary>Tracks the application's nodes, until this one is removed: it rejoins through them.</summary>
     void OnMember(ClusterEvent.IMemberEvent change)
     {
         var (member, node) = (change.Member, change.Member.Address);
         var isGone = change is ClusterEvent.MemberDowned or ClusterEvent.MemberRemoved;
         _wasRemoved |= isGone && member.UniqueAddress.Equals(_cluster.SelfUniqueAddress);
         if (_wasRemoved) return;
-        var isServer = member.HasRole(ClusterNames.ServerRole) || node.Equals(_cluster.SelfAddress)
-            || _servers.Contains(node);
+        if (member.IsServer() || node.Equals(_cluster.SelfAddress) || _servers.Contains(node)) return;
         if (isGone)
         {
             _nodes.Remove(node);
             // A downed application node may still run, on the other side of a partition.
-            if (isServer || change is ClusterEvent.MemberRemoved { PreviousStatus: MemberStatus.Exiting })
+            if (change is ClusterEvent.MemberRemoved { PreviousStatus: MemberStatus.Exiting })
                 Save(() => _knownNodes.Remove(node));
             return;
         }
-        Save(() => _knownNodes.Add(node, isServer));
-        if (isServer) return;
+        Save(() => _knownNodes.Add(node));
         _nodes[node] = member;
         if (change is not ClusterEvent.MemberUp) return;
         Save(() => _knownNodes.Retain(_nodes.Keys));
@@ -158,7 +156,7 @@ internal sealed class ApplicationsActor : ReceiveActor, IWithTimers
     {
         // With application nodes in both clusters, a server that changed sides would change again forever.
         if (_nodes.ContainsKey(node) || (!_wasRemoved && Heard.Any())) return;
-        if (Known.Count() < MaxWaiting) Save(() => _knownNodes.Add(node, isServer: false));
+        if (Known.Count() < MaxWaiting) Save(() => _knownNodes.Add(node));
         Suspect($"the application runs in another one, with {node}");
     }
 

@@ -29,11 +29,11 @@ internal sealed class ClusterArbiter
         if (isRivalRecorded != recorded.Overlaps(Names(reporting))) return (null, isRivalRecorded);
         var winner = rivals.Append(reporting).MaxBy(nodes => (nodes.Length, nodes.Intersect(own).Any()))!;
         var data = Encoding.UTF8.GetBytes(string.Join(',', Names(winner)));
-        return (stored is null ? new Create(Record, data, Acl.ReadOnly) : new SetData(Record, data, stored.Stat.Version),
-            false);
+        if (stored is null) return (new Create(Record, data, Acl.ReadOnly), false);
+        return (new SetData(Record, data, stored.Stat.Version), false);
     }
 
-    /// <summary>Records a node's report, and returns the clusters whose reports have kept alternating with it.</summary>
+    /// <summary>Records a node's report, and returns the clusters whose reports keep alternating with it.</summary>
     public int[][] FindRivals(Address node, int[] nodes, TimeSpan now)
     {
         foreach (var (silent, _) in _reports.Where(report => now - report.Value.At >= Evidence.Period))

@@ -1,6 +1,6 @@
 namespace Akka.Zab.Server.Host.ClusterMembership;
 
-/// <summary>Repeated signs of one condition. A single one proves nothing, because gossip and reports can be late.</summary>
+/// <summary>Repeated signs of one condition. A single one proves nothing, because messages can be late.</summary>
 internal sealed class Evidence
 {
     /// <summary>For how long the signs must have kept coming. A gap of this length discards them.</summary>

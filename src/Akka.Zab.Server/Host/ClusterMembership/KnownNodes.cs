@@ -6,14 +6,13 @@ using Akka.Zab.Client;
 namespace Akka.Zab.Server.Host.ClusterMembership;
 
 /// <summary>
-/// The Akka cluster nodes that a server knows, kept across restarts of its actor system. Application nodes are also kept in a file,
-/// so that servers which were all down rejoin the application's cluster instead of starting a second one.
+/// The application nodes that a server knows. They are kept in a file, so that servers which were all down rejoin the
+/// application's cluster instead of starting a second one.
 /// </summary>
 /// <remarks>One actor writes, and others may read.</remarks>
 internal sealed class KnownNodes
 {
     readonly string? _file;
-    volatile ImmutableHashSet<Address> _servers = [];
     volatile ImmutableHashSet<Address> _applications;
 
     /// <param name="dataFolder">The server's data folder; null to keep the nodes in memory only.</param>
@@ -24,32 +23,19 @@ internal sealed class KnownNodes
     }
 
     /// <summary>The nodes that can be in one cluster with this address: an earlier actor system may have had another name.</summary>
-    public IEnumerable<Address> PeersOf(Address self) => Matching(_servers.Concat(_applications), self);
-
-    /// <summary>The application nodes among <see cref="PeersOf"/>.</summary>
-    public IEnumerable<Address> ApplicationsOf(Address self) => Matching(_applications, self);
+    public IEnumerable<Address> PeersOf(Address self) =>
+        _applications.Where(node => node.System == self.System && node.Protocol == self.Protocol);
 
     /// <exception cref="IOException">The file cannot be written. The node is known in memory anyway.</exception>
     /// <exception cref="UnauthorizedAccessException">The same, for lack of permission.</exception>
-    public void Add(Address node, bool isServer)
-    {
-        if (isServer) _servers = _servers.Add(node);
-        else Save(_applications.Add(node));
-    }
+    public void Add(Address node) => Save(_applications.Add(node));
 
     /// <inheritdoc cref="Add"/>
-    public void Remove(Address node)
-    {
-        _servers = _servers.Remove(node);
-        Save(_applications.Remove(node));
-    }
+    public void Remove(Address node) => Save(_applications.Remove(node));
 
     /// <summary>Forgets the application nodes that are not among the members of the cluster that this server has joined.</summary>
     /// <inheritdoc cref="Add"/>
     public void Retain(IEnumerable<Address> members) => Save(_applications.Intersect(members));
-
-    static IEnumerable<Address> Matching(IEnumerable<Address> nodes, Address self) =>
-        nodes.Where(node => node.System == self.System && node.Protocol == self.Protocol);
 
     // The file only holds hints, so a missing or damaged one never stops a server.
     ImmutableHashSet<Address> Load()

@@ -105,10 +105,10 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
     void AskOtherServers(PeerStatus status)
     {
         _lostApplicationAt = _heartbeats.HasLostApplication ? _lostApplicationAt ?? Now : null;
-        if (Now - _lostApplicationAt >= _cluster.StableAfter() && _cluster.DowningProvider is ServerDowningProvider)
-            CheckApplicationAsync(Context.System, status, _cluster.Applications()).PipeTo(Self);
-        else if (status.Serving && !_heartbeats.HearsApplication)
-            CheckVisibilityAsync(Context.System, status, _cluster.SelfUniqueAddress.Uid).PipeTo(Self);
+        var isLost = Now - _lostApplicationAt >= _cluster.StableAfter()
+            && _cluster.DowningProvider is ServerDowningProvider;
+        if (isLost || (status.Serving && !_heartbeats.HearsApplication))
+            ConcludeAsync(status, isLost ? _cluster.Applications() : []).PipeTo(Self);
     }
 
     void OnFinding(Finding finding)
@@ -131,7 +131,7 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
     void JoinCluster(bool bootstraps)
     {
         var self = _cluster.SelfAddress;
-        var others = _plan.Seeds.Concat(_servers).Concat(_knownNodes.PeersOf(self)).Where(address => !address.Equals(self)).Distinct();
+        var others = _plan.Seeds.Concat(_servers).Concat(_knownNodes.PeersOf(self)).Except([self]);
         ImmutableArray<Address> seeds = bootstraps ? [self, .. others] : [.. others];
         if (!_plan.Joins || seeds.IsEmpty || seeds.SequenceEqual(_seeds)) return;
         if (Now - _startedAt < _plan.Backoff.Delay) return;
@@ -142,25 +142,16 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
     static Protocol.Member[] Others(PeerStatus status) =>
         [.. status.Ensemble.Members.Where(member => member.Id != status.ServerId && member.Host.Length > 0)];
 
-    /// <summary>
-    /// Checks whether the other servers see this node in their cluster. The leader's answer decides, or that of a quorum.
-    /// </summary>
-    static async Task<Finding> CheckVisibilityAsync(ActorSystem system, PeerStatus status, int node)
+    async Task<Finding> ConcludeAsync(PeerStatus status, Cluster.Member[] lost)
     {
-        var others = await HealthProbeActor.AskAsync(system, Others(status), node, _fastInterval);
-        var without = Matching(others, other => other.InCluster && !other.SeesNode);
-        var isMissing = without.Contains(status.Leader) || status.Ensemble.Quorum.IsReachedBy(without);
-        return isMissing ? Finding.Outside : Finding.None;
-    }
-
-    /// <summary>Checks whether silent application nodes have failed, or only this server is cut off from them.</summary>
-    static async Task<Finding> CheckApplicationAsync(ActorSystem system, PeerStatus status, Cluster.Member[] nodes)
-    {
-        var answers = await Task.WhenAll(nodes.Select(
-            node => HealthProbeActor.AskAsync(system, Others(status), node.UniqueAddress.Uid, _fastInterval)));
-        var haveFailed = answers.All(others => !others.Values.Any(other => other.SeesNode)
-            && status.Ensemble.Quorum.IsReachedBy(new ServerSet([status.ServerId, .. others.Keys])));
-        return haveFailed ? Finding.ApplicationFailed : Finding.Outside;
+        var opinions = await Task.WhenAll(lost.Prepend(_cluster.SelfMember).Select(async member =>
+        {
+            var others = await HealthProbeActor.AskAsync(
+                _cluster.System, Others(status), member.UniqueAddress.Uid, _fastInterval);
+            return new SecondOpinion(
+                new([.. others.Keys]), Matching(others, one => one.SeesNode), Matching(others, one => one.InCluster));
+        }));
+        return SecondOpinion.Conclude(status.Ensemble, status.ServerId, status.Leader, opinions[0], opinions[1..]);
     }
 
     /// <summary>Checks whether the ensemble keeps its quorum while this server restarts.</summary>
@@ -187,14 +178,6 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
 
     /// <summary>Triggers the next check.</summary>
     sealed record Tick;
-
-    /// <summary>What the other servers' answers show.</summary>
-    enum Finding
-    {
-        None,
-        Outside,
-        ApplicationFailed,
-    }
 
     /// <summary>Reports whether this server may restart now.</summary>
     sealed record RestartChecked(bool IsSafe);

@@ -12,7 +12,8 @@ namespace Akka.Zab.Server.Host.ClusterMembership;
 /// Akka.NET's failure detector, except that it leaves accusations to the application nodes. The resolver ignores roles
 /// when it downs the nodes at both ends of a broken link.
 /// </summary>
-internal sealed class ServerFailureDetector(Config config, EventStream events) : PhiAccrualFailureDetector(config, events)
+internal sealed class ServerFailureDetector(Config config, EventStream events)
+    : PhiAccrualFailureDetector(config, events)
 {
     readonly Heartbeats _all = Heartbeats.Of(events);
 

@@ -133,7 +133,7 @@ internal sealed class ConfirmedAnswers(Peer peer, LearnerSet learners, Broadcast
         batcher.ScheduleFlush();
     }
 
-    /// <summary>Nobody tells the only voter of a successor, so the lock on its journal stands in for a quorum.</summary>
+    /// <summary>Nobody tells the only voter of a successor, so its journal's lock stands in for a quorum.</summary>
     private bool MayBeReplaced()
     {
         var isInDoubt = Context.IsOnlyWriter?.Invoke() == false && Quorum.IsReachedBy(new ServerSet(Self));

@@ -97,7 +97,8 @@ internal sealed class WriteProcessor(
     private long? ReadClock(Proposer proposer)
     {
         var (time, step) = clock.Read(hasDatedWrites: proposer.Counter > 0);
-        if (step is not { } mark || !Settings.IsArchived || Settings.LastCounter - proposer.Counter < ClockMark.TxnCount)
+        var hasZxids = Settings.LastCounter - proposer.Counter >= ClockMark.TxnCount;
+        if (step is not { } mark || !Settings.IsArchived || !hasZxids)
             return time;
         proposer.Add(mark);
         broadcast.Propose(proposer);
