@@ -105,6 +105,27 @@ public class PartitionTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, O
     }
 
     [Theory, MemberData(nameof(All))]
+    public async Task A_stored_count_that_no_worker_has_admits_nobody_and_is_repaired(Via via)
+    {
+        var zab = await Client(via);
+        // The test is the coordinator, which delays the repair.
+        var lead = await new ZabElection(zab, "/work/coordinator", "test").LeadAsync(Patient);
+        await zab.CreateAsync("/work/assignment", "partitions 12\n0-11 a\n"u8.ToArray());
+        await using var a = Start(await Client(via), "a");
+        await SettledAsync(a);
+
+        await zab.SetDataAsync("/work/assignment", "partitions 6\n0-5 x\n"u8.ToArray());
+        await RefusedAsync(zab, count: 6);
+        await using var b = Start(await Client(via), "b");
+        await Children(zab, "/work/coordinator", 3);
+        await lead.DisposeAsync();
+
+        await SettledAsync(a, b);
+        await ReportedAsync(null, "count is 6, which no live worker has");
+        Assert.Equal(12, a.Starts);
+    }
+
+    [Theory, MemberData(nameof(All))]
     public async Task Deleted_and_garbled_znodes_are_restored(Via via)
     {
         var zab = await Client(via);

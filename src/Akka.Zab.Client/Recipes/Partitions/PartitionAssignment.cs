@@ -34,6 +34,17 @@ internal sealed record PartitionAssignment(int Count, IReadOnlyDictionary<string
         return new PartitionAssignment(count, shares);
     }
 
+    /// <summary>Gives a worker a share, and removes its partitions from the other shares.</summary>
+    public PartitionAssignment WithShare(string name, int[] share)
+    {
+        var moved = share.ToHashSet();
+        var shares = Shares.ToDictionary(
+            static other => other.Key, other => Array.FindAll(other.Value, partition => !moved.Contains(partition)));
+        // The share may date from a higher count.
+        shares[name] = Array.FindAll(share, partition => partition < Count);
+        return this with { Shares = shares };
+    }
+
     public byte[] ToBytes()
     {
         var text = new StringBuilder(Header).Append(Count).Append('\n');
@@ -53,7 +64,8 @@ internal sealed record PartitionAssignment(int Count, IReadOnlyDictionary<string
         }
     }
 
-    private static int[]? ParseShare(string ranges, bool[] isAssigned)
+    /// <summary>Parses ranges and marks their partitions; returns null if one is invalid or already marked.</summary>
+    public static int[]? ParseShare(string ranges, bool[] isAssigned)
     {
         var share = new List<int>();
         foreach (var range in ranges.Split(',', StringSplitOptions.RemoveEmptyEntries))

@@ -9,7 +9,7 @@ namespace Akka.Zab.Client.Recipes;
 /// <param name="session">The session.</param>
 /// <param name="settings">The worker's settings.</param>
 /// <param name="lead">The leadership, which every write checks.</param>
-/// <param name="lastSeen">The assignment to restore if the stored one is missing or invalid.</param>
+/// <param name="lastSeen">The assignment to restore if the stored one is missing or wrong.</param>
 internal sealed class PartitionCoordinator(
     PartitionSession session, PartitionSettings settings, Hold lead, PartitionAssignment lastSeen)
 {
@@ -18,6 +18,7 @@ internal sealed class PartitionCoordinator(
     private readonly HashSet<string> _live = new(StringComparer.Ordinal);
     private PartitionAssignment _assignment = lastSeen;
     private DataReply? _stored;
+    private int? _storedCount;
     private (long ServerTime, long Timestamp) _start;
 
     // The servers' clock is the only one that successive coordinators share.
@@ -54,9 +55,10 @@ internal sealed class PartitionCoordinator(
             .ConfigureAwait(false);
         if (current?.Stat.ModifiedZxid == _stored?.Stat.ModifiedZxid) return;
         _stored = await _zab.TryReadAsync<DataReply>(new GetData(path), cancellationToken).ConfigureAwait(false);
-        if (PartitionAssignment.Parse(_stored?.Data) is { } valid) _assignment = valid;
-        else settings.Report(null, "The assignment was deleted or is invalid, and will be restored.");
-        settings.RequireCount(_assignment.Count);
+        var parsed = PartitionAssignment.Parse(_stored?.Data);
+        _storedCount = parsed?.Count;
+        if (parsed is null) settings.Report(null, "The assignment was deleted or is invalid, and will be restored.");
+        else if (parsed.Count == settings.Count) _assignment = parsed;
     }
 
     private async Task ReadWorkersAsync(ChildWatch workers, CancellationToken cancellationToken)
@@ -72,14 +74,16 @@ internal sealed class PartitionCoordinator(
     private async Task<WorkerAbsences> RebalanceAsync(CancellationToken cancellationToken)
     {
         var recorded = await _zab.GetDataAsync(settings.Workers, false, cancellationToken).ConfigureAwait(false);
-        var now = Now;
-        var absences = WorkerAbsences.Parse(recorded.Data)
-            .Next(_assignment.Shares.Keys.Except(_live), now, settings.GracePeriod);
-        var next = PartitionBalancer.Next(_assignment, _live, absences.Since.Keys);
-        // A new worker may have inherited an absent one's share.
-        absences = absences.Next(next.Shares.Keys.Except(_live), now, settings.GracePeriod);
+        var (next, absences) = new PartitionPlan(_assignment, WorkerAbsences.Parse(recorded.Data))
+            .Next(_live, Now, settings);
 
         List<WriteRequest> writes = [new Check(lead.Path, -1)];
+        if (_storedCount is { } count && count != settings.Count)
+        {
+            writes.Add(await _membership.RequireUnusedAsync(count, cancellationToken).ConfigureAwait(false));
+            settings.Report(null,
+                $"The stored partition count is {count}, which no live worker has. It will be {settings.Count} again.");
+        }
         var (data, absent) = (next.ToBytes(), absences.ToBytes());
         if (_stored is null)
             writes.Add(new Create(settings.Assignment, data, _zab.DefaultAcl));

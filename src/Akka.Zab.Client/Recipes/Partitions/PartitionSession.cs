@@ -17,34 +17,15 @@ internal sealed class PartitionSession(ZabClient zab, PartitionSettings settings
     public TimeProvider Time => Zab.Hub.Time;
 
     /// <summary>Runs a step until it succeeds, the session ends, or it fails in a way that no retry cures.</summary>
-    public async Task RetryAsync(Func<Task> step, int? partition, CancellationToken cancellationToken)
-    {
-        var backoff = new RetryBackoff();
-        ZabError? reported = null;
-        while (true)
+    public Task RetryAsync(Func<Task> step, int? partition, CancellationToken cancellationToken) =>
+        new SessionSource(Zab).RetryAsync(_ => step(), new RetryPolicy(RetryScope.RefusedWrite)
         {
-            try
+            Report = failure =>
             {
-                await step().ConfigureAwait(false);
-                return;
-            }
-            catch (ZabException e) when (e.Error is ZabError.QuotaExceeded or ZabError.SystemError)
-            {
-                if (reported != e.Error) settings.Report(partition, "A write was refused, and will be retried.", e);
-                reported = e.Error;
-            }
-            catch (ZabException e) when (e.Error is ZabError.NoNode)
-            {
-                if (await Zab.ProbeMissingChrootAsync(cancellationToken).ConfigureAwait(false)) throw;
-            }
-            catch (ZabException e) when (e.Error is ZabError.BadVersion or ZabError.NodeExists
-                || (e.Error != ZabError.SessionExpired && SessionSource.IsTransient(e)))
-            {
-                // The next attempt reads the state again.
-            }
-            await backoff.WaitAsync(Time, cancellationToken).ConfigureAwait(false);
-        }
-    }
+                if (!IsRoutine(failure))
+                    settings.Report(partition, "A write was refused, and will be retried.", failure);
+            },
+        }, cancellationToken);
 
     /// <summary>Waits until the znode of a partition, or else of the worker's name, is free, and takes it.</summary>
     public async Task<Hold> TakeAsync(string path, byte[] data, int? partition, CancellationToken cancellationToken)
@@ -77,12 +58,16 @@ internal sealed class PartitionSession(ZabClient zab, PartitionSettings settings
         {
             await hold.DisposeAsync().ConfigureAwait(false);
         }
-        catch (ZabException e) when (SessionSource.IsTransient(e))
+        catch (ZabException e) when (RetryRules.IsTransient(e))
         {
             Zab.Hub.Outage.Defer(RetryAsync(
                 () => NameHold.DeleteOwnAsync(Zab, hold.Path, hold.FencingToken), null, CancellationToken.None));
         }
     }
+
+    // Workers race with each other, and the next attempt reads the state again.
+    private static bool IsRoutine(Exception failure) => (failure as ZabException)?.Error
+        is ZabError.BadVersion or ZabError.NodeExists or ZabError.NoNode or ZabError.ConnectionLoss;
 
     private async Task WaitForChangeAsync(string path, int? partition, CancellationToken cancellationToken)
     {

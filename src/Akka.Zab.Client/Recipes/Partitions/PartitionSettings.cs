@@ -9,7 +9,13 @@ internal sealed record PartitionSettings(string Path, string WorkerName, int Cou
 {
     private const string CountInUse = "zab.partition_count";
 
-    public TimeSpan GracePeriod { get; init; } = TimeSpan.FromSeconds(15);
+    private readonly TimeSpan? _gracePeriod;
+
+    public TimeSpan GracePeriod
+    {
+        get => _gracePeriod ?? TimeSpan.FromSeconds(15);
+        init => _gracePeriod = value;
+    }
 
     public TimeSpan StopWarningDelay { get; init; } = TimeSpan.FromSeconds(10);
 
@@ -44,6 +50,9 @@ internal sealed record PartitionSettings(string Path, string WorkerName, int Cou
         ArgumentOutOfRangeException.ThrowIfGreaterThan(duration, TimeSpan.FromDays(1), name);
         return duration;
     }
+
+    /// <summary>True if others run a departed worker's partitions during its grace period.</summary>
+    public bool LendsShareOf(string worker) => _gracePeriod is null && WorkerNames.IsGenerated(worker);
 
     public string OwnerOf(int partition) => string.Create(CultureInfo.InvariantCulture, $"{Owners}/{partition}");
 

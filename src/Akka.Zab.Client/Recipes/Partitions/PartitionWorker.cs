@@ -14,7 +14,8 @@ internal sealed class PartitionWorker(PartitionSettings settings, Func<int, Hold
         OutagePolicy? outage = null;
         try
         {
-            await source.RunAsync(RunInSessionAsync, static _ => true, cancellationToken).ConfigureAwait(false);
+            await source.RetryAsync(RunInSessionAsync, new RetryPolicy(RetryScope.Transient), cancellationToken)
+                .ConfigureAwait(false);
         }
         finally
         {
@@ -23,13 +24,12 @@ internal sealed class PartitionWorker(PartitionSettings settings, Func<int, Hold
             if (outage is not null) await outage.FinishAsync(outage.Cleanups).ConfigureAwait(false);
         }
 
-        async Task<bool> RunInSessionAsync(ZabClient zab)
+        async Task RunInSessionAsync(ZabClient zab)
         {
             outage = zab.Hub.Outage;
             var session = new PartitionSession(zab, settings);
             while (true)
             {
-                cancellationToken.ThrowIfCancellationRequested();
                 await session.RetryAsync(() => RunAsMemberAsync(session, cancellationToken), null, cancellationToken)
                     .ConfigureAwait(false);
             }
@@ -39,8 +39,8 @@ internal sealed class PartitionWorker(PartitionSettings settings, Func<int, Hold
     /// <summary>Returns when the membership is lost or the run is cancelled.</summary>
     private async Task RunAsMemberAsync(PartitionSession session, CancellationToken cancellationToken)
     {
-        var membership = await new PartitionMembership(session, settings).JoinAsync(cancellationToken)
-            .ConfigureAwait(false);
+        var membership = await new PartitionMembership(session, settings)
+            .JoinAsync(hasWorked: _lastSeen.Shares.Count > 0, cancellationToken).ConfigureAwait(false);
         using var term = CancellationTokenSource.CreateLinkedTokenSource(membership.Lost, cancellationToken);
         var failed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         failed.Task.Forget();
@@ -52,8 +52,9 @@ internal sealed class PartitionWorker(PartitionSettings settings, Func<int, Hold
         await term.CancelAsync().ConfigureAwait(false);
         await following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         // Leaving starts the grace period, so the work stops first. The wait is bounded, or work that never stops
-        // would keep the whole share from other workers.
-        await _share.StopAsync().WaitAsync(settings.StopWarningDelay, session.Time, membership.Lost)
+        // would keep the whole share from other workers. A share that is lent moves as each partition stops.
+        var timeout = settings.LendsShareOf(settings.WorkerName) ? TimeSpan.Zero : settings.StopWarningDelay;
+        await _share.StopAsync().WaitAsync(timeout, session.Time, membership.Lost)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await coordinating.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await session.ReleaseAsync(membership).ConfigureAwait(false);
@@ -66,7 +67,12 @@ internal sealed class PartitionWorker(PartitionSettings settings, Func<int, Hold
         {
             // The work continues while the coordinator restores a damaged assignment.
             if (PartitionAssignment.Parse(stored.Data) is not { } assignment) continue;
-            settings.RequireCount(assignment.Count);
+            if (assignment.Count != settings.Count)
+            {
+                await new PartitionMembership(session, settings).RequireUnusedAsync(assignment.Count, term)
+                    .ConfigureAwait(false);
+                continue;
+            }
             _lastSeen = assignment;
             _share.Assign(session, assignment.Shares.GetValueOrDefault(settings.WorkerName, []), fail);
         }

@@ -50,6 +50,10 @@ public sealed class ZabPartitions
     /// How long a departed worker's partitions wait for its return before other workers get them. From zero to one
     /// day; default 15 s. The oldest worker's value applies.
     /// </summary>
+    /// <remarks>
+    /// Unless this is set, partitions do not wait for a worker that is named like a Kubernetes Deployment's pod or a
+    /// Docker container's id. Others run them at once, and give them back if it returns in time.
+    /// </remarks>
     /// <exception cref="ArgumentOutOfRangeException">The value is out of range.</exception>
     public TimeSpan GracePeriod
     {
