@@ -23,10 +23,14 @@ internal static class CronSchedule
                 $"\"{schedule}\" is not a cron expression of five fields, or six with seconds. {e.Message}",
                 nameof(schedule), e);
         }
-        if (cron.GetNextOccurrence(DateTimeOffset.UnixEpoch, timeZone) is null)
+        if (cron.GetNextOccurrence(DateTimeOffset.UnixEpoch, TimeZoneInfo.Utc) is null)
             throw new ArgumentException(
                 $"The schedule \"{schedule}\" names a day that never occurs.", nameof(schedule));
-        return new JobPlanner(
-            after => cron.GetNextOccurrence(after, timeZone)?.ToUniversalTime() ?? DateTimeOffset.MaxValue);
+        return new JobPlanner(new ZonedSchedule(cron, IsInterval(fields), timeZone).Next);
     }
+
+    /// <summary>Applies Cronos' rule: the second, minute or hour has a wildcard, a range or a step.</summary>
+    private static bool IsInterval(string[] fields) => fields is [var macro]
+        ? macro.ToUpperInvariant() is "@HOURLY" or "@EVERY_MINUTE" or "@EVERY_SECOND"
+        : fields.SkipLast(3).Any(static field => field.Any(static c => c is '*' or '?' or '-' or '/'));
 }

@@ -7,7 +7,7 @@ public sealed class JobPlannerTests
 {
     private static readonly JobPlanner Daily = CronSchedule.Parse("0 3 * * *", TimeZoneInfo.Utc);
     private static readonly DateTimeOffset Three = Utc("2030-01-10 03:00");
-    private static readonly JobRecord Done = new(Three, new JobRun(Three, RunState.Succeeded, "a", 1));
+    private static readonly JobRecord Done = new(Three, new(Three, RunState.Succeeded, "a", 1), Three.AddDays(1));
 
     [Theory]
     [InlineData("30 2 * * *", "2030-03-30 00:00", 60, "30 01:30, 31 01:00, 01 00:30")]
@@ -16,7 +16,7 @@ public sealed class JobPlannerTests
     public void Daylight_saving_neither_skips_nor_repeats_a_run(string schedule, string from, int hours, string utc)
     {
         var planner = CronSchedule.Parse(schedule, TimeZoneInfo.FindSystemTimeZoneById("Europe/Berlin"));
-        var (record, runs) = (new JobRecord(Utc(from)), new List<string>());
+        var (record, runs) = (planner.Plan(null, Utc(from), Utc(from), "a", 1), new List<string>());
         for (var now = Utc(from); now <= Utc(from).AddHours(hours); now = now.AddMinutes(1))
         {
             if (planner.Plan(record, now, now, "a", 1) is not { } started) continue;
@@ -40,7 +40,8 @@ public sealed class JobPlannerTests
             return DateTimeOffset.FromUnixTimeSeconds(after.ToUnixTimeSeconds() + 1);
         });
         var now = Three.AddYears(3).AddMilliseconds(700);
-        Assert.Equal(Three.AddYears(3), everySecond.Plan(Done, now, now, "a", 1)!.Last!.ScheduledAt);
+        var record = Done with { Next = Three.AddSeconds(1) };
+        Assert.Equal(Three.AddYears(3), everySecond.Plan(record, now, now, "a", 1)!.Last!.ScheduledAt);
         Assert.InRange(calls, 1, 200);
     }
 
@@ -69,6 +70,43 @@ public sealed class JobPlannerTests
         record = Plan(record, 30)!;
         Assert.Equal(RunState.Abandoned, record.Last!.State);
         Assert.Equal(new JobRun(Three.AddDays(1), RunState.Running, "b", 2), Plan(record, 30)!.Last);
+    }
+
+    [Theory]
+    [InlineData("0 4 * * *", false, 10, 10, 25)]
+    [InlineData("0 4 * * *", true, 10, 10, 25)]
+    [InlineData("0 3,4 * * *", false, 10, 10, 24)]
+    [InlineData("0 4 * * *", false, -5, 10, 25)] // The old host ran the job while the new one waited.
+    [InlineData("0 1 * * *", false, 21, 23, 22)] // The new time passed while the old host led.
+    [InlineData("0 3,15 * * *", false, 25, 25, 24)] // Both schedules have the missed time.
+    [InlineData("0 0 3 * * ?", false, 30, 30, 24)]
+    [InlineData("0 3 * * *", true, 30, 30, 24)]
+    public void A_changed_schedule_starts_from_the_change(
+        string schedule, bool isOfRelease04, int joinHour, int leadHour, int firstRunHour)
+    {
+        var planner = CronSchedule.Parse(schedule, TimeZoneInfo.Utc);
+        var record = isOfRelease04 ? Done with { Next = null } : Done;
+        for (var now = Three.AddHours(leadHour); now < Three.AddDays(2); now = now.AddMinutes(1))
+        {
+            record = planner.Plan(record, now, now, "b", 2, Three.AddHours(joinHour)) ?? record;
+            if (record.Last != Done.Last) break;
+        }
+        Assert.Equal(Three.AddHours(firstRunHour), record.Last!.ScheduledAt);
+    }
+
+    [Fact]
+    public void Old_and_new_hosts_that_lead_in_turn_run_nothing_in_the_past()
+    {
+        JobPlanner[] planners = [CronSchedule.Parse("0 4 * * *", TimeZoneInfo.Utc), Daily];
+        var record = Done;
+        for (var hour = 2; hour < 24; hour++)
+        {
+            var now = Three.AddHours(hour);
+            record = planners[hour % 2].Plan(record, now, now, "b", 2, Three.AddDays(-1))!;
+            Assert.Equal(Done.Last, record.Last);
+            // Workers of 0.4 decide by this alone.
+            Assert.All(planners, planner => Assert.True(planner.NextRun(record) > now));
+        }
     }
 
     private static JobRecord? Plan(JobRecord? record, int hours) =>

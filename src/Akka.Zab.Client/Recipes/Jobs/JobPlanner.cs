@@ -18,9 +18,13 @@ internal sealed class JobPlanner(Func<DateTimeOffset, DateTimeOffset> next)
     /// <param name="localNow">The worker's time.</param>
     /// <param name="worker">The worker's id.</param>
     /// <param name="token">The worker's fencing token.</param>
-    public JobRecord? Plan(JobRecord? record, DateTimeOffset now, DateTimeOffset localNow, string worker, long token)
+    /// <param name="since">Since when the worker has waited to apply its schedule; null for now.</param>
+    public JobRecord? Plan(
+        JobRecord? record, DateTimeOffset now, DateTimeOffset localNow, string worker, long token,
+        DateTimeOffset? since = null)
     {
-        if (record is null) return new JobRecord(now);
+        var start = since < now ? since.Value : now;
+        if (record is null) return From(start, null);
         if (record.Last is { State: RunState.Running or RunState.Interrupted } last)
         {
             var crashes = last.Crashes + (last.State == RunState.Running ? 1 : 0);
@@ -29,13 +33,31 @@ internal sealed class JobPlanner(Func<DateTimeOffset, DateTimeOffset> next)
         }
         // A record from a clock that was far ahead would suppress runs. One slow clock is no proof of that.
         if (record.After - now > MaxClockSkew && record.After - localNow > MaxClockSkew)
-            return record with { After = now };
-        if (NextRun(record) > now) return null;
+            return From(now, record.Last);
+        if (HasOtherSchedule(record)) return From(TimeOfChange(record, start, now), record.Last);
+        if (NextRun(record) > now) return record.Next is null ? From(record.After, record.Last) : null;
         var due = Latest(record.After, now);
-        return due == record.Last?.ScheduledAt
-            ? record with { After = due }
-            : new JobRecord(due, new JobRun(due, RunState.Running, worker, token));
+        return From(due, due == record.Last?.ScheduledAt ? record.Last : new(due, RunState.Running, worker, token));
     }
+
+    /// <summary>True if the record was written for another schedule. In one of 0.4, only the last run tells.</summary>
+    public bool HasOtherSchedule(JobRecord record) => record.Next is { } expected
+        ? expected != NextRun(record)
+        : record.Last is { } last && !Occurs(last.ScheduledAt);
+
+    private DateTimeOffset TimeOfChange(JobRecord record, DateTimeOffset start, DateTimeOffset now)
+    {
+        // A schedule that made progress while this worker waited has covered that time.
+        var change = record.After < start ? start : record.After < now ? now : record.After;
+        // An occurrence of both schedules is due whichever applies.
+        return record.Next is { } missed && missed > record.After && missed <= change && Occurs(missed)
+            ? missed.AddTicks(-1)
+            : change;
+    }
+
+    private bool Occurs(DateTimeOffset time) => next(time.AddTicks(-1)) == time;
+
+    private JobRecord From(DateTimeOffset after, JobRun? last) => new(after, last, next(after));
 
     /// <summary>Finds the last occurrence up to now by bisection, because an outage can span millions.</summary>
     private DateTimeOffset Latest(DateTimeOffset after, DateTimeOffset now)

@@ -30,7 +30,10 @@ internal sealed record JobRun(
 /// <summary>The stored progress of a scheduled job.</summary>
 /// <param name="After">Only occurrences after this time are still to be started.</param>
 /// <param name="Last">The last run; null before the first.</param>
-internal sealed record JobRecord(DateTimeOffset After, JobRun? Last = null)
+/// <param name="Next">
+/// The first such occurrence in the writer's schedule, which reveals a changed one. Workers of 0.4 drop it.
+/// </param>
+internal sealed record JobRecord(DateTimeOffset After, JobRun? Last = null, DateTimeOffset? Next = null)
 {
     /// <summary>The children of a job's znode: this record, and the election among its workers.</summary>
     public const string Znode = "last-run", Election = "workers";

@@ -16,6 +16,9 @@ internal sealed class ScheduledJob(
     // An outcome outlives the session that failed to store it.
     private JobRecord? _unstored;
 
+    // The timestamp of this worker's creation, or of the last step that left its schedule in the record.
+    private long _waitingSince = time.GetTimestamp();
+
     /// <summary>True to follow this worker's clock instead of the ensemble's.</summary>
     public bool UsesLocalClock { get; init; }
 
@@ -24,6 +27,12 @@ internal sealed class ScheduledJob(
 
     /// <summary>Called with the first skipped occurrence, and the one that runs in place of all since.</summary>
     public Action<DateTimeOffset, DateTimeOffset>? Skipped { get; init; }
+
+    /// <summary>Called with the old and the new record when this worker's schedule has replaced another.</summary>
+    public Action<JobRecord, JobRecord>? Rescheduled { get; init; }
+
+    /// <summary>Called when a run lasts until the next is due. The result is disposed when the run ends.</summary>
+    public Func<JobRun, IDisposable>? Overdue { get; init; }
 
     /// <summary>Works in one session, until that ends or the call is cancelled.</summary>
     public async Task RunAsync(ZabClient zab, CancellationToken cancellationToken)
@@ -54,33 +63,82 @@ internal sealed class ScheduledJob(
     {
         var ensembleNow = await store.GetTimeAsync(stop).ConfigureAwait(false);
         var record = await store.ReadAsync(stop).ConfigureAwait(false);
-        var (localNow, readAt) = (time.GetUtcNow(), time.GetTimestamp());
+        var (localNow, readAt) = ReadClock();
         var now = UsesLocalClock ? localNow : ensembleNow;
-        var next = _unstored is not null && _unstored.With(RunState.Running) == record
+        // A test advances its clock before the first record exists. Elsewhere, the record may have been deleted.
+        var since = record is null && !UsesLocalClock ? now : now - time.GetElapsedTime(_waitingSince, readAt);
+        var next = LacksOutcome(record)
             ? _unstored
-            : planner.Plan(record, now, localNow, worker, lead.FencingToken);
+            : planner.Plan(record, now, localNow, worker, lead.FencingToken, since);
         if (next is null)
         {
+            _waitingSince = readAt;
             await WaitAsync(planner.NextRun(record!) - now, readAt, stop).ConfigureAwait(false);
             return;
         }
         // A start whose session ends before the reply is no crash of the work.
         if (next.Last?.State == RunState.Running) _unstored = next.With(RunState.Interrupted);
-        if (!await store.TryWriteAsync(next).ConfigureAwait(false) || next.Last == record?.Last) return;
+        if (!await store.TryWriteAsync(next).ConfigureAwait(false)) return;
+        if (!planner.HasOtherSchedule(next)) _waitingSince = readAt;
+        if (next.Last == record?.Last)
+        {
+            if (record is not null && planner.HasOtherSchedule(record)) Rescheduled?.Invoke(record, next);
+            return;
+        }
         if (next.Last is { State: RunState.Abandoned } abandoned) Ended?.Invoke(abandoned, null);
         if (next.Last is not { State: RunState.Running } run) return;
         if (planner.NextRun(record!) is var first && first < run.ScheduledAt) Skipped?.Invoke(first, run.ScheduledAt);
-        var (outcome, failure) = await AttemptAsync(run, lead, stop).ConfigureAwait(false);
+        var attempt = AttemptAsync(run, lead, stop);
+        var untilNext = planner.NextRun(next with { After = now }) - now;
+        var watching = Task.WhenAll(
+            RecordStopAsync(store, next, lead, attempt, stop), ReportOverdueAsync(run, attempt, untilNext, readAt));
+        var (outcome, failure) = await attempt.ConfigureAwait(false);
         _unstored = next.With(outcome);
         Ended?.Invoke(_unstored.Last!, failure);
+        await watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await store.TryWriteAsync(_unstored).ConfigureAwait(false);
     }
 
+    /// <summary>Reads the time and its timestamp, again if a test has advanced the clock between the two.</summary>
+    private (DateTimeOffset, long) ReadClock()
+    {
+        var (timestamp, now) = (time.GetTimestamp(), time.GetUtcNow());
+        return time.GetElapsedTime(timestamp) < MinWait ? (now, timestamp) : (time.GetUtcNow(), time.GetTimestamp());
+    }
+
+    private bool LacksOutcome(JobRecord? record) =>
+        record?.Last?.State is RunState.Running or RunState.Interrupted
+        && _unstored != record && _unstored?.With(record.Last.State) == record;
+
+    /// <summary>Records a shutdown at once: a process that exits before its run ends would count as crashed.</summary>
+    private static async Task RecordStopAsync(
+        JobStore store, JobRecord running, Hold lead, Task attempt, CancellationToken stop)
+    {
+        await attempt.WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!attempt.IsCompleted && lead.IsHeld)
+            await store.TryWriteAsync(running.With(RunState.Interrupted)).ConfigureAwait(false);
+    }
+
+    private async Task ReportOverdueAsync(JobRun run, Task attempt, TimeSpan limit, long since)
+    {
+        using var timer = new CancellationTokenSource();
+        for (var at = time.GetTimestamp(); !attempt.IsCompleted; at = time.GetTimestamp())
+        {
+            var left = limit - time.GetElapsedTime(since, at);
+            if (left <= TimeSpan.Zero) break;
+            await Task.WhenAny(attempt, WaitAsync(left, at, timer.Token)).ConfigureAwait(false);
+        }
+        await timer.CancelAsync().ConfigureAwait(false);
+        using var report = attempt.IsCompleted ? null : Overdue?.Invoke(run);
+        await attempt.ConfigureAwait(false);
+    }
+
+    /// <summary>Waits for at most the given time; the caller then reads the clock again.</summary>
     private async Task WaitAsync(TimeSpan wait, long since, CancellationToken stop)
     {
         var delay = Task.Delay(wait < MinWait ? MinWait : wait > MaxWait ? MaxWait : wait, time, stop);
-        // A test can advance its clock before the timer exists.
-        if (time.GetElapsedTime(since) < wait) await delay.ConfigureAwait(false);
+        // A test can advance its clock before the timer exists, which would then be late.
+        if (time.GetElapsedTime(since) < MinWait) await delay.ConfigureAwait(false);
     }
 
     private async Task<(RunState, Exception?)> AttemptAsync(JobRun run, Hold lead, CancellationToken stop)
