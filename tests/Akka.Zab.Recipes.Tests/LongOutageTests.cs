@@ -136,6 +136,25 @@ public sealed class LongOutageTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task After_a_failed_call_lost_locks_are_free_without_disposal()
+    {
+        string[] recipes = ["mutex", "reentrant", "read", "write", "upgradeable", "semaphore", "multi", "election"];
+        List<IAsyncDisposable> lost = [];
+        foreach (var recipe in recipes) lost.Add(await LockRecipes.AcquireAsync(_zab, recipe, $"/{recipe}", Token));
+
+        await OutageAsync();
+        await RecoverAsync();
+
+        foreach (var (recipe, old) in recipes.Zip(lost))
+        {
+            var next = (Hold)await LockRecipes.AcquireAsync(_other, LockRecipes.BlockerOf(recipe), $"/{recipe}", Token);
+            await old.DisposeAsync();
+            await _zab.SyncAsync();
+            Assert.NotNull(await _zab.ExistsAsync(next.Path));
+        }
+    }
+
+    [Fact]
     public async Task An_update_of_a_presence_ends_and_the_next_one_works()
     {
         var presence = new ZabPresence(_ => ValueTask.FromResult(_zab), "/a", [1]);

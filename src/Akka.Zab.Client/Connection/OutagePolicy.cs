@@ -14,6 +14,7 @@ internal sealed class OutagePolicy
 {
     private readonly Lock _lock = new();
     private volatile TaskCompletionSource<ErrorReply> _overdue = NewSignal();
+    private volatile CancellationTokenSource _callFailed = new();
     private volatile Task _cleanups = Task.CompletedTask;
     private volatile bool _hasSuccessor;
     private volatile bool _hasFailedCall;
@@ -22,6 +23,14 @@ internal sealed class OutagePolicy
 
     /// <summary>Records that the client's owner opens another session after this one, so it is never kept.</summary>
     public void ExpectSuccessor() => _hasSuccessor = true;
+
+    /// <summary>
+    /// Registers a callback for the next call that fails in a kept session. The application may take that failure for
+    /// the end of the session, and wait in a new one for what this one holds.
+    /// </summary>
+    /// <param name="callback">Must not block or throw: it may run on the session's thread.</param>
+    public CancellationTokenRegistration OnFailedCall(Action callback) =>
+        _callFailed.Token.UnsafeRegister(static state => ((Action)state!)(), callback);
 
     /// <summary>Marks the session as used by a recipe, until the result is disposed.</summary>
     public IDisposable Use()
@@ -40,7 +49,7 @@ internal sealed class OutagePolicy
     /// <summary>Ends the current waits. Called repeatedly while the session is kept.</summary>
     public void EndWaits(ErrorReply reason, bool hasFailedCall)
     {
-        if (hasFailedCall) _hasFailedCall = true;
+        if (hasFailedCall) CallFailed();
         Interlocked.Exchange(ref _overdue, NewSignal()).SetResult(reason);
     }
 
@@ -53,7 +62,7 @@ internal sealed class OutagePolicy
         var waiting = step.WaitAsync(cancellationToken);
         if (await RaceAsync(waiting).ConfigureAwait(false) is not { } reason) return;
         waiting.Forget();
-        _hasFailedCall = true;
+        CallFailed();
         throw reason.ToException(path);
     }
 
@@ -82,6 +91,12 @@ internal sealed class OutagePolicy
         if (!step.IsCompleted) return await overdue.ConfigureAwait(false);
         await step.ConfigureAwait(false);
         return null;
+    }
+
+    private void CallFailed()
+    {
+        _hasFailedCall = true;
+        Interlocked.Exchange(ref _callFailed, new CancellationTokenSource()).Cancel();
     }
 
     private static TaskCompletionSource<ErrorReply> NewSignal() =>

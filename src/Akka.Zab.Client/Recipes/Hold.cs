@@ -19,6 +19,8 @@ public class Hold : ILead
     private readonly CancellationTokenSource _asked = new();
     private readonly IDisposable _held;
     private readonly WatchListener _own;
+    private readonly CancellationTokenRegistration _failedCall;
+    private readonly Lazy<Task> _release;
     private MeasuredHold? _measured;
     private ImmutableList<CancellationTokenSource> _derived = [];
     private int _isLost;
@@ -32,6 +34,8 @@ public class Hold : ILead
         _held = zab.Hub.Lease.Hold(
             Lose, done => zab.Send(new InlineCall(new Sync("/"), _ => done()) { IsPersistent = true }));
         _own = zab.Hub.Listen(path, handle: OnEvent);
+        _release = new Lazy<Task>(ReleaseAsync);
+        _failedCall = zab.Hub.Outage.OnFailedCall(ReleaseIfLost);
         Guard();
     }
 
@@ -74,9 +78,10 @@ public class Hold : ILead
         if (Interlocked.Exchange(ref _disposed, 1) != 0) return;
         // The listener outlasts the deletion, which ends its watch without another request.
         using var own = _own;
+        _failedCall.Unregister();
         _held.Dispose();
         _measured?.Ended(isLoss: false);
-        await _zab.Hub.Outage.FinishAsync(ReleaseAsync()).ConfigureAwait(false);
+        await _zab.Hub.Outage.FinishAsync(_release.Value).ConfigureAwait(false);
         GC.SuppressFinalize(this);
     }
 
@@ -157,6 +162,20 @@ public class Hold : ILead
     {
         ImmutableInterlocked.Update(ref _derived, derived => derived.Add(source));
         if (_lost.IsCancellationRequested) ClientThreads.Cancel(source, _zab.Hub.Time);
+    }
+
+    /// <summary>Keeps the znode until disposal, even after a call has failed in an outage.</summary>
+    internal Hold KeepThroughOutages()
+    {
+        _failedCall.Unregister();
+        return this;
+    }
+
+    private void ReleaseIfLost()
+    {
+        if (IsHeld) return;
+        Lose();
+        _zab.Hub.Outage.Defer(_release.Value);
     }
 
     private void Lose()

@@ -37,7 +37,8 @@ public sealed class ZabGroup(ZabClient zab, string path)
         MeasuredHold.WaitAsync(
             zab, "group", _path, (Zab: zab, Path: Paths.Child(_path, Paths.CheckName(name)), Data: data ?? []),
             static async Task<Hold> (joining, cancelled) =>
-                await NameHold.TakeAsync(joining.Zab, joining.Path, joining.Data, cancelled).ConfigureAwait(false),
+                (await NameHold.TakeAsync(joining.Zab, joining.Path, joining.Data, cancelled).ConfigureAwait(false))
+                    .KeepThroughOutages(),
             cancellation);
 
     /// <summary>Updates a member's data.</summary>
