@@ -27,6 +27,7 @@ internal sealed class SessionMachine
     private SessionGrant _session;
     private Attachment? _attached;
     private Attachment? _previous;
+    private ChildWatchRepair? _repair;
     private long? _searchingSince;
     private TimeSpan _attemptTimeout;
     private bool _isClosing;
@@ -119,9 +120,10 @@ internal sealed class SessionMachine
         _stalls.Heard(now);
         foreach (var output in outputs)
         {
+            var zxidBefore = _pipeline.LastZxid;
             if (output.Zxid > _pipeline.LastZxid) _hub.LastZxid = _pipeline.LastZxid = output.Zxid;
             if (output.Content is WatchEvent fired) OnEvent(fired);
-            else if (output.Content is Reply reply) OnReply(attached, output.Xid, reply, now);
+            else if (output.Content is Reply reply) OnReply(attached, output.Xid, reply, now, zxidBefore);
             if (_attached != attached) return;
         }
         if (_pipeline.NeedsNewConnection) Lose("its xids are used up");
@@ -277,6 +279,7 @@ internal sealed class SessionMachine
         _deadlines.Cancel(SessionTimer.Expiry);
         _hub.Outage.Reconnected();
         _watches.Connected(mixesTypes: !_session.IsRenewedBySync);
+        _repair = _session.IsRenewedBySync ? null : new ChildWatchRepair(_setup.Watches);
         foreach (var request in _setup.Requests(_pipeline.LastZxid))
         {
             if (_pipeline.SendOwn(connection, request) || request is not SetWatches) continue;
@@ -342,6 +345,13 @@ internal sealed class SessionMachine
 
     private void OnEvent(WatchEvent fired)
     {
+        if (_repair?.IsDuplicate(fired) == true) return;
+        Deliver(fired);
+        if (_repair?.Derive(fired) is { } derived) Deliver(derived);
+    }
+
+    private void Deliver(WatchEvent fired)
+    {
         _pipeline.TryPeek(out var oldest);
         var isRequested = _watches.Fired(fired, oldest.Call);
         _setup.Fired(fired);
@@ -349,7 +359,7 @@ internal sealed class SessionMachine
         _hub.Fired(_chroot?.OutOf(fired) ?? fired, isRequested);
     }
 
-    private void OnReply(Attachment attached, int xid, Reply reply, long now)
+    private void OnReply(Attachment attached, int xid, Reply reply, long now, long zxidBefore)
     {
         if (!_pipeline.TryTake(xid, out var answered))
         {
@@ -371,6 +381,8 @@ internal sealed class SessionMachine
         if (call is not null || request is Ping) _reconnects.Answered();
         _setup.Answered(request, reply);
         _watches.Answered(request, call, reply);
+        if (!_isClosing && _repair?.Restore(request, zxidBefore) is { } restore)
+            _pipeline.SendOwn(attached.Connection, restore);
         attached.AddRoundTrip(_options.Time.GetElapsedTime(sentAt, now));
         // ZooKeeper does not count credentials as a heartbeat.
         if (request is not AddAuth) attached.Renewals.Answered(sentAt, now);

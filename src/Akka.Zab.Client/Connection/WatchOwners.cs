@@ -62,7 +62,8 @@ internal sealed class WatchOwners(ClientWatches all, WatchHub hub, Chroot? chroo
         }
         // Actors keep their recursive watches with listeners.
         _ofActors.Removed(path, WatchType.PersistentRecursive);
-        if (_mixesTypes && request is GetData or Exists && all.Has(path, WatchType.PersistentRecursive))
+        var endsRecursive = request is GetData or Exists or AddWatch { Mode: AddWatchMode.Persistent };
+        if (_mixesTypes && endsRecursive && all.Has(path, WatchType.PersistentRecursive))
             hub.Interrupted(chroot?.OutOf(path) ?? path);
         Review(path);
     }
