@@ -259,7 +259,10 @@ public sealed partial class ZabClient
             }
             catch (NoNodeException) when (path.LastIndexOf('/') > 0)
             {
-                await EnsureAsync(path[..path.LastIndexOf('/')], mode, acl, cancellation).ConfigureAwait(false);
+                var parent = ZnodePath.Parent(path);
+                var isShared = mode == CreateMode.Container && acl is null
+                    && await SharedParents.TryCreateAsync(this, parent, cancellation).ConfigureAwait(false);
+                if (!isShared) await EnsureAsync(parent, mode, acl, cancellation).ConfigureAwait(false);
             }
             catch (ConnectionLossException)
             {

@@ -1,3 +1,4 @@
+using System.Text;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
 using Akka.Zab.Client.Subtrees;
@@ -24,6 +25,26 @@ public class DefaultAclTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, 
         await Assert.ThrowsAsync<NoAuthException>(() => other.DeleteAsync($"/app/lock/{node}"));
         foreach (var path in (string[])["/app", "/app/counter", $"/app/queue/items/{item}", "/missing"])
             await Assert.ThrowsAsync<NoAuthException>(() => other.GetDataAsync(path));
+    }
+
+    [Fact]
+    public async Task Applications_share_the_default_parents_below_an_open_root_only()
+    {
+        await using var ensemble = await InMemoryEnsemble.StartAsync();
+        var anonymous = await ensemble.ConnectAsync();
+        Acl[] closed = [new(Permissions.Create | Permissions.Read, "world", "anyone")];
+        await anonymous.CreateAsync("/closed", [], acl: closed);
+        foreach (var (name, chroot) in ((string, string)[])[("orders", ""), ("billing", ""), ("audit", "/closed")])
+        {
+            var zab = await ensemble.ConnectAsync(new ZabClientOptions { DefaultAcl = Acl.Creator, Chroot = chroot });
+            await zab.AddAuthAsync("digest", Encoding.UTF8.GetBytes($"{name}:secret"));
+            await new ZabServiceRegistry(zab, "/services").RegisterAsync(name, new("one", new Uri("http://h:80")));
+            var hold = await new ZabMutex(zab, $"/locks/{name}").AcquireAsync(Patient);
+
+            foreach (var path in (string[])[hold.Path, $"/services/{name}/one"])
+                await Assert.ThrowsAsync<NoAuthException>(() => anonymous.DeleteAsync(chroot + path));
+        }
+        await Assert.ThrowsAsync<NoAuthException>(() => anonymous.GetChildrenAsync("/closed/services"));
     }
 
     [Fact]
