@@ -104,9 +104,7 @@ public static class ZabServiceCollectionExtensions
         services.TryAddScoped<ILeadership>(static scope => scope.GetRequiredService<Leadership>());
         services.TryAddScoped<T>();
         return services.AddSingleton<IHostedService>(all => StoppedBeforeSession(all, client, new LeaderService<T>(
-            path, id ?? $"{Environment.MachineName}-{Environment.ProcessId}",
-            all.GetRequiredService<IServiceScopeFactory>(), all.GetRequiredKeyedService<IZabClientProvider>(client),
-            TimeOf(all), all.GetRequiredService<ILogger<LeaderService<T>>>())));
+            path, id ?? $"{Environment.MachineName}-{Environment.ProcessId}", all, client)));
     }
 
     /// <summary>Registers the application in a service registry once it has started, until it begins to stop.</summary>
@@ -131,6 +129,7 @@ public static class ZabServiceCollectionExtensions
     /// Adds a health check for a client. It reports healthy while connected and degraded while reconnecting. It reports
     /// unhealthy before the first connection, after the session has ended, and when no server has been reachable for
     /// the session timeout. With a chroot, it sends one request, and reports unhealthy while the chroot does not exist.
+    /// It reports degraded while the work of a leader, partitioned or scheduled service is overdue.
     /// </summary>
     /// <param name="checks">The health checks.</param>
     /// <param name="name">The name of the check.</param>

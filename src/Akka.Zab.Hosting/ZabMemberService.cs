@@ -61,7 +61,9 @@ internal sealed partial class ZabMemberService(
     {
         if (await member.WhenStopped.ConfigureAwait(false) is not { } failure) return;
         HasFailed(log, failure);
-        if (options.StopHostOnFailure) lifetime.StopApplication();
+        if (!options.StopHostOnFailure) return;
+        if (Environment.ExitCode == 0) Environment.ExitCode = 1;
+        lifetime.StopApplication();
     }
 
     [LoggerMessage(LogLevel.Warning,

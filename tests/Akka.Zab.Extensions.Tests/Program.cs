@@ -1,4 +1,5 @@
 using System.Globalization;
+using Akka.Zab.Extensions.Tests;
 using Akka.Zab.Extensions.Tests.Clusters;
 using Akka.Zab.Extensions.Tests.Outages;
 
@@ -10,6 +11,9 @@ switch (args)
         return 0;
     case ["starve", var server, var executor]:
         StarvedHolder.Run(server, executor);
+        return 0;
+    case ["block", var server]:
+        await BlockingHost.RunAsync(server);
         return 0;
     default:
         return 64;

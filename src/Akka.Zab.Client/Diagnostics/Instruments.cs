@@ -57,6 +57,15 @@ internal static class Instruments
     public static readonly Histogram<double> HoldWaits = Meter.CreateHistogram(
         "zab.client.hold.wait.duration", "s", "Time spent waiting to acquire a hold.", tags: null, LongSeconds);
 
+    public static readonly UpDownCounter<long> ActiveWork = Meter.CreateUpDownCounter<long>(
+        "zab.client.work.active", "{run}", "Running leader services, partitions and jobs.");
+
+    public static readonly UpDownCounter<long> OverdueWork = Meter.CreateUpDownCounter<long>(
+        "zab.client.work.overdue", "{deadline}", "Deadlines that running work has missed.");
+
+    public static readonly Counter<long> WorkRuns = Meter.CreateCounter<long>(
+        "zab.client.work.runs", "{run}", "Ended runs of leader services, partitions and jobs, by outcome.");
+
     static Instruments() => Meter.CreateObservableUpDownCounter(
         "db.client.connection.count", ClientTelemetry.CountConnections, "{connection}",
         "Open clients, by connection state.");

@@ -16,6 +16,17 @@ internal sealed class ShutdownOrder(Func<ValueTask> closeSession)
     private bool _isAttached;
     private Task? _stopped;
 
+    /// <summary>The work of the leader, partitioned and scheduled services.</summary>
+    public IReadOnlyList<WorkTracker> Work
+    {
+        get
+        {
+            lock (_lock) return [.. _services.OfType<CoordinatedService>().Select(static service => service.Work)];
+        }
+    }
+
+    public bool IsWorkRunning => Work.Any(static work => !work.Idle.IsCompleted);
+
     /// <summary>Adds a service that must have stopped before the session ends.</summary>
     public void Add(IHostedService service)
     {
@@ -41,7 +52,8 @@ internal sealed class ShutdownOrder(Func<ValueTask> closeSession)
         });
     }
 
-    private Task StopServicesAsync()
+    /// <summary>Stops the services, and waits for them without a timeout.</summary>
+    public Task StopServicesAsync()
     {
         lock (_lock)
         {

@@ -68,12 +68,14 @@ internal sealed partial class ZabClientService(
     private async Task LeaveAsync()
     {
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1), time);
-        for (var seconds = 0; seconds < SecondsToLetGo;)
+        var (seconds, sessionTimeout) = (0, options.ToClientOptions().SessionTimeout.TotalSeconds);
+        // Running work needs its session for as long as that may be alive.
+        while (seconds < SecondsToLetGo || (seconds < sessionTimeout && clients.ShutdownOrder.IsWorkRunning))
         {
             await timer.WaitForNextTickAsync(_stop.Token).ConfigureAwait(false);
             seconds = clients.Current?.State == ConnectionState.Disconnected ? seconds + 1 : 0;
         }
-        LeavesSession(log, SecondsToLetGo);
+        LeavesSession(log, seconds);
         clients.Current?.Abandon();
     }
 

@@ -38,8 +38,11 @@ internal sealed class ZabHealthCheck(ZabClientProvider clients, TimeSpan session
             if (!client.IsChrootSeen)
                 return Result(HealthStatus.Degraded, $"The server has not confirmed that the chroot {chroot} exists.");
         }
+        var overdue = clients.ShutdownOrder.Work.FirstOrDefault(static work => work.IsOverdue);
         return state switch
         {
+            ConnectionState.Connected when overdue is not null => Result(
+                HealthStatus.Degraded, $"The work at {overdue.Path} should have ended, but still runs."),
             ConnectionState.Connected => Result(HealthStatus.Healthy, "Connected to the ensemble."),
             ConnectionState.ConnectedReadOnly => Result(
                 HealthStatus.Degraded, "Connected to a server that has no leader; it answers reads only."),

@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Akka.Zab.Client.Recipes;
 using Microsoft.Extensions.Hosting;
 
@@ -11,19 +12,39 @@ internal static class HeldService
     {
         // Callbacks run in reverse order, so this one follows those of the service.
         var stopped = WhenStopped(hold, stop);
-        try
+        var failures = new List<Exception>();
+        await CollectAsync(async () =>
         {
-            await service.StartAsync(stop).ConfigureAwait(false);
+            await PoolCompensation.StartAsync(service, stop).ConfigureAwait(false);
             // A service that completes keeps the hold, as it would stay in a host; one that fails does not.
             if (service is BackgroundService { ExecuteTask: { } running }
                 && await Task.WhenAny(running, stopped).ConfigureAwait(false) == running)
                 await running.ConfigureAwait(false);
             await stopped.ConfigureAwait(false);
-        }
-        finally
+        }).ConfigureAwait(false);
+        // The stop has no timeout, because the next holder must not find the service still running.
+        await CollectAsync(() => service.StopAsync(CancellationToken.None)).ConfigureAwait(false);
+        // BackgroundService.StopAsync discards the task's exception, and an override may not even wait for it.
+        if (stop.IsCancellationRequested && service is BackgroundService { ExecuteTask: { } ending })
+            await CollectAsync(() => ending).ConfigureAwait(false);
+        ExceptionDispatchInfo.Throw(failures switch
         {
-            // The stop has no timeout, because the next holder must not find the service still running.
-            await service.StopAsync(CancellationToken.None).ConfigureAwait(false);
+            [] => new OperationCanceledException(stop),
+            [var only] => only,
+            _ => new AggregateException(failures),
+        });
+
+        async Task CollectAsync(Func<Task> step)
+        {
+            try
+            {
+                await step().ConfigureAwait(false);
+            }
+            catch (Exception e)
+            {
+                var wasAsked = e is OperationCanceledException && stop.IsCancellationRequested;
+                if (!wasAsked && !failures.Contains(e)) failures.Add(e);
+            }
         }
     }
 

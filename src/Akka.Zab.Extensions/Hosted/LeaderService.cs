@@ -1,4 +1,3 @@
-using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -6,69 +5,52 @@ using Microsoft.Extensions.Logging;
 
 namespace Akka.Zab.Extensions;
 
-/// <summary>
-/// Stands for an election for as long as the host runs, and has a service running while it leads. The lead is not let
-/// go before the service has stopped; when it was lost, the service is stopped before this stands again.
-/// </summary>
-/// <param name="path">The znode of the election.</param>
-/// <param name="id">What this candidate calls itself.</param>
-/// <param name="scopes">Makes a scope for each lead.</param>
-/// <param name="clients">Where sessions come from.</param>
-/// <param name="time">The clock.</param>
-/// <param name="log">The log.</param>
-internal sealed partial class LeaderService<T>(
-    string path, string id, IServiceScopeFactory scopes, IZabClientProvider clients, TimeProvider time,
-    ILogger<LeaderService<T>> log) : BackgroundService where T : class, IHostedService
+/// <summary>Runs a scoped service during each term of leadership, which is released after it has stopped.</summary>
+internal sealed partial class LeaderService<T>(string path, string id, IServiceProvider services, string client)
+    : CoordinatedService(
+        services, client, new WorkTracker("election", path), WorkTimeouts.Leader,
+        services.GetRequiredService<ILogger<LeaderService<T>>>())
+    where T : class, IHostedService
 {
     private bool _serviceFailed;
-    private Type? _loggedFailure;
 
-    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        ZabSessions.RepeatAsync(clients.GetAsync, StandAsync, IsPassing, time, stoppingToken);
+    protected override Task RunAsync(CancellationToken stopping) => Sessions.RepeatAsync(
+        (zab, token) => new ZabElection(zab, Work.Path, id).RunWhileLeadingAsync(LeadAsync, token), Retries, stopping);
 
-    private Task StandAsync(ZabClient zab, CancellationToken stopping) =>
-        new ZabElection(zab, path, id).RunWhileLeadingAsync(LeadAsync, stopping);
+    protected override bool IsFatal(Exception failure) => _serviceFailed;
 
-    private bool IsPassing(Exception failure)
-    {
-        // Whatever else fails is the way to the ensemble, such as an actor system that is just ending.
-        if (_serviceFailed || failure is OperationCanceledException) return false;
-        // The connection monitor logs outages and expired sessions.
-        if (failure is OperationTimeoutException or SessionExpiredException || failure.GetType() == _loggedFailure) return true;
-        _loggedFailure = failure.GetType();
-        StandsAgain(log, path, failure.Message);
-        return true;
-    }
+    protected override void ReportRetry(Exception failure) => StandsAgain(Log, Work.Path, failure.Message);
 
     private async Task LeadAsync(Hold lead, CancellationToken stop)
     {
-        _loggedFailure = null;
-        Leads(log, path, lead.FencingToken);
+        Retries.Reset();
+        Leads(Log, Work.Path, lead.FencingToken);
         try
         {
-            await RunAsync(lead, stop).ConfigureAwait(false);
+            await RunWorkAsync(scope =>
+            {
+                scope.GetRequiredService<Leadership>().Lead = lead;
+                return HeldService.RunAsync(scope.GetRequiredService<T>(), lead, stop);
+            }, stop).ConfigureAwait(false);
         }
-        catch (Exception e) when (e is not OperationCanceledException)
+        catch (Exception e) when (e is not OperationCanceledException || !stop.IsCancellationRequested)
         {
-            // What happens to a service whose lead is gone is no failure of its own. It may know before it is told.
-            _serviceFailed = lead.IsHeld;
+            // A service can notice the loss before its token is cancelled.
+            var isHeld = lead.IsHeld;
+            _serviceFailed = isHeld && !stop.IsCancellationRequested;
             if (_serviceFailed) throw;
-            FailedAfterLoss(log, e, path);
+            if (isHeld) FailedWhileStopping(Log, e, Work.Path);
+            else FailedAfterLoss(Log, e, Work.Path);
         }
         finally
         {
-            if (lead.Lost.IsCancellationRequested) HasLostLead(log, path);
-            else LeadsNoMore(log, path);
+            if (lead.Lost.IsCancellationRequested) HasLostLead(Log, Work.Path);
+            else LeadsNoMore(Log, Work.Path);
         }
     }
 
-    private async Task RunAsync(Hold lead, CancellationToken stop)
-    {
-        var scope = scopes.CreateAsyncScope();
-        await using var _ = scope.ConfigureAwait(false);
-        scope.ServiceProvider.GetRequiredService<Leadership>().Lead = lead;
-        await HeldService.RunAsync(scope.ServiceProvider.GetRequiredService<T>(), lead, stop).ConfigureAwait(false);
-    }
+    [LoggerMessage(LogLevel.Error, "The leader service at {Path} failed while it was stopping.")]
+    private static partial void FailedWhileStopping(ILogger log, Exception e, string path);
 
     [LoggerMessage(LogLevel.Information, "This process leads at {Path}, with fencing token {FencingToken}.")]
     private static partial void Leads(ILogger log, string path, long fencingToken);

@@ -32,6 +32,11 @@ internal sealed partial class RegistrationService(
         {
             // Off the list.
         }
+        catch
+        {
+            ErrorExit.SetIfHostStops(lifetime);
+            throw;
+        }
     }
 
     private async Task KeepListedAsync(
@@ -49,13 +54,13 @@ internal sealed partial class RegistrationService(
             listing.SetDataAsync, listing, CancellationToken.None, instance, health);
         await using var _ = registration.ConfigureAwait(false);
         var wasThere = false;
-        Type? loggedFailure = null;
+        var logged = new FailureFilter();
         await foreach (var (isThere, failure) in listing.ReadStatesAsync(stopping).ConfigureAwait(false))
         {
             if (isThere) Listed(log, instance.Id, options.Service);
             else if (wasThere) Lost(log, instance.Id, options.Service);
-            if (failure is not null && failure.GetType() != loggedFailure) NotListed(log, instance.Id, options.Service, failure.Message);
-            loggedFailure = failure?.GetType();
+            if (failure is null) logged.Reset();
+            else if (logged.IsNew(failure)) NotListed(log, instance.Id, options.Service, failure.Message);
             wasThere = isThere;
         }
     }

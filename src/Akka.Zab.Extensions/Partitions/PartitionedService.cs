@@ -1,4 +1,3 @@
-using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -8,46 +7,45 @@ namespace Akka.Zab.Extensions;
 
 /// <summary>Runs a worker for as long as the host runs, with one scoped service for each partition it owns.</summary>
 internal sealed partial class PartitionedService<T>(
-    PartitionSettings settings, IServiceScopeFactory scopes, IZabClientProvider clients, TimeProvider time,
-    ILogger<PartitionedService<T>> log) : BackgroundService where T : class, IHostedService
+    PartitionSettings settings, IServiceProvider services, string client)
+    : CoordinatedService(
+        services, client, new WorkTracker("partition", settings.Path), WorkTimeouts.Default,
+        services.GetRequiredService<ILogger<PartitionedService<T>>>())
+    where T : class, IHostedService
 {
-    private Type? _loggedFailure;
-
-    protected override Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override Task RunAsync(CancellationToken stopping)
     {
         var partitions = new ZabPartitions(
-            new SessionSource(clients.GetAsync),
-            settings with { OnProblem = problem => LogProblem(log, problem.Exception, problem.Message) });
-        return ZabSessions.RepeatAsync(
-            clients.GetAsync, (_, token) => partitions.RunAsync(RunAsync, token), ShouldRetry, time, stoppingToken);
+            Sessions, settings with { OnProblem = problem => LogProblem(Log, problem.Exception, problem.Message) });
+        return Sessions.RepeatAsync((_, token) => partitions.RunAsync(OwnAsync, token), Retries, stopping);
     }
 
-    private bool ShouldRetry(Exception failure)
+    // A differing partition count is a mistake in the deployment, which must fail the host.
+    protected override bool IsFatal(Exception failure) => PartitionSettings.IsCountMismatch(failure);
+
+    protected override void ReportRetry(Exception failure) => LogRejoin(Log, settings.Path, failure.Message);
+
+    protected override void ReportSlowStop()
     {
-        // A differing partition count is a mistake in the deployment, which must fail the host.
-        if (failure is OperationCanceledException || PartitionSettings.IsCountMismatch(failure)) return false;
-        // The connection monitor logs outages and expired sessions.
-        if (failure is OperationTimeoutException or SessionExpiredException) return true;
-        if (failure.GetType() != _loggedFailure) LogRejoin(log, settings.Path, failure.Message);
-        _loggedFailure = failure.GetType();
-        return true;
+        // The recipe reports this, with the partition's number.
     }
 
-    private async Task RunAsync(int partition, Hold hold, CancellationToken stop)
+    private async Task OwnAsync(int partition, Hold hold, CancellationToken stop)
     {
-        _loggedFailure = null;
-        LogStart(log, partition, settings.Path, hold.FencingToken);
+        Retries.Reset();
+        LogStart(Log, partition, settings.Path, hold.FencingToken);
         try
         {
-            var scope = scopes.CreateAsyncScope();
-            await using var _ = scope.ConfigureAwait(false);
-            scope.ServiceProvider.GetRequiredService<ScopedPartition>().Set(partition, hold);
-            await HeldService.RunAsync(scope.ServiceProvider.GetRequiredService<T>(), hold, stop).ConfigureAwait(false);
+            await RunWorkAsync(scope =>
+            {
+                scope.GetRequiredService<ScopedPartition>().Set(partition, hold);
+                return HeldService.RunAsync(scope.GetRequiredService<T>(), hold, stop);
+            }, stop).ConfigureAwait(false);
         }
         finally
         {
-            if (hold.Lost.IsCancellationRequested) LogLoss(log, partition, settings.Path);
-            else LogStop(log, partition, settings.Path);
+            if (hold.Lost.IsCancellationRequested) LogLoss(Log, partition, settings.Path);
+            else LogStop(Log, partition, settings.Path);
         }
     }
 

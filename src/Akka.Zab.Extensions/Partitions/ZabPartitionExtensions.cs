@@ -3,7 +3,6 @@ using Akka.Zab.Client.Recipes;
 using Akka.Zab.Extensions;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
@@ -40,9 +39,6 @@ public static class ZabPartitionExtensions
         services.TryAddScoped<IPartition>(static scope => scope.GetRequiredService<ScopedPartition>());
         services.TryAddScoped<T>();
         return services.AddSingleton(all => ZabServiceCollectionExtensions.StoppedBeforeSession(
-            all, client, new PartitionedService<T>(
-                settings, all.GetRequiredService<IServiceScopeFactory>(),
-                all.GetRequiredKeyedService<IZabClientProvider>(client), ZabServiceCollectionExtensions.TimeOf(all),
-                all.GetRequiredService<ILogger<PartitionedService<T>>>())));
+            all, client, new PartitionedService<T>(settings, all, client)));
     }
 }

@@ -1,7 +1,5 @@
-using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Akka.Zab.Extensions;
@@ -10,35 +8,52 @@ namespace Akka.Zab.Extensions;
 internal sealed record JobSettings(string Path, string Client, string Id, TimeZoneInfo TimeZone, JobPlanner Planner);
 
 /// <summary>Runs a <see cref="ScheduledJob"/> in one session after another, and logs its runs.</summary>
-internal sealed partial class ScheduledService<T>(JobSettings settings, IServiceProvider services, ILogger log)
-    : BackgroundService where T : class, IScheduledService
+internal sealed partial class ScheduledService<T> : CoordinatedService where T : class, IScheduledService
 {
-    private readonly IZabClientProvider _clients =
-        services.GetRequiredKeyedService<IZabClientProvider>(settings.Client);
+    private readonly TimeZoneInfo _timeZone;
+    private readonly ScheduledJob _job;
 
-    private Type? _loggedFailure;
-
-    protected override Task ExecuteAsync(CancellationToken stoppingToken)
+    public ScheduledService(JobSettings settings, IServiceProvider services, ILogger log)
+        : base(services, settings.Client, new WorkTracker("job", settings.Path), WorkTimeouts.Default, log)
     {
         var time = ZabServiceCollectionExtensions.TimeOf(services);
-        var job = new ScheduledJob(settings.Path, settings.Id, settings.Planner, RunAsync, time)
+        _timeZone = settings.TimeZone;
+        // The job reads the clock here, before the host's start returns and a test advances it.
+        _job = new ScheduledJob(settings.Path, settings.Id, settings.Planner, PerformAsync, time)
         {
             UsesLocalClock = time != TimeProvider.System,
             Ended = OnEnded,
+            Overdue = OnOverdue,
+            Retrying = ReportRetry,
+            Rescheduled = OnRescheduled,
             Skipped = (first, run) => LogSkipped(log, settings.Path, first, run),
         };
-        return ZabSessions.RepeatAsync(_clients.GetAsync, job.RunAsync, ShouldRetry, time, stoppingToken);
     }
 
-    private async Task RunAsync(JobRun run, CancellationToken stop)
+    protected override Task RunAsync(CancellationToken stopping) =>
+        Sessions.RepeatAsync(_job.RunAsync, Retries, stopping);
+
+    protected override void ReportRetry(Exception failure) => LogBlocked(Log, Work.Path, failure.Message);
+
+    private Task PerformAsync(JobRun run, CancellationToken stop)
     {
-        _loggedFailure = null;
-        LogStarted(log, settings.Path, run.ScheduledAt, run.Attempt);
-        var scope = services.CreateAsyncScope();
-        await using var _ = scope.ConfigureAwait(false);
-        var scheduledAt = TimeZoneInfo.ConvertTime(run.ScheduledAt, settings.TimeZone);
-        await scope.ServiceProvider.GetRequiredService<T>()
-            .RunAsync(new ScheduledRun(scheduledAt, run.FencingToken, run.Attempt), stop).ConfigureAwait(false);
+        Retries.Reset();
+        LogStarted(Log, Work.Path, run.ScheduledAt, run.Attempt);
+        var scheduledAt = TimeZoneInfo.ConvertTime(run.ScheduledAt, _timeZone);
+        var attempt = new ScheduledRun(scheduledAt, run.FencingToken, run.Attempt);
+        return RunWorkAsync(scope => scope.GetRequiredService<T>().RunAsync(attempt, stop), stop);
+    }
+
+    private IDisposable OnOverdue(JobRun run)
+    {
+        LogOverdue(Log, Work.Path, run.ScheduledAt);
+        return Work.MarkOverdue();
+    }
+
+    private void OnRescheduled(JobRecord old, JobRecord current)
+    {
+        LogRescheduled(Log, Work.Path, current.Next);
+        if (old.Next <= current.After) LogDropped(Log, Work.Path, old.Next);
     }
 
     private void OnEnded(JobRun run, Exception? failure)
@@ -51,17 +66,19 @@ internal sealed partial class ScheduledService<T>(JobSettings settings, IService
             _ => (LogLevel.Error, $"is abandoned, because {JobPlanner.MaxCrashes} attempts ended without an outcome"),
         };
         if (run.State == RunState.Interrupted && failure is OperationCanceledException) failure = null;
-        LogEnded(log, level, failure, settings.Path, run.ScheduledAt, outcome, run.Attempt);
+        if (run.State == RunState.Abandoned) Work.Count(WorkTracker.Abandoned);
+        LogEnded(Log, level, failure, Work.Path, run.ScheduledAt, outcome, run.Attempt);
     }
 
-    private bool ShouldRetry(Exception failure)
-    {
-        // The connection monitor logs outages and expired sessions.
-        if (failure is OperationTimeoutException or SessionExpiredException) return true;
-        if (failure.GetType() != _loggedFailure) LogBlocked(log, settings.Path, failure.Message);
-        _loggedFailure = failure.GetType();
-        return true;
-    }
+    [LoggerMessage(LogLevel.Warning,
+        "The run of {Path} for {ScheduledAt:u} has not ended, and the next is due. No process runs it until then.")]
+    private static partial void LogOverdue(ILogger log, string path, DateTimeOffset scheduledAt);
+
+    [LoggerMessage(LogLevel.Information, "The schedule of {Path} has changed. Its next run is at {Next:u}.")]
+    private static partial void LogRescheduled(ILogger log, string path, DateTimeOffset? next);
+
+    [LoggerMessage(LogLevel.Warning, "{Path} skips the missed run for {Missed:u}, which its new schedule lacks.")]
+    private static partial void LogDropped(ILogger log, string path, DateTimeOffset? missed);
 
     [LoggerMessage(LogLevel.Information, "The run of {Path} for {ScheduledAt:u} starts (attempt {Attempt}).")]
     private static partial void LogStarted(ILogger log, string path, DateTimeOffset scheduledAt, int attempt);

@@ -1,6 +1,8 @@
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
+using Akka.Zab.TestKit;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Extensions.Tests.Scheduling;
@@ -33,6 +35,26 @@ public sealed class ScheduledServiceTests(DenyOpenServer server)
         Assert.Equal("Report for 2030-07-01 03:00, attempt 1", output.ToString().Trim());
     }
 
+    [Fact]
+    public async Task A_test_can_advance_the_clock_right_after_the_start()
+    {
+        await using var ensemble = await TestEnsemble.StartAsync();
+        var time = new FakeTimeProvider(new DateTimeOffset(2030, 7, 1, 0, 0, 0, TimeSpan.Zero));
+        var ran = new TaskCompletionSource<ScheduledRun>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddSingleton<TimeProvider>(time).AddSingleton(ran);
+        builder.Services.AddZabClient(ensemble.ConnectionString);
+        builder.Services.AddScheduledService<Invoices>("/jobs/invoices", "0 3 * * *");
+        using var host = builder.Build();
+        await host.StartAsync();
+
+        time.Advance(TimeSpan.FromHours(3));
+
+        var run = await ran.Task.WaitAsync(TimeSpan.FromSeconds(30));
+        Assert.Equal(time.GetUtcNow(), run.ScheduledAt);
+        await host.StopAsync();
+    }
+
     [Theory]
     [InlineData("/b", "0 25 * * *", "Hours")]
     [InlineData("/b", "0 3 * *", "five fields")]
@@ -44,6 +66,12 @@ public sealed class ScheduledServiceTests(DenyOpenServer server)
         var services = new ServiceCollection().AddScheduledService<Report>("/a", " */5\t* * * * *\r\n");
         var failure = Assert.Throws<ArgumentException>(() => services.AddScheduledService<Report>(path, schedule));
         Assert.Contains(cause, failure.Message);
+    }
+
+    private sealed class Invoices(TaskCompletionSource<ScheduledRun> ran) : IScheduledService
+    {
+        public Task RunAsync(ScheduledRun run, CancellationToken cancellationToken) =>
+            Task.FromResult(ran.TrySetResult(run));
     }
 
     public sealed class Report(TextWriter output) : IScheduledService

@@ -1,7 +1,7 @@
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>Reads and writes the record of a scheduled job, during one term of leadership.</summary>
-internal sealed class JobStore(ZabClient zab, string path, Hold lead)
+internal sealed class JobStore(ZabClient zab, string path, Hold lead, RetryPolicy retries)
 {
     private readonly string _recordPath = Paths.Child(path, JobRecord.Znode);
     private int? _version;
@@ -25,7 +25,7 @@ internal sealed class JobStore(ZabClient zab, string path, Hold lead)
     }
 
     /// <summary>Replaces the record that was last read or written; false if it has changed since.</summary>
-    public async Task<bool> TryWriteAsync(JobRecord record)
+    public Task<bool> TryWriteAsync(JobRecord record)
     {
         WriteRequest write = _version is { } version
             ? new SetData(_recordPath, record.ToBytes(), version)
@@ -33,8 +33,11 @@ internal sealed class JobStore(ZabClient zab, string path, Hold lead)
         // Only a start needs the leadership. An outcome is valid until a successor has changed the version.
         WriteRequest[] operations =
             record.Last?.State == RunState.Running ? [new Check(lead.Path, -1), write] : [write];
-        for (var mayBeApplied = false; ; mayBeApplied = true)
+        var attempts = 0;
+        // The version makes a second attempt safe.
+        return new SessionSource(zab).RetryAsync(async _ =>
         {
+            var mayBeApplied = attempts++ > 0;
             try
             {
                 await zab.MultiAsync(operations).ConfigureAwait(false);
@@ -45,10 +48,6 @@ internal sealed class JobStore(ZabClient zab, string path, Hold lead)
             {
                 return mayBeApplied && await ReadAsync(CancellationToken.None).ConfigureAwait(false) == record;
             }
-            catch (ConnectionLossException)
-            {
-                // The version makes a second attempt safe.
-            }
-        }
+        }, retries, CancellationToken.None);
     }
 }

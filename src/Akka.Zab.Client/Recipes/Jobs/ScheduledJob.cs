@@ -34,6 +34,9 @@ internal sealed class ScheduledJob(
     /// <summary>Called when a run lasts until the next is due. The result is disposed when the run ends.</summary>
     public Func<JobRun, IDisposable>? Overdue { get; init; }
 
+    /// <summary>Called with a failure that is retried within the session.</summary>
+    public Action<Exception>? Retrying { get; init; }
+
     /// <summary>Works in one session, until that ends or the call is cancelled.</summary>
     public async Task RunAsync(ZabClient zab, CancellationToken cancellationToken)
     {
@@ -44,18 +47,20 @@ internal sealed class ScheduledJob(
 
     private async Task LeadAsync(ZabClient zab, Hold lead, CancellationToken stop)
     {
-        var store = new JobStore(zab.Persistent, path, lead);
+        var session = new SessionSource(zab);
+        var retries = new RetryPolicy(RetryScope.Transient)
+        {
+            Report = failure =>
+            {
+                if (failure is not ConnectionLossException) Retrying?.Invoke(failure);
+            },
+        };
+        var store = new JobStore(zab.Persistent, path, lead, retries);
         while (lead.IsHeld)
         {
-            stop.ThrowIfCancellationRequested();
-            try
-            {
-                await StepAsync(store, lead, stop).ConfigureAwait(false);
-            }
-            catch (ConnectionLossException)
-            {
-                // Each step starts from the stored record.
-            }
+            // A step is safe to repeat, because it starts from the stored record.
+            await session.RetryAsync(_ => StepAsync(store, lead, stop), retries, stop).ConfigureAwait(false);
+            retries.Reset();
         }
     }
 

@@ -1,0 +1,52 @@
+using Microsoft.Extensions.Hosting;
+
+namespace Akka.Zab.Extensions;
+
+/// <summary>
+/// Raises the thread pool's minimum by one while a starting service occupies a pool thread. Since .NET 10,
+/// <see cref="BackgroundService"/> calls <c>ExecuteAsync</c> with <c>Task.Run</c>, which no scheduler can redirect,
+/// and the pool replaces only about two blocked threads a second.
+/// </summary>
+internal sealed class PoolCompensation
+{
+    // A return from an inline continuation is an entry too. The limit keeps the cost from the service's later work.
+    private const int EntriesAfterStart = 16;
+
+    private static readonly Lock Lock = new();
+
+    // The handler runs on each thread that enters or leaves the service's execution context.
+    private static readonly AsyncLocal<PoolCompensation?> Current = new(OnContextChanged);
+
+    [ThreadStatic]
+    private static bool _isCompensated;
+
+    private int _entriesLeft = int.MaxValue;
+
+    /// <summary>Starts a service. Compensation covers the start and the first work items after it.</summary>
+    public static async Task StartAsync(IHostedService service, CancellationToken stop)
+    {
+        var compensation = Current.Value = new PoolCompensation();
+        var starting = service.StartAsync(stop);
+        Current.Value = null;
+        await starting.ConfigureAwait(false);
+        Volatile.Write(ref compensation._entriesLeft, EntriesAfterStart);
+    }
+
+    private static void OnContextChanged(AsyncLocalValueChangedArgs<PoolCompensation?> change)
+    {
+        if (_isCompensated) TryAddThreads(-1);
+        _isCompensated = false;
+        if (change.CurrentValue is not { _entriesLeft: > 0 } entered || !Thread.CurrentThread.IsThreadPoolThread) return;
+        Interlocked.Decrement(ref entered._entriesLeft);
+        _isCompensated = TryAddThreads(1);
+    }
+
+    private static bool TryAddThreads(int count)
+    {
+        lock (Lock)
+        {
+            ThreadPool.GetMinThreads(out var workers, out var completionPorts);
+            return ThreadPool.SetMinThreads(workers + count, completionPorts);
+        }
+    }
+}

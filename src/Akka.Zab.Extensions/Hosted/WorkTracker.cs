@@ -1,0 +1,69 @@
+using System.Diagnostics;
+using Akka.Zab.Client.Diagnostics;
+
+namespace Akka.Zab.Extensions;
+
+/// <summary>Counts the running and the overdue work of one service, for its shutdown, health and metrics.</summary>
+internal sealed class WorkTracker(string recipe, string path)
+{
+    public const string Succeeded = "succeeded", Failed = "failed", Stopped = "stopped", Abandoned = "abandoned";
+
+    private readonly Lock _lock = new();
+    private TaskCompletionSource? _idle;
+    private int _running;
+    private int _overdue;
+
+    public string Path => path;
+
+    public bool IsOverdue => Volatile.Read(ref _overdue) > 0;
+
+    /// <summary>Completes when no work runs.</summary>
+    public Task Idle => Volatile.Read(ref _idle)?.Task ?? Task.CompletedTask;
+
+    private TagList Tags => new() { { "zab.recipe", recipe }, { "zab.path", path } };
+
+    /// <summary>Publishes zeros, because an alert cannot see a counter's first increase otherwise.</summary>
+    public void Publish()
+    {
+        Instruments.ActiveWork.Add(0, Tags);
+        Instruments.OverdueWork.Add(0, Tags);
+        foreach (var outcome in (string[])[Succeeded, Failed, Stopped, Abandoned]) Count(outcome, 0);
+    }
+
+    public void Count(string outcome, int runs = 1)
+    {
+        var tags = Tags;
+        tags.Add("zab.work.outcome", outcome);
+        Instruments.WorkRuns.Add(runs, tags);
+    }
+
+    public IDisposable MarkRunning() => new Mark(change =>
+    {
+        Instruments.ActiveWork.Add(change, Tags);
+        lock (_lock)
+        {
+            if (_running == 0) _idle = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            _running += change;
+            if (_running == 0) _idle!.SetResult();
+        }
+    });
+
+    public IDisposable MarkOverdue() => new Mark(change =>
+    {
+        Instruments.OverdueWork.Add(change, Tags);
+        Interlocked.Add(ref _overdue, change);
+    });
+
+    private sealed class Mark : IDisposable
+    {
+        private readonly Action<int> _add;
+
+        public Mark(Action<int> add)
+        {
+            _add = add;
+            add(1);
+        }
+
+        public void Dispose() => _add(-1);
+    }
+}
