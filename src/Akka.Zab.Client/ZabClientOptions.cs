@@ -136,7 +136,7 @@ public sealed record ZabClientOptions
     internal bool RecoversWrites { get; init; } = true;
 
     /// <summary>The clock.</summary>
-    internal TimeProvider Time { get; init; } = TimeProvider.System;
+    internal TimeProvider Time { get; init; } = BootClock.Instance;
 
     /// <exception cref="ArgumentException">An option is null, or has a value with which no call could succeed.</exception>
     internal void Validate()

@@ -34,7 +34,8 @@ public abstract class ClientTestKit : ActorTest
     protected Task<ZabClient> BeginConnect(ZabClientOptions? options = null)
     {
         options ??= new ZabClientOptions();
-        return ZabClient.ConnectAsync(Sys, [], options.Time == TimeProvider.System ? options with { Time = Time } : options);
+        if (options.Time == BootClock.Instance) options = options with { Time = Time };
+        return ZabClient.ConnectAsync(Sys, [], options);
     }
 
     protected async Task<ZabClient> Connect(ZabClientOptions? options = null)

@@ -9,7 +9,7 @@ internal static class ClientThreads
     /// <summary>Creates a one-shot timer that is not yet started.</summary>
     /// <param name="time">The clock.</param>
     /// <param name="callback">Must not block, throw or run user code: all clients of the process share its thread.</param>
-    public static ITimer CreateTimer(TimeProvider time, Action callback) => time == TimeProvider.System
+    public static ITimer CreateTimer(TimeProvider time, Action callback) => IsReal(time)
         ? new TimerThread.Entry(callback)
         : time.CreateTimer(static state => ((Action)state!)(), callback, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
 
@@ -20,13 +20,15 @@ internal static class ClientThreads
     public static void Cancel(CancellationTokenSource source, TimeProvider time)
     {
         if (source.IsCancellationRequested) return;
-        if (time != TimeProvider.System || !TryCancelOnNewThread(source))
+        if (!IsReal(time) || !TryCancelOnNewThread(source))
         {
             _ = source.CancelAsync();
             return;
         }
         for (var spinner = default(SpinWait); !source.IsCancellationRequested;) spinner.SpinOnce();
     }
+
+    private static bool IsReal(TimeProvider time) => time is BootClock || time == TimeProvider.System;
 
     private static bool TryCancelOnNewThread(CancellationTokenSource source)
     {
@@ -57,6 +59,10 @@ internal static class ClientThreads
 /// <summary>The one thread that fires the timers of all clients. It ends when no timer is left.</summary>
 internal static class TimerThread
 {
+    // A wait does not count the machine's sleep, so this bounds how late a timer fires after it.
+    private const int MaxWaitMs = 250;
+
+    private static readonly TimeProvider Clock = BootClock.Instance;
     private static readonly object SyncRoot = new();
     private static readonly SortedSet<Entry> Entries = new(
         Comparer<Entry>.Create(static (a, b) => a.Due != b.Due ? a.Due.CompareTo(b.Due) : a.Id.CompareTo(b.Id)));
@@ -72,7 +78,7 @@ internal static class TimerThread
             Entries.Remove(entry);
             if (delay >= TimeSpan.Zero)
             {
-                entry.Due = TimeProvider.System.GetTimestamp() + (long)(delay.TotalSeconds * TimeProvider.System.TimestampFrequency);
+                entry.Due = Clock.GetTimestamp() + (long)(delay.TotalSeconds * Clock.TimestampFrequency);
                 Entries.Add(entry);
             }
             if (_isRunning)
@@ -98,13 +104,13 @@ internal static class TimerThread
         {
             while (Entries.Min is { } first)
             {
-                var delay = TimerDelay.Until(first.Due, TimeProvider.System);
+                var delay = TimerDelay.Until(first.Due, Clock);
                 if (delay == TimeSpan.Zero)
                 {
                     Entries.Remove(first);
                     return first;
                 }
-                Monitor.Wait(SyncRoot, (int)Math.Min(delay.TotalMilliseconds, int.MaxValue));
+                Monitor.Wait(SyncRoot, (int)Math.Min(delay.TotalMilliseconds, MaxWaitMs));
             }
             _isRunning = false;
             return null;

@@ -3,8 +3,8 @@ namespace Akka.Zab.Client;
 /// <summary>
 /// The time for which the servers certainly keep the session. A reply that a server gives by itself, to a ping or a read,
 /// proves little: the server may have lost its leader without knowing. So the lease counts from when a request was sent that
-/// the leader has answered: a successful write, or a sync. The clock is monotonic and runs on while the process is stopped,
-/// so a process that resumes late finds its lease expired.
+/// the leader has answered: a successful write, or a sync. The <see cref="BootClock"/> runs on while the process is
+/// stopped or the machine sleeps, so a process that resumes late finds its lease expired.
 /// </summary>
 /// <remarks>
 /// Thread-safe, and independent of the thread pool. A write extends the lease to a third of the timeout, and a sync to

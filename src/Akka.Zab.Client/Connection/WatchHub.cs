@@ -20,8 +20,8 @@ internal sealed class WatchHub(TimeProvider time)
     private volatile ConnectionState _state = ConnectionState.Disconnected;
     private long _lastZxid;
 
-    /// <summary>The clock.</summary>
-    public TimeProvider Time => time;
+    /// <summary>The clock for the waits of recipes, which like .NET's timers need not count sleep.</summary>
+    public TimeProvider Time => time is BootClock ? TimeProvider.System : time;
 
     /// <summary>The events, for one who asked for a watch himself and reads them all.</summary>
     public ChannelReader<WatchEvent> Events => _events.Reader;

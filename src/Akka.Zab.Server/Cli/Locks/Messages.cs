@@ -1,3 +1,5 @@
+using Akka.Zab.Client;
+
 namespace Akka.Zab.Server.Cli.Locks;
 
 /// <summary>What <c>zab lock</c> and the supervisor of its program tell each other.</summary>
@@ -66,10 +68,10 @@ internal enum MessageKind
 /// <param name="KillAfter">The time between a stop signal and SIGKILL while the lock is held.</param>
 internal sealed record LockTimes(TimeSpan LeaseEnd, TimeSpan SessionTimeout, TimeSpan KillAfter);
 
-/// <summary>The monotonic clock, which all processes of a machine share.</summary>
+/// <summary>The session lease's clock, which all processes of a machine share.</summary>
 internal static class MonotonicClock
 {
-    public static TimeSpan Now => At(TimeProvider.System.GetTimestamp());
+    public static TimeSpan Now => At(BootClock.Instance.GetTimestamp());
 
-    public static TimeSpan At(long timestamp) => TimeProvider.System.GetElapsedTime(0, Math.Max(0, timestamp));
+    public static TimeSpan At(long timestamp) => BootClock.Instance.GetElapsedTime(0, Math.Max(0, timestamp));
 }
