@@ -37,6 +37,14 @@ public sealed class AclCommandTests(SecuredServer server) : IClassFixture<Secure
 
     [Fact]
     [Trait("Tier", "System")]
+    public async Task Closing_a_container_says_how_to_keep_it()
+    {
+        await server.Admin.CreateAsync("/idle", [], CreateMode.Container);
+        Assert.Matches("/idle is a container.*create /idle/keep", await server.RunAsync("$ZAB acl set /idle ip:::1:c"));
+    }
+
+    [Fact]
+    [Trait("Tier", "System")]
     public async Task A_recursive_change_checks_the_version_and_may_lock_the_caller_out()
     {
         await server.CreateAsync("/app/a/b");

@@ -25,6 +25,34 @@ public class AclInheritanceTests
         Assert.Null(Create("/a/later", Acl.Open));
     }
 
+    [Theory]
+    [InlineData(Permissions.Admin, false, false), InlineData(Permissions.Admin, true, true)]
+    [InlineData(Permissions.All & ~Permissions.Admin, false, true)]
+    public void An_ACL_that_everyone_may_replace_is_not_inherited(Permissions everyone, bool denyOpen, bool inherits)
+    {
+        _edits = new() { Rules = new TreeRules { InheritAcl = true, DenyOpen = denyOpen } };
+        Acl[] acl = [.. Bobs, new(everyone, "world", "anyone")];
+        Create("/a", acl, Super);
+        Assert.Equal(inherits ? acl : null, Create("/a/b", Acl.Open));
+    }
+
+    [Theory, InlineData(true), InlineData(false)]
+    public void Only_the_container_that_closes_a_subtree_outlasts_its_children(bool inherits)
+    {
+        _edits = new() { Rules = new TreeRules { InheritAcl = inherits } };
+        string[] paths = ["/apps", "/apps/a", "/apps/a/locks", "/apps/a/locks/old"];
+        foreach (var path in paths) _edits.Ask(new Create(path, [], Acl.Open, CreateMode.Container));
+        foreach (var path in paths[1..]) _edits.Ask(new SetAcl(path, Bobs));
+        _edits.Ask(new Create("/apps/a/locks/new", [], Acl.Open, CreateMode.Container), who: Bob);
+        _edits.Ask(new Create("/apps/key", [], Bobs, CreateMode.Container));
+
+        while (_edits.Edit.FindDue(long.MaxValue, 0, 1, inherits) is [var due])
+            Assert.IsNotType<ErrorReply>(_edits.Ask(new Reap(due, 0)));
+
+        Assert.Equal(inherits ? paths[..2] : [], paths.Append("/apps/key").Where(p => _edits.Tree.TryGet(p, out _)));
+        Assert.Equal(ZabError.NoNode, _edits.Fail(new Reap("/apps/a", 0)));
+    }
+
     [Fact]
     public void Nothing_is_inherited_by_default()
     {

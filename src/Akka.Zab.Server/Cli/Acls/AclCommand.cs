@@ -60,9 +60,37 @@ internal static class AclCommand
         {
             var expected = request.Line.GetValue(version) ?? -1;
             var below = request.Line.GetValue(recursive) ? await ListAsync(client, request.Path, expected, stop) : [];
+            var warning = acl.SequenceEqual(Acl.Open) ? null : await LifetimeWarningAsync(client, request.Path, stop);
             var (stat, changed) = await SetAsync(client, request.Path, below, acl, expected, stop);
+            if (warning is not null) Console.Error.WriteLine($"zab: {TerminalText.Escape(warning)}");
             if (request.Json) ZnodePrint.Print(writer => Write(writer, request.Path, stat, () => writer.WriteNumber("changed", changed)));
         });
+    }
+
+    /// <summary>Returns a warning if the servers may delete the znode with its ACL; otherwise null.</summary>
+    static async Task<string?> LifetimeWarningAsync(ZabClient client, string path, CancellationToken stop)
+    {
+        if (ZnodePath.IsReserved(path, client) || (path == "/" && client.ChrootPath is null)) return null;
+        var remedy = $"To keep it in any case, give it a persistent child: zab create {ZnodePath.Child(path, "keep")}";
+        var risk = "An empty container is deleted with its ACL, unless all servers are newer than 0.4 and have "
+            + $"akka.zab.acl.inherit = on. {remedy}";
+        await client.SyncAsync(stop);
+        try
+        {
+            // Only the history shows the type of a znode.
+            var query = new HistoryQuery(HistoryQueryKind.Tree, path, [null], Depth: 0);
+            var znode = await HistoryStream.ReadAsync(client, query, stop).Cast<PastZnode>().FirstOrDefaultAsync(stop);
+            return znode?.Mode switch
+            {
+                CreateMode.Container => $"{path} is a container. {risk}",
+                CreateMode.PersistentWithTtl => $"{path} is deleted with its ACL after its time to live. {remedy}",
+                _ => null,
+            };
+        }
+        catch (ZabException)
+        {
+            return $"The server does not show the type of {path}; it is a container if a lock created it. {risk}";
+        }
     }
 
     /// <summary>Checks the version and lists the descendants before any change, because the new ACL may forbid reading.</summary>

@@ -136,7 +136,8 @@ internal sealed class Proposer(
     }
 
     /// <summary>Paths of znodes whose time is over, at most so many.</summary>
-    public List<string> FindDue(long now, long maxNeverUsedMs, int limit) => tree.FindDue(now, maxNeverUsedMs, limit);
+    public List<string> FindDue(long now, long maxNeverUsedMs, int limit) =>
+        tree.FindDue(now, maxNeverUsedMs, limit, rules.InheritAcl);
 
     /// <summary>Validates one write.</summary>
     /// <param name="write">The write.</param>

@@ -17,13 +17,24 @@ internal static class AclInheritance
     /// <param name="parentPath">The parent's path; empty for the root.</param>
     /// <param name="parentAcl">The parent's ACL; null for the open one.</param>
     /// <param name="who">The creator.</param>
-    public static IReadOnlyList<Acl> Of(ReadOnlySpan<char> parentPath, IReadOnlyList<Acl>? parentAcl, Identities who)
+    /// <param name="denyOpen">As in <see cref="TreeRules.DenyOpen"/>, which would refuse an open child.</param>
+    public static IReadOnlyList<Acl> Of(
+        ReadOnlySpan<char> parentPath, IReadOnlyList<Acl>? parentAcl, Identities who, bool denyOpen)
     {
-        // These two are read-only in production, so nobody could use their children.
-        if (parentAcl is null || parentPath is "" or PathRules.ZooKeeper)
+        if (parentAcl is null || IsExempt(parentPath) || (!denyOpen && !Protects(parentAcl)))
             return Acl.Open;
         // The holder of a lock has to watch its node. The creator gains nothing, because it could have named any ACL.
         return !AclRules.Permits(parentAcl, Permissions.Read, who)
             && AclRules.TryResolve([.. parentAcl, Creator], who, out var extended) ? extended : parentAcl;
     }
+
+    /// <summary>True if a znode's ACL is not the open one, and would not be inherited by a replacement.</summary>
+    public static bool IsOwn(IReadOnlyList<Acl>? acl, ReadOnlySpan<char> parentPath, IReadOnlyList<Acl>? parentAcl) =>
+        acl is not null && (parentAcl is null || IsExempt(parentPath) || !acl.ToHashSet().SetEquals(parentAcl));
+
+    // These two are read-only in production, so nobody could use their children.
+    private static bool IsExempt(ReadOnlySpan<char> parentPath) => parentPath is "" or PathRules.ZooKeeper;
+
+    // An ACL that everyone may replace only fences, as in YARN, whose next leader must be able to use the children.
+    private static bool Protects(IReadOnlyList<Acl> acl) => !AclRules.Permits(acl, Permissions.Admin, Identities.None);
 }

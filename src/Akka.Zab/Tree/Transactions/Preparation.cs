@@ -36,7 +36,7 @@ internal static class Preparation
         rules ??= TreeRules.Default;
         if (request is Reap reap)
         {
-            return head.IsDue(reap.Path, header.Time, reap.MaxNeverUsedMs)
+            return head.IsDue(reap.Path, header.Time, reap.MaxNeverUsedMs, rules.InheritAcl)
                 ? new Prepared(new DeleteTxn(reap.Path), null)
                 : Refuse(ZabError.NoNode);
         }
@@ -224,7 +224,7 @@ internal static class Preparation
         if (rules.EnforceQuota && head.IsForbidden(path, new QuotaUsage(1, create.Data?.Length ?? 0)))
             return ZabError.QuotaExceeded;
 
-        acl ??= AclInheritance.Of(parentPath, parent.Acl, who);
+        acl ??= AclInheritance.Of(parentPath, parent.Acl, who, rules.DenyOpen);
         if (rules.DenyOpen && AclRules.IsOpen(acl))
             return ZabError.InvalidAcl;
 

@@ -109,14 +109,14 @@ internal sealed partial class TreeEdit
     }
 
     /// <summary>Paths of znodes whose time is over, at most so many.</summary>
-    internal List<string> FindDue(long now, long maxNeverUsedMs, int limit)
+    internal List<string> FindDue(long now, long maxNeverUsedMs, int limit, bool inheritsAcls = false)
     {
         var due = new List<string>();
         foreach (ref readonly var candidate in state.WithLifetime)
         {
             if (due.Count == limit)
                 break;
-            if (IsDue(candidate.Path, now, maxNeverUsedMs))
+            if (IsDue(candidate.Path, now, maxNeverUsedMs, inheritsAcls))
                 due.Add(candidate.Path);
         }
 
@@ -125,9 +125,10 @@ internal sealed partial class TreeEdit
 
     /// <summary>
     /// Whether a znode's time is over: a container without children that had one or has waited too long for it, a znode
-    /// without children that was not modified in its time to live.
+    /// without children that was not modified in its time to live. Where ACLs are inherited, a container on which one
+    /// was set to close a subtree stays, or the next lock would create the subtree open again.
     /// </summary>
-    internal bool IsDue(string path, long now, long maxNeverUsedMs)
+    internal bool IsDue(string path, long now, long maxNeverUsedMs, bool inheritsAcls)
     {
         var bytes = PathBytes.Of(path, stackalloc byte[PathBytes.OnStack]);
         ref readonly var znode = ref Find(bytes);
@@ -136,6 +137,13 @@ internal sealed partial class TreeEdit
         var head = znode.Head.Unpack();
         if (head.Lifetime != HeadStat.Container)
             return now - head.ModifiedTime > head.Lifetime;
+        var parentPath = PathRules.ParentOf(path);
+        if (inheritsAcls && head.AclVersion != 0 && TryFind(parentPath, out var parent)
+            && AclInheritance.IsOwn((znode.Body as Parent)?.Acl, parentPath, parent.Acl))
+        {
+            return false;
+        }
+
         return znode.Body is Parent { Creations: not 0 } || now - head.CreatedTime > maxNeverUsedMs;
     }
 
