@@ -1,4 +1,5 @@
 using System.Globalization;
+using Akka.Zab.Recipes.Tests.Simulation.Deployments;
 using Akka.Zab.Recipes.Tests.Simulation.Scenarios;
 
 namespace Akka.Zab.Recipes.Tests.Simulation;
@@ -17,6 +18,9 @@ internal static class Simulations
             ["election"] = Locks.ElectionAsync,
             ["schedule"] = Schedule.RunAsync,
             ["partitions"] = Partitioning.RunAsync,
+            ["deployed-election"] = static stage => new Deployment(stage, new LeaderApplication(stage)).RunAsync(),
+            ["deployed-schedule"] = static stage => new Deployment(stage, new JobApplication(stage)).RunAsync(),
+            ["deployed-partitions"] = static stage => new Deployment(stage, new PartitionApplication(stage)).RunAsync(),
             ["queue"] = Work.QueueAsync,
             ["counter"] = Work.CounterAsync,
             ["double-barrier"] = Work.DoubleBarrierAsync,

@@ -74,6 +74,24 @@ internal sealed class Stage
 
     public Task Pass(Process process, long from, long to) => Pass(process, World.Spread(from, to));
 
+    /// <summary>Waits outside any process.</summary>
+    public Task PassSecondsAsync(int seconds)
+    {
+        var passed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        World.After(seconds * 1_000_000L, passed.SetResult);
+        return passed.Task;
+    }
+
+    /// <summary>Waits for a condition, which must hold within 30 seconds.</summary>
+    public async Task SettleAsync(Func<bool> isSettled)
+    {
+        for (var seconds = 0; !isSettled(); seconds++)
+        {
+            Assert.True(seconds < 30, "The work has not settled.");
+            await PassSecondsAsync(1);
+        }
+    }
+
     /// <summary>How many may hold something at the same time.</summary>
     public void Limit(string what, int holders) => _limits[what] = holders;
 

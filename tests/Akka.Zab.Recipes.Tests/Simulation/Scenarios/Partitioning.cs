@@ -29,11 +29,11 @@ internal sealed class Partitioning(Stage stage)
 
         // The next coordinator must not restart the grace period of 15 s.
         await _workers[2].DisposeAsync();
-        await PassAsync(10);
+        await stage.PassSecondsAsync(10);
         var next = await _places[1].ProcessAsync();
         var (starts, missing) = (_workers[1].Starts, Count - _workers[1].Holds.Count);
         await _workers[0].DisposeAsync();
-        await PassAsync(12);
+        await stage.PassSecondsAsync(12);
         var assignment = PartitionAssignment.Parse((await next.Zab.GetDataAsync("/work/assignment")).Data)!;
         Assert.Equal(["w0", "w1"], assignment.Shares.Keys);
         await SettleAsync(_workers[1]);
@@ -49,12 +49,12 @@ internal sealed class Partitioning(Stage stage)
         // The last fault can outlast the faulty period by three session timeouts.
         for (var calm = 0; calm < 15; calm += stage.IsOver ? 1 : 0)
         {
-            await PassAsync(1);
+            await stage.PassSecondsAsync(1);
             if (stage.World.IsFaulty && !process.IsPaused && !process.IsGone && stage.Chance.Next(12) == 0)
             {
                 if (stage.Chance.Next(2) == 0) process.Die();
                 await _workers[i].DisposeAsync();
-                await PassAsync(stage.Chance.Next(20));
+                await stage.PassSecondsAsync(stage.Chance.Next(20));
             }
             if (!_workers[i].Run.IsCompleted) continue;
             if (_workers[i].Run.Exception is { InnerException: not SessionExpiredException }) await _workers[i].Run;
@@ -67,7 +67,7 @@ internal sealed class Partitioning(Stage stage)
         var (share, starts) = (_workers[i].Share, _workers.Select(worker => worker.Starts).ToArray());
         if (crash) (await _places[i].ProcessAsync()).Die();
         await _workers[i].DisposeAsync();
-        await PassAsync(stage.Chance.Next(6));
+        await stage.PassSecondsAsync(stage.Chance.Next(6));
         await StartAsync(i);
         await SettleAsync(_workers);
         starts[i] = share.Length;
@@ -100,19 +100,6 @@ internal sealed class Partitioning(Stage stage)
         if (fails) throw new TimeoutException();
     }
 
-    private async Task SettleAsync(params TestWorker[] workers)
-    {
-        for (var seconds = 0; !TestWorker.AreSettled(Count, workers); seconds++)
-        {
-            Assert.True(seconds < 30, "The partitions have not settled.");
-            await PassAsync(1);
-        }
-    }
-
-    private Task PassAsync(int seconds)
-    {
-        var passed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        stage.World.After(seconds * 1_000_000L, passed.SetResult);
-        return passed.Task;
-    }
+    private Task SettleAsync(params TestWorker[] workers) =>
+        stage.SettleAsync(() => TestWorker.AreSettled(Count, workers));
 }

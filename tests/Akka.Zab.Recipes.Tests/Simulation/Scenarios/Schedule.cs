@@ -9,22 +9,14 @@ internal sealed class Schedule(Stage stage)
     private static readonly JobPlanner EverySecond =
         new(static after => DateTimeOffset.FromUnixTimeSeconds(after.ToUnixTimeSeconds() + 1));
 
-    private readonly HashSet<DateTimeOffset> _abandoned = [];
-    private Attempt? _last;
+    private readonly JobHistory _history = new(stage);
     private bool _isDone;
 
     public static async Task RunAsync(Stage stage)
     {
         var schedule = new Schedule(stage);
-        stage.World.Invariants.Add(schedule.NoteAbandoned);
         await stage.AllAsync([schedule.WorkAsync(-365), schedule.WorkAsync(0), schedule.WorkAsync(365)]);
         await stage.NothingIsLeftAsync("/job/workers");
-    }
-
-    private static void Require(bool condition, string failure, JobRun run)
-    {
-        // The recipe would take an exception for a failed run.
-        if (!condition) World.Current!.Fail(new InvalidOperationException($"{failure}: {run}"));
     }
 
     private async Task WorkAsync(int skewDays)
@@ -51,37 +43,10 @@ internal sealed class Schedule(Stage stage)
 
     private Task PerformAsync(Process process, JobRun run, CancellationToken stop)
     {
-        stage.World.Note($"{process.Name} runs {run.ScheduledAt.ToUnixTimeSeconds()}");
-        Require(run.ScheduledAt <= process.GetUtcNow(), "A run is early", run);
-        if (_last is { } last)
-        {
-            var hasExpired = stage.HasExpired(last.Process);
-            var hasFinished = last.Work.IsCompletedSuccessfully;
-            Require(run.ScheduledAt >= last.Run.ScheduledAt, "A run goes back in time", run);
-            Require(run.FencingToken >= last.Run.FencingToken, "The token falls", run);
-            Require(last.Work.IsCompleted || hasExpired, "Runs overlap", run);
-            if (run.ScheduledAt == last.Run.ScheduledAt)
-                Require(!hasFinished || hasExpired, "A finished run repeats", run);
-            else
-                Require(hasFinished || _abandoned.Contains(last.Run.ScheduledAt), "A run is lost", last.Run);
-        }
         _isDone |= stage.IsOver && process.GetUtcNow() - run.ScheduledAt < TimeSpan.FromSeconds(1);
         if (stage.Chance.Next(20) == 0) process.Die();
-        var work = Task.Delay(TimeSpan.FromMilliseconds(stage.Chance.Next(1, 1_500)), process, stop);
-        _last = new Attempt(run, process, work);
-        return work;
+        return _history.PerformAsync(process, run, stop);
     }
-
-    private void NoteAbandoned()
-    {
-        foreach (var server in stage.Ensemble.Servers)
-        {
-            if (server.Tree.TryGet("/job/last-run", out var znode) && znode.Data.AsSpan().IndexOf("Abandoned"u8) >= 0)
-                _abandoned.Add(JobRecord.Parse(znode.Data)!.Last!.ScheduledAt);
-        }
-    }
-
-    private sealed record Attempt(JobRun Run, Process Process, Task Work);
 
     private sealed class SkewedClock(Process process, int days) : TimeProvider
     {
