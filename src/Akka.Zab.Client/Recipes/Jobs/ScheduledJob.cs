@@ -66,12 +66,15 @@ internal sealed class ScheduledJob(
 
     private async Task StepAsync(JobStore store, Hold lead, CancellationToken stop)
     {
+        var askedAt = time.GetTimestamp();
         var ensembleNow = await store.GetTimeAsync(stop).ConfigureAwait(false);
         var record = await store.ReadAsync(stop).ConfigureAwait(false);
         var (localNow, readAt) = ReadClock();
         var now = UsesLocalClock ? localNow : ensembleNow;
+        // The ensemble's time precedes its reply, whose delay must not date a changed schedule back.
+        var waited = time.GetElapsedTime(_waitingSince, UsesLocalClock ? readAt : askedAt);
         // A test advances its clock before the first record exists. Elsewhere, the record may have been deleted.
-        var since = record is null && !UsesLocalClock ? now : now - time.GetElapsedTime(_waitingSince, readAt);
+        var since = record is null && !UsesLocalClock ? now : now - waited;
         var next = LacksOutcome(record)
             ? _unstored
             : planner.Plan(record, now, localNow, worker, lead.FencingToken, since);
