@@ -202,7 +202,7 @@ public sealed partial class ZabClient
         async Task DeleteLaterAsync()
         {
             if (await FindOutcomeAsync(Persistent, CancellationToken.None).ConfigureAwait(false) is { } created)
-                await NameHold.DeleteOwnAsync(this, created.Path, created.Stat.CreatedZxid).ConfigureAwait(false);
+                await new OwnedZnode(this, created.Path, created.Stat.CreatedZxid).DeleteAsync().ConfigureAwait(false);
         }
     }
 

@@ -1,117 +1,61 @@
-using System.Threading.Channels;
 using Akka.Actor;
-using Akka.TestKit;
+using Akka.Event;
 using Akka.Zab.Client.Leadership;
 using Akka.Zab.Client.Recipes;
 
 namespace Akka.Zab.Client.Tests;
 
-/// <summary>What the candidate of an election is told; the election is played by the test, in virtual time.</summary>
-public class LeadershipActorTests : ActorTest
+/// <summary>What the candidate of an election is told; the test plays the server, in virtual time.</summary>
+public class LeadershipActorTests : ClientTestKit
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
-    private readonly Channel<Ballot> _ballots = Channel.CreateUnbounded<Ballot>();
-    private readonly TestProbe _candidate;
-
-    public LeadershipActorTests() : base("""
-        akka.scheduler.implementation = "Akka.TestKit.TestScheduler, Akka.TestKit"
-        akka.loglevel = OFF
-        """) => _candidate = CreateTestProbe();
-
-    /// <summary>One time that it stands.</summary>
-    private sealed class Ballot(CancellationToken withdrawn) : ILead
-    {
-        private readonly CancellationTokenSource _lost = new();
-
-        public TaskCompletionSource<ILead> Answer { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public TaskCompletionSource Releasing { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public TaskCompletionSource Released { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public CancellationToken Withdrawn => withdrawn;
-
-        public long FencingToken { get; private set; }
-
-        public bool IsHeld { get; set; } = true;
-
-        CancellationToken ILead.Lost => _lost.Token;
-
-        public void Win(long token)
-        {
-            FencingToken = token;
-            Answer.SetResult(this);
-        }
-
-        public void Lose() => _lost.Cancel();
-
-        ValueTask IAsyncDisposable.DisposeAsync()
-        {
-            Releasing.SetResult();
-            return new ValueTask(Released.Task);
-        }
-    }
+    private readonly Queue<NumberedRequest> _requests = [];
 
     [Fact]
     public async Task Who_wins_is_told_and_who_loses_is_told_and_stands_again_with_a_new_token()
     {
-        Start();
-        var first = await Next();
-        _candidate.ExpectNoMsg(TimeSpan.Zero);
-        first.Win(7);
-        Expect(new BecomeLeader("/e", 7));
-        first.Lose();
-        Expect(new LostLeadership("/e", 7));
-        await first.Releasing.Task.WaitAsync(Patience);
-        Assert.False(_ballots.Reader.TryRead(out _));
-        first.Released.SetResult();
-        (await Next()).Win(9);
-        Expect(new BecomeLeader("/e", 9));
+        await StartAsync();
+        var node = Win(7);
+        Answer(Next<GetData>(), new ErrorReply(ZabError.NoNode));
+        ExpectMsg(new LostLeadership("/e", 7));
+        Release(node);
+        Win(9);
     }
 
     [Fact]
     public async Task A_lead_that_was_lost_before_anybody_was_told_of_it_is_not_told()
     {
-        Start();
-        var first = await Next();
-        first.IsHeld = false;
-        first.Win(7);
-        await first.Releasing.Task.WaitAsync(Patience);
-        first.Released.SetResult();
-        (await Next()).Win(8);
-        Expect(new BecomeLeader("/e", 8));
+        var zab = await Connect();
+        var lead = new Hold(zab, "/e/a", 7);
+        Answer(Next<GetData>(), new ErrorReply(ZabError.NoNode));
+        AwaitCondition(() => !lead.IsHeld);
+        var told = new List<object>();
+        await new Candidacy(new ZabElection(zab, "/e", "a"), told.Add, NoLogger.Instance).AnnounceAsync(lead, default);
+        Assert.Empty(told);
     }
 
     [Fact]
     public async Task Who_resigns_is_told_before_anybody_else_can_lead_and_stands_again_when_asked()
     {
-        var leadership = Start();
-        var first = await Next();
-        first.Win(7);
-        Expect(new BecomeLeader("/e", 7));
+        var leadership = await StartAsync();
+        var node = Lead(7);
         leadership.Tell(Resign.Instance);
         leadership.Tell(Resign.Instance);
-        await first.Releasing.Task.WaitAsync(Patience);
-        Assert.Equal(new LostLeadership("/e", 7), _candidate.ExpectMsg<object>(TimeSpan.Zero));
-        first.Lose();
-        first.Released.SetResult();
+        Release(node);
+        ExpectMsg(new LostLeadership("/e", 7), TimeSpan.Zero);
         leadership.Tell(StandAgain.Instance);
-        (await Next()).Win(8);
-        Expect(new BecomeLeader("/e", 8));
+        Win(8);
     }
 
     [Fact]
     public async Task Who_resigns_before_winning_withdraws_and_what_is_won_nevertheless_is_given_up()
     {
-        var leadership = Start();
-        var first = await Next();
+        var leadership = await StartAsync();
+        var create = Next<Create>();
         leadership.Tell(Resign.Instance);
-        await Cancelled(first.Withdrawn);
-        first.Win(7);
-        await first.Releasing.Task.WaitAsync(Patience);
+        await leadership.Ask<ActorIdentity>(new Identify(null));
+        Release(Created(create, 7));
         leadership.Tell(StandAgain.Instance);
-        (await Next()).Win(8);
-        Expect(new BecomeLeader("/e", 8));
+        Win(8);
     }
 
     [Theory]
@@ -119,76 +63,103 @@ public class LeadershipActorTests : ActorTest
     [InlineData(false)]
     public async Task The_death_of_the_candidate_gives_up_the_lead_or_the_place_in_the_line(bool leads)
     {
-        var leadership = Start();
-        Watch(leadership);
-        var first = await Next();
-        if (leads)
-        {
-            first.Win(7);
-            Expect(new BecomeLeader("/e", 7));
-        }
-        Sys.Stop(_candidate.Ref);
-        if (leads) await first.Releasing.Task.WaitAsync(Patience);
-        else await Cancelled(first.Withdrawn);
-        ExpectTerminated(leadership, Patience);
+        var candidate = CreateTestProbe();
+        var leadership = Watch(ZabLeadership.Start(Sys, await Connect(), "/e", candidate));
+        var node = Created(Next<Create>(), 7);
+        List(leads ? [node] : ["/e/lock-0000000001", node]);
+        Answer(Next<GetData>(), new DataReply([], default));
+        if (leads) candidate.ExpectMsg(new BecomeLeader("/e", 7));
+        Sys.Stop(candidate);
+        Release(node);
+        ExpectTerminated(leadership);
     }
 
     [Fact]
     public async Task To_stop_it_gives_up_the_lead_and_tells_the_candidate()
     {
-        var leadership = Start();
-        var first = await Next();
-        first.Win(7);
-        Expect(new BecomeLeader("/e", 7));
+        var leadership = await StartAsync();
+        var node = Lead(7);
         Sys.Stop(leadership);
-        Expect(new LostLeadership("/e", 7));
-        await first.Releasing.Task.WaitAsync(Patience);
+        ExpectMsg(new LostLeadership("/e", 7));
+        Release(node);
     }
 
     [Fact]
     public async Task The_end_of_the_session_is_the_end_of_it()
     {
-        var leadership = Start();
-        Watch(leadership);
-        (await Next()).Answer.SetException(ZabException.For(ZabError.SessionExpired));
-        Expect(new LeadershipOver("/e", ZabError.SessionExpired));
-        ExpectTerminated(leadership, Patience);
+        var zab = await Connect();
+        var leadership = Watch(ZabLeadership.Start(Sys, zab, "/e", TestActor));
+        zab.Abandon();
+        ExpectMsg(new LeadershipOver("/e", ZabError.SessionExpired));
+        ExpectTerminated(leadership);
     }
 
     [Fact]
-    public async Task A_failure_that_passes_is_tried_again_after_a_second()
+    public async Task A_failure_that_passes_is_logged_and_tried_again()
     {
-        Start();
-        (await Next()).Answer.SetException(ZabException.For(ZabError.OperationTimeout));
-        Ballot? second = null;
-        await AwaitAssertAsync(() =>
-        {
-            ((TestScheduler)Sys.Scheduler).Advance(TimeSpan.FromSeconds(1));
-            Assert.True(_ballots.Reader.TryRead(out second));
-        }, Patience);
-        second!.Win(8);
-        Expect(new BecomeLeader("/e", 8));
+        var (zab, attempts) = (await Connect(), 0);
+        EventFilter.Warning(start: "Could not join the election /e").ExpectOne(() => ZabLeadership.Start(
+            Sys, _ => attempts++ == 0 ? throw ZabException.For(ZabError.OperationTimeout) : ValueTask.FromResult(zab),
+            "/e", TestActor));
+        Win(8);
     }
 
-    private IActorRef Start()
+    [Fact]
+    public async Task A_missing_chroot_ends_the_candidacy()
     {
-        Func<CancellationToken, Task<ILead>> stand = withdrawn =>
-        {
-            var ballot = new Ballot(withdrawn);
-            _ballots.Writer.TryWrite(ballot);
-            return ballot.Answer.Task;
-        };
-        return Sys.ActorOf(Props.Create(typeof(LeadershipActor), "/e", _candidate.Ref, stand));
+        await StartAsync();
+        Created(Next<Create>(), 7);
+        List();
+        Answer(Next<Delete>(), DoneReply.Instance);
+        Answer(Next<Exists>(), new ErrorReply(ZabError.NoNode));
+        ExpectMsg(new LeadershipOver("/e", ZabError.NoNode));
     }
 
-    private Task<Ballot> Next() => _ballots.Reader.ReadAsync().AsTask().WaitAsync(Patience);
+    private async Task<IActorRef> StartAsync() => ZabLeadership.Start(Sys, await Connect(), "/e", TestActor);
 
-    private void Expect(object message) => Assert.Equal(message, _candidate.ExpectMsg<object>(Patience));
-
-    private static Task Cancelled(CancellationToken token)
+    /// <summary>Returns the next request, after answering those that only remove watches.</summary>
+    private List<NumberedRequest> Next<T>()
     {
-        var cancelled = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        token.Register(cancelled.SetResult);
-        return cancelled.Task.WaitAsync(Patience);
+        while (true)
+        {
+            if (_requests.Count == 0) Receive(1).ForEach(_requests.Enqueue);
+            var request = _requests.Dequeue();
+            if (request.Operation is T) return [request];
+            Assert.IsType<RemoveWatches>(request.Operation);
+            Answer([request], DoneReply.Instance);
+        }
+    }
+
+    private string Created(List<NumberedRequest> create, long token)
+    {
+        var node = $"{((Create)create[0].Operation).Path}{token:D10}";
+        Answer(create, new CreatedReply(node, new Stat { CreatedZxid = token }));
+        return node;
+    }
+
+    private void List(params string[] nodes) =>
+        Answer(Next<GetChildren>(), new ChildrenReply([.. nodes.Select(static node => node["/e/".Length..])], default));
+
+    private string Win(long token)
+    {
+        var node = Created(Next<Create>(), token);
+        ExpectNoMsg(TimeSpan.Zero);
+        List(node);
+        ExpectMsg(new BecomeLeader("/e", token));
+        return node;
+    }
+
+    private string Lead(long token)
+    {
+        var node = Win(token);
+        Answer(Next<GetData>(), new DataReply([], default));
+        return node;
+    }
+
+    private void Release(string node)
+    {
+        var delete = Next<Delete>();
+        Assert.Equal(node, ((Delete)delete[0].Operation).Path);
+        Answer(delete, DoneReply.Instance);
     }
 }

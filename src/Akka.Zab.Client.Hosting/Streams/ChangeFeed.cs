@@ -12,7 +12,6 @@ internal sealed class ChangeFeed(Func<CancellationToken, Task<ZabClient>> connec
 {
     private static readonly TimeSpan CheckpointInterval = TimeSpan.FromSeconds(1);
 
-    private readonly RetryBackoff _backoff = new();
     private readonly TaskCompletionSource<long> _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ChangePosition? _position = sinceZxid is { } zxid ? new ChangePosition(zxid, 0) : null;
     private bool _hasConnected;
@@ -25,17 +24,12 @@ internal sealed class ChangeFeed(Func<CancellationToken, Task<ZabClient>> connec
     {
         try
         {
-            while (true)
-            {
-                try
-                {
-                    await FollowSessionAsync(output, cancellationToken).ConfigureAwait(false);
-                }
-                catch (ZabException e) when (_hasConnected && SessionSource.IsTransient(e))
-                {
-                    await _backoff.WaitAsync(TimeProvider.System, cancellationToken).ConfigureAwait(false);
-                }
-            }
+            var source = new SessionSource(token => new ValueTask<ZabClient>(connect(token)));
+            var policy = RetryPolicy.AfterFirstLoad(() => _hasConnected);
+            await source.RepeatAsync(
+                (client, token) => FollowSessionAsync(client, output, policy, token), policy, cancellationToken)
+                .ConfigureAwait(false);
+            cancellationToken.ThrowIfCancellationRequested();
         }
         catch (Exception e)
         {
@@ -45,9 +39,9 @@ internal sealed class ChangeFeed(Func<CancellationToken, Task<ZabClient>> connec
         }
     }
 
-    private async Task FollowSessionAsync(ChannelWriter<WatchEvent> output, CancellationToken cancellationToken)
+    private async Task FollowSessionAsync(
+        ZabClient client, ChannelWriter<WatchEvent> output, RetryPolicy policy, CancellationToken cancellationToken)
     {
-        var client = await connect(cancellationToken).ConfigureAwait(false);
         _hasConnected = true;
         try
         {
@@ -71,7 +65,7 @@ internal sealed class ChangeFeed(Func<CancellationToken, Task<ZabClient>> connec
                     : $"The servers no longer have the changes after zxid 0x{start.CompleteZxid:x}. Start a new stream, then read the subtree again.");
             }
             _started.TrySetResult(start.CompleteZxid);
-            _backoff.Reset();
+            policy.Reset();
             // Checkpoints keep the position of a quiet subtree within the changes that the servers retain.
             using var checkpoints = client.Hub.Time.CreateTimer(
                 _ => client.Send(new InlineCall(new Exists("/"), reply =>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Akka.Zab.Client.Recipes;
 
 namespace Akka.Zab.Client.Actors;
 
@@ -24,6 +25,8 @@ internal sealed class ActorSessions
     }
 
     public string Servers { get; }
+
+    public SessionSource Source => new(token => new ValueTask<ZabClient>(GetAsync(token)));
 
     public Task<ZabClient> GetAsync(CancellationToken cancellationToken) => Task.Run(
         () => _sessions.GetAsync(cancellationToken).AsTask(), cancellationToken);

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Zab.Client.Recipes;
 
 namespace Akka.Zab.Client.Actors;
 
@@ -43,47 +42,4 @@ internal abstract class Claim(ClaimContext context)
     protected abstract bool Repeat(IActorRef sender);
 
     protected abstract Task RunAsync(CancellationToken stop);
-
-    /// <summary>Repeats an attempt across outages and sessions, and after somebody has deleted its lock node.</summary>
-    protected async Task<T> RetryAsync<T>(Func<Task<T>> attempt, Func<bool> mayRetry, CancellationToken stop)
-    {
-        var backoff = new RetryBackoff();
-        while (true)
-        {
-            try
-            {
-                return await attempt().ConfigureAwait(false);
-            }
-            catch (ZabException e) when ((SessionSource.IsTransient(e) || e.Error == ZabError.NoNode) && mayRetry())
-            {
-                if (e is NoNodeException && await IsChrootMissingAsync(stop).ConfigureAwait(false)) throw;
-                await backoff.WaitAsync(TimeProvider.System, stop).ConfigureAwait(false);
-            }
-        }
-    }
-
-    /// <summary>Calls <paramref name="ended"/> as soon as a hold is lost or the claim is stopped, and then completes.</summary>
-    protected static async Task UntilEndedAsync(Hold hold, Action ended, CancellationToken stop)
-    {
-        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var isEnded = 0;
-        // Callbacks report the end, because a continuation would need a pool thread.
-        using var lost = hold.Lost.UnsafeRegister(End, null);
-        using var stopped = stop.UnsafeRegister(End, null);
-        await done.Task.ConfigureAwait(false);
-
-        void End(object? state)
-        {
-            if (Interlocked.Exchange(ref isEnded, 1) != 0) return;
-            ended();
-            done.SetResult();
-        }
-    }
-
-    private async Task<bool> IsChrootMissingAsync(CancellationToken stop)
-    {
-        var client = await context.Sessions.GetAsync(stop).ConfigureAwait(false);
-        return await client.Unordered.CallAsync(new Exists("/"), stop)
-            .ConfigureAwait(false) is ErrorReply { Error: ZabError.NoNode };
-    }
 }

@@ -10,16 +10,14 @@ internal sealed class ClientFrontActor : UntypedActor
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ClaimContext _context;
-    private readonly RetryBackoff _backoff = new();
+    private readonly CancellationTokenSource _closed = new();
     private readonly ActorWatches _watches;
     private readonly PendingRequests _requests;
     private readonly Claims _claims;
     private readonly RemoteSenders _remoteSenders;
     private readonly Action<object> _onSessionEvent;
     private readonly ITimer _timeoutTimer;
-    private readonly ITimer _reopenTimer;
     private ZabClient? _client;
-    private string? _lastFailure;
     private bool _isTimerSet;
 
     public ClientFrontActor(ActorSessions sessions, ZabClientActorOptions options)
@@ -31,11 +29,9 @@ internal sealed class ClientFrontActor : UntypedActor
         _claims = new Claims(self);
         _remoteSenders = new RemoteSenders((ExtendedActorSystem)context.System, self, options.Time, Serve);
         _onSessionEvent = content => self.Tell(new SessionEvent(content), ActorRefs.NoSender);
-        _timeoutTimer = Timer(new CheckTimeouts());
-        _reopenTimer = Timer(new Reopen());
-
-        ITimer Timer(object message) => options.Time.CreateTimer(
-            _ => self.Tell(message, ActorRefs.NoSender), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timeoutTimer = options.Time.CreateTimer(
+            _ => self.Tell(new CheckTimeouts(), ActorRefs.NoSender), null, Timeout.InfiniteTimeSpan,
+            Timeout.InfiniteTimeSpan);
     }
 
     protected override void PreStart()
@@ -47,7 +43,6 @@ internal sealed class ClientFrontActor : UntypedActor
     protected override void PostStop()
     {
         _timeoutTimer.Dispose();
-        _reopenTimer.Dispose();
         CloseAsync().Forget();
     }
 
@@ -76,9 +71,6 @@ internal sealed class ClientFrontActor : UntypedActor
                 break;
             case OpenFailed failed:
                 OnOpenFailed(failed.Cause);
-                break;
-            case Reopen:
-                Open();
                 break;
             case SessionEvent { Content: WatchEvent fired }:
                 _watches.OnEvent(fired);
@@ -134,7 +126,8 @@ internal sealed class ClientFrontActor : UntypedActor
                 case AcquireLock { Timeout: { } timeout } when timeout < TimeSpan.Zero && timeout != Timeout.InfiniteTimeSpan:
                     throw new ArgumentException($"The timeout {timeout} is negative. Use null to wait indefinitely.");
                 case AcquireLock acquire:
-                    Start(KeyOf(acquire.Owner, acquire.Path, isElection: false), new LockClaim(_context, acquire, sender));
+                    var claim = new LockClaim(_context, acquire, sender, _log);
+                    Start(KeyOf(acquire.Owner, acquire.Path, isElection: false), claim);
                     break;
                 case ReleaseLock release:
                     Stop(KeyOf(release.Owner, release.Path, isElection: false), new LockReleased(release.Path));
@@ -174,13 +167,25 @@ internal sealed class ClientFrontActor : UntypedActor
         : throw new ArgumentException(
             $"{actor?.Path.ToString() ?? "null"} is not a local actor. Name one, such as Self, so that its end can be noticed reliably.");
 
-    private void Open() => _context.Sessions.GetAsync(CancellationToken.None)
-        .PipeTo(Self, success: static client => new Opened(client), failure: static cause => new OpenFailed((cause as AggregateException)?.InnerException ?? cause));
+    private void Open() => OpenAsync(Self).Forget();
+
+    private async Task OpenAsync(IActorRef self)
+    {
+        var policy = new RetryPolicy(RetryScope.All)
+        {
+            Observe = e => self.Tell(new OpenFailed(e), ActorRefs.NoSender),
+            Report = e => _log.Warning("No session with {0}; retrying: {1}", _context.Sessions.Servers, e.Message),
+            ReportsOutages = true,
+            Time = _context.Options.Time,
+        };
+        var client = await _context.Sessions.Source
+            .RetryAsync(static zab => Task.FromResult(zab), policy, _closed.Token).ConfigureAwait(false);
+        self.Tell(new Opened(client), ActorRefs.NoSender);
+    }
 
     private void OnOpened(ZabClient client)
     {
-        (_client, _lastFailure) = (client, null);
-        _backoff.Reset();
+        _client = client;
         client.Hub.Subscribe(_onSessionEvent);
         _watches.Use(client);
         _requests.Use(client);
@@ -188,15 +193,13 @@ internal sealed class ClientFrontActor : UntypedActor
 
     private void OnOpenFailed(Exception cause)
     {
-        if (cause.Message != _lastFailure) _log.Warning("No session with {0}; retrying: {1}", _context.Sessions.Servers, cause.Message);
-        _lastFailure = cause.Message;
         // An outage may end before a request times out; refused credentials and wrong settings do not.
         if (cause is not (OperationTimeoutException or ConnectionLossException)) _requests.FailWaiting(cause);
-        _reopenTimer.Change(_backoff.Next(), Timeout.InfiniteTimeSpan);
     }
 
     private Task CloseAsync()
     {
+        _closed.Cancel();
         _client?.Hub.Unsubscribe(_onSessionEvent);
         _requests.FailAll();
         _remoteSenders.FailAll();
@@ -212,6 +215,4 @@ internal sealed class ClientFrontActor : UntypedActor
     private sealed record SessionEvent(object Content) : IDeadLetterSuppression, INoSerializationVerificationNeeded;
 
     private sealed record CheckTimeouts : IDeadLetterSuppression, INoSerializationVerificationNeeded;
-
-    private sealed record Reopen : IDeadLetterSuppression, INoSerializationVerificationNeeded;
 }

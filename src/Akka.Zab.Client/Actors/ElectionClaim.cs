@@ -23,34 +23,10 @@ internal sealed class ElectionClaim(ClaimContext context, JoinElection request, 
 
     protected override async Task RunAsync(CancellationToken stop)
     {
-        try
-        {
-            while (!stop.IsCancellationRequested)
-            {
-                var hold = await RetryAsync(() => LeadAsync(stop), static () => true, stop).ConfigureAwait(false);
-                await using var _ = hold.ConfigureAwait(false);
-                if (!hold.IsHeld || stop.IsCancellationRequested) continue;
-                Tell(new BecomeLeader(request.Path, hold.FencingToken) { LockNode = hold.Path });
-                await UntilEndedAsync(hold, () => Tell(new LostLeadership(request.Path, hold.FencingToken)), stop).ConfigureAwait(false);
-            }
-        }
-        catch (Exception e) when (!stop.IsCancellationRequested)
-        {
-            log.Warning("{0} has left the election {1}: {2}", request.Candidate.Path, request.Path, e.Message);
-            Tell(new LeadershipOver(request.Path, (e as ZabException)?.Error));
-        }
-        catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException or SessionExpiredException)
-        {
-            // The claim was stopped while it waited.
-        }
-        if (IsAbandoned) Tell(new LeadershipOver(request.Path, ZabError.SessionExpired));
-    }
-
-    private async Task<Hold> LeadAsync(CancellationToken stop)
-    {
-        var client = await Context.Sessions.GetAsync(stop).ConfigureAwait(false);
-        var election = new ZabElection(client, request.Path, request.Id ?? request.Candidate.Path.ToString());
-        return await election.LeadAsync(stop).ConfigureAwait(false);
+        var id = request.Id ?? request.Candidate.Path.ToString();
+        var candidacy = new Candidacy(new ZabElection(request.Path, id, Context.Sessions.Source), Tell, log);
+        if (await candidacy.RunAsync(stop).ConfigureAwait(false) is { } over) Tell(over);
+        else if (IsAbandoned) Tell(new LeadershipOver(request.Path, ZabError.SessionExpired));
     }
 
     private void Tell(object message)

@@ -1,10 +1,12 @@
 using Akka.Actor;
+using Akka.Event;
 using Akka.Zab.Client.Recipes;
 
 namespace Akka.Zab.Client.Actors;
 
 /// <summary>Acquires a lock for an actor, and holds it until it is lost or the claim is stopped.</summary>
-internal sealed class LockClaim(ClaimContext context, AcquireLock request, IActorRef firstSender) : Claim(context)
+internal sealed class LockClaim(ClaimContext context, AcquireLock request, IActorRef firstSender, ILoggingAdapter log)
+    : Claim(context)
 {
     private readonly Lock _lock = new();
     private readonly HashSet<IActorRef> _recipients = [request.Owner, firstSender];
@@ -27,10 +29,17 @@ internal sealed class LockClaim(ClaimContext context, AcquireLock request, IActo
 
     protected override async Task RunAsync(CancellationToken stop)
     {
+        var policy = new RetryPolicy(RetryScope.Deletion)
+        {
+            IsFatal = _ => TimeLeft == TimeSpan.Zero,
+            Report = e => log.Warning("Could not acquire the lock {0}; retrying: {1}", request.Path, e.Message),
+        };
         Hold? hold;
         try
         {
-            hold = await RetryAsync(() => AcquireAsync(stop), () => TimeLeft != TimeSpan.Zero, stop).ConfigureAwait(false);
+            hold = await new SessionSource(ConnectAsync)
+                .RetryAsync(zab => new ZabMutex(zab, request.Path).TryAcquireAsync(TimeLeft, stop), policy, stop)
+                .ConfigureAwait(false);
         }
         catch (Exception e)
         {
@@ -46,23 +55,23 @@ internal sealed class LockClaim(ClaimContext context, AcquireLock request, IActo
         Answer(stop.IsCancellationRequested
             ? new Status.Failure(Withdrawn(), request)
             : new LockAcquired(request.Path, hold.FencingToken) { LockNode = hold.Path });
-        await UntilEndedAsync(hold, () => End(isLoss: IsAbandoned || !stop.IsCancellationRequested), stop).ConfigureAwait(false);
+        await hold.UntilEndedAsync(() => End(isLoss: IsAbandoned || !stop.IsCancellationRequested), stop)
+            .ConfigureAwait(false);
     }
 
-    private async Task<Hold?> AcquireAsync(CancellationToken stop)
+    private async ValueTask<ZabClient> ConnectAsync(CancellationToken stop)
     {
         // A short timeout limits the wait for other holders, not for the first connection.
         var limit = TimeLeftOf(atLeast: Context.Options.RequestTimeout);
-        ZabClient client;
         try
         {
-            client = await Context.Sessions.GetAsync(stop).WaitAsync(limit, Context.Options.Time, stop).ConfigureAwait(false);
+            return await Context.Sessions.GetAsync(stop).WaitAsync(limit, Context.Options.Time, stop)
+                .ConfigureAwait(false);
         }
         catch (TimeoutException)
         {
             throw new OperationTimeoutException(request.Path).Because($"No answer from {Context.Sessions.Servers} in time; the lock is not held.");
         }
-        return await new ZabMutex(client, request.Path).TryAcquireAsync(TimeLeft, stop).ConfigureAwait(false);
     }
 
     /// <summary>What is left of the timeout, or of <paramref name="atLeast"/> if that is longer, since the request arrived.</summary>

@@ -36,6 +36,7 @@ internal sealed class SessionMachine
     {
         _environment = environment;
         (_options, _calls, _hub, _telemetry) = context;
+        _hub.LogWarning = text => environment.Log(isWarning: true, text);
         _chroot = Chroot.At(_options.Chroot);
         _watches = new WatchOwners(_setup.Watches, _hub, _chroot);
         _pipeline = new RequestPipeline(_options, _chroot, _telemetry, _watches);

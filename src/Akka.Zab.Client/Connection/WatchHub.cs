@@ -36,6 +36,9 @@ internal sealed class WatchHub(TimeProvider time)
         set => Volatile.Write(ref _lastZxid, value);
     }
 
+    /// <summary>Writes to the log of the client's actor system or host, from any thread.</summary>
+    public Action<string>? LogWarning { get; set; }
+
     /// <summary>The session that was opened last.</summary>
     public long SessionId { get; set; }
 

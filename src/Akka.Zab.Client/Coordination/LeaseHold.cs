@@ -31,7 +31,7 @@ internal sealed class LeaseHold : Hold
         await zab.Hub.Outage.Cleanups.ConfigureAwait(false);
         if (await CreateAsync(zab.Persistent, path, owner).ConfigureAwait(false) is not { } created) return null;
         // Akka's singleton manager ignores a loss that is reported before the result, and would run without the lease.
-        await NameHold.ConfirmAsync(zab, path, created, CancellationToken.None).ConfigureAwait(false);
+        await new OwnedZnode(zab, path, created).ConfirmAsync(CancellationToken.None).ConfigureAwait(false);
         return new LeaseHold(zab, path, created);
     }
 
@@ -69,17 +69,8 @@ internal sealed class LeaseHold : Hold
     {
         try
         {
-            await zab.MultiAsync([new CheckAccess(path, Permissions.Read, createdZxid), new Delete(path)])
-                .ConfigureAwait(false);
+            await new OwnedZnode(zab, path, createdZxid).DeleteAtomicallyAsync().ConfigureAwait(false);
             return true;
-        }
-        catch (ZabException e) when (e.Error is ZabError.NoNode or ZabError.BadVersion)
-        {
-            return true;
-        }
-        catch (ConnectionLossException)
-        {
-            return await TryDeleteAsync(zab, path, createdZxid).ConfigureAwait(false);
         }
         catch (UnimplementedException)
         {
@@ -113,7 +104,7 @@ internal sealed class LeaseHold : Hold
         {
             // A quota or a full server refuses the sibling, but must not prevent a release.
         }
-        await NameHold.DeleteOwnAsync(_zab, Path, FencingToken).ConfigureAwait(false);
+        await new OwnedZnode(_zab, Path, FencingToken).DeleteAsync().ConfigureAwait(false);
     }
 
     private static async Task<bool> AttemptAsync(ZabClient zab, string path, long createdZxid)

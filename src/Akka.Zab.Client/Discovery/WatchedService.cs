@@ -3,10 +3,13 @@ using Akka.Zab.Client.Recipes;
 namespace Akka.Zab.Client.Discovery;
 
 /// <summary>The instances of one service, kept up to date from when somebody first asks.</summary>
-/// <param name="watch">
-/// The instances as they are, and again whenever they change; it fails when the session is over, and is then started again.
-/// </param>
-internal sealed class WatchedService(Func<IAsyncEnumerable<IReadOnlyList<ServiceInstance>>> watch)
+/// <param name="source">The sessions.</param>
+/// <param name="watch">Yields the instances in one session, and again whenever they change.</param>
+/// <param name="report">Logs a failure that is retried.</param>
+/// <param name="stop">Ends the retries.</param>
+internal sealed class WatchedService(
+    SessionSource source, Func<ZabClient, IAsyncEnumerable<IReadOnlyList<ServiceInstance>>> watch,
+    Action<Exception> report, CancellationToken stop)
 {
     private readonly Lock _lock = new();
     private Task<IReadOnlyList<ServiceInstance>>? _latest;
@@ -29,12 +32,11 @@ internal sealed class WatchedService(Func<IAsyncEnumerable<IReadOnlyList<Service
 
     private async Task FollowAsync(TaskCompletionSource<IReadOnlyList<ServiceInstance>> first)
     {
+        var policy = new RetryPolicy(RetryScope.Transient) { Report = report, ReportsOutages = true };
         try
         {
-            while (await FollowSessionAsync(first).ConfigureAwait(false))
-            {
-                // The last instances remain the answer until the next session has read them.
-            }
+            // The last instances remain the answer until the next attempt has read them.
+            await source.RetryAsync(FollowSessionAsync, policy, stop).ConfigureAwait(false);
             first.TrySetCanceled();
         }
         catch (Exception e)
@@ -47,23 +49,15 @@ internal sealed class WatchedService(Func<IAsyncEnumerable<IReadOnlyList<Service
         {
             lock (_lock) _latest = null;
         }
-    }
 
-    /// <summary>Returns true if the session has expired, or no server could be reached to open one.</summary>
-    private async Task<bool> FollowSessionAsync(TaskCompletionSource<IReadOnlyList<ServiceInstance>> first)
-    {
-        try
+        async Task FollowSessionAsync(ZabClient zab)
         {
-            await foreach (var instances in watch().ConfigureAwait(false))
+            await foreach (var instances in watch(zab).ConfigureAwait(false))
             {
+                policy.Reset();
                 lock (_lock) _latest = Task.FromResult(instances);
                 first.TrySetResult(instances);
             }
-            return false;
-        }
-        catch (Exception e) when (e is SessionExpiredException or OperationTimeoutException)
-        {
-            return true;
         }
     }
 }

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Discovery;
@@ -46,6 +45,7 @@ public sealed class ZabServiceDiscovery : ServiceDiscovery
     private readonly CancellationTokenSource _stop = new();
     private readonly ZabSessions _sessions;
     private readonly string _path;
+    private readonly ILoggingAdapter _log;
 
     /// <summary>Called by Akka.Discovery.</summary>
     /// <param name="system">The actor system.</param>
@@ -55,13 +55,14 @@ public sealed class ZabServiceDiscovery : ServiceDiscovery
     {
         ArgumentNullException.ThrowIfNull(system);
         ArgumentNullException.ThrowIfNull(config);
+        _log = Logging.GetLogger(system, typeof(ZabServiceDiscovery));
         _path = DiscoverySettings.Path(config);
         var registered = DiscoverySettings.Registered(system, config);
         _sessions = SharedClients.Get(system).SessionsOf(config);
         system.RegisterOnTermination(_stop.Cancel);
         if (registered is not var (service, instance)) return;
         var listing = ZabServiceRegistry.Presence(_sessions.GetAsync, _path, service, instance);
-        _ = LogAsync(listing, service, instance, Logging.GetLogger(system, typeof(ZabServiceDiscovery)));
+        _ = LogAsync(listing, service, instance, _log);
         // Off the list before it stops to serve.
         CoordinatedShutdown.Get(system).AddTask(
             CoordinatedShutdown.PhaseBeforeServiceUnbind, "zab-take-off-the-list", async () =>
@@ -78,7 +79,7 @@ public sealed class ZabServiceDiscovery : ServiceDiscovery
     public override async Task<Resolved> Lookup(Lookup lookup, TimeSpan resolveTimeout)
     {
         ArgumentNullException.ThrowIfNull(lookup);
-        var service = _services.GetOrAdd(lookup.ServiceName, name => new WatchedService(() => WatchAsync(name)));
+        var service = _services.GetOrAdd(lookup.ServiceName, Watch);
         try
         {
             var instances = await service.InstancesAsync().WaitAsync(resolveTimeout).ConfigureAwait(false);
@@ -90,26 +91,21 @@ public sealed class ZabServiceDiscovery : ServiceDiscovery
         }
     }
 
-    private async IAsyncEnumerable<IReadOnlyList<ServiceInstance>> WatchAsync(
-        string service, [EnumeratorCancellation] CancellationToken cancellation = default)
-    {
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token, cancellation);
-        var zab = await _sessions.GetAsync(either.Token).ConfigureAwait(false);
-        var registry = new ZabServiceRegistry(zab, _path);
-        await foreach (var instances in registry.WatchAsync(service, either.Token).ConfigureAwait(false))
-            yield return instances;
-    }
+    private WatchedService Watch(string service) => new(
+        new SessionSource(_sessions), zab => new ZabServiceRegistry(zab, _path).WatchAsync(service, _stop.Token),
+        failure => _log.Warning("The service {0} cannot be read; retrying: {1}", service, failure.Message),
+        _stop.Token);
 
     private static async Task LogAsync(
         ZabPresence listing, string service, ServiceInstance instance, ILoggingAdapter log)
     {
-        Type? told = null;
+        var logged = new FailureFilter();
         await foreach (var (isThere, failure) in listing.ReadStatesAsync().ConfigureAwait(false))
         {
             if (isThere) log.Info("{0} is registered as instance {1} of the service {2}.", instance.Address, instance.Id, service);
-            else if (failure is not null && failure.GetType() != told)
+            else if (failure is not null && logged.IsNew(failure))
                 log.Warning("Instance {0} is not registered in the service {1} yet: {2}", instance.Id, service, failure.Message);
-            told = failure?.GetType();
+            if (failure is null) logged.Reset();
         }
     }
 }

@@ -71,10 +71,6 @@ public static class ZabLeadership
         ArgumentNullException.ThrowIfNull(parent);
         ArgumentNullException.ThrowIfNull(candidate);
         var election = new ZabElection(path, id ?? candidate.Path.ToString(), source);
-        // The actor retries a failure to connect itself, so that it can log each one.
-        Func<CancellationToken, Task<ILead>> stand =
-            async cancellation =>
-                await election.JoinAsync(static error => error != ZabError.OperationTimeout, cancellation).ConfigureAwait(false);
-        return parent.ActorOf(Props.Create(() => new LeadershipActor(path, candidate, stand)));
+        return parent.ActorOf(Props.Create(() => new LeadershipActor(election, candidate)));
     }
 }

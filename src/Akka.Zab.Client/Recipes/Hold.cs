@@ -12,7 +12,7 @@ namespace Akka.Zab.Client.Recipes;
 /// and writing to the protected resource. Pass <see cref="FencingToken"/> to that resource, which must reject a token
 /// lower than the highest it has seen.
 /// </remarks>
-public class Hold : ILead
+public class Hold : IAsyncDisposable
 {
     private readonly ZabClient _zab;
     private readonly CancellationTokenSource _lost = new();
@@ -86,34 +86,23 @@ public class Hold : ILead
     }
 
     /// <summary>Deletes what stands for it.</summary>
-    private protected virtual Task ReleaseAsync() => DeleteAsync(_zab, Path);
+    private protected virtual Task ReleaseAsync() => new OwnedZnode(_zab, Path).DeleteAsync();
 
-    /// <summary>Deletes a znode of ours for certain, unless the session does it.</summary>
-    internal static async Task DeleteAsync(ZabClient zab, string path)
+    /// <summary>Calls <paramref name="ended"/> as soon as the hold is lost or the token is cancelled.</summary>
+    internal async Task UntilEndedAsync(Action ended, CancellationToken stop)
     {
-        zab = zab.Persistent;
-        for (var isSure = true; ; isSure = false)
+        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var isEnded = 0;
+        // Callbacks report the end, because a continuation would need a pool thread.
+        using var lost = Lost.UnsafeRegister(End, null);
+        using var stopped = stop.UnsafeRegister(End, null);
+        await done.Task.ConfigureAwait(false);
+
+        void End(object? state)
         {
-            try
-            {
-                if (!isSure)
-                {
-                    // It may have been deleted, and be another's by now.
-                    await zab.SyncAsync().ConfigureAwait(false);
-                    var there = await zab.Unordered.ExistsAsync(path).ConfigureAwait(false);
-                    if (there?.EphemeralOwner != zab.SessionId) return;
-                }
-                await zab.DeleteAsync(path).ConfigureAwait(false);
-                return;
-            }
-            catch (ZabException e) when (e.Error is ZabError.NoNode or ZabError.SessionExpired)
-            {
-                return;
-            }
-            catch (ZabException e) when (e.Error is ZabError.ConnectionLoss or ZabError.ThrottledOp)
-            {
-                // Deleted or not: to look tells.
-            }
+            if (Interlocked.Exchange(ref isEnded, 1) != 0) return;
+            ended();
+            done.SetResult();
         }
     }
 

@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>The settings and the state of one run of the retry loop in <see cref="SessionSource"/>.</summary>
@@ -18,7 +20,10 @@ internal sealed class RetryPolicy(Func<RetryScope> scope)
     /// <summary>Receives every failure, retried or not, except the loop's cancellation.</summary>
     public Action<Exception>? Observe { get; init; }
 
-    /// <summary>Receives each kind of retried failure once until <see cref="Reset"/>, but no expiry.</summary>
+    /// <summary>
+    /// Receives each kind of retried failure once until <see cref="Reset"/>, but no expiry. Without this and
+    /// <see cref="Observe"/>, they go to the client's log and to <see cref="Trace"/>.
+    /// </summary>
     public Action<Exception>? Report { get; init; }
 
     /// <summary>True to report also that no server is reachable, which a host's connection monitor logs.</summary>
@@ -28,6 +33,10 @@ internal sealed class RetryPolicy(Func<RetryScope> scope)
     public TimeProvider? Time { get; init; }
 
     public RetryBackoff Backoff { get; init; } = new();
+
+    /// <summary>Fails like a call until the first load, and then outlasts transient failures.</summary>
+    public static RetryPolicy AfterFirstLoad(Func<bool> isLoaded) =>
+        new(() => isLoaded() ? RetryScope.Transient : RetryScope.Expiry);
 
     /// <summary>Records progress: pauses start again with the shortest, and failures are reported again.</summary>
     public void Reset()
@@ -39,8 +48,21 @@ internal sealed class RetryPolicy(Func<RetryScope> scope)
     /// <summary>Reports a failure that will be retried, and waits until the next attempt is due.</summary>
     public Task PauseAsync(Exception failure, ZabClient? zab, CancellationToken cancellationToken)
     {
-        var isQuiet = failure is SessionExpiredException || (failure is OperationTimeoutException && !ReportsOutages);
-        if (!isQuiet && _reported.IsNew(failure)) Report?.Invoke(failure);
+        if (failure is not SessionExpiredException && _reported.IsNew(failure)) ReportNew(failure, zab);
         return Backoff.WaitAsync(Time ?? zab?.Hub.Time ?? TimeProvider.System, cancellationToken);
+    }
+
+    private void ReportNew(Exception failure, ZabClient? zab)
+    {
+        if (Report is null && Observe is null)
+        {
+            var text = $"An Akka.Zab recipe retries after a failure: {failure.Message}";
+            zab?.Hub.LogWarning?.Invoke(text);
+            Trace.TraceWarning(text);
+        }
+        else if (ReportsOutages || failure is not OperationTimeoutException)
+        {
+            Report?.Invoke(failure);
+        }
     }
 }

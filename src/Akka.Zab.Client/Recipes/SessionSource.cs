@@ -94,7 +94,9 @@ internal sealed class SessionSource
         Func<ZabClient, CancellationToken, IAsyncEnumerable<T>> watch, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var hasYielded = false;
-        while (await RunAsync(OpenAsync, _ => hasYielded, cancellationToken).ConfigureAwait(false) is { } items)
+        var policy = RetryPolicy.AfterFirstLoad(() => hasYielded);
+        ZabClient? current = null;
+        while (await RetryAsync(OpenAsync, policy, cancellationToken).ConfigureAwait(false) is { } items)
         {
             await using var _ = items.ConfigureAwait(false);
             hasYielded = true;
@@ -104,9 +106,14 @@ internal sealed class SessionSource
                 try
                 {
                     if (!await items.MoveNextAsync().ConfigureAwait(false)) yield break;
+                    policy.Reset();
                 }
-                catch (SessionExpiredException) when (Renews)
+                catch (ZabException e)
                 {
+                    var action = RetryRules.Decide(e, policy.Scope, FateOf(current, null), isChrootMissing: false);
+                    if (action == RetryAction.Fail) throw;
+                    if (action == RetryAction.Retry)
+                        await policy.PauseAsync(e, current, cancellationToken).ConfigureAwait(false);
                     break;
                 }
             }
@@ -115,6 +122,7 @@ internal sealed class SessionSource
         // Returns the stream at its first item; null if it has none.
         async Task<IAsyncEnumerator<T>?> OpenAsync(ZabClient zab)
         {
+            current = zab;
             // The new session's server may be behind the previous one's.
             if (hasYielded) await zab.SyncAsync(cancellationToken).ConfigureAwait(false);
             var items = watch(zab, cancellationToken).GetAsyncEnumerator(cancellationToken);

@@ -95,28 +95,15 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, WaitN
     public async Task<Turn> JoinAsync(string kind, string tag, byte[] data, CancellationToken cancellation, string? id = null)
     {
         cancellation.ThrowIfCancellationRequested();
-        await _caller.WaitForAsync(_zab.Hub.Outage.Cleanups, path, cancellation).ConfigureAwait(false);
+        var stem = $"{kind}-{id ?? Guid.NewGuid().ToString("N")}-{tag}";
         // Operators want to know who waits there.
-        var joining = CreateAsync($"{kind}-{id ?? Guid.NewGuid().ToString("N")}-{tag}", data.Length == 0 ? _zab.Signature : data);
-        try
-        {
-            await _caller.WaitForAsync(joining, path, cancellation).ConfigureAwait(false);
-            return await joining.ConfigureAwait(false);
-        }
-        catch (SessionExpiredException)
-        {
-            _zab.Hub.Outage.Defer(LeaveLaterAsync(joining));
-            throw;
-        }
-        catch (OperationCanceledException)
-        {
-            LeaveLaterAsync(joining).Forget();
-            throw;
-        }
+        return await OwnedZnode.CreateAsync(
+            _caller, path, () => CreateAsync(stem, data.Length == 0 ? _zab.Signature : data),
+            turn => ZnodeOf(turn.WaitNode), hasUniqueName: true, cancellation).ConfigureAwait(false);
     }
 
     /// <summary>Deletes a node.</summary>
-    public Task LeaveAsync(WaitNode node) => Hold.DeleteAsync(_zab, PathOf(node));
+    public Task LeaveAsync(WaitNode node) => ZnodeOf(node).DeleteAsync();
 
     /// <summary>The nodes, in order; none if their parent is missing.</summary>
     public async Task<List<WaitNode>> ReadAsync(CancellationToken cancellation, bool watch = false) =>
@@ -229,8 +216,7 @@ internal sealed class WaitingLine(ZabClient zab, string path, Func<string, WaitN
         }
     }
 
-    private async Task LeaveLaterAsync(Task<Turn> joining) =>
-        await LeaveAsync((await joining.ConfigureAwait(false)).WaitNode).ConfigureAwait(false);
+    private OwnedZnode ZnodeOf(WaitNode node) => new(_zab, PathOf(node));
 }
 
 /// <summary>What happened to a watched lock node.</summary>

@@ -57,6 +57,8 @@ public sealed class ZabElection
         _id = Encoding.UTF8.GetBytes(id);
     }
 
+    internal string Path => _path;
+
     /// <summary>Joins the election and waits until this candidate leads. Dispose the result to step down.</summary>
     /// <param name="cancellation">Withdraws from the election.</param>
     /// <remarks>
@@ -65,11 +67,12 @@ public sealed class ZabElection
     /// <exception cref="SessionExpiredException">The session has ended, which deleted the lock node.</exception>
     /// <exception cref="NoNodeException">The lock node was deleted while waiting.</exception>
     /// <exception cref="NoAuthException">The ACLs do not allow this client to create a lock node.</exception>
-    public Task<Hold> LeadAsync(CancellationToken cancellation = default) => JoinAsync(static _ => true, cancellation);
+    public Task<Hold> LeadAsync(CancellationToken cancellation = default) =>
+        JoinAsync(new RetryPolicy(RetryScope.Transient), cancellation);
 
-    internal Task<Hold> JoinAsync(Func<ZabError, bool> shouldRetry, CancellationToken cancellation) =>
-        _source.RunAsync(
-            zab => new ElectionQueue(zab.Persistent, _path).LeadAsync(_id, cancellation), shouldRetry, cancellation);
+    private Task<Hold> JoinAsync(RetryPolicy policy, CancellationToken cancellation) =>
+        _source.RetryAsync(
+            zab => new ElectionQueue(zab.Persistent, _path).LeadAsync(_id, cancellation), policy, cancellation);
 
     /// <summary>
     /// Runs <paramref name="work"/> every time this client leads, until cancelled. When leadership is lost, the work is
@@ -96,13 +99,7 @@ public sealed class ZabElection
         Func<Hold, CancellationToken, Task> work, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(work);
-        return RunAsync();
-
-        async Task RunAsync()
-        {
-            using var use = _source.Use();
-            await StandAgainAsync(LeadAsync, WorkAsync, cancellation).ConfigureAwait(false);
-        }
+        return RunTermsAsync(WorkAsync, new RetryPolicy(RetryScope.Transient), cancellation);
 
         async Task WorkAsync(Hold lead, CancellationToken stop)
         {
@@ -111,7 +108,7 @@ public sealed class ZabElection
                 await work(lead, stop).ConfigureAwait(false);
             }
             catch (ZabException e)
-                when (!lead.IsHeld && (_source.Renews ? SessionSource.IsTransient(e) : e is SessionExpiredException))
+                when (!lead.IsHeld && (_source.Renews ? RetryRules.IsTransient(e) : e is SessionExpiredException))
             {
                 // The work's own calls failed with the session that held the leadership. If no session is left,
                 // rejoining fails too.
@@ -120,20 +117,21 @@ public sealed class ZabElection
     }
 
     /// <summary>The loop of every candidate: it stands, works while it leads, steps down, and stands again.</summary>
-    /// <param name="stand">Stands until it leads.</param>
     /// <param name="work">What to do while leading.</param>
+    /// <param name="policy">Decides about failures to join.</param>
     /// <param name="cancellation">Ends the operation.</param>
-    internal static async Task StandAgainAsync<T>(
-        Func<CancellationToken, Task<T>> stand, Func<T, CancellationToken, Task> work, CancellationToken cancellation)
-        where T : ILead
+    internal async Task RunTermsAsync(
+        Func<Hold, CancellationToken, Task> work, RetryPolicy policy, CancellationToken cancellation)
     {
+        using var use = _source.Use();
         while (true)
         {
-            await using var lead = await stand(cancellation).ConfigureAwait(false);
+            var lead = await JoinAsync(policy, cancellation).ConfigureAwait(false);
+            await using var _ = lead.ConfigureAwait(false);
+            policy.Reset();
             // The source is not disposed of, because the loss may cancel it at any time.
             var stop = new CancellationTokenSource();
-            (lead as Hold)?.CancelWhenLost(stop);
-            using var lost = lead is Hold ? default : lead.Lost.Register(stop.Cancel);
+            lead.CancelWhenLost(stop);
             using var cancelled = cancellation.Register(stop.Cancel);
             try
             {

@@ -53,7 +53,7 @@ public sealed class ZabGroup(ZabClient zab, string path)
     public Task UpdateAsync(Hold membership, byte[] data, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(membership);
-        return NameHold.SetOwnAsync(zab, membership.Path, membership.FencingToken, data, cancellation);
+        return new OwnedZnode(zab, membership.Path, membership.FencingToken).SetDataAsync(data, cancellation);
     }
 
     /// <summary>The members, in ordinal order of their names.</summary>

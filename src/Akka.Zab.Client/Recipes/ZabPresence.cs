@@ -22,7 +22,6 @@ public sealed class ZabPresence : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
     private readonly SemaphoreSlim _updateLock = new(1);
-    private readonly TimeProvider _time;
     private readonly Task _loop;
     private volatile byte[] _data;
     private volatile StateEntry _current = new(new PresenceState(false, null), null);
@@ -46,8 +45,14 @@ public sealed class ZabPresence : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(clients);
         Path = Paths.Check(path);
         _data = [.. data ?? []];
-        _time = time ?? TimeProvider.System;
-        _loop = Task.Run(() => ZabSessions.RepeatAsync(clients, CreateAndWatchAsync, ShouldRetry, _time, _stop.Token));
+        var policy = new RetryPolicy(RetryScope.All)
+        {
+            // An ended session is not reported as a failure, because a new one is opened.
+            Observe = failure => Publish(new PresenceState(false, failure is SessionExpiredException ? null : failure)),
+            IsFatal = static failure => failure is ObjectDisposedException,
+            Time = time ?? TimeProvider.System,
+        };
+        _loop = Task.Run(() => new SessionSource(clients).RepeatAsync(CreateAndWatchAsync, policy, _stop.Token));
     }
 
     /// <summary>The znode's path.</summary>
@@ -110,7 +115,7 @@ public sealed class ZabPresence : IAsyncDisposable
         _current.End();
         _stop.Dispose();
         if (last.Znode is not var (zab, created, _)) return;
-        await zab.Hub.Outage.FinishAsync(NameHold.DeleteOwnAsync(zab, Path, created)).ConfigureAwait(false);
+        await zab.Hub.Outage.FinishAsync(new OwnedZnode(zab, Path, created).DeleteAsync()).ConfigureAwait(false);
     }
 
     /// <summary>Creates the znode, and waits until it is gone.</summary>
@@ -121,7 +126,8 @@ public sealed class ZabPresence : IAsyncDisposable
         try
         {
             // Not cancellable, because disposal must know whether there is a znode to delete.
-            created = await NameHold.CreateAsync(zab, Path, data, CancellationToken.None).ConfigureAwait(false);
+            created = await OwnedZnode.CreateAsync(
+                zab, Path, data, MissingParents.CreateContainers, CancellationToken.None).ConfigureAwait(false);
         }
         catch (NodeExistsException e)
         {
@@ -135,13 +141,6 @@ public sealed class ZabPresence : IAsyncDisposable
         await foreach (var there in zab.WatchDataAsync(Path, cancellation).ConfigureAwait(false))
             if (there.Stat?.CreatedZxid != created) break;
         Publish(new PresenceState(false, null));
-    }
-
-    private bool ShouldRetry(Exception failure)
-    {
-        // An ended session is not reported as a failure, because a new one is opened.
-        Publish(new PresenceState(false, failure is SessionExpiredException ? null : failure));
-        return failure is not ObjectDisposedException;
     }
 
     private void Publish(PresenceState state, Znode? znode = null)
@@ -200,7 +199,7 @@ public sealed class ZabPresence : IAsyncDisposable
         if (ReferenceEquals(znode.Data, data)) return true;
         try
         {
-            await NameHold.SetOwnAsync(znode.Client, Path, znode.CreatedZxid, data, CancellationToken.None)
+            await new OwnedZnode(znode.Client, Path, znode.CreatedZxid).SetDataAsync(data, CancellationToken.None)
                 .ConfigureAwait(false);
             return true;
         }

@@ -83,12 +83,12 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
                 catch (SessionExpiredException)
                 {
                     // The session may be kept through the outage.
-                    Hold.DeleteAsync(zab, receipt).Forget();
+                    new OwnedZnode(zab, receipt).DeleteAsync().Forget();
                     throw;
                 }
             }
         }
-        Hold.DeleteAsync(zab, receipt).Forget();
+        new OwnedZnode(zab, receipt).DeleteAsync().Forget();
     }
 
     /// <summary>Waits for an item and takes it.</summary>
@@ -210,7 +210,8 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
         var data = await _worker.GetDataAsync(item).ConfigureAwait(false);
         var stat = await _worker.ExistsAsync(claim).ConfigureAwait(false)
             ?? throw ZabException.For(ZabError.NoNode, claim);
-        await NameHold.ConfirmAsync(_worker, claim, stat.CreatedZxid, CancellationToken.None).ConfigureAwait(false);
+        await new OwnedZnode(_worker, claim, stat.CreatedZxid).ConfirmAsync(CancellationToken.None)
+            .ConfigureAwait(false);
         return new QueueItem(zab, item, claim, data.Data ?? [], stat.CreatedZxid);
     }
 
@@ -259,7 +260,7 @@ public sealed class QueueItem : Hold
         _isReleased = true;
         await _settling.WaitAsync().ConfigureAwait(false);
         _settling.Release();
-        if (!_isDone) await NameHold.DeleteOwnAsync(_zab, Path, FencingToken).ConfigureAwait(false);
+        if (!_isDone) await new OwnedZnode(_zab, Path, FencingToken).DeleteAsync().ConfigureAwait(false);
     }
 
     /// <summary>Marks the item as processed, which deletes it.</summary>
@@ -294,7 +295,7 @@ public sealed class QueueItem : Hold
     private async Task<bool> TryDeleteAsync()
     {
         var mayBeDeleted = false;
-        while (await NameHold.FindOwnAsync(_zab, Path, FencingToken, default).ConfigureAwait(false) is not null)
+        while (await new OwnedZnode(_zab, Path, FencingToken).FindAsync(default).ConfigureAwait(false) is not null)
         {
             try
             {

@@ -129,7 +129,9 @@ public sealed class ZabSemaphore(ZabClient zab, string path, int permits, TimePr
 
         // The lease goes first, so that the next holder of the permit finds one free.
         public static Task DeleteAsync(ZabClient zab, string path, string? lease) =>
-            Task.WhenAll(string.IsNullOrEmpty(lease) ? Task.CompletedTask : DeleteAsync(zab, lease), DeleteAsync(zab, path));
+            Task.WhenAll(
+                string.IsNullOrEmpty(lease) ? Task.CompletedTask : new OwnedZnode(zab, lease).DeleteAsync(),
+                new OwnedZnode(zab, path).DeleteAsync());
 
         private protected override Task ReleaseAsync() => DeleteAsync(_zab, Path, lease);
     }

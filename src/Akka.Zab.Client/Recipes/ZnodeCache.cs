@@ -36,8 +36,11 @@ public sealed class ZnodeCache : IAsyncDisposable
     private readonly WatchedState<SubtreeState> _states = new(SubtreeState.Empty);
     private readonly Task _following;
 
-    private ZnodeCache(SessionSource source, string path) =>
-        _following = _states.FollowAsync(() => source.RunAsync(zab => FollowAsync(zab, path), _ => IsLoaded(), _stop.Token));
+    private ZnodeCache(SessionSource source, string path)
+    {
+        var policy = RetryPolicy.AfterFirstLoad(IsLoaded);
+        _following = _states.FollowAsync(() => source.RetryAsync(zab => FollowAsync(zab, path), policy, _stop.Token));
+    }
 
     /// <summary>
     /// A consistent snapshot of the znodes by path, in ordinal order. Empty while the root does not exist.
@@ -125,12 +128,11 @@ public sealed class ZnodeCache : IAsyncDisposable
 
     private bool IsLoaded() => _states.Loaded.IsCompleted;
 
-    private async Task<bool> FollowAsync(ZabClient zab, string path)
+    private async Task FollowAsync(ZabClient zab, string path)
     {
         // The new session's server may be behind the previous one's.
         if (IsLoaded()) await zab.SyncAsync(_stop.Token).ConfigureAwait(false);
         using var follower = new SubtreeFollower(zab.Persistent, path, _states, _stop.Token);
         await follower.FollowAsync().ConfigureAwait(false);
-        return true;
     }
 }

@@ -53,6 +53,7 @@ internal sealed partial class ConnectionMonitor(TimeProvider time, ILogger log)
         {
             var client = await connect().ConfigureAwait(false);
             OnOpened(client.SessionId);
+            client.Hub.LogWarning = text => Write(() => RecipeWarns(log, text));
             // The subscription ends with the client.
             _ = client.Hub.OnState(state => OnState(client.SessionId, state, client.Hub.Reason));
             return client;
@@ -164,4 +165,7 @@ internal sealed partial class ConnectionMonitor(TimeProvider time, ILogger log)
 
     [LoggerMessage(LogLevel.Warning, "The lock \"{Name}\" is lost: {Reason}.")]
     private static partial void LockIsLost(ILogger log, string name, string reason);
+
+    [LoggerMessage(LogLevel.Warning, "{Warning}")]
+    private static partial void RecipeWarns(ILogger log, string warning);
 }

@@ -25,10 +25,13 @@ internal sealed partial class ZabClientService(
     {
         foreach (var key in options.Misspelt) IsMisspelt(log, ZabOptionsValidator.Misspelt(section, key));
         if (!options.ConnectOnStart) return;
-        // Every failure is retried; the connection monitor logs it.
-        _running = ZabSessions.RepeatAsync(
-            clients.GetAsync, ZabSessions.WhenOverAsync, static _ => true,
-            new RetryBackoff(options.RetryPause, options.RetryPause), time, _stop.Token);
+        var policy = new RetryPolicy(RetryScope.All)
+        {
+            Report = static _ => { }, // The connection monitor logs every failure.
+            Backoff = new RetryBackoff(options.RetryPause, options.RetryPause),
+            Time = time,
+        };
+        _running = new SessionSource(clients.GetAsync).RepeatAsync(ZabSessions.WhenOverAsync, policy, _stop.Token);
         if (options.StartTimeout == TimeSpan.Zero) return;
         try
         {

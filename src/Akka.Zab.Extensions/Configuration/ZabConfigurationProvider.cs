@@ -83,8 +83,8 @@ internal sealed class ZabConfigurationProvider(
     {
         var sessions = new ZabSessions(ConnectAsync);
         await using var _ = sessions.ConfigureAwait(false);
-        await ZabSessions.RepeatAsync(
-            sessions.GetAsync, TakeAllAsync, IsPassing, TimeProvider.System, _stop.Token).ConfigureAwait(false);
+        var policy = new RetryPolicy(RetryScope.All) { Observe = OnFailure };
+        await new SessionSource(sessions).RepeatAsync(TakeAllAsync, policy, _stop.Token).ConfigureAwait(false);
     }
 
     private async Task TakeAllAsync(ZabClient zab, CancellationToken stopping)
@@ -92,16 +92,12 @@ internal sealed class ZabConfigurationProvider(
         await foreach (var values in ReadAsync(zab).WithCancellation(stopping).ConfigureAwait(false)) Take(values);
     }
 
-    private bool IsPassing(Exception failure)
+    private void OnFailure(Exception failure)
     {
         _lastFailure = failure;
         // What another server or another moment may mend is waited for.
-        if (failure is not ZabException
-            {
-                Error: ZabError.OperationTimeout or ZabError.SessionExpired or ZabError.ConnectionLoss
-            }) _first.TrySetException(failure);
+        if (!RetryRules.IsTransient(failure)) _first.TrySetException(failure);
         options.OnError?.Invoke(failure);
-        return true;
     }
 
     /// <summary>The values, again and again; null while the znode does not exist.</summary>

@@ -32,6 +32,7 @@ internal sealed partial class RegistryCache : IDisposable
     private readonly ILogger _log;
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource _loaded = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly RetryPolicy _retry;
     private readonly Lazy<Task> _firstWait;
     private CancellationTokenSource _changed = new();
     private volatile RegistrySnapshot _current;
@@ -44,9 +45,16 @@ internal sealed partial class RegistryCache : IDisposable
             (clients, connectionFailure, options.RegistryPath, options.LoadTimeout, options.LastInstanceGrace, time, log);
         _current = new RegistrySnapshot(
             null, new CancellationChangeToken(_changed.Token), ImmutableDictionary.Create<string, VanishedService>(StringComparer.OrdinalIgnoreCase));
+        _retry = new RetryPolicy(RetryScope.All)
+        {
+            Observe = failure => _failure = failure,
+            Report = failure => CannotRead(log, Path, failure.Message),
+            IsFatal = static failure => failure is ObjectDisposedException,
+            Time = time,
+        };
         _firstWait = new Lazy<Task>(() =>
         {
-            Task.Run(() => ZabSessions.RepeatAsync(_clients.GetAsync, FollowAsync, ShouldRetry, _time, _stop.Token))
+            Task.Run(() => new SessionSource(_clients.GetAsync).RepeatAsync(FollowAsync, _retry, _stop.Token))
                 .Forget();
             return WaitForLoadAsync();
         });
@@ -103,6 +111,7 @@ internal sealed partial class RegistryCache : IDisposable
         _changed = new CancellationTokenSource();
         _current = new RegistrySnapshot(services, new CancellationChangeToken(_changed.Token), VanishedIn(services));
         _failure = null;
+        _retry.Reset();
         _loaded.TrySetResult();
         previous.CancelAsync().Forget();
     }
@@ -115,15 +124,6 @@ internal sealed partial class RegistryCache : IDisposable
         foreach (var service in before?.Where(service => !services.Contains(service.Key)) ?? [])
             vanished = vanished.SetItem(service.Key, new VanishedService([.. service], new CancellationTokenSource(_grace, _time).Token));
         return vanished;
-    }
-
-    private bool ShouldRetry(Exception failure)
-    {
-        // The client logs outages and expiries itself.
-        var isLogged = failure is ObjectDisposedException || (failure is ZabException zab && SessionSource.IsTransient(zab));
-        if (!isLogged && failure.GetType() != _failure?.GetType()) CannotRead(_log, Path, failure.Message);
-        _failure = failure;
-        return failure is not ObjectDisposedException;
     }
 
     [LoggerMessage(LogLevel.Warning, "Service discovery ignores {Path}: its data is not an instance with an absolute address.")]

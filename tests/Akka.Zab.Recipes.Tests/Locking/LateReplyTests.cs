@@ -113,7 +113,8 @@ public sealed class LateReplyTests : IAsyncLifetime
         _clock.Advance(Delay);
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(
-            () => NameHold.ConfirmAsync(_zab, "/r/a", created.Stat.CreatedZxid, new CancellationToken(canceled: true)));
+            () => new OwnedZnode(_zab, "/r/a", created.Stat.CreatedZxid)
+                .ConfirmAsync(new CancellationToken(canceled: true)));
 
         using var timeout = new CancellationTokenSource(SessionTimeout);
         await _zab.WatchDataAsync("/r/a", timeout.Token).FirstAsync(static znode => !znode.Exists);

@@ -61,7 +61,7 @@ internal sealed class PartitionSession(ZabClient zab, PartitionSettings settings
         catch (ZabException e) when (RetryRules.IsTransient(e))
         {
             Zab.Hub.Outage.Defer(RetryAsync(
-                () => NameHold.DeleteOwnAsync(Zab, hold.Path, hold.FencingToken), null, CancellationToken.None));
+                () => new OwnedZnode(Zab, hold.Path, hold.FencingToken).DeleteAsync(), null, CancellationToken.None));
         }
     }
 
