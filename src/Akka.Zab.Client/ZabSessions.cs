@@ -78,46 +78,6 @@ public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect
         return new ValueTask(_closed);
     }
 
-    /// <summary>Runs work repeatedly, with the default backoff.</summary>
-    internal static Task RepeatAsync(
-        Func<CancellationToken, ValueTask<ZabClient>> clients, Func<ZabClient, CancellationToken, Task> work,
-        Func<Exception, bool> shouldRetry, TimeProvider time, CancellationToken cancellation) =>
-        RepeatAsync(clients, work, shouldRetry, new RetryBackoff(), time, cancellation);
-
-    /// <summary>Runs work repeatedly, with a new client after each session, until cancelled.</summary>
-    /// <param name="clients">Returns a client with a live session.</param>
-    /// <param name="work">The work, which is restarted when it completes.</param>
-    /// <param name="shouldRetry">Receives each failure, and returns true to retry or false to rethrow it.</param>
-    /// <param name="backoff">The pauses after failures other than the end of the session.</param>
-    /// <param name="time">The clock.</param>
-    /// <param name="cancellation">Ends the loop.</param>
-    internal static async Task RepeatAsync(
-        Func<CancellationToken, ValueTask<ZabClient>> clients, Func<ZabClient, CancellationToken, Task> work,
-        Func<Exception, bool> shouldRetry, RetryBackoff backoff, TimeProvider time, CancellationToken cancellation)
-    {
-        while (!cancellation.IsCancellationRequested)
-        {
-            var wasAlive = false;
-            try
-            {
-                var zab = await clients(cancellation).ConfigureAwait(false);
-                wasAlive = IsAlive(zab);
-                await work(zab, cancellation).ConfigureAwait(false);
-                backoff.Reset();
-            }
-            catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
-            {
-                return;
-            }
-            catch (Exception e)
-            {
-                if (!shouldRetry(e)) throw;
-                if (wasAlive && e is SessionExpiredException) continue;
-                await backoff.WaitAsync(time, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
-        }
-    }
-
     /// <summary>Waits until a client's session has ended.</summary>
     internal static async Task WhenOverAsync(ZabClient client, CancellationToken cancellation)
     {

@@ -117,7 +117,7 @@ public class LeadershipActorTests : ClientTestKit
 
     private async Task<IActorRef> StartAsync() => ZabLeadership.Start(Sys, await Connect(), "/e", TestActor);
 
-    /// <summary>Returns the next request, after answering those that only remove watches.</summary>
+    /// <summary>Returns the next request, after answering heartbeats and removals of watches.</summary>
     private List<NumberedRequest> Next<T>()
     {
         while (true)
@@ -125,8 +125,8 @@ public class LeadershipActorTests : ClientTestKit
             if (_requests.Count == 0) Receive(1).ForEach(_requests.Enqueue);
             var request = _requests.Dequeue();
             if (request.Operation is T) return [request];
-            Assert.IsType<RemoveWatches>(request.Operation);
-            Answer([request], DoneReply.Instance);
+            Assert.True(request.Operation is Sync or RemoveWatches, $"Unexpected: {request.Operation}");
+            Answer([request], request.Operation is Sync ? new SyncReply("/") : DoneReply.Instance);
         }
     }
 

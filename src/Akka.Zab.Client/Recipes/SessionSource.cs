@@ -24,11 +24,6 @@ internal sealed class SessionSource
     /// <summary>True if another session follows one that has ended.</summary>
     public bool Renews => _only is null;
 
-    /// <summary>True for a failure that a later attempt or another session can cure.</summary>
-    public static bool IsTransient(ZabException failure) =>
-        failure.Error is ZabError.SessionExpired or ZabError.OperationTimeout or ZabError.ConnectionLoss
-            or ZabError.NotReadOnly or ZabError.ThrottledOp;
-
     /// <summary>Returns the current client, for a call that must not be repeated.</summary>
     public ValueTask<ZabClient> GetAsync(CancellationToken cancellationToken) => _clients(cancellationToken);
 
@@ -42,16 +37,6 @@ internal sealed class SessionSource
     /// <summary>Runs a call, and again in the next session if the session ends. Fails if no session can be opened.</summary>
     public Task<T> RunAsync<T>(Func<ZabClient, Task<T>> call, CancellationToken cancellationToken) =>
         RetryAsync(call, new RetryPolicy(RetryScope.Expiry), cancellationToken);
-
-    /// <summary>Runs a call, and again in the next session if the session ends.</summary>
-    /// <param name="call">The call; it must be safe to repeat.</param>
-    /// <param name="shouldRetry">Receives the other transient errors, such as those of an outage; returns false to fail.</param>
-    /// <param name="cancellationToken">Ends the retries.</param>
-    public Task<T> RunAsync<T>(Func<ZabClient, Task<T>> call, Func<ZabError, bool> shouldRetry, CancellationToken cancellationToken) =>
-        _only is not null ? call(_only) : RetryAsync(call, new RetryPolicy(RetryScope.Transient)
-        {
-            IsFatal = e => e is ZabException { Error: not ZabError.SessionExpired and var error } && !shouldRetry(error),
-        }, cancellationToken);
 
     /// <summary>Repeats an attempt until it succeeds, or fails in a way that the policy does not retry.</summary>
     public Task<T> RetryAsync<T>(

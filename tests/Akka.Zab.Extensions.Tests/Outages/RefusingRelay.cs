@@ -81,9 +81,10 @@ internal sealed class RefusingRelay : IDisposable
                 if (_operations.Contains((OpCode)IntAt(request, 4)) && _refused.TrySetResult())
                 {
                     if (_error == ZabError.SessionExpired) break;
-                    // A sync takes the request's place, so that the error arrives in order.
                     refusedXids.Add(IntAt(request, 0));
-                    request = [.. request[..4], .. Bytes((int)OpCode.Sync), .. Bytes(1), (byte)'/'];
+                    // A sync takes the place of a write, so that the error arrives in order and nothing changes.
+                    if ((OpCode)IntAt(request, 4) is OpCode.Create or OpCode.Create2 or OpCode.Delete)
+                        request = [.. request[..4], .. Bytes((int)OpCode.Sync), .. Bytes(1), (byte)'/'];
                 }
                 await WriteAsync(server, request);
             }
