@@ -23,16 +23,25 @@ internal sealed class ServerDowningActor : ReceiveActor, IWithTimers
             change => Track(change.Member, change is ClusterEvent.UnreachableMember));
         Receive<ClusterEvent.IMemberEvent>(
             change => Track(change.Member, _unreachable.Contains(change.Member.UniqueAddress)));
+        Receive<ClusterEvent.IClusterDomainEvent>(TrackSelf);
         Receive<Due>(_ => DownServers());
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    protected override void PreStart() => _cluster.Subscribe(
-        Self, ClusterEvent.InitialStateAsEvents,
-        typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
+    protected override void PreStart() =>
+        _cluster.Subscribe(Self, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IClusterDomainEvent));
 
     protected override void PostStop() => _cluster.Unsubscribe(Self);
+
+    // Only Akka's internal ReachabilityChanged tells a node that others accuse it. The last server must go too.
+    private void TrackSelf(ClusterEvent.IClusterDomainEvent change)
+    {
+        var table = change.GetType().GetProperty("Reachability")?.GetValue(change);
+        var isReachable = table?.GetType().GetMethod("IsReachable", [typeof(UniqueAddress)]);
+        if (isReachable?.Invoke(table, [_cluster.SelfUniqueAddress]) is bool result)
+            Track(_cluster.SelfMember, !result);
+    }
 
     // Further changes do not restart the timer, because they do not restart Akka's clock of instability.
     private void Track(Member member, bool isUnreachable)
@@ -49,7 +58,7 @@ internal sealed class ServerDowningActor : ReceiveActor, IWithTimers
         // A node that is cut off must not have all servers restart when it returns.
         var nodes = _cluster.Applications();
         if (_cluster.IsTerminated || 2 * nodes.Count(IsInReach) <= nodes.Length) return;
-        foreach (var server in _unreachable)
+        foreach (var server in _unreachable.OrderBy(_cluster.SelfUniqueAddress.Equals))
         {
             Context.GetLogger().Info("The server {0} is unreachable, and is downed. It can rejoin.", server.Address);
             _cluster.Down(server.Address);

@@ -43,6 +43,26 @@ public sealed class ServerOutageTests
         Assert.Equal(Cluster.MemberStatus.Up, first.Node.SelfMember.Status);
     }
 
+    [Fact]
+    public async Task An_accused_server_goes_before_a_plain_node_is_downed_with_it()
+    {
+        await using var server = await InProcessServer.StartAsync(1, FreePorts.Of(1), Name);
+        await using var strict = await JoinAsync("3s");
+        await using var lenient = await JoinAsync("1h");
+        await strict.HasNodesAsync(3);
+
+        // The server still gossips with the lenient node, so it is indirectly connected.
+        server.System.SystemGuardian.GetChild(["cluster", "heartbeatReceiver"]).Tell(PoisonPill.Instance);
+
+        await WhenRemovedAsync(server);
+        await lenient.HasNodesAsync(2);
+        Assert.Equal(Cluster.MemberStatus.Up, strict.Node.SelfMember.Status);
+
+        Task<HostedApplication> JoinAsync(string pause) => HostedApplication.StartAsync(akka => akka
+            .WithClustering(new ClusterOptions { Roles = ["zab-app"], SeedNodes = [$"{server.Address}"] })
+            .AddHocon($"akka.cluster.failure-detector.acceptable-heartbeat-pause = {pause}", HoconAddMode.Prepend));
+    }
+
     static async Task FreezeAsync()
     {
         var port = FreePorts.Of(1)[0];

@@ -54,6 +54,10 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
         var self = Self;
         _cluster.RegisterOnMemberRemoved(() => self.Tell(new Tick()));
         self.Tell(new Tick());
+        if (_plan.Backoff.Delay == TimeSpan.Zero) return;
+        _log.Warning(
+            "The Akka cluster keeps removing this server, so it waits {0} s before it joins again. Check which "
+            + "application node logs it as unreachable.", _plan.Backoff.Delay.TotalSeconds);
     }
 
     static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
