@@ -36,7 +36,8 @@ internal sealed class PoolCompensation
     {
         if (_isCompensated) TryAddThreads(-1);
         _isCompensated = false;
-        if (change.CurrentValue is not { _entriesLeft: > 0 } entered || !Thread.CurrentThread.IsThreadPoolThread) return;
+        if (change.CurrentValue is not { _entriesLeft: > 0 } entered) return;
+        if (!Thread.CurrentThread.IsThreadPoolThread) return;
         Interlocked.Decrement(ref entered._entriesLeft);
         _isCompensated = TryAddThreads(1);
     }
