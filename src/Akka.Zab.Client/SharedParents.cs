@@ -7,7 +7,7 @@ namespace Akka.Zab.Client;
 internal static class SharedParents
 {
     /// <summary>
-    /// Creates a shared parent with the open ACL if the client's root is open, where anyone could have done so. Returns
+    /// Creates a shared parent with the open ACL if its ancestors are open, where anyone could have done so. Returns
     /// false if the caller must create the znode itself.
     /// </summary>
     /// <param name="zab">The client.</param>
@@ -15,10 +15,13 @@ internal static class SharedParents
     /// <param name="cancellationToken">Cancels the wait.</param>
     public static async Task<bool> TryCreateAsync(ZabClient zab, string path, CancellationToken cancellationToken)
     {
-        if (path is not ("/services" or "/locks") || zab.DefaultAcl.SequenceEqual(Acl.Open)) return false;
-        var reply = await zab.Unordered.CallAsync(new GetAcl("/"), cancellationToken).ConfigureAwait(false);
+        var isShared = path is "/services" or "/locks" or "/locks/mutex" or "/locks/shared" or "/locks/semaphore";
+        if (!isShared || zab.DefaultAcl.SequenceEqual(Acl.Open)) return false;
+        var parent = ZnodePath.Parent(path);
+        if (parent != "/" && !await TryCreateAsync(zab, parent, cancellationToken).ConfigureAwait(false)) return false;
+        var reply = await zab.Unordered.CallAsync(new GetAcl(parent), cancellationToken).ConfigureAwait(false);
         if (reply is ErrorReply { Error: ZabError.NoAuth or ZabError.NoNode }) return false;
-        if (!ZabClient.Expect<AclReply>(reply, "/").Acl.SequenceEqual(Acl.Open)) return false;
+        if (!ZabClient.Expect<AclReply>(reply, parent).Acl.SequenceEqual(Acl.Open)) return false;
         try
         {
             await zab.EnsureAsync(path, CreateMode.Container, Acl.Open, cancellationToken).ConfigureAwait(false);

@@ -51,6 +51,18 @@ public sealed class WorkLifetimeTests(DenyOpenServer server)
     }
 
     [Theory, MemberData(nameof(Kinds))]
+    public async Task A_host_that_may_not_join_is_degraded(string kind)
+    {
+        using var host = await BuildAsync(kind);
+        _startBus = async () => await (await ClientOf(host)).CreateAsync(_path, [], acl: Acl.ReadOnly);
+
+        await host.StartAsync();
+
+        await UntilAsync(host, HealthStatus.Degraded);
+        await host.StopAsync();
+    }
+
+    [Theory, MemberData(nameof(Kinds))]
     public async Task A_start_that_waits_for_the_work_completes(string kind)
     {
         using var host = await BuildAsync(kind, WorkTimeouts.Default with { Startup = TimeSpan.FromMilliseconds(1) });

@@ -40,8 +40,9 @@ public class DefaultAclTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, 
             await zab.AddAuthAsync("digest", Encoding.UTF8.GetBytes($"{name}:secret"));
             await new ZabServiceRegistry(zab, "/services").RegisterAsync(name, new("one", new Uri("http://h:80")));
             var hold = await new ZabMutex(zab, $"/locks/{name}").AcquireAsync(Patient);
+            var provided = await new ZabMutex(zab, $"/locks/mutex/{name}").AcquireAsync(Patient);
 
-            foreach (var path in (string[])[hold.Path, $"/services/{name}/one"])
+            foreach (var path in (string[])[hold.Path, provided.Path, $"/services/{name}/one"])
                 await Assert.ThrowsAsync<NoAuthException>(() => anonymous.DeleteAsync(chroot + path));
         }
         await Assert.ThrowsAsync<NoAuthException>(() => anonymous.GetChildrenAsync("/closed/services"));

@@ -39,8 +39,11 @@ internal sealed class ZabHealthCheck(ZabClientProvider clients, TimeSpan session
                 return Result(HealthStatus.Degraded, $"The server has not confirmed that the chroot {chroot} exists.");
         }
         var overdue = clients.ShutdownOrder.Work.FirstOrDefault(static work => work.IsOverdue);
+        var refused = clients.ShutdownOrder.Work.FirstOrDefault(static work => work.Refusal is not null);
         return state switch
         {
+            ConnectionState.Connected when refused is not null => Result(
+                HealthStatus.Degraded, $"This process cannot join {refused.Path}: {refused.Refusal}"),
             ConnectionState.Connected when overdue is not null => Result(
                 HealthStatus.Degraded, $"The work at {overdue.Path} should have ended, but still runs."),
             ConnectionState.Connected => Result(HealthStatus.Healthy, "Connected to the ensemble."),

@@ -27,7 +27,7 @@ internal abstract partial class CoordinatedService : BackgroundService, IHostedL
         _timeouts = services.GetService<WorkTimeouts>() ?? timeouts;
         _drained = new Lazy<Task>(() => Task.WhenAny(Work.Idle, Task.Delay(_timeouts.Stop)));
         Sessions = new SessionSource(services.GetRequiredKeyedService<IZabClientProvider>(client).GetAsync);
-        Retries = new RetryPolicy(RetryScope.All) { IsFatal = IsFatal, Report = ReportRetry };
+        Retries = new RetryPolicy(RetryScope.All) { IsFatal = IsFatal, Report = ReportRetry, Observe = work.Observe };
     }
 
     public WorkTracker Work { get; }

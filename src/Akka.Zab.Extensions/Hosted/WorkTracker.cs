@@ -1,5 +1,7 @@
 using System.Diagnostics;
+using Akka.Zab.Client;
 using Akka.Zab.Client.Diagnostics;
+using Akka.Zab.Client.Recipes;
 
 namespace Akka.Zab.Extensions;
 
@@ -8,14 +10,22 @@ internal sealed class WorkTracker(string recipe, string path)
 {
     public const string Succeeded = "succeeded", Failed = "failed", Stopped = "stopped", Abandoned = "abandoned";
 
+    // A refused service retries every second, and one that waits for its turn reports no success.
+    private static readonly TimeSpan RefusalLifetime = TimeSpan.FromSeconds(5);
+
     private readonly Lock _lock = new();
     private TaskCompletionSource? _idle;
     private int _running;
     private int _overdue;
+    private volatile Tuple<string, long>? _refusal;
 
     public string Path => path;
 
     public bool IsOverdue => Volatile.Read(ref _overdue) > 0;
+
+    /// <summary>Why the servers keep this process from taking part; null if they do not.</summary>
+    public string? Refusal =>
+        _refusal is var (reason, at) && Stopwatch.GetElapsedTime(at) < RefusalLifetime ? reason : null;
 
     /// <summary>Completes when no work runs.</summary>
     public Task Idle => Volatile.Read(ref _idle)?.Task ?? Task.CompletedTask;
@@ -28,6 +38,13 @@ internal sealed class WorkTracker(string recipe, string path)
         Instruments.ActiveWork.Add(0, Tags);
         Instruments.OverdueWork.Add(0, Tags);
         foreach (var outcome in (string[])[Succeeded, Failed, Stopped, Abandoned]) Count(outcome, 0);
+    }
+
+    /// <summary>Notes a failed attempt to take part, if only an operator can remove its cause.</summary>
+    public void Observe(Exception failure)
+    {
+        if (failure is ZabException && RetryRules.ScopeOf(failure) == RetryScope.All)
+            _refusal = Tuple.Create(failure.Message, Stopwatch.GetTimestamp());
     }
 
     public void Count(string outcome, int runs = 1)

@@ -71,7 +71,7 @@ internal sealed partial class ScheduledService<T> : CoordinatedService where T :
     }
 
     [LoggerMessage(LogLevel.Warning,
-        "The run of {Path} for {ScheduledAt:u} has not ended, and the next is due. No process runs it until then.")]
+        "The run of {Path} for {ScheduledAt:u} has not ended, and the next is due. That one waits for it.")]
     private static partial void LogOverdue(ILogger log, string path, DateTimeOffset scheduledAt);
 
     [LoggerMessage(LogLevel.Information, "The schedule of {Path} has changed. Its next run is at {Next:u}.")]

@@ -12,6 +12,7 @@ internal sealed class SampleSite : IAsyncDisposable
     readonly Dictionary<int, ZabProcess> _latest = [];
     readonly List<(int Host, ZabProcess Process)> _started = [];
     readonly HashSet<int> _paused = [];
+    int _conflictsOnResuming;
 
     /// <param name="network">Has the hosts 1 to 6.</param>
     /// <param name="folder">An empty folder.</param>
@@ -31,7 +32,7 @@ internal sealed class SampleSite : IAsyncDisposable
 
     public int[] Nodes { get; }
 
-    public bool HasRunTwice => _started.Exists(started => started.Process.Output.Contains("runs twice"));
+    public bool HasRunTwice => _started.Sum(started => Conflicts(started.Process)) > _conflictsOnResuming;
 
     public ZabProcess this[int host] => _latest[host];
 
@@ -74,7 +75,11 @@ internal sealed class SampleSite : IAsyncDisposable
 
     public async Task HealAsync()
     {
+        // No lease can stop a node that was paused while it started an actor from completing that start.
+        _conflictsOnResuming -= _paused.Sum(host => Conflicts(this[host]));
         foreach (var host in _paused) ZabProcess.Signal(this[host].Id, "CONT");
+        if (_paused.Overlaps(Nodes)) await Task.Delay(TimeSpan.FromSeconds(2));
+        _conflictsOnResuming += _paused.Sum(host => Conflicts(this[host]));
         _paused.Clear();
         await _network.HealAllAsync();
         StartIfEnded(Servers);
@@ -103,6 +108,8 @@ internal sealed class SampleSite : IAsyncDisposable
         await Task.WhenAll(_latest.Keys.Where(IsRunning).Select(KillAsync));
         foreach (var (_, process) in _started) await process.DisposeAsync();
     }
+
+    static int Conflicts(ZabProcess process) => process.Output.AsSpan().Count("runs twice");
 
     string ServersAt(int port) => string.Join(',', Servers.Select(host => $"{ServerNetwork.AddressOf(host)}:{port}"));
 }
