@@ -120,7 +120,8 @@ internal sealed class Peer : UntypedActor, IWithTimers
     public TimeSpan Awake => clock.Read();
 
     /// <summary>The wall clock, in Unix milliseconds.</summary>
-    public long WallClock => UntypedActor.Context.System.Scheduler.Now.ToUnixTimeMilliseconds();
+    public long WallClock =>
+        (World.Time?.GetUtcNow() ?? UntypedActor.Context.System.Scheduler.Now).ToUnixTimeMilliseconds();
 
     protected override void PreStart() => World.History.Tell(new OpenHistory(), Self);
 

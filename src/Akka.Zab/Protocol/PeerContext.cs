@@ -77,7 +77,7 @@ internal sealed class PeerContext
     /// <summary>Called with the address of each server that sends its vote while it is looking for a leader.</summary>
     public Action<Address>? OnVote { get; init; }
 
-    /// <summary>The time that only goes forward; that of the actor system's scheduler if it is null.</summary>
+    /// <summary>The monotonic and the wall clock; those of the actor system's scheduler if it is null.</summary>
     public TimeProvider? Time { get; init; }
 
     /// <summary>The timers of the <see cref="HeartbeatRepeater"/>; null where work takes no time.</summary>
