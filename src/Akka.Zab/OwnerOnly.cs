@@ -6,6 +6,9 @@ namespace Akka.Zab;
 /// </summary>
 internal static class OwnerOnly
 {
+    /// <summary>Marks a file that is still being written.</summary>
+    public const string PartialExtension = ".partial";
+
     private const UnixFileMode ReadWrite = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     /// <summary>Durably creates a folder with mode 0700; an existing one keeps its mode.</summary>
@@ -38,7 +41,7 @@ internal static class OwnerOnly
     /// <param name="syncs">False if a power failure may damage the file.</param>
     public static void Replace(string path, ReadOnlySpan<byte> content, bool syncs = true)
     {
-        var partial = $"{path}.partial";
+        var partial = path + PartialExtension;
         try
         {
             using (var file = Open(partial, FileMode.Create))

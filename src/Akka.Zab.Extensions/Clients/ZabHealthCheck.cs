@@ -38,8 +38,9 @@ internal sealed class ZabHealthCheck(ZabClientProvider clients, TimeSpan session
             if (!client.IsChrootSeen)
                 return Result(HealthStatus.Degraded, $"The server has not confirmed that the chroot {chroot} exists.");
         }
-        var overdue = clients.ShutdownOrder.Work.FirstOrDefault(static work => work.IsOverdue);
-        var refused = clients.ShutdownOrder.Work.FirstOrDefault(static work => work.Refusal is not null);
+        var allWork = clients.ShutdownOrder.Work;
+        var overdue = allWork.FirstOrDefault(static work => work.IsOverdue);
+        var refused = allWork.FirstOrDefault(static work => work.Refusal is not null);
         return state switch
         {
             ConnectionState.Connected when refused is not null => Result(

@@ -12,7 +12,7 @@ namespace Akka.Zab.Archive;
 internal sealed record ArchiveFile(long Zxid, DateTimeOffset Time, string Path, long Bytes)
 {
     /// <summary>Appended to the name of a base until it is complete.</summary>
-    public const string PartialExtension = ".partial";
+    public const string PartialExtension = OwnerOnly.PartialExtension;
 
     private const string TimeFormat = "yyyyMMdd'T'HHmmss.fff'Z'";
     private static readonly Pattern Base = new("backup", ".zab");

@@ -89,7 +89,7 @@ internal sealed class JournalLock : IDisposable
                     lost.SetResult(refusal);
                 // A lock on a standby excludes nobody from the primary.
                 var askedAt = Stopwatch.GetTimestamp();
-                isHeld = !Lost.IsCompleted && connection!.Query("SELECT pg_is_in_recovery()") is [false];
+                isHeld = !Lost.IsCompleted && connection!.IsPrimary();
                 if (isHeld)
                     Volatile.Write(ref confirmedAt, askedAt);
             }

@@ -33,7 +33,7 @@ internal static class PostgresDatabase
     /// <exception cref="ConfigurationException">The database is a standby, or cannot be used.</exception>
     public static void RequirePrimary(StoreSettings store) => Use(store, static connection =>
     {
-        if (connection.Query("SELECT pg_is_in_recovery()") is [true])
+        if (!connection.IsPrimary())
             throw new IOException("it is a standby.");
     });
 
@@ -73,6 +73,9 @@ internal static class PostgresDatabase
         using var rows = command.ExecuteReader();
         return rows.Read() ? [.. Enumerable.Range(0, rows.FieldCount).Select(rows.GetValue)] : [];
     }
+
+    public static bool IsPrimary(this NpgsqlConnection connection) =>
+        connection.Query("SELECT pg_is_in_recovery()") is [false];
 
     public static ConfigurationException Unusable(StoreSettings store, Exception cause) =>
         new($"{NameOf(store)} cannot be used: {(cause as PostgresException)?.MessageText ?? cause.Message}", cause);

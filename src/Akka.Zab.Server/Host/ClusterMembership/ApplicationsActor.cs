@@ -109,7 +109,7 @@ internal sealed class ApplicationsActor : ReceiveActor, IWithTimers
         _nodes[node] = member;
         if (change is not ClusterEvent.MemberUp) return;
         Save(() => _knownNodes.Retain(_nodes.Keys));
-        if (!member.HasRole(ClusterNames.ApplicationRole)) WarnOfMissingRole(node);
+        if (!member.IsApplication()) WarnOfMissingRole(node);
     }
 
     void OnJoinRequested(JoinRequested request)
