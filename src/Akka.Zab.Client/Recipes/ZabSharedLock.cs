@@ -156,14 +156,26 @@ public sealed class UpgradeableHold : Hold
 
     private async Task<Hold> TakeAsync(CancellationToken cancellation)
     {
-        if (!IsHeld) throw new InvalidOperationException("The lock cannot be upgraded, because it is not held.");
-        var (node, token) = (await _line.TakeAsync(LockRules.Upgrading, Path, new Deadline(cancellation)).ConfigureAwait(false))!.Value;
-        var writing = new Hold(_zab, node, token);
+        if (!IsHeld) throw NotHeld();
+        (string Node, long Token) taken;
+        try
+        {
+            var deadline = new Deadline(cancellation);
+            taken = (await _line.TakeAsync(LockRules.Upgrading, Path, deadline).ConfigureAwait(false))!.Value;
+        }
+        catch (ZabMultiException e) when (e.Error == ZabError.NoNode && !IsHeld)
+        {
+            throw NotHeld(e);
+        }
+        var writing = new Hold(_zab, taken.Node, taken.Token);
         _writing = writing;
         if (IsHeld) return writing;
         await writing.DisposeAsync().ConfigureAwait(false);
-        throw new InvalidOperationException("The lock cannot be upgraded, because it is not held.");
+        throw NotHeld();
     }
+
+    private static InvalidOperationException NotHeld(Exception? cause = null) =>
+        new("The lock cannot be upgraded, because it is not held.", cause);
 
     // Without the right to upgrade nobody waits for the one who writes.
     private protected override async Task ReleaseAsync()

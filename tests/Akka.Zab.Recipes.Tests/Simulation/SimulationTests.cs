@@ -38,6 +38,14 @@ public class SimulationTests
 
     [Fact]
     [Trait("Tier", "System")]
+    public async Task An_upgrade_whose_shared_lock_is_lost_meanwhile_fails_as_documented()
+    {
+        var (exitCode, output) = await RunAsync("shared-lock", 432, 1, 30);
+        Assert.True(exitCode == 0, output);
+    }
+
+    [Fact]
+    [Trait("Tier", "System")]
     public async Task A_seed_is_a_run()
     {
         var (_, once) = await RunAsync("mutex", First, 3, 10);
