@@ -94,6 +94,30 @@ public class ReattachTests : ClientTestKit
     }
 
     [Fact]
+    public async Task A_late_answer_to_an_attempt_before_the_lost_connection_does_not_settle_its_writes()
+    {
+        var connecting = BeginConnect();
+        var earlier = Gateway.ExpectMsg<Connect>();
+        ToClient(new Connected(99, Secret, 10_000, Session) { Tracking = new Tracking(2, OpenedAt: 8) });
+        var client = await connecting;
+        var created = client.CreateAsync("/a", []);
+        Sent();
+        LetGo();
+
+        // This server has not applied the write, and would report that it never happened.
+        var behind = CreateTestProbe();
+        ToClient(new Connected(99, Secret, 10_000, behind)
+        {
+            LastZxidSeen = earlier.LastZxidSeen,
+            Tracking = new Tracking(1, OpenedAt: 7),
+        });
+
+        behind.ExpectMsg<Detach>();
+        Assert.Equal(ConnectionState.Disconnected, client.State);
+        Assert.False(created.IsCompleted);
+    }
+
+    [Fact]
     public async Task A_client_whose_session_has_expired_asks_no_server_any_more()
     {
         var client = await Connect();

@@ -37,6 +37,12 @@ internal sealed class RequestPipeline(
     /// <summary>The highest zxid in any reply or event.</summary>
     public long LastZxid { get; set; }
 
+    /// <summary>
+    /// The zxid that the next server must have applied. It includes the opening of the last connection, which may have
+    /// carried writes without any reply.
+    /// </summary>
+    public long RequiredZxid => Math.Max(LastZxid, _tracking.OpenedAt);
+
     /// <summary>True while the writes of a lost connection have no outcome. No call is sent meanwhile.</summary>
     public bool IsUnsettled => _unsettled is not null;
 

@@ -71,8 +71,8 @@ internal sealed class SessionMachine
     /// <summary>Handles a granted session, which may answer an attempt that was already abandoned.</summary>
     public void OnGranted(SessionGrant grant, IServerConnection connection)
     {
-        // A server that is behind the previous one would let reads go back in time.
-        var isCurrent = grant.LastZxidSeen >= _pipeline.LastZxid;
+        // A server that is behind the previous one would let reads go back in time, and report lost writes as absent.
+        var isCurrent = grant.LastZxidSeen >= _pipeline.RequiredZxid;
         if (IsSearching && isCurrent && (_session.SessionId == 0 || grant.SessionId == _session.SessionId))
         {
             Attach(grant, connection);
@@ -221,7 +221,7 @@ internal sealed class SessionMachine
     }
 
     private Connect RequestFor(long sessionId, byte[] secret) =>
-        new(sessionId, secret, _session.TimeoutMs, _pipeline.LastZxid) { WantsTracking = _options.RecoversWrites };
+        new(sessionId, secret, _session.TimeoutMs, _pipeline.RequiredZxid) { WantsTracking = _options.RecoversWrites };
 
     /// <summary>The time until holds are lost or, without any, until the servers may expire the session.</summary>
     private TimeSpan TimeToReconnect()
