@@ -109,7 +109,8 @@ public class ProgramTests : IDisposable
     {
         var (exitCode, output) = await ZabProcess.RunAsync("--version");
         Assert.Equal(0, exitCode);
-        Assert.Matches(@"^0\.4\.0(\+\w+)? on Akka\.NET 1\.\d+\.\d+\s*$", output);
+        Assert.StartsWith(ProgramVersion.Own, output);
+        Assert.Matches(@"^\d+\.\d+\.\d+(\+\w+)? on Akka\.NET 1\.\d+\.\d+\s*$", output);
     }
 
     [Theory]

@@ -54,7 +54,9 @@ public sealed class PackagesTests : IDisposable
     public async Task The_installed_program_starts_three_servers_and_the_programs_of_the_manual_run()
     {
         await PackAsync();
-        Assert.All(Directory.GetFiles(Source), file => Assert.Matches(@"\.0\.4\.0\.s?nupkg$", file));
+        Assert.All(
+            Directory.GetFiles(Source),
+            file => Assert.EndsWith($".{ProgramVersion.Own}", Path.GetFileNameWithoutExtension(file)));
 
         var tools = Path.Combine(_folder, "tools");
         await DotNet.RunAsync(
