@@ -104,9 +104,27 @@ internal static class Sockets
     {
         var addresses = IPAddress.TryParse(host, out var literal)
             ? [literal]
-            : await Dns.GetHostAddressesAsync(host, settings.Family, cancellationToken).ConfigureAwait(false);
+            : await LookUpAsync(family => Dns.GetHostAddressesAsync(host, family, cancellationToken), settings)
+                .ConfigureAwait(false);
         var usable = Usable(addresses, settings);
         return usable.Count > 0 ? usable : throw new SocketException((int)SocketError.AddressFamilyNotSupported);
+    }
+
+    /// <summary>Looks a name up in the preferred family, and in the other one if it has no address there.</summary>
+    internal static async Task<IPAddress[]> LookUpAsync(
+        Func<AddressFamily, Task<IPAddress[]>> lookUp, TransportSettings settings)
+    {
+        try
+        {
+            var preferred = await lookUp(settings.Family).ConfigureAwait(false);
+            if (preferred.Length > 0 || settings.EnforceFamily) return preferred;
+        }
+        catch (SocketException) when (!settings.EnforceFamily)
+        {
+            // Resolvers differ in their error for a name that has only addresses of the other family.
+        }
+        var isIPv4 = settings.Family == AddressFamily.InterNetwork;
+        return await lookUp(isIPv4 ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork).ConfigureAwait(false);
     }
 
     /// <summary>Filters addresses by family. Link-local addresses come last, because other machines may not reach them.</summary>

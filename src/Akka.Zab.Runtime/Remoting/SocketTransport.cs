@@ -68,7 +68,10 @@ internal sealed class SocketTransport : Akka.Remote.Transport.Transport
         {
             var addresses = await Sockets.ResolveAsync(_settings.Hostname, _settings, _stopped.Token)
                 .ConfigureAwait(false);
-            _server = Sockets.Listen(addresses[0], _settings);
+            // "::" includes IPv4, so one settings file also serves machines that have no IPv6.
+            var isIPv4Only =
+                addresses[0].Equals(IPAddress.IPv6Any) && !Socket.OSSupportsIPv6 && !_settings.EnforceFamily;
+            _server = Sockets.Listen(isIPv4Only ? IPAddress.Any : addresses[0], _settings);
         }
         catch (SocketException e)
         {
