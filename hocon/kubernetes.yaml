@@ -1,11 +1,12 @@
-# Three servers in Kubernetes, as a StatefulSet, with TLS on every port. Build an image with
+# Three servers in Kubernetes, as a StatefulSet, with the protections of "zab init". Build an image with
 #
 #   dotnet publish src/Akka.Zab.Server --os linux --arch x64 -t:PublishContainer
 #
-# and replace "registry.example.com/akka-zab:latest" with its name. The pods need two secrets:
+# and replace "registry.example.com/akka-zab:latest" with its name. The pods need three secrets:
 #
-#   zab      secret: the servers' shared secret; monitor-hash: the digest of the user prometheus
-#   zab-tls  tls-combined.pem: a key and certificate for zab-0.zab, zab-1.zab, zab-2.zab and zab-client; ca.crt: its CA
+#   zab        secret: the servers' shared secret; monitor-hash: the digest of the user prometheus
+#   zab-tls    tls-combined.pem: a key and certificate for zab-0.zab, zab-1.zab, zab-2.zab, zab-client; ca.crt: its CA
+#   zab-admin  admin.pem: the superuser's key and certificate (CN=admin); admin-digest: its login, as admin:HASH
 #
 # src/docs/operate/deployment.md has the commands that create them, and the scrape configuration. Clients connect to
 # zab-client:2281, with a certificate from that CA.
@@ -17,32 +18,63 @@ data:
   zab.conf: |
     # All servers share this file; zab-0 is server 1.
     akka.zab {
+      name = "zab"
       server-id = auto
       secret = ${ZAB_SECRET}
+      # For changing the secret without downtime; see src/docs/operate/security.md.
+      accepted-secret = ""
       data-dir = "/data"
+      # Any point in time of the last week can be restored.
+      backup { folder = "/backups", every = 6h, keep-for = 7d }
+
+      # The first members. Change them later with "zab members".
       members = [
-        { id = 1, address = "akka.ssl.tcp://zab@zab-0.zab:4051" }
-        { id = 2, address = "akka.ssl.tcp://zab@zab-1.zab:4051" }
-        { id = 3, address = "akka.ssl.tcp://zab@zab-2.zab:4051" }
+        { id = 1, address = "akka.ssl.tcp://zab@zab-0.zab:4051", client = "zab-0.zab:2281" }
+        { id = 2, address = "akka.ssl.tcp://zab@zab-1.zab:4051", client = "zab-1.zab:2281" }
+        { id = 3, address = "akka.ssl.tcp://zab@zab-2.zab:4051", client = "zab-2.zab:2281" }
       ]
+      reconfig = on
+
+      # Hard limits from "zab quota" refuse writes.
+      enforce-quota = on
+
       client-port {
         # on: also serve clients without TLS, on port 2181. Add that port to the service zab-client.
         enabled = off
-        tls { enabled = on, host = "0.0.0.0", port = 2281, authorities = "/etc/zab-tls/ca.crt" }
+        # One size limit for all clients, so that none writes far more than ZooKeeper clients can read.
+        max-request = 1048575b
+        tls {
+          enabled = on, host = "0.0.0.0", port = 2281
+          client-certificates = required
+          authorities = "/etc/zab-tls/ca.crt"
+        }
       }
 
-      # HTTPS for the probes, which need no login, and for Prometheus.
+      acl {
+        # The superuser bypasses all ACLs. It has a certificate for the zab commands, and a password for the console.
+        # Without the variable, no password is the superuser's.
+        super-certificate = "CN=admin"
+        super-digest = ${?ZAB_ADMIN_DIGEST}
+        # A znode that is created without an ACL gets its parent's, so one ACL protects an application's subtree.
+        inherit = on
+      }
+
+      # HTTPS for the probes, which need no login, and for Prometheus and the console.
       admin {
         host = "0.0.0.0", port = 8080, secure = on
         users = ["prometheus:"${ZAB_MONITOR_HASH}]
         roles.monitor = ["digest:prometheus"]
+        default-role = none
       }
     }
 
+    # The servers stay out of any Akka cluster, whose nodes could make them restart their actor systems.
+    akka.cluster.seed-nodes = []
+
     akka.remote.dot-netty.tcp {
-      # Listen on all addresses, because the pod's DNS name does not resolve yet when the pod starts.
-      hostname = "0.0.0.0", port = 4051
-      enable-ssl = on
+      # Listen on all IPv4 and IPv6 addresses, because the pod's DNS name does not resolve yet when the pod starts.
+      hostname = "::"
+      enable-ssl = true
       # A renewed certificate in the secret is used without a restart.
       ssl {
         certificate.path = "/etc/zab-tls/tls-combined.pem"
@@ -101,8 +133,14 @@ spec:
     spec:
       # A server stops within 8 seconds.
       terminationGracePeriodSeconds: 15
-      # The image's user.
-      securityContext: { runAsNonRoot: true, runAsUser: 1654, runAsGroup: 1654, fsGroup: 1654 }
+      automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        # The image's user.
+        runAsUser: 1654
+        runAsGroup: 1654
+        fsGroup: 1654
+        seccompProfile: { type: RuntimeDefault }
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -114,11 +152,21 @@ spec:
         - name: zab
           image: registry.example.com/akka-zab:latest
           args: [server, --config, /etc/zab/zab.conf]
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
           env:
             - name: ZAB_SECRET
               valueFrom: { secretKeyRef: { name: zab, key: secret } }
             - name: ZAB_MONITOR_HASH
               valueFrom: { secretKeyRef: { name: zab, key: monitor-hash } }
+            - name: ZAB_ADMIN_DIGEST
+              valueFrom: { secretKeyRef: { name: zab-admin, key: admin-digest } }
+            # Commands such as "kubectl exec zab-0 -- ./zab status" connect as the superuser.
+            - { name: ZAB_SERVERS, value: "zab-0.zab:2281,zab-1.zab:2281,zab-2.zab:2281" }
+            - { name: ZAB_CA, value: /etc/zab-tls/ca.crt }
+            - { name: ZAB_CERT, value: /etc/zab-admin/admin.pem }
           ports:
             - { name: zookeeper, containerPort: 2281 }
             - { name: akka, containerPort: 4051 }
@@ -140,9 +188,17 @@ spec:
             limits: { memory: 2Gi }
           volumeMounts:
             - { name: data, mountPath: /data }
+            - { name: backups, mountPath: /backups }
+            - { name: tmp, mountPath: /tmp }
             - { name: config, mountPath: /etc/zab, readOnly: true }
             - { name: tls, mountPath: /etc/zab-tls, readOnly: true }
+            - { name: admin, mountPath: /etc/zab-admin, readOnly: true }
       volumes:
+        # Some commands, such as "zab export", need temporary files.
+        - name: tmp
+          emptyDir: {}
+        - name: admin
+          secret: { secretName: zab-admin, defaultMode: 0440 }
         - name: tls
           secret: { secretName: zab-tls, defaultMode: 0440 }
         - name: config
@@ -153,3 +209,9 @@ spec:
       spec:
         accessModes: [ReadWriteOnce]
         resources: { requests: { storage: 10Gi } }
+    # About 30 compressed copies of the tree, and all writes of a week.
+    - metadata:
+        name: backups
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources: { requests: { storage: 20Gi } }

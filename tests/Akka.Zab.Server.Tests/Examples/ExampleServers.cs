@@ -86,7 +86,8 @@ internal sealed partial class ExampleServers : IAsyncDisposable
             var id = int.Parse(place.Groups["id"].ValueSpan);
             return $"127.0.0.1:{(place.Groups["port"].Value == "4051" ? _akka : _client)[id - 1]}";
         });
-        text = OthersName().Replace(text, "127.0.0.1").Replace("0.0.0.0", "127.0.0.1");
+        text = OthersName().Replace(text, "127.0.0.1").Replace("0.0.0.0", "127.0.0.1")
+            .Replace("\"::\"", "\"127.0.0.1\"");
         text = OwnPort().Replace(text, place => $"port = {(place.Groups[1].Value == "4051" ? _akka : _client)[server - 1]}");
         return DataFolder().Replace(text, $"data-dir = \"{_folder}/data-{server}\"");
     }
@@ -111,6 +112,7 @@ internal sealed partial class ExampleServers : IAsyncDisposable
     /// <summary>Extracts a pod's settings from the YAML file. The server id would come from the pod's name.</summary>
     string ReadPod(string yaml, int server) => PodsName().Replace(
         PodsSettings().Match(yaml).Value
+            .Replace("\"/backups\"", "\"/etc/zab-tls/backups\"", StringComparison.Ordinal)
             .Replace("server-id = auto", $"server-id = {server}", StringComparison.Ordinal)
             .Replace("/etc/zab-tls", SecretsFolder, StringComparison.Ordinal)
             .Replace("port = 8080", "port = 0", StringComparison.Ordinal),

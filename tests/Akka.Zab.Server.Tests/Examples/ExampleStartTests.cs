@@ -5,6 +5,7 @@ using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Client;
+using Akka.Zab.Server.Tests.Containers;
 
 namespace Akka.Zab.Server.Tests.Examples;
 
@@ -50,9 +51,7 @@ public class ExampleStartTests
     public async Task Three_pods_find_each_other_before_they_are_ready_and_are_scraped()
     {
         await using var servers = new ExampleServers();
-        var page = await File.ReadAllTextAsync(Path.Combine(Repository.Folder, "src", "docs", "operate", "deployment.md"));
-        var commands = page[page.IndexOf("new() {", StringComparison.Ordinal)..page.IndexOf("kubectl create", StringComparison.Ordinal)];
-        await new Command("/bin/sh", "-ec", commands) { Folder = servers.SecretsFolder }.OutputAsync();
+        await ManualSecrets.CreateAsync(servers.SecretsFolder);
         (servers.Environment["ZAB_SECRET"], servers.Environment["ZAB_MONITOR_HASH"]) = (Secret("secret"), Secret("monitor-hash"));
         using var root = X509Certificate2.CreateFromPem(Secret("ca.crt"));
 

@@ -23,7 +23,8 @@ internal static class SettingsComparison
     // A time of zero often means off.
     static bool IsTime(string value) => Regex.IsMatch(value, @"^[1-9]\d* ?(ms|s|m|h|d)$");
 
-    static IEnumerable<(string Key, string Value)> Values(HoconValue value, string key) => value.IsObject()
+    /// <summary>Returns every setting below a key.</summary>
+    public static IEnumerable<(string Key, string Value)> Values(HoconValue value, string key) => value.IsObject()
         ? value.GetObject().Items.SelectMany(item => Values(item.Value, $"{key}.{item.Key}"))
         : [(key, value.GetString() ?? string.Join(',', value.GetArray()))];
 

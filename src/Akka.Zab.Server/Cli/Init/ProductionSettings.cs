@@ -19,7 +19,7 @@ internal sealed record ProductionSettings(string Id, string Secret, string Admin
             # Mutual TLS between the servers, and for Akka clients. The certificate also serves the other two ports. Certificate
             # files can be replaced without a restart.
             akka.remote.dot-netty.tcp {
-              hostname = {{listen}}
+              hostname = {{Quote(server.AkkaListenAddress)}}
               enable-ssl = true
               ssl {
                 certificate.path = {{InConfig("server.pem")}}

@@ -19,6 +19,9 @@ internal sealed record SetupServer(int Id, string Host, SetupPorts Ports, SetupF
 
     public string ListenAddress => IsLoopback ? Host : Host.Contains(':') ? "::" : "0.0.0.0";
 
+    /// <summary>A name may have only IPv6 addresses, which 0.0.0.0 includes on the other ports only.</summary>
+    public string AkkaListenAddress => IsLoopback || IPAddress.TryParse(Host, out _) ? ListenAddress : "::";
+
     public string At(int port) => Host.Contains(':') ? $"[{Host}]:{port}" : $"{Host}:{port}";
 }
 

@@ -1,0 +1,125 @@
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+using Akka.Zab.Server.Tests.Settings;
+
+namespace Akka.Zab.Server.Tests.Containers;
+
+/// <summary>
+/// Runs an unpacked image in Linux namespaces, on a network that reaches nothing else. The root is read-only, and this
+/// machine's libraries and .NET stand in for those of the base image. Needs root.
+/// </summary>
+internal sealed class ContainerHost : IAsyncDisposable
+{
+    // Arguments: the root, the host name, pairs of a source and its mount point, "--", and the command.
+    const string Enter = """
+        root=$1; hostname "$2"; shift 2
+        mount --bind "$root" "$root"
+        while [ "$1" != -- ]; do
+          if [ -d "$1" ]; then mkdir -p "$root$2"; else mkdir -p "$root${2%/*}"; touch "$root$2"; fi
+          mount --rbind "$1" "$root$2"; shift 2
+        done
+        mount -t proc proc "$root/proc"
+        mount -o remount,bind,ro "$root"
+        shift; exec "$@"
+        """;
+
+    static readonly TimeSpan _timeout = TimeSpan.FromMinutes(3);
+    static readonly string _dotNet = Path.GetFullPath($"{RuntimeEnvironment.GetRuntimeDirectory()}../../..");
+
+    readonly FolderOfFiles _files = new();
+    readonly Process _bridge = CreateNamespace();
+    readonly Dictionary<string, (Process Holder, string Address)> _networks = [];
+    readonly List<Process> _running = [];
+    readonly UnpackedImage _image;
+    readonly Dictionary<string, string> _mounts;
+
+    public ContainerHost(UnpackedImage image, IEnumerable<string> names, bool isIPv6)
+    {
+        _image = image;
+        var (prefix, mask) = isIPv6 ? ("fd00:7::", "/64 nodad") : ("10.77.0.", "/24");
+        Configure(_bridge, $"ip link add br0 up type bridge; ip addr add {prefix}1{mask} dev br0");
+        foreach (var name in names)
+        {
+            var number = _networks.Count + 2;
+            var (holder, address) = _networks[name] = (CreateNamespace(), $"{prefix}{number}");
+            Configure(_bridge, $"ip link add v{number} up master br0 type veth peer name eth0 netns {holder.Id}");
+            Configure(holder, $"ip link set lo up; ip addr add {address}{mask} dev eth0; ip link set eth0 up");
+        }
+        _mounts = new[] { "/usr", "/lib", "/lib64", "/dev", _dotNet }.Where(Path.Exists).ToDictionary(path => path);
+        _mounts["/etc/nsswitch.conf"] = _files.Write("nsswitch.conf", "hosts: files\n");
+        _mounts["/etc/hosts"] =
+            _files.Write("hosts", string.Concat(_networks.Select(host => $"{host.Value.Address} {host.Key}\n")));
+    }
+
+    string Logs => string.Concat(Directory.GetFiles(_files.Folder, "*.log").Select(File.ReadAllText));
+
+    public void Start(ContainerSpec container) => _running.Add(
+        CommandFor(container).UntilInputEnds(Path.Combine(_files.Folder, $"{container.Name}.log")).Start());
+
+    /// <summary>Runs a container to its end.</summary>
+    public Task<(int ExitCode, string Output)> RunAsync(ContainerSpec container) =>
+        CommandFor(container).RunAsync(_timeout);
+
+    /// <summary>Returns a command with a container's user, network, variables and volumes.</summary>
+    public Command Exec(ContainerSpec container, params string[] line) =>
+        CommandFor(container with { EntryPoint = line, Arguments = [] });
+
+    /// <summary>Returns a request to a container's address from outside it, as the kubelet sends.</summary>
+    public Command Get(ContainerSpec container, UriBuilder url, params string[] options)
+    {
+        url.Host = _networks[container.Name].Address;
+        return new([.. In(_bridge), "curl", "-fsSgk", "--noproxy", "*", .. options, $"{url}"]);
+    }
+
+    /// <summary>Repeats a probe until it succeeds, or fails with the containers' logs.</summary>
+    public async Task WaitForAsync(Command probe)
+    {
+        var waited = Stopwatch.StartNew();
+        while (await probe.RunAsync(_timeout) is (not 0, var output))
+        {
+            if (waited.Elapsed > _timeout || _running.Exists(process => process.HasExited))
+                Assert.Fail(output + Logs);
+            await Task.Delay(500);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var process in _running.Concat(_networks.Values.Select(network => network.Holder)).Append(_bridge))
+        {
+            process.StandardInput.Close();
+            await process.WaitForExitAsync();
+            process.Dispose();
+        }
+        _files.Dispose();
+    }
+
+    Command CommandFor(ContainerSpec container)
+    {
+        var user = container.User is "" ? _image.User : container.User;
+        return new(
+        [
+            .. In(_networks[container.Name].Holder), "unshare", "--mount", "--uts", "--pid", "--kill-child",
+            "sh", "-ec", Enter, "-", _image.Root, container.Name.Split('.')[0],
+            .. _mounts.Concat(container.Mounts).SelectMany(mount => new[] { mount.Value, mount.Key }), "--",
+            "unshare", $"--root={_image.Root}", $"--wd={_image.WorkingFolder}",
+            "setpriv", $"--reuid={user}", $"--regid={user}", "--clear-groups", "--no-new-privs", "--pdeathsig=keep",
+            "env", "-i", .. _image.Variables, $"PATH={_dotNet}:/usr/bin", $"DOTNET_ROOT={_dotNet}", "HOME=/home/app",
+            .. container.Variables.Select(variable => $"{variable.Key}={variable.Value}"),
+            .. container.EntryPoint is [] ? _image.EntryPoint : container.EntryPoint,
+            .. container is { EntryPoint: [], Arguments: [] } ? _image.Arguments : container.Arguments,
+        ]);
+    }
+
+    /// <summary>Starts a process that holds a new network namespace until its input ends.</summary>
+    static Process CreateNamespace()
+    {
+        var holder = new Command("unshare", "--net", "sh", "-c", "echo created; exec cat").Start();
+        if (holder.StandardOutput.ReadLine() is null) Assert.Fail(holder.StandardError.ReadToEnd());
+        return holder;
+    }
+
+    static void Configure(Process holder, string script) => new Command([.. In(holder), "sh", "-ec", script]).Run();
+
+    static string[] In(Process holder) => ["nsenter", $"--net=/proc/{holder.Id}/ns/net"];
+}

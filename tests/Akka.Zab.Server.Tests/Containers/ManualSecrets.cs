@@ -1,0 +1,23 @@
+using Akka.Zab.Server.Tests.Examples;
+
+namespace Akka.Zab.Server.Tests.Containers;
+
+/// <summary>The manual's commands that create the secrets of the manifest.</summary>
+internal static class ManualSecrets
+{
+    const string Kubectl = """
+        kubectl() {
+          [ "$1" = create ] || return 0
+          secret=$4; shift 4; mkdir "$secret"
+          for file; do cp "${file#--from-file=}" "$secret"; done
+        }
+        """;
+
+    /// <summary>Runs them in a folder. Each secret becomes a subfolder, with a file for each key.</summary>
+    public static async Task CreateAsync(string folder)
+    {
+        var page = await File.ReadAllTextAsync(Path.Combine(Repository.Folder, "src/docs/operate/deployment.md"));
+        var commands = page.Split("```").Single(block => block.Contains("kubectl create secret"))["sh".Length..];
+        await new Command("/bin/sh", "-ec", Kubectl + commands) { Folder = folder }.OutputAsync();
+    }
+}
