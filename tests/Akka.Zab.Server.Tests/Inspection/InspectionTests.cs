@@ -21,12 +21,7 @@ public sealed class InspectionTests(InProcessServer server) : IClassFixture<InPr
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Theory]
-    [InlineData("96f58f4-ensemble.tar.br")]
-    [InlineData("96f58f4-single.tar.br")]
-    [InlineData("2e507a0-ensemble.tar.br")]
-    [InlineData("2e507a0-single.tar.br")]
-    [InlineData("f43046f-ensemble.tar.br")]
-    [InlineData("f43046f-single.tar.br")]
+    [MemberData(nameof(ReleasedData.Folders), MemberType = typeof(ReleasedData))]
     [Trait("Tier", "System")]
     public async Task Data_of_a_release_is_read_whole_and_stays_unchanged(string archive)
     {

@@ -5,30 +5,27 @@ using Akka.Zab.Server.Tests.Admin;
 namespace Akka.Zab.Server.Tests.Released;
 
 /// <summary>
-/// A history, a backup and an export of 0.3. At <see cref="Earlier"/>, <c>größe</c> is "one" and <c>gone</c> is "soon".
-/// Then <c>digest:ann</c> set the first to "two", and the second was deleted.
+/// A history, a backup and an export of each release since 0.3. In each, <c>größe</c> was "one" and <c>gone</c>
+/// existed. Then a logged-in client set the first to "two", and the second was deleted, since 0.4 as a subtree.
 /// </summary>
 [Trait("Tier", "System")]
-public sealed class ReleasedArchivesTests : IAsyncLifetime
+public sealed class ReleasedArchivesTests : IDisposable
 {
-    const string Earlier = "0x100000007";
-
     readonly string _folder = Directory.CreateTempSubdirectory("zab-released-").FullName;
 
-    public Task InitializeAsync() => ReleasedData.ExtractAsync("f43046f-archives.tar.br", _folder);
-
-    public Task DisposeAsync()
-    {
-        Directory.Delete(_folder, recursive: true);
-        return Task.CompletedTask;
-    }
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Theory]
-    [InlineData("größe=two", "zab.backup")]
-    [InlineData("größe=two", "history")]
-    [InlineData("gone=soon größe=one", "history", "--at", Earlier)]
-    public async Task A_backup_and_a_history_are_verified_and_restored(string expected, params string[] source)
+    [InlineData("0.3", "größe=two", "zab.backup")]
+    [InlineData("0.3", "größe=two", "history")]
+    [InlineData("0.3", "gone=soon größe=one", "history", "--at", "0x100000007")]
+    [InlineData("0.4", "größe=two", "zab.backup")]
+    [InlineData("0.4", "größe=two", "history")]
+    [InlineData("0.4", "gone= größe=one", "history", "--at", "0x10000000a")]
+    public async Task A_backup_and_a_history_are_verified_and_restored(
+        string release, string expected, params string[] source)
     {
+        await ExtractAsync(release);
         var settings = $"akka.zab {{ server-id = 1, data-dir = \"{_folder}/data\" }}";
         await File.WriteAllTextAsync(Path.Combine(_folder, "zab.conf"), settings);
 
@@ -39,13 +36,23 @@ public sealed class ReleasedArchivesTests : IAsyncLifetime
         Assert.Equal(expected, await ValuesAsync(server));
     }
 
-    [Fact]
-    public async Task A_history_keeps_its_authors() => Assert.Contains(
-        "as \"digest:ann\" setData /app/größe \"two\"", await RunAsync("inspect", "history", "--transactions"));
-
-    [Fact]
-    public async Task An_export_is_imported()
+    [Theory]
+    [InlineData("0.3", "digest:ann")]
+    [InlineData("0.4", "digest:digest")]
+    public async Task A_history_keeps_its_authors(string release, string author)
     {
+        await ExtractAsync(release);
+
+        Assert.Contains(
+            $"as \"{author}\" setData /app/größe \"two\"", await RunAsync("inspect", "history", "--transactions"));
+    }
+
+    [Theory]
+    [InlineData("0.3")]
+    [InlineData("0.4")]
+    public async Task An_export_is_imported(string release)
+    {
+        await ExtractAsync(release);
         await using var server = await AdminServer.StartAsync();
 
         await RunAsync("import", "export.json", "--servers", server.Clients);
@@ -60,6 +67,9 @@ public sealed class ReleasedArchivesTests : IAsyncLifetime
         return string.Join(' ', await Task.WhenAll(names.Select(
             async name => $"{name}={Encoding.UTF8.GetString((await zab.GetDataAsync($"/app/{name}")).Data!)}")));
     }
+
+    Task ExtractAsync(string release) =>
+        ReleasedData.ExtractAsync($"{Release.Of(release).Commit}-archives.tar.br", _folder);
 
     Task<string> RunAsync(params string[] arguments) =>
         (ZabProcess.CommandFor(arguments) with { Folder = _folder }).OutputAsync();

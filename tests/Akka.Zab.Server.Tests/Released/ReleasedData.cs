@@ -19,6 +19,10 @@ internal sealed record ReleasedData(
 {
     private static readonly JsonSerializerOptions Web = new(JsonSerializerDefaults.Web);
 
+    /// <summary>The archives of data folders, of which every release must have two.</summary>
+    public static TheoryData<string> Folders => new(Release.All.SelectMany(
+        release => new[] { $"{release.Commit}-ensemble.tar.br", $"{release.Commit}-single.tar.br" }));
+
     /// <summary>Unpacks an archive of this folder.</summary>
     public static async Task ExtractAsync(string archive, string into)
     {

@@ -17,12 +17,7 @@ public class ReleasedDataTests
     private const string Fleeting = "/fleeting";
 
     [Theory]
-    [InlineData("96f58f4-ensemble.tar.br")]
-    [InlineData("96f58f4-single.tar.br")]
-    [InlineData("2e507a0-ensemble.tar.br")]
-    [InlineData("2e507a0-single.tar.br")]
-    [InlineData("f43046f-ensemble.tar.br")]
-    [InlineData("f43046f-single.tar.br")]
+    [MemberData(nameof(ReleasedData.Folders), MemberType = typeof(ReleasedData))]
     public async Task Data_of_a_release_opens_without_loss(string archive)
     {
         var (started, data) = await ServerProcesses.StartOnAsync(
