@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Akka.Zab.Server.Tests.Examples;
 using Akka.Zab.Server.Tests.Manual;
 
@@ -62,6 +63,7 @@ public sealed class PackagesTests : IDisposable
         await DotNet.RunAsync(
             _folder, _environment,
             "tool", "install", "Akka.Zab.Server", "--tool-path", tools, "--add-source", Source);
+        AssertNoticesAreComplete(Directory.GetFiles(tools, "zab.deps.json", SearchOption.AllDirectories).Single());
         await using var ensemble = await ServerProcesses.StartWithAsync(
             Path.Combine(tools, "zab"), "--set", "akka.zab.system-name=orders");
 
@@ -97,6 +99,23 @@ public sealed class PackagesTests : IDisposable
             await ensemble.KillLeaderAsync();
             """);
         await DotNet.RunAsync(_folder, _environment, "run", "testkit.cs");
+    }
+
+    /// <summary>Compares the notices with the packages from which the runtime loads files.</summary>
+    static void AssertNoticesAreComplete(string depsFile)
+    {
+        var folder = Path.GetDirectoryName(depsFile)!;
+        var notices = File.ReadAllLines(Path.Combine(folder, "THIRD-PARTY-NOTICES.txt"));
+        var deps = JsonNode.Parse(File.ReadAllText(depsFile))!;
+        var packages = deps["targets"]!.AsObject().Single().Value!.AsObject()
+            .Where(library => (string?)deps["libraries"]![library.Key]!["type"] == "package")
+            .Where(library => (library.Value!["runtime"] ?? library.Value["runtimeTargets"]) is not null)
+            .Select(library => library.Key.Replace('/', ' ')).ToList();
+
+        Assert.NotEmpty(packages);
+        Assert.Empty(packages.Except(notices));
+        Assert.Contains("BSD 3-Clause License", notices);
+        Assert.Contains("Apache License", File.ReadAllText(Path.Combine(folder, "LICENSE")));
     }
 
     /// <summary>Saves the program of a page as it is printed, except for the ports of the servers.</summary>
