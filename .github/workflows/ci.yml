@@ -1,0 +1,67 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  # A weekly run finds new advisories for unchanged packages.
+  schedule:
+    - cron: "17 4 * * 1"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+env:
+  NuGetAudit: "true"
+  DOTNET_NOLOGO: "true"
+  DOTNET_CLI_TELEMETRY_OPTOUT: "true"
+
+jobs:
+  first-tier:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, windows-latest, macos-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v5
+        with:
+          global-json-file: global.json
+      - run: dotnet test --configuration Release
+
+  linux:
+    strategy:
+      fail-fast: false
+      matrix:
+        # The part "test" includes install, build, simulation, servers and nemesis.
+        command: [run format, run test, run upgrades, run windows, run containers, release]
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    # The tests need Debian's packages, root, network namespaces, ptrace, and an init process that reaps orphans.
+    container:
+      image: debian:12
+      options: --privileged --init --shm-size 10g
+    steps:
+      - name: Install what the checkout, the SDK and the release need
+        run: |
+          apt-get update
+          apt-get install -y --no-install-recommends ca-certificates curl git libicu72 tzdata zip
+          git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v5
+        with:
+          # Earlier releases are built from the history.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v5
+        with:
+          global-json-file: global.json
+      - run: .ci/${{ matrix.command }}
