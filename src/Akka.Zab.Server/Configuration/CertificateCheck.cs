@@ -50,7 +50,7 @@ internal sealed class CertificateCheck
             if (port.Certificate.Length > 0) CheckForClients(ClientPort, ReadOwn(ClientPort), port.Host, []);
             else CheckForClients(Remoting, shared, port.Host, []);
         }
-        if (settings.Admin is { } admin && (admin.IsAlwaysSecure || !CertificateRules.IsLoopback(admin.Host)))
+        if (settings.Admin is { } admin && _plan.RequiresHttps)
             CheckForClients(Remoting, shared, admin.Host, admin.Names);
     }
 

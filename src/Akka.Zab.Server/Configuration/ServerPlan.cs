@@ -35,6 +35,14 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
     /// <summary>True if Akka.Remote uses TLS.</summary>
     public bool IsEncrypted => _whole.GetBoolean($"{Tcp}.enable-ssl");
 
+    /// <summary>True if the settings name the certificate that the ports share.</summary>
+    public bool HasCertificate => ((string[])["path", "thumbprint", "thumpbrint", "common-name"])
+        .Any(key => Text($"ssl.certificate.{key}") is not null);
+
+    /// <summary>True if the HTTP port uses TLS, provided that there is a certificate.</summary>
+    public bool RequiresHttps =>
+        Settings.Admin is { } admin && (admin.IsAlwaysSecure || !CertificateRules.IsLoopback(admin.Host));
+
     /// <summary>The public address. Its port is 0 if it is chosen dynamically.</summary>
     public Address Address => HasRemoting
         ? new Address(
@@ -128,7 +136,7 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
     {
         var isPort = Settings.TlsPort is { Certificate: "" };
         if (!isPort && !(HasRemoting && IsEncrypted)) return;
-        if (((string[])["path", "thumbprint", "thumpbrint", "common-name"]).All(key => Text($"ssl.certificate.{key}") is null))
+        if (!HasCertificate)
             throw new ConfigurationException(
                 $"{(isPort ? $"{ZabSettings.Path}.client-port.tls.enabled" : $"{Tcp}.enable-ssl")} is on, but {Tcp}.ssl.certificate.path is empty. "
                 + $"Set it to a PKCS #12 file; in a zoo.cfg, set ssl.{(isPort ? "" : "quorum.")}keyStore.location.");

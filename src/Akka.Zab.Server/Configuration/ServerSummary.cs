@@ -44,7 +44,11 @@ internal static class ServerSummary
                 "clients with TLS",
                 $"{running?.SecureClients ?? $"{tls.Host}:{tls.Port}"}, certificates {tls.ClientCertificates.ToString().ToLowerInvariant()}");
         if (settings.Admin is { } admin && running?.Http != "")
-            yield return Line("HTTP", running?.Http ?? $"{admin.Host}:{admin.Port}");
+        {
+            var isHttps = running?.Http.StartsWith("https:", StringComparison.Ordinal)
+                ?? (plan.RequiresHttps && plan.HasCertificate);
+            yield return Line(isHttps ? "HTTPS" : "HTTP", running?.Http ?? $"{admin.Host}:{admin.Port}");
+        }
         yield return Line("data", $"{settings.DataFolder}{(settings.Journal.ConnectionString.Length == 0 ? "" : $", and {Secrets.Shown(settings.Journal.ConnectionString)}")}");
         if (settings.Backups is { } backups)
             yield return Line("backups", backups.Folder);
