@@ -14,16 +14,14 @@ internal sealed class PastReads
 
     readonly ZnodeQuery _query;
     readonly string _path;
-    readonly TimeZoneInfo _zone;
+    readonly NamedZone _zone;
     readonly HistoryJson _json;
 
     PastReads(IQueryCollection query, string path, params ReadOnlySpan<string> known)
     {
         (_query, _path) = (new ZnodeQuery(query, [.. known, "zone"]), path);
-        _zone = _query.Text("zone") is not { } name ? TimeZoneInfo.Utc
-            : TimeZoneInfo.TryFindSystemTimeZoneById(name, out var zone) ? zone
-            : throw new FormatException("\"zone\" must be a time zone that the server knows, such as UTC or Europe/Berlin.");
-        _json = new HistoryJson(_zone);
+        _zone = NamedZone.Find(_query.Text("zone"));
+        _json = new HistoryJson(_zone.Rules);
     }
 
     /// <summary>Runs a query, and returns a function that writes the properties of the response.</summary>
@@ -135,7 +133,7 @@ internal sealed class PastReads
     void AddHeader(Utf8JsonWriter writer)
     {
         writer.WriteString("path", _path);
-        writer.WriteString("zone", _zone.Id);
+        writer.WriteString("zone", _zone.Name);
     }
 
     int PageSize() => _query.Int("limit", 1, MaxPage, DefaultPage);
@@ -144,6 +142,6 @@ internal sealed class PastReads
 
     HistoryPoint? Point(string name) =>
         _query.Text(name) is not { } text ? null
-        : HistoryPoint.TryParse(text, DateTimeOffset.UtcNow, _zone, out var point, out var error) ? point
+        : HistoryPoint.TryParse(text, DateTimeOffset.UtcNow, _zone.Rules, out var point, out var error) ? point
         : throw new FormatException($"\"{name}\" is invalid. {error}{(text.Contains(' ') ? " In a URL, write a plus sign as %2B." : "")}");
 }
