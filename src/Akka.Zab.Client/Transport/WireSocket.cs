@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using Akka.Zab.Client.Remoting;
 
 namespace Akka.Zab.Client.Transport;
 
@@ -68,6 +69,7 @@ internal sealed class WireSocket : IDisposable
         try
         {
             if (Open(address.AddressFamily) is not { } socket) return;
+            RefusedConnections.ReportAtOnceIfLocal(socket, address);
             socket.Connect(address, port);
             lock (_sync) _connected ??= (socket, address);
         }

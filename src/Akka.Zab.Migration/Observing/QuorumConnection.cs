@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using Akka.Zab.Client.Remoting;
 
 namespace Akka.Zab.Migration;
 
@@ -70,10 +71,11 @@ internal sealed class QuorumConnection : IJuteInput, IDisposable
     public static async Task<Socket> ConnectAsync(DnsEndPoint server, TimeSpan timeout, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(timeout);
+        limit.CancelAfter(RefusedConnections.Extend(timeout, OperatingSystem.IsWindows()));
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
+            RefusedConnections.ReportAtOnce(socket);
             await socket.ConnectAsync(server.Host, server.Port, limit.Token).ConfigureAwait(false);
             return socket;
         }

@@ -79,6 +79,7 @@ internal static class Sockets
             var socket = New(addresses[i], settings);
             try
             {
+                RefusedConnections.ReportAtOnceIfLocal(socket, addresses[i]);
                 await socket.ConnectAsync(new IPEndPoint(addresses[i], port), cancellationToken).ConfigureAwait(false);
                 return socket;
             }

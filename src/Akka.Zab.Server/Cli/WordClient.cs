@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.Server.Cli.Connections;
 
 namespace Akka.Zab.Server.Cli;
@@ -63,6 +64,7 @@ internal static class WordClient
         try
         {
             using var client = new TcpClient { NoDelay = true };
+            RefusedConnections.ReportAtOnceIfLocal(client.Client, server.Host);
             await client.ConnectAsync(server.Host, server.Port, limit.Token);
             await using var stream = new NetworkStream(client.Client);
             return tls is null
