@@ -37,10 +37,10 @@ internal sealed class JobProgram : IRunningProgram
         if (_job == 0 || !SetInformationJobObject(_job, ExtendedLimitInformation, limits, limits.Length * sizeof(int))
             || !AssignProcessToJobObject(_job, self.SafeHandle))
             throw new RefusedException($"A job object cannot be set up: {Marshal.GetLastPInvokeErrorMessage()}");
-        var start = new ProcessStartInfo(program[0], program[1..]);
-        start.Environment[LockCommand.TokenVariable] = token.ToString(CultureInfo.InvariantCulture);
         try
         {
+            var start = WindowsCommand.StartInfo(program);
+            start.Environment[LockCommand.TokenVariable] = token.ToString(CultureInfo.InvariantCulture);
             _process = Process.Start(start);
         }
         catch (Win32Exception e)
