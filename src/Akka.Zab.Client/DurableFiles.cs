@@ -40,7 +40,7 @@ internal static class DurableFiles
     /// <summary>Renames a file whose content is synced. An existing file is replaced atomically.</summary>
     public static void Move(string from, string to)
     {
-        File.Move(from, to, overwrite: true);
+        BusyFiles.Retry(() => File.Move(from, to, overwrite: true));
         SyncParent(to);
     }
 
@@ -48,7 +48,7 @@ internal static class DurableFiles
     public static void MoveFolder(string from, string to)
     {
         SyncFolder(from);
-        Directory.Move(from, to);
+        BusyFiles.Retry(() => Directory.Move(from, to));
         SyncParent(to);
     }
 

@@ -2,7 +2,7 @@ namespace Akka.Zab;
 
 /// <summary>
 /// Creates files and folders that only their owner can use, because stored data includes ACL-protected values and session
-/// passwords. On Windows they inherit the permissions of their parent.
+/// passwords. On Windows, <see cref="WindowsAcl"/> takes the place of the modes.
 /// </summary>
 internal static class OwnerOnly
 {
@@ -10,6 +10,8 @@ internal static class OwnerOnly
     public const string PartialExtension = ".partial";
 
     private const UnixFileMode ReadWrite = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+
+    private static readonly TimeSpan BriefRead = TimeSpan.FromMilliseconds(60);
 
     /// <summary>Durably creates a folder with mode 0700; an existing one keeps its mode.</summary>
     public static void CreateFolder(string path)
@@ -19,7 +21,7 @@ internal static class OwnerOnly
         for (; folder is not null && !Directory.Exists(folder); folder = Path.GetDirectoryName(folder))
             missing.Add(folder);
         if (OperatingSystem.IsWindows())
-            Directory.CreateDirectory(path);
+            WindowsAcl.CreateFolder(path);
         else
             Directory.CreateDirectory(path, ReadWrite | UnixFileMode.UserExecute);
         missing.ForEach(DurableFiles.SyncParent);
@@ -32,14 +34,22 @@ internal static class OwnerOnly
         var options = new FileStreamOptions { Mode = mode, Access = access, Share = share, BufferSize = 0 };
         if (!OperatingSystem.IsWindows())
             options.UnixCreateMode = ReadWrite;
+        else if (WindowsAcl.TryCreateFile(path) && mode != FileMode.Append)
+            options.Mode = FileMode.Open;
         return new FileStream(path, options);
     }
+
+    /// <summary>Opens a lock file, and excludes other holders until it is closed.</summary>
+    /// <remarks>On Windows, <see cref="FileShare.None"/> would conflict with programs that copy the folder.</remarks>
+    public static FileStream Lock(string path) =>
+        Open(path, FileMode.OpenOrCreate, OperatingSystem.IsWindows() ? FileShare.Read : FileShare.None);
 
     /// <summary>Replaces a small file atomically. A failure leaves the old content or the new one.</summary>
     /// <param name="path">The file.</param>
     /// <param name="content">Its new content.</param>
     /// <param name="syncs">False if a power failure may damage the file.</param>
-    public static void Replace(string path, ReadOnlySpan<byte> content, bool syncs = true)
+    /// <param name="timeout">How long to wait for readers; null for the default.</param>
+    public static void Replace(string path, ReadOnlySpan<byte> content, bool syncs = true, TimeSpan? timeout = null)
     {
         var partial = path + PartialExtension;
         try
@@ -51,7 +61,7 @@ internal static class OwnerOnly
                     DurableFiles.SyncContent(file);
             }
 
-            File.Move(partial, path, overwrite: true);
+            BusyFiles.Retry(() => File.Move(partial, path, overwrite: true), timeout);
         }
         catch when (File.Exists(partial))
         {
@@ -63,6 +73,13 @@ internal static class OwnerOnly
             DurableFiles.SyncParent(path);
     }
 
+    /// <summary>Like <see cref="Replace"/>, but returns false if a reader keeps the file busy.</summary>
+    public static bool TryReplace(string path, ReadOnlySpan<byte> content, bool syncs)
+    {
+        var bytes = content.ToArray();
+        return BusyFiles.Try(() => Replace(path, bytes, syncs, BriefRead));
+    }
+
     /// <summary>Creates an empty file with mode 0600, unless the file exists.</summary>
     public static void CreateFile(string path)
     {
@@ -72,6 +89,11 @@ internal static class OwnerOnly
     }
 
     /// <summary>True if users outside the folder's owner and group can list it or open files in it.</summary>
-    public static bool IsOpenToOthers(string folder) =>
-        !OperatingSystem.IsWindows() && (File.GetUnixFileMode(folder) & (UnixFileMode.OtherRead | UnixFileMode.OtherExecute)) != 0;
+    public static bool IsOpenToOthers(string folder) => OperatingSystem.IsWindows()
+        ? WindowsAcl.IsOpenToOthers(folder)
+        : (File.GetUnixFileMode(folder) & (UnixFileMode.OtherRead | UnixFileMode.OtherExecute)) != 0;
+
+    /// <summary>Returns the command that closes a folder to other users.</summary>
+    public static string RestrictCommand(string folder) =>
+        OperatingSystem.IsWindows() ? WindowsAcl.RestrictCommand(folder) : $"chmod 700 {folder}";
 }

@@ -68,7 +68,7 @@ public sealed class Zab : IExtension
         {
             Logging.GetLogger(system, typeof(Zab)).Warning(
                 "Other users of this machine can read the data folder {0}, which holds all znodes and the passwords of the "
-                + "sessions. Restrict it: chmod 700 {0}", folder.Path);
+                + "sessions. Restrict it: {1}", folder.Path, OwnerOnly.RestrictCommand(folder.Path));
         }
         // Before the termination is complete: whoever waits for that may start the next member on the same folder.
         system.RegisterOnTermination(folder.Dispose);

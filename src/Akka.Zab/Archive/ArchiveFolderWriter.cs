@@ -38,8 +38,7 @@ internal sealed class ArchiveFolderWriter(string folder, long segmentBytes = Arc
     public IReadOnlyCollection<string> Unsynced => unsynced.Keys;
 
     /// <summary>Keeps other writers out of an archive until the result is disposed.</summary>
-    public static FileStream Lock(string folder) =>
-        OwnerOnly.Open(Path.Combine(folder, "lock"), FileMode.OpenOrCreate, FileShare.None);
+    public static FileStream Lock(string folder) => OwnerOnly.Lock(Path.Combine(folder, "lock"));
 
     /// <summary>Removes what a crash has left incomplete, and continues after the last intact batch.</summary>
     /// <param name="onDamage">Receives the description of damage that was cut off.</param>
@@ -49,9 +48,16 @@ internal sealed class ArchiveFolderWriter(string folder, long segmentBytes = Arc
         Dispose();
         var runs = ArchiveRun.List(folder);
         foreach (var partial in runs.SelectMany(static run => Directory.GetFiles(run.Path, $"*{ArchiveFile.PartialExtension}")))
-            File.Delete(partial);
+            BusyFiles.Try(() => File.Delete(partial));
         foreach (var useless in runs.Where(static run => run.Bases.Length == 0))
-            ArchiveRetention.Delete(useless.Segments, useless.Path);
+        {
+            // Retention deletes the earlier ones later, if a reader has them now.
+            if (useless == runs[^1])
+                ArchiveRetention.Delete(useless.Segments, useless.Path);
+            else
+                BusyFiles.Try(() => ArchiveRetention.Delete(useless.Segments, useless.Path));
+        }
+
         if (runs.FindLast(static run => run.Bases.Length > 0) is not { } newest)
             return null;
 

@@ -44,6 +44,7 @@ internal sealed class ArchiveWriter(
 
     // True if a readable run was written since the replica's last reset, which proves the same history.
     private bool wasAttached;
+    private bool isRetentionBlocked;
     private long? cleanedAt, unsyncedSince;
     private long bytesAtCleanUp, bytesBeforeBase;
 
@@ -387,13 +388,30 @@ internal sealed class ArchiveWriter(
     private void CleanUp()
     {
         space.Locate();
-        var (runs, evicted) = retention.Apply(space.Limit);
+        var (runs, evicted) = ApplyRetention();
         health.Listed(runs);
         if (evicted > 0)
             health.Evicted(evicted);
         if (runs is [.., { Bases: [var oldest, ..] }])
             recorder?.Clock.Steps.RemoveAll(step => step.Zxid < oldest.Zxid);
         (cleanedAt, bytesAtCleanUp) = (Time.GetTimestamp(), health.Bytes);
+    }
+
+    private (List<ArchiveRun> Runs, long Evicted) ApplyRetention()
+    {
+        try
+        {
+            var result = retention.Apply(space.Limit);
+            isRetentionBlocked = false;
+            return result;
+        }
+        catch (Exception e) when (BusyFiles.IsBusy(e))
+        {
+            if (!isRetentionBlocked)
+                health.Log(LogLevel.WarningLevel, $"old files cannot be deleted yet; writing continues. {e.Message}");
+            isRetentionBlocked = true;
+            return (ArchiveRun.List(settings.Folder), 0);
+        }
     }
 
     private long SizeLimit() => space.Limit(health.Bytes);

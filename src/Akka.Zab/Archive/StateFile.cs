@@ -28,6 +28,7 @@ internal static class StateFile
         }
     }
 
+    /// <summary>Replaces the file. While a reader prevents that, it stays outdated, as after a crash.</summary>
     public static void Write(string path, bool syncs, Action<ByteWriter> writeContents)
     {
         var writer = new ByteWriter();
@@ -35,6 +36,6 @@ internal static class StateFile
         writer.Byte(Version);
         writeContents(writer);
         writer.PutUInt32(0, Checksum.Crc32C(writer.Written[sizeof(uint)..]));
-        OwnerOnly.Replace(path, writer.Written, syncs);
+        OwnerOnly.TryReplace(path, writer.Written, syncs);
     }
 }

@@ -52,7 +52,7 @@ internal sealed class DataFolder : IDisposable
         }
         try
         {
-            var held = OwnerOnly.Open(lockFile, FileMode.OpenOrCreate, FileShare.None);
+            var held = OwnerOnly.Lock(lockFile);
             var folder = new DataFolder(path, held);
             folder.RefuseForeignFiles();
             return folder;
@@ -118,9 +118,11 @@ internal sealed class DataFolder : IDisposable
     /// <summary>Deletes everything in the folder but the file by which it is held.</summary>
     public void Clear()
     {
-        foreach (var folder in Directory.GetDirectories(Path)) Directory.Delete(folder, recursive: true);
+        foreach (var folder in Directory.GetDirectories(Path))
+            BusyFiles.Retry(() => Directory.Delete(folder, recursive: true));
         foreach (var file in Directory.GetFiles(Path))
-            if (System.IO.Path.GetFileName(file) is not (LockFile or RestoreMarker.Name)) File.Delete(file);
+            if (System.IO.Path.GetFileName(file) is not (LockFile or RestoreMarker.Name))
+                BusyFiles.Retry(() => File.Delete(file));
         RestoreMarker.Remove(this);
     }
 

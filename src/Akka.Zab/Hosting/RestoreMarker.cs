@@ -24,7 +24,7 @@ internal static class RestoreMarker
             return;
         // The other files' names must be durable first.
         DurableFiles.SyncFolder(folder.Path);
-        File.Delete(Path.Combine(folder.Path, Name));
+        BusyFiles.Retry(() => File.Delete(Path.Combine(folder.Path, Name)));
         DurableFiles.SyncFolder(folder.Path);
     });
 

@@ -57,13 +57,30 @@ internal sealed class BackupTarget : IDisposable
         Temporary.Dispose();
         try
         {
-            DurableFiles.Move(Temporary.Name, _path);
+            if (!BusyFiles.Try(() => DurableFiles.Move(Temporary.Name, _path))) ReplaceOpenFile();
         }
         catch (SyncFailedException e)
         {
             throw new UnsyncedNameException(
                 $"{_path} is complete, but a power failure can bring back the earlier file, or none. {e.Message}");
         }
+    }
+
+    /// <summary>Windows can rename an open file, but not replace it. A crash in between leaves both backups.</summary>
+    void ReplaceOpenFile()
+    {
+        var previous = $"{_path}.{Guid.NewGuid():N}.old";
+        File.Move(_path, previous);
+        try
+        {
+            DurableFiles.Move(Temporary.Name, _path);
+        }
+        catch
+        {
+            File.Move(previous, _path);
+            throw;
+        }
+        BusyFiles.Try(() => File.Delete(previous));
     }
 
     public void Dispose()

@@ -121,7 +121,7 @@ internal sealed class ServerProcess(DevOptions options, int id) : IDisposable
             // The pipe broke: it is ending already.
             await _process.WaitForExitAsync();
         }
-        File.Delete(Path.Combine(options.Folder(id), PidFile));
+        BusyFiles.Try(() => File.Delete(Path.Combine(options.Folder(id), PidFile)));
     }
 
     public void Dispose() => _process?.Dispose();

@@ -50,8 +50,11 @@ internal sealed class RotatingFile(string path, long maxBytes, int keep) : Strea
     {
         try
         {
-            for (var number = keep - 1; number > 0; number--)
-                if (File.Exists($"{path}.{number}")) File.Move($"{path}.{number}", $"{path}.{number + 1}", overwrite: true);
+            // Only the files before the first gap move, or each failed rotation would overwrite another one.
+            var free = 1;
+            while (free < keep && File.Exists($"{path}.{free}")) free++;
+            for (var number = free - 1; number > 0; number--)
+                File.Move($"{path}.{number}", $"{path}.{number + 1}", overwrite: true);
             if (keep > 0) File.Move(path, $"{path}.1", overwrite: true);
             else File.Delete(path);
             var next = Open(path);

@@ -53,7 +53,7 @@ internal sealed class ControlPort : IDisposable
     public void Dispose()
     {
         _listener.Dispose();
-        if (File.Exists(_file)) File.Delete(_file);
+        if (File.Exists(_file)) BusyFiles.Try(() => File.Delete(_file));
     }
 
     async Task AcceptAsync(Action<ControlChannel> serve)

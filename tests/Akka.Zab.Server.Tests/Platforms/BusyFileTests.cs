@@ -1,0 +1,57 @@
+using Akka.Zab.Server.Cli.Backups;
+using Akka.Zab.Server.Host.Logs;
+using Akka.Zab.Server.Tests.Settings;
+
+namespace Akka.Zab.Server.Tests.Platforms;
+
+public sealed class BusyFileTests : IDisposable
+{
+    static readonly IOException _sharingViolation = new("in use", unchecked((int)0x80070020));
+
+    readonly FolderOfFiles _files = new();
+
+    public void Dispose() => _files.Dispose();
+
+    [Fact]
+    public void A_change_is_repeated_until_the_reader_has_left()
+    {
+        var attempts = 0;
+
+        BusyFiles.Retry(() => _ = ++attempts < 3 ? throw _sharingViolation : 0);
+
+        Assert.Equal(3, attempts);
+    }
+
+    [Fact]
+    public void A_lasting_reader_and_other_errors_are_reported()
+    {
+        Assert.Throws<IOException>(() => BusyFiles.Retry(() => throw _sharingViolation, TimeSpan.FromTicks(1)));
+        Assert.Throws<IOException>(() => BusyFiles.Try(() => throw new IOException("The disk is full.")));
+    }
+
+    [Fact]
+    public void A_backup_replaces_one_that_is_being_read()
+    {
+        var path = _files.Write("backup.zab", "old");
+        using (File.Open(path, FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete))
+        {
+            using var target = new BackupTarget(path);
+            target.Temporary.Write("new"u8);
+            target.Commit();
+        }
+
+        Assert.Equal("new", File.ReadAllText(Assert.Single(Directory.GetFiles(_files.Folder))));
+    }
+
+    [Fact]
+    public void A_log_that_cannot_be_renamed_keeps_its_older_files()
+    {
+        var path = _files.Write("zab.log", "full");
+        Directory.CreateDirectory($"{path}.1");
+        string[] older = [_files.Write("zab.log.2", "two"), _files.Write("zab.log.3", "three")];
+
+        using (var log = new RotatingFile(path, maxBytes: 4, keep: 3)) log.Write("!"u8);
+
+        Assert.Equal(["full!", "two", "three"], older.Prepend(path).Select(File.ReadAllText));
+    }
+}
