@@ -2,6 +2,7 @@ using System.CommandLine;
 using Akka.Zab.Server;
 using Akka.Zab.Server.Cli;
 using Akka.Zab.Server.Cli.Locks;
+using Akka.Zab.Server.Cli.Output;
 using Akka.Zab.Server.Host.Logs;
 using Spectre.Console;
 
@@ -12,6 +13,7 @@ if (args is [Supervisor.Verb, .. var supervised]) return Supervisor.Run(supervis
 ThreadPool.GetMinThreads(out var workers, out var completionPorts);
 ThreadPool.SetMinThreads(Math.Max(workers, 4), completionPorts);
 
+StandardStreams.UseUnicode();
 if (Console.IsOutputRedirected)
 {
     if (args is ["server" or "dev", ..] or ["migrate", "follow", ..]) Console.SetOut(new LogWriter(Console.OpenStandardOutput()));

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.Json;
 using Akka.Zab.Client.Transport;
 using Akka.Zab.Server.Cli.Connections;
+using Akka.Zab.Server.Cli.Output;
 using Akka.Zab.Server.Cli.Status;
 using Spectre.Console;
 
@@ -107,7 +108,7 @@ internal static class StatusCommand
 
     static void WriteJson(Action<Utf8JsonWriter> write)
     {
-        using var output = Console.OpenStandardOutput();
+        using var output = StandardStreams.OpenOutput();
         using (var writer = new Utf8JsonWriter(output, new JsonWriterOptions { Indented = true })) write(writer);
         output.WriteByte((byte)'\n');
     }

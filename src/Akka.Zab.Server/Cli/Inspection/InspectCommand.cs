@@ -139,7 +139,7 @@ internal static class InspectCommand
     static void PrintTransactions(IEnumerable<StoredTxn> transactions, bool json)
     {
         var closed = OutputReader.WatchForClose();
-        using var output = new BufferedStream(Console.OpenStandardOutput(), 1 << 16);
+        using var output = new BufferedStream(StandardStreams.OpenOutput(), 1 << 16);
         var line = new ArrayBufferWriter<byte>();
         using var writer = new Utf8JsonWriter(line, new JsonWriterOptions { Encoder = ZnodeJson.Encoder });
         foreach (var (txn, author, isCommitted) in transactions.TakeWhile(_ => !closed.IsCancellationRequested))

@@ -57,7 +57,7 @@ internal static class ExportCommand
             }
             if (file is null)
             {
-                await using var standardOutput = Console.OpenStandardOutput();
+                await using var standardOutput = StandardStreams.OpenOutput();
                 await export.SaveAsync(standardOutput, stop);
                 return ExitCode.Ok;
             }

@@ -55,7 +55,7 @@ internal static class ImportCommand
         if (file.Length == 0 || Directory.Exists(file)) throw new RefusedException($"\"{file}\" is not a file.");
         try
         {
-            await using var stream = file == "-" ? Console.OpenStandardInput() : File.OpenRead(file);
+            await using var stream = file == "-" ? StandardStreams.OpenInput() : File.OpenRead(file);
             using var line = new ProgressLine();
             using var ticks = line.Keep("Reading the file");
             var export = await SubtreeExport.LoadAsync(stream, stop);

@@ -6,6 +6,7 @@ using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
 using Akka.Zab.Client.Subtrees;
 using Akka.Zab.Server.Cli.History;
+using Akka.Zab.Server.Cli.Output;
 
 namespace Akka.Zab.Server.Cli.Znodes;
 
@@ -85,7 +86,7 @@ internal static class ReadCommands
     /// <summary>Prints a znode's data as it is.</summary>
     public static void Print(byte[] data)
     {
-        using var output = Console.OpenStandardOutput();
+        using var output = StandardStreams.OpenOutput();
         output.Write(data);
         // Redirected output gets the exact bytes.
         if (!Console.IsOutputRedirected && data is not [.., (byte)'\n']) output.WriteByte((byte)'\n');

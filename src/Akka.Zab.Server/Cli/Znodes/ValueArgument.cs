@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Akka.Zab.Server.Cli.Output;
 using Akka.Zab.Server.Host;
 
 namespace Akka.Zab.Server.Cli.Znodes;
@@ -33,7 +34,7 @@ internal sealed class ValueArgument(bool isRequired)
         // An inherited descriptor is never close-on-exec. If descriptor 0 is, the runtime has reused it, and a read would block
         // forever.
         if (!OperatingSystem.IsWindows() && Libc.fcntl(0, Libc.F_GETFD) != 0) throw new RefusedException("Standard input is closed. Nothing was changed.");
-        using var input = Console.OpenStandardInput();
+        using var input = StandardStreams.OpenInput();
         using var all = new MemoryStream();
         var buffer = new byte[64 * 1024];
         while (input.Read(buffer) is var count and > 0)

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Akka.Zab.Admin.Znodes;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
+using Akka.Zab.Server.Cli.Output;
 
 namespace Akka.Zab.Server.Cli.Znodes;
 
@@ -11,7 +12,7 @@ internal static class ZnodePrint
     /// <summary>Prints one value and a line end.</summary>
     public static void Print(Action<Utf8JsonWriter> write, bool indented = true)
     {
-        using var output = Console.OpenStandardOutput();
+        using var output = StandardStreams.OpenOutput();
         using (var writer = new Utf8JsonWriter(output, new JsonWriterOptions { Indented = indented, Encoder = ZnodeJson.Encoder }))
             write(writer);
         output.WriteByte((byte)'\n');
