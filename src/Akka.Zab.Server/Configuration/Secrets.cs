@@ -13,9 +13,11 @@ internal static class Secrets
     /// <summary>Returns a setting's value with secrets redacted.</summary>
     public static string Shown(string name, Setting value) => value switch
     {
-        _ when name == "auth" || IsNamedIn(name) => Hidden,
+        _ when name == "auth" || (IsNamedIn(name) && name != "require-secret") => Hidden,
+        // HTTP users are USER:HASH. SASL users are sections, whose keys are redacted one by one.
+        TextSetting when name == "users" => Hidden,
         TextSetting text when name == "connection-string" => Shown(text.Text),
-        ListSetting list => $"[{string.Join(", ", list.Elements.Select(element => Shown("", element)))}]",
+        ListSetting list => $"[{string.Join(", ", list.Elements.Select(element => Shown(name, element)))}]",
         SectionSetting section => $"{{ {string.Join(", ", section.Items.Select(item => $"{item.Key} = {Shown(item.Key, item.Value)}"))} }}",
         _ => HoconWriter.Write(value),
     };
