@@ -21,6 +21,8 @@ data:
       name = "zab"
       server-id = auto
       secret = ${ZAB_SECRET}
+      # Without this, an empty ZAB_SECRET would start the server without a secret.
+      require-secret = on
       # For changing the secret without downtime; see src/docs/operate/security.md.
       accepted-secret = ""
       data-dir = "/data"

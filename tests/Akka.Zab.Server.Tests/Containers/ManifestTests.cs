@@ -17,7 +17,21 @@ public class ManifestTests
         var init = new ProductionSettings("auto", "ZAB_SECRET", "ZAB_ADMIN_DIGEST", "\"prometheus:\"ZAB_MONITOR_HASH")
             .For(plan, plan.Servers[0]).Replace("server.pem", "tls-combined.pem").Replace("ca.pem", "ca.crt");
 
-        Assert.Equal(SettingsOf(init), SettingsOf(Regex.Replace(Manifest.Settings, @"\$\{\??(\w+)\}", "$1")));
+        // zab init writes the secret into the file, so it cannot be empty there.
+        Assert.Equal(
+            SettingsOf($"{init}\nakka.zab.require-secret = on"),
+            SettingsOf(Regex.Replace(Manifest.Settings, @"\$\{\??(\w+)\}", "$1")));
+    }
+
+    [Fact]
+    public void An_empty_secret_is_refused()
+    {
+        var settings = ConfigurationFactory.ParseString(
+            Regex.Replace(Manifest.Settings, @"\$\{.+?\}", "\"\"").Replace("server-id = auto", "server-id = 1"));
+
+        var refusal = Assert.Throws<ConfigurationException>(() => ZabSettings.Read(settings));
+
+        Assert.StartsWith("akka.zab.secret must be at least 16 characters: it is empty", refusal.Message);
     }
 
     [Fact]

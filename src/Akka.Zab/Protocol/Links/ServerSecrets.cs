@@ -28,6 +28,12 @@ internal sealed class ServerSecrets(string own, string? other = null)
 
     public static ServerSecrets Read(SettingsReader reader)
     {
+        if (reader.Flag("require-secret") && reader.Text("secret") is "")
+        {
+            throw SettingsReader.WrongSecret(
+                ZabSettings.Path, "secret", $"at least {MinLength} characters: it is empty, and require-secret is on");
+        }
+
         const string accepted = "accepted-secret";
         return new ServerSecrets(Checked("secret", ""), reader.Text(accepted) switch
         {
