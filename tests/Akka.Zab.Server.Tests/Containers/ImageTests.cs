@@ -7,7 +7,7 @@ namespace Akka.Zab.Server.Tests.Containers;
 [Trait("Tier", "System")]
 public sealed class ImageTests(UnpackedImage image) : IClassFixture<UnpackedImage>, IDisposable
 {
-    const string Switch = "ZAB_CONTAINERS";
+    internal const string Switch = "ZAB_CONTAINERS";
 
     readonly FolderOfFiles _files = new();
 
