@@ -38,7 +38,10 @@ public sealed class HistoryOutputTests
         Assert.EndsWith("""  "digest:\u001b[2J\u000a","sasl:a  /b"  /it's\u202e $(x)""", HistoryCommand.Row(change));
         var deletion = new SubtreeDeletion(change, change, 1);
         Assert.DoesNotContain(deletion.ToString(), char.IsControl);
-        Assert.Equal("""zab undo '/it'\''s'$'\xe2\x80\xae'' $(x)' --to 0x4""", deletion.UndoCommand);
+        var expected = OperatingSystem.IsWindows()
+            ? """zab undo "/it's$([char]0x202e) $([char]0x24)(x)" --to 0x4"""
+            : """zab undo '/it'\''s'$'\xe2\x80\xae'' $(x)' --to 0x4""";
+        Assert.Equal(expected, deletion.UndoCommand);
     }
 
     [Theory]

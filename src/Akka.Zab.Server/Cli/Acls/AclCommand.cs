@@ -71,7 +71,8 @@ internal static class AclCommand
     static async Task<string?> LifetimeWarningAsync(ZabClient client, string path, CancellationToken stop)
     {
         if (ZnodePath.IsReserved(path, client) || (path == "/" && client.ChrootPath is null)) return null;
-        var remedy = $"To keep it in any case, give it a persistent child: zab create {ZnodePath.Child(path, "keep")}";
+        var child = TerminalText.ShellWord(ZnodePath.Child(path, "keep"));
+        var remedy = $"To keep it in any case, give it a persistent child: zab create {child}";
         var risk = "An empty container is deleted with its ACL, unless all servers are newer than 0.4 and have "
             + $"akka.zab.acl.inherit = on. {remedy}";
         await client.SyncAsync(stop);

@@ -40,9 +40,9 @@ internal sealed class SetupFiles
         }
         Add("admin/env.sh", $"""
             # Makes the zab commands connect as the superuser. Correct the paths if you move this folder.
-            export ZAB_SERVERS={TerminalText.ShellWord(string.Join(',', plan.Servers.Select(server => server.At(server.Ports.Client))))}
-            export ZAB_CA={TerminalText.ShellWord(Path.Combine(_folder, "admin", "ca.pem"))}
-            export ZAB_CERT={TerminalText.ShellWord(Path.Combine(_folder, "admin", "admin.pem"))}
+            export ZAB_SERVERS={TerminalText.PosixWord(string.Join(',', plan.Servers.Select(server => server.At(server.Ports.Client))))}
+            export ZAB_CA={TerminalText.PosixWord(Path.Combine(_folder, "admin", "ca.pem"))}
+            export ZAB_CERT={TerminalText.PosixWord(Path.Combine(_folder, "admin", "admin.pem"))}
 
             """);
     }

@@ -17,8 +17,16 @@ internal static class TerminalText
     public static string Quote(string text) =>
         $"\"{Escape(text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal))}\"";
 
-    /// <summary>Returns one word for a POSIX shell, for a command that people will paste.</summary>
-    public static string ShellWord(string text) => text.All(static c => char.IsAsciiLetterOrDigit(c) || c is '/' or '-' or '_' or '.' or ':' or ',')
+    /// <summary>Returns one word for this system's shell, for a command that people will paste.</summary>
+    public static string ShellWord(string text) => OperatingSystem.IsWindows() ? PowerShellWord(text) : PosixWord(text);
+
+    /// <summary>Returns one word for PowerShell. It uses double quotes, because cmd.exe knows no others.</summary>
+    public static string PowerShellWord(string text) => text.All(IsPlain)
+        ? text
+        : $"\"{string.Concat(text.Select(static c => NeedsCode(c) ? $"$([char]0x{(int)c:x})" : $"{c}"))}\"";
+
+    /// <summary>Returns one word for a POSIX shell.</summary>
+    public static string PosixWord(string text) => text.All(IsPlain)
         ? text
         : $"'{string.Concat(text.Select(static c => c == '\'' ? "'\\''" : NeedsEscape(c) ? $"'$'{Bytes(c)}''" : $"{c}"))}'";
 
@@ -32,6 +40,11 @@ internal static class TerminalText
             ? Quote(text)
             : $"{Quote(string.Concat(text.EnumerateRunes().Take(PreviewLength)))}... ({data.Length} bytes)";
     }
+
+    static bool IsPlain(char c) => char.IsAsciiLetterOrDigit(c) || c is '/' or '-' or '_' or '.' or ':' or ',';
+
+    // PowerShell also ends a string at a typographic quotation mark, and cmd.exe expands % within quotes.
+    static bool NeedsCode(char c) => c is '$' or '`' or '%' or '"' or (>= '\u201c' and <= '\u201e') || NeedsEscape(c);
 
     // A shell reads byte escapes in every locale.
     static string Bytes(char c) => string.Concat(Encoding.UTF8.GetBytes([c]).Select(static part => $"\\x{part:x2}"));
