@@ -38,7 +38,8 @@ internal static class DataText
 
     const int PerLine = 16;
 
-    static readonly JsonSerializerOptions _indented = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    static readonly JsonSerializerOptions _indented =
+        new() { WriteIndented = true, NewLine = "\n", Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>Decodes the data as text; returns null for binary data.</summary>
     public static string? TryText(byte[] data) => StoredText.Of(data)?.Text;
