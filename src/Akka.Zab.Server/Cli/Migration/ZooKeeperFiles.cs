@@ -35,7 +35,9 @@ internal sealed record ZooKeeperFiles(IReadOnlyList<ZooKeeperSource> Sources, IR
     public void RefuseAsTarget(string target)
     {
         var real = RealPath(target) + Path.DirectorySeparatorChar;
-        if (Folders.FirstOrDefault(folder => real.StartsWith(RealPath(folder) + Path.DirectorySeparatorChar, StringComparison.Ordinal)) is { } own)
+        var comparison = OperatingSystem.IsWindows() ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal;
+        bool HasTarget(string folder) => real.StartsWith(RealPath(folder) + Path.DirectorySeparatorChar, comparison);
+        if (Folders.FirstOrDefault(HasTarget) is { } own)
         {
             throw new RefusedException(
                 $"The data folder {target} is in ZooKeeper's folder {own}, which the import never changes. "
