@@ -13,7 +13,9 @@ namespace Akka.Zab.Extensions.Tests;
 /// <summary>An Akka.Hosting actor system with an embedded or an external ensemble.</summary>
 public sealed class AkkaHostingTests(OneServer server) : IClassFixture<OneServer>, IDisposable
 {
-    private readonly string _folder = Directory.CreateTempSubdirectory("zab-\"quoted\"-").FullName;
+    // The path must need escaping in HOCON. Windows forbids quotes, but has backslashes.
+    private readonly string _folder =
+        Directory.CreateTempSubdirectory(OperatingSystem.IsWindows() ? "zab-" : "zab-\"quoted\"-").FullName;
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 

@@ -80,7 +80,7 @@ public sealed class MemberTests : IDisposable
                 }
                 akka.zab {
                   server-id = 1
-                  data-dir = "{{_folder}}/zab"
+                  data-dir = "{{_folder.Escaped()}}/zab"
                   members = [
                     { id = 1, address = "akka.tcp://zab@127.0.0.1:{{port}}" }
                     { id = 2, address = "akka.tcp://zab@127.0.0.1:1" }
@@ -153,7 +153,7 @@ public sealed class MemberTests : IDisposable
 
     private string Hocon => $$"""
         akka.loglevel = WARNING
-        akka.zab { data-dir = "{{_folder}}/zab", tick-time = 200ms, session-timeout { min = 10m, max = 1h } }
+        akka.zab { data-dir = "{{_folder.Escaped()}}/zab", tick-time = 200ms, session-timeout { min = 10m, max = 1h } }
         """;
 
     private static Task<HealthReport> HealthAsync(IHost host) =>

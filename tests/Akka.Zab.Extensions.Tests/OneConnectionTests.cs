@@ -122,16 +122,16 @@ public sealed class OneConnectionTests(OneServer server)
         using var authority = new Authority();
         using var ofServer = authority.Sign("CN=server");
         using var ofClient = authority.Sign("CN=app");
-        var (port, trusted) = (FreePorts.One(), $"authorities = \"{authority.PemFile()}\"");
+        var (port, trusted) = (FreePorts.One(), $"authorities = \"{authority.PemFile().Escaped()}\"");
         await using var ensemble = await InMemoryEnsemble.StartAsync(settings: $$"""
-            akka.remote.dot-netty.tcp.ssl.certificate.path = "{{authority.File(ofServer)}}"
+            akka.remote.dot-netty.tcp.ssl.certificate.path = "{{authority.File(ofServer).Escaped()}}"
             akka.remote.dot-netty.tcp.ssl.certificate.password = "{{Authority.Password}}"
             akka.zab.client-port.tls { enabled = on, host = "127.0.0.1", port = {{port}}, {{trusted}} }
             """);
         var builder = OneServer.Builder();
         builder.Services.AddAkka("orders", akka => akka.WithZabClient($"127.0.0.1:{port}").AddHocon(
             $$"""
-            akka.zab.client.tls { enabled = on, {{trusted}}, certificate = "{{authority.File(ofClient)}}" }
+            akka.zab.client.tls { enabled = on, {{trusted}}, certificate = "{{authority.File(ofClient).Escaped()}}" }
             akka.zab.client.tls.certificate-password = "{{Authority.Password}}"
             """,
             HoconAddMode.Prepend).WithZabClientActor());
@@ -156,14 +156,15 @@ public sealed class OneConnectionTests(OneServer server)
         using var own = new CertificateRequest("CN=app", key, HashAlgorithmName.SHA256)
             .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(200));
         var pem = $"{own.ExportCertificatePem()}\r\n{key.ExportPkcs8PrivateKeyPem()}";
-        var file = Path.GetTempFileName().Replace('\\', '/');
+        var file = Path.GetTempFileName();
         try
         {
             if (encoding is null) File.WriteAllBytes(file, own.Export(X509ContentType.Pkcs12));
             else File.WriteAllText(file, pem, Encoding.GetEncoding(encoding));
             var tls = ZabClientSettings.Read($$"""
                 akka.zab.client { transport = wire, servers = [localhost] }
-                akka.zab.client.tls { enabled = on, certificate = "{{file}}", authorities = "{{file}}" }
+                akka.zab.client.tls { enabled = on, certificate = "{{file.Escaped()}}" }
+                akka.zab.client.tls.authorities = "{{file.Escaped()}}"
                 """).Options.Tls!;
             Assert.Equal(own, tls.ClientCertificateContext!.TargetCertificate);
             Assert.Equal(own, Assert.Single(tls.CertificateChainPolicy!.CustomTrustStore));

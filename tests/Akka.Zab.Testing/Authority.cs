@@ -60,6 +60,9 @@ public sealed class Authority : IDisposable
         return Write(name, content.Export(X509ContentType.Pkcs12, Password)!);
     }
 
+    /// <summary>The content of a HOCON <c>certificate</c> block, for a PKCS #12 file or a folder of them.</summary>
+    public static string Settings(string path) => $"path = \"{path.Escaped()}\", password = \"{Password}\"";
+
     /// <summary>Writes the CA's certificate to a PEM file and returns its path.</summary>
     public string PemFile() => Write("authority.pem", Encoding.ASCII.GetBytes(Certificate.ExportCertificatePem()));
 

@@ -71,7 +71,7 @@ internal sealed class LocalEnsemble(string settings = "") : IDisposable
               akka.extensions = ["Akka.Zab.ZabExtensionProvider, Akka.Zab"]
               {{FixtureSettings.SlowFailover}}
               akka.zab {
-                server-id = {{id}}, members = [{{members}}], tick-time = 200ms, data-dir = "{{DataOf(id)}}"
+                server-id = {{id}}, members = [{{members}}], tick-time = 200ms, data-dir = "{{DataOf(id).Escaped()}}"
                 init-limit = 300, sync-limit = 300, session-timeout { min = 10m, max = 1h }
                 {{clientPort}}
                 {{own ?? settings}}

@@ -15,7 +15,7 @@ public sealed class JobPlannerTests
     [InlineData("*/30 * * * *", "2030-10-27 00:00", 2, "27 00:30, 27 01:00, 27 01:30, 27 02:00")]
     public void Daylight_saving_neither_skips_nor_repeats_a_run(string schedule, string from, int hours, string utc)
     {
-        var planner = CronSchedule.Parse(schedule, TimeZoneInfo.FindSystemTimeZoneById("Europe/Berlin"));
+        var planner = CronSchedule.Parse(schedule, Zones.Find("Europe/Berlin"));
         var (record, runs) = (planner.Plan(null, Utc(from), Utc(from), "a", 1), new List<string>());
         for (var now = Utc(from); now <= Utc(from).AddHours(hours); now = now.AddMinutes(1))
         {

@@ -11,6 +11,7 @@ namespace Akka.Zab.Extensions.Tests.Scheduling;
 public sealed class ScheduledServiceTests(DenyOpenServer server)
 {
     [Fact]
+    [Trait("Tier", "System")] // With invariant globalization, Windows does not know the sample's zone.
     public async Task The_manuals_job_runs_at_its_local_time()
     {
         var connectionString = await server.RootAsync();

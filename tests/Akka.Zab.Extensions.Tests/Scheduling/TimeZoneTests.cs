@@ -38,14 +38,14 @@ public sealed class TimeZoneTests
     [InlineData("Australia/Sydney", "Australia/Sydney")]
     public void Occurrences_are_those_that_Cronos_finds_in_a_regular_zone(string id, string regularId)
     {
-        var regular = TimeZoneInfo.FindSystemTimeZoneById(regularId);
+        var regular = Zones.Find(regularId);
         var times = TransitionDays(regular)
             .SelectMany(static day => Enumerable.Range(0, 160).Select(i => day.AddMinutes(10 * i))).ToList();
         Assert.NotEmpty(times);
         string[] schedules = ["@hourly", "@yearly", "30 1,2 * * *", "0 1-3 * * *", "5/20 2 * * *", "0 2 * * 0"];
         Assert.All(schedules, schedule =>
         {
-            var planner = CronSchedule.Parse(schedule, TimeZoneInfo.FindSystemTimeZoneById(id));
+            var planner = CronSchedule.Parse(schedule, Zones.Find(id));
             var cron = CronExpression.Parse(schedule);
             foreach (var time in times)
                 Assert.Equal(cron.GetNextOccurrence(time, regular), planner.NextRun(new JobRecord(time)));

@@ -69,7 +69,7 @@ internal sealed class AdminServer : IAsyncDisposable
     public static Config ConfigOf(int id, string folder) => ConfigurationFactory.ParseString($$"""
         akka.loglevel = WARNING
         akka.zab {
-          server-id = {{id}}, data-dir = "{{folder}}", tick-time = 500ms
+          server-id = {{id}}, data-dir = "{{folder.Escaped()}}", tick-time = 500ms
           session-timeout { min = 10m, max = 1h }
           client-port { host = "127.0.0.1", port = 0 }
           admin { host = "127.0.0.1", port = 0 }

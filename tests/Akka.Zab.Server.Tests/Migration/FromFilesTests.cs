@@ -108,14 +108,27 @@ public sealed class FromFilesTests : IAsyncLifetime
     }
 
     [Fact]
-    public void A_data_folder_in_the_source_is_refused_also_behind_a_link()
+    public void A_data_folder_in_the_source_is_refused()
     {
-        var link = Directory.CreateSymbolicLink(Path.Combine(_files.Folder, "link"), _sample.Folder).FullName;
         var files = SourceOptions.Resolve([_sample.Folder + "/"], []);
 
-        foreach (var target in (string[])[_sample.Folder, Path.Combine(_sample.Folder, "version-2"), Path.Combine(link, "new", "data")])
+        foreach (var target in (string[])[_sample.Folder, Path.Combine(_sample.Folder, "version-2")])
             Assert.Contains("with --data", Assert.Throws<RefusedException>(() => files.RefuseAsTarget(target)).Message);
         files.RefuseAsTarget(_sample.Folder + "-zab");
+        var inOtherCase = Record.Exception(() => files.RefuseAsTarget(_sample.Folder.ToUpperInvariant()));
+        Assert.Equal(OperatingSystem.IsWindows(), inOtherCase is RefusedException);
+    }
+
+    [Fact]
+    [Trait("Tier", "System")] // On Windows, a symbolic link needs a privilege.
+    public void A_data_folder_in_the_source_is_refused_also_behind_a_link()
+    {
+        Directory.CreateSymbolicLink(_files.PathOf("link"), _sample.Folder);
+        var files = SourceOptions.Resolve([_sample.Folder + "/"], []);
+
+        var refusal = Assert.Throws<RefusedException>(() => files.RefuseAsTarget(_files.PathOf("link/new/data")));
+
+        Assert.Contains("with --data", refusal.Message);
     }
 
     [Fact]

@@ -38,11 +38,11 @@ public sealed class ReaderSampleTests
 
     [Theory]
     [InlineData("gz", "logs/version-2", "log.100001252", "log.100001356")]
-    [InlineData("gz", "logs/version-2", "log.*", "version-2")]
+    [InlineData("gz", "logs/version-2", "log*", "version-2")]
     [InlineData("snappy", "version-2", "log.14d7", "log.162e")]
     [InlineData("snappy", "version-2", "log.1300", "log.14d7")]
     [InlineData("plain", "version-2", "log.160e", "log.1446")]
-    [InlineData("plain", "version-2", "snapshot.*", "log.1293")]
+    [InlineData("plain", "version-2", "snapshot*", "log.1293")]
     public void A_missing_file_is_refused(string kind, string folder, string missing, string named)
     {
         using var sample = new ZooKeeperSample(kind);

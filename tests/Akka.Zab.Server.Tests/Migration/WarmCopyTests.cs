@@ -15,7 +15,8 @@ public sealed class WarmCopyTests
     public async Task A_snapshot_with_an_earlier_zxid_may_replace_only_the_start_of_an_epoch(int counter, int leaderEpoch, bool isTaken)
     {
         using var files = new HandwrittenFiles();
-        var config = ConfigurationFactory.ParseString($"akka.zab {{ server-id = 1, data-dir = \"{files.Folder}\" }}");
+        var config = ConfigurationFactory.ParseString(
+            $"akka.zab {{ server-id = 1, data-dir = \"{files.Folder.Escaped()}\" }}");
         var settings = ZabSettings.Read(config);
         await using var journal = await CopyJournal.OpenAsync(settings, config, default);
         var warm = new WarmCopy(journal, Wiring.Ensemble(settings), (_, _) => { });

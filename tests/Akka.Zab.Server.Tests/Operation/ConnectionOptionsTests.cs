@@ -90,7 +90,7 @@ public sealed class ConnectionOptionsTests : IDisposable
 
     [Theory]
     [InlineData(31, "^$")]
-    [InlineData(5.5, "^warning: .* expires in 5 days, on .*/soon")]
+    [InlineData(5.5, @"^warning: .* expires in 5 days, on .*[/\\]soon")]
     [InlineData(-1, "^warning: .* expired on ")]
     public void A_command_warns_before_its_certificate_expires(double days, string warning)
     {

@@ -28,9 +28,10 @@ public sealed class SecuredServer : IAsyncLifetime
         (CaFile, AdminFile) = (Authority.PemFile(), Authority.File(admin, "admin.p12"));
         var own = Authority.File(Authority.Sign("CN=server"));
         _server = await AdminServer.StartAsync($$"""
-            akka.remote.dot-netty.tcp.ssl.certificate { path = "{{own}}", password = {{Authority.Password}} }
+            akka.remote.dot-netty.tcp.ssl.certificate { {{Authority.Settings(own)}} }
             akka.zab {
-              client-port.tls { enabled = on, host = "127.0.0.1", port = {{_port}}, authorities = "{{CaFile}}" }
+              client-port.tls { enabled = on, host = "127.0.0.1", port = {{_port}} }
+              client-port.tls.authorities = "{{CaFile.Escaped()}}"
               acl.super-certificate = "CN=admin,O=Example"
               enforce-quota = on
             }

@@ -30,13 +30,13 @@ public sealed class CertificateCheckTests
             now.AddDays(kind switch { "soon" => 5.5, "expired" => -1, _ => 90 }), []));
         var file = files.Write("zab.conf", $$"""
             akka.remote.dot-netty.tcp.enable-ssl = on
-            {{Ssl}}.certificate { path = "{{own}}", password = {{Authority.Password}} }
-            {{Ssl}}.authorities = "{{root.PemFile()}}"
+            {{Ssl}}.certificate { {{Authority.Settings(own)}} }
+            {{Ssl}}.authorities = "{{root.PemFile().Escaped()}}"
             akka.zab { server-id = 1, secret = "0123456789abcdef0123456789abcdef", members = [
               { id = 1, address = "akka.ssl.tcp://zab@127.0.0.1:4051" }
               { id = 2, address = "akka.ssl.tcp://zab@127.0.0.1:4052" }
             ] }
-            {{more.Replace("FOLDER", $"\"{Path.GetDirectoryName(own)}\"")}}
+            {{more.Replace("FOLDER", $"\"{Path.GetDirectoryName(own)!.Escaped()}\"")}}
             """);
 
         var check = CertificateCheck.AddTo(

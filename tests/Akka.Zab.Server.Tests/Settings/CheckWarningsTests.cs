@@ -54,7 +54,7 @@ public sealed class CheckWarningsTests : IDisposable
     public void A_backup_folder_that_does_not_exist_yet_is_no_warning_and_is_shown()
     {
         var folder = Path.Combine(_files.Folder, "backups");
-        var text = $"akka.zab.backup.folder = \"{folder.Replace('\\', '/')}\"";
+        var text = $"akka.zab.backup.folder = \"{folder.Escaped()}\"";
 
         Assert.Empty(Check("zab.conf", text).Warnings);
         var plan = ServerPlan.Read(new ServerOptions(_files.Write("zab.conf", text), null, [], null, false));
@@ -67,7 +67,7 @@ public sealed class CheckWarningsTests : IDisposable
     [InlineData("akka.zab.client-port.tls.certificate.path", true)]
     public void Only_the_certificate_of_the_transport_may_be_a_folder(string setting, bool isMissing)
     {
-        var check = Check("zab.conf", $"akka.zab.server-id = 1\n{setting} = \"{_files.Folder.Replace('\\', '/')}\"");
+        var check = Check("zab.conf", $"akka.zab.server-id = 1\n{setting} = \"{_files.Folder.Escaped()}\"");
 
         Assert.Equal(isMissing, GivenFiles.IsMissing(check.Given.Settings, setting));
     }

@@ -90,10 +90,12 @@ public sealed class DeployedZooCfgTests : IDisposable
     public void A_JKS_store_is_recognized_by_its_content()
     {
         var store = _files.Write("my keys.p12", [0xFE, 0xED, 0xFE, 0xED, 0, 0, 0, 2]);
-        var command = $"keytool -importkeystore -srckeystore '{store}' -srcstoretype JKS -destkeystore '{_files.Folder}/my keys.pfx'";
+        var command = $"keytool -importkeystore -srckeystore '{store}' -srcstoretype JKS "
+            + $"-destkeystore '{_files.PathOf("my keys.pfx")}'";
 
         Assert.Contains(command, FolderOfFiles.Refusal(Write($"ssl.keyStore.location={store}\nssl.keyStore.type=PKCS12")));
-        Assert.Contains(command, string.Concat(Check($"akka.zab.client-port.tls.authorities = \"{store}\"").Warnings));
+        var check = Check($"akka.zab.client-port.tls.authorities = \"{store.Escaped()}\"");
+        Assert.Contains(command, string.Concat(check.Warnings));
     }
 
     [Theory]

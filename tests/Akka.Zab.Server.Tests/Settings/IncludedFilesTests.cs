@@ -67,7 +67,7 @@ public sealed class IncludedFilesTests : IDisposable
     {
         var refusal = FolderOfFiles.Refusal(_files.Write("server.conf", "a = 1\ninclude \"absent.conf\""));
         Assert.Contains("server.conf, line 2, column 1", refusal);
-        Assert.Contains($"There is no file {_files.Folder}/absent.conf", refusal);
+        Assert.Contains($"There is no file {_files.PathOf("absent.conf")}", refusal);
     }
 
     [Fact]
@@ -75,7 +75,7 @@ public sealed class IncludedFilesTests : IDisposable
     {
         _files.Write("broken.conf", "akka.zab.tick-time = 1s\nb = ${nowhere.at.all}");
         Assert.StartsWith(
-            $"{_files.Folder}/broken.conf, line 2, column 5: ",
+            $"{_files.PathOf("broken.conf")}, line 2, column 5: ",
             FolderOfFiles.Refusal(_files.Write("server.conf", "include \"broken.conf\"")));
     }
 
@@ -84,7 +84,7 @@ public sealed class IncludedFilesTests : IDisposable
     {
         _files.Write("other.conf", "include \"server.conf\"");
         Assert.Contains(
-            $"{_files.Folder}/server.conf includes itself.",
+            $"{_files.PathOf("server.conf")} includes itself.",
             FolderOfFiles.Refusal(_files.Write("server.conf", "include \"other.conf\"")));
     }
 }

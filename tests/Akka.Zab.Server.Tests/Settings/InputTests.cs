@@ -71,7 +71,8 @@ public class InputTests
     {
         var plan = FolderOfFiles.Read(Input("zoo.cfg"));
         Assert.Equal(
-            ("/var/lib/zookeeper", 2999, 2000), (plan.Settings.DataFolder, plan.Settings.ClientPort, plan.Settings.TickMs));
+            (Path.GetFullPath("/var/lib/zookeeper"), 2999, 2000),
+            (plan.Settings.DataFolder, plan.Settings.ClientPort, plan.Settings.TickMs));
         Assert.False(plan.HasRemoting);
         Assert.Empty(plan.Given.Notes);
     }

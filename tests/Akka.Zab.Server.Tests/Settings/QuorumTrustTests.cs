@@ -37,8 +37,10 @@ public sealed class QuorumTrustTests
         static X509Certificate2 SelfSigned(int days)
         {
             using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-            return new CertificateRequest("CN=localhost", key, HashAlgorithmName.SHA256)
+            using var certificate = new CertificateRequest("CN=localhost", key, HashAlgorithmName.SHA256)
                 .CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-2), DateTimeOffset.UtcNow.AddDays(days));
+            // TLS on Windows cannot use a key that exists only in memory.
+            return X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), null);
         }
     }
 

@@ -31,7 +31,7 @@ public sealed class ZooKeeperFileTests : IDisposable
     {
         var data = Path.Combine(_files.Folder, "a-long-name-that-the-message-must-show-whole");
         var file = _files.Write("zoo.cfg", $"dataDir={data}\nserver.1=a:2888:3888\nserver.2=b:2888:3888\n");
-        Assert.Contains($"there is no file {data}/myid", FolderOfFiles.Refusal(file));
+        Assert.Contains($"there is no file {Path.Combine(data, "myid")}", FolderOfFiles.Refusal(file));
         Assert.Equal(2, FolderOfFiles.Read(file, "akka.zab.server-id=2").Settings.ServerId);
     }
 
@@ -179,8 +179,9 @@ public sealed class ZooKeeperFileTests : IDisposable
         Assert.Contains("zoo.cfg, line 2", refusal);
         Assert.Contains("which Akka.Zab cannot use. Nothing was changed there", refusal);
         Assert.Contains("zab migrate from-files", refusal);
-        Assert.Equal([$"{_files.Folder}/data/version-2"], Directory.GetFileSystemEntries(Path.Combine(_files.Folder, "data")));
-        Assert.Equal($"{_files.Folder}/other", FolderOfFiles.Read(file, $"akka.zab.data-dir={_files.Folder}/other").Settings.DataFolder);
+        Assert.Equal([_files.PathOf("data/version-2")], Directory.GetFileSystemEntries(_files.PathOf("data")));
+        var other = _files.PathOf("other");
+        Assert.Equal(other, FolderOfFiles.Read(file, $"akka.zab.data-dir={other}").Settings.DataFolder);
     }
 
     static (string? Plain, string? Secure) Listeners(ZabSettings settings) => (

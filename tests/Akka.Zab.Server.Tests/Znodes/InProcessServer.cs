@@ -17,7 +17,7 @@ public sealed class InProcessServer : IAsyncLifetime
     public async Task InitializeAsync()
     {
         _server = await AdminServer.StartAsync(
-            $"akka.zab {{ data-dir = \"{Folder}\", extended-types = on, session-timeout.min = 4s }}");
+            $"akka.zab {{ data-dir = \"{Folder.Escaped()}\", extended-types = on, session-timeout.min = 4s }}");
         Client = await ZabClient.ConnectAsync(Address, new() { SessionTimeout = TimeSpan.FromHours(1) });
     }
 

@@ -184,7 +184,7 @@ public sealed class ArchiveReaderTests : IDisposable
 
     internal static void Flip(string path, Index at)
     {
-        var bytes = File.ReadAllBytes(path);
+        var bytes = OpenFile.ReadAllBytes(path);
         bytes[at] ^= 0x10;
         using var file = new FileStream(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
         file.Write(bytes);

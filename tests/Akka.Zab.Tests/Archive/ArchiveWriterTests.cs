@@ -312,6 +312,7 @@ public sealed class ArchiveWriterTests
     }
 
     [Fact]
+    [Trait("Tier", "System")] // Windows does not delete a folder whose lock is held.
     public void A_backup_folder_that_disappears_is_reported_and_filled_again()
     {
         using var member = Backups();

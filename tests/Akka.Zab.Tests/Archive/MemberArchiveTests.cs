@@ -11,7 +11,7 @@ namespace Akka.Zab.Tests.Archive;
 /// <summary>The archives of a real member, and their settings.</summary>
 public sealed class MemberArchiveTests : IDisposable
 {
-    private readonly string backups = Directory.CreateTempSubdirectory("zab-backups-").FullName.Replace('\\', '/');
+    private readonly string backups = Directory.CreateTempSubdirectory("zab-backups-").FullName;
 
     public void Dispose() => Directory.Delete(backups, recursive: true);
 
@@ -20,7 +20,7 @@ public sealed class MemberArchiveTests : IDisposable
     {
         using var timeout = new CancellationTokenSource(ServerSystems.Timeout);
         await using var ensemble = await InMemoryEnsemble.StartAsync(
-            settings: $"akka.zab {{ backup.folder = \"{backups}\", snapshot.every-transactions = 100 }}");
+            settings: $"akka.zab {{ backup.folder = \"{backups.Escaped()}\", snapshot.every-transactions = 100 }}");
         var member = Zab.Get(ensemble.SystemOf(1));
         await using (var client = await ensemble.ConnectAsync())
         {
@@ -82,7 +82,8 @@ public sealed class MemberArchiveTests : IDisposable
     public void Backups_need_a_folder_and_get_a_subfolder_per_server()
     {
         Assert.Null(Read("").Backups);
-        var settings = Read($"server-id = 3, backup {{ folder = \"{backups}\", every = 1d, keep-for = 90d }}").Backups!;
+        var settings = Read(
+            $"server-id = 3, backup {{ folder = \"{backups.Escaped()}\", every = 1d, keep-for = 90d }}").Backups!;
         Assert.Equal((Path.GetFullPath($"{backups}/server-3"), 1, 90), (settings.Folder, settings.Every.Days, settings.KeepFor.Days));
     }
 

@@ -147,7 +147,7 @@ public sealed class BrokenJournalTests : IDisposable
         akka.zab.snapshots { class = "{{typeof(SqliteSnapshots).AssemblyQualifiedName}}", {{Address}} }
         """).WithFallback(ZabSettings.Reference);
 
-    private string Address => $"connection-string = \"{DataSource.Replace("\\", "\\\\")}\"";
+    private string Address => $"connection-string = \"{DataSource.Escaped()}\"";
 
     private static IActorRef Start(
         Akka.TestKit.Xunit2.TestKit kit, TestProbe supervisor, TestProbe? replica = null, int snapshotAfter = 1000)

@@ -31,7 +31,7 @@ public sealed class EarlyTreeTests : ActorTest
         akka.loglevel = WARNING
         akka.zab.snapshots {
           class = "{{typeof(SqliteSnapshots).AssemblyQualifiedName}}"
-          connection-string = "{{SqliteFile.Prepare(Path.Combine(folder, "snapshots.db")).Replace("\\", "\\\\")}};Pooling=False"
+          connection-string = "{{SqliteFile.Prepare(Path.Combine(folder, "snapshots.db")).Escaped()}};Pooling=False"
         }
         """).WithFallback(ZabSettings.Reference))
     {
@@ -43,7 +43,7 @@ public sealed class EarlyTreeTests : ActorTest
     protected override void AfterAll()
     {
         base.AfterAll();
-        Directory.Delete(folder, recursive: true);
+        DatabaseFolder.Delete(folder);
     }
 
     [Theory]

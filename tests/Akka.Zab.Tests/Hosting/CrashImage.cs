@@ -58,7 +58,7 @@ public sealed class CrashImage : IAsyncLifetime
         $$"""
         akka.loglevel = OFF
         akka.stdout-loglevel = OFF
-        akka.zab { data-dir = "{{folder}}", snapshot.every-transactions = 100, history-on-disk = 16KiB }
+        akka.zab { data-dir = "{{folder.Escaped()}}", snapshot.every-transactions = 100, history-on-disk = 16KiB }
         {{more}}
         """).WithFallback(ConfigurationFactory.ParseString("akka.extensions = [\"Akka.Zab.ZabExtensionProvider, Akka.Zab\"]"));
 

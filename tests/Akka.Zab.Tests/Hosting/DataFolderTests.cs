@@ -8,7 +8,7 @@ public sealed class DataFolderTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("zab-").FullName;
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose() => DatabaseFolder.Delete(_folder);
 
     [Fact]
     public void A_folder_is_made_and_held_by_one()
@@ -38,6 +38,7 @@ public sealed class DataFolderTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "System")] // Windows does not delete an open database.
     public void A_database_file_that_was_deleted_while_the_process_ran_on_is_a_new_one()
     {
         var path = Path.Combine(_folder, "journal.db");

@@ -20,7 +20,8 @@ public sealed class EarlierSettingsTests : IDisposable
         var system = ActorSystem.Create("zab", ConfigurationFactory.ParseString(
             $$"""
               {{KeptLog.Hocon}}
-              akka.zab { data-dir = "{{_folder}}", tick-time = 200ms, session-timeout { min = 10m, max = 1h } }
+              akka.zab.data-dir = "{{_folder.Escaped()}}"
+              akka.zab { tick-time = 200ms, session-timeout { min = 10m, max = 1h } }
               {{hocon}}
               """));
         await Zab.Get(system).WhenServingAsync().WaitAsync(TestTimeout);

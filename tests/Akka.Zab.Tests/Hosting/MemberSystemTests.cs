@@ -28,7 +28,7 @@ public sealed class MemberSystemTests : IDisposable
             $$"""
               akka.loglevel = WARNING
               akka.zab {
-                data-dir = "{{_folder}}"
+                data-dir = "{{_folder.Escaped()}}"
                 members = [{ id = 1, address = "akka.tcp://zab@127.0.0.1:1" }, { id = 2, address = "akka.tcp://zab@127.0.0.1:2" }]
               }
               """));

@@ -135,7 +135,7 @@ public sealed class OneServerTests : IDisposable
         $$"""
           akka.loglevel = WARNING
           akka.extensions = ["Akka.Zab.ZabExtensionProvider, Akka.Zab"]
-          akka.zab { data-dir = "{{_folder}}", tick-time = 200ms, session-timeout { min = 10m, max = 1h } }
+          akka.zab { data-dir = "{{_folder.Escaped()}}", tick-time = 200ms, session-timeout { min = 10m, max = 1h } }
           {{more}}
           """));
 }

@@ -44,7 +44,7 @@ public abstract class JournalTestKit : IDisposable
             akka.stdout-loglevel = OFF
             akka.zab.journal {
               class = "{{name}}"
-              connection-string = "{{SqliteFile.Prepare(Path.Combine(Folder, "journal.db")).Replace("\\", "\\\\")}}"
+              connection-string = "{{SqliteFile.Prepare(Path.Combine(Folder, "journal.db")).Escaped()}}"
               {{more}}
             }
             """).WithFallback(ZabSettings.Reference));

@@ -93,7 +93,7 @@ public sealed class SqliteSnapshotsTests : IDisposable
           class = "{{(plugIn == PlugIn.Own
               ? typeof(SqliteSnapshots).AssemblyQualifiedName
               : "Akka.Persistence.Sql.Snapshot.SqlSnapshotStore, Akka.Persistence.Sql")}}"
-          connection-string = "{{SqliteFile.Prepare(file).Replace("\\", "\\\\")}}"
+          connection-string = "{{SqliteFile.Prepare(file).Escaped()}}"
         }
         """).WithFallback(ZabSettings.Reference))
     {

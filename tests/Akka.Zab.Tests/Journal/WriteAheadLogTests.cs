@@ -31,8 +31,7 @@ public sealed class WriteAheadLogTests : IDisposable
     public void Dispose()
     {
         connection.Dispose();
-        ConnectionPool.Close(SqliteFile.ConnectionString(Database));
-        Directory.Delete(folder, recursive: true);
+        DatabaseFolder.Delete(folder);
     }
 
     [Fact]
@@ -105,7 +104,7 @@ public sealed class WriteAheadLogTests : IDisposable
         command.ExecuteNonQuery();
     }
 
-    private byte[] ReadLog() => File.ReadAllBytes(WriteAheadLog.Of(Database));
+    private byte[] ReadLog() => OpenFile.ReadAllBytes(WriteAheadLog.Of(Database));
 
     private string? Check(byte[] log)
     {

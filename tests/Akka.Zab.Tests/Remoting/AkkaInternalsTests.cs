@@ -64,7 +64,7 @@ public sealed class AkkaInternalsTests
         using var certificate = authority.Sign("CN=server");
 
         await using var end = await End.OpenAsync(
-            system, $"enable-ssl = on, ssl.certificate {{ path = \"{authority.File(certificate)}\", password = \"{Authority.Password}\" }}");
+            system, $"enable-ssl = on, ssl.certificate {{ {Authority.Settings(authority.File(certificate))} }}");
 
         await log.ExpectAsync("Found the text \"has not finished\" ");
         await log.ExpectAsync("Found EndpointWriter.Handle.ProtocolHandle ");

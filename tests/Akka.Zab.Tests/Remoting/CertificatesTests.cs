@@ -83,7 +83,7 @@ public sealed class CertificatesTests : IAsyncLifetime
     public async Task A_file_is_presented_with_its_chain_and_a_renewal_applies_to_the_next_connection()
     {
         var file = File("CN=first");
-        await using var end = await OpenAsync(_system, $"path = \"{file}\", password = \"{Authority.Password}\"");
+        await using var end = await OpenAsync(_system, Authority.Settings(file));
         Assert.Equal("CN=first", await PresentedByAsync(end));
         await _log.ExpectAsync("The certificate \"CN=first\" of remoting is valid until ");
         File("CN=second");
@@ -103,7 +103,7 @@ public sealed class CertificatesTests : IAsyncLifetime
         var text = string.Join("\r\n",
             certificate.ExportCertificatePem(), _issuing.Certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
         var file = _root.Write("server.pem", [.. System.Text.Encoding.Unicode.Preamble, .. System.Text.Encoding.Unicode.GetBytes(text)]);
-        await using var end = await OpenAsync(_system, $"path = \"{file}\"");
+        await using var end = await OpenAsync(_system, $"path = \"{file.Escaped()}\"");
         Assert.Equal("CN=pem", await PresentedByAsync(end));
     }
 
@@ -111,7 +111,7 @@ public sealed class CertificatesTests : IAsyncLifetime
     public async Task A_certificate_from_a_folder_is_presented_with_its_chain()
     {
         var folder = Path.GetDirectoryName(File("CN=folder"))!;
-        await using var end = await OpenAsync(_system, $"path = \"{folder}\", password = \"{Authority.Password}\"");
+        await using var end = await OpenAsync(_system, Authority.Settings(folder));
         Assert.Equal("CN=folder", await PresentedByAsync(end));
     }
 
@@ -147,7 +147,7 @@ public sealed class CertificatesTests : IAsyncLifetime
             : new DotNettySslSetup(certificate, false, false);
         var system = ActorSystem.Create("program", ActorSystemSetup.Create(
             BootstrapSetup.Create().WithConfig(ConfigurationFactory.ParseString(Log)), setup));
-        await using (var end = await OpenAsync(system, $"path = \"{File("CN=settings")}\", password = \"{Authority.Password}\""))
+        await using (var end = await OpenAsync(system, Authority.Settings(File("CN=settings"))))
             Assert.Equal("CN=program", await PresentedByAsync(end));
         await system.Terminate();
     }
@@ -169,7 +169,7 @@ public sealed class CertificatesTests : IAsyncLifetime
     [Fact]
     public async Task A_certificate_without_clientAuth_is_refused_at_start_with_mutual_TLS()
     {
-        var certificate = $"path = \"{File("CN=public", uses: Authority.ServerUse)}\", password = \"{Authority.Password}\"";
+        var certificate = Authority.Settings(File("CN=public", uses: Authority.ServerUse));
         var refusal = await Assert.ThrowsAsync<ConfigurationException>(
             () => OpenAsync(_system, certificate, "ssl.require-mutual-authentication = on"));
         Assert.StartsWith("The certificate \"CN=public\" is for servers only, and with mutual TLS ", refusal.Message);
@@ -194,7 +194,7 @@ public sealed class CertificatesTests : IAsyncLifetime
     {
         using var certificate = _root.Sign("CN=soon", DateTimeOffset.UtcNow.AddDays(10).AddHours(1));
         await using var end = await OpenAsync(
-            _system, $"path = \"{_root.File(certificate)}\", password = \"{Authority.Password}\"");
+            _system, Authority.Settings(_root.File(certificate)));
         await _log.ExpectAsync("The certificate \"CN=soon\" of remoting expires in 10 days, on ");
     }
 }

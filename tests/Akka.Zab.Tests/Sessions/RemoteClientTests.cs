@@ -23,7 +23,7 @@ public sealed class RemoteClientTests : IAsyncLifetime
     public RemoteClientTests() => _server = System("zab", $$"""
         akka.extensions = ["Akka.Zab.ZabExtensionProvider, Akka.Zab"]
         {{LossyTransport.Setting}}
-        akka.zab { tick-time = 200ms, data-dir = "{{_folder}}", session-timeout.max = 10m }
+        akka.zab { tick-time = 200ms, data-dir = "{{_folder.Escaped()}}", session-timeout.max = 10m }
         akka.zab.client-port.max-request = 4MiB
         """);
 

@@ -21,7 +21,7 @@ public sealed class SaslSettingsTests : IDisposable
         var settings = Read($$"""
             sasl {
               users = [{ name = bob, password = secret }, { name = "alice", hash = {{Hash}} }]
-              users-file = "{{file}}"
+              users-file = "{{file.Escaped()}}"
               super-users = [alice, "admin/host@REALM"]
               allow-failed = on
             }
@@ -81,14 +81,15 @@ public sealed class SaslSettingsTests : IDisposable
     public void What_is_wrong_in_the_file_is_said_with_its_line(string line, string end)
     {
         var file = Write("# users", line);
-        var refusal = Assert.Throws<ConfigurationException>(() => Read($"sasl.users-file = \"{file}\""));
+        var refusal = Assert.Throws<ConfigurationException>(() => Read($"sasl.users-file = \"{file.Escaped()}\""));
         Assert.Equal($"Line 2 of {file}, akka.zab.sasl.users-file, {end}", refusal.Message);
     }
 
     [Fact]
     public void A_file_that_is_not_there_is_said_to_be_so()
     {
-        var refusal = Assert.Throws<ConfigurationException>(() => Read($"sasl.users-file = \"{_folder}/none\""));
+        var refusal = Assert.Throws<ConfigurationException>(
+            () => Read($"sasl.users-file = \"{_folder.Escaped()}/none\""));
         Assert.StartsWith($"akka.zab.sasl.users-file: {_folder}/none cannot be read: ", refusal.Message);
     }
 

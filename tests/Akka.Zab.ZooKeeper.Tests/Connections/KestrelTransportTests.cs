@@ -74,7 +74,7 @@ public sealed class KestrelTransportTests : IAsyncLifetime
 
         var receiving = ReceiveAsync(written.Length);
         await flush.WaitAsync(_timeout);
-        await Output.WriteAsync(written.AsMemory(at)).AsTask().WaitAsync(_timeout);
+        await WriteAsync(written.AsSpan(at)).AsTask().WaitAsync(_timeout);
         var received = await receiving;
         Assert.True(written.AsSpan().SequenceEqual(received));
     }
@@ -145,13 +145,21 @@ public sealed class KestrelTransportTests : IAsyncLifetime
         return received;
     }
 
+    /// <summary>Writes one buffer. The pipe would make thousands, and Wine cannot send over 1,024 at once.</summary>
+    ValueTask<FlushResult> WriteAsync(ReadOnlySpan<byte> bytes)
+    {
+        bytes.CopyTo(Output.GetSpan(bytes.Length));
+        Output.Advance(bytes.Length);
+        return Output.FlushAsync();
+    }
+
     /// <summary>Writes 8 MiB at a time, more than the kernel buffers, until a flush has to wait.</summary>
     Task<FlushResult> WriteUntilBlocked(byte[] bytes, ref int at)
     {
         const int chunk = 8 << 20;
         while (true)
         {
-            var flush = Output.WriteAsync(bytes.AsMemory(at, chunk));
+            var flush = WriteAsync(bytes.AsSpan(at, chunk));
             at += chunk;
             if (!flush.IsCompleted) return flush.AsTask();
         }

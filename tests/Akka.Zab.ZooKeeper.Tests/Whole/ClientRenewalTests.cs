@@ -20,10 +20,11 @@ public sealed class ClientRenewalTests : IDisposable
 
     public ClientRenewalTests()
     {
-        (_authorities, _certificate) = (_old.PemFile().Replace('\\', '/'), Issue("CN=first").Replace('\\', '/'));
+        (_authorities, _certificate) = (_old.PemFile(), Issue("CN=first"));
         _config = $$"""
             akka.zab.client { transport = wire, servers = [localhost], tls.enabled = on }
-            akka.zab.client.tls { authorities = "{{_authorities}}", certificate = "{{_certificate}}" }
+            akka.zab.client.tls.authorities = "{{_authorities.Escaped()}}"
+            akka.zab.client.tls.certificate = "{{_certificate.Escaped()}}"
             akka.zab.client.tls.certificate-password = {{Authority.Password}}
             """;
     }

@@ -26,7 +26,7 @@ public sealed class PortCertificatesTests : IDisposable
 
     static Task<OneServer> StartAsync(string certificate, string tls) => OneServer.StartAsync(
         $$"""
-          akka.remote.dot-netty.tcp.ssl.certificate { path = "{{certificate}}", password = "{{Authority.Password}}" }
+          akka.remote.dot-netty.tcp.ssl.certificate { {{Authority.Settings(certificate)}} }
           akka.zab.client-port.tls { enabled = on, host = "127.0.0.1", port = 0, {{tls}} }
           """);
 
@@ -71,7 +71,8 @@ public sealed class PortCertificatesTests : IDisposable
         using var bob = _issuing.Sign("CN=bob");
         using var eve = _issuing.Sign("CN=eve");
         var revoked = _issuing.RevokedFile();
-        await using var server = await StartAsync(Renew("CN=server"), $"authorities = \"{_root.PemFile()}\", revoked = \"{revoked}\"");
+        await using var server = await StartAsync(
+            Renew("CN=server"), $"authorities = \"{_root.PemFile().Escaped()}\", revoked = \"{revoked.Escaped()}\"");
         await ShownAsync(server, bob);
         await ShownAsync(server, eve);
         _issuing.RevokedFile(eve);

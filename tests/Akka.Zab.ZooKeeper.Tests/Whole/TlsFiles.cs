@@ -26,9 +26,9 @@ internal sealed class TlsFiles : IDisposable
     /// <param name="more">More settings of the port.</param>
     public string Settings(string more = "") =>
         $$"""
-          akka.remote.dot-netty.tcp.ssl.certificate { path = "{{_server}}", password = "{{Authority.Password}}" }
+          akka.remote.dot-netty.tcp.ssl.certificate { {{Authority.Settings(_server)}} }
           akka.zab.client-port.tls {
-            enabled = on, host = "127.0.0.1", port = 0, authorities = "{{_authorities}}"
+            enabled = on, host = "127.0.0.1", port = 0, authorities = "{{_authorities.Escaped()}}"
             {{more}}
           }
           """;

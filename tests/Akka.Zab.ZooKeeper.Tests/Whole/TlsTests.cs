@@ -20,8 +20,9 @@ public sealed class TlsTests : IDisposable
         var (path, authorities) = (_certificates.File(server), _certificates.PemFile());
         return OneServer.StartAsync(
             $$"""
-              akka.remote.dot-netty.tcp.ssl.certificate { path = "{{path}}", password = "secret" }
-              akka.zab.client-port.tls { enabled = on, host = "127.0.0.1", port = 0, authorities = "{{authorities}}"
+              akka.remote.dot-netty.tcp.ssl.certificate { {{Authority.Settings(path)}} }
+              akka.zab.client-port.tls { enabled = on, host = "127.0.0.1", port = 0
+                authorities = "{{authorities.Escaped()}}"
                 {{tls}} }
               akka.zab.four-letter-words = ["*"]
               {{more}}
