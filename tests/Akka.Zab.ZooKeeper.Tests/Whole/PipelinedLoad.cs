@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
+using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Zab.Client;
 
@@ -30,7 +31,8 @@ internal sealed class PipelinedLoad : IAsyncDisposable
         {
             var (id, port) = (Zab.Get(server).Settings.ServerId, ZooKeeperPort.Get(server).Endpoint);
             string[] address = remote is null ? [] : [$"{((ExtendedActorSystem)server).Provider.DefaultAddress}"];
-            var raw = await RawSession.OpenAsync(port, (int)_options.SessionTimeout.TotalMilliseconds);
+            var raw = new RawSession(new BufferedReads((NetworkStream)await RawSession.DialAsync(port)));
+            await raw.ConnectAsync((int)_options.SessionTimeout.TotalMilliseconds);
             load._writers.Add(new RawWriter(raw, $"{Root}/raw-{id}"));
             load._writers.Add(new ClientWriter(await ZabClient.ConnectAsync($"{port}", _options), $"{Root}/wire-{id}"));
             load._writers.Add(new ClientWriter(await ZabClient.ConnectAsync(remote ?? server, address, _options), $"{Root}/akka-{id}"));
@@ -81,6 +83,15 @@ internal sealed class PipelinedLoad : IAsyncDisposable
             }
             Interlocked.Exchange(ref writer.NextBatch, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
         }
+    }
+
+    /// <summary>With two system calls per event, a raw client can fall ever further behind the other writers.</summary>
+    sealed class BufferedReads(NetworkStream stream) : NetworkStream(stream.Socket, ownsSocket: true)
+    {
+        readonly BufferedStream _input = new(stream, 64 << 10);
+
+        public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+            _input.ReadAsync(buffer, cancellationToken);
     }
 
     abstract class Writer(string path) : IAsyncDisposable
