@@ -56,6 +56,7 @@ public sealed class Zab : IExtension
             var supervisor = system.SystemActorOf(
                 ZabSupervisor.Props(Settings, Metrics, Archives, SlowLog, _state, _actors), ZabSupervisor.Name);
             folder.JournalLock?.Lost.PipeTo(supervisor, success: static reason => new HistoryFailed(reason));
+            system.SystemActorOf(DataFolderHolder.Props(folder), DataFolderHolder.Name);
         }
         catch
         {
@@ -70,8 +71,6 @@ public sealed class Zab : IExtension
                 "Other users of this machine can read the data folder {0}, which holds all znodes and the passwords of the "
                 + "sessions. Restrict it: {1}", folder.Path, OwnerOnly.RestrictCommand(folder.Path));
         }
-        // Before the termination is complete: whoever waits for that may start the next member on the same folder.
-        system.RegisterOnTermination(folder.Dispose);
         // After the phase in which an application takes itself off its lists, and while it can still do everything else.
         CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseServiceUnbind, "zab-leave-lead", async () =>
         {

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Hosting;
 using Microsoft.Data.Sqlite;
@@ -16,6 +17,22 @@ public sealed class DataFolderTests : IDisposable
         var path = Path.Combine(_folder, "a", "b");
         using (DataFolder.Open(path)) Assert.Throws<ConfigurationException>(() => DataFolder.Open(path));
         DataFolder.Open(path).Dispose();
+    }
+
+    [Fact]
+    public async Task A_terminated_system_has_released_its_folder_whatever_callbacks_it_has()
+    {
+        var system = ActorSystem.Create("zab", CrashImage.ConfigOf(_folder));
+        await Zab.Get(system).WhenServingAsync();
+        var opened = new TaskCompletionSource();
+        system.RegisterOnTermination(opened.Task.Wait);
+        system.RegisterOnTermination(static () => { });
+
+        await system.Terminate();
+
+        var failure = Record.Exception(() => DataFolder.Open(_folder).Dispose());
+        opened.SetResult();
+        Assert.Null(failure);
     }
 
     [Fact]
