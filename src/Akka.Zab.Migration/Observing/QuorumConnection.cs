@@ -137,8 +137,16 @@ internal sealed class QuorumConnection : IJuteInput, IDisposable
     public ReadOnlySpan<byte> Take(int length)
     {
         var bytes = length <= buffer.Length ? buffer.AsSpan(0, length) : new byte[length];
-        input.ReadExactly(bytes);
-        return bytes;
+        try
+        {
+            input.ReadExactly(bytes);
+            return bytes;
+        }
+        catch (NotSupportedException e) when (!stream.CanRead)
+        {
+            // BufferedStream takes a stream that the cancellation has disposed for a write-only one.
+            throw new IOException("The connection was closed.", e);
+        }
     }
 
     public void Dispose()

@@ -27,6 +27,18 @@ public sealed class ZooKeeperObserverTests
     }
 
     [Fact]
+    public void A_cancellation_between_two_reads_is_a_connection_error()
+    {
+        using var leader = new ScriptedLeader();
+        using var stop = new CancellationTokenSource();
+        using var connection = QuorumConnection.Open(leader.QuorumPort, new([], 1, _timeout), stop.Token);
+
+        stop.Cancel();
+
+        Assert.Throws<IOException>(connection.Receive);
+    }
+
+    [Fact]
     public async Task A_standalone_server_is_refused_with_the_command_that_moves_it()
     {
         using var server = new ScriptedLeader();
