@@ -49,14 +49,16 @@ internal sealed class EarlyTree
     private void Read(string persistenceId, Action<Action<FindRow>> withRows)
     {
         var result = tree;
+        ZnodeTree? read = null;
         try
         {
             withRows(find =>
             {
                 var snapshot = FindNewest(persistenceId, find);
+                if (snapshot.Number == 0)
+                    return;
                 newest.SetResult(snapshot);
-                if (snapshot.Number > 0)
-                    result?.SetResult(Read(SnapshotNames.For(persistenceId, snapshot.Number), snapshot, find, () => tree is not null));
+                read = Read(SnapshotNames.For(persistenceId, snapshot.Number), snapshot, find, () => tree is not null);
             });
         }
         catch (Exception)
@@ -65,8 +67,9 @@ internal sealed class EarlyTree
         }
         finally
         {
+            // The result comes after the store is closed, because Windows cannot move or delete an open database.
             newest.TrySetResult(default);
-            result?.TrySetResult(null);
+            result?.SetResult(read);
         }
     }
 
