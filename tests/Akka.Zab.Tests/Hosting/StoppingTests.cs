@@ -23,7 +23,7 @@ public sealed class StoppingTests : IDisposable
               akka.extensions = ["Akka.Zab.ZabExtensionProvider, Akka.Zab"]
               akka.actor.provider = {{provider}}
               akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
-              akka.zab.data-dir = "{{_folder.Escaped()}}"
+              akka.zab.data-dir = "{{_folder.Escaped()}}/data"
               akka.zab { tick-time = 200ms, session-timeout { min = 10m, max = 1h } }
               """));
         if (provider == "cluster")

@@ -44,6 +44,7 @@ public sealed class HeldConnectionsTests
     }
 
     [Fact]
+    [Trait("Tier", "System")] // The successor must catch up within one real tick, under load.
     public async Task Clients_of_voters_and_observers_notice_neither_a_leadership_transfer_nor_the_removal_of_the_leader()
     {
         int[] ids = [1, 2, 3, 4];
