@@ -2,7 +2,7 @@
 #
 #   dotnet publish src/Akka.Zab.Server --os linux -t:PublishContainer
 #   cd hocon
-#   echo "ZAB_SECRET=$(openssl rand -hex 24)" > .env
+#   (umask 077; echo "ZAB_SECRET=$(openssl rand -hex 24)" > .env)
 #   docker compose up --wait
 #   docker compose exec zab1 ./zab status
 #
