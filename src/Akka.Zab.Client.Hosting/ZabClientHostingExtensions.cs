@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Akka.Hosting;
@@ -9,8 +8,6 @@ using Akka.Zab.Client.Transport;
 namespace Akka.Zab.Hosting;
 
 /// <summary>Connects an Akka.Hosting application to an ensemble.</summary>
-[SuppressMessage("ApiDesign", "RS0026", Justification = "Compilers prefer the overloads without \"in\".")]
-[SuppressMessage("ApiDesign", "RS0027", Justification = "The overload with a function has a lower priority.")]
 public static class ZabClientHostingExtensions
 {
     /// <summary>
@@ -25,8 +22,9 @@ public static class ZabClientHostingExtensions
     /// <param name="sessionTimeout">The session timeout; null for 10 seconds.</param>
     /// <returns>The builder.</returns>
     /// <exception cref="ArgumentException">The list is empty, or mixes both kinds of address.</exception>
+    [SuppressMessage("ApiDesign", "RS0027", Justification = "The other overload has a lower priority.")]
     public static AkkaConfigurationBuilder WithZabClient(
-        this AkkaConfigurationBuilder builder, string servers, TimeSpan? sessionTimeout = null)
+        this AkkaConfigurationBuilder builder, in string servers, TimeSpan? sessionTimeout = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(servers);
@@ -82,7 +80,7 @@ public static class ZabClientHostingExtensions
     /// <param name="configure">Sets the options; null to look up only.</param>
     /// <returns>The builder.</returns>
     public static AkkaConfigurationBuilder WithZabDiscovery(
-        this AkkaConfigurationBuilder builder, Action<ZabDiscoveryOptions>? configure)
+        this AkkaConfigurationBuilder builder, in Action<ZabDiscoveryOptions>? configure)
     {
         ArgumentNullException.ThrowIfNull(builder);
         var options = new ZabDiscoveryOptions();
@@ -90,20 +88,6 @@ public static class ZabClientHostingExtensions
         builder.AddHocon(options.ToHocon(), HoconAddMode.Prepend);
         return options.Service is null ? builder : builder.WithExtensions(typeof(ZabListingProvider));
     }
-
-    /// <inheritdoc cref="WithZabClient(AkkaConfigurationBuilder, string, TimeSpan?)"/>
-    /// <remarks>Programs that were compiled against 0.4 call this overload.</remarks>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public static AkkaConfigurationBuilder WithZabClient(
-        this AkkaConfigurationBuilder builder, in string servers, TimeSpan? sessionTimeout = null) =>
-        WithZabClient(builder, servers, sessionTimeout);
-
-    /// <inheritdoc cref="WithZabDiscovery(AkkaConfigurationBuilder, Action{ZabDiscoveryOptions})"/>
-    /// <remarks>Programs that were compiled against 0.4 call this overload.</remarks>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public static AkkaConfigurationBuilder WithZabDiscovery(
-        this AkkaConfigurationBuilder builder, in Action<ZabDiscoveryOptions>? configure) =>
-        WithZabDiscovery(builder, configure);
 
     private static string[] Addresses(string servers)
     {

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using Akka.Hosting;
 using Akka.Zab.Hosting;
@@ -38,17 +39,21 @@ public sealed class ClientPackageTests
     public void A_type_is_found_under_its_released_name(Type type) =>
         Assert.Same(type, Type.GetType($"Akka.Zab.Hosting.{type.Name}, Akka.Zab.Hosting"));
 
-    /// <summary>F# cannot pass a literal as an "in" parameter, and programs compiled against 0.4 need those.</summary>
     [Fact]
-    public void Each_call_with_an_in_parameter_has_an_overload_without_it()
-    {
-        var methods = typeof(ZabLeaseOption).Assembly.GetExportedTypes().SelectMany(type => type.GetMethods())
-            .Where(method => method.GetParameters().Any(parameter => parameter.IsIn)).ToList();
+    public void The_released_methods_are_still_extension_methods() => Assert.All(
+        typeof(ZabAkkaHostingExtensions).GetMethods().Where(method => method.IsStatic),
+        method => Assert.True(method.IsDefined(typeof(ExtensionAttribute), inherit: false), method.Name));
 
-        Assert.Equal(3, methods.Count);
-        Assert.All(methods, method => Assert.NotNull(method.DeclaringType!.GetMethod(
-            method.Name,
-            [.. method.GetParameters().Select(one => one.ParameterType.GetElementType() ?? one.ParameterType)])));
+    [Fact]
+    public void The_overloads_for_FSharp_configure_the_builder()
+    {
+        var akka = new AkkaConfigurationBuilder(new ServiceCollection(), "orders");
+
+        ZabFSharpHostingExtensions.WithZabClient(akka, "127.0.0.1:1", TimeSpan.FromSeconds(7));
+        ZabFSharpHostingExtensions.WithZabDiscovery(akka, options => options.Path = "/registry");
+        ZabFSharpHostingExtensions.WithZabSeedNodes(akka, "127.0.0.1:2");
+
+        AssertConfigured(akka);
     }
 
     [Fact]
@@ -60,6 +65,11 @@ public sealed class ClientPackageTests
         ZabAkkaHostingExtensions.WithZabDiscovery(akka, options => options.Path = "/registry");
         ZabAkkaHostingExtensions.WithZabSeedNodes(akka, "127.0.0.1:2");
 
+        AssertConfigured(akka);
+    }
+
+    private static void AssertConfigured(AkkaConfigurationBuilder akka)
+    {
         var config = akka.Configuration.Value;
         Assert.Equal(TimeSpan.FromSeconds(7), config.GetTimeSpan("akka.zab.client.session-timeout"));
         Assert.Equal("/registry", config.GetString("akka.discovery.zab.path"));

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
@@ -29,7 +28,7 @@ public static class ZabSeedNodeHostingExtensions
     /// <exception cref="ArgumentException">
     /// The list is empty, or an entry is malformed or names another actor system.
     /// </exception>
-    public static AkkaConfigurationBuilder WithZabSeedNodes(this AkkaConfigurationBuilder builder, string servers)
+    public static AkkaConfigurationBuilder WithZabSeedNodes(this AkkaConfigurationBuilder builder, in string servers)
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentNullException.ThrowIfNull(servers);
@@ -55,10 +54,4 @@ public static class ZabSeedNodeHostingExtensions
                 ((ExtendedActorSystem)system).SystemActorOf(Props.Create(() => new ServerDowningActor(cluster, hears)));
             });
     }
-
-    /// <inheritdoc cref="WithZabSeedNodes(AkkaConfigurationBuilder, string)"/>
-    /// <remarks>Programs that were compiled against 0.4 call this overload.</remarks>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public static AkkaConfigurationBuilder WithZabSeedNodes(this AkkaConfigurationBuilder builder, in string servers) =>
-        WithZabSeedNodes(builder, servers);
 }

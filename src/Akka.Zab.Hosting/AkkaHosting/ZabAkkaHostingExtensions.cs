@@ -32,25 +32,25 @@ public static class ZabAkkaHostingExtensions
             .WithHealthCheck("zab-member-ready", Check(asksForReadiness: true), null, ["ready"]);
     }
 
-    // Programs compiled against 0.2 to 0.4 call the next three methods. As extension methods, they would be ambiguous
-    // with those of Akka.Zab.Client.Hosting, to which the same source now binds.
+    // Programs written against 0.2 and 0.3 call the next three methods. Their counterparts in Akka.Zab.Client.Hosting
+    // have an "in" parameter, so the compiler prefers these where it sees both.
 
-    /// <inheritdoc cref="ZabClientHostingExtensions.WithZabClient(AkkaConfigurationBuilder, string, TimeSpan?)"/>
+    /// <inheritdoc cref="ZabClientHostingExtensions.WithZabClient(AkkaConfigurationBuilder, in string, TimeSpan?)"/>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public static AkkaConfigurationBuilder WithZabClient(
-        AkkaConfigurationBuilder builder, string servers, TimeSpan? sessionTimeout = null) =>
+        this AkkaConfigurationBuilder builder, string servers, TimeSpan? sessionTimeout = null) =>
         ZabClientHostingExtensions.WithZabClient(builder, servers, sessionTimeout);
 
     /// <inheritdoc
-    /// cref="ZabClientHostingExtensions.WithZabDiscovery(AkkaConfigurationBuilder, Action{ZabDiscoveryOptions})"/>
+    /// cref="ZabClientHostingExtensions.WithZabDiscovery(AkkaConfigurationBuilder, in Action{ZabDiscoveryOptions})"/>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public static AkkaConfigurationBuilder WithZabDiscovery(
-        AkkaConfigurationBuilder builder, Action<ZabDiscoveryOptions>? configure = null) =>
+        this AkkaConfigurationBuilder builder, Action<ZabDiscoveryOptions>? configure = null) =>
         ZabClientHostingExtensions.WithZabDiscovery(builder, configure);
 
-    /// <inheritdoc cref="ZabSeedNodeHostingExtensions.WithZabSeedNodes(AkkaConfigurationBuilder, string)"/>
+    /// <inheritdoc cref="ZabSeedNodeHostingExtensions.WithZabSeedNodes"/>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public static AkkaConfigurationBuilder WithZabSeedNodes(AkkaConfigurationBuilder builder, string servers) =>
+    public static AkkaConfigurationBuilder WithZabSeedNodes(this AkkaConfigurationBuilder builder, string servers) =>
         ZabSeedNodeHostingExtensions.WithZabSeedNodes(builder, servers);
 
     private static Func<ActorSystem, ActorRegistry, CancellationToken, Task<HealthCheckResult>> Check(
