@@ -4,13 +4,11 @@ using Akka.Zab.Benchmarks;
 using Akka.Zab.Benchmarks.Backups;
 using Akka.Zab.Benchmarks.Ensembles;
 using Akka.Zab.Benchmarks.Failures;
-using Akka.Zab.Benchmarks.HttpPort;
 using Akka.Zab.Benchmarks.Parts;
 using Akka.Zab.Benchmarks.RuntimeParts;
 using Akka.Zab.Benchmarks.Scaling;
 using Akka.Zab.Benchmarks.SideBySide;
 using Akka.Zab.Benchmarks.Soak;
-using Akka.Zab.Benchmarks.Stages;
 
 const string usage = """
     usage: zab-benchmarks MODE ...
@@ -26,11 +24,8 @@ const string usage = """
       scaling [SECS=3] [DIMENSION...]            servers, observers, values, connections, znodes, watches, sessions,
                                                  children; SYSTEMS=zab or SYSTEMS=zookeeper for one of the two
       size [SECS=3] [DIMENSION...]               the same at ten times the usual size: values, watches, sessions, znodes, folders, children
-      stages [SECS=8] [LOAD...]                  CPU time per operation by stage: get, mixed, set, create
-      http-port ROUNDS SECS [BEFORE]             the cost of the HTTP port, against a zab.dll without it; see the script http-port
       runtime [ROUNDS=4] [PART...]               the defaults, and each runtime part switched back to Akka.NET's own: transport,
                                                  dispatch, journal-thread, scheduler, journal, snapshots
-      snapshots [ZNODES=1000000] [BYTES=128]     request latency during a snapshot, and the restart time afterwards
       backup [ZNODES...]                         time and memory of zab restore, backup and verify; a million znodes by default
       migrate [ZNODES...]                        time and memory of zab migrate to-zookeeper and from-files; a million by default
       cut-over [ZNODES=1000000]                  the time without writes in a live migration from three ZooKeeper servers
@@ -60,9 +55,6 @@ static async Task<int> RunAsync(string[] args)
 {
     switch (args)
     {
-        case ["snapshots", .. var rest] when rest.Length <= 2:
-            await SnapshotBenchmark.RunAsync(Number(rest, 0, 1_000_000), Number(rest, 1, 128));
-            return 0;
         case ["backup", .. var rest]:
             await InFolderAsync(work => BackupRun.RunAsync(rest.Length > 0 ? [.. rest.Select(count => Number([count], 0, 0))] : [1_000_000], work));
             return 0;
@@ -113,21 +105,8 @@ static async Task<int> RunAsync(string[] args)
             var (duration, passed) = (TimeSpan.FromMinutes(Number(rest, 0, 60)), false);
             await InFolderAsync(async work => passed = await SoakRun.RunAsync(duration, work));
             return passed ? 0 : 1;
-        case ["recover", var folder]:
-            await SnapshotBenchmark.RecoverAsync(folder);
-            return 0;
         case ["parts", .. var rest] when rest.Length <= 1:
             PartsRun.Run(rest.FirstOrDefault());
-            return 0;
-        case ["stages", .. var rest]:
-            await InFolderAsync(work => StagesRun.RunAsync(
-                TimeSpan.FromSeconds(Number(rest, 0, 8)),
-                rest.Length > 1 ? rest[1..] : ["get", "mixed", "set", "create"],
-                work));
-            return 0;
-        case ["http-port", var rounds, var secs, .. var rest] when rest.Length <= 1:
-            await InFolderAsync(work => HttpPortRun.RunAsync(
-                rest.FirstOrDefault(), rest.Length == 0 ? 0 : Number([rounds], 0, 5), Number([secs], 0, 2), work));
             return 0;
         case ["scaling", .. var rest]:
             await InFolderAsync(work => ScalingRun.RunAsync(

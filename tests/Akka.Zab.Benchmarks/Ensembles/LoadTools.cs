@@ -5,8 +5,7 @@ namespace Akka.Zab.Benchmarks.Ensembles;
 
 /// <summary>
 /// The load generators in C, in the folder <c>Load</c>: <c>zkflood</c>, which speaks the protocol itself, <c>zkload</c>,
-/// on ZooKeeper's client library, and <c>zkgap</c>; the servers of <see cref="FloorEnsemble"/>; and the
-/// <see cref="DelayRelay"/>. They are compiled first.
+/// on ZooKeeper's client library, and <c>zkgap</c>; and the <see cref="DelayRelay"/>. They are compiled first.
 /// </summary>
 internal sealed partial class LoadTools(string built)
 {
@@ -18,7 +17,7 @@ internal sealed partial class LoadTools(string built)
         Directory.CreateDirectory(into);
         foreach (var (name, libraries) in ((string, string[])[])
             [
-                ("zkflood", ["-lm", "-lpthread"]), ("zkload", ["-lzookeeper_st", "-lm"]), ("zkgap", ["-lpthread"]), ("zkfloor", []),
+                ("zkflood", ["-lm", "-lpthread"]), ("zkload", ["-lzookeeper_st", "-lm"]), ("zkgap", ["-lpthread"]),
                 ("zkdelay", ["-lpthread"]),
             ])
         {
@@ -30,19 +29,8 @@ internal sealed partial class LoadTools(string built)
         return new LoadTools(into);
     }
 
-    /// <summary>The executable of <see cref="FloorEnsemble"/>.</summary>
-    public string Floor => Path.Combine(built, "zkfloor");
-
     /// <summary>The executable of <see cref="DelayRelay"/>.</summary>
     public string Relay => Path.Combine(built, "zkdelay");
-
-    /// <summary>Compiles <c>etcdflood</c>, the load generator on etcd's Go client.</summary>
-    public Task CompileEtcdsAsync() =>
-        new Command(
-                "go", "build", "-o", Path.Combine(built, "etcdflood"),
-                Path.Combine(Sources, "etcdflood.go"))
-            .With("GO111MODULE", "off").With("GOPATH", "/usr/share/gocode").With("GOCACHE", Path.Combine(built, "go"))
-            .OutputAsync();
 
     /// <summary>Runs a load generator and returns the name=value pairs that it prints.</summary>
     public Task<IReadOnlyDictionary<string, double>> RunAsync(string tool, Ensemble ensemble, string arguments) =>

@@ -22,9 +22,6 @@ internal sealed class ZabEnsemble(string folder, string? otherBuild = null, int 
     private static readonly string Protocol =
         ConfigurationFactory.ParseString(Settings).GetBoolean("akka.remote.dot-netty.tcp.enable-ssl") ? "akka.ssl.tcp" : "akka.tcp";
 
-    /// <summary>Environment variables of the servers, beside this program's own.</summary>
-    public Dictionary<string, string> Variables { get; } = [];
-
     /// <summary>HOCON that overrides all other settings.</summary>
     public string MoreSettings { get; init; } = "";
 
@@ -81,8 +78,7 @@ internal sealed class ZabEnsemble(string folder, string? otherBuild = null, int 
     protected override Command Program(int id) => ZabProcess
         .CommandFor(
             ["server", "--config", Config(id), "--data", Folder(id), "--log", Log(id)],
-            otherBuild ?? Repository.Server)
-        .With(Variables);
+            otherBuild ?? Repository.Server);
 
     protected override int PeerPort(int id) => FirstRemotePort + Offset + shift + id - 1;
 

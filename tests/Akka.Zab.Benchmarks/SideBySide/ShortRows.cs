@@ -57,8 +57,7 @@ internal static class ShortRows
             await turns.TakeAsync($"p99-{mode}", bench => PacedAsync(bench, mode));
         await FloodAsync(turns, "watch", Watchers(settings), "mean_ms");
         await FloodAsync(turns, "sessions", Sessions(settings), "open_secs");
-        // The floor has no tree, and so no lock nodes.
-        await new Turns([.. benches.Where(static bench => bench.Ensemble is not FloorEnsemble)], settings).TakeAsync(
+        await turns.TakeAsync(
             "lock", async bench => [("lock", await ContendedLock.RunAsync(bench.Ensemble.Ports, TimeSpan.FromSeconds(seconds)))]);
         // Last, because what the creates make stays.
         foreach (var mode in (string[])["ephemeral", "create"])

@@ -3,10 +3,7 @@ using Akka.Zab.Benchmarks.Ensembles;
 
 namespace Akka.Zab.Benchmarks.SideBySide;
 
-/// <summary>
-/// Both systems on this machine, in turn, and the floor: first the rounds, then what is done once. After them etcd, where it
-/// is installed.
-/// </summary>
+/// <summary>Both systems on this machine, in turn: first the rounds, then what is done once.</summary>
 internal static class SideBySideRun
 {
     /// <exception cref="ArgumentException">There is no such row.</exception>
@@ -22,9 +19,7 @@ internal static class SideBySideRun
     {
         var otherBuild = Environment.GetEnvironmentVariable("ZAB_BESIDE");
         // Another build stands in the place of ZooKeeper.
-        var systems = otherBuild is null
-            ? Systems.Among("zab", "zookeeper", FloorEnsemble.Floor, "etcd")
-            : Systems.Among("zab", "zookeeper");
+        var systems = Systems.Among("zab", "zookeeper");
         var samples = new Samples(file);
         if (otherBuild is null && systems.Contains("zookeeper"))
             samples.AddRelease(await ZooKeeperEnsemble.ReleaseAsync());
@@ -35,13 +30,11 @@ internal static class SideBySideRun
             : new ZabEnsemble(Path.Combine(work, "other"), otherBuild, shift: 100);
         Bench[] Wanted(string name, Ensemble ensemble) => systems.Contains(name) ? [new(settings, ensemble, tools, samples)] : [];
         Bench[] both = [.. Wanted("zookeeper", theirs), .. Wanted("zab", ours)];
-        await using var floor = new FloorEnsemble(Path.Combine(work, "floor"), tools.Floor);
-        Bench[] rounds = [.. both, .. Wanted(FloorEnsemble.Floor, floor)];
         var watch = Stopwatch.StartNew();
         try
         {
             for (var round = 1; settings.Wants(Part.Rounds) && round <= settings.Rounds; round++)
-                await RoundAsync(rounds, settings, $"round {round} of {settings.Rounds}", watch);
+                await RoundAsync(both, settings, $"round {round} of {settings.Rounds}", watch);
             await DelayedWrites.RunAsync(both, settings, tools);
             for (var round = 1; settings.Wants(Part.Tail) && round <= settings.Rounds; round++)
                 await EachAsync(both, TailLatency.RunAsync, "slowest writes", watch);
@@ -51,8 +44,6 @@ internal static class SideBySideRun
                 await EachAsync(both, LeaderKills.RunAsync, "leaders killed", watch);
             if (settings.Wants(Part.Million))
                 await EachAsync(both, MillionZnodes.RunAsync, $"{settings.Znodes:n0} znodes", watch);
-            if (systems.Contains("etcd") && File.Exists(EtcdEnsemble.Installed))
-                await MeasureEtcdAsync(settings, work, tools, samples, watch);
         }
         finally
         {
@@ -67,14 +58,6 @@ internal static class SideBySideRun
         await ShortRows.RunAsync([.. all.Where(static bench => bench.Ensemble.Runs)], settings);
         foreach (var bench in all)
             await bench.Ensemble.StopAsync();
-    }
-
-    private static async Task MeasureEtcdAsync(Settings settings, string work, LoadTools tools, Samples samples, Stopwatch watch)
-    {
-        await tools.CompileEtcdsAsync();
-        await using var etcd = new EtcdEnsemble(Path.Combine(work, "etcd"));
-        for (var round = 1; round <= settings.Rounds; round++)
-            await EachAsync([new(settings, etcd, tools, samples)], EtcdRows.RunAsync, $"round {round} of {settings.Rounds}", watch);
     }
 
     private static async Task EachAsync(Bench[] both, Func<Bench, Task> run, string what, Stopwatch watch)

@@ -8,7 +8,6 @@ internal static class Table
 {
     public const string Ours = "Akka.Zab";
     public const string ZooKeeper = "ZooKeeper";
-    private static readonly string[] More = ["etcd", FloorEnsemble.Floor];
 
     public static void Print(Samples samples, string how)
     {
@@ -17,20 +16,17 @@ internal static class Table
         Console.WriteLine();
         var isBuild = Row.All.Any(row => samples.Of(ZabEnsemble.OtherBuild, row.Key).Length > 0);
         var beside = isBuild ? ZabEnsemble.OtherBuild : ZooKeeper;
-        string[] more = [.. More.Where(system => Row.All.Any(row => samples.Of(system, row.Key).Length > 0))];
         var heading = isBuild || samples.Releases.Count == 0 ? beside : string.Join(" and ", samples.Releases);
-        Console.WriteLine($"| | Akka.Zab | {heading} | ratio |{(isBuild ? " |" : "")}{string.Concat(more.Select(static system => $" {system} |"))}");
-        Console.WriteLine($"|---|---:|---:|---:|{(isBuild ? "---|" : "")}{string.Concat(more.Select(static _ => "---:|"))}");
+        Console.WriteLine($"| | Akka.Zab | {heading} | ratio |{(isBuild ? " |" : "")}");
+        Console.WriteLine($"|---|---:|---:|---:|{(isBuild ? "---|" : "")}");
         foreach (var row in Row.All)
         {
             var (ours, theirs) = (samples.Of(Ours, row.Key), samples.Of(beside, row.Key));
-            if (ours.Length + theirs.Length + more.Sum(system => samples.Of(system, row.Key).Length) == 0)
+            if (ours.Length + theirs.Length == 0)
                 continue;
             var ratio = Samples.Ratio(ours, theirs);
             var verdict = !isBuild ? "" : row.IsWorse(ratio) ? " **worse** |" : " |";
-            Console.WriteLine(
-                $"| {row.What} | {Cell(ours)} | {Cell(theirs)} | {Number(ratio)} |{verdict}"
-                + string.Concat(more.Select(system => $" {Cell(samples.Of(system, row.Key))} |")));
+            Console.WriteLine($"| {row.What} | {Cell(ours)} | {Cell(theirs)} | {Number(ratio)} |{verdict}");
         }
     }
 
