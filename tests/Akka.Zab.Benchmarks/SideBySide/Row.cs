@@ -33,6 +33,8 @@ internal sealed record Row(string Key, string What, bool HigherIsBetter, Part Pa
         Time("watch", "5,000 watchers notified, ms", Part.Rounds),
         Time("sessions", "5,000 sessions opened, s", Part.Rounds),
         Throughput("lock", "hand-offs of one lock among 9 clients"),
+        new("stale", "immediate reads at another follower that miss a write, %", false, Part.Rounds),
+        new("stale-1ms", "reads at another follower after 1 ms that miss a write, %", false, Part.Rounds),
         .. DelayedWrites.Cases.Select(static one => one.Row),
         new(MutexHandOffs.Key, "hand-offs of ZabMutex or Curator, 1 ms round trip, per second", true, Part.Delay),
         Time("p999-set", "one set at a time, p99.9 ms", Part.Tail),
@@ -56,9 +58,14 @@ internal sealed record Row(string Key, string What, bool HigherIsBetter, Part Pa
     /// <summary>The names that select this row on the command line.</summary>
     public IEnumerable<string> Names => ["all", Part.ToString().ToLowerInvariant(), Key];
 
-    /// <summary>Whether this build is worse than another one by more than a tenth.</summary>
-    /// <param name="ratio">This one's result to the other's.</param>
-    public bool IsWorse(double ratio) => HigherIsBetter ? ratio < 0.9 : ratio > 1.1;
+    /// <summary>True if the middle halves of two sorted lists of results are more than 5 % apart, against us.</summary>
+    public bool IsWorse(double[] ours, double[] theirs) => ours.Length > 0 && theirs.Length > 0 && (HigherIsBetter
+        ? UpperQuartile(ours) < 0.95 * LowerQuartile(theirs)
+        : LowerQuartile(ours) > 1.05 * UpperQuartile(theirs));
+
+    private static double LowerQuartile(double[] sorted) => sorted[sorted.Length / 4];
+
+    private static double UpperQuartile(double[] sorted) => sorted[^(1 + (sorted.Length / 4))];
 
     private static Row Throughput(string key, string what) => new(key, $"{what}, per second", true, Part.Rounds);
 

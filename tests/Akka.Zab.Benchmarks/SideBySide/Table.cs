@@ -25,7 +25,7 @@ internal static class Table
             if (ours.Length + theirs.Length == 0)
                 continue;
             var ratio = Samples.Ratio(ours, theirs);
-            var verdict = !isBuild ? "" : row.IsWorse(ratio) ? " **worse** |" : " |";
+            var verdict = !isBuild ? "" : row.IsWorse(ours, theirs) ? " **worse** |" : " |";
             Console.WriteLine($"| {row.What} | {Cell(ours)} | {Cell(theirs)} | {Number(ratio)} |{verdict}");
         }
     }

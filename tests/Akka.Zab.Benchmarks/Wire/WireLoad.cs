@@ -33,7 +33,8 @@ internal sealed class WireLoad : IDisposable
     {
         servers = [.. ports.Select(_ => new Silence())];
         var root = $"/load-{Environment.ProcessId}-{Stopwatch.GetTimestamp():x}";
-        var value = Enumerable.Repeat((byte)'x', valueBytes).ToArray();
+        var value = new byte[valueBytes];
+        new Random(1).NextBytes(value);
         sessions = [.. Enumerable.Range(0, connections).Select(i =>
             new Session(WireConnection.Open(ports[i % ports.Count], window), $"{root}/c{i}", value, i % ports.Count, i))];
         sessions[0].Call(WireConnection.Create(root, []));

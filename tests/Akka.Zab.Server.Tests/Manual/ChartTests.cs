@@ -3,7 +3,7 @@ using Akka.Zab.Server.Tests.Examples;
 
 namespace Akka.Zab.Server.Tests.Manual;
 
-/// <summary>The chart that the benchmarks draw for README.</summary>
+/// <summary>The chart and the table that the benchmarks make of their samples.</summary>
 public sealed class ChartTests : IDisposable
 {
     readonly string _samples = Path.GetTempFileName();
@@ -37,12 +37,27 @@ public sealed class ChartTests : IDisposable
         Assert.Contains(error, output, StringComparison.Ordinal);
     }
 
-    async Task<(int ExitCode, string Output)> DrawAsync(params string[] samples)
+    [Fact]
+    public async Task A_loss_against_another_build_is_marked_beyond_5_percent_and_the_noise()
+    {
+        (string Row, int Ours)[] results =
+            [("get", 93), ("set", 96), ("create", 80), ("create", 99), ("set-one", 107), ("get-one", 80)];
+
+        var (_, output) = await RunAsync(
+            "table", [.. results.Select(one => $"Akka.Zab\t{one.Row}\t{one.Ours}\nother build\t{one.Row}\t100")]);
+
+        var marked = output.Split('\n').Where(line => line.Contains("**worse**", StringComparison.Ordinal));
+        Assert.Equal(["| get", "| one set at a time"], marked.Select(line => line.Split(',')[0]));
+    }
+
+    Task<(int ExitCode, string Output)> DrawAsync(params string[] samples) => RunAsync("chart", samples);
+
+    async Task<(int ExitCode, string Output)> RunAsync(string mode, string[] samples)
     {
         await File.WriteAllLinesAsync(_samples, samples);
         var own = new DirectoryInfo(AppContext.BaseDirectory);
         var program = Path.Combine(
             Repository.Folder, "tests", "Akka.Zab.Benchmarks", "bin", own.Parent!.Name, own.Name, "zab-benchmarks.dll");
-        return await new Command(Command.DotNetHost, program, "chart", _samples).RunAsync();
+        return await new Command(Command.DotNetHost, program, mode, _samples).RunAsync();
     }
 }
