@@ -91,12 +91,8 @@ public class MembersTests
             _process = ZabProcess.Start("server", "--config", config, "--data", Path.Combine(folder, $"{id}"));
         }
 
-        public async Task ServesAsync()
-        {
-            using var patience = new CancellationTokenSource(_patience);
-            while (!(await ServerReport.AskAsync(ClientAddress, _patience, patience.Token)).Serves)
-                await Task.Delay(50, patience.Token);
-        }
+        public Task ServesAsync() => Poll.UntilAsync(
+            async () => (await ServerReport.AskAsync(ClientAddress, _patience, default)).Serves, _patience);
 
         public ValueTask DisposeAsync() => _process?.DisposeAsync() ?? ValueTask.CompletedTask;
     }
@@ -336,16 +332,7 @@ public class MembersTests
         return 0;
     }
 
-    static async Task<T> WaitForAsync<T>(Func<Task<T>> ask, Func<T, bool> isThere)
-    {
-        using var patience = new CancellationTokenSource(_patience);
-        while (true)
-        {
-            var answer = await ask();
-            if (isThere(answer)) return answer;
-            await Task.Delay(50, patience.Token);
-        }
-    }
+    static Task<T> WaitForAsync<T>(Func<Task<T>> ask, Func<T, bool> isThere) => Poll.ForAsync(ask, isThere, _patience);
 
     static async Task<string> ZabAsync(int expected, string[] arguments)
     {

@@ -180,17 +180,11 @@ public sealed class ServerProcesses : IAsyncDisposable, IAsyncLifetime
     }
 
     /// <summary>Waits until all servers serve, under one leader.</summary>
-    public async Task SettledAsync()
-    {
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        while (true)
-        {
-            var reports = await Task.WhenAll(Ports.Select(
-                port => ServerReport.AskAsync($"127.0.0.1:{port}", TimeSpan.FromSeconds(5), patience.Token)));
-            if (reports.All(report => report.Serves) && reports.Count(report => report.Leads) == 1) return;
-            await Task.Delay(50, patience.Token);
-        }
-    }
+    public Task SettledAsync() => Poll.ForAsync(
+        () => Task.WhenAll(
+            Ports.Select(port => ServerReport.AskAsync($"127.0.0.1:{port}", TimeSpan.FromSeconds(5), default))),
+        reports => reports.All(report => report.Serves) && reports.Count(report => report.Leads) == 1,
+        TimeSpan.FromSeconds(60));
 
     public string Log(int server) => File.ReadAllText(Path.Combine(Folder, $"{server}", "server.log"));
 

@@ -99,16 +99,13 @@ internal sealed class LocalEnsemble(string settings = "") : IDisposable
     /// <param name="except">The previous leader, which does not count.</param>
     public async Task<int> ElectedAsync(int except = 0)
     {
-        using var timeout = new CancellationTokenSource(Patience);
-        while (true)
-        {
-            // Convergence cannot be used here, because the leader does not count a removed server as synchronized.
-            var all = await Task.WhenAll(Servers.Values.Select(system => Zab.Get(system).StatusAsync()));
-            var term = (all[0].Leader, all[0].Epoch);
-            if (term.Leader != except && all.All(status => status.Serving && (status.Leader, status.Epoch) == term))
-                return term.Leader;
-            await Task.Delay(5, timeout.Token);
-        }
+        // Convergence cannot be used here, because the leader does not count a removed server as synchronized.
+        var statuses = await Poll.ForAsync(
+            () => Task.WhenAll(Servers.Values.Select(system => Zab.Get(system).StatusAsync())),
+            all => all[0].Leader != except
+                && all.All(status => status.Serving && (status.Leader, status.Epoch) == (all[0].Leader, all[0].Epoch)),
+            Patience, intervalMs: 5);
+        return statuses[0].Leader;
     }
 
     /// <summary>A hash of everything that a server's tree holds.</summary>

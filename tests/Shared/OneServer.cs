@@ -92,12 +92,7 @@ public class OneServer : IAsyncLifetime, IAsyncDisposable
     }
 
     /// <summary>Waits until something is so.</summary>
-    public static async Task UntilAsync(Func<Task<bool>> isSo)
-    {
-        using var patience = new CancellationTokenSource(Patience);
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(5));
-        while (!await isSo()) await timer.WaitForNextTickAsync(patience.Token);
-    }
+    public static Task UntilAsync(Func<Task<bool>> isSo) => Poll.UntilAsync(isSo, Patience, intervalMs: 5);
 
     /// <summary>Waits until something is so.</summary>
     public static Task UntilAsync(Func<bool> isSo) => UntilAsync(() => Task.FromResult(isSo()));

@@ -19,10 +19,9 @@ public sealed class ConsoleWarningTests
             """,
             hasPages: true);
 
-        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        string page;
-        while (!(page = (await server.AskAsync("/", ("Accept", "text/html"))).Text).Contains("3 warnings"))
-            await Task.Delay(500, timeout.Token);
+        var page = await Poll.ForAsync(
+            async () => (await server.AskAsync("/", ("Accept", "text/html"))).Text,
+            text => text.Contains("3 warnings"), TimeSpan.FromMinutes(1), intervalMs: 500);
 
         Assert.Matches($"(?s)Backups are failing.*expires in 5 days.*{damaged.Name}", page);
     }

@@ -45,20 +45,14 @@ internal sealed class Application : IAsyncDisposable
         .Where(member => member.Status == MemberStatus.Up).ToDictionary(member => $"{member.Address}", member => member.UniqueAddress.Uid);
 
     /// <summary>Waits until the cluster has no node at an address.</summary>
-    public async Task WaitForRemovalAsync(string server)
-    {
-        using var timeout = new CancellationTokenSource(_timeout);
-        while (Cluster.Cluster.Get(_system).State.Members.Any(member => $"{member.Address}" == server))
-            await Task.Delay(100, timeout.Token);
-    }
+    public Task WaitForRemovalAsync(string server) => Poll.UntilAsync(
+        () => Cluster.Cluster.Get(_system).State.Members.All(member => $"{member.Address}" != server), _timeout);
 
     /// <summary>Waits until a node is up at each address, with none of the earlier uids.</summary>
-    public async Task WaitForNodesAsync(IEnumerable<string> servers, params int[] earlier)
-    {
-        using var timeout = new CancellationTokenSource(_timeout);
-        while (Nodes() is var nodes && !servers.All(server => nodes.TryGetValue(server, out var node) && !earlier.Contains(node)))
-            await Task.Delay(100, timeout.Token);
-    }
+    public Task WaitForNodesAsync(IEnumerable<string> servers, params int[] earlier) => Poll.UntilAsync(
+        () => Nodes() is var nodes
+            && servers.All(server => nodes.TryGetValue(server, out var node) && !earlier.Contains(node)),
+        _timeout);
 
     /// <summary>Downs a node.</summary>
     public void Down(string server) => Cluster.Cluster.Get(_system).Down(Address.Parse(server));

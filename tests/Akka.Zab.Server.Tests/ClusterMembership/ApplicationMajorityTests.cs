@@ -61,8 +61,8 @@ public sealed class ApplicationMajorityTests
 
         // The server stops its resolver when it hears no node any more.
         await second.System.Terminate();
-        using var timeout = new CancellationTokenSource(HostedApplication.Timeout);
-        while (await zab.ExistsAsync("/leases/orders-akka-sbr") is not null) await Task.Delay(100, timeout.Token);
+        await Poll.UntilAsync(
+            async () => await zab.ExistsAsync("/leases/orders-akka-sbr") is null, HostedApplication.Timeout);
 
         Task<HostedApplication> StartAsync(int port) => HostedApplication.StartAsync(akka => akka
             .WithClustering(new ClusterOptions { SplitBrainResolver = resolver })

@@ -35,11 +35,7 @@ internal sealed class HostedApplication(IHost host, ConcurrentQueue<string> log)
         return new HostedApplication(application, log);
     }
 
-    public static async Task UntilAsync(Func<bool> condition)
-    {
-        using var timeout = new CancellationTokenSource(Timeout);
-        while (!condition()) await Task.Delay(20, timeout.Token);
-    }
+    public static Task UntilAsync(Func<bool> condition) => Poll.UntilAsync(condition, Timeout, intervalMs: 20);
 
     public Task LogsAsync(string text) => UntilAsync(() => log.Any(line => line.Contains(text, StringComparison.Ordinal)));
 

@@ -86,8 +86,7 @@ public sealed class LockCommandTests(InProcessServer server) : IClassFixture<InP
     {
         await using var hold = await new ZabMutex(server.Client, _path).AcquireAsync();
         await using var zab = Lock("echo started");
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        while ((await server.Client.GetChildrenAsync(_path)).Names.Count < 2) await Task.Delay(20, timeout.Token);
+        await SomeoneWaitsAsync();
         zab.Terminate();
         Assert.Equal(1, await zab.ExitAsync());
         Assert.Equal("zab: Stopped while waiting for the lock; the program was not run.", zab.Output.TrimEnd());
@@ -160,8 +159,7 @@ public sealed class LockCommandTests(InProcessServer server) : IClassFixture<InP
         await using var zab = Lock(Stubborn, options);
         var pids = await PidsAsync(zab);
         await using var waiter = Lock("echo started", [.. options, "--wait", "100"]);
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        while ((await server.Client.GetChildrenAsync(_path)).Names.Count < 2) await Task.Delay(20, timeout.Token);
+        await SomeoneWaitsAsync();
         proxy.Become(Fault.Drop);
         await AssertGoneAtReleaseAsync(pids);
         await AssertLostAsync(zab);
@@ -188,4 +186,7 @@ public sealed class LockCommandTests(InProcessServer server) : IClassFixture<InP
         Assert.Equal(1, await zab.ExitAsync());
         Assert.Contains($"The lock {_path} was lost, and the program was stopped. The session was not confirmed in time", zab.Output);
     }
+
+    Task SomeoneWaitsAsync() => Poll.UntilAsync(
+        async () => (await server.Client.GetChildrenAsync(_path)).Names.Count >= 2, TimeSpan.FromSeconds(60));
 }

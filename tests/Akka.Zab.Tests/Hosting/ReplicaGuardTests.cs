@@ -31,9 +31,8 @@ public sealed class ReplicaGuardTests : IDisposable
         edit.ApplyPart(default, new SetDataTxn("/a", [2], 0));
         replica.Tell(new ResetReplica(edit.Commit()));
 
-        using var timeout = new CancellationTokenSource(Timeout);
-        while (await MismatchesAsync(wrong) < 2 || await MismatchesAsync(leader) < 2)
-            await Task.Delay(50, timeout.Token);
+        await Poll.UntilAsync(
+            async () => await MismatchesAsync(wrong) >= 2 && await MismatchesAsync(leader) >= 2, Timeout);
         Assert.Equal(0, await MismatchesAsync(right));
         await _ensemble.StopAsync(wrong);
         Assert.Contains(KeptLog.Of(system), line => line.Contains("digest mismatch at zxid", StringComparison.Ordinal)

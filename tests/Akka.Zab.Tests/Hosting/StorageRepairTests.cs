@@ -215,10 +215,10 @@ public sealed class StorageRepairTests(CrashImage image) : IClassFixture<CrashIm
     private static async Task VoteIsLostAsync(ActorSystem system)
     {
         var member = Zab.Get(system);
-        using var deadline = new CancellationTokenSource(Timeout);
         var mark = Path.Combine(member.Settings.DataFolder, "high-water-mark");
-        while (HighWaterMark.Read(mark, member.Settings.ServerId) == member.Settings.History.Mark!.Initial)
-            await Task.Delay(10, deadline.Token);
+        await Poll.UntilAsync(
+            () => HighWaterMark.Read(mark, member.Settings.ServerId) != member.Settings.History.Mark!.Initial,
+            Timeout, intervalMs: 10);
     }
 
     private static async Task AssertHasEverythingAsync(ActorSystem system)
