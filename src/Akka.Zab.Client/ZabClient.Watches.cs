@@ -22,7 +22,7 @@ public sealed partial class ZabClient
     /// <summary>
     /// Sets a persistent watch and first replays its events since a zxid, so that none is missed after a disconnect or
     /// when another process takes over. The events are delivered like those of other watches. Servers retain the latest
-    /// 16,384 changes.
+    /// 16,384 changes, but at most 16 MiB of them.
     /// </summary>
     /// <param name="path">The znode's absolute path; it need not exist.</param>
     /// <param name="sinceZxid">The last zxid that you have processed, taken from an event or a stat.</param>
