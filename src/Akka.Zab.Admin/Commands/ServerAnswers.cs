@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Akka.Zab.Admin.Metrics;
+using Akka.Zab.Client.Jute;
 using Akka.Zab.Client.Remoting;
 using Akka.Zab.Protocol;
 using Akka.Zab.ZooKeeper.Connections;
@@ -210,7 +211,7 @@ internal static class ServerAnswers
         };
         if (connection.SessionId == 0) return json;
         json["session_id"] = connection.SessionId;
-        json["last_operation"] = ConnectionAnswers.NameOf(last.Operation);
+        json["last_operation"] = ((OpCode)last.Operation).ShortName();
         json["established"] = connection.OpenedAt.ToUnixTimeMilliseconds();
         json["session_timeout"] = connection.TimeoutMs;
         json["last_cxid"] = last.Xid;

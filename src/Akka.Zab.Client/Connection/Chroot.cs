@@ -33,14 +33,8 @@ internal sealed class Chroot
         MultiRead multi => new MultiRead(Array.ConvertAll(multi.Operations.ToArray(), read => (ReadRequest)Into(read))),
         PinnedRead pinned => pinned with { Reads = (MultiRead)Into(pinned.Reads) },
         ReadRequest read => read with { Path = Into(read.Path) },
-        Create create => create with { Path = Into(create.Path) },
-        Delete delete => delete with { Path = Into(delete.Path) },
-        SetData set => set with { Path = Into(set.Path) },
-        SetAcl set => set with { Path = Into(set.Path) },
-        Check check => check with { Path = Into(check.Path) },
-        Sync sync => sync with { Path = Into(sync.Path) },
         Multi multi => new Multi(Array.ConvertAll(multi.Operations.ToArray(), write => (WriteRequest)Into(write))),
-        IExtendedWrite write => write.At(Into(write.Path)),
+        IPathWrite write => write.At(Into(write.Path)),
         _ => request,
     };
 

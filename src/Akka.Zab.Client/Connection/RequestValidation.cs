@@ -27,13 +27,7 @@ internal static class RequestValidation
     public static string? PathOf(Request request) => request switch
     {
         ReadRequest read => read.Path,
-        Create create => create.Path,
-        SetData set => set.Path,
-        Delete delete => delete.Path,
-        SetAcl set => set.Path,
-        Check check => check.Path,
-        Sync sync => sync.Path,
-        IExtendedWrite write => write.Path,
+        IPathWrite write => write.Path,
         _ => null,
     };
 
@@ -54,7 +48,7 @@ internal static class RequestValidation
                 ArgumentNullException.ThrowIfNull(auth.Scheme, "scheme");
                 ArgumentNullException.ThrowIfNull(auth.Credentials, "credentials");
                 break;
-            case ReadRequest or Create or SetData or Delete or SetAcl or Client.Check or Sync or IExtendedWrite:
+            case ReadRequest or IPathWrite:
                 ArgumentNullException.ThrowIfNull(PathOf(request), "path");
                 if (request is Create create) ThrowIfIncomplete(create.Acl);
                 else if (request is SetAcl set) ThrowIfIncomplete(set.Acl);

@@ -8,7 +8,7 @@ namespace Akka.Zab.Client;
 /// <param name="Path">The znode's absolute path. Its parent need not exist.</param>
 public sealed record CheckAbsent(string Path) : WriteRequest, IExtendedWrite
 {
-    WriteRequest IExtendedWrite.At(string path) => this with { Path = path };
+    WriteRequest IPathWrite.At(string path) => this with { Path = path };
 }
 
 /// <summary>
@@ -25,7 +25,7 @@ public sealed record CheckUnchanged(string Path, Stat Stat, bool IgnoreChildren 
         (now.CreatedZxid, now.ModifiedZxid, now.AclVersion) == (Stat.CreatedZxid, Stat.ModifiedZxid, Stat.AclVersion)
         && (IgnoreChildren || now.ChildrenZxid == Stat.ChildrenZxid);
 
-    WriteRequest IExtendedWrite.At(string path) => this with { Path = path };
+    WriteRequest IPathWrite.At(string path) => this with { Path = path };
 }
 
 /// <summary>
@@ -37,7 +37,7 @@ public sealed record CheckUnchanged(string Path, Stat Stat, bool IgnoreChildren 
 /// <param name="Next">The lowest number of the next sequential child; 0 or more.</param>
 public sealed record RaiseSequence(string Path, int Next) : WriteRequest, IExtendedWrite
 {
-    WriteRequest IExtendedWrite.At(string path) => this with { Path = path };
+    WriteRequest IPathWrite.At(string path) => this with { Path = path };
 }
 
 /// <summary>
@@ -58,7 +58,7 @@ public sealed record DeleteTree(string Path) : WriteRequest, IExtendedWrite
     /// </summary>
     internal long UnchangedSince { get; init; }
 
-    WriteRequest IExtendedWrite.At(string path) => this with { Path = path };
+    WriteRequest IPathWrite.At(string path) => this with { Path = path };
 }
 
 /// <summary>
@@ -67,7 +67,7 @@ public sealed record DeleteTree(string Path) : WriteRequest, IExtendedWrite
 /// </summary>
 internal sealed record RaiseVersion(string Path, int Version, bool IsOfAcl = false) : WriteRequest, IExtendedWrite
 {
-    WriteRequest IExtendedWrite.At(string path) => this with { Path = path };
+    WriteRequest IPathWrite.At(string path) => this with { Path = path };
 }
 
 /// <summary>
@@ -77,7 +77,7 @@ internal sealed record RaiseVersion(string Path, int Version, bool IsOfAcl = fal
 internal sealed record CheckAccess(string Path, Permissions Permissions, long ExistsSince = long.MaxValue)
     : WriteRequest, IExtendedWrite
 {
-    WriteRequest IExtendedWrite.At(string path) => this with { Path = path };
+    WriteRequest IPathWrite.At(string path) => this with { Path = path };
 }
 
 /// <summary>
@@ -85,17 +85,11 @@ internal sealed record CheckAccess(string Path, Permissions Permissions, long Ex
 /// </summary>
 internal sealed record CheckQuota(string Path, long Znodes, long Bytes) : WriteRequest, IExtendedWrite
 {
-    WriteRequest IExtendedWrite.At(string path) => this with { Path = path };
+    WriteRequest IPathWrite.At(string path) => this with { Path = path };
 }
 
 /// <summary>A write that Apache ZooKeeper and releases before 0.4 do not have.</summary>
-internal interface IExtendedWrite
-{
-    string Path { get; }
-
-    /// <summary>Returns the same write for another path.</summary>
-    WriteRequest At(string path);
-}
+internal interface IExtendedWrite : IPathWrite;
 
 /// <summary>Classifies requests by where they are allowed.</summary>
 internal static class ExtendedWrites

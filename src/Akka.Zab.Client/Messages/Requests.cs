@@ -135,7 +135,7 @@ public sealed record MultiRead(IReadOnlyList<ReadRequest> Operations) : ReadRequ
 /// <param name="Acl">Its access control list.</param>
 /// <param name="Mode">Its kind.</param>
 public sealed record Create(string Path, byte[]? Data, IReadOnlyList<Acl> Acl, CreateMode Mode = CreateMode.Persistent)
-    : WriteRequest
+    : WriteRequest, IPathWrite
 {
     /// <summary>Its access control list.</summary>
     public IReadOnlyList<Acl> Acl { get; init; } = Wire.Array(Acl);
@@ -144,18 +144,26 @@ public sealed record Create(string Path, byte[]? Data, IReadOnlyList<Acl> Acl, C
     /// Milliseconds that a znode with a time to live may be childless and unmodified, 1 to 2^40-1; 0 for other modes.
     /// </summary>
     public long TimeToLiveMs { get; init; }
+
+    WriteRequest IPathWrite.At(string path) => this with { Path = path };
 }
 
 /// <summary>Delete a znode that has no children. Answered by <see cref="DoneReply"/>.</summary>
 /// <param name="Path">The znode's absolute path.</param>
 /// <param name="Version">The expected version of its data, or -1 for any.</param>
-public sealed record Delete(string Path, int Version = -1) : WriteRequest;
+public sealed record Delete(string Path, int Version = -1) : WriteRequest, IPathWrite
+{
+    WriteRequest IPathWrite.At(string path) => this with { Path = path };
+}
 
 /// <summary>Set a znode's data. Answered by <see cref="StatReply"/>.</summary>
 /// <param name="Path">The znode's absolute path.</param>
 /// <param name="Data">The new data; null and empty differ.</param>
 /// <param name="Version">The expected version of its data, or -1 for any.</param>
-public sealed record SetData(string Path, byte[]? Data, int Version = -1) : WriteRequest;
+public sealed record SetData(string Path, byte[]? Data, int Version = -1) : WriteRequest, IPathWrite
+{
+    WriteRequest IPathWrite.At(string path) => this with { Path = path };
+}
 
 /// <summary>
 /// Set a znode's ACL. Needs ADMIN; within a <see cref="Multi"/>, also Akka.Zab 0.4 on all servers. Answered by
@@ -164,10 +172,12 @@ public sealed record SetData(string Path, byte[]? Data, int Version = -1) : Writ
 /// <param name="Path">The znode's absolute path.</param>
 /// <param name="Acl">The new ACL; not empty.</param>
 /// <param name="Version">The expected version of the ACL (aversion), or -1 for any.</param>
-public sealed record SetAcl(string Path, IReadOnlyList<Acl> Acl, int Version = -1) : WriteRequest
+public sealed record SetAcl(string Path, IReadOnlyList<Acl> Acl, int Version = -1) : WriteRequest, IPathWrite
 {
     /// <summary>The new ACL.</summary>
     public IReadOnlyList<Acl> Acl { get; init; } = Wire.Array(Acl);
+
+    WriteRequest IPathWrite.At(string path) => this with { Path = path };
 }
 
 /// <summary>
@@ -175,7 +185,10 @@ public sealed record SetAcl(string Path, IReadOnlyList<Acl> Acl, int Version = -
 /// </summary>
 /// <param name="Path">The znode's absolute path.</param>
 /// <param name="Version">The expected version of its data, or -1 for any.</param>
-public sealed record Check(string Path, int Version = -1) : WriteRequest;
+public sealed record Check(string Path, int Version = -1) : WriteRequest, IPathWrite
+{
+    WriteRequest IPathWrite.At(string path) => this with { Path = path };
+}
 
 /// <summary>
 /// Several operations as one atomic transaction. Answered by <see cref="MultiReply"/>, also on failure.
@@ -192,13 +205,15 @@ public sealed record Multi(IReadOnlyList<WriteRequest> Operations) : WriteReques
 /// was committed when the leader received the request, and a quorum has confirmed that leader.
 /// </summary>
 /// <param name="Path">Echoed in the reply and otherwise ignored, as in ZooKeeper.</param>
-public sealed record Sync(string Path) : WriteRequest
+public sealed record Sync(string Path) : WriteRequest, IPathWrite
 {
     /// <summary>
     /// True to fail with <see cref="ZabError.Unimplemented"/> if the server is an Apache ZooKeeper, whose sync is not
     /// confirmed by a quorum.
     /// </summary>
     public bool Confirmed { get; init; }
+
+    WriteRequest IPathWrite.At(string path) => this with { Path = path };
 }
 
 /// <summary>End the session; its ephemeral znodes are deleted. Answered by <see cref="DoneReply"/>.</summary>

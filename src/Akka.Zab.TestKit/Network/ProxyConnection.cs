@@ -76,12 +76,8 @@ internal sealed class ProxyConnection(ClientNetwork network, Socket client) : ID
             return true;
         }
 
-        if (network.BeforeWrite is { } beforeWrite && operation is OpCode.Create or OpCode.Create2 or OpCode.CreateContainer
-            or OpCode.CreateTtl or OpCode.Delete or OpCode.SetData or OpCode.SetAcl or OpCode.Multi
-            or OpCode.DeleteTree)
-        {
+        if (network.BeforeWrite is { } beforeWrite && operation.WritesZnodes())
             await beforeWrite(Session).ConfigureAwait(false);
-        }
 
         if (Volatile.Read(ref _lostXid) == NoXid && network.TakeLostReply(Session, _number))
             Volatile.Write(ref _lostXid, IntAt(head, Xid));

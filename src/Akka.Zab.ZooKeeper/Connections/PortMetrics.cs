@@ -73,7 +73,7 @@ internal sealed class PortMetrics
     /// <param name="latency">In stopwatch ticks.</param>
     public void Answered(int operation, long latency)
     {
-        var timing = IsUpdate((OpCode)operation) ? _updates : _reads;
+        var timing = ((OpCode)operation).IsUpdate() ? _updates : _reads;
         if (timing.IsWanted) timing.Record(Stopwatch.GetElapsedTime(0, latency));
     }
 
@@ -103,11 +103,6 @@ internal sealed class PortMetrics
     /// <summary>Counts a connection without a client certificate.</summary>
     public void ConnectedWithoutCertificate(IPAddress address) =>
         (IPAddress.IsLoopback(address) ? _localWithoutCertificate : _remoteWithoutCertificate).Add(1);
-
-    /// <summary>True if the operation is a write.</summary>
-    internal static bool IsUpdate(OpCode operation) => operation is OpCode.Create or OpCode.Create2 or OpCode.CreateContainer
-        or OpCode.CreateTtl or OpCode.Delete or OpCode.SetData or OpCode.SetAcl or OpCode.Multi or OpCode.Reconfig
-        or OpCode.DeleteTree or OpCode.CloseSession;
 
     /// <summary>Reply sizes in bytes, averaged over replies that were encoded together; -1 before the first.</summary>
     sealed class ReplySizes

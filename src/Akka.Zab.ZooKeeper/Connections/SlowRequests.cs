@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Akka.Zab.Metrics;
 using Akka.Zab.Sessions;
-using Akka.Zab.ZooKeeper.Words;
 
 namespace Akka.Zab.ZooKeeper.Connections;
 
@@ -20,11 +19,11 @@ internal sealed class SlowRequests(TimeSpan limit, WriteStages stages, SlowLog l
     public void Answered(in LastAnswer last, long session, string remote)
     {
         if (last.Latency < _limit) return;
-        var name = ConnectionAnswers.NameOf(last.Operation);
+        var name = ((OpCode)last.Operation).ShortName();
         log.Note($"{name} of session 0x{session:x} at {remote} took {Milliseconds(last.Latency)} ms{Stages(last)}");
     }
 
-    string Stages(in LastAnswer last) => PortMetrics.IsUpdate((OpCode)last.Operation)
+    string Stages(in LastAnswer last) => ((OpCode)last.Operation).IsUpdate()
         ? stages.Describe(last.Zxid, last.AnsweredAt - last.Latency, last.AnsweredAt)
         : "";
 

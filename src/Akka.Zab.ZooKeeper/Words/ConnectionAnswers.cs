@@ -27,8 +27,9 @@ internal static class ConnectionAnswers
     static string Details(in ConnectionSnapshot connection)
     {
         var (traffic, last) = (connection.Traffic, connection.Last);
+        var name = ((OpCode)last.Operation).ShortName();
         var session = FormattableString.Invariant(
-            $",sid=0x{connection.SessionId:x},lop={NameOf(last.Operation)},est={connection.OpenedAt.ToUnixTimeMilliseconds()},to={connection.TimeoutMs}");
+            $",sid=0x{connection.SessionId:x},lop={name},est={connection.OpenedAt.ToUnixTimeMilliseconds()},to={connection.TimeoutMs}");
         if (last.Operation == 0) return session;
         var answer = FormattableString.Invariant(
             $",lcxid=0x{last.Xid:x},lzxid=0x{last.Zxid:x},lresp={Milliseconds(last.AnsweredAt)},llat={Milliseconds(last.Latency)}");
@@ -37,32 +38,4 @@ internal static class ConnectionAnswers
     }
 
     static long Milliseconds(long ticks) => ticks * 1000 / Stopwatch.Frequency;
-
-    /// <summary>ZooKeeper's short names of operations.</summary>
-    public static string NameOf(int operation) => (OpCode)operation switch
-    {
-        OpCode.Create or OpCode.Create2 or OpCode.CreateContainer or OpCode.CreateTtl => "CREA",
-        OpCode.Delete or OpCode.DeleteTree => "DELE",
-        OpCode.Exists => "EXIS",
-        OpCode.GetData => "GETD",
-        OpCode.SetData => "SETD",
-        OpCode.GetAcl => "GETA",
-        OpCode.SetAcl => "SETA",
-        OpCode.GetChildren or OpCode.GetChildren2 or OpCode.GetChildrenPage => "GETC",
-        OpCode.Sync or OpCode.Confirm => "SYNC",
-        OpCode.Ping => "PING",
-        OpCode.Multi => "MULT",
-        OpCode.MultiRead or OpCode.PinnedRead => "MLTR",
-        OpCode.Reconfig => "RECO",
-        OpCode.CheckWatches => "CHKW",
-        OpCode.RemoveWatches => "REMW",
-        OpCode.SetWatches => "SETW",
-        OpCode.SetWatches2 => "STW2",
-        OpCode.AddWatch or OpCode.ResumeWatch => "ADDW",
-        OpCode.GetEphemerals => "GETE",
-        OpCode.GetAllChildrenNumber => "GETACN",
-        OpCode.WhoAmI => "HOMI",
-        OpCode.CloseSession => "CLOS",
-        _ => "NA",
-    };
 }

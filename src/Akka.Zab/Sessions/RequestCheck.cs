@@ -26,7 +26,6 @@ internal static class RequestCheck
         // A check by itself would be a write that changes nothing: ZooKeeper refuses it since 3.9.
         _ when ExtendedWrites.NeedsMulti(request) => ZabError.Unimplemented,
         Multi multi => VerdictOnParts(multi.Operations),
-        Sync sync => sync.Path is null ? ZabError.MarshallingError : ZabError.Ok,
         WriteRequest write => VerdictOnWrite(write),
         AddAuth auth => auth.Scheme is null || auth.Credentials is null ? ZabError.MarshallingError : ZabError.Ok,
         SaslLogin login => login.Token is null ? ZabError.MarshallingError : ZabError.Ok,
@@ -47,16 +46,10 @@ internal static class RequestCheck
 
     private static ZabError VerdictOnWrite(WriteRequest write) => write switch
     {
-        Create create => create.Path is null ? ZabError.MarshallingError
-            : IsAcl(create.Acl) ? ZabError.Ok : ZabError.InvalidAcl,
-        SetAcl set => set.Path is null ? ZabError.MarshallingError
-            : IsAcl(set.Acl) ? ZabError.Ok : ZabError.InvalidAcl,
-        SetData set => set.Path is null ? ZabError.MarshallingError : ZabError.Ok,
-        Delete delete => delete.Path is null ? ZabError.MarshallingError : ZabError.Ok,
-        Check check => check.Path is null ? ZabError.MarshallingError : ZabError.Ok,
-        IExtendedWrite extended => extended.Path is null ? ZabError.MarshallingError : ZabError.Ok,
-        CloseSession or Reconfigure or TransferLeadership => ZabError.Ok,
-        OpenSession or ReattachSession => ZabError.Unimplemented,
+        IPathWrite { Path: null } => ZabError.MarshallingError,
+        Create create => IsAcl(create.Acl) ? ZabError.Ok : ZabError.InvalidAcl,
+        SetAcl set => IsAcl(set.Acl) ? ZabError.Ok : ZabError.InvalidAcl,
+        IPathWrite or CloseSession or Reconfigure or TransferLeadership => ZabError.Ok,
         _ => ZabError.Unimplemented,
     };
 

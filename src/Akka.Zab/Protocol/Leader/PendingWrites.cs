@@ -154,13 +154,7 @@ internal sealed class PendingWrites(long maxBytes = long.MaxValue)
                 foreach (var part in multi.Operations)
                     bytes += SizeOf(part);
                 return bytes;
-            case Delete delete:
-                return BytesOfWrite + (delete.Path?.Length ?? 0);
-            case Check check:
-                return BytesOfWrite + (check.Path?.Length ?? 0);
-            case Sync sync:
-                return BytesOfWrite + (sync.Path?.Length ?? 0);
-            case IExtendedWrite write:
+            case IPathWrite write:
                 return BytesOfWrite + (write.Path?.Length ?? 0);
             default:
                 return BytesOfWrite;
