@@ -2,23 +2,19 @@ using Akka.Event;
 
 namespace Akka.Zab.Protocol;
 
-/// <summary>A behaviour of the peer, or a part of one. It runs on the peer's thread only.</summary>
-internal abstract class PeerComponent(Peer peer)
+/// <summary>
+/// A behaviour of the peer, or a part of one. It runs on the peer's thread only. A part's constructor names the state
+/// that it uses; only a <see cref="PeerRole"/> has the peer itself.
+/// </summary>
+internal abstract class PeerComponent(PeerHost host)
 {
-    protected Peer Peer => peer;
+    protected PeerHost Host => host;
 
-    protected PeerContext Context => peer.World;
+    protected PeerContext Context => host.Context;
 
-    protected PeerSettings Settings => peer.World.Settings;
+    protected PeerSettings Settings => host.Context.Settings;
 
-    protected Membership Membership => peer.Membership;
+    protected ILoggingAdapter Log => host.Log;
 
-    /// <summary>The current quorum; during a reconfiguration, the joint quorum of the old and the new configuration.</summary>
-    protected IQuorum Quorum => peer.Membership;
-
-    protected PeerHistory History => peer.History;
-
-    protected ILoggingAdapter Log => peer.Log;
-
-    protected int Self => peer.World.Self;
+    protected int Self => host.Context.Self;
 }

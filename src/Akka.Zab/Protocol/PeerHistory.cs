@@ -32,6 +32,11 @@ internal sealed class PeerHistory(
     /// <summary>The latest epoch that this server has promised itself to.</summary>
     public int AcceptedEpoch { get; private set; }
 
+    /// <summary>
+    /// The leader to whom the latest promise was made by this process; 0 if it was made before it started.
+    /// </summary>
+    public int PromisedTo { get; set; }
+
     /// <summary>The epoch whose history it holds.</summary>
     public int CurrentEpoch { get; private set; }
 

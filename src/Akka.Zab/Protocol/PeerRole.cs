@@ -1,10 +1,13 @@
+using Akka.Event;
+using Akka.Zab.Tree;
+
 namespace Akka.Zab.Protocol;
 
 /// <summary>
 /// A behaviour of the peer: <see cref="Looking"/>, <see cref="Following"/> or <see cref="Leading"/>. Each starts with no state
 /// from the one before it, except what the peer holds: the history, the election round, and the unreachable servers.
 /// </summary>
-internal abstract class PeerRole(Peer peer) : PeerComponent(peer)
+internal abstract class PeerRole(Peer peer) : PeerComponent(peer.Host)
 {
     public abstract ServerRole Name { get; }
 
@@ -16,6 +19,16 @@ internal abstract class PeerRole(Peer peer) : PeerComponent(peer)
 
     /// <summary>True while this server follows a leader that it does not hear.</summary>
     public virtual bool Suspects => false;
+
+    protected Peer Peer => peer;
+
+    protected PeerHistory History => peer.History;
+
+    protected Membership Membership => peer.Membership;
+
+    protected VoteExchange Votes => peer.Votes;
+
+    protected ServingState Serving => peer.Serving;
 
     public abstract void Enter();
 
@@ -35,4 +48,15 @@ internal abstract class PeerRole(Peer peer) : PeerComponent(peer)
 
     /// <summary>Adds what only this role knows to the peer's status.</summary>
     public virtual PeerStatus Describe(PeerStatus status) => status;
+
+    /// <summary>Whoever runs this server has to know that the ensemble does without it.</summary>
+    protected void WarnIfNoMember()
+    {
+        if (Membership.Active.Has(Self) || Membership.Active == Ensemble.Unknown)
+            return;
+        Log.Warning(
+            "Server {0}: is not a member of the ensemble (configuration {1}). It follows without a vote until a "
+            + "reconfiguration adds it. If it was removed, stop it.",
+            Self, Zxid.Text(Membership.Active.Version));
+    }
 }

@@ -9,7 +9,7 @@ namespace Akka.Zab.Protocol;
 /// other servers send for that zxid, whichever comes first. A mismatch is counted each time, and logged once for each server
 /// until the digests match again.
 /// </summary>
-internal sealed class DigestComparison(Peer peer)
+internal sealed class DigestComparison(PeerHost host, PeerHistory history)
 {
     private readonly Dictionary<int, long> early = [];
     private readonly HashSet<int> logged = [];
@@ -24,19 +24,19 @@ internal sealed class DigestComparison(Peer peer)
     public void Begin()
     {
         Cancel();
-        zxid = peer.History.Committed;
+        zxid = history.Committed;
         // The request follows that commit in the replica's mailbox, and precedes the next one.
-        peer.AskTree(tree =>
+        host.AskTree(tree =>
         {
             if (tree.LastZxid == zxid && worker is null && own is null)
-                worker = peer.Spawn(DigestWorker.Props(tree, peer.Me));
+                worker = host.Spawn(DigestWorker.Props(tree, host.Me));
         });
     }
 
     /// <summary>Takes this server's digest. False if it belongs to an abandoned comparison.</summary>
     public bool TakeOwn(DigestComputed computed)
     {
-        if (worker is null || !worker.Equals(peer.From))
+        if (worker is null || !worker.Equals(host.From))
             return false;
         (worker, own) = (null, computed.Digest);
         foreach (var (server, digest) in early)
@@ -60,7 +60,7 @@ internal sealed class DigestComparison(Peer peer)
     public void Cancel()
     {
         if (worker is not null)
-            peer.Stop(worker);
+            host.Stop(worker);
         (worker, zxid, own) = (null, -1, null);
         early.Clear();
     }
@@ -74,14 +74,14 @@ internal sealed class DigestComparison(Peer peer)
         }
 
         Mismatches++;
-        peer.Metrics.DigestMismatches.Add(1);
+        host.Metrics.DigestMismatches.Add(1);
         if (!logged.Add(server))
             return;
-        peer.Log.Error(
+        host.Log.Error(
             "Server {0}: digest mismatch at zxid {1}: its tree has the digest {2:x16}, that of server {3} has {4:x16}. The replicas "
             + "have diverged. If only one follower logs this, its tree is the wrong one; if all do, the leader's is. Stop that server, "
             + "move its data folder aside, and start it again: it then copies the tree from the others. Do not delete that folder: "
             + "it may hold the only copy of acknowledged writes.",
-            peer.World.Self, Zxid.Text(zxid), own, server, digest);
+            host.Context.Self, Zxid.Text(zxid), own, server, digest);
     }
 }

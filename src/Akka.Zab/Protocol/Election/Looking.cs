@@ -25,11 +25,11 @@ internal sealed class Looking(Peer peer, Vote preferred = default, int excluded 
     public override void Enter()
     {
         interval = Settings.NotificationInterval;
-        Peer.WarnIfNoMember();
+        WarnIfNoMember();
 
         // Who has not followed the ensemble, or never did, has nothing to show. A restored tree still has its sessions.
         if (Settings.ReadOnlyAfter is { } delay && Membership.Active.Has(Self) && !History.AwaitsRecovery)
-            Peer.Timers.StartSingleTimer(PeerTimer.ReadOnly, PeerTimer.ReadOnly, delay);
+            Host.Timers.StartSingleTimer(PeerTimer.ReadOnly, PeerTimer.ReadOnly, delay);
         Begin(preferred, excluded == 0 ? default : new ServerSet(excluded));
     }
 
@@ -41,17 +41,17 @@ internal sealed class Looking(Peer peer, Vote preferred = default, int excluded 
                 OnNotification(notification);
                 break;
             case FollowerInfo info:
-                Peer.Reached(info.Server);
+                Votes.Reached(info.Server);
                 Peer.KeepJoin(info);
                 // It has decided by votes that this server may not have heard, and says so if it is asked.
-                Peer.Tell(info.Server, Peer.Opinion);
+                Host.Tell(info.Server, Votes.Opinion);
                 break;
             case LinkBroken broken:
                 Peer.ForgetJoin(broken.Link);
                 break;
             case ServerUnreachable unreachable:
                 // A server that hears this one and is not heard resets the connection, and waits for the next vote.
-                if (!Peer.Unreachable.Contains(unreachable.Server))
+                if (!Votes.Unreachable.Contains(unreachable.Server))
                     RepeatSoon();
                 Peer.Otherwise(unreachable);
                 OnUnreachable(unreachable.Server);
@@ -66,10 +66,10 @@ internal sealed class Looking(Peer peer, Vote preferred = default, int excluded 
                 OnRoundTimeout();
                 break;
             case PeerTimer.ReadOnly:
-                Peer.AnnounceReadOnly();
+                Serving.AnnounceReadOnly();
                 break;
             case PeerTimer.Finalize:
-                if (Election.Progress(Peer.Unreachable) != ElectionProgress.Open)
+                if (Election.Progress(Votes.Unreachable) != ElectionProgress.Open)
                     Decide();
                 break;
             default:
@@ -88,7 +88,7 @@ internal sealed class Looking(Peer peer, Vote preferred = default, int excluded 
         Election.Begin(own, History.Vote, without);
         RestartRoundTimers();
         Broadcast();
-        Peer.Timers.StartSingleTimer(PeerTimer.Repeat, PeerTimer.Repeat, interval);
+        Host.Timers.StartSingleTimer(PeerTimer.Repeat, PeerTimer.Repeat, interval);
         Evaluate();
     }
 
@@ -96,9 +96,9 @@ internal sealed class Looking(Peer peer, Vote preferred = default, int excluded 
 
     private void RestartRoundTimers()
     {
-        Peer.Timers.Cancel(PeerTimer.Finalize);
+        Host.Timers.Cancel(PeerTimer.Finalize);
         if (Settings.Failover is { } times)
-            Peer.Timers.StartPeriodicTimer(PeerTimer.Round, PeerTimer.Round, times.Attempt(Settings.FinalizeWait));
+            Host.Timers.StartPeriodicTimer(PeerTimer.Round, PeerTimer.Round, times.Attempt(Settings.FinalizeWait));
     }
 
     private void OnRoundTimeout()
@@ -117,32 +117,32 @@ internal sealed class Looking(Peer peer, Vote preferred = default, int excluded 
 
     private void OnNotification(Notification notification)
     {
-        if (Peer.IsOfAnother(notification))
+        if (Votes.IsOfAnother(notification))
             return;
-        var news = Peer.Hear(notification);
+        var news = Votes.Hear(notification);
         // Who has a vote, and so whom to vote for, may be another by that.
         if (Membership.Settle(notification.Settled))
         {
             Begin();
-            if (!Peer.Is(this))
+            if (Peer.Role != this)
                 return;
         }
 
-        Peer.Reached(notification);
+        Votes.Reached(notification);
         if (!IsKnown(notification.Sender))
         {
             if (LacksConfiguration(notification))
-                Peer.AnswerVote(notification);
+                Votes.AnswerVote(notification);
             // It counts on this server, which has forgotten who the ensemble is. Who asks is told.
             else if (!notification.IsAnswer && notification.Version > Membership.Latest.Version)
-                Peer.Filter.Tell(Peer.From, Peer.Opinion);
+                Host.Filter.Tell(Host.From, Votes.Opinion);
             return;
         }
 
         Election.Abstains = IsStalled;
         var step = Election.Receive(
             Settings.Failover is null ? notification with { Excluded = default } : notification,
-            Peer.ConfigHint?.Quorum.Voters ?? default);
+            Votes.ConfigHint?.Quorum.Voters ?? default);
         if (notification.Eligibility is (VoteState.New or VoteState.Lost) && Election.Vote.Leader == notification.Sender
             && Election.Vote.Epoch != Vote.OfNewServer)
         {
@@ -160,11 +160,11 @@ internal sealed class Looking(Peer peer, Vote preferred = default, int excluded 
         }
         else if (step.HasFlag(ElectionStep.Reply) || notification is { Suspects: true, IsAnswer: false })
         {
-            Peer.AnswerVote(notification);
+            Votes.AnswerVote(notification);
         }
         else if (LacksConfiguration(notification))
         {
-            Peer.AnswerVote(notification);
+            Votes.AnswerVote(notification);
         }
 
         Evaluate();
@@ -185,7 +185,7 @@ internal sealed class Looking(Peer peer, Vote preferred = default, int excluded 
         if (Settings.Failover is null || interval == Settings.NotificationInterval)
             return;
         interval = Settings.NotificationInterval;
-        Peer.Timers.StartSingleTimer(PeerTimer.Repeat, PeerTimer.Repeat, interval);
+        Host.Timers.StartSingleTimer(PeerTimer.Repeat, PeerTimer.Repeat, interval);
     }
 
     private void OnRepeat()
@@ -193,14 +193,14 @@ internal sealed class Looking(Peer peer, Vote preferred = default, int excluded 
         interval = interval * 2 < Settings.MaxNotificationInterval ? interval * 2 : Settings.MaxNotificationInterval;
 
         // Others still vote for a server that is gone, and this one has taken that over again: not for ever.
-        if (Peer.Unreachable.Contains(Election.Vote.Leader))
+        if (Votes.Unreachable.Contains(Election.Vote.Leader))
         {
             Begin();
             return;
         }
 
         Broadcast();
-        Peer.Timers.StartSingleTimer(PeerTimer.Repeat, PeerTimer.Repeat, interval);
+        Host.Timers.StartSingleTimer(PeerTimer.Repeat, PeerTimer.Repeat, interval);
         if (interval == Settings.MaxNotificationInterval && repeats++ % RepeatsBetweenExplanations == 0
             && StalledElection.Explain(Membership, Election.Heard, Election.WithVote) is { } explanation)
         {
@@ -211,25 +211,25 @@ internal sealed class Looking(Peer peer, Vote preferred = default, int excluded 
     private void Evaluate()
     {
         var running = Election.RunningLeader(
-            Membership.Latest.Quorum, Membership.Active.Quorum, Peer.ConfigHint?.Quorum);
-        if (running is not null && !Peer.Unreachable.Contains(running.Sender))
+            Membership.Latest.Quorum, Membership.Active.Quorum, Votes.ConfigHint?.Quorum);
+        if (running is not null && !Votes.Unreachable.Contains(running.Sender))
         {
             Election.JoinRound(running.Round, running.Vote);
             Peer.Follow(running.Sender);
             return;
         }
 
-        switch (Election.Progress(Peer.Unreachable))
+        switch (Election.Progress(Votes.Unreachable))
         {
             case ElectionProgress.Decided:
                 Decide();
                 break;
             case ElectionProgress.QuorumAgrees:
-                if (!Peer.Timers.IsTimerActive(PeerTimer.Finalize))
-                    Peer.Timers.StartSingleTimer(PeerTimer.Finalize, PeerTimer.Finalize, Settings.FinalizeWait);
+                if (!Host.Timers.IsTimerActive(PeerTimer.Finalize))
+                    Host.Timers.StartSingleTimer(PeerTimer.Finalize, PeerTimer.Finalize, Settings.FinalizeWait);
                 break;
             default:
-                Peer.Timers.Cancel(PeerTimer.Finalize);
+                Host.Timers.Cancel(PeerTimer.Finalize);
                 break;
         }
     }
@@ -241,21 +241,21 @@ internal sealed class Looking(Peer peer, Vote preferred = default, int excluded 
             Begin(); // The others voted for what it was before it lost its history; a new round tells them.
         else if (leader == Self)
             Peer.Lead(Election.Result);
-        else if (!Peer.Unreachable.Contains(leader))
+        else if (!Votes.Unreachable.Contains(leader))
             Peer.Follow(leader);
     }
 
     private void Broadcast()
     {
-        var opinion = Peer.Opinion;
+        var opinion = Votes.Opinion;
         // An observer in the hint still votes if that configuration is not committed.
-        Peer.TellAll(Membership.Voters.Or(Peer.ConfigHint?.All ?? default), opinion);
+        Host.TellAll(Membership.Voters.Or(Votes.ConfigHint?.All ?? default), opinion);
         foreach (var moved in Context.Directory.Elsewhere)
-            Peer.Filter.Tell(moved, opinion);
+            Host.Filter.Tell(moved, opinion);
         if (Membership.Active.Has(Self))
             return;
         foreach (var seed in Context.Directory.Seeds)
-            Peer.Filter.Tell(seed, opinion);
+            Host.Filter.Tell(seed, opinion);
     }
 
     private bool LacksConfiguration(Notification notification) =>
@@ -263,5 +263,5 @@ internal sealed class Looking(Peer peer, Vote preferred = default, int excluded 
         && notification.Version < Membership.Latest.Version;
 
     private bool IsKnown(int server) => Membership.Active.Has(server) || Membership.Latest.Has(server)
-        || Membership.Voters.Contains(server) || Peer.ConfigHint?.Has(server) == true;
+        || Membership.Voters.Contains(server) || Votes.ConfigHint?.Has(server) == true;
 }

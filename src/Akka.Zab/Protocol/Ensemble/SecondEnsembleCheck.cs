@@ -7,7 +7,8 @@ namespace Akka.Zab.Protocol;
 /// and has bootstrapped while that ensemble could not reach it. A forced recovery skips epochs, so the configuration
 /// that it replaces is the earlier one, and stops nobody.
 /// </summary>
-internal sealed class SecondEnsembleCheck(Peer peer) : PeerComponent(peer)
+internal sealed class SecondEnsembleCheck(
+    PeerHost host, PeerHistory history, Membership membership) : PeerComponent(host)
 {
     /// <summary>True if the notification has a configuration with this server's id and address.</summary>
     public static bool Lists(Notification notification, PeerContext context) =>
@@ -18,9 +19,9 @@ internal sealed class SecondEnsembleCheck(Peer peer) : PeerComponent(peer)
     /// <exception cref="SecondEnsembleException">This server is a member of the sender's ensemble.</exception>
     public bool Intercepts(Notification notification)
     {
-        if (!Context.Reconfigurable || !Membership.IsSoleVoter(Self) || !History.Vote.HasVote()
-            || notification.Version <= Membership.Latest.Version
-            || notification.EnsembleId == 0 || notification.EnsembleId == History.EnsembleId)
+        if (!Context.Reconfigurable || !membership.IsSoleVoter(Self) || !history.Vote.HasVote()
+            || notification.Version <= membership.Latest.Version
+            || notification.EnsembleId == 0 || notification.EnsembleId == history.EnsembleId)
         {
             return false;
         }
@@ -31,8 +32,8 @@ internal sealed class SecondEnsembleCheck(Peer peer) : PeerComponent(peer)
             return false;
 
         // Asks for the configuration as an empty server would. A leader's answer would stop the sender instead.
-        Peer.Filter.Tell(
-            Peer.From, new Notification(Self, ServerRole.Looking, 0, Vote.None) { Eligibility = VoteState.New });
+        Host.Filter.Tell(
+            Host.From, new Notification(Self, ServerRole.Looking, 0, Vote.None) { Eligibility = VoteState.New });
         return true;
     }
 }

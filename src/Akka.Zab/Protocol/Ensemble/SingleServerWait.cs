@@ -14,19 +14,19 @@ internal sealed class SingleServerWait(Peer peer) : PeerRole(peer)
 
     /// <summary>True if the peer, whose history is recovered, would bootstrap an ensemble by itself.</summary>
     public static bool IsDue(Peer peer) =>
-        peer.World is { Reconfigurable: true } world && world.Settings.SingleServerWait > TimeSpan.Zero
+        peer.Host.Context is { Reconfigurable: true } world && world.Settings.SingleServerWait > TimeSpan.Zero
         && peer.Membership.IsSoleVoter(world.Self)
         && (peer.History.AwaitsRecovery || (peer.History.LastZxid == 0 && !peer.History.Vote.HasVote()));
 
     public override void Enter()
     {
-        Peer.AnnounceServing(false);
+        Serving.Announce(false);
         Log.Warning(
             "Server {0}: its settings name no other voter, so it starts a new ensemble in {1:0.#} s unless an existing "
             + "one contacts it (akka.zab.single-server-wait). If it is a member of an ensemble, stop it and set "
             + "akka.zab.join.",
             Self, Settings.SingleServerWait.TotalSeconds);
-        Peer.Timers.StartSingleTimer(PeerTimer.Bootstrap, PeerTimer.Bootstrap, Settings.SingleServerWait);
+        Host.Timers.StartSingleTimer(PeerTimer.Bootstrap, PeerTimer.Bootstrap, Settings.SingleServerWait);
     }
 
     public override void Receive(object message)

@@ -10,6 +10,8 @@ namespace Akka.Zab.Protocol;
 /// </summary>
 internal sealed class Bootstrap : PeerComponent
 {
+    private readonly PeerHistory history;
+    private readonly Membership membership;
     private readonly LeaderTerm term;
     private readonly Unanimity? initialMembers;
 
@@ -26,16 +28,19 @@ internal sealed class Bootstrap : PeerComponent
     private bool anyHasHistory;
     private long approvedId;
 
-    public Bootstrap(Peer peer, LeaderTerm term, in ElectionResult election)
-        : base(peer)
+    public Bootstrap(
+        PeerHost host, PeerHistory history, Membership membership, LeaderTerm term, in ElectionResult election)
+        : base(host)
     {
+        this.history = history;
+        this.membership = membership;
         this.term = term;
         excluded = election.Excluded;
         initialMembers = election.Bootstraps ? new Unanimity(election.Supporters) : null;
         survivors = election.Recovers ? new Unanimity(election.Supporters) : null;
-        Invariant.Holds(election.Bootstraps || History.Vote.HasVote(), "only an eligible voter leads");
-        Record(Self, History.Vote, History.EnsembleId);
-        anyHasHistory = History.LastZxid != 0;
+        Invariant.Holds(election.Bootstraps || history.Vote.HasVote(), "only an eligible voter leads");
+        Record(Self, history.Vote, history.EnsembleId);
+        anyHasHistory = history.LastZxid != 0;
     }
 
     /// <summary>The id that the initial members are given; 0 until it is known.</summary>
@@ -50,17 +55,19 @@ internal sealed class Bootstrap : PeerComponent
 
     /// <summary>True if an operator has forced this epoch, on this server or on another initial member.</summary>
     public bool IsForced =>
-        initialMembers is not null && (History.AwaitsRecovery || restored.And(initialMembers.Voters).Count > 0);
+        initialMembers is not null && (history.AwaitsRecovery || restored.And(initialMembers.Voters).Count > 0);
 
     /// <summary>The servers whose support the leader needs at the moment.</summary>
     public IQuorum RequiredSupport =>
-        initialMembers is not null && !term.Discovery.IsPromised ? initialMembers : AwaitsAllVoters ? survivors! : Quorum;
+        initialMembers is not null && !term.Discovery.IsPromised ? initialMembers
+            : AwaitsAllVoters ? survivors! : membership;
 
     /// <summary>
     /// True if the reason for the bootstrap still holds when all have accepted the epoch. Their histories may have changed
     /// since the election.
     /// </summary>
-    public bool MayComplete => isOperatorApproved || (!anyHasHistory && Quorum.Voters.Equals(initialMembers!.Voters));
+    public bool MayComplete =>
+        isOperatorApproved || (!anyHasHistory && membership.Voters.Equals(initialMembers!.Voters));
 
     /// <summary>The servers that must accept the new epoch after this election.</summary>
     public static IQuorum DiscoveryQuorum(in ElectionResult election, IQuorum quorum) =>
@@ -111,9 +118,9 @@ internal sealed class Bootstrap : PeerComponent
     /// </summary>
     public long ProposeEnsembleId()
     {
-        if (Quorum.Voters.Count == 1 && !Reconfiguration.HasAddresses(Membership.Latest))
+        if (membership.Voters.Count == 1 && !Reconfiguration.HasAddresses(membership.Latest))
             return 0;
-        var id = isOperatorApproved && (EnsembleId == 0 || !Quorum.IsReachedBy(eligible)) ? approvedId : EnsembleId;
+        var id = isOperatorApproved && (EnsembleId == 0 || !membership.IsReachedBy(eligible)) ? approvedId : EnsembleId;
         return id != 0 ? id : Context.Random.NextInt64(1, long.MaxValue);
     }
 

@@ -8,6 +8,9 @@ namespace Akka.Zab.Protocol;
 /// </summary>
 internal sealed class Broadcast : PeerComponent
 {
+    private readonly PeerHistory history;
+    private readonly Membership membership;
+    private readonly ProposalSizes sizes;
     private readonly LearnerSet learners;
     private readonly EarlyCommitOffers early;
     private readonly AfterDurable afterDurable;
@@ -19,14 +22,19 @@ internal sealed class Broadcast : PeerComponent
     // The last commit that the voters were told of, by a COMMIT, within a PROPOSAL, or by a HELD that implies it.
     private long announced;
 
-    public Broadcast(Peer peer, LearnerSet learners, EarlyCommitOffers early, AfterDurable afterDurable)
-        : base(peer)
+    public Broadcast(
+        PeerHost host, PeerHistory history, Membership membership, ProposalSizes sizes, LearnerSet learners,
+        EarlyCommitOffers early, AfterDurable afterDurable)
+        : base(host)
     {
+        this.history = history;
+        this.membership = membership;
+        this.sizes = sizes;
         this.learners = learners;
         this.early = early;
         this.afterDurable = afterDurable;
-        window = new ProposalWindow(Quorum, History.Committed);
-        refresh = new SpeculativeTreeRefresh(peer);
+        window = new ProposalWindow(membership, history.Committed);
+        refresh = new SpeculativeTreeRefresh(host, history);
         isTooFarBehind = IsTooFarBehind;
     }
 
@@ -47,7 +55,7 @@ internal sealed class Broadcast : PeerComponent
         && backlog.Bytes < Math.Max(Settings.MaxBehind, Settings.MaxOutstandingBytes);
 
     /// <summary>True if every proposal is committed, and the voters were told so.</summary>
-    public bool IsDrained => window.Committed == History.LastZxid && announced == window.Committed;
+    public bool IsDrained => window.Committed == history.LastZxid && announced == window.Committed;
 
     /// <summary>Counts a voter whose journal holds the epoch, and the history up to <paramref name="zxid"/>.</summary>
     public void AddVoter(int server, long zxid) => window.Join(server, zxid);
@@ -61,19 +69,19 @@ internal sealed class Broadcast : PeerComponent
         window.Advance();
         Invariant.Holds(window.Committed >= lastZxid, "an epoch begins with all its history", window.Committed, lastZxid);
         announced = window.Committed;
-        History.Commit(window.Committed);
+        history.Commit(window.Committed);
     }
 
     /// <summary>Proposes the transactions that were validated since the last batch.</summary>
     public void Propose(Proposer proposer)
     {
         var batch = proposer.TakeBatch(out var txns);
-        History.Take(batch, txns);
+        history.Take(batch, txns);
         window.Propose(batch);
         backlog.Add(batch);
-        Peer.Metrics.Proposals.Add(batch.Count);
-        Peer.Metrics.TxnsMade.Add(batch.Count);
-        Peer.ProposalSizes.Add(batch.Bytes.Length);
+        Host.Metrics.Proposals.Add(batch.Count);
+        Host.Metrics.TxnsMade.Add(batch.Count);
+        sizes.Add(batch.Bytes.Length);
         announced = window.Committed;
         if (TxnCodec.IsReconfig(batch))
             PromoteNewVoters(batch.FirstZxid - 1);
@@ -85,7 +93,7 @@ internal sealed class Broadcast : PeerComponent
         }
 
         // The leader's own write comes last, because the way to the followers' disks is longer.
-        afterDurable.Acknowledge(History.Write(batch), batch.LastZxid);
+        afterDurable.Acknowledge(history.Write(batch), batch.LastZxid);
         refresh.Proposed(proposer, batch.Bytes.Length);
     }
 
@@ -100,10 +108,10 @@ internal sealed class Broadcast : PeerComponent
     public bool Acknowledge(LearnerLink learner, long zxid)
     {
         Claim.Holds(
-            zxid <= History.Committed || (zxid <= History.LastZxid && History.Log.EndsBatch(zxid)),
-            "a learner holds whole batches of this history", zxid, History.LastZxid);
+            zxid <= history.Committed || (zxid <= history.LastZxid && history.Log.EndsBatch(zxid)),
+            "a learner holds whole batches of this history", zxid, history.LastZxid);
         learner.Acknowledged = zxid;
-        LeaderMetrics.RecordAck(Peer, learner);
+        LeaderMetrics.RecordAck(Host.Metrics, history, learner);
         if (!learner.Votes)
             return false;
         Claim.Holds(zxid <= learner.SentUpTo, "a learner holds what it was sent", zxid, learner.SentUpTo);
@@ -117,7 +125,7 @@ internal sealed class Broadcast : PeerComponent
         var before = window.Committed;
         if (!window.Advance())
             return false;
-        LeaderMetrics.RecordCommit(Peer, before, window.Committed);
+        LeaderMetrics.RecordCommit(Host.Metrics, history, before, window.Committed);
         return true;
     }
 
@@ -137,8 +145,8 @@ internal sealed class Broadcast : PeerComponent
         }
 
         // The leader's own replica comes last, because two thirds of the clients are connected to followers.
-        History.Commit(window.Committed);
-        History.Trim(LeastAcknowledged());
+        history.Commit(window.Committed);
+        history.Trim(LeastAcknowledged());
 
         // Unacknowledged batches stay in memory, within a limit. A learner beyond it rejoins and catches up at its own pace.
         learners.DropWhere(isTooFarBehind, "its journal is too far behind");
@@ -150,7 +158,7 @@ internal sealed class Broadcast : PeerComponent
         learner.Phase = LearnerPhase.Serving;
         var upToDate = new UpToDate(learner.Link, learner.Next(), learner.Votes ? window.Committed : learner.SentUpTo);
         var settles = Settings.HoldsConnections && learner.Version >= ProtocolVersion.WithSettlement;
-        learner.Send(settles ? upToDate with { Settles = true, SettledAt = History.LastZxid } : upToDate);
+        learner.Send(settles ? upToDate with { Settles = true, SettledAt = history.LastZxid } : upToDate);
         if (!learner.Votes)
             Inform(learner);
     }
@@ -180,12 +188,12 @@ internal sealed class Broadcast : PeerComponent
     {
         foreach (var learner in learners.All)
         {
-            if (learner.Votes || !learner.HasVote || !Quorum.Voters.Contains(learner.Server))
+            if (learner.Votes || !learner.HasVote || !membership.Voters.Contains(learner.Server))
                 continue;
             learners.Promote(learner);
             if (learner.Phase < LearnerPhase.Establishing)
                 continue;
-            foreach (var batch in History.Log.Between(learner.SentUpTo, upTo))
+            foreach (var batch in history.Log.Between(learner.SentUpTo, upTo))
                 SendProposal(learner, batch);
             if (learner.Phase >= LearnerPhase.Established)
                 window.Join(learner.Server, learner.Acknowledged);
@@ -202,7 +210,7 @@ internal sealed class Broadcast : PeerComponent
                 observer.ProposedUpTo = 0;
         }
 
-        foreach (var batch in History.Log.Between(observer.SentUpTo, window.Committed))
+        foreach (var batch in history.Log.Between(observer.SentUpTo, window.Committed))
         {
             observer.SentUpTo = batch.LastZxid;
             observer.Send(new Inform(observer.Link, observer.Next(), batch.FirstZxid, batch.LastZxid, batch.Bytes) { Authors = batch.Authors });
@@ -223,7 +231,8 @@ internal sealed class Broadcast : PeerComponent
 
     // Unacknowledged batches also wait in the learner's memory, and it may have less than the leader.
     private bool IsTooFarBehind(LearnerLink learner) => learner.Phase >= LearnerPhase.Establishing
-        && (learner.Acknowledged < History.Log.Base
-            || (learner.MaxBehind < Settings.MaxBehind && learner.MaxBehind < History.Log.Bytes && learner.Acknowledged < window.Committed
-                && History.Log.After(learner.Acknowledged).Bytes - window.OutstandingBytes > learner.MaxBehind));
+        && (learner.Acknowledged < history.Log.Base
+            || (learner.MaxBehind < Settings.MaxBehind && learner.MaxBehind < history.Log.Bytes
+                && learner.Acknowledged < window.Committed
+                && history.Log.After(learner.Acknowledged).Bytes - window.OutstandingBytes > learner.MaxBehind));
 }

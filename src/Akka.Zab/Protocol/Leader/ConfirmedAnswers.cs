@@ -11,9 +11,11 @@ namespace Akka.Zab.Protocol;
 /// the tree, which a newer leader may have changed already. So it waits until a quorum has confirmed this leader, by
 /// answering a ping or by acknowledging a batch that was sent after the validation.
 /// </summary>
-internal sealed class ConfirmedAnswers(Peer peer, LearnerSet learners, Broadcast broadcast, WriteBatcher batcher) : PeerComponent(peer)
+internal sealed class ConfirmedAnswers(
+    PeerHost host, PeerHistory history, Membership membership, LearnerSet learners, Broadcast broadcast,
+    WriteBatcher batcher) : PeerComponent(host)
 {
-    private readonly QuorumConfirmation confirmation = new(peer.World.Self, peer.Membership);
+    private readonly QuorumConfirmation confirmation = new(host.Context.Self, membership);
     private readonly Queue<Unconfirmed> unconfirmed = new();
     private readonly Dictionary<int, AnswerEncoder> remote = [];
     private readonly List<Answer> local = [];
@@ -34,7 +36,7 @@ internal sealed class ConfirmedAnswers(Peer peer, LearnerSet learners, Broadcast
 
     /// <summary>Queues a reply. The client's server delivers it only after it has applied all that the write was validated against.</summary>
     public void Add(Proposer proposer, in OriginWrite write, Reply reply) => unconfirmed.Enqueue(new(
-        confirmation.Asked + 1, History.LastZxid, write.Origin,
+        confirmation.Asked + 1, history.LastZxid, write.Origin,
         new Answer(write.SessionId, write.RequestId, proposer.Last, reply), reply is SyncReply));
 
     /// <summary>
@@ -136,7 +138,7 @@ internal sealed class ConfirmedAnswers(Peer peer, LearnerSet learners, Broadcast
     /// <summary>Nobody tells the only voter of a successor, so its journal's lock stands in for a quorum.</summary>
     private bool MayBeReplaced()
     {
-        var isInDoubt = Context.IsOnlyWriter?.Invoke() == false && Quorum.IsReachedBy(new ServerSet(Self));
+        var isInDoubt = Context.IsOnlyWriter?.Invoke() == false && membership.IsReachedBy(new ServerSet(Self));
         if (isInDoubt && !wasInDoubt)
         {
             Log.Warning(
@@ -164,7 +166,7 @@ internal sealed class ConfirmedAnswers(Peer peer, LearnerSet learners, Broadcast
     {
         if (local.Count > 0)
         {
-            Context.Replica.Tell(new DeliverAnswers([.. local]), Peer.Me);
+            Context.Replica.Tell(new DeliverAnswers([.. local]), Host.Me);
             local.Clear();
         }
 

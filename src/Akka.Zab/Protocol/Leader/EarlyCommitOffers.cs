@@ -7,7 +7,8 @@ namespace Akka.Zab.Protocol;
 /// other followers acknowledge to them where that is no quorum. The safety argument is in
 /// <c>docs/internals/early-commit.md</c>.
 /// </summary>
-internal sealed class EarlyCommitOffers(Peer peer, LearnerSet learners) : PeerComponent(peer)
+internal sealed class EarlyCommitOffers(
+    PeerHost host, PeerHistory history, Membership membership, LearnerSet learners) : PeerComponent(host)
 {
     private readonly List<byte> needPeers = [];
     private ServerSet origins;
@@ -55,18 +56,19 @@ internal sealed class EarlyCommitOffers(Peer peer, LearnerSet learners) : PeerCo
     /// <param name="answers">The replies that a later write of the same session must not overtake.</param>
     public void Offer(long zxid, ConfirmedAnswers answers)
     {
-        if (zxid <= History.Committed)
+        if (zxid <= history.Committed)
             return;
         foreach (var learner in learners.All)
         {
-            if (learner.LastAwaited <= Math.Max(History.Committed, learner.LastHeld?.Zxid ?? 0) || !TakesPart(learner)
+            if (learner.LastAwaited <= Math.Max(history.Committed, learner.LastHeld?.Zxid ?? 0) || !TakesPart(learner)
                 || answers.MustPrecede(learner.Server, zxid))
             {
                 continue;
             }
 
             LastHeld = zxid;
-            learner.LastHeld = new Held(learner.Link, learner.Next(), zxid, IsQuorumWith(learner), Membership.Active.QuorumHash);
+            learner.LastHeld = new Held(
+                learner.Link, learner.Next(), zxid, IsQuorumWith(learner), membership.Active.QuorumHash);
             learner.Send(learner.LastHeld);
         }
     }
@@ -75,7 +77,8 @@ internal sealed class EarlyCommitOffers(Peer peer, LearnerSet learners) : PeerCo
         || (txn is MultiTxn multi && Array.Exists(multi.Parts, Deletes));
 
     private bool TakesPart(LearnerLink learner) =>
-        learner is { CommitsEarly: true, Votes: true, HasVote: true, Phase: LearnerPhase.Serving } && Membership.IsSettled;
+        learner is { CommitsEarly: true, Votes: true, HasVote: true, Phase: LearnerPhase.Serving }
+            && membership.IsSettled;
 
-    private bool IsQuorumWith(LearnerLink learner) => Quorum.IsReachedBy(new ServerSet(Self, learner.Server));
+    private bool IsQuorumWith(LearnerLink learner) => membership.IsReachedBy(new ServerSet(Self, learner.Server));
 }

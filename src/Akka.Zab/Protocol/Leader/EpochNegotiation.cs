@@ -10,7 +10,11 @@ namespace Akka.Zab.Protocol;
 /// The leader's side of ZAB's discovery phase: FOLLOWERINFO, LEADERINFO and ACKEPOCH. When a quorum has accepted the new
 /// epoch, the leader's history becomes the initial history of that epoch, and synchronisation starts.
 /// </summary>
-/// <param name="peer">The leader's peer.</param>
+/// <param name="host">The clocks, the settings and sending.</param>
+/// <param name="history">This server's history.</param>
+/// <param name="membership">The ensemble and its quorum.</param>
+/// <param name="votes">What is known of the other servers.</param>
+/// <param name="periods">Is told of the new epoch.</param>
 /// <param name="term">The leadership.</param>
 /// <param name="bootstrap">The rules for an epoch without a quorum of eligible voters.</param>
 /// <param name="learners">Takes the servers that join.</param>
@@ -18,8 +22,9 @@ namespace Akka.Zab.Protocol;
 /// <param name="afterDurable">Waits for the leader's own journal.</param>
 /// <param name="ownHistoryIsDurable">Called when that journal holds the epoch and its initial history.</param>
 internal sealed class EpochNegotiation(
-    Peer peer, LeaderTerm term, Bootstrap bootstrap, LearnerSet learners, LearnerSync sync, AfterDurable afterDurable,
-    Action ownHistoryIsDurable) : PeerComponent(peer)
+    PeerHost host, PeerHistory history, Membership membership, VoteExchange votes, ServicePeriods periods,
+    LeaderTerm term, Bootstrap bootstrap, LearnerSet learners, LearnerSync sync, AfterDurable afterDurable,
+    Action ownHistoryIsDurable) : PeerComponent(host)
 {
     private bool ownPromiseIsDurable;
 
@@ -31,7 +36,7 @@ internal sealed class EpochNegotiation(
     private Discovery Discovery => term.Discovery;
 
     /// <summary>Counts the leader's own accepted epoch.</summary>
-    public void Start() => CountEpoch(Self, Peer.HighestEpochSeen);
+    public void Start() => CountEpoch(Self, votes.HighestEpochSeen);
 
     /// <summary>Handles FOLLOWERINFO. The new link replaces any earlier one of that server.</summary>
     public void Join(FollowerInfo info, IActorRef sender)
@@ -39,12 +44,12 @@ internal sealed class EpochNegotiation(
         if (Refusal(info) is { } reason)
         {
             Log.Warning("Server {0}: refuses server {1}: {2}", Self, info.Server, reason);
-            sender.Tell(new LinkBroken(info.Link, reason), Peer.Me);
+            sender.Tell(new LinkBroken(info.Link, reason), Host.Me);
             return;
         }
 
-        Peer.Reached(info.Server);
-        Peer.SawEpoch(info.AcceptedEpoch);
+        votes.Reached(info.Server);
+        votes.SawEpoch(info.AcceptedEpoch);
         if (Epoch != 0 && info.AcceptedEpoch > Epoch)
         {
             // That server can never join this epoch, and there may be a quorum of such servers.
@@ -78,7 +83,7 @@ internal sealed class EpochNegotiation(
         bootstrap.SawHistory(ack.LastZxid);
         var isBetter = learner.Votes && !Discovery.IsPromised && bootstrap.IsElectable(learner)
             && new Vote(0, ack.LastZxid, ack.CurrentEpoch)
-                .IsBetterThan(new Vote(0, History.LastZxid, History.CurrentEpoch));
+                .IsBetterThan(new Vote(0, history.LastZxid, history.CurrentEpoch));
         if (isBetter && !bootstrap.WasExcluded(learner.Server))
         {
             term.StepDown($"server {learner.Server} has the better history");
@@ -103,16 +108,17 @@ internal sealed class EpochNegotiation(
     }
 
     /// <summary>True if these servers suffice for a unanimous recovery. Some may have lost their history since the election.</summary>
-    public bool MayRecoverWith(in ServerSet servers) => UnanimousRecovery.IsSafe(Quorum, servers, learners.Eligible().And(servers));
+    public bool MayRecoverWith(in ServerSet servers) =>
+        UnanimousRecovery.IsSafe(membership, servers, learners.Eligible().And(servers));
 
     /// <summary>Why a server may not join; null if it may.</summary>
     private string? Refusal(FollowerInfo info)
     {
         if (ProtocolVersion.InCommon(info.OldestVersion, info.Version) == 0)
             return ProtocolVersion.Difference(info.Server, info.OldestVersion, info.Version);
-        if (Peer.IsOfAnother(info.EnsembleId))
+        if (votes.IsOfAnother(info.EnsembleId))
             return $"the data of server {info.Server} belongs to another ensemble";
-        var isMember = Membership.Active.Has(info.Server) || Membership.Latest.Has(info.Server);
+        var isMember = membership.Active.Has(info.Server) || membership.Latest.Has(info.Server);
         return isMember || Context.Reconfigurable ? null : $"server {info.Server} is not a member of the ensemble";
     }
 
@@ -121,20 +127,20 @@ internal sealed class EpochNegotiation(
     {
         var isInitialMember = bootstrap.IsInitialMember(info.Server);
         var hasVote = info.Vote.HasVote() || isInitialMember;
-        var role = (hasVote || bootstrap.AwaitsAllVoters) && Quorum.Voters.Contains(info.Server)
+        var role = (hasVote || bootstrap.AwaitsAllVoters) && membership.Voters.Contains(info.Server)
             ? MemberRole.Participant : MemberRole.Observer;
         var version = ProtocolVersion.InCommon(info.OldestVersion, info.Version);
-        return new LearnerLink(info.Server, role, info.Link, sender, Peer.Me, Peer.Now)
+        return new LearnerLink(info.Server, role, info.Link, sender, Host.Me, Host.Now)
         {
             Version = version,
             CommitsEarly = Settings.CommitsEarly && info.CommitsEarly && version >= ProtocolVersion.WithEarlyCommit,
-            Heard = Peer.Awake,
+            Heard = Host.Awake,
             Health = Settings.Failover is not null && info.HasFailover && version >= ProtocolVersion.WithFailover
-                ? new LearnerHealth(TimeSpan.FromMilliseconds(info.JournalLatencyMs), Peer.Awake) : null,
+                ? new LearnerHealth(TimeSpan.FromMilliseconds(info.JournalLatencyMs), Host.Awake) : null,
             Frame = Math.Min(Context.Frame, info.Frame),
             HasVote = hasVote,
             KnowsEnsemble = info.EnsembleId != 0 || isInitialMember,
-            Show = Log.IsDebugEnabled ? Peer.Show : null,
+            Show = Log.IsDebugEnabled ? Host.Show : null,
         };
     }
 
@@ -143,8 +149,8 @@ internal sealed class EpochNegotiation(
         if (!Discovery.CountEpoch(server, acceptedEpoch))
             return;
         bootstrap.ChooseEnsembleId();
-        Peer.PromisedTo = Self;
-        afterDurable.Run(History.Accept(Epoch), () =>
+        history.PromisedTo = Self;
+        afterDurable.Run(history.Accept(Epoch), () =>
         {
             ownPromiseIsDurable = true;
             foreach (var learner in learners.All)
@@ -163,8 +169,8 @@ internal sealed class EpochNegotiation(
             BootstrapId = bootstrap.IsInitialMember(learner.Server) ? bootstrap.EnsembleId : 0,
             HasFailover = learner.Health is not null,
         };
-        Peer.Show(learner.Server, invitation);
-        Peer.Filter.Tell(learner.Peer, invitation);
+        Host.Show(learner.Server, invitation);
+        Host.Filter.Tell(learner.Peer, invitation);
     }
 
     private void CountPromise(int server)
@@ -173,26 +179,26 @@ internal sealed class EpochNegotiation(
             sync.StartAll();
         else if (bootstrap.IsBootstrap && !bootstrap.MayComplete)
             term.StepDown("a new ensemble cannot be bootstrapped: some of its servers have a history");
-        else if (bootstrap.AwaitsAllVoters && !MayRecoverWith(Quorum.Voters))
+        else if (bootstrap.AwaitsAllVoters && !MayRecoverWith(membership.Voters))
             term.StepDown("the ensemble cannot recover: another server has lost its history");
         else if (bootstrap.IsForced)
-            Peer.AskTree(StartForcedEpoch);
+            Host.AskTree(StartForcedEpoch);
         else
             StartEpoch();
     }
 
     private void StartEpoch()
     {
-        if (bootstrap.IsBootstrap || Quorum.Voters.Count == 1)
-            History.Bootstrap(bootstrap.EnsembleId);
+        if (bootstrap.IsBootstrap || membership.Voters.Count == 1)
+            history.Bootstrap(bootstrap.EnsembleId);
         // Servers that have lost their history do not show which epochs were established.
         if (bootstrap.IsBootstrap || bootstrap.IsUnanimousRecovery)
-            Peer.Periods.Enter(Epoch, 0);
+            periods.Enter(Epoch, 0);
         else
-            Peer.Periods.Lead(Epoch, History.CurrentEpoch);
-        InitialLastZxid = History.LastZxid;
+            periods.Lead(Epoch, history.CurrentEpoch);
+        InitialLastZxid = history.LastZxid;
         sync.Enable();
-        afterDurable.Run(History.Establish(Epoch), ownHistoryIsDurable);
+        afterDurable.Run(history.Establish(Epoch), ownHistoryIsDurable);
         sync.StartAll();
     }
 
@@ -202,23 +208,23 @@ internal sealed class EpochNegotiation(
     /// </summary>
     private void StartForcedEpoch(ZnodeTree committed)
     {
-        var latest = ForcedRecovery.Replay(committed, History.Log.Between(committed.LastZxid, History.LastZxid));
-        var configured = History.AwaitsRecovery && Context.Ensemble != Ensemble.Unknown ? Context.Ensemble : null;
-        var tree = ForcedRecovery.Restart(latest, Epoch, Peer.WallClock, configured, Context.Reconfigurable);
+        var latest = ForcedRecovery.Replay(committed, history.Log.Between(committed.LastZxid, history.LastZxid));
+        var configured = history.AwaitsRecovery && Context.Ensemble != Ensemble.Unknown ? Context.Ensemble : null;
+        var tree = ForcedRecovery.Restart(latest, Epoch, Host.WallClock, configured, Context.Reconfigurable);
         Log.Info(
             "Server {0}: forced recovery from {1}: ends {2} sessions and continues at {3}", Self, Zxid.Text(latest.LastZxid),
             latest.SessionCount, Zxid.Text(tree.LastZxid));
-        if (!History.AwaitsRecovery)
+        if (!history.AwaitsRecovery)
         {
             Log.Warning(
                 "Server {0}: the recovery uses this server's history, because the server on which 'zab begin' or 'zab restore' "
                 + "was run has no later one", Self);
         }
 
-        History.Bootstrap(bootstrap.EnsembleId);
-        Peer.Periods.Enter(Epoch, 0);
+        history.Bootstrap(bootstrap.EnsembleId);
+        periods.Enter(Epoch, 0);
         InitialLastZxid = tree.LastZxid;
-        afterDurable.Run(History.Establish(Epoch, tree), () =>
+        afterDurable.Run(history.Establish(Epoch, tree), () =>
         {
             sync.Enable();
             ownHistoryIsDurable();

@@ -10,7 +10,7 @@ namespace Akka.Zab.Protocol;
 /// A learner that is faster than the writes never lags by more than it lacked at first. Twice that is kept, so a slower
 /// one cannot fill the leader's disk.
 /// </remarks>
-internal sealed class JournalRetention(Peer peer) : PeerComponent(peer)
+internal sealed class JournalRetention(PeerHost host, PeerHistory history) : PeerComponent(host)
 {
     // A need outlasts its link by init-limit, because a learner that rejoins continues where it was.
     private readonly Dictionary<int, (RetainJournal Batches, TimeSpan Until)> needs = [];
@@ -18,7 +18,7 @@ internal sealed class JournalRetention(Peer peer) : PeerComponent(peer)
 
     public void Update(LearnerSet learners)
     {
-        var until = Peer.Now + (Settings.Tick * Settings.InitLimit);
+        var until = Host.Now + (Settings.Tick * Settings.InitLimit);
         foreach (var learner in learners.All)
         {
             if (NeedOf(learner) is { } need)
@@ -28,7 +28,7 @@ internal sealed class JournalRetention(Peer peer) : PeerComponent(peer)
         var all = RetainJournal.Nothing;
         foreach (var (server, (need, ends)) in needs)
         {
-            if (ends < Peer.Now)
+            if (ends < Host.Now)
                 needs.Remove(server);
             else
                 all = new RetainJournal(Math.Min(all.After, need.After), Math.Max(all.MaxBytes, need.MaxBytes));
@@ -48,13 +48,13 @@ internal sealed class JournalRetention(Peer peer) : PeerComponent(peer)
             new RetainJournal(Math.Max(learner.SentUpTo, sync.SnapshotZxid), 2 * sync.PlannedBytes),
         { Phase: LearnerPhase.Establishing } when needs.TryGetValue(learner.Server, out var earlier) =>
             earlier.Batches with { After = learner.Acknowledged },
-        { Phase: LearnerPhase.Serving } when learner.Acknowledged >= History.Committed => RetainJournal.Nothing,
+        { Phase: LearnerPhase.Serving } when learner.Acknowledged >= history.Committed => RetainJournal.Nothing,
         _ => null,
     };
 
     private void Tell(RetainJournal retained)
     {
         if (retained != told)
-            Context.History.Tell(told = retained, Peer.Me);
+            Context.History.Tell(told = retained, Host.Me);
     }
 }

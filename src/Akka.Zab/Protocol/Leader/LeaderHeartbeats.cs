@@ -4,18 +4,20 @@ namespace Akka.Zab.Protocol;
 
 /// <summary>
 /// The leader's side of failover. It sends heartbeats, and gives up the leadership when it hears no quorum, or when its
-/// own journal is stalled and the followers can do without it.
+/// own journal is stalled and the followers can do without it. With <c>failover-after</c> off it only enforces
+/// <c>sync-limit</c>: no link has a <see cref="LearnerHealth"/>, and the heartbeat timer does not run.
 /// </summary>
 internal sealed class LeaderHeartbeats(
-    Peer peer, LeaderTerm term, Bootstrap bootstrap, LearnerSet learners, LeadershipTransfer transfer,
-    FailoverTimes times) : PeerComponent(peer)
+    PeerHost host, PeerHistory history, Membership membership, ElectionBackoff backoff, CutOffNotice cutOff,
+    LeaderTerm term, Bootstrap bootstrap, LearnerSet learners, LeadershipTransfer transfer) : PeerComponent(host)
 {
     // A follower's journal counts as healthy if it is this many times quicker, so that slow disks do not take turns.
     private const int HealthyFactor = 4;
 
-    private readonly TimeSpan began = peer.Awake;
+    private readonly FailoverTimes times = host.Context.Settings.Failover ?? default;
+    private readonly TimeSpan began = host.Awake;
     private TimeSpan? transferBegan;
-    private TimeSpan sentAt = peer.Awake;
+    private TimeSpan sentAt = host.Awake;
 
     // Such an epoch needs all of its servers, so there is nothing to fail over to. Its first steps can also take long.
     private bool NeedsEveryServer => !term.IsEstablished && (bootstrap.IsBootstrap || bootstrap.IsUnanimousRecovery);
@@ -25,7 +27,7 @@ internal sealed class LeaderHeartbeats(
     {
         if (learners.OfLink(link) is not { Health: { } health } learner)
             return;
-        Peer.StartHeartbeat();
+        Host.StartHeartbeat();
         Send(learner, health);
         SetRepeater();
     }
@@ -34,22 +36,22 @@ internal sealed class LeaderHeartbeats(
     {
         if (learners.OfLink(reply.Link) is not { Health: { } health } learner)
             return;
-        learner.Heard = Peer.Awake;
+        learner.Heard = Host.Awake;
         health.Record(reply, learner.Heard);
     }
 
     public void OnTick()
     {
-        Peer.Backoff.ResetIfLasted(Peer.Awake);
-        var isDue = Peer.Awake - sentAt >= times.Heartbeat - (times.Check / 2);
+        backoff.ResetIfLasted(Host.Awake);
+        var isDue = Host.Awake - sentAt >= times.Heartbeat - (times.Check / 2);
         if (isDue)
-            sentAt = Peer.Awake;
+            sentAt = Host.Awake;
         foreach (var learner in learners.All)
         {
             if (learner.Health is not { } health)
                 continue;
             if (SilenceOf(learner, health) > times.Check && Context.Directory.IsReceiving(learner.Server, times.Check))
-                learner.Heard = Peer.Awake;
+                learner.Heard = Host.Awake;
             if (isDue || Hears(learner, health) != health.LastSent?.Hears)
                 Send(learner, health);
         }
@@ -59,6 +61,11 @@ internal sealed class LeaderHeartbeats(
         CheckJournal();
     }
 
+    /// <summary>Ends the links that have been silent for <c>sync-limit</c>.</summary>
+    public void DropSilent() => learners.DropWhere(
+        learner => Host.Awake - learner.Heard > Settings.SyncTimeout && learner.Phase > LearnerPhase.Informed,
+        $"nothing was heard from it for {Settings.SyncLimit} ticks");
+
     /// <summary>Steps down if no quorum has been heard lately, so that this server's clients move in time.</summary>
     /// <param name="waitsForSnapshots">
     /// Whether a learner that was sent a tree counts although it is silent, as it is while it builds that tree. It need
@@ -66,23 +73,25 @@ internal sealed class LeaderHeartbeats(
     /// </param>
     public void CheckContact(bool waitsForSnapshots)
     {
+        if (Settings.Failover is null)
+            return;
         // The initial members of a bootstrap must at least join.
         var isExempt = NeedsEveryServer && (term.Epoch != 0 || bootstrap.IsUnanimousRecovery);
-        var attempt = Peer.Backoff.ForAttempt(times.Attempt(Settings.FinalizeWait));
-        if (isExempt || (!term.IsEstablished && Peer.Awake - began < attempt))
+        var attempt = backoff.ForAttempt(times.Attempt(Settings.FinalizeWait));
+        if (isExempt || (!term.IsEstablished && Host.Awake - began < attempt))
             return;
         var silence = times.Isolation(times.After) + times.Reply;
         if (HearsQuorum(factor: 1, waitsForSnapshots))
         {
-            Peer.CutOff.End();
+            cutOff.End();
         }
-        else if (HearsQuorum(Peer.Backoff.Factor, waitsForSnapshots))
+        else if (HearsQuorum(backoff.Factor, waitsForSnapshots))
         {
-            Peer.CutOff.Begin(silence);
+            cutOff.Begin(silence);
         }
         else
         {
-            var limit = times.Isolation(times.After * Peer.Backoff.Factor);
+            var limit = times.Isolation(times.After * backoff.Factor);
             term.StepDown($"no quorum was heard for {limit.TotalMilliseconds:0} ms", new Departure(Silence: silence));
         }
     }
@@ -105,21 +114,21 @@ internal sealed class LeaderHeartbeats(
 
     private void CheckJournal()
     {
-        var waiting = History.Health.Waiting;
+        var waiting = history.Health.Waiting;
         var limit = term.IsEstablished
-            ? JournalHealth.StallLimit * Peer.Backoff.Factor
-            : Peer.Backoff.ForAttempt(times.Withdrawal);
-        if (transferBegan is null && (NeedsEveryServer || waiting < limit || !Quorum.IsReachedBy(Healthy(waiting))))
+            ? JournalHealth.StallLimit * backoff.Factor
+            : backoff.ForAttempt(times.Withdrawal);
+        if (transferBegan is null && (NeedsEveryServer || waiting < limit || !membership.IsReachedBy(Healthy(waiting))))
             return;
         if (transferBegan is null && term.IsEstablished)
         {
             Log.Warning(
                 "Server {0}: transfers the leadership, because its journal has written nothing for {1:0} ms", Self,
                 waiting.TotalMilliseconds);
-            transferBegan = Peer.Awake;
+            transferBegan = Host.Awake;
             transfer.StartToAnyFollower();
         }
-        else if (transferBegan is null || Peer.Awake - transferBegan >= times.After)
+        else if (transferBegan is null || Host.Awake - transferBegan >= times.After)
         {
             term.StepDown("its journal is stalled", new Departure(Excluded: Self));
         }
@@ -145,24 +154,24 @@ internal sealed class LeaderHeartbeats(
         SilenceOf(learner, health) < times.Suspicion(health.RoundTrip);
 
     private TimeSpan SilenceOf(LearnerLink learner, LearnerHealth health) =>
-        Peer.Awake - times.SilentSince(learner.Heard, health.RepliedAt, times.Reply);
+        Host.Awake - times.SilentSince(learner.Heard, health.RepliedAt, times.Reply);
 
     private void Send(LearnerLink learner, LearnerHealth health)
     {
         var fallback = Settings.SyncTimeout;
         var suspectAfter = NeedsEveryServer && fallback > times.After ? fallback : times.Suspicion(health.RoundTrip);
-        var deposeAfter = suspectAfter * Peer.Backoff.Factor;
+        var deposeAfter = suspectAfter * backoff.Factor;
         learner.Send(health.LastSent = new Heartbeat(
-            learner.Link, (long)Peer.Awake.TotalMilliseconds, (int)times.After.TotalMilliseconds,
+            learner.Link, (long)Host.Awake.TotalMilliseconds, (int)times.After.TotalMilliseconds,
             (int)suspectAfter.TotalMilliseconds, (int)Math.Min(int.MaxValue, deposeAfter.TotalMilliseconds),
             Hears(learner, health)));
     }
 
     // A busy leader reads no replies, so it cannot tell a learner that it is unheard.
-    private void SetRepeater() => Peer.Repeater?.Set(
+    private void SetRepeater() => Host.Repeater?.Set(
         [
             .. learners.All.Where(static learner => learner.Health?.LastSent is not null)
                 .Select(static learner => (learner.Peer, learner.Health!.LastSent! with { Hears = true })),
         ],
-        sentAt + times.Heartbeat + times.Check - Peer.Awake);
+        sentAt + times.Heartbeat + times.Check - Host.Awake);
 }

@@ -6,32 +6,30 @@ namespace Akka.Zab.Protocol;
 /// <summary>The leader's metrics of commits and of its learners' lag.</summary>
 internal static class LeaderMetrics
 {
-    public static void RecordCommit(Peer peer, long before, long committed)
+    public static void RecordCommit(MemberMetrics metrics, PeerHistory history, long before, long committed)
     {
-        var metrics = peer.Metrics;
-        if (metrics.Proposal.IsWanted && peer.History.Times.AgeOf(committed) is { } age)
+        if (metrics.Proposal.IsWanted && history.Times.AgeOf(committed) is { } age)
             metrics.Proposal.Record(age);
         var count = Distance(before, committed);
         metrics.Commits.Add(count);
         metrics.TxnsDone.Add(count);
     }
 
-    public static void RecordAck(Peer peer, LearnerLink learner)
+    public static void RecordAck(MemberMetrics metrics, PeerHistory history, LearnerLink learner)
     {
-        var metrics = peer.Metrics;
-        if (metrics.AckLatency.Enabled && peer.History.Times.AgeOf(learner.Acknowledged) is { } age)
+        if (metrics.AckLatency.Enabled && history.Times.AgeOf(learner.Acknowledged) is { } age)
             metrics.AckLatency.Record(age.TotalMilliseconds, MemberMetrics.Learner(learner.Server));
         if (metrics.LearnerQueue.Enabled)
             metrics.LearnerQueue.Record(Lag(learner, learner.SentUpTo), MemberMetrics.Learner(learner.Server));
     }
 
     /// <summary>The lag of each learner whose synchronisation has started.</summary>
-    public static LearnerLag[] Lags(Peer peer, IEnumerable<LearnerLink> learners) =>
+    public static LearnerLag[] Lags(TimeSpan now, long lastZxid, IEnumerable<LearnerLink> learners) =>
         [.. learners.Where(static learner => learner.Phase >= LearnerPhase.CatchingUp)
-            .Select(learner => new LearnerLag(learner.Server, Lag(learner, peer.History.LastZxid))
+            .Select(learner => new LearnerLag(learner.Server, Lag(learner, lastZxid))
             {
                 Held = learner.Acknowledged,
-                ConnectedFor = peer.Now - learner.ConnectedAt,
+                ConnectedFor = now - learner.ConnectedAt,
             })];
 
     private static long Lag(LearnerLink learner, long upTo)

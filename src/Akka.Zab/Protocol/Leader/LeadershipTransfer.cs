@@ -10,13 +10,12 @@ namespace Akka.Zab.Protocol;
 /// the successor. The election keeps its ordinary rules: the recommendation only breaks ties between equal histories.
 /// </summary>
 internal sealed class LeadershipTransfer(
-    Peer peer, LeaderTerm term, LearnerSet learners, Broadcast broadcast, WriteBatcher batcher, ConfirmedAnswers answers)
-    : PeerComponent(peer)
+    PeerHost host, PeerHistory history, Membership membership, LeaderTerm term, LearnerSet learners,
+    Broadcast broadcast, WriteBatcher batcher, ConfirmedAnswers answers) : PeerComponent(host)
 {
     private const int AnyFollower = 0;
 
     private Transfer? current;
-    private int successor;
 
     // The sender of LeaveLead, which waits to stop this server.
     private IActorRef? stopper;
@@ -26,6 +25,9 @@ internal sealed class LeadershipTransfer(
     /// <param name="Request">The client's request; null if the leader itself started the transfer.</param>
     private sealed record Transfer(int To, TimeSpan Began, OriginWrite? Request = null);
 
+    /// <summary>The vote that a completed transfer recommends; until then, a vote for nobody.</summary>
+    public Vote Successor { get; private set; }
+
     /// <summary>Validates a client's request, and starts the transfer.</summary>
     public ZabError Request(Proposer proposer, in OriginWrite write, int to)
     {
@@ -33,21 +35,21 @@ internal sealed class LeadershipTransfer(
             return refusal;
         if (!proposer.MayReconfigure(write))
             return ZabError.NoAuth;
-        if (to is < 1 or > ServerSet.Greatest || !Membership.Active.Quorum.CanLead(to))
+        if (to is < 1 or > ServerSet.Greatest || !membership.Active.Quorum.CanLead(to))
             return ZabError.BadArguments;
-        if (!Membership.IsSettled)
+        if (!membership.IsSettled)
             return ZabError.ReconfigInProgress;
         if (to == Self)
             answers.Add(proposer, write, DoneReply.Instance);
         else if (learners.OfServer(to) is { Phase: LearnerPhase.Serving })
-            Set(new Transfer(to, Peer.Now, write));
+            Set(new Transfer(to, Host.Now, write));
         else
             return ZabError.NewConfigNoQuorum;
         return ZabError.Ok;
     }
 
     /// <summary>Starts a transfer to whichever follower catches up first, unless one is in progress.</summary>
-    public void StartToAnyFollower() => Set(current ?? new Transfer(AnyFollower, Peer.Now));
+    public void StartToAnyFollower() => Set(current ?? new Transfer(AnyFollower, Host.Now));
 
     /// <summary>Starts a transfer because this server is about to stop. False if no follower can take over.</summary>
     public bool TryStartBeforeStop(IActorRef sender, bool isServing)
@@ -55,7 +57,8 @@ internal sealed class LeadershipTransfer(
         stopper = sender;
         if (!isServing || !learners.All.Any(CanSucceed))
             return false;
-        Peer.Timers.StartSingleTimer(PeerTimer.TransferTimeout, PeerTimer.TransferTimeout, Settings.StopTransferTimeout);
+        Host.Timers.StartSingleTimer(
+            PeerTimer.TransferTimeout, PeerTimer.TransferTimeout, Settings.StopTransferTimeout);
         StartToAnyFollower();
         return true;
     }
@@ -63,9 +66,9 @@ internal sealed class LeadershipTransfer(
     /// <summary>Lets this server stop without a successor. True if it proposes again until then.</summary>
     public bool AllowStop()
     {
-        stopper?.Tell(new LeadIsLeft(0), Peer.Me);
+        stopper?.Tell(new LeadIsLeft(0), Host.Me);
         stopper = null;
-        if (current is not { To: AnyFollower } || !Quorum.CanLead(Self))
+        if (current is not { To: AnyFollower } || !membership.CanLead(Self))
             return false;
         Log.Info("Server {0}: stops without a leadership transfer, because no follower has caught up", Self);
         Set(null);
@@ -78,7 +81,7 @@ internal sealed class LeadershipTransfer(
     /// </summary>
     public bool CancelIfOverdue(Proposer proposer)
     {
-        if (current is not { Request: { } request } || Peer.Now - current.Began <= Settings.Tick)
+        if (current is not { Request: { } request } || Host.Now - current.Began <= Settings.Tick)
             return false;
         Log.Info("Server {0}: cancels the leadership transfer to server {1}, which did not catch up in time", Self, current.To);
         Set(null);
@@ -93,10 +96,9 @@ internal sealed class LeadershipTransfer(
             return;
         if (current.Request is { RequestId: not 0 } request)
             answers.SendNow(proposer, request, DoneReply.Instance);
-        successor = learner.Server;
-        Peer.Look(
-            $"steps down: {(stopper is null ? "" : "is about to stop, and ")}transfers the leadership to server {successor}",
-            new Vote(successor, History.LastZxid, term.Epoch));
+        Successor = new Vote(learner.Server, history.LastZxid, term.Epoch);
+        term.StepDown(
+            $"{(stopper is null ? "" : "is about to stop, and ")}transfers the leadership to server {learner.Server}");
     }
 
     /// <summary>Ends every link with the name of the successor, if there is one.</summary>
@@ -104,17 +106,18 @@ internal sealed class LeadershipTransfer(
     {
         var reason = stopper is null ? "this server steps down" : LinkBroken.Stopping;
         foreach (var learner in learners.All)
-            learner.Send(new LinkBroken(learner.Link, reason, successor));
-        stopper?.Tell(new LeadIsLeft(successor), Peer.Me);
+            learner.Send(new LinkBroken(learner.Link, reason, Successor.Leader));
+        stopper?.Tell(new LeadIsLeft(Successor.Leader), Host.Me);
     }
 
     private void Set(Transfer? transfer) => (current, batcher.IsPaused) = (transfer, transfer is not null);
 
     // Of several candidates, the highest id would win the election anyway.
     private LearnerLink? FindSuccessor(int to) => learners.All
-        .Where(learner => CanSucceed(learner) && learner.Acknowledged == History.LastZxid && (to == AnyFollower || to == learner.Server))
+        .Where(learner => CanSucceed(learner) && learner.Acknowledged == history.LastZxid
+            && (to == AnyFollower || to == learner.Server))
         .MaxBy(static learner => learner.Server);
 
     private bool CanSucceed(LearnerLink learner) =>
-        learner.Phase == LearnerPhase.Serving && learner.Votes && Quorum.CanLead(learner.Server);
+        learner.Phase == LearnerPhase.Serving && learner.Votes && membership.CanLead(learner.Server);
 }

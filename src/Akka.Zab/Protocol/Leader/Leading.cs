@@ -28,7 +28,7 @@ internal sealed class Leading : PeerRole
     private readonly ConfirmedAnswers answers;
     private readonly SessionTracker sessions;
     private readonly LeadershipTransfer transfer;
-    private readonly LeaderHeartbeats? heartbeats;
+    private readonly LeaderHeartbeats heartbeats;
     private readonly MembershipChanges changes;
     private readonly TreeLimit treeLimit;
     private readonly WriteProcessor writes;
@@ -38,25 +38,28 @@ internal sealed class Leading : PeerRole
     public Leading(Peer peer, ElectionResult election)
         : base(peer)
     {
-        term = new LeaderTerm(Bootstrap.DiscoveryQuorum(election, Quorum), peer.Now);
-        bootstrap = new Bootstrap(peer, term, election);
+        term = new LeaderTerm(Bootstrap.DiscoveryQuorum(election, Membership), Host.Now);
+        bootstrap = new Bootstrap(Host, History, Membership, term, election);
         afterDurable = new AfterDurable(History, OnOwnBatchDurable);
-        learners = new LearnerSet(peer, term, bootstrap, election.Supporters, OnLinkEnded);
-        sync = new LearnerSync(peer, term, bootstrap, learners);
-        negotiation = new EpochNegotiation(peer, term, bootstrap, learners, sync, afterDurable, OnOwnHistoryDurable);
-        early = new EarlyCommitOffers(peer, learners);
-        broadcast = new Broadcast(peer, learners, early, afterDurable);
-        batcher = new WriteBatcher(peer, term, broadcast);
-        answers = new ConfirmedAnswers(peer, learners, broadcast, batcher);
-        sessions = new SessionTracker(peer, learners, batcher, answers);
-        transfer = new LeadershipTransfer(peer, term, learners, broadcast, batcher, answers);
-        if (Settings.Failover is { } times)
-            heartbeats = new LeaderHeartbeats(peer, term, bootstrap, learners, transfer, times);
-        changes = new MembershipChanges(peer, term, bootstrap, learners, broadcast, batcher, answers, transfer);
+        learners = new LearnerSet(Host, Membership, term, bootstrap, election.Supporters, OnLinkEnded);
+        sync = new LearnerSync(Host, History, Serving.Periods, term, bootstrap, learners);
+        negotiation = new EpochNegotiation(
+            Host, History, Membership, Votes, Serving.Periods, term, bootstrap, learners, sync, afterDurable,
+            OnOwnHistoryDurable);
+        early = new EarlyCommitOffers(Host, History, Membership, learners);
+        broadcast = new Broadcast(Host, History, Membership, Peer.ProposalSizes, learners, early, afterDurable);
+        batcher = new WriteBatcher(Host, History, Serving, term, broadcast);
+        answers = new ConfirmedAnswers(Host, History, Membership, learners, broadcast, batcher);
+        sessions = new SessionTracker(Host, Peer.Backoff, learners, batcher, answers);
+        transfer = new LeadershipTransfer(Host, History, Membership, term, learners, broadcast, batcher, answers);
+        heartbeats = new LeaderHeartbeats(
+            Host, History, Membership, Peer.Backoff, Peer.CutOff, term, bootstrap, learners, transfer);
+        changes = new MembershipChanges(
+            Host, History, Membership, term, bootstrap, learners, broadcast, batcher, answers, transfer);
         treeLimit = new TreeLimit(Self, Settings.Rules.MaxBytes);
         writes = new WriteProcessor(
-            peer, term, broadcast, batcher, answers, sessions, changes, treeLimit, early, learners);
-        digests = new LeaderDigests(peer, learners.All, early);
+            Host, History, Serving, term, broadcast, batcher, answers, sessions, changes, treeLimit, early, learners);
+        digests = new LeaderDigests(Host, History, Peer.Digests, learners.All, early);
         onLinkMessage = Receive;
     }
 
@@ -71,15 +74,15 @@ internal sealed class Leading : PeerRole
 
     public override void Enter()
     {
-        Peer.Timers.StartPeriodicTimer(PeerTimer.Tick, PeerTimer.Tick, Settings.Tick / 2);
+        Host.Timers.StartPeriodicTimer(PeerTimer.Tick, PeerTimer.Tick, Settings.Tick / 2);
         // A single server stays asleep until a learner joins.
-        if (Quorum.Voters.Count > 1)
-            Peer.StartHeartbeat();
+        if (Membership.Voters.Count > 1)
+            Host.StartHeartbeat();
         Log.Info("Server {0}: elected in round {1}", Self, Peer.Election.Round);
         if (bootstrap.AwaitsAllVoters)
         {
             Log.Info("Server {0}: waits for every server, because some have lost their history", Self);
-            learners.NotifyAbsent(Peer.FullOpinion);
+            learners.NotifyAbsent(Votes.FullOpinion);
         }
 
         negotiation.Start();
@@ -89,7 +92,7 @@ internal sealed class Leading : PeerRole
     public void Join(FollowerInfo info, IActorRef sender)
     {
         negotiation.Join(info, sender);
-        heartbeats?.Joined(info.Link);
+        heartbeats.Joined(info.Link);
     }
 
     public override void Receive(object message)
@@ -97,7 +100,7 @@ internal sealed class Leading : PeerRole
         switch (message)
         {
             case FollowerInfo info:
-                Join(info, Peer.From);
+                Join(info, Host.From);
                 break;
             case LinkMessage linked:
                 learners.Receive(linked, onLinkMessage);
@@ -121,7 +124,7 @@ internal sealed class Leading : PeerRole
                 sessions.ExpireDue();
                 break;
             case GetSessionExpiry:
-                Peer.From.Tell(new SessionExpiry(sessions.Deadlines()), Peer.Me);
+                Host.From.Tell(new SessionExpiry(sessions.Deadlines()), Host.Me);
                 break;
             case SnapshotChunk chunk:
                 sync.OnChunk(chunk);
@@ -150,16 +153,16 @@ internal sealed class Leading : PeerRole
                 OnTick();
                 break;
             case PeerTimer.Heartbeat:
-                heartbeats?.OnTick();
+                heartbeats.OnTick();
                 break;
             case HeartbeatReply reply:
-                heartbeats?.OnReply(reply);
+                heartbeats.OnReply(reply);
                 break;
             case PeerTimer.Reap:
                 writes.Reap();
                 break;
             case LeaveLead:
-                if (!transfer.TryStartBeforeStop(Peer.From, isServing: writes.Proposer is not null))
+                if (!transfer.TryStartBeforeStop(Host.From, isServing: writes.Proposer is not null))
                     StopWithoutSuccessor();
                 break;
             case PeerTimer.TransferTimeout:
@@ -174,10 +177,10 @@ internal sealed class Leading : PeerRole
     /// <summary>The only place where a leadership ends.</summary>
     public override void AfterMessage()
     {
-        if (term.StepDownReason is { } reason)
-            Peer.Look($"steps down: {reason}", departure: term.Departure);
-        else if (writes.Proposer is { } proposer)
+        if (!term.IsEnding && writes.Proposer is { } proposer)
             transfer.CompleteIfReady(proposer);
+        if (term.StepDownReason is { } reason)
+            Peer.Look($"steps down: {reason}", transfer.Successor, departure: term.Departure);
     }
 
     public override void Leave()
@@ -197,9 +200,9 @@ internal sealed class Leading : PeerRole
             SyncedNonMembers = synced.Count(learner => !learner.Votes && !Membership.Active.Has(learner.Server)),
             WaitingWrites = batcher.Pending.Count,
             MaxTreeBytes = treeLimit.Lowest.Bytes,
-            Lags = LeaderMetrics.Lags(Peer, learners.All),
+            Lags = LeaderMetrics.Lags(Host.Now, History.LastZxid, learners.All),
             PendingSyncs = answers.PendingSyncs,
-            LeadsFor = Peer.Now - term.Began,
+            LeadsFor = Host.Now - term.Began,
         };
     }
 
@@ -255,7 +258,7 @@ internal sealed class Leading : PeerRole
         Claim.Holds(ack.LastZxid == learner.LastZxid, "a learner holds what it was sent", ack.LastZxid, learner.LastZxid);
         learner.Phase = LearnerPhase.Established;
         learner.Acknowledged = ack.LastZxid;
-        (learner.Votes ? Peer.Metrics.FollowerSync : Peer.Metrics.ObserverSync).End(learner.SyncBegan);
+        (learner.Votes ? Host.Metrics.FollowerSync : Host.Metrics.ObserverSync).End(learner.SyncBegan);
         if (learner.Votes)
             broadcast.AddVoter(learner.Server, ack.LastZxid);
         if (term.IsEstablished)
@@ -278,7 +281,7 @@ internal sealed class Leading : PeerRole
         Log.Info("Server {0}: leads epoch {1} from {2}", Self, Epoch, Zxid.Text(negotiation.InitialLastZxid));
         broadcast.CommitInitialHistory(negotiation.InitialLastZxid);
         History.HasBegun();
-        Peer.AskTree(writes.Start);
+        Host.AskTree(writes.Start);
 
         learners.CountOnlyConnected();
         foreach (var learner in learners.All)
@@ -289,7 +292,7 @@ internal sealed class Leading : PeerRole
                 sync.Start(learner);
         }
 
-        learners.NotifyAbsent(Peer.Opinion);
+        learners.NotifyAbsent(Votes.Opinion);
         if (changes.ApplyCommitted())
             Commit();
     }
@@ -330,16 +333,16 @@ internal sealed class Leading : PeerRole
 
     private void OnNotification(Notification notification)
     {
-        if (Peer.IsOfAnother(notification))
+        if (Votes.IsOfAnother(notification))
             return;
         var hasLeft = notification.State == ServerRole.Looking
             && (notification.Round > Peer.Election.Round || notification.Vote.Leader != Self);
-        Peer.AnswerLooking(notification);
+        Votes.AnswerLooking(notification);
         if (!hasLeft)
             return;
         learners.Drop(notification.Sender, "it is looking for a leader again");
-        if (notification.Eligibility.HasVote() && Quorum.Voters.Contains(notification.Sender))
-            heartbeats?.CheckContact(waitsForSnapshots: false);
+        if (notification.Eligibility.HasVote() && Membership.Voters.Contains(notification.Sender))
+            heartbeats.CheckContact(waitsForSnapshots: false);
     }
 
     private void OnLinkEnded(LearnerLink learner)
@@ -354,13 +357,13 @@ internal sealed class Leading : PeerRole
 
     private void OnTick()
     {
-        if (!term.IsEstablished && Peer.Now - term.Began > Settings.Tick * Settings.InitLimit)
+        if (!term.IsEstablished && Host.Now - term.Began > Settings.Tick * Settings.InitLimit)
         {
             term.StepDown($"no quorum has joined within {Settings.InitLimit} ticks");
             return;
         }
 
-        learners.DropSilent();
+        heartbeats.DropSilent();
         sync.OnTick();
         if (term.IsEnding)
             return;
@@ -370,7 +373,7 @@ internal sealed class Leading : PeerRole
             writes.Flush();
         // A server that was down during reconfigurations may know none of the current members.
         if (bootstrap.AwaitsAllVoters || (term.IsEstablished && Context.Reconfigurable))
-            learners.NotifyAbsent(Peer.FullOpinion);
+            learners.NotifyAbsent(Votes.FullOpinion);
         treeLimit.Retain(server => learners.OfServer(server) is not null || Membership.Active.Has(server));
         if (writes.Proposer is not null && !term.IsEnding)
             digests.BeginIfDue();

@@ -82,7 +82,7 @@ internal sealed class LearnerLink(int server, MemberRole role, long link, IActor
     /// <summary>The last ping that it has answered.</summary>
     public long AnsweredPing { get; set; }
 
-    /// <summary>When it was last heard from, by <see cref="Protocol.Peer.Awake"/>.</summary>
+    /// <summary>When it was last heard from, by <see cref="PeerHost.Awake"/>.</summary>
     public TimeSpan Heard { get; set; }
 
     /// <summary>

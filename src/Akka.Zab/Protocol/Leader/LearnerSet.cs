@@ -10,13 +10,15 @@ namespace Akka.Zab.Protocol;
 /// when it looks for another leader, or when it is silent for <c>sync-limit</c>. The leader steps down as soon as the
 /// remaining supporters are no quorum.
 /// </summary>
-/// <param name="peer">The leader's peer.</param>
+/// <param name="host">The clocks, the settings and sending.</param>
+/// <param name="membership">The ensemble and its quorum.</param>
 /// <param name="term">The leadership.</param>
 /// <param name="bootstrap">Says whose support is required.</param>
 /// <param name="supporters">The servers that voted for the leader; they count before they have joined.</param>
 /// <param name="removed">Called for each link that ends, so that nothing said on it counts any longer.</param>
 internal sealed class LearnerSet(
-    Peer peer, LeaderTerm term, Bootstrap bootstrap, ServerSet supporters, Action<LearnerLink> removed) : PeerComponent(peer)
+    PeerHost host, Membership membership, LeaderTerm term, Bootstrap bootstrap, ServerSet supporters,
+    Action<LearnerLink> removed) : PeerComponent(host)
 {
     private readonly Dictionary<int, LearnerLink> byServer = [];
     private readonly Dictionary<long, LearnerLink> byLink = [];
@@ -75,7 +77,7 @@ internal sealed class LearnerSet(
             return;
         }
 
-        learner.Heard = Peer.Awake;
+        learner.Heard = Host.Awake;
         try
         {
             handle(learner, message);
@@ -91,7 +93,7 @@ internal sealed class LearnerSet(
     {
         if (FindOrRefuse(part.Stream) is not { } learner)
             return;
-        learner.Heard = Peer.Awake;
+        learner.Heard = Host.Awake;
         try
         {
             if (learner.Parts.Add(part) is LinkMessage message)
@@ -137,10 +139,6 @@ internal sealed class LearnerSet(
             Drop(learner, reason);
     }
 
-    public void DropSilent() => DropWhere(
-        learner => Peer.Awake - learner.Heard > Settings.SyncTimeout && learner.Phase > LearnerPhase.Informed,
-        $"nothing was heard from it for {Settings.SyncLimit} ticks");
-
     /// <summary>Forgets a link but keeps the server's support, for a server that rejoins on a new link.</summary>
     public void Remove(LearnerLink learner)
     {
@@ -171,9 +169,9 @@ internal sealed class LearnerSet(
     /// <summary>Counts only voters of the new configuration from now on. True if they are a quorum.</summary>
     public bool RecountSupport()
     {
-        supporters = supporters.And(Quorum.Voters);
+        supporters = supporters.And(membership.Voters);
         supporters.Add(Self);
-        return Quorum.IsReachedBy(supporters);
+        return membership.IsReachedBy(supporters);
     }
 
     /// <summary>Steps down if the supporters are no quorum, or can never accept the epoch.</summary>
@@ -181,24 +179,24 @@ internal sealed class LearnerSet(
     {
         if (!bootstrap.RequiredSupport.IsReachedBy(supporters))
             term.StepDown("no quorum is left");
-        else if (!term.Discovery.CanBePromisedBy(bootstrap.AwaitsAllVoters ? Quorum.Voters : supporters))
+        else if (!term.Discovery.CanBePromisedBy(bootstrap.AwaitsAllVoters ? membership.Voters : supporters))
             term.StepDown($"no quorum can accept epoch {term.Epoch}");
     }
 
     /// <summary>Tells the members that have not joined who leads.</summary>
     public void NotifyAbsent(Notification notification)
     {
-        var absent = Membership.Latest.All.Or(Quorum.Voters);
+        var absent = membership.Latest.All.Or(membership.Voters);
         foreach (var learner in All)
             absent.Remove(learner.Server);
-        Peer.TellAll(absent, notification);
+        Host.TellAll(absent, notification);
     }
 
     private LearnerLink? FindOrRefuse(long link)
     {
         var learner = OfLink(link);
         if (learner is null)
-            Peer.From.Tell(new LinkBroken(link, "there is no such link"), Peer.Me);
+            Host.From.Tell(new LinkBroken(link, "there is no such link"), Host.Me);
         return learner;
     }
 

@@ -10,10 +10,12 @@ namespace Akka.Zab.Protocol;
 /// read from the journal in parts while writes continue. The bytes in flight to each learner are bounded, so any number of
 /// learners can catch up at once.
 /// </summary>
-internal sealed class LearnerSync(Peer peer, LeaderTerm term, Bootstrap bootstrap, LearnerSet learners) : PeerComponent(peer)
+internal sealed class LearnerSync(
+    PeerHost host, PeerHistory history, ServicePeriods periods, LeaderTerm term, Bootstrap bootstrap,
+    LearnerSet learners) : PeerComponent(host)
 {
-    private readonly SnapshotCache snapshots = new(peer.World.Settings.Tick * peer.World.Settings.InitLimit);
-    private readonly JournalRetention retention = new(peer);
+    private readonly SnapshotCache snapshots = new(host.Context.Settings.Tick * host.Context.Settings.InitLimit);
+    private readonly JournalRetention retention = new(host, history);
     private bool isEnabled;
     private bool journalHasFailed;
 
@@ -35,11 +37,11 @@ internal sealed class LearnerSync(Peer peer, LeaderTerm term, Bootstrap bootstra
         if (learner.Phase != LearnerPhase.Promised || !isEnabled || !(learner.Votes || term.IsEstablished))
             return;
         learner.Phase = LearnerPhase.CatchingUp;
-        learner.Progress = Peer.Now;
-        learner.SyncBegan = Peer.Metrics.FollowerSync.Begin();
+        learner.Progress = Host.Now;
+        learner.SyncBegan = Host.Metrics.FollowerSync.Begin();
         learner.Sync = new OutgoingSync(Settings.SnapshotChunksInFlight * SnapshotCodec.MaxChunkBytes);
-        var memory = History.Log.After(learner.LastZxid);
-        var checksum = History.Log.ChecksumAt(memory.Floor);
+        var memory = history.Log.After(learner.LastZxid);
+        var checksum = history.Log.ChecksumAt(memory.Floor);
         // A restored tree may differ from this history at the same zxid: its sequence numbers may have been raised.
         if (term.IsEstablished && bootstrap.IsRestored(learner.Server))
             ChoosePlan(learner, HistoryExtent.None);
@@ -48,7 +50,7 @@ internal sealed class LearnerSync(Peer peer, LeaderTerm term, Bootstrap bootstra
         else if (memory.Exists)
             ChoosePlan(learner, memory, checksum);
         else
-            Context.History.Tell(new FindInJournal(learner.Link, learner.LastZxid), Peer.Me);
+            Context.History.Tell(new FindInJournal(learner.Link, learner.LastZxid), Host.Me);
     }
 
     public void OnFound(FoundInJournal found)
@@ -76,7 +78,7 @@ internal sealed class LearnerSync(Peer peer, LeaderTerm term, Bootstrap bootstra
     {
         if (learner.Sync is null)
             return;
-        learner.Progress = Peer.Now;
+        learner.Progress = Host.Now;
         RequestChunk(learner);
     }
 
@@ -84,7 +86,7 @@ internal sealed class LearnerSync(Peer peer, LeaderTerm term, Bootstrap bootstra
     {
         if (learner.Sync is not { } sync)
             return;
-        learner.Progress = Peer.Now;
+        learner.Progress = Host.Now;
         sync.Taken(taken.Bytes);
         SendHistory(learner);
     }
@@ -110,7 +112,7 @@ internal sealed class LearnerSync(Peer peer, LeaderTerm term, Bootstrap bootstra
         foreach (var batch in part.Batches)
         {
             // The journal also holds proposals, which an observer would take as committed.
-            if (!learner.Votes && batch.LastZxid > History.Committed)
+            if (!learner.Votes && batch.LastZxid > history.Committed)
                 break;
             SendBatch(learner, sync, batch);
         }
@@ -130,11 +132,11 @@ internal sealed class LearnerSync(Peer peer, LeaderTerm term, Bootstrap bootstra
             }
 
             if (learner.Sync is { Source: not null } sync)
-                snapshots.Touch(sync.SnapshotZxid, Peer.Now);
+                snapshots.Touch(sync.SnapshotZxid, Host.Now);
         }
 
         retention.Update(learners);
-        snapshots.Expire(Peer.Now);
+        snapshots.Expire(Host.Now);
         learners.DropWhere(IsStuck, $"joining made no progress for {Settings.InitLimit} ticks");
     }
 
@@ -151,41 +153,42 @@ internal sealed class LearnerSync(Peer peer, LeaderTerm term, Bootstrap bootstra
     {
         if (learner.Sync is not { Source: { } source } sync)
             return;
-        Peer.Stop(source);
+        Host.Stop(source);
         sync.Source = null;
     }
 
     private bool IsStuck(LearnerLink learner) => learner.Phase is LearnerPhase.CatchingUp or LearnerPhase.Establishing
-        && Peer.Now - learner.Progress > Settings.Tick * Settings.InitLimit;
+        && Host.Now - learner.Progress > Settings.Tick * Settings.InitLimit;
 
     /// <param name="learner">The learner.</param>
-    /// <param name="history">What the memory or the journal has for it.</param>
+    /// <param name="extent">What the memory or the journal has for it.</param>
     /// <param name="checksum">The checksum at the floor of that history.</param>
-    private void ChoosePlan(LearnerLink learner, HistoryExtent history, long checksum = BatchChecksum.Unknown) => Peer.AskTree(tree =>
+    private void ChoosePlan(
+        LearnerLink learner, HistoryExtent extent, long checksum = BatchChecksum.Unknown) => Host.AskTree(tree =>
     {
         if (learners.OfLink(learner.Link) is null)
             return;
         // A new leader may know less to be committed than its learner does, and the learner would refuse an older tree.
-        if (!history.Exists && tree.LastZxid < learner.Checksums.Committed)
+        if (!extent.Exists && tree.LastZxid < learner.Checksums.Committed)
         {
-            if (tree.LastZxid < History.Log.Base)
+            if (tree.LastZxid < history.Log.Base)
             {
                 // More was committed and left the memory while the tree was fetched.
-                ChoosePlan(learner, history);
+                ChoosePlan(learner, extent);
                 return;
             }
 
-            tree = ForcedRecovery.Replay(tree, History.Log.Between(tree.LastZxid, learner.Checksums.Committed));
+            tree = ForcedRecovery.Replay(tree, history.Log.Between(tree.LastZxid, learner.Checksums.Committed));
         }
 
         var resumed = learner.SnapshotHeld > learner.LastZxid ? snapshots.Find(learner.SnapshotHeld) : null;
         var held = resumed is null ? 0 : learner.ChunksHeld;
         // A snapshot might hide a conflict that the checksums show.
-        var plan = history.Exists && BatchChecksum.Differ(checksum, learner.Checksums.OfLast)
-            ? SyncPlan.Along(learner.LastZxid, history)
-            : SyncPlan.Choose(learner.LastZxid, history, SnapshotExtent.Of(resumed ?? tree, held), Settings.IsArchived);
+        var plan = extent.Exists && BatchChecksum.Differ(checksum, learner.Checksums.OfLast)
+            ? SyncPlan.Along(learner.LastZxid, extent)
+            : SyncPlan.Choose(learner.LastZxid, extent, SnapshotExtent.Of(resumed ?? tree, held), Settings.IsArchived);
         learner.ChunksHeld = held;
-        learner.Sync!.PlannedBytes = Math.Max(history.Bytes, SnapshotExtent.Of(tree, 0).Bytes);
+        learner.Sync!.PlannedBytes = Math.Max(extent.Bytes, SnapshotExtent.Of(tree, 0).Bytes);
         Execute(learner, plan, resumed ?? tree, checksum);
         retention.Update(learners);
     });
@@ -193,9 +196,9 @@ internal sealed class LearnerSync(Peer peer, LeaderTerm term, Bootstrap bootstra
     private void Execute(LearnerLink learner, SyncPlan plan, ZnodeTree? tree, long checksum)
     {
         // A former voter may hold uncommitted proposals, which it would take as committed. It keeps what it has committed early.
-        var committed = Math.Max(History.Committed, History.Log.FloorOf(learner.Checksums.Committed));
+        var committed = Math.Max(history.Committed, history.Log.FloorOf(learner.Checksums.Committed));
         if (!learner.Votes && plan.Kind != SyncKind.Snap && plan.After > committed)
-            (plan, checksum) = (new SyncPlan(SyncKind.Trunc, committed), History.Log.ChecksumAt(committed));
+            (plan, checksum) = (new SyncPlan(SyncKind.Trunc, committed), history.Log.ChecksumAt(committed));
         if (plan.Kind != SyncKind.Snap && learner.Checksums.NeedSnapshot(plan.After, checksum))
         {
             ChoosePlan(learner, HistoryExtent.None);
@@ -204,7 +207,7 @@ internal sealed class LearnerSync(Peer peer, LeaderTerm term, Bootstrap bootstra
 
         checksum = learner.Checksums.Compares ? checksum : BatchChecksum.Unknown;
         learner.SentUpTo = plan.After;
-        (plan.Kind == SyncKind.Snap ? Peer.Metrics.Snaps : Peer.Metrics.Diffs).Add(1);
+        (plan.Kind == SyncKind.Snap ? Host.Metrics.Snaps : Host.Metrics.Diffs).Add(1);
         switch (plan.Kind)
         {
             case SyncKind.Diff:
@@ -226,11 +229,11 @@ internal sealed class LearnerSync(Peer peer, LeaderTerm term, Bootstrap bootstra
         Log.Info(
             "Server {0}: sends server {1} the snapshot at {2}, starting at chunk {3}", Self, learner.Server,
             Zxid.Text(tree.LastZxid), learner.ChunksHeld);
-        snapshots.Put(tree, Peer.Now);
+        snapshots.Put(tree, Host.Now);
         learner.WasSentSnapshot = true;
         var sync = learner.Sync!;
         sync.SnapshotZxid = tree.LastZxid;
-        sync.Source = Peer.Spawn(SnapshotSource.Props(tree, learner.ChunksHeld, learner.Link, Peer.Me));
+        sync.Source = Host.Spawn(SnapshotSource.Props(tree, learner.ChunksHeld, learner.Link, Host.Me));
         for (var i = 0; i < Settings.SnapshotChunksInFlight; i++)
             RequestChunk(learner);
     }
@@ -243,14 +246,16 @@ internal sealed class LearnerSync(Peer peer, LeaderTerm term, Bootstrap bootstra
         var sync = learner.Sync!;
         while (sync is { HasRoom: true, Reading: false, Source: null })
         {
-            if (learner.SentUpTo < History.Log.Base)
+            if (learner.SentUpTo < history.Log.Base)
             {
                 sync.Reading = true;
-                Context.History.Tell(new ReadJournal(learner.Link, learner.SentUpTo, SnapshotCodec.MaxChunkBytes), Peer.Me);
+                Context.History.Tell(
+                    new ReadJournal(learner.Link, learner.SentUpTo, SnapshotCodec.MaxChunkBytes), Host.Me);
                 return;
             }
 
-            if (!History.Log.TryNext(learner.SentUpTo, out var batch) || !(learner.Votes || batch.LastZxid <= History.Committed))
+            if (!history.Log.TryNext(learner.SentUpTo, out var batch)
+                || !(learner.Votes || batch.LastZxid <= history.Committed))
             {
                 SendNewLeader(learner);
                 return;
@@ -274,12 +279,12 @@ internal sealed class LearnerSync(Peer peer, LeaderTerm term, Bootstrap bootstra
     {
         learner.Sync = null;
         learner.Phase = LearnerPhase.Establishing;
-        learner.Progress = Peer.Now;
+        learner.Progress = Host.Now;
         learner.LastZxid = learner.SentUpTo;
         learner.Acknowledged = learner.SentUpTo;
         learner.Send(new NewLeader(learner.Link, learner.Next(), term.Epoch, learner.SentUpTo)
         {
-            RecordedSince = Peer.Periods.RecordedSince,
+            RecordedSince = periods.RecordedSince,
         });
     }
 }

@@ -20,10 +20,11 @@ namespace Akka.Zab.Protocol;
 /// </para>
 /// </remarks>
 internal sealed class MembershipChanges(
-    Peer peer, LeaderTerm term, Bootstrap bootstrap, LearnerSet learners, Broadcast broadcast, WriteBatcher batcher,
-    ConfirmedAnswers answers, LeadershipTransfer transfer) : PeerComponent(peer)
+    PeerHost host, PeerHistory history, Membership membership, LeaderTerm term, Bootstrap bootstrap,
+    LearnerSet learners, Broadcast broadcast, WriteBatcher batcher, ConfirmedAnswers answers,
+    LeadershipTransfer transfer) : PeerComponent(host)
 {
-    private Ensemble applied = peer.Membership.Active;
+    private Ensemble applied = membership.Active;
 
     /// <summary>Queues the writes that bring the tree's record of the ensemble up to date with the settings.</summary>
     public void RecordSettings(ZnodeTree tree)
@@ -31,14 +32,14 @@ internal sealed class MembershipChanges(
         if (Reconfiguration.ToRecord(Context.Ensemble, Membership.Recorded(tree), Context.Reconfigurable) is { } members)
             batcher.AddOwn(new RecordEnsemble(members));
         // Data of format version 1 has no ensemble id.
-        if (History.EnsembleId == 0 && Reconfiguration.HasAddresses(Membership.Latest))
+        if (history.EnsembleId == 0 && Reconfiguration.HasAddresses(membership.Latest))
             batcher.AddOwn(new Readmit(0));
     }
 
     /// <summary>Queues the re-admission of a learner that is up to date, if it is ineligible or lacks the ensemble's id.</summary>
     public void ReadmitIfNeeded(LearnerLink learner)
     {
-        if (learner.HasVote && (learner.KnowsEnsemble || History.EnsembleId == 0))
+        if (learner.HasVote && (learner.KnowsEnsemble || history.EnsembleId == 0))
             return;
         batcher.AddOwn(new Readmit(learner.Link));
         batcher.ScheduleFlush();
@@ -71,9 +72,9 @@ internal sealed class MembershipChanges(
     /// </summary>
     public bool ApplyCommitted()
     {
-        if (ReferenceEquals(applied, Membership.Active))
+        if (ReferenceEquals(applied, membership.Active))
             return false;
-        applied = Membership.Active;
+        applied = membership.Active;
         Log.Info("Server {0}: configuration {1} is now active", Self, Zxid.Text(applied.Version));
         foreach (var learner in learners.All.Where(IsFormerVoter).ToArray())
             Demote(learner);
@@ -83,7 +84,7 @@ internal sealed class MembershipChanges(
             return false;
         }
 
-        if (!Quorum.CanLead(Self))
+        if (!membership.CanLead(Self))
             transfer.StartToAnyFollower();
         return true;
     }
@@ -95,11 +96,11 @@ internal sealed class MembershipChanges(
             return ZabError.ReconfigDisabled;
         if (proposer.Admit(write) is var refusal and not ZabError.Ok)
             return refusal;
-        if (!Reconfiguration.HasAddresses(Membership.Latest))
+        if (!Reconfiguration.HasAddresses(membership.Latest))
             return ZabError.Unimplemented;
-        if (!Membership.IsSettled)
+        if (!membership.IsSettled)
             return ZabError.ReconfigInProgress;
-        if (Reconfiguration.Plan(reconfigure, Membership.Latest, out var members) is var invalid and not ZabError.Ok)
+        if (Reconfiguration.Plan(reconfigure, membership.Latest, out var members) is var invalid and not ZabError.Ok)
             return invalid;
         if (!EnsembleText.TryMake(members, 0, out var next) || !FitsInVote(members))
             return ZabError.BadArguments;
@@ -119,7 +120,7 @@ internal sealed class MembershipChanges(
         proposer.Reconfigure(write, time, Encoding.UTF8.GetBytes(EnsembleText.Of(members, version)));
         broadcast.Propose(proposer);
         Log.Info("Server {0}: proposes configuration {1}", Self, Zxid.Text(proposer.Last));
-        if (!Membership.Latest.Quorum.CanLead(Self))
+        if (!membership.Latest.Quorum.CanLead(Self))
             transfer.StartToAnyFollower();
         return ZabError.Ok;
     }
@@ -129,14 +130,14 @@ internal sealed class MembershipChanges(
         var learner = learners.OfLink(link);
         if (link != 0 && learner is null)
             return ZabError.Ok;
-        proposer.Readmit(time, link, History.EnsembleId != 0 ? History.EnsembleId : bootstrap.ProposeEnsembleId());
+        proposer.Readmit(time, link, history.EnsembleId != 0 ? history.EnsembleId : bootstrap.ProposeEnsembleId());
         broadcast.Propose(proposer);
         if (learner is not null)
             Log.Info("Server {0}: re-admits server {1} as a voter", Self, learner.Server);
         return ZabError.Ok;
     }
 
-    private bool IsFormerVoter(LearnerLink learner) => learner.Votes && !Quorum.Voters.Contains(learner.Server);
+    private bool IsFormerVoter(LearnerLink learner) => learner.Votes && !membership.Voters.Contains(learner.Server);
 
     private void Demote(LearnerLink learner)
     {

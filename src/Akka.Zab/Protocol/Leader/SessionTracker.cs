@@ -10,6 +10,7 @@ namespace Akka.Zab.Protocol;
 /// </summary>
 internal sealed class SessionTracker : PeerComponent
 {
+    private readonly ElectionBackoff backoff;
     private readonly LearnerSet learners;
     private readonly WriteBatcher batcher;
     private readonly ConfirmedAnswers answers;
@@ -20,12 +21,14 @@ internal sealed class SessionTracker : PeerComponent
     // The ping that collects the learners' reports before sessions expire, and the time up to which it covers them.
     private (long Question, long AskedAtMs)? collecting;
 
-    public SessionTracker(Peer peer, LearnerSet learners, WriteBatcher batcher, ConfirmedAnswers answers)
-        : base(peer)
+    public SessionTracker(
+        PeerHost host, ElectionBackoff backoff, LearnerSet learners, WriteBatcher batcher, ConfirmedAnswers answers)
+        : base(host)
     {
+        this.backoff = backoff;
         (this.learners, this.batcher, this.answers) = (learners, batcher, answers);
         expiry = new ExpiryQueue(TickMs);
-        awake = new AwakeClock((long)peer.Now.TotalMilliseconds, TickMs);
+        awake = new AwakeClock((long)host.Now.TotalMilliseconds, TickMs);
     }
 
     private long TickMs => (long)Settings.Tick.TotalMilliseconds;
@@ -33,7 +36,7 @@ internal sealed class SessionTracker : PeerComponent
     /// <summary>When each session expires unless its client is heard from, the earliest first.</summary>
     public ExpiryBucket[] Deadlines()
     {
-        var (now, wallClock) = (AwakeMs(), Peer.WallClock);
+        var (now, wallClock) = (AwakeMs(), Host.WallClock);
         return [.. expiry.Buckets().Select(bucket => new ExpiryBucket(
             DateTimeOffset.FromUnixTimeMilliseconds(wallClock + bucket.Due - now), bucket.Sessions))];
     }
@@ -48,7 +51,7 @@ internal sealed class SessionTracker : PeerComponent
             longestMs = Math.Max(longestMs, session.TimeoutMs);
         }
 
-        Peer.Backoff.Lead(Peer.Awake, TimeSpan.FromMilliseconds(longestMs));
+        backoff.Lead(Host.Awake, TimeSpan.FromMilliseconds(longestMs));
     }
 
     public void Track(long session, int timeoutMs) => expiry.Track(session, timeoutMs, AwakeMs());
@@ -89,7 +92,7 @@ internal sealed class SessionTracker : PeerComponent
         expiry.Expire(askedAtMs, expired);
         if (expired.Count == 0)
             return;
-        Peer.Metrics.SessionsExpired.Add(expired.Count);
+        Host.Metrics.SessionsExpired.Add(expired.Count);
         foreach (var session in expired)
         {
             Log.Info("Session 0x{0:x} has expired: its client was silent for the whole timeout.", session);
@@ -104,5 +107,5 @@ internal sealed class SessionTracker : PeerComponent
     private bool HaveAllAnswered(long question) =>
         learners.All.All(learner => learner.Phase != LearnerPhase.Serving || learner.AnsweredPing >= question);
 
-    private long AwakeMs() => awake.Advance((long)Peer.Now.TotalMilliseconds);
+    private long AwakeMs() => awake.Advance((long)Host.Now.TotalMilliseconds);
 }

@@ -5,7 +5,7 @@ namespace Akka.Zab.Protocol;
 /// separately, so they share fewer and fewer znodes. After a number of proposed bytes, the speculative tree is rebuilt from
 /// the committed tree and the few proposals after it.
 /// </summary>
-internal sealed class SpeculativeTreeRefresh(Peer peer) : PeerComponent(peer)
+internal sealed class SpeculativeTreeRefresh(PeerHost host, PeerHistory history) : PeerComponent(host)
 {
     private long proposedBytes;
     private bool isRunning;
@@ -20,11 +20,11 @@ internal sealed class SpeculativeTreeRefresh(Peer peer) : PeerComponent(peer)
     private void Start(Proposer proposer)
     {
         isRunning = true;
-        Peer.AskTree(tree =>
+        Host.AskTree(tree =>
         {
             (isRunning, proposedBytes) = (false, 0);
-            if (tree.LastZxid >= History.Log.Base)
-                proposer.Renew(tree, History.Log.Between(tree.LastZxid, History.LastZxid));
+            if (tree.LastZxid >= history.Log.Base)
+                proposer.Renew(tree, history.Log.Between(tree.LastZxid, history.LastZxid));
         });
     }
 }

@@ -7,14 +7,16 @@ namespace Akka.Zab.Protocol;
 /// Collects the writes that reach the leader, and decides when the next batch is due. A flush is a message to the peer itself,
 /// so a batch takes everything that is in the mailbox, and no timer delays a single write.
 /// </summary>
-internal sealed class WriteBatcher(Peer peer, LeaderTerm term, Broadcast broadcast) : PeerComponent(peer)
+internal sealed class WriteBatcher(
+    PeerHost host, PeerHistory history, ServingState serving, LeaderTerm term, Broadcast broadcast)
+    : PeerComponent(host)
 {
     private static readonly Func<long, long, WriteRequest, Identities, bool, OriginWrite> MakeWrite =
         static (session, request, operation, who, local) => new OriginWrite(0, session, request, operation, who, local);
 
     private bool isFlushScheduled;
 
-    public PendingWrites Pending { get; } = new(peer.World.Settings.MaxPendingBytes);
+    public PendingWrites Pending { get; } = new(host.Context.Settings.MaxPendingBytes);
 
     /// <summary>True during a leadership transfer, when nothing is proposed.</summary>
     public bool IsPaused { get; set; }
@@ -24,12 +26,12 @@ internal sealed class WriteBatcher(Peer peer, LeaderTerm term, Broadcast broadca
 
     /// <summary>True if a batch may be proposed now, and the pending writes are enough for one.</summary>
     public bool IsDue => HasRoom && (Pending.Bytes >= Settings.MaxBatchBytes
-        || Batching.IsEnough(Pending.Count, broadcast.TxnsInFlight, isJournalBusy: History.Durable < History.Issued));
+        || Batching.IsEnough(Pending.Count, broadcast.TxnsInFlight, isJournalBusy: history.Durable < history.Issued));
 
     /// <summary>Adds writes of this server's clients.</summary>
     public void Add(SubmitWrites writes)
     {
-        if (!Peer.Accepts(writes))
+        if (!serving.Accepts(writes))
             return;
         foreach (var write in writes.Writes)
             Pending.Add(new OriginWrite(Self, writes.SessionId, write.RequestId, write.Operation, writes.Who, writes.Local));
@@ -60,7 +62,7 @@ internal sealed class WriteBatcher(Peer peer, LeaderTerm term, Broadcast broadca
         if (isFlushScheduled || Pending.Count == 0 || !IsDue)
             return;
         isFlushScheduled = true;
-        Peer.FlushSoon();
+        Host.FlushSoon();
     }
 
     /// <summary>Notes that the scheduled flush has arrived.</summary>

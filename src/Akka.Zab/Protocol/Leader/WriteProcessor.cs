@@ -9,15 +9,16 @@ namespace Akka.Zab.Protocol;
 /// outcome to the part of the leader that it concerns.
 /// </summary>
 internal sealed class WriteProcessor(
-    Peer peer, LeaderTerm term, Broadcast broadcast, WriteBatcher batcher, ConfirmedAnswers answers, SessionTracker sessions,
-    MembershipChanges changes, TreeLimit treeLimit, EarlyCommitOffers early, LearnerSet learners) : PeerComponent(peer)
+    PeerHost host, PeerHistory history, ServingState serving, LeaderTerm term, Broadcast broadcast,
+    WriteBatcher batcher, ConfirmedAnswers answers, SessionTracker sessions, MembershipChanges changes,
+    TreeLimit treeLimit, EarlyCommitOffers early, LearnerSet learners) : PeerComponent(host)
 {
     private const int MaxReapedAtOnce = 10_000;
 
     // Refused subtree deletes are slow and fill no batch, so only time bounds how long other messages wait for them.
     private static readonly TimeSpan LongestFlush = TimeSpan.FromMilliseconds(500);
 
-    private readonly LeaderClock clock = new(() => peer.Now, () => peer.WallClock);
+    private readonly LeaderClock clock = new(() => host.Now, () => host.WallClock);
 
     /// <summary>The owner of the speculative tree; null until the leader serves.</summary>
     public Proposer? Proposer { get; private set; }
@@ -25,16 +26,17 @@ internal sealed class WriteProcessor(
     /// <summary>Starts to serve clients, with the committed tree of the established epoch.</summary>
     public void Start(ZnodeTree tree)
     {
-        Invariant.Holds(tree.LastZxid == History.LastZxid, "the speculative tree has the whole history", tree.LastZxid, History.LastZxid);
+        Invariant.Holds(tree.LastZxid == history.LastZxid, "the speculative tree has the whole history",
+            tree.LastZxid, history.LastZxid);
         Proposer = new Proposer(tree, term.Epoch, Settings.Rules, Settings.MaxTransactionBytes)
         {
             RecordsOwners = Settings.HoldsConnections,
             Authors = Settings.StoresAuthors ? new AuthorRecorder(hidesSuper: Settings.SkipsAcls) : null,
         };
-        Peer.Timers.StartPeriodicTimer(PeerTimer.Reap, PeerTimer.Reap, Settings.ReapInterval);
+        Host.Timers.StartPeriodicTimer(PeerTimer.Reap, PeerTimer.Reap, Settings.ReapInterval);
         changes.RecordSettings(tree);
         sessions.Start(tree);
-        Peer.StartServing(settledAt: tree.LastZxid);
+        serving.Start(settledAt: tree.LastZxid);
         CheckClock();
         Flush();
     }
@@ -45,7 +47,7 @@ internal sealed class WriteProcessor(
         if (Proposer is null)
             return;
         var maxNeverUsedMs = (long?)Settings.MaxNeverUsed?.TotalMilliseconds ?? long.MaxValue;
-        foreach (var path in Proposer.FindDue(Peer.WallClock, maxNeverUsedMs, MaxReapedAtOnce))
+        foreach (var path in Proposer.FindDue(Host.WallClock, maxNeverUsedMs, MaxReapedAtOnce))
             batcher.AddOwn(new Reap(path, maxNeverUsedMs));
         batcher.ScheduleFlush();
     }
@@ -63,11 +65,11 @@ internal sealed class WriteProcessor(
         if (Proposer is not { } proposer)
             return;
         if (batcher.Pending.Count > 0)
-            Peer.Metrics.WritesWaiting.Record(batcher.Pending.Count);
-        var deadline = Peer.Now + LongestFlush;
+            Host.Metrics.WritesWaiting.Record(batcher.Pending.Count);
+        var deadline = Host.Now + LongestFlush;
         while (batcher.Pending.Count > 0 && batcher.IsDue)
         {
-            if (Peer.Now >= deadline)
+            if (Host.Now >= deadline)
             {
                 batcher.ScheduleFlush();
                 break;
@@ -83,9 +85,9 @@ internal sealed class WriteProcessor(
 
             if (ReadClock(proposer) is not { } time)
                 continue;
-            var began = Peer.Metrics.Validation.Begin();
+            var began = Host.Metrics.Validation.Begin();
             ValidateBatch(proposer, time, deadline);
-            Peer.Metrics.Validation.End(began);
+            Host.Metrics.Validation.End(began);
             if (proposer.HasBatch)
                 broadcast.Propose(proposer);
         }
@@ -113,7 +115,7 @@ internal sealed class WriteProcessor(
         proposer.LogsRefusals = Settings.HoldsConnections && lowestVersion >= ProtocolVersion.WithLoggedRefusals;
         var touched = 0L;
         while (proposer.BatchBytes < Settings.MaxBatchBytes && proposer.Counter < Settings.LastCounter
-            && Peer.Now < deadline && batcher.Pending.TryTake(out var write))
+            && Host.Now < deadline && batcher.Pending.TryTake(out var write))
         {
             var before = proposer.Last;
             var outcome = proposer.Validate(write, time, out var answer);
@@ -161,8 +163,8 @@ internal sealed class WriteProcessor(
 
     private void ReportFullTree(Proposer proposer)
     {
-        Peer.Metrics.WritesOverTreeLimit.Add(1);
-        if (treeLimit.WarningAt(Peer.Now, proposer.Footprint) is { } warning)
+        Host.Metrics.WritesOverTreeLimit.Add(1);
+        if (treeLimit.WarningAt(Host.Now, proposer.Footprint) is { } warning)
             Log.Warning("Server {0}: {1}", Self, warning);
     }
 }

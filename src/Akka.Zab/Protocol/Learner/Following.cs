@@ -16,7 +16,7 @@ internal sealed class Following : PeerRole
     private readonly LeaderLink link;
     private readonly AfterDurable afterDurable;
     private readonly LeaderJoin join;
-    private readonly LeaderWatch? watch;
+    private readonly LeaderWatch watch;
     private readonly WriteForwarder forwarder;
     private readonly EarlyQuorum early;
     private readonly PeerAcknowledgements peerAcks;
@@ -29,13 +29,14 @@ internal sealed class Following : PeerRole
     public Following(Peer peer, int leader)
         : base(peer)
     {
-        link = new LeaderLink(peer, leader);
+        link = new LeaderLink(Host, leader);
         afterDurable = new AfterDurable(History, OnBatchDurable);
-        join = new LeaderJoin(peer, link, afterDurable);
-        watch = Settings.Failover is { } times ? new LeaderWatch(peer, link, join, times) : null;
-        forwarder = new WriteForwarder(peer, link, join);
+        join = new LeaderJoin(
+            Host, History, Membership, Votes, Serving.Periods, Peer.PartialSnapshot, link, afterDurable);
+        watch = new LeaderWatch(Host, History, Membership, Votes, Peer.Backoff, Peer.CutOff, link, join);
+        forwarder = new WriteForwarder(Host, Serving, link, join);
         early = new EarlyQuorum(Self, leader, Membership);
-        peerAcks = new PeerAcknowledgements(peer);
+        peerAcks = new PeerAcknowledgements(Host, Membership, Votes);
         ensemble = Membership.Active;
     }
 
@@ -45,15 +46,15 @@ internal sealed class Following : PeerRole
 
     public override int Epoch => join.Epoch;
 
-    public override bool Suspects => watch?.Suspects == true;
+    public override bool Suspects => watch.Suspects;
 
     private JoinPhase Phase => join.Phase;
 
     public override void Enter()
     {
-        Peer.Timers.StartPeriodicTimer(PeerTimer.JoinAgain, PeerTimer.JoinAgain, Settings.JoinInterval);
-        Peer.Timers.StartPeriodicTimer(PeerTimer.Tick, PeerTimer.Tick, Settings.Tick / 2);
-        Peer.StartHeartbeat();
+        Host.Timers.StartPeriodicTimer(PeerTimer.JoinAgain, PeerTimer.JoinAgain, Settings.JoinInterval);
+        Host.Timers.StartPeriodicTimer(PeerTimer.Tick, PeerTimer.Tick, Settings.Tick / 2);
+        Host.StartHeartbeat();
         join.Start();
     }
 
@@ -69,8 +70,7 @@ internal sealed class Following : PeerRole
                     OnLinkMessage(linked);
                 break;
             case Heartbeat heartbeat when heartbeat.Link == link.Id:
-                link.Heard = Peer.Awake;
-                watch?.OnHeartbeat(heartbeat);
+                watch.OnHeartbeat(heartbeat);
                 break;
             case PeerAck ack:
                 early.OnPeerAck(ack);
@@ -115,13 +115,13 @@ internal sealed class Following : PeerRole
                 OnTick();
                 break;
             case PeerTimer.Heartbeat:
-                TryLeave(watch?.OnTick());
+                TryLeave(watch.OnTick());
                 break;
             case PeerTimer.JoinAgain when Phase == JoinPhase.Joining:
                 join.Start();
                 break;
             case PeerTimer.JoinAgain:
-                Peer.Timers.Cancel(PeerTimer.JoinAgain);
+                Host.Timers.Cancel(PeerTimer.JoinAgain);
                 break;
             default:
                 Peer.Otherwise(message);
@@ -140,7 +140,7 @@ internal sealed class Following : PeerRole
         afterDurable.Clear();
         // A server that rejoins at once keeps counting as a supporter: the leader might have no quorum without it.
         if (!isRejoining)
-            Peer.Tell(Leader, new LinkBroken(link.Id, "the learner has left"));
+            Host.Tell(Leader, new LinkBroken(link.Id, "the learner has left"));
     }
 
     public override PeerStatus Describe(PeerStatus status) => status with
@@ -155,7 +155,8 @@ internal sealed class Following : PeerRole
         switch (message)
         {
             case LeaderInfo info when Phase == JoinPhase.Joining:
-                join.OnLeaderInfo(info);
+                if (join.OnLeaderInfo(info) is { } refusal)
+                    Peer.Look(refusal);
                 break;
             case SyncDiff diff when Phase == JoinPhase.CatchingUp:
                 join.OnDiff(diff);
@@ -178,7 +179,7 @@ internal sealed class Following : PeerRole
                 break;
             case Propose propose when Phase >= JoinPhase.Establishing:
                 Append(propose.FirstZxid, propose.LastZxid, propose.Bytes, propose.Authors);
-                Peer.Metrics.ProposalsReceived.Add(1);
+                Host.Metrics.ProposalsReceived.Add(1);
                 early.OnProposal(propose);
                 peerAcks.OnProposal(propose);
                 Commit(propose.Committed);
@@ -214,21 +215,15 @@ internal sealed class Following : PeerRole
         }
     }
 
-    private void Heard()
-    {
-        link.Heard = Peer.Awake;
-        watch?.Heard();
-    }
-
     /// <summary>
     /// Acts on the leader's silence. A leader that was elected and never answered is excluded too, or it would win
     /// again.
     /// </summary>
-    private bool TryLeave(LeaderVerdict? verdict)
+    private bool TryLeave(LeaderVerdict verdict)
     {
-        if (verdict is null or LeaderVerdict.Stay)
+        if (verdict == LeaderVerdict.Stay)
             return false;
-        var silence = watch!.SinceContact;
+        var silence = watch.SinceContact;
         var (whom, departure) = verdict == LeaderVerdict.Depose
             ? ("a quorum", new Departure(Excluded: Leader))
             : ("this server", new Departure(Phase == JoinPhase.Serving ? 0 : Leader, silence));
@@ -240,7 +235,7 @@ internal sealed class Following : PeerRole
 
     private void OnPart(MessagePart part)
     {
-        Heard();
+        watch.Heard();
         try
         {
             if (link.Parts.Add(part) is LinkMessage message)
@@ -260,7 +255,7 @@ internal sealed class Following : PeerRole
             return;
         }
 
-        Heard();
+        watch.Heard();
         try
         {
             Handle(message);
@@ -286,15 +281,15 @@ internal sealed class Following : PeerRole
     private void OnUpToDate(UpToDate upToDate)
     {
         join.Complete();
-        watch?.OnServing();
-        Peer.Timers.Cancel(PeerTimer.JoinAgain);
+        watch.OnServing();
+        Host.Timers.Cancel(PeerTimer.JoinAgain);
         Commit(upToDate.Committed);
         History.HasBegun();
         ensemble = Membership.Active;
         if (!History.Vote.HasVote())
             return;
         Log.Info("Server {0}: serving in epoch {1} of server {2}", Self, Epoch, Leader);
-        Peer.StartServing(upToDate.Settles ? upToDate.SettledAt : null);
+        Serving.Start(upToDate.Settles ? upToDate.SettledAt : null);
     }
 
     /// <summary>The link survives a reconfiguration. Even a removed server keeps serving, so its clients can move in their own time.</summary>
@@ -306,9 +301,9 @@ internal sealed class Following : PeerRole
             return;
         Log.Info("Server {0}: configuration {1} is now active", Self, Zxid.Text(ensemble.Version));
         if (before.Has(Self))
-            Peer.WarnIfNoMember();
+            WarnIfNoMember();
         if (before.Votes(Self) != ensemble.Votes(Self))
-            Peer.AnnounceServing(true);
+            Serving.Announce(true);
     }
 
     /// <summary>Decodes a batch before it is journalled or acknowledged: an unreadable row would prevent the next start.</summary>
@@ -354,7 +349,7 @@ internal sealed class Following : PeerRole
     {
         CheckCommittable(zxid);
         if (zxid > History.Committed)
-            Peer.Metrics.CommitsReceived.Add(1);
+            Host.Metrics.CommitsReceived.Add(1);
         History.Commit(zxid);
         History.Trim();
         // The re-admission was proposed after this server had joined, and a quorum committed it without this server. So no leader
@@ -376,19 +371,19 @@ internal sealed class Following : PeerRole
     /// </summary>
     private void OnNotification(Notification notification)
     {
-        if (Peer.IsOfAnother(notification))
+        if (Votes.IsOfAnother(notification))
             return;
         var isLost = notification.Sender == Leader && notification.State == ServerRole.Looking
             && (Phase > JoinPhase.Joining || notification.Round != Peer.Election.Round || notification.Vote != Peer.Election.Vote);
         if (isLost)
             Peer.Look($"server {Leader} is looking for a leader itself");
-        else if (!TryLeave(watch?.OnNotification(notification)))
-            Peer.AnswerLooking(notification);
+        else if (!TryLeave(watch.OnNotification(notification)))
+            Votes.AnswerLooking(notification);
     }
 
     private void OnTick()
     {
-        if (Phase > JoinPhase.Joining && Peer.Awake - link.Heard > Settings.SyncTimeout)
+        if (watch.ExceedsSyncLimit)
             Peer.Look($"nothing was heard from server {Leader} for {Settings.SyncLimit} ticks", cause: PeerEventKind.LeaderLost);
         else if (join.IsStuck)
             Peer.Look($"joining server {Leader} made no progress for {Settings.InitLimit} ticks");

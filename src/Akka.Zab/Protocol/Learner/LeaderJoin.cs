@@ -25,9 +25,11 @@ internal enum JoinPhase
 }
 
 /// <summary>A learner's side of ZAB's discovery and synchronisation phases: it accepts the leader's epoch, then its history.</summary>
-internal sealed class LeaderJoin(Peer peer, LeaderLink link, AfterDurable afterDurable) : PeerComponent(peer)
+internal sealed class LeaderJoin(
+    PeerHost host, PeerHistory history, Membership membership, VoteExchange votes, ServicePeriods periods,
+    PartialSnapshot partial, LeaderLink link, AfterDurable afterDurable) : PeerComponent(host)
 {
-    private TimeSpan lastProgress = peer.Awake;
+    private TimeSpan lastProgress = host.Awake;
     private IncomingSync? sync;
     private long unreportedBytes;
     private long bootstrapId;
@@ -41,63 +43,58 @@ internal sealed class LeaderJoin(Peer peer, LeaderLink link, AfterDurable afterD
     public int Version { get; private set; }
 
     /// <summary>True if the leader sends heartbeats. Until LEADERINFO, its vote says so.</summary>
-    public bool HasFailover { get; private set; } = !peer.WithoutFailover.Contains(link.Leader);
+    public bool HasFailover { get; private set; } = !votes.WithoutFailover.Contains(link.Leader);
 
     /// <summary>True if joining has made no progress for <c>init-limit</c>.</summary>
-    public bool IsStuck => Phase < JoinPhase.Serving && Peer.Awake - lastProgress > Settings.Tick * Settings.InitLimit;
+    public bool IsStuck => Phase < JoinPhase.Serving && Host.Awake - lastProgress > Settings.Tick * Settings.InitLimit;
 
     /// <summary>Sends FOLLOWERINFO on a new link.</summary>
     public void Start()
     {
         link.Open();
-        Peer.Tell(link.Leader, new FollowerInfo(
+        Host.Tell(link.Leader, new FollowerInfo(
             link.Id, link.Next(), ProtocolVersion.Current, Self,
-            Membership.Voters.Contains(Self) ? MemberRole.Participant : MemberRole.Observer, History.AcceptedEpoch)
+            membership.Voters.Contains(Self) ? MemberRole.Participant : MemberRole.Observer, history.AcceptedEpoch)
         {
             Frame = Context.Frame,
-            Vote = History.Vote,
-            EnsembleId = History.EnsembleId,
+            Vote = history.Vote,
+            EnsembleId = history.EnsembleId,
             CommitsEarly = Settings.CommitsEarly,
             HasFailover = Settings.Failover is not null,
-            JournalLatencyMs = Settings.Failover is null ? 0 : (long)History.Health.Latency.TotalMilliseconds,
+            JournalLatencyMs = Settings.Failover is null ? 0 : (long)history.Health.Latency.TotalMilliseconds,
         });
     }
 
-    public void OnLeaderInfo(LeaderInfo info)
+    /// <summary>Accepts the leader's epoch. Returns why this server cannot follow that leader, or null.</summary>
+    public string? OnLeaderInfo(LeaderInfo info)
     {
         lastProgress = link.Heard;
         Version = ProtocolVersion.InCommon(info.OldestVersion, info.Version);
         if (Version == 0)
-        {
-            Peer.Look(ProtocolVersion.Difference(link.Leader, info.OldestVersion, info.Version));
-            return;
-        }
+            return ProtocolVersion.Difference(link.Leader, info.OldestVersion, info.Version);
+        if (info.Epoch < history.AcceptedEpoch)
+            return $"server {link.Leader} leads epoch {info.Epoch}, epoch {history.AcceptedEpoch} was accepted already";
 
-        if (info.Epoch < History.AcceptedEpoch)
-        {
-            Peer.Look($"server {link.Leader} leads epoch {info.Epoch}, epoch {History.AcceptedEpoch} was accepted already");
-            return;
-        }
-
-        link.Connect(Peer.From, info.Frame);
+        link.Connect(Host.From, info.Frame);
         Epoch = info.Epoch;
         bootstrapId = info.BootstrapId;
         HasFailover = info.HasFailover;
         Phase = JoinPhase.Promising;
-        if (Epoch > History.AcceptedEpoch)
+        if (Epoch > history.AcceptedEpoch)
         {
-            Peer.PromisedTo = link.Leader;
-            History.Accept(Epoch);
+            history.PromisedTo = link.Leader;
+            history.Accept(Epoch);
         }
 
-        afterDurable.Run(History.Issued, () =>
+        afterDurable.Run(history.Issued, () =>
         {
             // The committed tree is fetched first, because whatever the leader sends is checked against it.
-            if (History.Committed == 0)
+            if (history.Committed == 0)
                 SendAckEpoch(ZnodeTree.Empty);
             else
-                Peer.AskTree(SendAckEpoch);
+                Host.AskTree(SendAckEpoch);
         });
+        return null;
     }
 
     public void OnDiff(SyncDiff diff) => sync!.Diff(diff.After, diff.Checksum);
@@ -132,11 +129,11 @@ internal sealed class LeaderJoin(Peer peer, LeaderLink link, AfterDurable afterD
         Phase = JoinPhase.Establishing;
         lastProgress = link.Heard;
         if (bootstrapId != 0)
-            History.Bootstrap(bootstrapId);
-        var command = History.Establish(Epoch, sync!, newLeader.LastZxid);
-        Peer.Periods.Enter(Epoch, newLeader.RecordedSince);
+            history.Bootstrap(bootstrapId);
+        var command = history.Establish(Epoch, sync!, newLeader.LastZxid);
+        periods.Enter(Epoch, newLeader.RecordedSince);
         sync = null;
-        Peer.PartialSnapshot.Clear();
+        partial.Clear();
         afterDurable.Run(command, () =>
         {
             Phase = JoinPhase.Established;
@@ -149,11 +146,11 @@ internal sealed class LeaderJoin(Peer peer, LeaderLink link, AfterDurable afterD
     private void SendAckEpoch(ZnodeTree committed)
     {
         Phase = JoinPhase.CatchingUp;
-        var partial = Peer.PartialSnapshot;
-        sync = new IncomingSync(History.Log, committed, partial, link.Leader) { IsRestored = History.AwaitsRecovery };
+        sync = new IncomingSync(history.Log, committed, partial, link.Leader) { IsRestored = history.AwaitsRecovery };
         link.Send(new AckEpoch(
-            link.Id, link.Next(), History.CurrentEpoch, History.LastZxid, Peer.PromisedTo == link.Leader, partial.Zxid, partial.Count)
-        { Checksums = History.Checksums });
+            link.Id, link.Next(), history.CurrentEpoch, history.LastZxid, history.PromisedTo == link.Leader,
+            partial.Zxid, partial.Count)
+        { Checksums = history.Checksums });
     }
 
     private void ReportLimits()

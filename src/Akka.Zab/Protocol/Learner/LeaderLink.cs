@@ -4,7 +4,7 @@ using Akka.Zab.Client.Codecs;
 namespace Akka.Zab.Protocol;
 
 /// <summary>A learner's link to its leader: numbered messages in both directions, split into parts that fit a frame.</summary>
-internal sealed class LeaderLink(Peer peer, int leader) : PeerComponent(peer)
+internal sealed class LeaderLink(PeerHost host, int leader) : PeerComponent(host)
 {
     private LinkOut output = null!;
     private LinkIn input = null!;
@@ -20,7 +20,7 @@ internal sealed class LeaderLink(Peer peer, int leader) : PeerComponent(peer)
     /// <summary>Collects messages of the leader that are larger than a frame.</summary>
     public PartAssembler Parts { get; private set; } = null!;
 
-    /// <summary>When the leader was last heard from, by <see cref="Peer.Awake"/>.</summary>
+    /// <summary>When the leader was last heard from, by <see cref="PeerHost.Awake"/>.</summary>
     public TimeSpan Heard { get; set; }
 
     /// <summary>Starts over with a new id, so that messages of an earlier attempt to join are never taken for this one's.</summary>
@@ -48,7 +48,7 @@ internal sealed class LeaderLink(Peer peer, int leader) : PeerComponent(peer)
 
     public void Send(IServerMessage message)
     {
-        Peer.Show(leader, message);
-        sender.Send(LeaderPeer!, message, Peer.Me);
+        Host.Show(leader, message);
+        sender.Send(LeaderPeer!, message, Host.Me);
     }
 }

@@ -17,10 +17,16 @@ internal enum LeaderVerdict
 
 /// <summary>
 /// A learner's side of failover. When its leader is silent, the learner keeps the link and asks the voters whether they
-/// hear the leader. Any message from the leader withdraws the suspicion.
+/// hear the leader. Any message from the leader withdraws the suspicion. With <c>failover-after</c> off it suspects
+/// nobody, and only <c>sync-limit</c> applies.
 /// </summary>
 internal sealed class LeaderWatch : PeerComponent
 {
+    private readonly PeerHistory history;
+    private readonly Membership membership;
+    private readonly VoteExchange votes;
+    private readonly ElectionBackoff backoff;
+    private readonly CutOffNotice cutOff;
     private readonly LeaderLink link;
     private readonly LeaderJoin join;
     private readonly FailoverTimes times;
@@ -38,22 +44,36 @@ internal sealed class LeaderWatch : PeerComponent
     private TimeSpan leaveAfter;
     private bool isUnheard;
 
-    public LeaderWatch(Peer peer, LeaderLink link, LeaderJoin join, FailoverTimes times)
-        : base(peer)
+    public LeaderWatch(
+        PeerHost host, PeerHistory history, Membership membership, VoteExchange votes, ElectionBackoff backoff,
+        CutOffNotice cutOff, LeaderLink link, LeaderJoin join)
+        : base(host)
     {
-        (this.link, this.join, this.times, leaders) = (link, join, times, times);
-        contact = peer.Awake;
+        this.history = history;
+        this.membership = membership;
+        this.votes = votes;
+        this.backoff = backoff;
+        this.cutOff = cutOff;
+        (this.link, this.join) = (link, join);
+        leaders = times = Settings.Failover ?? default;
+        contact = host.Awake;
         // The first heartbeat tells the limits. Until then the leader may still be deciding the election.
-        suspectAfter = deposeAfter = leaveAfter = peer.Backoff.ForAttempt(times.Attempt(Settings.FinalizeWait));
+        if (IsEnabled)
+            suspectAfter = deposeAfter = leaveAfter = backoff.ForAttempt(times.Attempt(Settings.FinalizeWait));
     }
 
     /// <summary>The time since the last sign that the link works in both directions.</summary>
-    public TimeSpan SinceContact => Peer.Awake - contact;
+    public TimeSpan SinceContact => Host.Awake - contact;
 
-    public bool Suspects => join.HasFailover && Silence >= suspectAfter;
+    public bool Suspects => IsEnabled && join.HasFailover && Silence >= suspectAfter;
+
+    /// <summary>True if nothing has arrived on the link for <c>sync-limit</c>.</summary>
+    public bool ExceedsSyncLimit => join.Phase > JoinPhase.Joining && Host.Awake - link.Heard > Settings.SyncTimeout;
+
+    private bool IsEnabled => Settings.Failover is not null;
 
     private TimeSpan Silence =>
-        Peer.Awake - (heartbeatAt is { } at ? leaders.SilentSince(contact, at, leaders.Heartbeat) : contact);
+        Host.Awake - (heartbeatAt is { } at ? leaders.SilentSince(contact, at, leaders.Heartbeat) : contact);
 
     /// <summary>Decides what a silence means.</summary>
     /// <param name="silence">How long the leader has been silent.</param>
@@ -67,6 +87,7 @@ internal sealed class LeaderWatch : PeerComponent
     /// <summary>Records that something has arrived on the link.</summary>
     public void Heard()
     {
+        link.Heard = Host.Awake;
         if (!isUnheard)
             contact = link.Heard;
     }
@@ -75,12 +96,14 @@ internal sealed class LeaderWatch : PeerComponent
     {
         // A learner that builds a large tree is silent for a while, and its leader expects that.
         isUnheard = !heartbeat.Hears && join.Phase == JoinPhase.Serving;
+        Heard();
+        if (!IsEnabled)
+            return;
         leaders = new FailoverTimes(TimeSpan.FromMilliseconds(heartbeat.AfterMs));
         suspectAfter = TimeSpan.FromMilliseconds(Math.Max(heartbeat.SuspectAfterMs, times.After.TotalMilliseconds));
         deposeAfter = TimeSpan.FromMilliseconds(heartbeat.DeposeAfterMs);
         leaveAfter = times.Isolation(deposeAfter > suspectAfter ? deposeAfter : suspectAfter);
-        Peer.Backoff.Follow(heartbeat, join.Phase == JoinPhase.Serving);
-        Heard();
+        backoff.Follow(heartbeat, join.Phase == JoinPhase.Serving);
         heartbeatAt = isUnheard ? null : contact;
         ReplyAfter(leaders.Reply - (leaders.Heartbeat / 2), heartbeat.SentAtMs);
     }
@@ -105,7 +128,7 @@ internal sealed class LeaderWatch : PeerComponent
         if (hears || !notification.Eligibility.HasVote() || notification.Sender == link.Leader)
             suspicions.Remove(notification.Sender);
         else
-            suspicions[notification.Sender] = Peer.Awake;
+            suspicions[notification.Sender] = Host.Awake;
         return Suspects ? Conclude(leaveAfter: TimeSpan.MaxValue) : LeaderVerdict.Stay;
     }
 
@@ -114,58 +137,55 @@ internal sealed class LeaderWatch : PeerComponent
         if (!join.HasFailover)
             return LeaderVerdict.Stay;
         if (Silence > times.Check && Context.Directory.IsReceiving(link.Leader, times.Check))
-        {
-            link.Heard = Peer.Awake;
             Heard();
-        }
 
         // Heartbeats wait behind large messages, and the leader must hear of this learner meanwhile.
-        var hearsLeader = Peer.Awake - link.Heard < suspectAfter;
+        var hearsLeader = Host.Awake - link.Heard < suspectAfter;
         if (hearsLeader)
             ReplyAfter(leaders.Reply + (leaders.Check / 2), HeartbeatReply.Unasked);
-        Peer.Repeater?.Set(
+        Host.Repeater?.Set(
             hearsLeader && link.LeaderPeer is { } leader ? [(leader, Reply(HeartbeatReply.Unasked))] : [],
-            (repliedAt + leaders.Reply + leaders.Check - Peer.Awake) ?? TimeSpan.Zero);
+            (repliedAt + leaders.Reply + leaders.Check - Host.Awake) ?? TimeSpan.Zero);
         if (!Suspects)
         {
-            Peer.CutOff.End();
+            cutOff.End();
             return LeaderVerdict.Stay;
         }
 
         var verdict = Conclude(leaveAfter);
         if (verdict == LeaderVerdict.Stay)
-            Peer.TellAll(Membership.Voters.Except(new ServerSet(link.Leader)), Peer.Opinion);
+            Host.TellAll(membership.Voters.Except(new ServerSet(link.Leader)), votes.Opinion);
         return verdict;
     }
 
     private LeaderVerdict Conclude(TimeSpan leaveAfter)
     {
-        var now = Peer.Awake;
-        var sharing = History.Vote.HasVote() ? new ServerSet(Self) : default;
+        var now = Host.Awake;
+        var sharing = history.Vote.HasVote() ? new ServerSet(Self) : default;
         foreach (var (server, at) in suspicions)
         {
             if (now - at <= times.After / 2)
                 sharing.Add(server);
         }
 
-        var (silence, isShared) = (Silence, Quorum.IsReachedBy(sharing));
+        var (silence, isShared) = (Silence, membership.IsReachedBy(sharing));
         // A leader that no quorum hears expires no session, so clients need not move.
         if (isShared)
-            Peer.CutOff.End();
+            cutOff.End();
         else if (silence >= times.Isolation(suspectAfter) && silence < this.leaveAfter)
-            Peer.CutOff.Begin(SinceContact);
+            cutOff.Begin(SinceContact);
         return Judge(silence, isShared, deposeAfter, leaveAfter);
     }
 
     private void ReplyAfter(TimeSpan interval, long sentAtMs)
     {
         // Until LEADERINFO, the repeated FOLLOWERINFO says the same.
-        if (join.Phase == JoinPhase.Joining || Peer.Awake - repliedAt < interval)
+        if (join.Phase == JoinPhase.Joining || Host.Awake - repliedAt < interval)
             return;
-        repliedAt = Peer.Awake;
+        repliedAt = Host.Awake;
         link.Send(Reply(sentAtMs));
     }
 
     private HeartbeatReply Reply(long sentAtMs) =>
-        new(link.Id, sentAtMs, (long)History.Health.Latency.TotalMilliseconds);
+        new(link.Id, sentAtMs, (long)history.Health.Latency.TotalMilliseconds);
 }

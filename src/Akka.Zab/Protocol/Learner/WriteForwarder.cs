@@ -5,7 +5,8 @@ using Akka.Zab.Tree;
 namespace Akka.Zab.Protocol;
 
 /// <summary>Forwards the writes of this server's clients to the leader in batches, and delivers the leader's replies.</summary>
-internal sealed class WriteForwarder(Peer peer, LeaderLink link, LeaderJoin join) : PeerComponent(peer)
+internal sealed class WriteForwarder(
+    PeerHost host, ServingState serving, LeaderLink link, LeaderJoin join) : PeerComponent(host)
 {
     private static readonly Func<long, long, long, Reply, Answer> MakeAnswer =
         static (session, request, after, reply) => new Answer(session, request, after, reply);
@@ -23,10 +24,10 @@ internal sealed class WriteForwarder(Peer peer, LeaderLink link, LeaderJoin join
 
     public void Add(SubmitWrites writes)
     {
-        if (!Peer.Accepts(writes))
+        if (!serving.Accepts(writes))
             return;
         if (batch.Count == 0 || awaitsLeader)
-            Peer.FlushSoon();
+            Host.FlushSoon();
         awaitsLeader = false;
         var identityBytes = SizeOf(writes.Who);
         foreach (var write in writes.Writes)
@@ -84,7 +85,7 @@ internal sealed class WriteForwarder(Peer peer, LeaderLink link, LeaderJoin join
                 answer = answer with { Reply = new ErrorReply(error) };
         }
 
-        Context.Replica.Tell(new DeliverAnswers(answers), Peer.Me);
+        Context.Replica.Tell(new DeliverAnswers(answers), Host.Me);
     }
 
     /// <summary>

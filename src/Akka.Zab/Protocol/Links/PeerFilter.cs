@@ -15,14 +15,14 @@ internal sealed class PeerFilter
     /// <summary>The largest size of a vote without the text of its configuration, in bytes.</summary>
     public const int Envelope = FrameSize.Envelope + 1_024;
 
-    private readonly Peer peer;
+    private readonly PeerHost host;
     private readonly ServerSecrets secrets;
     private readonly MessageAuthenticator? authenticator;
     private readonly LimitedLog log;
 
-    public PeerFilter(Peer peer, ServerSecrets secrets, ActorSystem system, ILoggingAdapter log)
+    public PeerFilter(PeerHost host, ServerSecrets secrets, ActorSystem system, ILoggingAdapter log)
     {
-        this.peer = peer;
+        this.host = host;
         this.secrets = secrets;
         this.log = new LimitedLog(log, TimeProvider.System);
         if (secrets.Accepted.Count > 0)
@@ -34,23 +34,23 @@ internal sealed class PeerFilter
         secrets.Signs && message is Notification or FollowerInfo or LeaderInfo && to is IActorRef server
             ? authenticator!.Sign(message, server.Path.Address)
             : message,
-        peer.Me);
+        host.Me);
 
     /// <summary>The message for the role; null if it is refused, or belongs to the authentication.</summary>
-    public object? Admit(object message, IActorRef sender) => message switch
+    public object? Admit(object message, IActorRef sender, int highestEpoch, long round) => message switch
     {
-        Authenticated authenticated => Open(authenticated, sender),
+        Authenticated authenticated => Open(authenticated, sender, highestEpoch, round),
         Introduction introduction => Meet(introduction, sender),
         Notification or FollowerInfo or LeaderInfo when secrets.IsRequired => Refuse(sender),
-        IServerMessage plain => Validate(plain, sender),
+        IServerMessage plain => Validate(plain, sender, highestEpoch, round),
         _ => message,
     };
 
-    private object? Validate(IServerMessage message, IActorRef sender)
+    private object? Validate(IServerMessage message, IActorRef sender, int highestEpoch, long round)
     {
         // A restored ensemble continues at the clock's epoch, which an empty server has never seen.
-        var epoch = Math.Max(peer.HighestEpochSeen, EpochClock.At(peer.WallClock));
-        if (MessageCheck.WhyNot(message, peer.World.Self, epoch, peer.Election.Round) is not { } reason)
+        var epoch = Math.Max(highestEpoch, EpochClock.At(host.WallClock));
+        if (MessageCheck.WhyNot(message, host.Context.Self, epoch, round) is not { } reason)
             return message;
         log.Warn($"{message.GetType()}", $"A message from {sender.Path.Address} is invalid, and is ignored: {reason}.");
         if (message is LinkMessage { Link: var link } and not FollowerInfo)
@@ -58,7 +58,7 @@ internal sealed class PeerFilter
         return null;
     }
 
-    private object? Open(Authenticated authenticated, IActorRef sender)
+    private object? Open(Authenticated authenticated, IActorRef sender, int highestEpoch, long round)
     {
         var from = sender.Path.Address;
         if (authenticator is null)
@@ -68,14 +68,14 @@ internal sealed class PeerFilter
             OtherSecret(from);
         // An unknown sender gets no reply, because it may have forged its address.
         if (result == AuthResult.Stale || (result == AuthResult.Invalid && authenticator.Knows(from)))
-            sender.Tell(authenticator.Introduce(authenticated.Proof, from), peer.Me);
+            sender.Tell(authenticator.Introduce(authenticated.Proof, from), host.Me);
         if (result != AuthResult.Valid)
             return null;
-        peer.Metrics.ServersProved.Add(1);
+        host.Metrics.ServersProved.Add(1);
         try
         {
             return ServerMessageRegistry.Messages.Read(authenticated.Statement) is IServerMessage message and not Authenticated
-                ? Validate(message, sender) : null;
+                ? Validate(message, sender, highestEpoch, round) : null;
         }
         catch (SerializationException damaged)
         {
@@ -100,11 +100,11 @@ internal sealed class PeerFilter
     private object? Refuse(IActorRef sender)
     {
         var from = sender.Path.Address;
-        peer.Metrics.ServersRefused.Add(1);
+        host.Metrics.ServersRefused.Add(1);
         log.Warn("no secret", $"The server at {from} is refused: it has no akka.zab.secret, and this one has one. Set the same secret on both.");
         // The reply makes the other server log the mismatch too.
         if (authenticator!.Knows(from))
-            sender.Tell(authenticator.Introduce([], from), peer.Me);
+            sender.Tell(authenticator.Introduce([], from), host.Me);
         return null;
     }
 
@@ -116,7 +116,7 @@ internal sealed class PeerFilter
 
     private void OtherSecret(Address from)
     {
-        peer.Metrics.ServersRefused.Add(1);
+        host.Metrics.ServersRefused.Add(1);
         log.Warn(
             $"secret {from}", $"The server at {from} is refused: its akka.zab.secret differs from that of this server.");
     }
