@@ -31,7 +31,9 @@ internal sealed class ClockRecorder(ArchiveSettings settings, string run, RunClo
             return null;
         var steps = clock.Steps.Count;
         var stamp = Segment.StampOf(batch.Bytes);
-        if (clock.LastZxid == ownStart && Zxid.Epoch(batch.LastZxid) == Zxid.Epoch(clock.LastZxid))
+        // The clock of a new leader may differ from its predecessor's, but the first leader has none.
+        var isNextLeader = clock.LastZxid != 0 && Zxid.Epoch(batch.LastZxid) != Zxid.Epoch(clock.LastZxid);
+        if (clock.LastZxid == ownStart && !isNextLeader)
             clock.StartBefore(stamp);
         // What this process has confirmed is no evidence against a stamp, because the batch may only be late.
         if (lastArrival is not null || arrival is not { } at || !HasSteppedIntoRun(at))

@@ -16,6 +16,21 @@ public sealed class LateArrivalTests
     }
 
     [Fact]
+    public void A_late_first_batch_of_a_new_ensemble_is_no_clock_step()
+    {
+        using ArchivedMember leader = new(), follower = new();
+        leader.Write();
+        follower.Step(TimeSpan.FromSeconds(3));
+
+        follower.Follow(leader);
+        follower.Step(TimeSpan.FromSeconds(40));
+
+        var clock = RunClock.Load(ArchiveRun.List(follower.Settings.Folder)[0].Path)!;
+        Assert.Equal(leader.Tree.LastZxid, clock.LastZxid);
+        Assert.Empty(clock.Steps);
+    }
+
+    [Fact]
     public void The_steps_that_release_0_4_recorded_for_a_pause_are_ignored()
     {
         using var server = new ArchivedMember();
