@@ -106,7 +106,8 @@ internal static class StorageRepair
                 return null;
             if (old.Run(new MarkValue(0)) is { ReadableRows: 0 } || old.LastZxid == 0)
             {
-                return $"This server has no history, and none can be read from its damaged files in {files.FolderFor(name)}. If no other "
+                return "This server has no data, and none can be read from its damaged files in "
+                    + $"{files.FolderFor(name)}. If no other "
                     + "server has the data, the ensemble begins with an empty tree: restore a backup instead.";
             }
 
@@ -145,7 +146,8 @@ internal static class StorageRepair
     private static string AdviceForSingleServer(ZabSettings settings, Damage damage) =>
         "No other server can bring it up to date, and nothing was changed. "
         + (damage.IsInUnusedSnapshots
-            ? "The journal has the whole history: move the snapshots' file away, with its -wal and -shm, and start again. " : "")
+            ? "The journal has all the data: move the snapshots' file away, with its -wal and -shm, and start again. "
+            : "")
         + (damage.ReadableRows > 0 ? "To continue without the lost writes, run 'zab begin'. " : "")
         + (settings.Reconfigurable
             ? "If its ensemble has other servers, set akka.zab.join, and it catches up. " : "")

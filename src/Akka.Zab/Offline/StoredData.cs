@@ -96,7 +96,8 @@ internal sealed class StoredData : IAsyncDisposable
         else if (History.LastZxid == 0)
         {
             throw new ConfigurationException(
-                $"The folder {journal.Folder.Path} has no znodes whose sequence numbers could be raised. Use the server with the latest history.");
+                $"The folder {journal.Folder.Path} has no znodes whose sequence numbers could be raised. "
+                + "Use the server with the latest data.");
         }
         else
         {

@@ -93,7 +93,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
                 if (WasAlone(recovered))
                     History.Begin();
                 Host.Log.Info(
-                    "Server {0}: history ends at {1}, committed {2}, current epoch {3}, accepted epoch {4}", world.Self,
+                    "Server {0}: the log ends at {1}, committed {2}, current epoch {3}, accepted epoch {4}", world.Self,
                     Zxid.Text(
                         History.LastZxid), Zxid.Text(History.Committed), History.CurrentEpoch, History.AcceptedEpoch);
                 Serving.OnNoLeader("it has started");

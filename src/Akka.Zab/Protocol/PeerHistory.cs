@@ -222,7 +222,7 @@ internal sealed class PeerHistory(
         if (zxid <= Committed)
             return;
         Invariant.Holds(
-            zxid <= LastZxid && Log.EndsBatch(zxid), "only what is in the history is committed", zxid, LastZxid);
+            zxid <= LastZxid && Log.EndsBatch(zxid), "only what is in the log is committed", zxid, LastZxid);
         if (metrics.Commit.IsWanted && Times.AgeOf(zxid) is { } age)
             metrics.Commit.Record(age);
         metrics.Stages.Held(zxid);
@@ -300,7 +300,7 @@ internal sealed class PeerHistory(
     private void CheckEpochs()
     {
         Invariant.Holds(
-            Zxid.Epoch(LastZxid) <= CurrentEpoch, "history is not ahead of its epoch", LastZxid, CurrentEpoch);
+            Zxid.Epoch(LastZxid) <= CurrentEpoch, "the log is not ahead of its epoch", LastZxid, CurrentEpoch);
         Invariant.Holds(
             CurrentEpoch <= AcceptedEpoch, "no epoch begins that was not accepted", CurrentEpoch, AcceptedEpoch);
     }

@@ -51,7 +51,7 @@ internal sealed class TxnLog(long keepBytes, int keepBatches = 0, long neededByt
     public void Append(TxnBatch batch)
     {
         Invariant.Holds(
-            Zxid.Follows(batch.FirstZxid, Last), "history has no gap", batch.FirstZxid, Last);
+            Zxid.Follows(batch.FirstZxid, Last), "the log has no gap", batch.FirstZxid, Last);
         batches.Add(KeptBatch.Of(batch));
         Bytes += batch.Size;
     }
@@ -59,7 +59,7 @@ internal sealed class TxnLog(long keepBytes, int keepBatches = 0, long neededByt
     /// <summary>Forgets everything after <paramref name="zxid"/>, the end of a batch.</summary>
     public void TruncateTo(long zxid)
     {
-        Invariant.Holds(EndsBatch(zxid), "history is cut where a batch ends", zxid, Last);
+        Invariant.Holds(EndsBatch(zxid), "the log is cut where a batch ends", zxid, Last);
         while (Last > zxid)
         {
             Bytes -= batches[^1].Length;

@@ -91,7 +91,7 @@ public sealed class StorageRepairTests(CrashImage image) : IClassFixture<CrashIm
         await system.Terminate();
         CrashImage.FlipBit(Path.Combine(folder, "snapshots.db"), "SQLite format");
 
-        Assert.Contains("The journal has the whole history", await FailureAsync(CrashImage.ConfigOf(folder)));
+        Assert.Contains("The journal has all the data", await FailureAsync(CrashImage.ConfigOf(folder)));
 
         foreach (var file in Directory.GetFiles(folder, "snapshots.db*"))
             File.Delete(file);

@@ -125,7 +125,7 @@ public class UnanimousRecoveryTests : LeaderTest
     private static void AssertWaits(Warning warning)
     {
         var said = $"{warning.Message}";
-        Assert.Contains("server 3 has lost the history, and the others are too few to know of every write", said);
+        Assert.Contains("server 3 has lost data, and the others are too few to know of every write", said);
         Assert.Contains("run 'zab begin'", said);
     }
 

@@ -15,12 +15,12 @@ internal static class StalledElection
         var missing = quorum.Voters.Except(heard);
         string waits;
         if (missing.Count == 0)
-            waits = $"{List(without)} lost the history, and the others are too few to know of every write. "
+            waits = $"{List(without)} lost data, and the others are too few to know of every write. "
                 + "Bring back one of them with its data";
         else if (withVote.Count == 0)
             waits = $"a new ensemble begins when all of its servers are up, and {List(missing)} not been heard from";
         else
-            waits = $"{List(without)} no history, and cannot vote until {List(missing)} come back";
+            waits = $"{List(without)} no data, and cannot vote until {List(missing)} come back";
         return $"{waits}. If that is impossible, stop one of the servers that are up, run 'zab begin' with its settings, "
             + "which says what may be lost, and start it again";
     }

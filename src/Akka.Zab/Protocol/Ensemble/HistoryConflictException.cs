@@ -13,7 +13,8 @@ internal class HistoryConflictException(string message) : Exception(message)
     /// <param name="committed">The last transaction that this server knows to be committed.</param>
     /// <param name="evidence">What shows the conflict, as a clause.</param>
     public static HistoryConflictException With(int leader, long committed, string evidence) => new(
-        $"The history of this server, committed up to {Zxid.Text(committed)}, contradicts that of the leader, server {leader}: {evidence}.");
+        $"This server's transaction log, committed up to {Zxid.Text(committed)}, "
+        + $"contradicts that of the leader, server {leader}: {evidence}.");
 
     /// <summary>The error for the operator.</summary>
     /// <param name="folder">This server's data folder.</param>

@@ -67,7 +67,8 @@ internal sealed class Broadcast : PeerComponent
     public void CommitInitialHistory(long lastZxid)
     {
         window.Advance();
-        Invariant.Holds(window.Committed >= lastZxid, "an epoch begins with all its history", window.Committed, lastZxid);
+        Invariant.Holds(
+            window.Committed >= lastZxid, "an epoch begins with its log committed", window.Committed, lastZxid);
         announced = window.Committed;
         history.Commit(window.Committed);
     }
@@ -109,7 +110,7 @@ internal sealed class Broadcast : PeerComponent
     {
         Claim.Holds(
             zxid <= history.Committed || (zxid <= history.LastZxid && history.Log.EndsBatch(zxid)),
-            "a learner holds whole batches of this history", zxid, history.LastZxid);
+            "a learner holds whole batches of this log", zxid, history.LastZxid);
         learner.Acknowledged = zxid;
         LeaderMetrics.RecordAck(Host.Metrics, history, learner);
         if (!learner.Votes)

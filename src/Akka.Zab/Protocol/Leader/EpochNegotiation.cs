@@ -74,7 +74,8 @@ internal sealed class EpochNegotiation(
     {
         Claim.Holds(ack.CurrentEpoch <= Epoch, "a learner has accepted no later epoch", ack.CurrentEpoch, Epoch);
         Claim.Holds(
-            Zxid.Epoch(ack.LastZxid) <= ack.CurrentEpoch, "history is not ahead of its epoch", ack.LastZxid, ack.CurrentEpoch);
+            Zxid.Epoch(ack.LastZxid) <= ack.CurrentEpoch, "the log is not ahead of its epoch",
+            ack.LastZxid, ack.CurrentEpoch);
         learner.LastZxid = ack.LastZxid;
         learner.Checksums = ack.Checksums;
         learner.SnapshotHeld = ack.SnapshotHeld;
@@ -86,7 +87,7 @@ internal sealed class EpochNegotiation(
                 .IsBetterThan(new Vote(0, history.LastZxid, history.CurrentEpoch));
         if (isBetter && !bootstrap.WasExcluded(learner.Server))
         {
-            term.StepDown($"server {learner.Server} has the better history");
+            term.StepDown($"server {learner.Server} has a later transaction log");
             return;
         }
 
@@ -178,9 +179,9 @@ internal sealed class EpochNegotiation(
         if (!Discovery.Promise(server))
             sync.StartAll();
         else if (bootstrap.IsBootstrap && !bootstrap.MayComplete)
-            term.StepDown("a new ensemble cannot be bootstrapped: some of its servers have a history");
+            term.StepDown("a new ensemble cannot be bootstrapped: some of its servers have data");
         else if (bootstrap.AwaitsAllVoters && !MayRecoverWith(membership.Voters))
-            term.StepDown("the ensemble cannot recover: another server has lost its history");
+            term.StepDown("the ensemble cannot recover: another server has lost its data");
         else if (bootstrap.IsForced)
             Host.AskTree(StartForcedEpoch);
         else
@@ -217,8 +218,8 @@ internal sealed class EpochNegotiation(
         if (!history.AwaitsRecovery)
         {
             Log.Warning(
-                "Server {0}: the recovery uses this server's history, because the server on which 'zab begin' or 'zab restore' "
-                + "was run has no later one", Self);
+                "Server {0}: the recovery uses this server's data, because the server on which 'zab begin' or "
+                + "'zab restore' was run has no later data", Self);
         }
 
         history.Bootstrap(bootstrap.EnsembleId);

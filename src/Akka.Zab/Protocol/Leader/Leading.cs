@@ -81,7 +81,7 @@ internal sealed class Leading : PeerRole
         Log.Info("Server {0}: elected in round {1}", Self, Peer.Election.Round);
         if (bootstrap.AwaitsAllVoters)
         {
-            Log.Info("Server {0}: waits for every server, because some have lost their history", Self);
+            Log.Info("Server {0}: waits for every server, because some have lost their data", Self);
             learners.NotifyAbsent(Votes.FullOpinion);
         }
 

@@ -100,7 +100,7 @@ internal sealed class LearnerSync(
             // When the learner rejoins, it gets a snapshot, and a later one.
             journalHasFailed = true;
             snapshots.Remove(sync.SnapshotZxid);
-            learners.Drop(learner, $"the history that it lacks cannot be read: {failure}");
+            learners.Drop(learner, $"the transactions that it lacks cannot be read: {failure}");
             return;
         }
 

@@ -26,7 +26,7 @@ internal sealed class WriteProcessor(
     /// <summary>Starts to serve clients, with the committed tree of the established epoch.</summary>
     public void Start(ZnodeTree tree)
     {
-        Invariant.Holds(tree.LastZxid == history.LastZxid, "the speculative tree has the whole history",
+        Invariant.Holds(tree.LastZxid == history.LastZxid, "the speculative tree is up to date",
             tree.LastZxid, history.LastZxid);
         Proposer = new Proposer(tree, term.Epoch, Settings.Rules, Settings.MaxTransactionBytes)
         {

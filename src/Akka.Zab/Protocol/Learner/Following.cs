@@ -323,7 +323,7 @@ internal sealed class Following : PeerRole
         var batch = Decode(firstZxid, lastZxid, bytes, authors, out var txns);
         Claim.Holds(
             Zxid.Follows(batch.FirstZxid, History.LastZxid) && Zxid.Epoch(batch.FirstZxid) <= Epoch,
-            "history has no gap", batch.FirstZxid, History.LastZxid);
+            "the log has no gap", batch.FirstZxid, History.LastZxid);
         afterDurable.Acknowledge(History.Append(batch, txns), batch.LastZxid);
     }
 
@@ -343,7 +343,7 @@ internal sealed class Following : PeerRole
 
     private void CheckCommittable(long zxid) => Claim.Holds(
         zxid <= History.Committed || (zxid <= History.LastZxid && History.Log.EndsBatch(zxid)),
-        "only what is in the history is committed", zxid, History.LastZxid);
+        "only what is in the log is committed", zxid, History.LastZxid);
 
     private void Commit(long zxid)
     {

@@ -125,7 +125,8 @@ internal sealed class LeaderJoin(
     {
         ReportLimits();
         Claim.Holds(newLeader.Epoch == Epoch, "a leader keeps its epoch", newLeader.Epoch, Epoch);
-        Claim.Holds(Zxid.Epoch(newLeader.LastZxid) <= Epoch, "history is not ahead of its epoch", newLeader.LastZxid, Epoch);
+        Claim.Holds(
+            Zxid.Epoch(newLeader.LastZxid) <= Epoch, "the log is not ahead of its epoch", newLeader.LastZxid, Epoch);
         Phase = JoinPhase.Establishing;
         lastProgress = link.Heard;
         if (bootstrapId != 0)

@@ -88,7 +88,7 @@ internal static class MessageCheck
         vote.Leader is < 0 or > ServerSet.Greatest ? $"there is no server {vote.Leader}"
         : vote == new Vote(vote.Leader, 0, Vote.OfNewServer) ? null
         : OnEpoch(vote.Epoch, epoch) ?? OnZxid(vote.Zxid)
-            ?? (Zxid.Epoch(vote.Zxid) <= vote.Epoch ? null : "a history is ahead of its epoch");
+            ?? (Zxid.Epoch(vote.Zxid) <= vote.Epoch ? null : "a log is ahead of its epoch");
 
     private static string? OnEligibility(VoteState vote, long ensembleId) =>
         Enum.IsDefined(vote) ? OnEnsemble(ensembleId) : $"there is no vote state {vote}";
@@ -97,7 +97,7 @@ internal static class MessageCheck
 
     private static string? OnEpoch(int epoch, int known) =>
         epoch >= 0 && epoch - (long)known <= Tolerance(known)
-            ? null : $"epoch {epoch}, where this server's history and clock suggest at most {known}";
+            ? null : $"epoch {epoch}, where this server's data and clock suggest at most {known}";
 
     private static string? OnZxid(long zxid) => zxid >= 0 ? null : $"there is no transaction {Zxid.Text(zxid)}";
 

@@ -36,7 +36,7 @@ internal sealed class IncomingSync(TxnLog log, ZnodeTree committed, PartialSnaps
     public void Diff(long after, long checksum = BatchChecksum.Unknown)
     {
         Claim.Holds(
-            !HasBase && after == log.Last, "a DIFF goes on where the learner's history ends", after, log.Last);
+            !HasBase && after == log.Last, "a DIFF starts where the learner's log ends", after, log.Last);
         Compare(after, checksum);
         Begin(after);
     }
@@ -44,7 +44,7 @@ internal sealed class IncomingSync(TxnLog log, ZnodeTree committed, PartialSnaps
     /// <exception cref="HistoryConflictException">The leader lacks what the learner has committed.</exception>
     public void Trunc(long to, long checksum = BatchChecksum.Unknown)
     {
-        Claim.Holds(!HasBase && to <= log.Last, "history is cut once, and before its end", to, log.Last);
+        Claim.Holds(!HasBase && to <= log.Last, "the log is cut once, and before its end", to, log.Last);
         Compare(to, checksum);
         Begin(to);
     }
@@ -71,7 +71,7 @@ internal sealed class IncomingSync(TxnLog log, ZnodeTree committed, PartialSnaps
         if (HasBase && batch.LastZxid <= log.Last)
             Claim.Holds(KeepUpTo >= committed.LastZxid, "what is committed is never cut off", KeepUpTo, committed.LastZxid);
         RefuseCutOfCommitted();
-        Claim.Holds(HasBase && Zxid.Follows(batch.FirstZxid, last), "history has no gap", batch.FirstZxid, last);
+        Claim.Holds(HasBase && Zxid.Follows(batch.FirstZxid, last), "the log has no gap", batch.FirstZxid, last);
         batches.Add(batch);
         last = batch.LastZxid;
     }
@@ -81,7 +81,7 @@ internal sealed class IncomingSync(TxnLog log, ZnodeTree committed, PartialSnaps
     public EstablishEpoch Finish(long number, int epoch, long lastZxid)
     {
         RefuseCutOfCommitted();
-        Claim.Holds(HasBase && last == lastZxid, "a learner ends up with the leader's history", last, lastZxid);
+        Claim.Holds(HasBase && last == lastZxid, "a learner ends up with the leader's log", last, lastZxid);
         var snapshot = Tree is null ? null : new InstalledSnapshot(Tree.LastZxid, chunks);
         return new EstablishEpoch(number, epoch, snapshot, KeepUpTo, Batches);
     }
