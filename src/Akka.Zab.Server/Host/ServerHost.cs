@@ -174,6 +174,6 @@ internal static class ServerHost
     static void PrintSummary(ServerPlan plan, ServerAddresses addresses)
     {
         foreach (var line in ServerSummary.Of(plan, addresses)) Console.WriteLine(line);
-        foreach (var note in plan.Given.Notes.Concat(plan.Warnings)) Console.WriteLine($"note: {note}");
+        foreach (var warning in plan.Given.Notes.Concat(plan.Warnings)) Console.WriteLine($"warning: {warning}");
     }
 }

@@ -88,6 +88,20 @@ public sealed class ZooKeeperMeaningTests : IDisposable
         Assert.Empty(FolderOfFiles.Read(file, $"akka.zab.{remedy}").LostProtections);
     }
 
+    [Fact]
+    [Trait("Tier", "System")]
+    public async Task A_login_that_is_switched_off_is_a_warning_in_the_check_and_at_the_start()
+    {
+        const string warning = "(?m)^warning: .*switched off by enforce.auth.enabled=false.*enforce.auth.enabled=true";
+        var file = Write($"{Schemes}enforce.auth.enabled=false\nclientPortAddress=127.0.0.1");
+
+        await using var zab = ZabProcess.Start(
+            "server", "--config", file, "--set", $"akka.zab.client-port.port={FreePorts.Of(1)[0]}");
+
+        Assert.Matches(warning, await zab.LineAsync("enforce.auth.schemes"));
+        Assert.Matches(warning, (await InProcessCommand.RunAsync("check", file)).Output);
+    }
+
     [Theory]
     [InlineData("other", "", 300)]
     [InlineData("other", $"{Unused} = never", null)]

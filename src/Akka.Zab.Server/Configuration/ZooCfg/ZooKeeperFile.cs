@@ -75,12 +75,14 @@ internal sealed partial class ZooKeeperFile
     void AddRequiredSchemes()
     {
         const string setting = "akka.zab.acl.required-schemes", sasl = "sessionRequireClientSASLAuth";
+        const string switchedOff = "is switched off by enforce.auth.enabled=false, so it requires no login. "
+            + "If clients must log in, set enforce.auth.enabled=true";
         var isSaslOnly = _lines.Flag(sasl) == true;
         if (isSaslOnly) _settings.Set(_lines.Get(sasl)!.Location, setting, (string[])["sasl"]);
         if (_lines.Get("enforce.auth.schemes") is not { } schemes) return;
         var isEnabled = _lines.Flag("enforce.auth.enabled");
         if (isSaslOnly) _settings.Note(schemes, $"is ignored, as in ZooKeeper, because {sasl} requires SASL");
-        else if (isEnabled == false) _settings.Note(schemes, "requires no login, because enforce.auth.enabled=false");
+        else if (isEnabled == false) _settings.Note(schemes, switchedOff);
         else _settings.Set(schemes.Location, setting, ZooKeeperKeys.Split(schemes.Value));
         // Earlier releases required a login for this key alone, and an upgrade must not open a server.
         if (!isSaslOnly && isEnabled is null)
