@@ -18,7 +18,10 @@ internal sealed class EnsembleSession
     /// <summary>True if the command always reads the history. Others do when they are given a point in it.</summary>
     public bool ReadsHistory { get; init; }
 
-    public IEnumerable<Option> Options => _connection.All;
+    /// <summary>True if the command creates znodes with the ACL of <c>--default-acl</c>.</summary>
+    public bool UsesDefaultAcl { get; init; }
+
+    public IEnumerable<Option> Options => _connection.For(logsIn: true, UsesDefaultAcl);
 
     /// <summary>Runs an action in a new session, and turns its errors into a <see cref="RefusedException"/>.</summary>
     /// <param name="parsed">The command line.</param>

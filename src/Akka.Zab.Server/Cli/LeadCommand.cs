@@ -11,7 +11,7 @@ internal static class LeadCommand
         var session = new EnsembleSession();
         var to = new Option<int>("--to")
         {
-            Description = "server-id of the new leader.",
+            Description = "Server id of the new leader.",
             HelpName = "ID",
             Required = true,
         };

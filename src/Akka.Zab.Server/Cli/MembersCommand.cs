@@ -47,7 +47,7 @@ internal static class MembersCommand
         var session = new EnsembleSession();
         var ids = new Argument<int[]>("id")
         {
-            Description = "server-id of a member.",
+            Description = "Server id of a member.",
             Arity = ArgumentArity.OneOrMore,
         };
         var version = VersionOption();

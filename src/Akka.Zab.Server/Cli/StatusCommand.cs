@@ -22,7 +22,7 @@ internal static class StatusCommand
         };
         var json = new Option<bool>("--json") { Description = "Print JSON." };
         var command = new Command("status", "Shows role, epoch, zxid, sessions, znodes and latency of each server.") { canStop, json };
-        foreach (var option in connection.All) command.Options.Add(option);
+        foreach (var option in connection.For(logsIn: false, usesDefaultAcl: false)) command.Options.Add(option);
         command.SetAction((parsed, stop) =>
         {
             var tls = connection.Tls(parsed);

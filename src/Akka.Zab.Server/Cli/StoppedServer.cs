@@ -49,11 +49,11 @@ internal sealed class StoppedServer
         if (stored.Damage is { } damage) Console.WriteLine(damage);
     }
 
-    /// <summary>Creates a command with the settings options, followed by its own.</summary>
+    /// <summary>Creates a command with its own options, followed by the settings options.</summary>
     public Command Command(string name, string description, params Option[] options)
     {
-        var command = new Command(name, description) { _config, _data, _sets };
-        foreach (var option in options) command.Options.Add(option);
+        var command = new Command(name, description);
+        foreach (var option in (Option[])[.. options, _config, _data, _sets]) command.Options.Add(option);
         return command;
     }
 

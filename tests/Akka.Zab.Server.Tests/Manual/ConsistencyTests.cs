@@ -3,7 +3,7 @@ using Akka.Zab.Server.Tests.Examples;
 
 namespace Akka.Zab.Server.Tests.Manual;
 
-/// <summary>The manual names releases by number, and lists the packages that the build makes.</summary>
+/// <summary>The manual agrees with the product on releases, packages and terms.</summary>
 public class ConsistencyTests
 {
     /// <summary>Seven hexadecimal digits, with both a letter and a number among them.</summary>
@@ -14,6 +14,22 @@ public class ConsistencyTests
         ["src/docs/operate/upgrades.md"],
         MarkdownPage.All.Where(page => Regex.IsMatch(page.Text, CommitHash)).Select(page => page.Name)
             .Where(name => name.StartsWith("src/", StringComparison.Ordinal)));
+
+    /// <summary>The trace of the protocol's messages at level DEBUG keeps the term of the ZAB papers.</summary>
+    [Fact]
+    public void Messages_about_replication_and_repair_do_not_call_the_data_history()
+    {
+        var texts =
+            from file in MarkdownPage.SourceFiles("*.cs")
+            where Regex.IsMatch(file, @"^src/Akka\.Zab/(Protocol|History|Journal|Hosting/Storage|Offline/StoredData)")
+                && Path.GetFileName(file) != "MessageText.cs"
+            from line in File.ReadLines(Path.Combine(Repository.Folder, file))
+            from literal in Regex.Matches(line.Split("//")[0], "\"[^\"]*\"")
+            select literal.Value;
+
+        Assert.NotEmpty(texts);
+        Assert.DoesNotContain(texts, text => Regex.IsMatch(text, @" history\b(?!-)|""[Hh]istory "));
+    }
 
     [Theory]
     [InlineData("src/docs/start/install.md")]

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
+using Akka.Zab.Server.Cli.Connections;
 
 namespace Akka.Zab.Server.Tests.Manual;
 
@@ -21,14 +22,30 @@ public class HelpTests
     }
 
     [Fact]
-    public void The_command_reference_has_the_same_groups()
+    public void A_command_lists_its_own_options_before_the_connection_options()
     {
-        var page = MarkdownPage.Read("src/docs/reference/commands.md").Text;
+        var shared = new ConnectionOptions().All.Select(option => option.Name).Append("--help").ToHashSet();
+        var helps = CommandTables.Commands.Keys.Select(name => OptionsOf(name["zab ".Length..]))
+            .Where(options => options.Contains("--tls")).ToArray();
 
-        Assert.NotEmpty(Groups());
-        Assert.All(Groups(), group => Assert.Contains(
-            $"| {group.Title} | {string.Join(", ", group.Commands.Select(name => $"[`{name}`](#zab-{name})"))} |",
-            page));
+        Assert.NotEmpty(helps);
+        Assert.All(helps, options => Assert.Equal(options.OrderBy(shared.Contains), options));
+    }
+
+    [Fact]
+    public void Only_the_commands_that_use_the_default_ACL_list_it() => Assert.Equal(
+        ["zab create", "zab import", "zab lock"],
+        CommandTables.Commands.Keys.Where(name => OptionsOf(name["zab ".Length..]).Contains("--default-acl")).Order());
+
+    [Theory]
+    [InlineData("get /a", "--default-acl auth::r")]
+    [InlineData("delete /a", "--json")]
+    [InlineData("quota delete /a", "--json")]
+    [InlineData("status", "--auth a:b --auth-file f --sasl a:b --sasl-file f")]
+    public void An_option_without_effect_is_accepted_but_not_listed(string command, string options)
+    {
+        Assert.Empty(ZabCommand.Create().Parse($"{command} {options}").Errors);
+        Assert.Empty(OptionsOf(command).Intersect(options.Split(' ')));
     }
 
     [Theory]
@@ -50,7 +67,10 @@ public class HelpTests
         return help.ToString();
     }
 
-    static IEnumerable<(string Title, IEnumerable<string> Commands)> Groups() =>
+    static string[] OptionsOf(string command) =>
+        [.. Regex.Matches(HelpOf(command), @"(?m)^  (?:-\S, )*(--[-a-z]+)").Select(row => row.Groups[1].Value)];
+
+    internal static IEnumerable<(string Title, IEnumerable<string> Commands)> Groups() =>
         Regex.Matches(HelpOf(""), @"\n(.+):\n(?:  ([a-z]\S*)  +\S.*\n)+")
             .Select(table => (table.Groups[1].Value, table.Groups[2].Captures.Select(name => name.Value)));
 }

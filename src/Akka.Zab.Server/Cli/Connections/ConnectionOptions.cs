@@ -42,7 +42,18 @@ internal sealed class ConnectionOptions(Func<string, string?>? environment = nul
         "--default-acl", "ACL", "ACL of new znodes, such as auth::cdrwa. Default: ZAB_DEFAULT_ACL, or else open.");
 
     public IEnumerable<Option> All =>
-        [_servers, _tls, _ca, _cert, _key, _passwordFile, _serverName, _auth, _authFile, _sasl, _saslFile, _defaultAcl];
+        [_defaultAcl, _servers, _tls, _ca, _cert, _key, _passwordFile, _serverName, _auth, _authFile, _sasl, _saslFile];
+
+    /// <summary>
+    /// Returns all options, and hides from the help those that have no effect on a command. They are still accepted,
+    /// because scripts pass the same options to every command.
+    /// </summary>
+    public IEnumerable<Option> For(bool logsIn, bool usesDefaultAcl)
+    {
+        _auth.Hidden = _authFile.Hidden = _sasl.Hidden = _saslFile.Hidden = !logsIn;
+        _defaultAcl.Hidden = !usesDefaultAcl;
+        return All;
+    }
 
     /// <summary>Returns the ACL of the znodes that a command creates without naming one.</summary>
     /// <exception cref="RefusedException">The ACL is invalid.</exception>

@@ -23,7 +23,7 @@ internal static class HistoryCommand
         });
         var command = new ZnodeCommand(
             "history", "Lists who changed or deleted a znode, newest first, and says how to bring back what was deleted.",
-            "zab history -R /config --since 1h", readsHistory: true);
+            "zab history -R /config --since 1h", new EnsembleSession { ReadsHistory = true });
         foreach (var option in new Option[] { recursive, since, until, limit }) command.Command.Options.Add(option);
         return command.Reads((client, request, stop) => ListAsync(
             client,

@@ -16,7 +16,7 @@ internal sealed class LockCommand
     /// <summary>How long a release waits for a connection. After that, the end of the session frees the lock.</summary>
     static readonly TimeSpan _releaseTimeout = TimeSpan.FromSeconds(3);
 
-    readonly EnsembleSession _session = new();
+    readonly EnsembleSession _session = new() { UsesDefaultAcl = true };
 
     readonly Argument<string> _path = new("path") { Description = "Znode of the lock, such as /deploy. It is created if it does not exist." };
 

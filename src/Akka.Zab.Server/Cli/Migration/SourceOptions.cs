@@ -33,9 +33,9 @@ internal sealed class SourceOptions(string? description = null)
     public Command AddTo(Command command)
     {
         command.Arguments.Add(_sources);
-        command.Options.Add(_logs);
+        command.Options.Insert(0, _logs);
         // A cut-over asks instead.
-        if (description is null) command.Options.Add(_ignoreDigest);
+        if (description is null) command.Options.Insert(1, _ignoreDigest);
         return command;
     }
 

@@ -42,7 +42,8 @@ internal static class QuotaCommand
         .Reads(async (client, request, stop) => Print(await (await QuotaStore.OpenAsync(client, stop)).GetAsync(request.Path), request.Json));
 
     static Command Delete() => new ZnodeCommand("delete", "Removes all limits of a subtree.", "zab quota delete /app")
-        .Asks(async (client, request, stop) => await (await QuotaStore.OpenAsync(client, stop)).DeleteAsync(request.Path));
+        .Deletes(async (client, request, stop) =>
+            await (await QuotaStore.OpenAsync(client, stop)).DeleteAsync(request.Path));
 
     static Command List()
     {

@@ -12,7 +12,7 @@ internal static class ImportCommand
 {
     public static Command Create()
     {
-        var session = new EnsembleSession();
+        var session = new EnsembleSession { UsesDefaultAcl = true };
         var file = new Argument<string>("file") { Description = "A file from \"zab export\", or - for standard input." };
         var to = new Option<string?>("--to") { Description = "The new path of the subtree's root. Default: its original path.", HelpName = "path" };
         var dryRun = new Option<bool>("--dry-run") { Description = "Show what would change, and change nothing." };

@@ -18,7 +18,9 @@ internal static class WriteCommands
             HelpName = "SCHEME:ID:PERMISSIONS,...",
         };
         var value = new ValueArgument(isRequired: false);
-        var command = new ZnodeCommand("create", "Creates a znode and prints its path.", "zab create -p /config/port 8080");
+        var command = new ZnodeCommand(
+            "create", "Creates a znode and prints its path.", "zab create -p /config/port 8080",
+            new EnsembleSession { UsesDefaultAcl = true });
         command.Command.Options.Add(sequential);
         command.Command.Options.Add(parents);
         command.Command.Options.Add(acl);
@@ -90,7 +92,7 @@ internal static class WriteCommands
         var command = new ZnodeCommand("delete", "Deletes a znode.", "zab delete -R /config");
         command.Command.Options.Add(version);
         command.Command.Options.Add(recursive);
-        return command.Asks(async (client, request, stop) =>
+        return command.Deletes(async (client, request, stop) =>
         {
             var expected = request.Line.GetValue(version);
             if (!request.Line.GetValue(recursive))

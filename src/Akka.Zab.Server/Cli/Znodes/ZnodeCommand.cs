@@ -15,21 +15,27 @@ internal sealed class ZnodeCommand
     /// <param name="name">Its name.</param>
     /// <param name="description">What it does.</param>
     /// <param name="example">An example command line.</param>
-    /// <param name="readsHistory">As <see cref="EnsembleSession.ReadsHistory"/>.</param>
-    public ZnodeCommand(string name, string description, string example, bool readsHistory = false)
+    /// <param name="session">Its session; null for an ordinary one.</param>
+    public ZnodeCommand(string name, string description, string example, EnsembleSession? session = null)
     {
-        _session = new EnsembleSession { ReadsHistory = readsHistory };
-        Command = new Command(name, $"{description} Example: {example}") { _path, _json };
-        foreach (var option in _session.Options) Command.Options.Add(option);
+        _session = session ?? new EnsembleSession();
+        Command = new Command(name, $"{description} Example: {example}") { _path };
     }
 
     public Command Command { get; }
 
-    /// <summary>Sets an action that sends requests and has no output.</summary>
+    /// <summary>Sets an action without output. It accepts <c>--json</c>, which its help leaves out.</summary>
+    public Command Deletes(Func<ZabClient, ZnodeRequest, CancellationToken, Task> delete)
+    {
+        _json.Hidden = true;
+        return Asks(delete);
+    }
+
+    /// <summary>Sets an action that sends requests.</summary>
     public Command Asks(Func<ZabClient, ZnodeRequest, CancellationToken, Task> ask)
     {
         Command.SetAction((parsed, stop) => RunAsync(parsed, ask, stop));
-        return Command;
+        return WithSharedOptions();
     }
 
     /// <summary>Sets an action that writes a value. The value is read before connecting, so bad or slow input needs no session.</summary>
@@ -47,14 +53,14 @@ internal sealed class ZnodeCommand
             var data = read(parsed);
             return RunAsync(parsed, (client, request, _) => write(client, request, data, stop), stop);
         });
-        return Command;
+        return WithSharedOptions();
     }
 
     /// <summary>Sets an action that prints, and ends early if standard output is closed.</summary>
     public Command Reads(Func<ZabClient, ZnodeRequest, CancellationToken, Task> read)
     {
         Command.SetAction((parsed, stop) => ReadAsync(parsed, read, stop));
-        return Command;
+        return WithSharedOptions();
     }
 
     /// <summary>Like <see cref="Reads"/>, for a command that runs until it is stopped.</summary>
@@ -65,6 +71,13 @@ internal sealed class ZnodeCommand
             using var signal = new StopSignal();
             return await ReadAsync(parsed, follow, signal.Token);
         });
+        return WithSharedOptions();
+    }
+
+    /// <summary>Adds the shared options last, so that the help lists the command's own options first.</summary>
+    Command WithSharedOptions()
+    {
+        foreach (var option in _session.Options.Prepend(_json)) Command.Options.Add(option);
         return Command;
     }
 

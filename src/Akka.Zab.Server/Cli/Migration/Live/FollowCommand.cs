@@ -27,7 +27,7 @@ internal static class FollowCommand
             servers,
         };
         var readOptions = ServerCommand.AddOptions(command);
-        command.Options.Add(zooCfg);
+        command.Options.Insert(0, zooCfg);
         command.SetAction((parsed, _) =>
         {
             var options = readOptions(parsed);
