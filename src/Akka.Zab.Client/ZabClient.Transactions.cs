@@ -32,7 +32,8 @@ public sealed partial class ZabClient
         throw new ZabMultiException(reply.Error, reply.Results, RequestValidation.PathOf(failed))
             .Because(reply.Error == ZabError.NoNode && await IsChrootMissingAsync(cancellation).ConfigureAwait(false)
                 ? ErrorDetails.MissingChroot(_options.Chroot)
-                : ErrorDetails.CauseOf(failed, reply.Error));
+                : await QuotaDetails.CauseOfAsync(this, failed, reply.Error, cancellation).ConfigureAwait(false)
+                    ?? ErrorDetails.CauseOf(failed, reply.Error));
     }
 
     /// <summary>
@@ -53,7 +54,9 @@ public sealed partial class ZabClient
         }
         if (reply is MultiReply multi)
             reply = multi.Error == ZabError.Ok ? multi.Results[1] : new ErrorReply(multi.Error);
-        return reply is ErrorReply error ? throw error.ToException(path) : reply;
+        return reply is ErrorReply error
+            ? throw await ExplainAsync(write, error, path, cancellationToken).ConfigureAwait(false)
+            : reply;
     }
 
     /// <summary>Several reads of one state of the tree.</summary>

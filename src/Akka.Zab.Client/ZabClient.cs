@@ -128,13 +128,22 @@ public sealed partial class ZabClient : IAsyncDisposable
         if (_calls.Add(call)) _host.Signal();
     }
 
-    private async Task<T> Ask<T>(Request request, string? path, CancellationToken cancellation) where T : Reply
+    /// <summary>Sends a request, and throws its error with what the client can find out about the cause.</summary>
+    internal async Task<T> Ask<T>(Request request, string? path, CancellationToken cancellation) where T : Reply
     {
         var reply = await CallAsync(request, cancellation).ConfigureAwait(false);
         if (reply is ErrorReply { Error: ZabError.NoNode } missing && await IsChrootMissingAsync(cancellation).ConfigureAwait(false))
             reply = missing with { Detail = ErrorDetails.MissingChroot(_options.Chroot) };
+        if (reply is ErrorReply error)
+            throw await ExplainAsync(request, error, path, cancellation).ConfigureAwait(false);
         return Expect<T>(reply, path);
     }
+
+    /// <summary>Returns the exception of an error; for a quota, with its usage and limit.</summary>
+    internal async ValueTask<ZabException> ExplainAsync(
+        Request request, ErrorReply error, string? path, CancellationToken cancellationToken) =>
+        error.ToException(path).Because(
+            await QuotaDetails.CauseOfAsync(this, request, error.Error, cancellationToken).ConfigureAwait(false));
 
     /// <summary>Looks for the chroot until it has been seen once; a server reports a missing one as any missing znode.</summary>
     private async Task<bool> IsChrootMissingAsync(CancellationToken cancellation) =>

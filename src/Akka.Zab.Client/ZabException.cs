@@ -75,7 +75,7 @@ public class ZabException : Exception
             ZabError.NodeExists => "The znode exists already.",
             ZabError.SystemError =>
                 "The server refused the write: the tree is at its memory limit. Delete znodes, or give the servers more memory.",
-            ZabError.QuotaExceeded => "A hard quota would be exceeded.",
+            ZabError.QuotaExceeded => QuotaDetails.Refusal,
             ZabError.ThrottledOp => "More requests are in flight than the server allows. This one was not executed.",
             ZabError.NotEmpty => "The znode has children.",
             ZabError.BadVersion => "The znode has another version than expected.",

@@ -191,7 +191,6 @@ internal sealed class ZnodeEndpoints(CallerSessions sessions)
 
     static Answer Changed(string path, Reply reply) => reply switch
     {
-        ErrorReply error => throw error.ToException(path),
         StatReply set => Done(StatusCodes.Status200OK, path, set.Stat),
         _ => new Answer(StatusCodes.Status200OK, writer => writer.WriteString("path", path)),
     };
@@ -204,7 +203,7 @@ internal sealed class ZnodeEndpoints(CallerSessions sessions)
         {
             var plain = write(version);
             if (!Preconditions.AreGiven(request))
-                return Changed(path, await zab.CallAsync(plain, cancellationToken).ConfigureAwait(false));
+                return Changed(path, await zab.Ask<Reply>(plain, path, cancellationToken).ConfigureAwait(false));
             while (true)
             {
                 // A replica that is behind could still show a znode that has been recreated since.

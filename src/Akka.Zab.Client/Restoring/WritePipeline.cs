@@ -32,12 +32,13 @@ internal static class WritePipeline
     /// <summary>Sends one write. A multi fails with the exception of its failed operation.</summary>
     public static async Task SendAsync(ZabClient client, WriteRequest write, CancellationToken cancellationToken)
     {
-        var reply = await client.CallAsync(write, cancellationToken).ConfigureAwait(false);
-        if (reply is ErrorReply error) throw error.ToException(RequestValidation.PathOf(write));
+        var reply = await client.Ask<Reply>(write, RequestValidation.PathOf(write), cancellationToken)
+            .ConfigureAwait(false);
         if (reply is not MultiReply { Error: not ZabError.Ok } failure) return;
         var failed = ZabClient.FailedOperation((Multi)write, failure) ?? write;
-        throw ZabException.For(failure.Error, RequestValidation.PathOf(failed))
-            .Because(ErrorDetails.CauseOf(failed, failure.Error));
+        var error = new ErrorReply(failure.Error) { Detail = ErrorDetails.CauseOf(failed, failure.Error) };
+        throw await client.ExplainAsync(failed, error, RequestValidation.PathOf(failed), cancellationToken)
+            .ConfigureAwait(false);
     }
 
     // A value must not follow an ACL that has failed, nor an ACL a value that has failed.

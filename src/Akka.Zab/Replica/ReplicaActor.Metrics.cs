@@ -56,7 +56,7 @@ internal sealed partial class ReplicaActor
 
     private void WarnOfQuotas()
     {
-        foreach (var path in _overQuota) _log.Warning("The quota of {0} is exceeded.", path);
+        foreach (var usage in _overQuota) _log.Warning("A quota is exceeded: {0}.", usage);
         _overQuota.Clear();
     }
 }

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Restoring;
 using Akka.Zab.Server.Cli.Quotas;
 
 namespace Akka.Zab.Server.Tests.Operation;
@@ -22,6 +23,37 @@ public sealed class QuotaCommandTests(SecuredServer server) : IClassFixture<Secu
         await server.RunAsync("$ZAB quota delete /app");
         await server.CreateAsync("/app/b");
         Assert.Null(await server.Admin.ExistsAsync("/zookeeper/quota/app"));
+    }
+
+    [Fact]
+    public async Task A_refusal_gives_the_usage_and_limit_of_each_hard_quota_that_the_client_may_read()
+    {
+        const string path = "/full/soft/inner", inner = $"{path} uses 0 of 9 bytes.";
+        await server.CreateAsync(path);
+        var (zab, store) = (server.Admin, await QuotaStore.OpenAsync(server.Admin, default));
+        await store.SetAsync("/full", limits => limits with { HardCount = 3, Bytes = 1 });
+        await store.SetAsync("/full/soft", limits => limits with { Count = 1 });
+        await store.SetAsync(path, limits => limits with { HardBytes = 9 });
+        await zab.SetAclAsync("/zookeeper/quota/full/zookeeper_stats", [new Acl(Permissions.All, "sasl", "bob")]);
+        var (set, stat) = (new SetData(path, new byte[10], -1), (await zab.GetDataAsync(path)).Stat);
+        Func<Task>[] writes =
+        [
+            () => zab.CreateAsync($"{path}/", [], CreateMode.PersistentSequential),
+            () => zab.SetDataAsync(path, set.Data),
+            () => zab.MultiAsync([set]),
+            () => zab.WriteIfUnchangedAsync(set, stat, default),
+            () => WritePipeline.SendAsync(zab, set, default),
+            () => WritePipeline.SendAsync(zab, new Multi([set]), default),
+        ];
+        await using var anonymous = await ZabClient.ConnectAsync(server.Plain);
+        await using var chrooted = await ZabClient.ConnectAsync($"{server.Plain}/full");
+
+        foreach (var write in writes) await RefusedAsync(write, $"exceeded. {inner} /full uses 3 of 3 znodes.");
+        await RefusedAsync(() => anonymous.SetDataAsync(path, set.Data), $"exceeded. {inner}");
+        await RefusedAsync(() => chrooted.CreateAsync("/more", []), "exceeded.");
+
+        static async Task RefusedAsync(Func<Task> write, string ending) =>
+            Assert.EndsWith(ending, (await Assert.ThrowsAnyAsync<ZabException>(write)).Message);
     }
 
     [ToolFact(ZkCli)]

@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Akka.Zab.Client;
 using Akka.Zab.Server.Cli.Output;
 using Akka.Zab.Server.Cli.Znodes;
-using Akka.Zab.Tree;
 using Spectre.Console;
 
 namespace Akka.Zab.Server.Cli.Quotas;

@@ -96,8 +96,8 @@ internal sealed class QuotaStore
         // This validates the path, and refuses a caller who may not read the znode. A quota outlives its znode.
         await ReadAsync(path);
         if (path == PathRules.Root || await ReadAsync(LimitsOf(path)) is not { } limits) return null;
-        QuotaLimits? stats = await ReadAsync(StatsOf(path)) is { } reply ? QuotaLimits.Parse(reply.Data) : null;
-        return new QuotaReport(path, QuotaLimits.Parse(limits.Data), stats is { } used ? new QuotaUsage(used.Count, used.Bytes) : null);
+        QuotaUsage? usage = await ReadAsync(StatsOf(path)) is { } reply ? QuotaUsage.Parse(reply.Data) : null;
+        return new QuotaReport(path, QuotaLimits.Parse(limits.Data), usage);
     }
 
     async Task<ZabTransaction> PrepareAsync(string path, Func<QuotaLimits, QuotaLimits> change)

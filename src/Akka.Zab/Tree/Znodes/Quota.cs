@@ -1,3 +1,5 @@
+using Akka.Zab.Client;
+
 namespace Akka.Zab.Tree;
 
 /// <summary>The quota of a znode and everything below it, in the tree's map of them.</summary>

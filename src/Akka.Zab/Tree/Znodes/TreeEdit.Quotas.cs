@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Akka.Zab.Client;
 
 namespace Akka.Zab.Tree;
 
@@ -8,7 +9,7 @@ namespace Akka.Zab.Tree;
 /// </summary>
 internal sealed partial class TreeEdit
 {
-    /// <summary>Gets, if set, the paths whose soft limits a transaction made them exceed.</summary>
+    /// <summary>Collects, if set, the path, usage and limits of each quota that a transaction has exceeded.</summary>
     public List<string>? OverQuota { get; init; }
 
     /// <summary>Whether a hard limit forbids to add this to a znode, or to make it with this.</summary>
@@ -88,7 +89,7 @@ internal sealed partial class TreeEdit
             quota.Usage += more;
             if (OverQuota is not null && quota.Limits.AreExceededBy(quota.Usage)
                 && !quota.Limits.AreExceededBy(before))
-                OverQuota.Add(quota.Path);
+                OverQuota.Add($"{quota.Path} uses {quota.Limits.Describe(quota.Usage)}");
         }
     }
 }

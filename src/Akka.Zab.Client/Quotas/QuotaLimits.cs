@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 
-namespace Akka.Zab.Tree;
+namespace Akka.Zab.Client;
 
 /// <summary>
 /// What the data of a <c>zookeeper_limits</c> znode says, such as <c>count=10,bytes=-1=;byteHardLimit=500;
@@ -52,12 +52,31 @@ internal readonly record struct QuotaLimits(long Count, long Bytes, long HardCou
     public bool AreExceededBy(in QuotaUsage usage) =>
         (Math.Max(Count, HardCount) >= 0 && usage.Count > (HardCount >= 0 ? HardCount : Count))
         || (Math.Max(Bytes, HardBytes) >= 0 && usage.Bytes > (HardBytes >= 0 ? HardBytes : Bytes));
+
+    /// <summary>Gives the usage beside each limit, such as "2 of 5 znodes". A hard limit replaces a soft one.</summary>
+    public string Describe(QuotaUsage usage)
+    {
+        (long Used, long Limit, string Unit)[] parts =
+        [
+            (usage.Count, HardCount >= 0 ? HardCount : Count, "znodes"),
+            (usage.Bytes, HardBytes >= 0 ? HardBytes : Bytes, "bytes"),
+        ];
+        return string.Join(" and ", parts.Where(static part => part.Limit >= 0)
+            .Select(static part => FormattableString.Invariant($"{part.Used} of {part.Limit} {part.Unit}")));
+    }
 }
 
 /// <summary>How much there is below a znode that has a quota, the znode itself included.</summary>
 internal readonly record struct QuotaUsage(long Count, long Bytes)
 {
     public static QuotaUsage operator +(in QuotaUsage a, in QuotaUsage b) => new(a.Count + b.Count, a.Bytes + b.Bytes);
+
+    /// <summary>Reads the text of a <c>zookeeper_stats</c> znode.</summary>
+    public static QuotaUsage Parse(ReadOnlySpan<byte> data)
+    {
+        var numbers = QuotaLimits.Parse(data);
+        return new QuotaUsage(numbers.Count, numbers.Bytes);
+    }
 
     /// <summary>As the data of a <c>zookeeper_stats</c> znode.</summary>
     public byte[] ToData() => Encoding.UTF8.GetBytes(string.Create(
