@@ -129,7 +129,9 @@ internal sealed class HistoryActor : UntypedPersistentActor
                 break;
             case SnapshotWriter.Failed failed when snapshots.IsCurrent(failed.Number):
                 snapshots.OnWriteFailed();
-                log.Warning("History {0}: the snapshot could not be written, and will be retried: {1}", PersistenceId, failed.Reason);
+                log.Warning(
+                    "The snapshot of '{0}' could not be written, and will be retried: {1}",
+                    PersistenceId, failed.Reason);
                 break;
             case SaveSnapshotFailure { Cause: LostRowsException lost }:
                 log.Warning("{0} This server writes a new snapshot.", lost.Message);
@@ -178,7 +180,8 @@ internal sealed class HistoryActor : UntypedPersistentActor
                 break;
             case DeleteMessagesFailure failure:
                 log.Warning(
-                    "History {0}: the journal before the snapshot could not be deleted: {1}", PersistenceId, failure.Cause.Message);
+                    "The journal of '{0}' before the snapshot could not be deleted: {1}",
+                    PersistenceId, failure.Cause.Message);
                 break;
         }
     }

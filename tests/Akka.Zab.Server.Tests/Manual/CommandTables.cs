@@ -63,7 +63,7 @@ internal static class CommandTables
 
     static string[] RowOf(Option option)
     {
-        var name = $"{option.Name} {option.HelpName?.ToUpperInvariant()}".TrimEnd();
+        var name = $"{option.Name} {option.HelpName}".TrimEnd();
         var names = option.Aliases.Where(alias => alias.Length == 2).Append(name).Select(text => $"`{text}`");
         var meaning = Meaning(option, option.HasDefaultValue ? option.GetDefaultValue() : null);
         return [string.Join(", ", names), option.Required ? $"Required. {meaning}" : meaning];
@@ -73,9 +73,11 @@ internal static class CommandTables
     {
         // The page explains the forms of a point once.
         var text = Regex.Replace(symbol.Description!.Replace($" {PointOptions.Forms}", ""), Code, "`${code}`");
+        // A default that the text explains may depend on the machine, as the current user does.
+        if (fallback is false or -1 || text.Contains("default:", StringComparison.OrdinalIgnoreCase)) return text;
         var value = fallback is string[] values
             ? string.Join(' ', values)
-            : Convert.ToString(fallback is false ? null : fallback, CultureInfo.InvariantCulture);
+            : Convert.ToString(fallback, CultureInfo.InvariantCulture);
         return string.IsNullOrEmpty(value) ? text : $"{text} Default: `{value}`.";
     }
 }
