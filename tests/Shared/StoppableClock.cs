@@ -1,13 +1,12 @@
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Dispatch;
 using Akka.Event;
 
 namespace Akka.Zab.Testing;
 
 /// <summary>A scheduler whose clock a test can stop. Timers still fire, but a server's sessions do not age.</summary>
-internal sealed class StoppableClock(Config config, ILoggingAdapter log) : SchedulerBase(config, log), IDisposable
+internal sealed class StoppableClock(Config config, ILoggingAdapter log) : OneShotScheduler(config, log), IDisposable
 {
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private readonly IScheduler _timers = new HashedWheelTimerScheduler(config, log);
@@ -20,8 +19,6 @@ internal sealed class StoppableClock(Config config, ILoggingAdapter log) : Sched
     {
         get { lock (_clock) return _clock.Elapsed; }
     }
-
-    public override TimeSpan HighResMonotonicClock => MonotonicClock;
 
     protected override DateTimeOffset TimeNow => _timers.Now;
 
@@ -36,26 +33,6 @@ internal sealed class StoppableClock(Config config, ILoggingAdapter log) : Sched
 
     public void Dispose() => ((IDisposable)_timers).Dispose();
 
-    protected override void InternalScheduleTellOnce(
-        TimeSpan delay, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
-        _timers.ScheduleTellOnce(delay, receiver, message, sender, cancelable);
-
-    protected override void InternalScheduleTellRepeatedly(
-        TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef sender,
-        ICancelable cancelable) =>
-        _timers.ScheduleTellRepeatedly(initialDelay, interval, receiver, message, sender, cancelable);
-
-    protected override void InternalScheduleOnce(TimeSpan delay, Action action, ICancelable cancelable) =>
+    protected override void Schedule(TimeSpan delay, Action action, ICancelable? cancelable, ICanTell? receiver) =>
         _timers.Advanced.ScheduleOnce(delay, action, cancelable);
-
-    protected override void InternalScheduleRepeatedly(
-        TimeSpan initialDelay, TimeSpan interval, Action action, ICancelable cancelable) =>
-        _timers.Advanced.ScheduleRepeatedly(initialDelay, interval, action, cancelable);
-
-    protected override void InternalScheduleOnce(TimeSpan delay, IRunnable action, ICancelable cancelable) =>
-        _timers.Advanced.ScheduleOnce(delay, action, cancelable);
-
-    protected override void InternalScheduleRepeatedly(
-        TimeSpan initialDelay, TimeSpan interval, IRunnable action, ICancelable cancelable) =>
-        _timers.Advanced.ScheduleRepeatedly(initialDelay, interval, action, cancelable);
 }

@@ -67,54 +67,17 @@ public sealed class OrderedDispatcher : MessageDispatcher
 }
 
 /// <summary>Schedules in virtual time.</summary>
-public sealed class VirtualScheduler(Config config, ILoggingAdapter log) : SchedulerBase(config, log)
+internal sealed class VirtualScheduler(Config config, ILoggingAdapter log) : OneShotScheduler(config, log)
 {
     public override TimeSpan MonotonicClock => TimeSpan.FromMicroseconds(World.Current?.Now ?? 0);
 
-    public override TimeSpan HighResMonotonicClock => MonotonicClock;
-
     protected override DateTimeOffset TimeNow => DateTimeOffset.UnixEpoch + MonotonicClock;
 
-    protected override void InternalScheduleTellOnce(
-        TimeSpan delay, ICanTell receiver, object message, IActorRef? sender, ICancelable? cancelable) =>
-        Schedule(delay, () => receiver.Tell(message, sender), cancelable, Process.Of(receiver));
-
-    protected override void InternalScheduleTellRepeatedly(
-        TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef? sender,
-        ICancelable? cancelable) =>
-        Repeat(initialDelay, interval, () => receiver.Tell(message, sender), cancelable, Process.Of(receiver));
-
-    protected override void InternalScheduleOnce(TimeSpan delay, Action action, ICancelable? cancelable) =>
-        Schedule(delay, action, cancelable, null);
-
-    protected override void InternalScheduleOnce(TimeSpan delay, IRunnable action, ICancelable? cancelable) =>
-        Schedule(delay, action.Run, cancelable, null);
-
-    protected override void InternalScheduleRepeatedly(
-        TimeSpan initialDelay, TimeSpan interval, Action action, ICancelable? cancelable) =>
-        Repeat(initialDelay, interval, action, cancelable, null);
-
-    protected override void InternalScheduleRepeatedly(
-        TimeSpan initialDelay, TimeSpan interval, IRunnable action, ICancelable? cancelable) =>
-        Repeat(initialDelay, interval, action.Run, cancelable, null);
-
-    private static void Schedule(TimeSpan delay, Action action, ICancelable? cancelable, Process? owner) =>
+    protected override void Schedule(TimeSpan delay, Action action, ICancelable? cancelable, ICanTell? receiver) =>
         World.Current?.After(World.Micros(delay), () =>
         {
             if (cancelable is not { IsCancellationRequested: true }) action();
-        }, owner);
-
-    private static void Repeat(
-        TimeSpan initialDelay, TimeSpan interval, Action action, ICancelable? cancelable, Process? owner)
-    {
-        Schedule(initialDelay, Run, cancelable, owner);
-
-        void Run()
-        {
-            action();
-            Schedule(interval, Run, cancelable, owner);
-        }
-    }
+        }, receiver is null ? null : Process.Of(receiver));
 }
 
 /// <summary>An actor elsewhere, as far as the clients can tell.</summary>

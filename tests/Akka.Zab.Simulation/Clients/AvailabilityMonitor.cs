@@ -58,7 +58,7 @@ internal sealed class AvailabilityMonitor(World world)
                 readers.Add(bystander);
         }
 
-        world.Safety.OnExpired += OnExpired;
+        world.Commits.OnExpired += OnExpired;
         world.After(CheckEvery, Check);
     }
 

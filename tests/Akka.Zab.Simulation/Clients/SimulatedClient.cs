@@ -166,7 +166,7 @@ internal sealed class SimulatedClient(World world, int id) : ILinkClient
         Session = connected.SessionId;
         secret = connected.Secret;
         if (!isNew)
-            world.Writes.Supersede(Session, lastOpened!.Number);
+            world.Safety.Writes.Supersede(Session, lastOpened!.Number);
         lastOpened = from;
         world.ClientEvents.Add(
             isNew

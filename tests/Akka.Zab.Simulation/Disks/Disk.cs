@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Persistence;
 using Akka.Zab.History;
@@ -25,24 +24,20 @@ internal sealed record DiskManners
 }
 
 /// <summary>
-/// What outlives a server's process: the rows of its journal and its snapshots. A write takes time; then all its rows
+/// Lets the seed decide when a request reaches a server's stored data. A write takes time; then all its rows
 /// are durable at once, and a moment later the journal's user is told. A crash loses what is not durable: of the writes
 /// that were under way a first few may have become so, the next may be torn, which the journal finds and drops as a
 /// database does, and the rest is gone.
 /// </summary>
 internal sealed class Disk(World world, Server server)
 {
-    private List<(long Row, HistoryEvent Event)> rows = [];
-    private Dictionary<(string Name, long Number), object> snapshots = [];
     private readonly Queue<(WriteMessages Request, int Life)> pending = new();
     private readonly Queue<Action> heldSnapshots = new();
-    private long highestRow;
     private bool isBusy;
 
     // The life in which the disk last went back. The deletions that were in flight then are lost with it.
     private int wentBackIn;
     private long lastSnapshotWrite;
-    private readonly List<DurableHistory> lost = [];
 
     /// <summary>How it behaves at the moment.</summary>
     public DiskManners Manners { get; set; } = DiskManners.Good;
@@ -50,8 +45,7 @@ internal sealed class Disk(World world, Server server)
     /// <summary>Whether writes wait.</summary>
     public bool IsHeld { get; private set; }
 
-    /// <summary>What the rows that are durable add up to.</summary>
-    public DurableHistory History { get; private set; } = new();
+    public StoredData Stored { get; } = new(server.Machine.System);
 
     public SimulatedMark Mark { get; } = new();
 
@@ -84,52 +78,45 @@ internal sealed class Disk(World world, Server server)
         Begin();
     }
 
-    internal void Write(WriteMessages request)
+    internal void Receive(object request, IActorRef sender)
+    {
+        if (request is WriteMessages write)
+            Write(write);
+        else if (request is SaveSnapshot save)
+            Save(save, sender);
+        else
+            ReadOrDelete(request, sender);
+    }
+
+    private void Write(WriteMessages request)
     {
         if (Lies)
-            Acknowledge(request, server.Life);
+            request.Acknowledge();
         pending.Enqueue((request, server.Life));
         Begin();
         if (HasSeveralRows(request))
             world.Reached(server, CrashPoint.SeveralRowsBeingWritten);
     }
 
-    internal void Replay(ReplayMessages request)
+    private void ReadOrDelete(object request, IActorRef sender)
     {
         var life = server.Life;
-        world.After(world.Chance.Next(100, 2_000), () => WhenStillThere(life, () =>
+        var longest = request switch { ReplayMessages => 2_000, DeleteMessagesTo => 3_000, _ => 1_000 };
+        world.After(world.Chance.Next(100, longest), () => WhenStillThere(life, () =>
         {
-            var serializer = new HistorySerializer((ExtendedActorSystem)server.Machine.System);
-            foreach (var (row, historyEvent) in rows.OrderBy(row => row.Row))
+            if (wentBackIn == life && request is DeleteMessagesTo or DeleteSnapshots)
+                return;
+            if (request is DeleteMessagesTo delete)
             {
-                if (row < request.FromSequenceNr || row > request.ToSequenceNr)
-                    continue;
-                // As bytes and back, so that nothing survives that is not in the row.
-                var manifest = serializer.Manifest(historyEvent);
-                var read = serializer.FromBinary(serializer.ToBinary(historyEvent), manifest);
-                request.PersistentActor.Tell(
-                    new ReplayedMessage(new Persistent(read, row, request.PersistenceId, manifest)));
+                world.Trace.Add(TraceKind.Disk, server.Id, 0, $"rows up to {delete.ToSequenceNr} deleted");
+                world.Coverage.Hit("disk: journal behind a snapshot deleted");
             }
 
-            request.PersistentActor.Tell(new RecoverySuccess(highestRow));
+            Stored.Answer(request, sender);
         }));
     }
 
-    internal void Delete(DeleteMessagesTo request)
-    {
-        var life = server.Life;
-        world.After(world.Chance.Next(100, 3_000), () => WhenStillThere(life, () =>
-        {
-            if (wentBackIn == life)
-                return;
-            rows.RemoveAll(row => row.Row <= request.ToSequenceNr);
-            world.Trace.Add(TraceKind.Disk, server.Id, 0, $"rows up to {request.ToSequenceNr} deleted");
-            world.Coverage.Hit("disk: journal behind a snapshot deleted");
-            request.PersistentActor.Tell(new DeleteMessagesSuccess(request.ToSequenceNr));
-        }));
-    }
-
-    internal void Save(SaveSnapshot request, IActorRef asker)
+    private void Save(SaveSnapshot request, IActorRef asker)
     {
         var life = server.Life;
         if (IsHeld && Manners.HoldsSnapshots)
@@ -147,37 +134,8 @@ internal sealed class Disk(World world, Server server)
                 return;
             }
 
-            snapshots[(request.Metadata.PersistenceId, request.Metadata.SequenceNr)] = request.Snapshot;
+            Stored.Save(request.Metadata.PersistenceId, request.Metadata.SequenceNr, request.Snapshot);
             asker.Tell(new SaveSnapshotSuccess(request.Metadata));
-        }));
-    }
-
-    internal void Load(LoadSnapshot request, IActorRef asker)
-    {
-        var life = server.Life;
-        world.After(world.Chance.Next(100, 1_000), () => WhenStillThere(life, () =>
-        {
-            var found = snapshots.GetValueOrDefault((request.PersistenceId, request.ToSequenceNr));
-            var selected = found is null ? null : new SelectedSnapshot(
-                new SnapshotMetadata(request.PersistenceId, request.ToSequenceNr, DateTime.UnixEpoch), found);
-            asker.Tell(new LoadSnapshotResult(selected, request.ToSequenceNr));
-        }));
-    }
-
-    internal void Delete(DeleteSnapshots request, IActorRef asker)
-    {
-        var life = server.Life;
-        world.After(world.Chance.Next(100, 1_000), () => WhenStillThere(life, () =>
-        {
-            if (wentBackIn == life)
-                return;
-            foreach (var key in snapshots.Keys)
-            {
-                if (key.Name == request.PersistenceId)
-                    snapshots.Remove(key);
-            }
-
-            asker.Tell(new DeleteSnapshotsSuccess(request.Criteria));
         }));
     }
 
@@ -198,28 +156,23 @@ internal sealed class Disk(World world, Server server)
             world.Coverage.Hit("crash: a write is lost");
         pending.Clear();
         // The mutation stands for a server that writes in this order, so its rows would have no hole.
-        if (Split is null || rows.Count == 0)
-            return;
-        rows.Sort(static (one, other) => one.Row.CompareTo(other.Row));
-        for (var i = 0; i < rows.Count; i++)
-            rows[i] = (highestRow = rows[0].Row + i, rows[i].Event);
+        if (Split is not null)
+            Stored.CloseGaps();
     }
 
     /// <summary>Copies the database, and returns the action that silently goes back to that copy.</summary>
     internal Action Replicate()
     {
-        var copy = (Rows: rows.ToArray(), Snapshots: new Dictionary<(string, long), object>(snapshots), highestRow);
-        var (history, losses) = (History.Copy(), lost.Count);
+        var (rollBack, lastRow, losses) = (Stored.Checkpoint(), Stored.HighestRow, Stored.Losses);
         return () =>
         {
             // Only a missing row can reveal the loss of a snapshot's parts here; SqlSnapshots has its own check.
-            if (lost.Count != losses || Mark.Initial.Row <= copy.highestRow)
+            if (Stored.Losses != losses || Mark.Initial.Row <= lastRow)
                 return;
-            world.Trace.Add(TraceKind.Fault, server.Id, 0, $"disk goes back to row {copy.highestRow}");
+            world.Trace.Add(TraceKind.Fault, server.Id, 0, $"disk goes back to row {lastRow}");
             world.Coverage.Hit("disk: acknowledged rows are lost silently");
-            lost.Add(History);
-            (rows, snapshots, highestRow, History) = ([.. copy.Rows], copy.Snapshots, copy.highestRow, history);
-            History.Apply(new VoteChanged(VoteState.Lost, 0));
+            rollBack();
+            Stored.History.Apply(new VoteChanged(VoteState.Lost, 0));
             wentBackIn = server.Life;
         };
     }
@@ -227,27 +180,16 @@ internal sealed class Disk(World world, Server server)
     /// <summary>Everything is gone.</summary>
     internal void Wipe()
     {
-        rows.Clear();
-        snapshots.Clear();
-        highestRow = 0;
+        Stored.Wipe();
+        Stored.Put(LeftByWipe);
         Mark.Advance(0);
-        lost.Add(History);
-        History = new DurableHistory();
-        foreach (var row in LeftByWipe)
-        {
-            rows.Add((++highestRow, row));
-            History.Apply(row);
-        }
     }
-
-    /// <summary>Whether a committed transaction is on it, or was before everything was wiped from it.</summary>
-    public bool HasHeld(long zxid) => History.Holds(zxid) || lost.Exists(history => history.Holds(zxid));
 
     private static bool HasSeveralRows(WriteMessages request) => request.Messages.Any(static write => write.Size > 1);
 
     /// <summary>The rule of the real stores, which the journal's contract tests check.</summary>
     private bool IsNext(WriteMessages request) =>
-        request.Messages.First() is not AtomicWrite first || first.LowestSequenceNr <= highestRow + 1;
+        request.Messages.First() is not AtomicWrite first || first.LowestSequenceNr <= Stored.HighestRow + 1;
 
     private int WriteTime() => Manners.WriteTime + world.Chance.Next(Manners.Jitter + 1);
 
@@ -289,7 +231,7 @@ internal sealed class Disk(World world, Server server)
         if (Split is not null)
         {
             isBusy = true;
-            MakePartsDurable(request, new Queue<IPersistentRepresentation[]>(Split(RowsOf(request))), life);
+            MakePartsDurable(request, new Queue<IPersistentRepresentation[]>(Split(request.Rows())), life);
             return;
         }
 
@@ -301,11 +243,7 @@ internal sealed class Disk(World world, Server server)
     {
         world.Reached(server, CrashPoint.WriteIsDurable);
         if (server.IsUp && server.Life == life && !Lies)
-        {
-            world.After(
-                world.Chance.Next(100), () => WhenStillThere(life, () => Acknowledge(request, life)));
-        }
-
+            world.After(world.Chance.Next(100), () => WhenStillThere(life, request.Acknowledge));
         Begin();
     }
 
@@ -326,62 +264,25 @@ internal sealed class Disk(World world, Server server)
         world.After(10_000 + WriteTime(), () => MakePartsDurable(request, parts, life));
     }
 
-    private static List<IPersistentRepresentation> RowsOf(WriteMessages request)
-    {
-        var all = new List<IPersistentRepresentation>();
-        foreach (var envelope in request.Messages)
-        {
-            if (envelope is AtomicWrite write)
-                all.AddRange((IImmutableList<IPersistentRepresentation>)write.Payload);
-        }
-
-        return all;
-    }
-
     private void Refuse(WriteMessages request, int life)
     {
-        Exception cause = IsNext(request) ? new IOException("disk full") : new LostRowsException("zab", highestRow + 1);
+        Exception cause = IsNext(request)
+            ? new IOException("disk full") : new LostRowsException("zab", Stored.HighestRow + 1);
         if (IsNext(request) && world.Chance.Next(2) == 0)
             MakeDurable(request);
         world.Trace.Add(TraceKind.Disk, server.Id, 0, cause.Message);
-        WhenStillThere(life, () =>
-        {
-            request.PersistentActor.Tell(new WriteMessagesFailed(cause, request.Messages.Count()));
-            foreach (var envelope in request.Messages)
-            {
-                foreach (var row in (IImmutableList<IPersistentRepresentation>)envelope.Payload)
-                    request.PersistentActor.Tell(new WriteMessageFailure(row, cause, request.ActorInstanceId));
-            }
-        });
-    }
-
-    private void Acknowledge(WriteMessages request, int life)
-    {
-        if (!server.IsUp || server.Life != life)
-            return;
-        request.PersistentActor.Tell(WriteMessagesSuccessful.Instance);
-        foreach (var envelope in request.Messages)
-        {
-            if (envelope is not AtomicWrite write)
-            {
-                request.PersistentActor.Tell(new LoopMessageSuccess(envelope.Payload, request.ActorInstanceId));
-                continue;
-            }
-
-            foreach (var row in (IImmutableList<IPersistentRepresentation>)write.Payload)
-                request.PersistentActor.Tell(new WriteMessageSuccess(row, request.ActorInstanceId));
-        }
+        WhenStillThere(life, () => request.Fail(cause));
     }
 
     private void MakeDurable(WriteMessages request)
     {
         if (Split is null)
         {
-            MakeDurable(RowsOf(request));
+            MakeDurable(request.Rows());
             return;
         }
 
-        foreach (var part in Split(RowsOf(request)))
+        foreach (var part in Split(request.Rows()))
             MakeDurable(part);
     }
 
@@ -389,11 +290,8 @@ internal sealed class Disk(World world, Server server)
     {
         foreach (var row in written)
         {
-            var historyEvent = (HistoryEvent)row.Payload;
-            rows.Add((row.SequenceNr, historyEvent));
-            highestRow = Math.Max(highestRow, row.SequenceNr);
-            History.Apply(historyEvent);
-            world.Trace.Add(TraceKind.Disk, server.Id, 0, historyEvent);
+            Stored.Write(row);
+            world.Trace.Add(TraceKind.Disk, server.Id, 0, row.Payload);
         }
     }
 }

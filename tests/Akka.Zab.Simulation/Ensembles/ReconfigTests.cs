@@ -57,7 +57,7 @@ public class ReconfigTests
         {
             var joining = servers[i + 2];
             joining.Start();
-            ensemble.Until(() => joining.Position > 0);
+            ensemble.Until(() => joining.Delivered > 0);
             Load(ensemble, writes, seed);
             ensemble.Change(joining: [i + 3], leaving: [i]);
             Load(ensemble, writes, seed + i);
@@ -213,7 +213,7 @@ public class ReconfigTests
         away.Crash();
         foreach (var server in servers[3..5])
             server.Start();
-        ensemble.Until(() => servers[3..5].All(server => server.Position > 0));
+        ensemble.Until(() => servers[3..5].All(server => server.Delivered > 0));
         ensemble.Change(joining: [4, 5]);
         ensemble.Until(() => ensemble.HaveCaughtUp(4, 5));
         ensemble.Change(leaving: [.. others.Select(server => server.Id)]);

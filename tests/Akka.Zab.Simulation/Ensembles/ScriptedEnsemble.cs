@@ -181,5 +181,5 @@ internal sealed class ScriptedEnsemble : IDisposable
     }
 
     private bool IsLevel(int id) =>
-        World.Servers[id - 1] is { Serves: true } server && server.Position == World.Safety.Length;
+        World.Servers[id - 1] is { Serves: true } server && server.Delivered == World.Safety.Last;
 }

@@ -60,7 +60,7 @@ public class ExplorationTests(ITestOutputHelper output)
 
     [Theory]
     [InlineData("wipe 2; wipe 3", "Convergence")]
-    [InlineData("wipe 1; wipe 2; wipe 3", "Leadership2")]
+    [InlineData("wipe 1; wipe 2; wipe 3", "Leadership1")]
     [InlineData("begin 1; wipe 1; wipe 2; wipe 3; server 1 has accepted 2, current 2, history 2.1; "
         + "server 2 has accepted 2, current 2, history 2.1", "PrefixConsistency")]
     public void A_loss_that_no_operator_has_accepted_is_a_failure(string loss, string property)

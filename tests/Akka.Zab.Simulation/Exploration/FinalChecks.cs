@@ -99,7 +99,8 @@ internal static class FinalChecks
     {
         if (Survivors(stage).Length != servers.Length)
             throw new SimulationFailedException("Convergence does not hold: a server stops after it has caught up");
-        var trees = Array.ConvertAll(servers, server => stage.Ask<TreeSnapshot>(server.Replica, new GetTree())!.Tree);
+        var trees = Array.ConvertAll(
+            servers, server => stage.Ask<TreeSnapshot>(server.ReplicaRef, new GetTree())!.Tree);
         if (trees.DistinctBy(tree => tree.Digest()).Count() > 1)
             throw new SimulationFailedException("Agreement does not hold: the trees of the servers are not equal");
 

@@ -46,7 +46,8 @@ internal sealed partial class FaultPlan
         var others = ThatRemember(but: server);
         return Know(world.Ensemble) && (asked is null || Know(asked)) && world.Servers.All(
             other => (other.Peer is not { } peer || !peer.Membership.Latest.Has(other.Id) || peer.Membership.IsBlockedBy(others))
-                && other.Disk.History.OpenChanges.All(change => Know(Membership.Read(change)!) && Know(Before(change))));
+                && other.Stored.History.OpenChanges.All(
+                    change => Know(Membership.Read(change)!) && Know(Before(change))));
 
         bool Know(Ensemble ensemble) => ((IQuorum)ensemble.Quorum).IsBlockedBy(others);
     }
@@ -56,7 +57,7 @@ internal sealed partial class FaultPlan
         var servers = default(ServerSet);
         foreach (var server in world.Servers)
         {
-            if (server != but && server.Disk.History.HasVote)
+            if (server != but && server.Stored.History.HasVote)
                 servers.Add(server.Id);
         }
 

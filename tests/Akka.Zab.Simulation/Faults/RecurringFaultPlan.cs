@@ -56,7 +56,7 @@ internal sealed class RecurringFaultPlan(World world, RecurringFault fault, int 
         // A leader's own pauses do not count towards a timeout.
         var lastEpochMs = 2 * (TimeoutMs + (ExpiryTicks * (int)world.Options.Peers.Tick.TotalMilliseconds));
         var boundMs = (MaxElections * periodMs) + lastEpochMs;
-        world.Safety.OnExpired += expired =>
+        world.Commits.OnExpired += expired =>
         {
             if (expired != session)
                 return;

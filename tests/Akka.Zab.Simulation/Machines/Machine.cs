@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Persistence;
+using Akka.Zab.Simulation.Disks;
 using Akka.Zab.Simulation.Worlds;
 using IRunnable = Akka.Dispatch.IRunnable;
 
@@ -33,15 +34,6 @@ internal sealed class Machine
               "Akka.Zab.History.SnapshotPart, Akka.Zab" = zab-history
             }
           }
-          zab.journal {
-            class = "Akka.Zab.Simulation.Disks.SimulatedJournal, Akka.Zab.Simulation"
-            plugin-dispatcher = "akka.actor.default-dispatcher"
-            recovery-event-timeout = 300s
-          }
-          zab.snapshots {
-            class = "Akka.Zab.Simulation.Disks.SimulatedSnapshots, Akka.Zab.Simulation"
-            plugin-dispatcher = "akka.actor.default-dispatcher"
-          }
         }
         """;
 
@@ -65,12 +57,14 @@ internal sealed class Machine
         BeingMade = this;
         try
         {
-            System = ActorSystem.Create("zab", ConfigurationFactory.ParseString(Settings));
+            System = ActorSystem.Create("zab", ConfigurationFactory.ParseString(Settings + DiskPlugin.Settings));
         }
         finally
         {
             BeingMade = null;
         }
+
+        DiskPlugin.Attach(System, (_, request, sender) => ToDisk(request, sender));
 
         // What the engine starts when it is first needed is there before any world, so that the first one that runs
         // here is like every other.
@@ -217,6 +211,15 @@ internal sealed class Machine
         missed.Clear();
         foreach (var action in late)
             action();
+    }
+
+    private void ToDisk(object request, IActorRef sender)
+    {
+        // Only FirstActor runs without a server. The last requests of a process that is gone reach no disk.
+        if (Server is null)
+            (request as ReplayMessages)?.PersistentActor.Tell(new RecoverySuccess(0));
+        else if (Server.IsUp)
+            Server.Disk.Receive(request, sender);
     }
 
     private void ScheduleTurn() => world!.After(world.Chance.Next(1, 12), Turn);

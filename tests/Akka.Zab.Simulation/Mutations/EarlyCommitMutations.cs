@@ -39,7 +39,7 @@ internal abstract class EarlyCommitMutation(int voters, int spares = 0) : Mutati
         });
     }
 
-    protected static bool IsDurable(Server leader, Propose propose) => leader.Disk.HasHeld(propose.LastZxid);
+    protected static bool IsDurable(Server leader, Propose propose) => leader.Stored.HasHeld(propose.LastZxid);
 
     protected static bool IsReconfiguration(Propose propose) => TxnCodec.IsReconfig(new TxnBatch(propose.FirstZxid, propose.LastZxid, propose.Bytes));
 }

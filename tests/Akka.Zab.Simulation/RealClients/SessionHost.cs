@@ -34,7 +34,7 @@ internal sealed class SessionHost : ISessionEnvironment, ILinkClient
         machine = new SessionMachine(this, context);
         timer = ClientThreads.CreateTimer(process, machine.OnTimer);
         nextServer = world.Chance.Next(world.Servers.Length);
-        world.Safety.OnExpired += OnExpired;
+        world.Commits.OnExpired += OnExpired;
         machine.Start();
     }
 
@@ -146,7 +146,7 @@ internal sealed class SessionHost : ISessionEnvironment, ILinkClient
     {
         IsOver = true;
         timer.Dispose();
-        world.Safety.OnExpired -= OnExpired;
+        world.Commits.OnExpired -= OnExpired;
     }
 
     private void Attach(ClientLink link, Connected connected)
@@ -155,7 +155,7 @@ internal sealed class SessionHost : ISessionEnvironment, ILinkClient
             return;
         (attempt, Link, Session) = (null, link, connected.SessionId);
         if (lastConnection is { } previous)
-            world.Writes.Supersede(Session, previous);
+            world.Safety.Writes.Supersede(Session, previous);
         lastConnection = link.Number;
         world.Trace.Add(TraceKind.Client, Id, link.Server.Id, $"has session {Session:x}");
         Outcomes.Attached(connected, link.Server.Taps.SnapshotZxid);

@@ -29,7 +29,7 @@ internal sealed class WriteOutcomes
     public WriteOutcomes(World world, ClientContext client)
     {
         (this.world, this.client) = (world, client);
-        world.Safety.OnCommitted += Commits;
+        world.Commits.OnCommitted += Commits;
     }
 
     /// <summary>Records a new connection, to a replica that has applied every transaction after a zxid.</summary>

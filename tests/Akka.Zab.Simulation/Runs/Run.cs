@@ -187,5 +187,5 @@ internal sealed class Run : IDisposable
     };
 
     private bool IsSettled() =>
-        World.Members.All(server => server.Serves && server.Position == World.Safety.Length);
+        World.Members.All(server => server.Serves && server.Delivered == World.Safety.Last);
 }

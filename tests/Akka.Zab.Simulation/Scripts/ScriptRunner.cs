@@ -105,11 +105,11 @@ internal sealed class ScriptRunner(StageOptions? defaults = null) : IDisposable
                 break;
             case ["begin", var id]:
                 Stage.Disk(Number(id)).Put(new VoteChanged(VoteState.Begins, 0));
-                Stage.Safety.ForcesRecovery(Number(id));
+                Stage.ForcesRecovery(Number(id));
                 break;
             case ["begin", var id, "skipping", "to", var epoch]:
                 Stage.Disk(Number(id)).Put(new EpochAccepted(Number(epoch)), new VoteChanged(VoteState.Begins, 0));
-                Stage.Safety.ForcesRecovery(Number(id));
+                Stage.ForcesRecovery(Number(id));
                 break;
             case ["rejoin", var id]:
                 Stage.Disk(Number(id)).Put(new VoteChanged(VoteState.Lost, 0));

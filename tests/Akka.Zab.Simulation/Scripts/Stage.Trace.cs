@@ -1,4 +1,5 @@
 using Akka.Zab.Protocol;
+using Akka.Zab.Simulation.Worlds;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Simulation.Scripts;
@@ -12,7 +13,7 @@ internal sealed partial class Stage
     public List<(int Server, string Reason)> Failures { get; } = [];
 
     /// <summary>Everything that any server ever committed, by zxid.</summary>
-    public IReadOnlyDictionary<long, LoggedTxn> AllCommitted => Safety.Committed;
+    public SortedList<long, LoggedTxn> AllCommitted { get; } = [];
 
     /// <summary>What happened since this was last called.</summary>
     /// <param name="notable">Only what a reader looks for who is not interested in how.</param>
@@ -36,16 +37,8 @@ internal sealed partial class Stage
     {
         server.HasActed = true;
         var edit = server.Tree.Edit();
-        var previous = server.Tree.LastZxid;
         foreach (var txn in batches.SelectMany(TxnCodec.Decode))
-        {
-            if (txn.Header.Zxid <= server.Tree.LastZxid)
-                continue;
-            Safety.Commits(server, previous, txn);
             edit.Apply(txn);
-            previous = txn.Header.Zxid;
-        }
-
         server.Tree = edit.Commit();
         var (first, last) = (batches[0].FirstZxid, batches[^1].LastZxid);
         Note(
@@ -87,8 +80,13 @@ internal sealed partial class Stage
             trace.Add((line, false));
         action(at!);
         foreach (var server in at is null ? Servers : [at])
+        {
             NoteRole(server);
-        Safety.ThrowIfViolated();
+            Safety.Inspect(server);
+        }
+
+        if (violation is not null)
+            throw new SimulationFailedException(violation);
         OfferCrashes();
     }
 

@@ -3,7 +3,9 @@ using Akka.Zab.Client;
 using Akka.Zab.History;
 using Akka.Zab.Protocol;
 using Akka.Zab.Sessions;
+using Akka.Zab.Simulation.Disks;
 using Akka.Zab.Simulation.Exploration;
+using Akka.Zab.Simulation.Invariants;
 using Akka.Zab.Simulation.Worlds;
 using Akka.Zab.Tree;
 using Microsoft.Extensions.Time.Testing;
@@ -14,7 +16,7 @@ namespace Akka.Zab.Simulation.Scripts;
 /// An ensemble in which nothing moves by itself: real peers, histories, replicas and sessions on one thread, in virtual
 /// time. A message waits on the network until it is delivered or lost, a write waits until the disk is told to make it
 /// durable, and no time passes unless it is told to. So a test can set up exactly the schedule that it is about.
-/// Whatever the schedule, <see cref="StageSafety"/> checks the invariants.
+/// Whatever the schedule, <see cref="Safety"/> checks the invariants.
 /// </summary>
 internal sealed partial class Stage : IDisposable
 {
@@ -29,12 +31,12 @@ internal sealed partial class Stage : IDisposable
     private readonly Dictionary<(int From, int To, int Life), IActorRef> ports = [];
     private readonly HashSet<(int From, int To)> cut = [];
     private readonly HashSet<int> stalled = [];
-    private readonly StageDisks disks;
     private readonly Ensemble ensemble;
     private readonly StageOptions options;
     private readonly IActorRef asker;
     private readonly FakeTimeProvider time = new(DateTimeOffset.UnixEpoch);
     private object? answer;
+    private string? violation;
     private bool isSettling;
 
     /// <param name="voters">How many servers vote: 1 to this.</param>
@@ -48,30 +50,37 @@ internal sealed partial class Stage : IDisposable
     public Stage(StageOptions options)
     {
         this.options = options;
-        disks = system.Disks;
-        Safety = new StageSafety(this);
         ensemble = options.Ensemble;
+        Safety = new Safety(ensemble, () => Servers!, what => violation ??= what);
+        Safety.OnFirstDelivery += (_, _, txns) =>
+        {
+            foreach (var txn in txns)
+                AllCommitted[txn.Header.Zxid] = txn;
+        };
+
+        // A persistence id names its server: zab-1, zab-1-snapshot-2.
+        DiskPlugin.Attach(
+            system.Actors, (name, request, sender) => Disk(int.Parse(name.Split('-')[1])).Receive(request, sender));
         Servers = [.. Enumerable.Range(1, ensemble.Members.Count + options.Spares)
             .Select(id => new StageServer(this, id))];
         foreach (var from in Servers)
         {
-            disks[from.Id].Given = text => Note($"{from.Id} journals {text}");
             foreach (var to in Servers)
                 network[(from.Id, to.Id)] = new Queue<object>();
         }
 
         // Wiped, they are servers that are new, or have lost what they had.
         foreach (var member in ensemble.Members)
-            disks[member.Id].Put(new VoteChanged(VoteState.Held, options.Reconfigurable ? 1 : 0));
+            Disk(member.Id).Put(new VoteChanged(VoteState.Held, options.Reconfigurable ? 1 : 0));
 
         asker = system.Ref("asker", message => answer = message);
         if (options.IsTraced)
-            system.Start(() => new StageLog(this));
+            system.Start(ActorMaker.Props(() => new StageLog(this)));
     }
 
     public StageSystem System => system;
 
-    public StageSafety Safety { get; }
+    public Safety Safety { get; }
 
     public Deviations Deviations { get; } = new();
 
@@ -86,7 +95,7 @@ internal sealed partial class Stage : IDisposable
 
     public StageServer Server(int id) => Servers[id - 1];
 
-    public StageDisk Disk(int id) => disks[id];
+    public StageDisk Disk(int id) => Server(id).Disk;
 
     public PeerStatus Status(int id) => Server(id).Ask()!;
 
@@ -129,6 +138,10 @@ internal sealed partial class Stage : IDisposable
         disk.Put(new EpochEstablished(current));
     }
 
+    /// <summary>Accepts the loss of what a server lacks, as an operator does with <c>zab begin</c>.</summary>
+    public void ForcesRecovery(int id) =>
+        Safety.Loss.ForcesRecovery(AllCommitted.Keys, Server(id).Stored.History.Holds);
+
     public StageClient Client(string name) =>
         Clients.TryGetValue(name, out var client) ? client : Clients[name] = new StageClient(this, name);
 
@@ -150,7 +163,7 @@ internal sealed partial class Stage : IDisposable
     /// <summary>The process ends in good order: a leader hands over first, if a follower can take the lead at once.</summary>
     public void Stop(int id) => Step($"{id} stops", Server(id), server =>
     {
-        Ask<LeadIsLeft>(server.Peer, new LeaveLead());
+        Ask<LeadIsLeft>(server.PeerRef, new LeaveLead());
         server.Stop();
         Forget(id);
     });
@@ -158,7 +171,7 @@ internal sealed partial class Stage : IDisposable
     /// <summary>A server notices that its connection to another is gone.</summary>
     public void Unreachable(int at, int other) => Step(
         $"{at} has lost its connection to {other}", Server(at),
-        server => server.Peer.Tell(new ServerUnreachable(other), ActorRefs.NoSender));
+        server => server.PeerRef.Tell(new ServerUnreachable(other), ActorRefs.NoSender));
 
     /// <summary>From now on nothing gets from one to the other, nor what is on its way.</summary>
     public void Cut(int from, int to)
@@ -192,7 +205,7 @@ internal sealed partial class Stage : IDisposable
         Step($"{from} -> {to}  {Text(message)}", Server(to), server =>
         {
             if (server.IsUp)
-                server.Peer.Tell(message, Port(server, from));
+                server.PeerRef.Tell(message, Port(server, from));
         });
         return message;
     }

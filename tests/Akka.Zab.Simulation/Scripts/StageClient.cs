@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Zab.Client;
 using Akka.Zab.Sessions;
+using Akka.Zab.Tree;
 
 namespace Akka.Zab.Simulation.Scripts;
 
@@ -33,9 +34,9 @@ internal sealed class StageClient(Stage stage, string name)
     public void Connect(StageServer server)
     {
         Leave();
-        connection = new Connection(this, server, stage.Safety);
+        connection = new Connection(this, server, stage);
         var request = new Connect(SessionId, Secret, TimeoutMs, LastZxid);
-        server.Sessions.Tell(new AttachClient(request, connection, "127.0.0.1:1"), ActorRefs.NoSender);
+        server.SessionsRef.Tell(new AttachClient(request, connection, "127.0.0.1:1"), ActorRefs.NoSender);
     }
 
     /// <summary>Connects to another server, and leaves the old connection half-open: its server notices nothing.</summary>
@@ -74,9 +75,12 @@ internal sealed class StageClient(Stage stage, string name)
         .Select(output => (Reply)output.Content).FirstOrDefault();
 
     /// <summary>One connection. What comes from one that was given up is not heard any more.</summary>
-    private sealed class Connection(StageClient client, StageServer server, StageSafety safety) : IClientSink
+    private sealed class Connection(StageClient client, StageServer server, Stage stage) : IClientSink
     {
-        private readonly int[] earlier = safety.ConnectionsOf(client.SessionId);
+        /// <summary>The connections through which the session has committed something.</summary>
+        private readonly int[] earlier = [.. stage.AllCommitted.Values
+            .Where(txn => txn.Header.SessionId == client.SessionId)
+            .Select(txn => RequestIds.ConnectionOf(txn.Header.RequestId))];
 
         /// <summary>The requests without a reply, oldest first; pings are outside that order.</summary>
         public List<(int Xid, Request Request)> Unanswered { get; } = [];
@@ -94,7 +98,8 @@ internal sealed class StageClient(Stage stage, string name)
             }
 
             server.HasActed = true;
-            safety.Supersede(connected.SessionId, earlier);
+            foreach (var number in earlier)
+                stage.Safety.Writes.Supersede(connected.SessionId, number);
             Session = connected.Session;
             (client.SessionId, client.Secret) = (connected.SessionId, connected.Secret);
             client.Note("is connected");
@@ -113,7 +118,7 @@ internal sealed class StageClient(Stage stage, string name)
                 server.HasActed = true;
                 if (Unanswered.FindIndex(request => request.Xid == output.Xid) is >= 0 and var index)
                 {
-                    safety.Answers(server, client, Unanswered[index].Request, output, isOldest: index == 0);
+                    Check(Unanswered[index].Request, output, isOldest: index == 0);
                     Unanswered.RemoveAt(index);
                 }
 
@@ -124,6 +129,17 @@ internal sealed class StageClient(Stage stage, string name)
                         ? $"is told: {fired.Type} {fired.Path}"
                         : $"gets: {ScriptText.Of((Reply)output.Content)}, at {ScriptText.Of(output.Zxid)}");
             }
+        }
+
+        private void Check(Request request, ClientOutput reply, bool isOldest)
+        {
+            var (safety, zxid) = (stage.Safety, reply.Zxid);
+            safety.Holds(isOldest, "ConnectionOrder", server, zxid, "a reply overtakes that of an earlier request");
+            if (request is not (Create or SetData or Delete) || reply.Content is ErrorReply)
+                return;
+            var isOwn = stage.AllCommitted.TryGetValue(zxid, out var txn) && txn.Header.SessionId == client.SessionId
+                && (request, txn.Body) is (Create, CreateTxn) or (SetData, SetDataTxn) or (Delete, DeleteTxn);
+            safety.Holds(isOwn, "Acknowledged", server, zxid, "a client is told of a write that nobody committed");
         }
 
         private void End(string what)

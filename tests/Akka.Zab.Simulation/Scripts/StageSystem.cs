@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Zab.Sessions;
+using Akka.Zab.Simulation.Disks;
 
 namespace Akka.Zab.Simulation.Scripts;
 
@@ -16,11 +16,7 @@ internal sealed class StageSystem : IDisposable
         akka.scheduler.implementation = "Akka.Zab.Simulation.Scripts.StageScheduler, Akka.Zab.Simulation"
         akka.actor.default-dispatcher.type = "Akka.TestKit.CallingThreadDispatcherConfigurator, Akka.TestKit"
         akka.actor.internal-dispatcher.type = "Akka.TestKit.CallingThreadDispatcherConfigurator, Akka.TestKit"
-        akka.zab.journal.class = "Akka.Zab.Simulation.Scripts.StageJournal, Akka.Zab.Simulation"
-        akka.zab.journal.plugin-dispatcher = "akka.actor.default-dispatcher"
-        akka.zab.snapshots.class = "Akka.Zab.Simulation.Scripts.StageSnapshots, Akka.Zab.Simulation"
-        akka.zab.snapshots.plugin-dispatcher = "akka.actor.default-dispatcher"
-        """;
+        """ + DiskPlugin.Settings;
 
     private static readonly ConcurrentStack<ActorSystem> Idle = [];
 
@@ -32,17 +28,16 @@ internal sealed class StageSystem : IDisposable
 
     public StageScheduler Scheduler => (StageScheduler)system.Scheduler;
 
-    public StageDisks Disks => StageDisks.Of(system);
+    public ActorSystem Actors => system;
 
     public static StageSystem Take() => new(
         Idle.TryPop(out var idle) ? idle : ActorSystem.Create("stage", ConfigurationFactory.ParseString(OnOneThread)));
 
     public static void Stop(IActorRef actor) => ((IInternalActorRef)actor).Stop();
 
-    public IActorRef Start<T>(Func<T> create)
-        where T : ActorBase
+    public IActorRef Start(Props props)
     {
-        var actor = system.ActorOf(ActorMaker.Props(create));
+        var actor = system.ActorOf(props);
         actors.Add(actor);
         return actor;
     }
@@ -58,7 +53,7 @@ internal sealed class StageSystem : IDisposable
         isDisposed = true;
         actors.ForEach(Stop);
         Scheduler.Reset();
-        Disks.Clear();
+        DiskPlugin.Attach(system, null);
         Idle.Push(system);
     }
 

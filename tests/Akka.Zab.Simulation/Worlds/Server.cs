@@ -14,22 +14,20 @@ namespace Akka.Zab.Simulation.Worlds;
 /// One server of a <see cref="World"/>: its disk and machine, and while it is up a process with the real actors of a
 /// member. A process that is gone says nothing any more.
 /// </summary>
-internal sealed class Server
+internal sealed class Server : SimulatedServer
 {
     private readonly World world;
     private readonly Dictionary<(int Server, int Life), WireRef> wires = [];
     private IActorRef? root;
 
     public Server(World world, int id)
+        : base(id, world.Safety)
     {
         this.world = world;
-        Id = id;
         Machine = Machine.Take(world, this);
         Disk = new Disk(world, this);
         Taps = new SessionTaps(world, this);
     }
-
-    public int Id { get; }
 
     /// <summary>Whether it has a vote, or is about to get one.</summary>
     public bool Votes
@@ -55,32 +53,17 @@ internal sealed class Server
     /// <summary>The taps of the present process.</summary>
     public SessionTaps Taps { get; private set; }
 
-    /// <summary>Counts the processes that this server has been.</summary>
-    public int Life { get; private set; }
-
-    public bool IsUp => root is not null;
-
-    /// <summary>The peer, to be looked into; null until it is made.</summary>
-    public Peer? Peer { get; private set; }
-
-    public IActorRef PeerRef { get; private set; } = ActorRefs.Nobody;
-
-    public IActorRef ReplicaRef { get; private set; } = ActorRefs.Nobody;
-
-    public IActorRef SessionsRef { get; private set; } = ActorRefs.Nobody;
+    public override StoredData Stored => Disk.Stored;
 
     /// <summary>What the peer last said about serving; null before it did.</summary>
     public ServingChanged? Serving { get; private set; }
 
     public bool Serves => IsUp && Serving is { Serving: true };
 
-    public bool Leads => Serves && Serving!.Role == ServerRole.Leading;
+    public override bool Leads => Serves && Serving!.Role == ServerRole.Leading;
 
     /// <summary>Whether messages reach the process: it has been started and its peer is there.</summary>
     public bool IsReachable => IsUp && Peer is not null;
-
-    /// <summary>How far the present process has delivered: a position in <see cref="Safety"/>'s history.</summary>
-    public int Position { get; set; }
 
     /// <summary>The present leadership, as far as it was seen.</summary>
     public Leading? Leadership { get; set; }
@@ -91,17 +74,13 @@ internal sealed class Server
     public void Start()
     {
         Assert.False(IsUp, $"server {Id} is up already");
-        Life++;
+        var process = BeginLife();
         wires.Clear();
         Taps = new SessionTaps(world, this);
-        Position = 0;
         Leadership = null;
         Serving = null;
-        Peer = null;
         world.Trace.Add(TraceKind.Server, Id, 0, "starts");
-        var life = Life;
-        root = Machine.System.ActorOf(
-            ActorMaker.Props(() => new ServerRoot(this, life)).WithDeploy(Deploy.None), $"server-{Id}-{Life}");
+        root = Machine.System.ActorOf(process.WithDeploy(Deploy.None), $"server-{Id}-{Life}");
     }
 
     /// <summary>The process is gone, between two steps or in the middle of one.</summary>
@@ -162,14 +141,63 @@ internal sealed class Server
     {
         var last = root;
         root = null;
+        EndLife();
         Machine.GiveBack(last);
     }
 
-    /// <summary>An actor of the process has failed, or the history says that the server cannot go on.</summary>
-    private void Failed(int life, string reason)
+    protected override HistorySettings CreateHistorySettings() => HistorySettings.Default with
     {
-        if (!IsUp || life != Life)
-            return;
+        PersistenceId = $"zab-{Id}",
+        SnapshotAfterTxns = world.Options.SnapshotAfterTxns,
+        Mark = Disk.Mark,
+        CanCatchUp = true,
+        KeepSnapshots = world.Options.KeepSnapshots,
+        KeepJournalBytes = world.Options.KeepJournalBytes,
+        // A few batches: so some of what is committed is applied while the rest is read, and some is not.
+        KeepInMemory = 500,
+        // Every other start reads a journal of more than a few batches twice.
+        MaxReplayBytes = Life % 2 == 0 ? 2_000 : long.MaxValue,
+        Time = new MachineTime(Machine),
+    };
+
+    protected override Props CreateSessions(IActorRef replica)
+    {
+        var tickMs = (int)world.Options.Peers.Tick.TotalMilliseconds;
+        var settings = new SessionSettings(Id, tickMs, tickMs * 2, tickMs * 20)
+        {
+            Time = new MachineTime(Machine),
+            FillRandom = new Random(world.Chance.Next()).NextBytes,
+            SuperDigest = DigestId.Of(SimulatedClient.AdministratorsPassword),
+            HoldMs = world.Options.HoldMsOf(Id),
+        };
+        return SessionRegistry.Props(settings, new WatchedRef((IInternalActorRef)replica, Taps.ToReplica));
+    }
+
+    protected override PeerContext CreateContext(IActorRef history, IActorRef replica, IActorRef sessions)
+    {
+        var (options, taps) = (world.Options, Taps);
+        return new PeerContext
+        {
+            Self = Id,
+            Ensemble = world.Beginning.Has(Id) ? world.Beginning : Ensemble.Unknown,
+            Reconfigurable = world.IsReconfigurable,
+            Directory = new Directory(this),
+            History = history,
+            Replica = replica,
+            Sessions = new WatchedRef((IInternalActorRef)sessions, ShowToSessions) { Sender = () => taps.Peer },
+            Settings = options.Peers with
+            {
+                CommitsEarly = options.Peers.CommitsEarly && Id != options.WithoutEarlyCommit,
+                Failover = Id == options.WithoutFailover ? null : options.Peers.Failover,
+                HoldsConnections = options.HoldMsOf(Id) > 0,
+            },
+            Random = new Random(world.Chance.Next()),
+            RepeaterTime = options.RepeatsHeartbeats ? new MachineTime(Machine) : null,
+        };
+    }
+
+    protected override void Failed(string reason)
+    {
         world.ServerFailed(this, reason);
         End($"stops: {reason}", noticed: true);
     }
@@ -178,8 +206,8 @@ internal sealed class Server
     {
         var ended = root!;
         root = null;
+        EndLife();
         Serving = null;
-        Peer = null;
         world.Trace.Add(TraceKind.Server, Id, 0, how);
         Machine.EndProcess(ended);
         Disk.Crash();
@@ -187,10 +215,8 @@ internal sealed class Server
         world.Clients.Gone(this, noticed);
     }
 
-    private object? ShowToHistory(object message)
+    protected override object? ShowToHistory(object message)
     {
-        if (!IsUp)
-            return null;
         switch (message)
         {
             case AcceptEpoch:
@@ -201,7 +227,7 @@ internal sealed class Server
                 world.Reached(this, CrashPoint.EpochEstablishing);
                 break;
             case AppendBatch append:
-                world.Safety.Appends(this, append.Batch);
+                world.Commits.Appends(this, append.Batch);
                 Machine.Work(ExtraWork + (long)(append.Batch.Bytes.Length * world.Options.WorkPerByte));
                 ExtraWork = 0;
                 world.Reached(this, CrashPoint.BatchAppending);
@@ -211,21 +237,15 @@ internal sealed class Server
         return IsUp ? message : null;
     }
 
-    private object? ShowToReplica(object message)
+    protected override object? ShowToReplica(object message)
     {
-        if (!IsUp)
-            return null;
         switch (message)
         {
-            case CommitBatches commit:
-                foreach (var batch in commit.Batches)
-                    world.Safety.Delivers(this, batch);
+            case CommitBatches:
                 world.Reached(this, CrashPoint.BatchCommitting);
                 break;
-            case ResetReplica reset:
-                world.Safety.Resets(this, reset.Tree);
-                if (reset.Tree.LastZxid != 0)
-                    world.Reached(this, CrashPoint.ReplacingTree);
+            case ResetReplica { Tree.LastZxid: not 0 }:
+                world.Reached(this, CrashPoint.ReplacingTree);
                 break;
         }
 
@@ -248,85 +268,6 @@ internal sealed class Server
         }
 
         return IsUp ? message : null;
-    }
-
-    /// <summary>What <c>/system/zab</c> is in a member: it starts the actors; if one fails, the process ends.</summary>
-    private sealed class ServerRoot(Server server, int life) : UntypedActor
-    {
-        protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(failure =>
-        {
-            server.Failed(life, failure.Message);
-            return Directive.Stop;
-        });
-
-        protected override void PreStart()
-        {
-            var world = server.world;
-            var options = world.Options;
-            var replica = Context.ActorOf(ReplicaActor.Props(), "replica");
-            var history = Context.ActorOf(
-                HistoryActor.Props(
-                    HistorySettings.Default with
-                    {
-                        PersistenceId = $"zab-{server.Id}",
-                        SnapshotAfterTxns = options.SnapshotAfterTxns,
-                        Mark = server.Disk.Mark,
-                        CanCatchUp = true,
-                        KeepSnapshots = options.KeepSnapshots,
-                        KeepJournalBytes = options.KeepJournalBytes,
-                        // A few batches: so some of what is committed is applied while the rest is read, and some is not.
-                        KeepInMemory = 500,
-                        // Every other start reads a journal of more than a few batches twice.
-                        MaxReplayBytes = server.Life % 2 == 0 ? 2_000 : long.MaxValue,
-                        Time = new MachineTime(server.Machine),
-                    }, replica),
-                "history");
-            var watchedReplica = Watched(replica, server.ShowToReplica);
-            var tickMs = (int)options.Peers.Tick.TotalMilliseconds;
-            var holdMs = options.HoldMsOf(server.Id);
-            var taps = server.Taps;
-            var random = new Random(world.Chance.Next());
-            var sessions = Context.ActorOf(
-                SessionRegistry.Props(
-                    new SessionSettings(server.Id, tickMs, tickMs * 2, tickMs * 20)
-                    {
-                        Time = new MachineTime(server.Machine),
-                        FillRandom = random.NextBytes,
-                        SuperDigest = DigestId.Of(SimulatedClient.AdministratorsPassword),
-                        HoldMs = holdMs,
-                    }, Watched(replica, taps.ToReplica)),
-                "sessions");
-            var context = new PeerContext
-            {
-                Self = server.Id,
-                Ensemble = world.Beginning.Has(server.Id) ? world.Beginning : Ensemble.Unknown,
-                Reconfigurable = world.IsReconfigurable,
-                Directory = new Directory(server),
-                History = Watched(history, server.ShowToHistory),
-                Replica = watchedReplica,
-                Sessions = new WatchedRef((IInternalActorRef)sessions, server.ShowToSessions) { Sender = () => taps.Peer },
-                Settings = options.Peers with
-                {
-                    CommitsEarly = options.Peers.CommitsEarly && server.Id != options.WithoutEarlyCommit,
-                    Failover = server.Id == options.WithoutFailover ? null : options.Peers.Failover,
-                    HoldsConnections = holdMs > 0,
-                },
-                Random = new Random(world.Chance.Next()),
-                RepeaterTime = options.RepeatsHeartbeats ? new MachineTime(server.Machine) : null,
-            };
-            server.PeerRef = Context.ActorOf(ActorMaker.Props(() => server.Peer = new Peer(context)), "peer");
-            server.ReplicaRef = replica;
-            server.SessionsRef = sessions;
-        }
-
-        protected override void OnReceive(object message)
-        {
-            if (message is HistoryFailed failed)
-                server.Failed(life, failed.Reason);
-        }
-
-        private static WatchedRef Watched(IActorRef target, Func<object, object?> show) =>
-            new((IInternalActorRef)target, show);
     }
 
     private sealed class Directory(Server server) : IPeerDirectory

@@ -2,6 +2,7 @@ using Akka.Zab.Protocol;
 using Akka.Zab.Simulation.Checking;
 using Akka.Zab.Simulation.Clients;
 using Akka.Zab.Simulation.Disks;
+using Akka.Zab.Simulation.Invariants;
 using Akka.Zab.Simulation.Networks;
 
 namespace Akka.Zab.Simulation.Worlds;
@@ -34,12 +35,13 @@ internal sealed class World : IDisposable
         var members = new Member[options.Participants + options.Observers];
         for (var i = 0; i < members.Length; i++)
             members[i] = MemberOf(i + 1, i < options.Participants ? MemberRole.Participant : MemberRole.Observer);
-        Beginning = Ensemble = new Ensemble(members);
+        Beginning = new Ensemble(members);
         Ensembles.Add((0, Beginning));
         var servers = members.Length + options.Spares;
         Network = new Network(this, servers);
-        Safety = new Safety(this);
-        Writes = new WriteOrder(Fail);
+        Safety = new Safety(Beginning, () => Servers!, Fail);
+        Commits = new CommitRecorder(this);
+        Safety.OnFirstDelivery += Commits.DeliversFirst;
         Clients = new ClientSet(this);
         Servers = [.. Enumerable.Range(1, servers).Select(id => new Server(this, id))];
     }
@@ -63,7 +65,7 @@ internal sealed class World : IDisposable
     public Ensemble Beginning { get; }
 
     /// <summary>The ensemble as the last change has it that was delivered anywhere.</summary>
-    public Ensemble Ensemble { get; set; }
+    public Ensemble Ensemble => Safety.Ensemble;
 
     /// <summary>What the ensemble has been, and from which transaction on.</summary>
     public List<(long Zxid, Ensemble Ensemble)> Ensembles { get; } = [];
@@ -87,7 +89,7 @@ internal sealed class World : IDisposable
 
     public Safety Safety { get; }
 
-    public WriteOrder Writes { get; }
+    public CommitRecorder Commits { get; }
 
     /// <summary>A mutation: may change a message between the actors of one server. Null drops it.</summary>
     public Func<Server, object, object?> AlterLocal { get; set; } = static (_, message) => message;
@@ -220,7 +222,20 @@ internal sealed class World : IDisposable
     public void Reached(Server server, CrashPoint point) => OnReached?.Invoke(server, point);
 
     /// <summary>A server has handled a message.</summary>
-    public void AfterTurn(Server server) => Safety.Look(server);
+    public void AfterTurn(Server server)
+    {
+        var leading = server.Peer?.Role as Leading;
+        if (leading is not null && leading != server.Leadership)
+        {
+            server.Leadership = leading;
+            Reached(server, CrashPoint.Elected);
+        }
+
+        if (Safety.Inspect(server))
+            Reached(server, CrashPoint.Promised);
+        if (leading is not null && server.Leads && Safety.Leads(server, leading.Epoch))
+            Coverage.Hit(leading.IsUnanimousRecovery ? "epoch begins though too few have their vote" : "epoch begins");
+    }
 
     /// <summary>A server stops by itself.</summary>
     public void ServerFailed(Server server, string reason)

@@ -1,4 +1,7 @@
-namespace Akka.Zab.Simulation.Scripts;
+using Akka.Zab.Simulation.Scripts;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Simulation.Invariants;
 
 /// <summary>
 /// The transactions that a script gives up on purpose, and that the invariants therefore skip: those on which the
@@ -20,6 +23,9 @@ internal sealed class AcceptedLoss
 
     /// <summary>True if the script put this transaction on a disk.</summary>
     public bool IsGiven(long zxid) => given.Contains(zxid);
+
+    /// <summary>True if a forced recovery may start from a tree with this zxid.</summary>
+    public bool IsRestart(long zxid) => isForced && zxid != 0 && Zxid.Counter(zxid) == 0;
 
     public void Given(string[] history, long committed)
     {

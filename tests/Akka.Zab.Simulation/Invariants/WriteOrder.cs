@@ -1,7 +1,7 @@
 using Akka.Zab.Protocol;
 using Akka.Zab.Tree;
 
-namespace Akka.Zab.Simulation.Worlds;
+namespace Akka.Zab.Simulation.Invariants;
 
 /// <summary>
 /// The invariants that forwarding a write again must keep. They are checked when a transaction is first delivered, by the

@@ -1,0 +1,131 @@
+using Akka.Actor;
+using Akka.Zab.History;
+using Akka.Zab.Protocol;
+using Akka.Zab.Replica;
+using Akka.Zab.Sessions;
+using Akka.Zab.Simulation.Disks;
+using Akka.Zab.Simulation.Invariants;
+
+namespace Akka.Zab.Simulation.Machines;
+
+/// <summary>
+/// A server in a seed or a script. It starts the real actors of a member, and reports to <see cref="Safety"/> what the
+/// peer appends and delivers. Subclasses supply the settings and the network.
+/// </summary>
+internal abstract class SimulatedServer(int id, Safety safety)
+{
+    public int Id => id;
+
+    /// <summary>Counts the processes that this server has been.</summary>
+    public int Life { get; private set; }
+
+    /// <summary>True if the process runs, or is about to.</summary>
+    public bool IsUp { get; set; }
+
+    /// <summary>The peer, for inspection; null until it is created, and while the server is down.</summary>
+    public Peer? Peer { get; private set; }
+
+    public IActorRef PeerRef { get; private set; } = ActorRefs.Nobody;
+
+    public IActorRef ReplicaRef { get; private set; } = ActorRefs.Nobody;
+
+    public IActorRef SessionsRef { get; private set; } = ActorRefs.Nobody;
+
+    /// <summary>The last zxid that the present process has delivered.</summary>
+    public long Delivered { get; private set; }
+
+    /// <summary>The setting <c>early-commit</c>.</summary>
+    public bool CommitsEarly { get; private set; }
+
+    public abstract StoredData Stored { get; }
+
+    /// <summary>True if the server leads and serves.</summary>
+    public abstract bool Leads { get; }
+
+    /// <summary>Begins the next life, and returns the props of its root actor.</summary>
+    protected Props BeginLife()
+    {
+        var life = ++Life;
+        (IsUp, Peer, Delivered) = (true, null, 0);
+        return ActorMaker.Props(() => new Root(this, life));
+    }
+
+    protected void EndLife() => (IsUp, Peer) = (false, null);
+
+    protected abstract HistorySettings CreateHistorySettings();
+
+    protected abstract Props CreateSessions(IActorRef replica);
+
+    protected abstract PeerContext CreateContext(IActorRef history, IActorRef replica, IActorRef sessions);
+
+    /// <summary>Called when an actor fails, or the history reports that the server cannot continue.</summary>
+    protected abstract void Failed(string reason);
+
+    /// <summary>Sees a message from the peer after the invariants have. Returns what arrives, or null.</summary>
+    protected virtual object? ShowToHistory(object message) => message;
+
+    /// <inheritdoc cref="ShowToHistory"/>
+    protected abstract object? ShowToReplica(object message);
+
+    private object? ToHistory(object message)
+    {
+        if (message is AppendBatch append)
+            safety.Appends(this, append.Batch);
+        return ShowToHistory(message);
+    }
+
+    private object? ToReplica(object message)
+    {
+        if (message is CommitBatches commit)
+        {
+            foreach (var batch in commit.Batches)
+            {
+                safety.Delivers(this, batch);
+                Delivered = batch.LastZxid;
+            }
+        }
+        else if (message is ResetReplica reset)
+        {
+            safety.Resets(this, reset.Tree);
+            Delivered = reset.Tree.LastZxid;
+        }
+
+        return ShowToReplica(message);
+    }
+
+    private WatchedRef Watched(IActorRef target, Func<object, object?> show) =>
+        new((IInternalActorRef)target, message => IsUp ? show(message) : null);
+
+    /// <summary>Stands for <c>/system/zab</c> in a member: it starts the actors, and restarts none.</summary>
+    private sealed class Root(SimulatedServer server, int life) : UntypedActor
+    {
+        protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(failure =>
+        {
+            Fail(failure.Message);
+            return Directive.Stop;
+        });
+
+        protected override void PreStart()
+        {
+            var replica = server.ReplicaRef = Context.ActorOf(ReplicaActor.Props(), "replica");
+            var history = Context.ActorOf(HistoryActor.Props(server.CreateHistorySettings(), replica), "history");
+            var sessions = server.SessionsRef = Context.ActorOf(server.CreateSessions(replica), "sessions");
+            var context = server.CreateContext(
+                server.Watched(history, server.ToHistory), server.Watched(replica, server.ToReplica), sessions);
+            server.CommitsEarly = context.Settings.CommitsEarly;
+            server.PeerRef = Context.ActorOf(ActorMaker.Props(() => server.Peer = new Peer(context)), "peer");
+        }
+
+        protected override void OnReceive(object message)
+        {
+            if (message is HistoryFailed failed)
+                Fail(failed.Reason);
+        }
+
+        private void Fail(string reason)
+        {
+            if (server.IsUp && server.Life == life)
+                server.Failed(reason);
+        }
+    }
+}
