@@ -89,6 +89,7 @@ public class ZabException : Exception
                 "Too few servers of the new ensemble follow the leader and have caught up.",
             ZabError.ReconfigInProgress => "An earlier change of the ensemble is not committed yet.",
             ZabError.ReconfigDisabled => "The ensemble cannot be changed, because akka.zab.reconfig is off on the servers.",
+            ZabError.ChangesForgotten => "The server no longer has the changes since that zxid. Read the znodes again.",
             ZabError.Unimplemented => "The server does not support this operation.",
             _ => $"The request failed: {error}.",
         };
