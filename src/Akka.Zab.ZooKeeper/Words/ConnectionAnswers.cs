@@ -28,8 +28,9 @@ internal static class ConnectionAnswers
     {
         var (traffic, last) = (connection.Traffic, connection.Last);
         var name = ((OpCode)last.Operation).ShortName();
+        var openedAt = connection.OpenedAt.ToUnixTimeMilliseconds();
         var session = FormattableString.Invariant(
-            $",sid=0x{connection.SessionId:x},lop={name},est={connection.OpenedAt.ToUnixTimeMilliseconds()},to={connection.TimeoutMs}");
+            $",sid=0x{connection.SessionId:x},lop={name},est={openedAt},to={connection.TimeoutMs}");
         if (last.Operation == 0) return session;
         var answer = FormattableString.Invariant(
             $",lcxid=0x{last.Xid:x},lzxid=0x{last.Zxid:x},lresp={Milliseconds(last.AnsweredAt)},llat={Milliseconds(last.Latency)}");

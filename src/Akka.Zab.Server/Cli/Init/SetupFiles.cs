@@ -38,9 +38,10 @@ internal sealed class SetupFiles
             AddPem($"{folder}/{name}.pem", certificate);
             _files[$"{folder}/{name}.p12"] = certificate.ExportPkcs12(Pkcs12ExportPbeParameters.Pbes2Aes256Sha256, "");
         }
+        var clientAddresses = string.Join(',', plan.Servers.Select(server => server.At(server.Ports.Client)));
         Add("admin/env.sh", $"""
             # Makes the zab commands connect as the superuser. Correct the paths if you move this folder.
-            export ZAB_SERVERS={TerminalText.PosixWord(string.Join(',', plan.Servers.Select(server => server.At(server.Ports.Client))))}
+            export ZAB_SERVERS={TerminalText.PosixWord(clientAddresses)}
             export ZAB_CA={TerminalText.PosixWord(Path.Combine(_folder, "admin", "ca.pem"))}
             export ZAB_CERT={TerminalText.PosixWord(Path.Combine(_folder, "admin", "admin.pem"))}
 
