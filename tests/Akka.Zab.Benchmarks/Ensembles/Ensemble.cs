@@ -32,6 +32,12 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
 
     public Shape Shape { get; private set; } = new();
 
+    /// <summary>The set-up of a secured ensemble; null without TLS.</summary>
+    public InitFolder? Setup => Shape.IsSecured ? new InitFolder(Path.Combine(folder, "setup")) : null;
+
+    /// <summary>The <c>zab.dll</c> that writes the set-up.</summary>
+    protected virtual string ZabProgram => Repository.Server;
+
     /// <summary>Whether it was started, and not stopped since.</summary>
     public bool Runs => processes.Count > 0;
 
@@ -60,6 +66,8 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
         if (Directory.Exists(folder))
             Directory.Delete(folder, recursive: true);
         Shape = shape;
+        if (Setup is { } setup)
+            await setup.WriteAsync(shape.Servers, Port(1), PeerPort(1), ZabProgram);
         foreach (var id in shape.Ids)
         {
             Directory.CreateDirectory(Folder(id));
@@ -220,7 +228,9 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
     protected virtual async Task<string?> ModeAsync(int id)
     {
         const string mode = "Mode: ";
-        var answer = await FourLetterClient.TryAskAsync(Endpoint(id), "srvr", TimeSpan.FromSeconds(5));
+        var timeout = TimeSpan.FromSeconds(5);
+        var answer = await (Setup?.TryGetStatusAsync(Endpoint(id), timeout)
+            ?? FourLetterClient.TryAskAsync(Endpoint(id), "srvr", timeout));
         var line = answer?.Split('\n').FirstOrDefault(line => line.StartsWith(mode, StringComparison.Ordinal));
         return line?[mode.Length..].Trim();
     }

@@ -17,8 +17,8 @@ internal sealed partial class LoadTools(string built)
         Directory.CreateDirectory(into);
         foreach (var (name, libraries) in ((string, string[])[])
             [
-                ("zkflood", ["-lm", "-lpthread"]), ("zkload", ["-lzookeeper_st", "-lm"]), ("zkgap", ["-lpthread"]),
-                ("zkdelay", ["-lpthread"]),
+                ("zkflood", ["-lm", "-lpthread", "-lssl"]), ("zkload", ["-lzookeeper_st", "-lm"]),
+                ("zkgap", ["-lpthread"]), ("zkdelay", ["-lpthread"]),
             ])
         {
             if (only is not null && name != only) continue;
@@ -34,12 +34,14 @@ internal sealed partial class LoadTools(string built)
 
     /// <summary>Runs a load generator and returns the name=value pairs that it prints.</summary>
     public Task<IReadOnlyDictionary<string, double>> RunAsync(string tool, Ensemble ensemble, string arguments) =>
-        RunAsync(tool, ensemble.Hosts, arguments);
+        RunAsync(tool, ensemble.Hosts, arguments, ensemble.Setup is { } setup ? ["-T", setup.ClientCertificate] : []);
 
     /// <inheritdoc cref="RunAsync(string, Ensemble, string)"/>
-    public async Task<IReadOnlyDictionary<string, double>> RunAsync(string tool, string hosts, string arguments)
+    public async Task<IReadOnlyDictionary<string, double>> RunAsync(
+        string tool, string hosts, string arguments, params string[] more)
     {
-        var line = await new Command([Path.Combine(built, tool), "-s", hosts, .. arguments.Split(' ')]).OutputAsync();
+        var command = new Command([Path.Combine(built, tool), "-s", hosts, .. arguments.Split(' '), .. more]);
+        var line = await command.OutputAsync();
         return Result().Matches(line).ToDictionary(
             match => match.Groups[1].Value,
             match => double.Parse(match.Groups[2].Value, CultureInfo.InvariantCulture));

@@ -6,6 +6,9 @@ internal sealed record Shape(int Voters = 3, int Observers = 0)
     /// <summary>Whether the servers reach each other through a <see cref="DelayRelay"/>.</summary>
     public bool IsRelayed { get; init; }
 
+    /// <summary>Whether the servers run with an <see cref="InitFolder"/>, on loopback.</summary>
+    public bool IsSecured { get; init; }
+
     /// <summary>Gives each server its own address, so that links can be cut; null for loopback.</summary>
     public ServerNetwork? Network { get; init; }
 

@@ -51,8 +51,16 @@ internal sealed class ZabEnsemble(string folder, string? otherBuild = null, int 
 
     public string Log(int id) => Path.Combine(Folder(id), "server.log");
 
+    protected override string ZabProgram => otherBuild ?? base.ZabProgram;
+
     protected override void Configure(int id)
     {
+        if (Setup is { } setup)
+        {
+            File.WriteAllLines(Config(id), [File.ReadAllText(setup.ServerFile(id, "zab.conf")), Settings]);
+            return;
+        }
+
         var members = string.Concat(Shape.Ids.Select(member =>
             $$"""
             { id = {{member}}, address = "{{AkkaAddress(member)}}"
@@ -78,7 +86,7 @@ internal sealed class ZabEnsemble(string folder, string? otherBuild = null, int 
     protected override Command Program(int id) => ZabProcess
         .CommandFor(
             ["server", "--config", Config(id), "--data", Folder(id), "--log", Log(id)],
-            otherBuild ?? Repository.Server);
+            ZabProgram);
 
     protected override int PeerPort(int id) => FirstRemotePort + Offset + shift + id - 1;
 

@@ -49,13 +49,15 @@ internal sealed class ZooKeeperEnsemble(string folder) : Ensemble("ZooKeeper", f
             $"server.{member}={Address(member)}:{(member == id ? PeerPort(member) : AdvertisedPort(member))}"
             + $":{13880 + Offset + member}"
             + (Shape.Observes(member) ? ":observer\n" : "\n")));
+        var clientPort = Shape.IsSecured ? "secureClientPort" : "clientPort";
         ZooKeeperProcess.Configure(Folder(id), id,
             $"""
             tickTime=2000
             initLimit=10
             syncLimit=5
-            clientPortAddress={Address(id)}
-            clientPort={Port(id)}
+            {clientPort}Address={Address(id)}
+            {clientPort}={Port(id)}
+            {(Setup is { } setup ? TlsSettings(setup, id) : "")}
             {(Shape.Observes(id) ? "peerType=observer" : "")}
             {members}
             {MoreSettings}
@@ -66,9 +68,20 @@ internal sealed class ZooKeeperEnsemble(string folder) : Ensemble("ZooKeeper", f
     {
         var debian = ZooKeeperProcess.CommandFor(Folder(id), Options.Split(' ', StringSplitOptions.RemoveEmptyEntries));
         string[] line = [.. debian.Line];
-        line[Array.LastIndexOf(line, "-cp") + 1] = ClassPath;
+        if (ClassPath != ZooKeeperProcess.Jar)
+            line[Array.LastIndexOf(line, "-cp") + 1] = ClassPath;
         return debian with { Line = line };
     }
 
     protected override int PeerPort(int id) => 12880 + Offset + id;
+
+    private static string TlsSettings(InitFolder setup, int id) =>
+        $"""
+        serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory
+        ssl.keyStore.location={setup.ServerFile(id, "server.pem")}
+        ssl.trustStore.location={setup.Authority}
+        sslQuorum=true
+        ssl.quorum.keyStore.location={setup.ServerFile(id, "server.pem")}
+        ssl.quorum.trustStore.location={setup.Authority}
+        """;
 }

@@ -35,6 +35,7 @@ internal sealed record Row(string Key, string What, bool HigherIsBetter, Part Pa
         Throughput("lock", "hand-offs of one lock among 9 clients"),
         new("stale", "immediate reads at another follower that miss a write, %", false, Part.Rounds),
         new("stale-1ms", "reads at another follower after 1 ms that miss a write, %", false, Part.Rounds),
+        .. SecuredRows.Rows,
         .. DelayedWrites.Cases.Select(static one => one.Row),
         new(MutexHandOffs.Key, "hand-offs of ZabMutex or Curator, 1 ms round trip, per second", true, Part.Delay),
         Time("p999-set", "one set at a time, p99.9 ms", Part.Tail),
@@ -77,6 +78,9 @@ internal enum Part
 {
     /// <summary>Short measurements, in every round, the systems in turn.</summary>
     Rounds,
+
+    /// <summary>The main loads with TLS.</summary>
+    Tls,
 
     /// <summary>Writes with a delay between the servers.</summary>
     Delay,

@@ -7,6 +7,9 @@ namespace Akka.Zab.Benchmarks.SideBySide;
 /// <summary>One round: a fresh ensemble of three of each system, warmed up, then all short measurements.</summary>
 internal static class ShortRows
 {
+    public const string SetsOf4Kb = "-m set -v 4096 -c 12 -w 16";
+    public const string SetsOf64Kb = "-m set -v 65536 -c 6 -w 4 -k 8";
+
     private const int WatchRounds = 5;
 
     /// <summary>A number and no time, or the faster system would have the larger tree in all rows.</summary>
@@ -65,8 +68,8 @@ internal static class ShortRows
         foreach (var mode in (string[])["ephemeral", "create"])
             await FloodAsync(turns, mode, $"-m {mode} -d {seconds}");
         await IdleAsync(benches, settings, "idle");
-        await FloodAsync(turns, "set-4k", $"-m set -v 4096 -c 12 -w 16 -d {seconds}");
-        await FloodAsync(turns, "set-64k", $"-m set -v 65536 -c 6 -w 4 -k 8 -d {seconds}");
+        await FloodAsync(turns, "set-4k", $"{SetsOf4Kb} -d {seconds}");
+        await FloodAsync(turns, "set-64k", $"{SetsOf64Kb} -d {seconds}");
         // Each attempt leaves its znodes, and ZooKeeper's heap has no room for many.
         var once = new Turns(benches, settings with { Attempts = 1 });
         await FloodAsync(once, "set-spread", $"-m set -k 10000 -d {seconds}");
@@ -79,7 +82,7 @@ internal static class ShortRows
     private static Task StaleReadsAsync(Turns turns, string key, TimeSpan pause) => turns.TakeAsync(key, async bench =>
         [(key, await StaleReads.RunAsync(bench.Ensemble, pause, TimeSpan.FromSeconds(bench.Settings.Seconds)))]);
 
-    private static Task FloodAsync(Turns turns, string key, FormattableString load, string result = "ops_per_s") =>
+    public static Task FloodAsync(Turns turns, string key, FormattableString load, string result = "ops_per_s") =>
         turns.TakeAsync(key, async bench => [(key, (await bench.FloodAsync(load))[result])]);
 
     /// <summary>

@@ -34,7 +34,9 @@ internal static class SideBySideRun
         try
         {
             for (var round = 1; settings.Wants(Part.Rounds) && round <= settings.Rounds; round++)
-                await RoundAsync(both, settings, $"round {round} of {settings.Rounds}", watch);
+                await RoundAsync(ShortRows.StartAsync, ShortRows.RunAsync, $"round {round} of {settings.Rounds}");
+            for (var round = 1; settings.Wants(Part.Tls) && round <= settings.Rounds; round++)
+                await RoundAsync(SecuredRows.StartAsync, SecuredRows.RunAsync, $"round {round} with TLS");
             await DelayedWrites.RunAsync(both, settings, tools);
             for (var round = 1; settings.Wants(Part.Tail) && round <= settings.Rounds; round++)
                 await EachAsync(both, TailLatency.RunAsync, "slowest writes", watch);
@@ -50,14 +52,14 @@ internal static class SideBySideRun
             Table.Print(samples, FormattableString.Invariant(
                 $"`{command}`, {settings.WarmUpSeconds} s of warm-up"));
         }
-    }
 
-    private static async Task RoundAsync(Bench[] all, Settings settings, string what, Stopwatch watch)
-    {
-        await EachAsync(all, ShortRows.StartAsync, what, watch);
-        await ShortRows.RunAsync([.. all.Where(static bench => bench.Ensemble.Runs)], settings);
-        foreach (var bench in all)
-            await bench.Ensemble.StopAsync();
+        async Task RoundAsync(Func<Bench, Task> start, Func<Bench[], Settings, Task> measure, string what)
+        {
+            await EachAsync(both, start, what, watch);
+            await measure([.. both.Where(static bench => bench.Ensemble.Runs)], settings);
+            foreach (var bench in both)
+                await bench.Ensemble.StopAsync();
+        }
     }
 
     private static async Task EachAsync(Bench[] both, Func<Bench, Task> run, string what, Stopwatch watch)

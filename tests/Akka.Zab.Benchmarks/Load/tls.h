@@ -1,0 +1,28 @@
+/* TLS with a client certificate, behind the conventions of send and recv. The server is the benchmark's own, so its
+ * certificate is not verified. */
+#include <errno.h>
+#include <openssl/ssl.h>
+
+/* Does the handshake on a blocking socket. The PEM file has the certificate and its key. Returns NULL on failure. */
+static SSL *tls_connect(int fd, const char *pem) {
+    static SSL_CTX *context;
+    if (!context) {
+        context = SSL_CTX_new(TLS_client_method());
+        SSL_CTX_set_mode(context, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
+        SSL_CTX_set_read_ahead(context, 1);
+        if (SSL_CTX_use_certificate_chain_file(context, pem) != 1
+            || SSL_CTX_use_PrivateKey_file(context, pem, SSL_FILETYPE_PEM) != 1) return NULL;
+    }
+    SSL *tls = SSL_new(context);
+    return SSL_set_fd(tls, fd) == 1 && SSL_connect(tls) == 1 ? tls : NULL;
+}
+
+static ssize_t tls_result(SSL *tls, int result) {
+    if (result > 0) return result;
+    int error = SSL_get_error(tls, result);
+    errno = error == SSL_ERROR_WANT_READ || error == SSL_ERROR_WANT_WRITE ? EAGAIN : ECONNRESET;
+    return -1;
+}
+
+static ssize_t tls_send(SSL *tls, const char *bytes, size_t n) { return tls_result(tls, SSL_write(tls, bytes, n)); }
+static ssize_t tls_recv(SSL *tls, char *bytes, size_t n) { return tls_result(tls, SSL_read(tls, bytes, n)); }
