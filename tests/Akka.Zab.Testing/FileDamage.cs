@@ -34,7 +34,9 @@ public static class FileDamage
         }
 
         var bytes = File.ReadAllBytes(chosen.FullName);
-        var layout = chosen.Name.EndsWith("-wal", StringComparison.Ordinal) ? LogLayout(bytes) : new Layout(0, PageSize, bytes.Length);
+        var layout = chosen.Name.EndsWith("-wal", StringComparison.Ordinal)
+            ? LogLayout(bytes)
+            : new Layout(0, PageSizeOf(bytes), bytes.Length);
         using var stream = chosen.Open(FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
         if (kind == DamageKind.Truncation)
         {
@@ -47,6 +49,11 @@ public static class FileDamage
         stream.WriteByte((byte)(bytes[offset] ^ (1 << bit)));
         return $"bit {bit} of byte {offset} of {chosen.Name} ({bytes.Length} bytes) is flipped";
     }
+
+    /// <summary>The page size of a SQLite database; the default size for any other file.</summary>
+    public static int PageSizeOf(ReadOnlySpan<byte> file) => file.Length > DatabaseHeader && file.StartsWith("SQLite"u8)
+        ? Math.Max(PageSize, (int)BinaryPrimitives.ReadUInt16BigEndian(file[16..]))
+        : PageSize;
 
     /// <summary>Every file can be chosen, but the journal most often: acknowledged writes depend on it.</summary>
     private static int Weight(FileInfo file) => file.Name switch

@@ -174,7 +174,9 @@ internal static class MemberSystem
             ? $"{store.Key}.class = {Quoted($"{plugIn.FullName}, {plugIn.Assembly.GetName().Name}")}\n" : "";
         if (store.ConnectionString.Length == 0)
         {
-            set += $"{store.Key}.{ConnectionString} = {Quoted(SqliteFile.Prepare(file))}\n";
+            var isExclusive = store.HasOwnPlugIn && plugIn == typeof(SqliteJournal);
+            set += $"{store.Key}.{ConnectionString} = {Quoted(SqliteFile.Prepare(file, isExclusive))}\n";
+            set += isExclusive ? $"{store.Key}.{JournalTable.ExclusiveKey} = on\n" : "";
             DataOwner.Verify(file, serverId);
         }
         else if (DatabaseFiles.NamedFile(store) is { } named)

@@ -103,8 +103,11 @@ internal sealed class StorageCheck(ZabSettings settings, Config config, Database
     private string? CheckJournal(ReadOnlyDatabase database)
     {
         DataOwner.Verify(database.Connection, settings.ServerId);
-        var scan = new JournalScan(
-            JournalRows.Read(database.Connection, config.GetConfig(settings.Journal.Key), persistenceId));
+        var plugIn = config.GetConfig(settings.Journal.Key);
+        // The checksum does not cover the persistence id, and an exclusive table has no index with a copy of it.
+        if (JournalRows.HasForeignRow(database.Connection, plugIn, persistenceId))
+            return "a row of the journal has a wrong persistence id";
+        var scan = new JournalScan(JournalRows.Read(database.Connection, plugIn, persistenceId));
         foreach (var stored in scan.Events())
             state.Apply(stored, scan.LastRow, keep: false);
         lastRow = scan.LastRow;

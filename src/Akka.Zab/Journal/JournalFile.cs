@@ -17,7 +17,11 @@ internal sealed class JournalFile : IDisposable
     // How long a statement waits for another writer, such as a backup tool.
     private const int BusyTimeoutSeconds = 1;
 
+    // Writes wait for a checkpoint. SQLite's default counts pages, and is this much with pages of 4 KiB.
+    private const int CheckpointBytes = 1000 * 4096;
+
     private readonly ExtendedActorSystem system;
+    private readonly JournalTable schema;
     private readonly SqliteConnection connection;
     private readonly List<IDisposable> statements = [];
     private readonly RowInsertion insert;
@@ -25,7 +29,7 @@ internal sealed class JournalFile : IDisposable
 
     /// <exception cref="SqliteException">The file cannot be used.</exception>
     /// <exception cref="ConfigurationException">The settings ask for tables that this plug-in does not write.</exception>
-    public JournalFile(JournalConfig config, ExtendedActorSystem system)
+    public JournalFile(JournalConfig config, ExtendedActorSystem system, bool isExclusive)
     {
         if (config.PluginConfig.TagMode != TagMode.Csv || config.DaoConfig.SqlCommonCompatibilityMode)
             throw new ConfigurationException(
@@ -49,8 +53,10 @@ internal sealed class JournalFile : IDisposable
             // SQLite's busy handler polls every few milliseconds; the provider's own retry would sleep for 150 ms.
             Run($"PRAGMA busy_timeout = {BusyTimeoutSeconds * 1000}");
             Run(SqliteTables.Durability);
+            Run($"PRAGMA wal_autocheckpoint = {CheckpointBytes / Number(Statement("PRAGMA page_size"))}");
+            schema = new JournalTable(connection, journal);
             if (config.AutoInitialize)
-                SqliteTables.PrepareJournal(connection, journal, SqliteTables.Exists(connection, journal.Name));
+                schema.Prepare(isExclusive);
             begin = Statement("BEGIN IMMEDIATE");
             commit = Statement("COMMIT");
             rollback = Statement("ROLLBACK");
@@ -59,9 +65,9 @@ internal sealed class JournalFile : IDisposable
                 $"""
                 INSERT INTO {table} ({columns.Created}, {deleted}, {id}, {number}, {columns.Message}, {columns.Tags},
                   {columns.Manifest}, {columns.Identifier}{(uuid ? $", {columns.WriterUuid}" : "")})
-                VALUES (?1, 0, ?2,
-                  CASE WHEN ?3 = 1 OR EXISTS (SELECT 1 FROM {table} WHERE {id} = ?2 AND {number} = ?3 - 1) THEN ?3 END,
-                  ?4, ?5, ?6, ?7{(uuid ? ", ?8" : "")})
+                VALUES (?1, 0,
+                  CASE WHEN ?3 = 1 OR EXISTS (SELECT 1 FROM {table} WHERE {id} = ?2 AND {number} = ?3 - 1) THEN ?2 END,
+                  ?3, ?4, ?5, ?6, ?7{(uuid ? ", ?8" : "")})
                 """,
                 uuid);
             statements.Add(insert);
@@ -91,6 +97,10 @@ internal sealed class JournalFile : IDisposable
     /// <exception cref="LostRowsException">A row would have no predecessor; none was written.</exception>
     public void Write(IReadOnlyList<JournalRow> rows)
     {
+        // An application that embeds a member may use its plug-in for other persistent actors.
+        if (rows[0].SequenceNumber == 1 && schema.Excludes(rows[0].PersistenceId))
+            InTransaction(() => Run(schema.Conversion()));
+
         // A single statement is its own transaction.
         if (rows.Count == 1 && !IsInTransaction)
         {

@@ -11,12 +11,16 @@ internal sealed record StoredRow(long Number, bool IsDeleted, int Serializer, st
 /// <summary>Reads the journal's table in a SQLite file without an actor system.</summary>
 internal static class JournalRows
 {
+    /// <inheritdoc cref="JournalTable.Excludes"/>
+    public static bool HasForeignRow(SqliteConnection connection, Config plugIn, string persistenceId) =>
+        new JournalTable(connection, ConfigOf(plugIn).TableConfig.EventJournalTable).Excludes(persistenceId);
+
     /// <summary>All rows of one server in order, including those that are marked as deleted.</summary>
     /// <param name="plugIn">The plug-in's configuration, with the settings of Akka.Persistence.Sql.</param>
     /// <exception cref="SqliteException">The table cannot be read, or lacks a column that the journal writes.</exception>
     public static IEnumerable<StoredRow> Read(SqliteConnection connection, Config plugIn, string persistenceId)
     {
-        var config = new JournalConfig(plugIn.WithFallback(SqlPersistence.DefaultJournalConfiguration));
+        var config = ConfigOf(plugIn);
         var table = config.TableConfig.EventJournalTable;
         if (!SqliteTables.Exists(connection, table.Name))
             yield break;
@@ -38,4 +42,7 @@ internal static class JournalRows
                 row.GetInt64(0), row.GetInt64(1) != 0, (int)row.GetInt64(2), row.GetString(3), row.GetFieldValue<byte[]>(4));
         }
     }
+
+    private static JournalConfig ConfigOf(Config plugIn) =>
+        new(plugIn.WithFallback(SqlPersistence.DefaultJournalConfiguration));
 }

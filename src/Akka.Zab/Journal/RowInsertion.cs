@@ -17,7 +17,7 @@ internal sealed class RowInsertion : IDisposable
     /// <param name="connection">An open connection.</param>
     /// <param name="sql">
     /// An INSERT with the parameters ?1 to ?7: created, persistence id, sequence number, message, tags, manifest, serializer;
-    /// and ?8, the writer. It inserts a null as the sequence number if the preceding row is missing.
+    /// and ?8, the writer. It inserts a null as the persistence id if the preceding row is missing.
     /// </param>
     /// <param name="hasWriter">Whether there is ?8.</param>
     /// <exception cref="SqliteException">The statement is invalid.</exception>

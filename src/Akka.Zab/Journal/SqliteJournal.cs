@@ -32,6 +32,7 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
     private readonly Queue<Work> works = new();
     private readonly Queue<WriteMessages> held = new();
     private readonly Func<bool> hasWork;
+    private readonly bool isExclusive;
     private JournalFile? opened;
 
     /// <param name="config">The plug-in's configuration, with the settings of Akka.Persistence.Sql.</param>
@@ -39,6 +40,7 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
     {
         var cell = (ActorCell)Context;
         hasWork = () => cell.HasMessages;
+        isExclusive = config.GetBoolean(JournalTable.ExclusiveKey);
         this.config = new JournalConfig(config.WithFallback(SqlPersistence.DefaultJournalConfiguration));
         serializer = new ByteArrayJournalSerializer(
             this.config, system.Serialization, this.config.PluginConfig.TagSeparator, Guid.NewGuid().ToString("N"));
@@ -47,7 +49,7 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
     public ITimerScheduler Timers { get; set; } = null!;
 
     // Opened lazily, so that an error reaches the actor whose request needs the file.
-    private JournalFile File => opened ??= new JournalFile(config, system);
+    private JournalFile File => opened ??= new JournalFile(config, system, isExclusive);
 
     private string DataSource => new SqliteConnectionStringBuilder(config.ConnectionString).DataSource;
 

@@ -21,40 +21,6 @@ internal static class SqliteTables
         return command.ExecuteScalar() is > 0L;
     }
 
-    /// <summary>
-    /// Creates the journal table if it is missing, and keeps only one index. Akka.Persistence.Sql adds two unused indexes and an
-    /// autoincrement counter, each of which would add a page to the write-ahead log for every write. The counter is not needed,
-    /// because the last row is never deleted.
-    /// </summary>
-    public static void PrepareJournal(SqliteConnection connection, EventJournalTableConfig table, bool exists)
-    {
-        var (name, columns) = (table.Name, table.ColumnNames);
-        if (exists)
-        {
-            Run(connection, $"{NoIndex(name, columns.Created)} {NoIndex(name, columns.SequenceNumber)}");
-            return;
-        }
-
-        var writer = table.UseWriterUuidColumn ? $",\n\t{Column(columns.WriterUuid)} NVarChar(128)      NULL" : "";
-        Run(
-            connection,
-            $"""
-            CREATE TABLE IF NOT EXISTS [{name}]
-            (
-            	{Column(columns.Ordering)} INTEGER        NOT NULL PRIMARY KEY,
-            	{Column(columns.Created)} INTEGER        NOT NULL,
-            	{Column(columns.Deleted)} Bit            NOT NULL,
-            	{Column(columns.PersistenceId)} NVarChar(255)  NOT NULL,
-            	{Column(columns.SequenceNumber)} INTEGER        NOT NULL,
-            	{Column(columns.Message)} VarBinary      NOT NULL,
-            	{Column(columns.Tags)} NVarChar(100)      NULL,
-            	{Column(columns.Manifest)} NVarChar(500)      NULL,
-            	{Column(columns.Identifier)} INTEGER            NULL{writer}
-            );
-            CREATE UNIQUE INDEX IF NOT EXISTS {name}_uq ON {name} ({columns.PersistenceId}, {columns.SequenceNumber});
-            """);
-    }
-
     /// <summary>Creates the snapshot table if it is missing.</summary>
     public static void MakeSnapshots(SqliteConnection connection, SnapshotTableConfig table)
     {
@@ -78,14 +44,13 @@ internal static class SqliteTables
             """);
     }
 
-    private static string Column(string name) => $"[{name}]".PadRight("[sequence_number]".Length);
+    public static string Column(string name) => $"[{name}]".PadRight("[sequence_number]".Length);
 
     private static string Index(string table, string column) =>
         $"CREATE INDEX IF NOT EXISTS {table}_{column}_idx ON {table} ({column});";
 
-    private static string NoIndex(string table, string column) => $"DROP INDEX IF EXISTS {table}_{column}_idx;";
-
-    private static void Run(SqliteConnection connection, string sql)
+    /// <summary>Runs statements in one transaction.</summary>
+    public static void Run(SqliteConnection connection, string sql)
     {
         using var transaction = connection.BeginTransaction();
         using var command = connection.CreateCommand();

@@ -96,6 +96,7 @@ public sealed class StorageCheckTests(CrashImage image, ITestOutputHelper output
     [InlineData("journal.db", "UPDATE journal SET identifier = 7 WHERE ordering = (SELECT max(ordering) FROM journal)", "has a wrong checksum")]
     [InlineData("journal.db", "UPDATE journal SET deleted = 1 WHERE ordering = (SELECT max(ordering) FROM journal)", "of the journal is missing")]
     [InlineData("journal.db", "DELETE FROM journal WHERE manifest = 'epoch-accepted/1'", "of the journal is missing")]
+    [InlineData("journal.db", "UPDATE journal SET persistence_id = 'zac-1' WHERE ordering % 2", "wrong persistence id")]
     [InlineData("journal.db", "ALTER TABLE journal RENAME COLUMN tags TO tagz", "no such column")]
     [InlineData("snapshots.db", "UPDATE snapshot SET snapshot = x'00' || snapshot WHERE manifest = 'snapshot-part/1'", "has a wrong checksum")]
     [InlineData("snapshots.db", "DELETE FROM snapshot WHERE manifest = 'snapshot-part/1'", "is missing")]
@@ -107,15 +108,27 @@ public sealed class StorageCheckTests(CrashImage image, ITestOutputHelper output
     }
 
     [Fact]
+    public void The_journal_of_a_new_server_has_large_pages_and_no_index()
+    {
+        var folder = image.Folder(crashed: false);
+
+        Assert.Equal(["16384"], Ask(folder, "journal.db", "PRAGMA page_size"));
+        Assert.Equal(["journal"], Ask(folder, "journal.db", "SELECT name FROM sqlite_master"));
+    }
+
+    [Fact]
     public void A_damaged_index_page_is_damage()
     {
         var folder = image.Folder(crashed: false);
+        // The journals of earlier releases have this index.
+        Ask(folder, "journal.db", "CREATE UNIQUE INDEX journal_uq ON journal (persistence_id, sequence_number)");
+        var pageSize = FileDamage.PageSizeOf(File.ReadAllBytes(Path.Combine(folder, "journal.db")));
         var page = long.Parse(
             Ask(folder, "journal.db", "SELECT rootpage FROM sqlite_master WHERE name = 'journal_uq'")[^1], CultureInfo.InvariantCulture);
         using (var file = File.Open(Path.Combine(folder, "journal.db"), FileMode.Open))
         {
             // The low byte of the page's cell count: the index then ends one entry early.
-            file.Position = ((page - 1) * 4096) + 4;
+            file.Position = ((page - 1) * pageSize) + 4;
             var cells = file.ReadByte();
             file.Position--;
             file.WriteByte((byte)(cells - 1));
@@ -142,13 +155,14 @@ public sealed class StorageCheckTests(CrashImage image, ITestOutputHelper output
             var files = Directory.GetFiles(folder).Where(static file => new FileInfo(file).Length > 0).Order().ToArray();
             var path = files[random.Next(files.Length)];
             var bytes = File.ReadAllBytes(path);
-            var page = random.Next((bytes.Length + 4095) / 4096) * 4096;
+            var pageSize = FileDamage.PageSizeOf(bytes);
+            var page = random.Next((bytes.Length + pageSize - 1) / pageSize) * pageSize;
             var at = random.Next(4) switch
             {
                 0 => random.Next(110),
-                1 => random.Next(3300, 4096),
+                1 => random.Next(pageSize - 796, pageSize),
                 2 => page + random.Next(16),
-                _ => page + random.Next(4096),
+                _ => page + random.Next(pageSize),
             } % bytes.Length;
             bytes[at] ^= (byte)(1 << random.Next(8));
             File.WriteAllBytes(path, bytes);

@@ -16,6 +16,7 @@ public sealed class JournalContractTests(SharedPostgres postgres) : JournalTestK
     {
         Unmodified,
         Sqlite,
+        ExclusiveSqlite,
         SqlOnSqlite,
         Postgres,
     }
@@ -186,7 +187,9 @@ public sealed class JournalContractTests(SharedPostgres postgres) : JournalTestK
             more += $"\nprovider-name = PostgreSQL.15, connection-string = \"{database}\"";
         if (store >= Store.SqlOnSqlite)
             more += "\nclass = \"Akka.Zab.Journal.SqlJournal, Akka.Zab\"";
-        var journal = Open(store == Store.Sqlite ? PlugIn.Own : PlugIn.Sql, more);
+        if (store == Store.ExclusiveSqlite)
+            CreateExclusiveFile();
+        var journal = Open(store is Store.Sqlite or Store.ExclusiveSqlite ? PlugIn.Own : PlugIn.Sql, more);
         // A persistent actor starts with a replay.
         journal.Read();
         return journal;

@@ -32,6 +32,14 @@ public abstract class JournalTestKit : IDisposable
         GC.SuppressFinalize(this);
     }
 
+    /// <summary>Creates the file as a new server does in its data folder.</summary>
+    protected void CreateExclusiveFile()
+    {
+        SqliteFile.Prepare(Path.Combine(Folder, "journal.db"), isExclusiveJournal: true);
+        using var journal = Open(PlugIn.Own, $"{JournalTable.ExclusiveKey} = on");
+        journal.Read();
+    }
+
     /// <summary>An actor system whose journal is written by one of the plug-ins.</summary>
     private protected RunningJournal Open(PlugIn plugIn, string more = "")
     {

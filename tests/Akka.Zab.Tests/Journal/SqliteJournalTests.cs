@@ -12,10 +12,14 @@ namespace Akka.Zab.Tests.Journal;
 public sealed class SqliteJournalTests : JournalTestKit
 {
     [Theory]
-    [InlineData(PlugIn.Own, PlugIn.Sql)]
-    [InlineData(PlugIn.Sql, PlugIn.Own)]
-    public void Either_plug_in_continues_where_the_other_stopped(PlugIn first, PlugIn second)
+    [InlineData(PlugIn.Own, PlugIn.Sql, false)]
+    [InlineData(PlugIn.Sql, PlugIn.Own, false)]
+    [InlineData(PlugIn.Own, PlugIn.Sql, true)]
+    [InlineData(PlugIn.Sql, PlugIn.Own, true)]
+    public void Either_plug_in_continues_where_the_other_stopped(PlugIn first, PlugIn second, bool isExclusive)
     {
+        if (isExclusive)
+            CreateExclusiveFile();
         using (var journal = Open(first))
         {
             for (var i = 1; i <= 6; i++)
@@ -78,6 +82,37 @@ public sealed class SqliteJournalTests : JournalTestKit
 
         Assert.Equal(written[1], written[0]);
         Assert.Contains("zab-1", written[0][^1]);
+    }
+
+    [Fact]
+    public void A_second_persistence_id_makes_an_exclusive_table_shared()
+    {
+        CreateExclusiveFile();
+        using var journal = Open(PlugIn.Own);
+        journal.Write(1, new EpochAccepted(1), new EpochAccepted(2));
+        Assert.Empty(Ask("SELECT name FROM pragma_index_list('journal')"));
+
+        journal.Send(new AtomicWrite(new Persistent(new EpochAccepted(9), 1, "other")));
+        journal.ExpectMsg<WriteMessagesSuccessful>();
+        journal.ExpectMsg<WriteMessageSuccess>();
+        journal.Write(3, new EpochAccepted(3));
+
+        Assert.Equal([1, 2, 3], journal.Read().Events.Select(e => ((EpochAccepted)e.Payload).Epoch));
+        Assert.Equal(["1"], Ask("SELECT sequence_number FROM journal WHERE persistence_id = 'other'"));
+        Assert.Equal(["journal", "journal_uq"], Ask("SELECT name FROM sqlite_master ORDER BY name"));
+    }
+
+    /// <summary>Writes wait for a checkpoint, so its size limits their pause.</summary>
+    [Fact]
+    public void Larger_pages_do_not_make_checkpoints_larger()
+    {
+        CreateExclusiveFile();
+        using var journal = Open(PlugIn.Own);
+
+        for (var i = 1; i <= 40; i++)
+            journal.Write(i, new BatchAppended(i, i, new byte[256 << 10], 0));
+
+        Assert.InRange(new FileInfo(Path.Combine(Folder, "journal.db-wal")).Length, 3 << 20, 5 << 20);
     }
 
     /// <summary>Every write would have to update each index.</summary>
