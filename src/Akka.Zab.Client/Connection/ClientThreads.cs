@@ -74,7 +74,7 @@ internal static class TimerThread
     {
         lock (SyncRoot)
         {
-            var wasFirst = Entries.Min == entry;
+            var (wasFirst, wasDue) = (Entries.Min == entry, entry.Due);
             Entries.Remove(entry);
             if (delay >= TimeSpan.Zero)
             {
@@ -83,7 +83,9 @@ internal static class TimerThread
             }
             if (_isRunning)
             {
-                if (wasFirst || Entries.Min == entry) Monitor.Pulse(SyncRoot);
+                // A timer that is only postponed needs no wake-up: the thread looks again at the old time.
+                if (Entries.Count == 0 || (Entries.Min == entry && (!wasFirst || entry.Due < wasDue)))
+                    Monitor.Pulse(SyncRoot);
             }
             else if (Entries.Count > 0)
             {

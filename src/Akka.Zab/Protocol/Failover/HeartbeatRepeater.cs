@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Zab.Client;
 using Akka.Zab.Client.Dispatch;
 
 namespace Akka.Zab.Protocol;
@@ -8,7 +9,10 @@ namespace Akka.Zab.Protocol;
 /// and would take as long on the next leader. The repetitions end after <c>sync-limit</c>, so that a peer that is stuck
 /// is still replaced.
 /// </summary>
-/// <remarks>The timer is not Akka.NET's, because the scheduler's thread may be the one that runs the peer.</remarks>
+/// <remarks>
+/// The timer is not Akka.NET's, because the scheduler's thread may be the one that runs the peer. One of .NET's would
+/// wake the thread pool of an idle server at each postponed deadline.
+/// </remarks>
 internal sealed class HeartbeatRepeater : IDisposable
 {
     private readonly TimeProvider time;
@@ -21,7 +25,7 @@ internal sealed class HeartbeatRepeater : IDisposable
     public HeartbeatRepeater(TimeProvider time, FailoverTimes times, TimeSpan limit, IActorRef sender)
     {
         (this.time, interval, this.limit, this.sender) = (time, times.Check * 2, limit, sender);
-        timer = time.CreateTimer(_ => Repeat(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        timer = ClientThreads.CreateTimer(time, Repeat);
     }
 
     private sealed record Repetition((IActorRef To, IServerMessage Message)[] Messages, long SetAt);
@@ -32,7 +36,7 @@ internal sealed class HeartbeatRepeater : IDisposable
     public void Set((IActorRef To, IServerMessage Message)[] messages, TimeSpan overdueIn)
     {
         repetition = new Repetition(messages, time.GetTimestamp());
-        timer.Change(overdueIn > interval ? overdueIn : interval, interval);
+        timer.Change(overdueIn > interval ? overdueIn : interval, Timeout.InfiniteTimeSpan);
         // The actors of Akka.Remote may be queued behind another actor that is busy.
         InlineDispatch.ReleaseOthers();
     }
@@ -53,7 +57,10 @@ internal sealed class HeartbeatRepeater : IDisposable
     private void Repeat()
     {
         InlineDispatch.ReleaseOthers();
-        if (repetition is not { } current || time.GetElapsedTime(current.SetAt) > limit)
+        if (repetition is not { } current)
+            return;
+        timer.Change(interval, Timeout.InfiniteTimeSpan);
+        if (time.GetElapsedTime(current.SetAt) > limit)
             return;
         foreach (var (to, message) in current.Messages)
             to.Tell(message, sender);
