@@ -20,6 +20,8 @@ internal sealed class JournalTable(SqliteConnection connection, EventJournalTabl
     private readonly string name = table.Name;
     private readonly JournalTableColumnNames columns = table.ColumnNames;
 
+    private string NoUniqueIndex => $"DROP INDEX IF EXISTS {name}_uq;";
+
     /// <summary>
     /// Creates the table if it is missing. Akka.Persistence.Sql adds two unused indexes and an autoincrement counter,
     /// each of which would add a page to every write. The counter is not needed, because the last row is never deleted.
@@ -27,34 +29,35 @@ internal sealed class JournalTable(SqliteConnection connection, EventJournalTabl
     public void Prepare(bool isExclusive) => Run(
         connection,
         Exists(connection, name)
-            ? NoIndex(columns.Created) + NoIndex(columns.SequenceNumber)
+            ? NoIndex(columns.Created) + NoIndex(columns.SequenceNumber) + (IsExclusive() ? NoUniqueIndex : "")
             : Definition(isExclusive));
 
     /// <summary>True if the table is exclusive, and has a row of another persistence id.</summary>
     public bool Excludes(string persistenceId)
     {
         using var command = connection.CreateCommand();
-        command.CommandText =
-            "SELECT 1 FROM pragma_table_info($table) WHERE name = $number AND pk = 1 "
-            + "AND (SELECT max(pk) FROM pragma_table_info($table)) = 1";
-        command.Parameters.AddWithValue("$table", name);
-        command.Parameters.AddWithValue("$number", columns.SequenceNumber);
-        command.Parameters.AddWithValue("$id", persistenceId);
-        if (command.ExecuteScalar() is null)
-            return false;
         command.CommandText = $"SELECT 1 FROM [{name}] WHERE {columns.PersistenceId} IS NOT $id LIMIT 1";
-        return command.ExecuteScalar() is not null;
+        command.Parameters.AddWithValue("$id", persistenceId);
+        return IsExclusive() && command.ExecuteScalar() is not null;
     }
 
     /// <summary>The statements that convert an exclusive table to a shared one. They need a transaction.</summary>
     public string Conversion() =>
         $"""
-        DROP INDEX IF EXISTS {name}_uq;
+        {NoUniqueIndex}
         ALTER TABLE [{name}] RENAME TO [{name}_exclusive];
         {Definition(isExclusive: false)}
         INSERT INTO [{name}] SELECT * FROM [{name}_exclusive];
         DROP TABLE [{name}_exclusive];
         """;
+
+    private bool IsExclusive()
+    {
+        using var command = connection.CreateCommand();
+        command.CommandText = "SELECT group_concat(name) FROM pragma_table_info($table) WHERE pk > 0";
+        command.Parameters.AddWithValue("$table", name);
+        return columns.SequenceNumber.Equals(command.ExecuteScalar());
+    }
 
     private string Definition(bool isExclusive)
     {

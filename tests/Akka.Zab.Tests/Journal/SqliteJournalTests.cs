@@ -116,9 +116,13 @@ public sealed class SqliteJournalTests : JournalTestKit
     }
 
     /// <summary>Every write would have to update each index.</summary>
-    [Fact]
-    public void The_unused_indexes_of_Akka_Persistence_Sql_are_dropped()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_unused_indexes_of_Akka_Persistence_Sql_are_dropped(bool isExclusive)
     {
+        if (isExclusive)
+            CreateExclusiveFile();
         using (var theirs = Open(PlugIn.Sql))
             theirs.Write(1, new EpochAccepted(1));
         SqliteConnection.ClearAllPools();
@@ -127,7 +131,7 @@ public sealed class SqliteJournalTests : JournalTestKit
         using var own = Open(PlugIn.Own);
 
         Assert.Single(own.Read().Events);
-        Assert.Equal(["journal_uq"], Ask("SELECT name FROM pragma_index_list('journal')"));
+        Assert.Equal(isExclusive ? [] : ["journal_uq"], Ask("SELECT name FROM pragma_index_list('journal')"));
     }
 
     /// <summary>The released version made a table with fewer indexes, and without a counter.</summary>
