@@ -106,7 +106,8 @@ public sealed class InspectionTests(InProcessServer server) : IClassFixture<InPr
         WriteArchive(Path.Combine(_folder, "server-1"));
         var before = Hashes();
 
-        Assert.EndsWith("2", await ZabAsync(0, "inspect", _folder, "--get", "/a", "--at", "0x100000002"));
+        var get = ZabProcess.CommandFor(["inspect", _folder, "--get", "/a", "--at", "0x100000002"]);
+        Assert.Equal("2", (await get.OutputAsync()).TrimEnd());
         Assert.Contains("\"text\": \"2\"", await ZabAsync(0, "export", "/a", "--from", _folder, "--at", "1970-01-01T00:00:02.5Z"));
         Assert.Equal([0x100000002, 0x100000003], InspectedArchive.Batches(_folder, Assert.Fail).Select(batch => batch.LastZxid));
         Assert.Equal(before, Hashes());

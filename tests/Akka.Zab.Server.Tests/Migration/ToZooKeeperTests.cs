@@ -79,9 +79,9 @@ public sealed class ToZooKeeperTests : IDisposable
         Assert.Equal(epoch, Zxid.Epoch((await client.ExistsAsync("/queue"))!.Value.ChildrenZxid));
         Assert.Equal(ZabError.QuotaExceeded, (await Assert.ThrowsAnyAsync<ZabException>(() => client.CreateAsync("/queue/more", []))).Error);
         await client.DeleteAsync("/container/c");
-        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1));
-        foreach (var path in new[] { "/container", "/gone/ttl", "/gone/lock" })
-            while (await client.ExistsAsync(path) is not null) await Task.Delay(50, limit.Token);
+        string[] expiring = ["/container", "/gone/ttl", "/gone/lock"];
+        await Task.WhenAll(expiring.Select(path =>
+            Poll.ForAsync(() => client.ExistsAsync(path), stat => stat is null, TimeSpan.FromMinutes(1))));
         Assert.NotNull(await client.ExistsAsync("/lock"));
         Assert.Matches(@"zk_digest_mismatches_count\s+0\n", await FourLetterClient.AskAsync(endpoint, "mntr"));
         await UseToolsAsync(client, $"{endpoint}");

@@ -158,13 +158,14 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IClassFixture<
         await using var client = await ZabClient.ConnectAsync(system!, []);
         using var timeout = new CancellationTokenSource(Timeout);
         postgres.Server.Stop();
-        while (member.Settings.History.IsOnlyWriter!()) await Task.Delay(Quick, timeout.Token);
+        await Poll.UntilAsync(() => !member.Settings.History.IsOnlyWriter!(), Timeout);
 
         var sync = client.SyncAsync(timeout.Token);
 
         var peer = (await member.Actors).Peer;
-        while (!sync.IsCompleted && (await peer.Ask<PeerStatus>(new GetPeerStatus(), Timeout)).PendingSyncs == 0)
-            await Task.Delay(Quick);
+        await Poll.ForAsync(
+            () => peer.Ask<PeerStatus>(new GetPeerStatus(), Timeout),
+            status => sync.IsCompleted || status.PendingSyncs > 0, Timeout);
         var wasAnswered = sync.IsCompleted;
         postgres.Server.Restart();
         Assert.False(wasAnswered);

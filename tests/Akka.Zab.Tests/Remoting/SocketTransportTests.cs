@@ -134,9 +134,9 @@ public sealed class SocketTransportTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_peer_that_does_not_read_blocks_no_writer_and_is_disassociated()
+    public async Task A_peer_that_does_not_read_blocks_no_writer()
     {
-        await using var client = await End.OpenAsync(_system, "connection-timeout = 200ms");
+        await using var client = await End.OpenAsync(_system);
         using var silent = new TcpListener(IPAddress.Loopback, 0);
         silent.Start();
         var link = await client.ConnectAsync(
@@ -145,6 +145,18 @@ public sealed class SocketTransportTests : IAsyncLifetime
         var taken = 0;
         while (link.Handle.Write(message)) taken++;
         Assert.InRange(taken * message.Length, 4 * Megabyte, 32 * Megabyte);
+    }
+
+    [Fact]
+    public async Task A_peer_that_does_not_read_is_disassociated()
+    {
+        await using var client = await End.OpenAsync(_system, "connection-timeout = 200ms");
+        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        silent.Start();
+        var link = await client.ConnectAsync(
+            new Address("tcp", "other", "127.0.0.1", ((IPEndPoint)silent.LocalEndpoint).Port));
+        var message = Pattern(Megabyte / 8);
+        while (link.Handle.Write(message)) continue;
         var ended = link.DisassociatedAsync();
         while (!ended.IsCompleted)
         {
