@@ -51,19 +51,28 @@ internal static class MemberSystem
     /// The defaults of <c>akka.zab</c>, with the database files of this server if other databases are not set; those
     /// are verified.
     /// </summary>
+    /// <param name="config">The configuration of the actor system, without those defaults.</param>
     /// <exception cref="ConfigurationException">
     /// A database cannot be used, or an acknowledged write could be lost with it.
     /// </exception>
-    public static Config Configuration(ZabSettings settings, DataFolder folder)
+    public static Config Configuration(ZabSettings settings, Config config, DataFolder folder)
     {
         // The start waits for the answer of a database. A process whose actor system becomes a member by its configuration
         // alone knows only by the exception that it did not, and ends, so that it is started again until the database answers.
         StoreSettings[] stores = [settings.Journal, settings.Snapshots];
         foreach (var store in stores.Where(static store => store.IsPostgres).DistinctBy(static store => store.ConnectionString))
             PostgresDatabase.Verify(store);
-        return Store<SqliteJournal>(settings.Journal, folder.Journal, settings.ServerId)
-            .WithFallback(Store<SqliteSnapshots>(settings.Snapshots, folder.Snapshots, settings.ServerId))
+        var journal = settings.Journal;
+        var isSqliteJournal = config.GetString($"{journal.Key}.class", null) is { } plugIn
+            ? plugIn.StartsWith(typeof(SqliteJournal).FullName!, StringComparison.Ordinal)
+            : journal.HasOwnPlugIn;
+        var defaults = Store<SqliteJournal>(journal, folder.Journal, settings.ServerId, isSqliteJournal)
+            .WithFallback(Store<SqliteSnapshots>(settings.Snapshots, folder.Snapshots, settings.ServerId, false))
             .WithFallback(ZabSettings.Reference);
+        var file = journal.ConnectionString.Length == 0 ? folder.Journal : DatabaseFiles.NamedFile(journal);
+        if (!isSqliteJournal && File.Exists(file))
+            SqliteFile.ShareJournal(file, config.WithFallback(defaults).GetConfig(journal.Key));
+        return defaults;
     }
 
     /// <summary>
@@ -88,7 +97,7 @@ internal static class MemberSystem
                 folder.OpenMark(settings.ServerId).Dispose();
                 if (settings.Journal.IsPostgres)
                     PostgresDatabase.RequirePrimary(settings.Journal);
-                return Configuration(settings, folder);
+                return Configuration(settings, config, folder);
             }
             catch (ConfigurationException e) when (DatabaseLoss.IsTransient(e))
             {
@@ -120,7 +129,7 @@ internal static class MemberSystem
             return settings.History with { Refusal = damaged.Message };
         }
 
-        system.Settings.InjectTopLevelFallback(Configuration(settings, folder));
+        system.Settings.InjectTopLevelFallback(Configuration(settings, system.Settings.Config, folder));
         var config = system.Settings.Config;
         folder.JournalLock = JournalLock.Acquire(settings, config);
         return settings.History with
@@ -167,14 +176,13 @@ internal static class MemberSystem
         }
     }
 
-    private static Config Store<TOwnPlugIn>(StoreSettings store, string file, int serverId)
+    private static Config Store<TOwnPlugIn>(StoreSettings store, string file, int serverId, bool isExclusive)
     {
         var plugIn = typeof(TOwnPlugIn);
         var set = store.HasOwnPlugIn
             ? $"{store.Key}.class = {Quoted($"{plugIn.FullName}, {plugIn.Assembly.GetName().Name}")}\n" : "";
         if (store.ConnectionString.Length == 0)
         {
-            var isExclusive = store.HasOwnPlugIn && plugIn == typeof(SqliteJournal);
             set += $"{store.Key}.{ConnectionString} = {Quoted(SqliteFile.Prepare(file, isExclusive))}\n";
             set += isExclusive ? $"{store.Key}.{JournalTable.ExclusiveKey} = on\n" : "";
             DataOwner.Verify(file, serverId);

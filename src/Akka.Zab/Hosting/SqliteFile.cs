@@ -51,6 +51,29 @@ internal static class SqliteFile
         return connectionString;
     }
 
+    /// <summary>
+    /// Converts an exclusive <see cref="JournalTable"/> to a shared one, for a plug-in that cannot do that itself when
+    /// a second persistence id writes.
+    /// </summary>
+    /// <param name="path">An existing file.</param>
+    /// <param name="plugIn">The plug-in's configuration.</param>
+    /// <exception cref="ConfigurationException">The file cannot be used; it is unchanged.</exception>
+    public static void ShareJournal(string path, Config plugIn)
+    {
+        try
+        {
+            using var connection = new SqliteConnection($"{ConnectionString(path)};Pooling=False");
+            connection.Open();
+            Pragma(connection, "fullfsync = ON");
+            if (JournalTable.Of(connection, plugIn) is var table && table.IsExclusive())
+                SqliteTables.Run(connection, table.Conversion());
+        }
+        catch (SqliteException e)
+        {
+            throw Unusable(path, e);
+        }
+    }
+
     /// <summary>Creates a file that the settings name with mode 0600, if possible. Otherwise its plug-in reports why not.</summary>
     public static void TryCreate(string path)
     {

@@ -105,7 +105,7 @@ internal sealed class StorageCheck(ZabSettings settings, Config config, Database
         DataOwner.Verify(database.Connection, settings.ServerId);
         var plugIn = config.GetConfig(settings.Journal.Key);
         // The checksum does not cover the persistence id, and an exclusive table has no index with a copy of it.
-        if (JournalRows.HasForeignRow(database.Connection, plugIn, persistenceId))
+        if (JournalTable.Of(database.Connection, plugIn).Excludes(persistenceId))
             return "a row of the journal has a wrong persistence id";
         var scan = new JournalScan(JournalRows.Read(database.Connection, plugIn, persistenceId));
         foreach (var stored in scan.Events())

@@ -11,10 +11,6 @@ internal sealed record StoredRow(long Number, bool IsDeleted, int Serializer, st
 /// <summary>Reads the journal's table in a SQLite file without an actor system.</summary>
 internal static class JournalRows
 {
-    /// <inheritdoc cref="JournalTable.Excludes"/>
-    public static bool HasForeignRow(SqliteConnection connection, Config plugIn, string persistenceId) =>
-        new JournalTable(connection, ConfigOf(plugIn).TableConfig.EventJournalTable).Excludes(persistenceId);
-
     /// <summary>All rows of one server in order, including those that are marked as deleted.</summary>
     /// <param name="plugIn">The plug-in's configuration, with the settings of Akka.Persistence.Sql.</param>
     /// <exception cref="SqliteException">The table cannot be read, or lacks a column that the journal writes.</exception>
@@ -43,6 +39,7 @@ internal static class JournalRows
         }
     }
 
-    private static JournalConfig ConfigOf(Config plugIn) =>
+    /// <summary>A plug-in's settings, with the defaults of Akka.Persistence.Sql.</summary>
+    public static JournalConfig ConfigOf(Config plugIn) =>
         new(plugIn.WithFallback(SqlPersistence.DefaultJournalConfiguration));
 }

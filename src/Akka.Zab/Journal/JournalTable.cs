@@ -1,3 +1,4 @@
+using Akka.Configuration;
 using Akka.Persistence.Sql.Config;
 using Microsoft.Data.Sqlite;
 using static Akka.Zab.Journal.SqliteTables;
@@ -21,6 +22,10 @@ internal sealed class JournalTable(SqliteConnection connection, EventJournalTabl
     private readonly JournalTableColumnNames columns = table.ColumnNames;
 
     private string NoUniqueIndex => $"DROP INDEX IF EXISTS {name}_uq;";
+
+    /// <summary>The table that a plug-in's configuration names.</summary>
+    public static JournalTable Of(SqliteConnection connection, Config plugIn) =>
+        new(connection, JournalRows.ConfigOf(plugIn).TableConfig.EventJournalTable);
 
     /// <summary>
     /// Creates the table if it is missing. Akka.Persistence.Sql adds two unused indexes and an autoincrement counter,
@@ -51,7 +56,8 @@ internal sealed class JournalTable(SqliteConnection connection, EventJournalTabl
         DROP TABLE [{name}_exclusive];
         """;
 
-    private bool IsExclusive()
+    /// <summary>True if the table exists, and the sequence number is its key.</summary>
+    public bool IsExclusive()
     {
         using var command = connection.CreateCommand();
         command.CommandText = "SELECT group_concat(name) FROM pragma_table_info($table) WHERE pk > 0";

@@ -63,7 +63,7 @@ internal sealed class OfflineJournal : IAsyncDisposable
             if (installs && settings.Journal.ConnectionString.Length == 0 && !File.Exists(folder.Journal))
                 RestoreMarker.Create(folder);
             config = ConfigurationFactory.ParseString(OfflineConfig)
-                .WithFallback(config).WithFallback(MemberSystem.Configuration(settings, folder));
+                .WithFallback(config).WithFallback(MemberSystem.Configuration(settings, config, folder));
             folder.JournalLock = JournalLock.Acquire(settings, config);
             system = ActorSystem.Create("zab-vote", config);
             var peer = system.ActorOf(OfflinePeer.Props(settings.History with { IsOffline = true }));

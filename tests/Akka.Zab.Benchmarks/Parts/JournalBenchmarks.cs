@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.History;
 using Akka.Zab.Hosting;
+using Akka.Zab.Journal;
 using Akka.Zab.Protocol;
 using Akka.Zab.Tree;
 using BenchmarkDotNet.Attributes;
@@ -35,7 +36,9 @@ public class JournalBenchmarks
         system = ActorSystem.Create("history", ConfigurationFactory.ParseString(
             $"""
             akka.loglevel = WARNING
-            akka.zab.journal.connection-string = "{SqliteFile.Prepare(Path.Combine(folder, "journal.db"))}"
+            akka.zab.journal.class = "{typeof(SqliteJournal).AssemblyQualifiedName}"
+            akka.zab.journal.connection-string = "{SqliteFile.Prepare(Path.Combine(folder, "journal.db"), true)}"
+            akka.zab.journal.{JournalTable.ExclusiveKey} = on
             akka.zab.snapshots.connection-string = "{SqliteFile.Prepare(Path.Combine(folder, "snapshots.db"))}"
             """).WithFallback(ZabSettings.Reference));
         (peer, answers) = Inbox.Open(system);
