@@ -85,6 +85,7 @@ public class ZabException : Exception
             ZabError.InvalidAcl => "The ACL is invalid.",
             ZabError.SessionExpired => "The session has expired or was closed.",
             ZabError.AuthFailed => "The credentials were refused.",
+            ZabError.SessionClosedRequireAuth => ErrorDetails.LoginRequired,
             ZabError.NewConfigNoQuorum =>
                 "Too few servers of the new ensemble follow the leader and have caught up.",
             ZabError.ReconfigInProgress => "An earlier change of the ensemble is not committed yet.",

@@ -167,10 +167,13 @@ public class MembersTests
             "This needs write permission on /zookeeper/config", await ZabAsync(1, ["lead", "--to", $"{other}", .. session[..2]]));
         await ZabAsync(0, ["lead", "--to", $"{other}", .. session]);
         Assert.Equal(other, await WaitForAsync(async () => await LeaderAsync(ensemble), lead => lead == other));
-        Assert.Contains("argument is invalid", await ZabAsync(1, ["lead", "--to", "9", .. session]));
+        Assert.Contains("Server 9 is not a voter", await ZabAsync(1, ["lead", "--to", "9", .. session]));
+        Assert.Contains("ID=HOST:PORT:PORT2", await ZabAsync(1, ["members", "add", "4=127.0.0.1:1", .. session]));
+        Assert.Contains("warning: server 9 is not a member", await ZabAsync(0, ["members", "remove", "9", .. session]));
 
         var without = await ZabAsync(0, ["members", "remove", "3", .. session]);
         Assert.DoesNotContain("server.3=", without, StringComparison.Ordinal);
+        Assert.DoesNotContain("warning", without, StringComparison.Ordinal);
         var version = without[(without.IndexOf("version=", StringComparison.Ordinal) + 8)..].Trim();
         var spec = $"3={new Uri(ensemble.Addresses[2]).Authority}:1:observer;127.0.0.1:{ensemble.Ports[2]}";
         Assert.Contains(

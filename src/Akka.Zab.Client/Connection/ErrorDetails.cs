@@ -12,6 +12,8 @@ internal static class ErrorDetails
 
     public const string Disposed = "The client was disposed, which closed its session. Use a new client.";
 
+    public const string LoginRequired = "The servers require a login with a scheme in akka.zab.acl.required-schemes.";
+
     // The default of ZooKeeper's jute.maxbuffer.
     public const int DefaultRequestLimit = (1 << 20) - 1;
 
@@ -42,6 +44,11 @@ internal static class ErrorDetails
             or GetChildren { Watch: true } or AddWatch or ResumeWatch =>
             "The server refused the watch: its watches are at their memory limit (akka.zab.memory.max-watches). "
             + "Remove watches, use one recursive watch, or give the server more memory.",
+        ZabError.BadArguments when request is TransferLeadership transfer =>
+            Invariant($"Server {transfer.To} is not a voter of this ensemble, so it cannot lead."),
+        ZabError.BadArguments when request is Reconfigure =>
+            "The new membership is invalid. Give each server as server.ID=HOST:PORT:PORT2, with an address of its own, "
+            + "and keep enough voters. An ensemble with groups or weights can only be replaced as a whole.",
         ZabError.BadArguments => RequestValidation.FaultOf(request),
         ZabError.MarshallingError when WireRequests.MaxSize(request) is var size && size > (requestLimit ?? DefaultRequestLimit) =>
             TooLarge(size, requestLimit).Detail,

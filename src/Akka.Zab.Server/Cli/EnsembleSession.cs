@@ -65,7 +65,7 @@ internal sealed class EnsembleSession
         }
         catch (ZabException e) when (e.Error == ZabError.SessionClosedRequireAuth)
         {
-            throw new RefusedException("The servers require a login. Log in with --auth or --sasl.");
+            throw new RefusedException($"{ErrorDetails.LoginRequired} Log in with --auth, --sasl or --cert.");
         }
         catch (ZabException e)
         {

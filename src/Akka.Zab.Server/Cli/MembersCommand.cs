@@ -19,10 +19,13 @@ internal static class MembersCommand
     {
         var session = new EnsembleSession();
         var command = new Command("list", "Shows the members, and the version of the configuration.");
-        return Ready(command, session, parsed => async client =>
-            Print(Encoding.UTF8.GetString(
-                (await client.GetDataAsync(Config, ReadConsistency.Linearizable)).Data ?? [])));
+        return Ready(command, session, parsed => async client => Print(await ReadConfigAsync(client)));
     }
+
+    static async Task<string> ReadConfigAsync(ZabClient client) =>
+        Encoding.UTF8.GetString((await client.GetDataAsync(Config, ReadConsistency.Linearizable)).Data ?? []);
+
+    static bool HasMember(string config, int id) => config.Contains($"server.{id}=", StringComparison.Ordinal);
 
     static Command Add()
     {
@@ -58,6 +61,14 @@ internal static class MembersCommand
 
     static async Task<string> RemoveAsync(ZabClient client, int[] ids, long version)
     {
+        // An unknown id is no error, so that a script can repeat the command. Removing needs no READ permission.
+        await client.SyncAsync();
+        if (await client.CallAsync(new GetData(Config), default) is DataReply { Data: { } before })
+        {
+            foreach (var id in ids.Where(id => !HasMember(Encoding.UTF8.GetString(before), id)))
+                await Console.Error.WriteLineAsync($"warning: server {id} is not a member. Check the id.");
+        }
+
         try
         {
             return await client.ReconfigureAsync([], ids, version);
@@ -65,9 +76,8 @@ internal static class MembersCommand
         catch (ConnectionLossException)
         {
             // The connected server may be among those removed, and leave before it replies.
-            var data = (await client.GetDataAsync(Config, ReadConsistency.Linearizable)).Data ?? [];
-            var config = Encoding.UTF8.GetString(data);
-            if (ids.Any(id => config.Contains($"server.{id}=", StringComparison.Ordinal))) throw;
+            var config = await ReadConfigAsync(client);
+            if (ids.Any(id => HasMember(config, id))) throw;
             return config;
         }
     }

@@ -82,7 +82,9 @@ public sealed class SaslClientTests : IAsyncLifetime
         (_, refusal) = await ZabProcess.RunAsync("members", "list", "--servers", hosts, "--sasl", "bob:wrong");
         Assert.Contains("The credentials were refused.", refusal);
         (_, refusal) = await ZabProcess.RunAsync("members", "list", "--servers", hosts);
-        Assert.Contains("The servers require a login. Log in with --auth or --sasl.", refusal);
+        Assert.Contains("required-schemes. Log in with --auth, --sasl or --cert.", refusal);
+        (_, refusal) = await ZabProcess.RunAsync("members", "list", "--servers", hosts, "--auth", "bob:secret");
+        Assert.Contains("The servers require a login with a scheme in akka.zab.acl.required-schemes.", refusal);
         (_, refusal) = await ZabProcess.RunAsync("members", "list", "--servers", hosts, "--sasl", "bob");
         Assert.Contains("--sasl must be USER:PASSWORD.", refusal);
     }

@@ -67,7 +67,7 @@ public sealed class SetupTests : IDisposable
     }
 
     [Theory]
-    [InlineData("a,b,A", "app", 2281, "named twice")]
+    [InlineData("a,b,A", "app", 2281, "The host a is named twice")]
     [InlineData("a,localhost", "app", 2281, "loopback")]
     [InlineData("a:2181", "app", 2281, "--client-port")]
     [InlineData("a\"b", "app", 2281, "not a host name")]

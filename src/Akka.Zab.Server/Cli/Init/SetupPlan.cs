@@ -83,7 +83,8 @@ internal sealed record SetupPlan(string Name, string Folder, IReadOnlyList<Setup
         }
         else
         {
-            Require(servers.DistinctBy(server => server.Host).Count() == servers.Length, "A host is named twice. Each server needs a machine of its own.");
+            foreach (var (host, count) in servers.CountBy(server => server.Host))
+                Require(count == 1, $"The host {host} is named twice. Each server needs a machine of its own.");
         }
         int[] used = [.. servers.Select(server => server.Ports).Distinct().SelectMany(own => (int[])[own.Akka, own.Client, own.Http])];
         Require(
