@@ -1,3 +1,5 @@
+using System.Buffers.Text;
+using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Client;
@@ -106,7 +108,7 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
     public IEnumerable<Protection> LostProtections => Given.Protections.Where(protection => !protection.IsKept(this));
 
     /// <summary>Valid settings that are probably mistakes.</summary>
-    public IEnumerable<string> Warnings => MismatchedMembers.Concat(UnusedTlsSettings)
+    public IEnumerable<string> Warnings => MismatchedMembers.Concat(UnusedTlsSettings).Concat(MalformedHashes)
         .Concat(MemoryWarnings.Find(Given.Settings, Settings.Memory.Available, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes))
         .Concat(LostProtections.Select(lost => lost.Warning));
 
@@ -119,6 +121,16 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
         select Given.WithLocation(
             $"Entry {member.Index + 1} of {ZabSettings.Path}.members has the address {other}, but this server has {own}: "
             + $"did you mean {own.Protocol}://{own.System}@{other.Host}:{other.Port}?");
+
+    /// <summary>Digest ids that no password produces, such as one with the password in place of its hash.</summary>
+    IEnumerable<string> MalformedHashes =>
+        from setting in (Settings.Admin?.Users ?? []).Select(static id => (Key: "admin.users", Id: id))
+            .Prepend((Key: "acl.super-digest", Id: Settings.Sessions.SuperDigest))
+        let parts = setting.Id.Split(':')
+        where parts is [_, var hash] && !(Base64.IsValid(hash, out var bytes) && bytes == SHA1.HashSizeInBytes)
+        select Given.WithLocation(
+            $"{ZabSettings.Path}.{setting.Key}: the user {parts[0]} cannot log in. "
+            + "The text after the colon must be the SHA-1 hash of USER:PASSWORD, in Base64.");
 
     /// <summary>TLS settings of a port that does not use TLS.</summary>
     IEnumerable<string> UnusedTlsSettings =>

@@ -134,6 +134,20 @@ public sealed class SettingsMistakesTests : IDisposable
         Assert.DoesNotContain("geheim", refusal);
     }
 
+    [Theory]
+    [InlineData("acl.super-digest = \"admin:geheim\"", "acl.super-digest")]
+    [InlineData("acl.super-digest = \"admin:geheim78a4c1d5e0b2f36978a4c1d5e0b2f36978\"", "acl.super-digest")]
+    [InlineData("admin { port = 0, users = [\"a:3YeXU05ek4GIDyXQWHSDX/EPujo=\", \"admin:geheim\"] }", "admin.users")]
+    public void A_hash_that_no_password_has_is_a_warning(string line, string key)
+    {
+        var plan = FolderOfFiles.Read(_files.Write("zab.conf", $"akka.zab {{\n  {line}\n}}\n"));
+
+        var warning = Assert.Single(plan.Warnings);
+        Assert.Contains("zab.conf, line 2", warning);
+        Assert.Contains($"akka.zab.{key}: the user admin cannot log in", warning);
+        Assert.DoesNotContain("geheim", warning);
+    }
+
     [Fact]
     public void Client_settings_alone_start_no_server() => Assert.Contains(
         "settings for clients only", FolderOfFiles.Refusal(_files.Write("zab.conf", "akka.zab.client.servers = [\"a:2181\"]")));
