@@ -69,6 +69,8 @@ public sealed partial class ConsoleTests
         await using var withoutHistory = await AdminServer.StartAsync("akka.zab.history.retention = 0", hasPages: true);
         await new HistoryPageChecks(page, withoutHistory.Address).ExpectUnavailableAsync("akka.zab.history.retention");
         await TreePageChecks.RunAsync(page, withoutHistory);
+        await using var inheriting = await AdminServer.StartAsync("akka.zab.acl.inherit = on", hasPages: true);
+        await TreePageChecks.ExpectInheritanceAsync(page, inheriting);
         Assert.Empty(complaints);
     }
 

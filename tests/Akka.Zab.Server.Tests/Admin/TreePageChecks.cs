@@ -22,10 +22,23 @@ internal sealed class TreePageChecks(IPage page, Uri address, ZabClient zab)
         await using var zab = await ZabClient.ConnectAsync(server.Clients, new ZabClientOptions { Credentials = [new AddAuth("digest", Bytes("ann:pw"))] });
         var checks = new TreePageChecks(page, server.Address, zab);
         await checks.EditsChangeOnlyWhatWasTypedAsync();
+        await checks.TheSlashKeyStartsASearchAsync();
         await checks.AConflictKeepsTheDraftAsync();
         await checks.FilesKeepTheirBytesAsync();
         await checks.TheAclIsEditedAsync();
         await checks.OnlyThePreviewIsDeletedAsync();
+    }
+
+    /// <summary>Checks that a server with <c>acl.inherit</c> does not call a new child open.</summary>
+    public static async Task ExpectInheritanceAsync(IPage page, AdminServer server)
+    {
+        await using var zab = await ZabClient.ConnectAsync(server.Clients);
+        var checks = new TreePageChecks(page, server.Address, zab);
+        await zab.CreateAsync(Path, null);
+        await page.GotoAsync($"{server.Address}tree?at={Path}");
+        await Expect(page.Locator("[data-live]")).ToHaveCountAsync(1);
+        await checks.Button("New child…").ClickAsync();
+        await Expect(checks.Dialog).ToContainTextAsync("It inherits the ACL of its parent");
     }
 
     async Task EditsChangeOnlyWhatWasTypedAsync()
@@ -39,6 +52,16 @@ internal sealed class TreePageChecks(IPage page, Uri address, ZabClient zab)
         await zab.SetDataAsync(Path, Encoding.Unicode.GetBytes(Text));
         await ExpectVersionAsync(1);
         Assert.Equal(Encoding.Unicode.GetBytes($"{Text}2"), (await TypeAsync("2")).Data);
+    }
+
+    async Task TheSlashKeyStartsASearchAsync()
+    {
+        await page.Keyboard.PressAsync("/");
+        await Expect(page.Locator("#goto")).ToBeFocusedAsync();
+        await page.Keyboard.TypeAsync(Path);
+        await Expect(Dialog.Locator(".go-list b").First).ToHaveTextAsync(Path);
+        await page.Keyboard.PressAsync("Enter");
+        await Expect(Dialog).ToHaveCountAsync(0);
     }
 
     async Task AConflictKeepsTheDraftAsync()
