@@ -182,8 +182,9 @@ public class ProgramTests : IDisposable
         zab.Terminate();
 
         // The port closes after the lead was handed over. A process that was ended from without could say nothing after that.
-        while (await WordClient.AskAsync("127.0.0.1", port, "srvr", TimeSpan.FromSeconds(30), patience.Token) is not null)
-            await Task.Delay(20, patience.Token);
+        var timeout = TimeSpan.FromSeconds(30);
+        await Poll.UntilAsync(
+            async () => await WordClient.AskAsync("127.0.0.1", port, "srvr", timeout, patience.Token) is null, timeout);
         await ReadUntilAsync("This server stops");
         Assert.Equal(0, await zab.ExitAsync());
 

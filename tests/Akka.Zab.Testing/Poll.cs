@@ -8,15 +8,23 @@ public static class Poll
     public static async Task<T> ForAsync<T>(
         Func<Task<T>> read, Func<T, bool> isExpected, TimeSpan timeout, int intervalMs = 50)
     {
+        T value = default!;
+        return await HoldsAsync(async () => isExpected(value = await read()), timeout, intervalMs)
+            ? value
+            : throw new TimeoutException($"Still {value} after {timeout}.");
+    }
+
+    /// <summary>Waits until a condition holds. Returns false if the time is over first.</summary>
+    public static async Task<bool> HoldsAsync(Func<Task<bool>> condition, TimeSpan timeout, int intervalMs = 50)
+    {
         using var deadline = new CancellationTokenSource(timeout);
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(intervalMs));
-        while (true)
+        while (!await condition())
         {
-            var value = await read();
-            if (isExpected(value)) return value;
-            if (deadline.IsCancellationRequested) throw new TimeoutException($"Still {value} after {timeout}.");
+            if (deadline.IsCancellationRequested) return false;
             await timer.WaitForNextTickAsync();
         }
+        return true;
     }
 
     /// <summary>Waits until a condition holds.</summary>

@@ -26,8 +26,8 @@ public sealed class StalledJournalTests
         await using var writeLock = other.BeginTransaction(deferred: false);
 
         var write = client.CreateAsync("/waits", []);
-        while ((await server.AskAsync("/health/ready")).Status == HttpStatusCode.OK)
-            await Task.Delay(50, timeout.Token);
+        await Poll.UntilAsync(
+            async () => (await server.AskAsync("/health/ready")).Status != HttpStatusCode.OK, TimeSpan.FromSeconds(60));
 
         Assert.Contains("its journal has been stalled", (await server.AskAsync("/health/ready")).Text);
         Assert.Equal(HttpStatusCode.OK, (await server.AskAsync("/health/live")).Status);

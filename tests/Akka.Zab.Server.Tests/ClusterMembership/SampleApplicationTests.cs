@@ -106,9 +106,7 @@ public sealed class SampleApplicationTests(ITestOutputHelper output) : IAsyncLif
 
     async Task UntilAsync(string goal, Func<Task<bool>> isReached)
     {
-        using var timeout = new CancellationTokenSource(_timeout);
-        bool reached;
-        while (!(reached = await isReached()) && !timeout.IsCancellationRequested) await Task.Delay(200);
+        var reached = await Poll.HoldsAsync(isReached, _timeout, intervalMs: 200);
         foreach (var (_, process) in _sample.Started) Assert.DoesNotContain("runs twice", process.Output);
         Assert.True(reached, $"Timed out waiting until {goal}.");
         output.WriteLine($"{DateTime.UtcNow:HH:mm:ss} {goal}");

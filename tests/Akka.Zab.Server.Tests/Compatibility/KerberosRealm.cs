@@ -54,11 +54,9 @@ internal sealed class KerberosRealm : IDisposable
         }
         _kdc = InRealm(Kdc, "-n", "-r", Name).Start();
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
-        while (!await AnswersAsync(patience.Token))
-        {
-            Assert.False(_kdc.HasExited, "The server of the realm has ended.");
-            await Task.Delay(50, patience.Token);
-        }
+        await Poll.UntilAsync(
+            async () => _kdc.HasExited || await AnswersAsync(patience.Token), TimeSpan.FromSeconds(30));
+        Assert.False(_kdc.HasExited, "The server of the realm has ended.");
     }
 
     /// <summary>The file with the key of a principal.</summary>

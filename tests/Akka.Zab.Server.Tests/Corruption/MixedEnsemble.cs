@@ -80,14 +80,16 @@ internal sealed class MixedEnsemble(string folder, string settings = "") : IAsyn
     /// <summary>Waits for a condition. Fails at once if a server ends by itself.</summary>
     public async Task WaitAsync(string what, Func<Task<bool>> holds)
     {
-        using var timeout = new CancellationTokenSource(_timeout);
-        while (!await holds())
+        if (!await Poll.HoldsAsync(CheckAsync, _timeout, intervalMs: 20))
+            Assert.Fail($"This did not hold within {_timeout.TotalSeconds} s: {what}.");
+
+        async Task<bool> CheckAsync()
         {
+            if (await holds()) return true;
             Assert.False(_process is { HasExited: true }, $"Server {Damaged} ended before this held: {what}.");
             foreach (var (id, (system, _)) in _systems)
                 if (Zab.Get(system).WhenStopped is { IsCompleted: true } stopped) Assert.Fail($"Server {id} stopped: {await stopped}");
-            Assert.False(timeout.IsCancellationRequested, $"This did not hold within {_timeout.TotalSeconds} s: {what}.");
-            await Task.Delay(20);
+            return false;
         }
     }
 

@@ -39,12 +39,13 @@ internal sealed class DependentProcess(string name) : IDisposable
     /// <param name="condition">The condition.</param>
     public async Task WaitUntilAsync(string expectation, Func<Task<bool>> condition)
     {
-        var watch = Stopwatch.StartNew();
-        while (!await condition())
+        if (!await Poll.HoldsAsync(CheckAsync, _timeout, intervalMs: 100)) Fail($"timed out after {_timeout}");
+
+        async Task<bool> CheckAsync()
         {
+            if (await condition()) return true;
             if (_process!.HasExited) Fail($"exited with {_process.ExitCode}");
-            if (watch.Elapsed > _timeout) Fail($"timed out after {_timeout}");
-            await Task.Delay(100);
+            return false;
         }
 
         void Fail(string cause) =>

@@ -58,10 +58,11 @@ public sealed class ZooKeeperQuorum : IDisposable
     }
 
     /// <summary>Waits until all running servers serve and one of them leads, and returns its id.</summary>
-    public async Task<int> LeaderAsync()
+    public Task<int> LeaderAsync()
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(90));
-        while (true)
+        return Poll.ForAsync(FindAsync, static id => id != 0, TimeSpan.FromSeconds(90), intervalMs: 100);
+
+        async Task<int> FindAsync()
         {
             foreach (var id in Running) await FourLetterClient.WaitUntilServingAsync(ClientPorts[id - 1], () => _servers[id - 1]!.Failure);
             foreach (var id in Running)
@@ -69,7 +70,7 @@ public sealed class ZooKeeperQuorum : IDisposable
                 var status = await FourLetterClient.TryAskAsync(ClientPorts[id - 1], "srvr");
                 if (status?.Contains("Mode: leader", StringComparison.Ordinal) == true) return id;
             }
-            await Task.Delay(100, timeout.Token);
+            return 0;
         }
     }
 

@@ -43,13 +43,11 @@ public static class FourLetterClient
     /// <param name="failure">Returns why the server will never serve, or null.</param>
     public static async Task<string> WaitUntilServingAsync(int port, Func<string?>? failure = null)
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(90));
-        while (true)
-        {
-            if (failure?.Invoke() is { } reason) throw new InvalidOperationException(reason);
-            var lines = (await TryAskAsync(port, "srvr"))?.Split('\n') ?? [];
-            if (Array.Exists(lines, line => line.StartsWith("Mode:", StringComparison.Ordinal))) return lines[0].Split(' ', ',', '-')[2];
-            await Task.Delay(100, timeout.Token);
-        }
+        var status = await Poll.ForAsync(
+            () => failure?.Invoke() is { } why ? throw new InvalidOperationException(why) : TryAskAsync(port, "srvr"),
+            static answer => answer?.Contains("\nMode:", StringComparison.Ordinal) == true,
+            TimeSpan.FromSeconds(90),
+            intervalMs: 100);
+        return status!.Split(' ', ',', '-', '\n')[2];
     }
 }

@@ -98,14 +98,13 @@ public sealed class AuthorsTests
     {
         await using var client = await ZabClient.ConnectAsync(server, []);
         var history = (await Zab.Get(server).Actors).History;
-        using var timeout = new CancellationTokenSource(Timeout);
-        while (true)
-        {
-            // A server can apply a write that only the others have journalled so far.
-            var part = await history.Ask<JournalPart>(new ReadJournal(0, 0, int.MaxValue), timeout.Token);
-            Assert.Null(part.Failure);
-            if (part.Batches.SelectMany(TxnCodec.Decode).Any(txn => txn.Header.SessionId == client.SessionId)) return part.Batches;
-            await Task.Delay(10, timeout.Token);
-        }
+        // A server can apply a write that only the others have journalled so far.
+        var journal = await Poll.ForAsync(
+            () => history.Ask<JournalPart>(new ReadJournal(0, 0, int.MaxValue), Timeout),
+            part => part.Failure is not null
+                || part.Batches.SelectMany(TxnCodec.Decode).Any(txn => txn.Header.SessionId == client.SessionId),
+            Timeout);
+        Assert.Null(journal.Failure);
+        return journal.Batches;
     }
 }
