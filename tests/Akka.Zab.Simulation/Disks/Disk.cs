@@ -104,6 +104,9 @@ internal sealed class Disk(World world, Server server)
         var longest = request switch { ReplayMessages => 2_000, DeleteMessagesTo => 3_000, _ => 1_000 };
         world.After(world.Chance.Next(100, longest), () => WhenStillThere(life, () =>
         {
+            // A snapshot's writer waits for this reply, and a real store always gives one.
+            if (wentBackIn == life && request is DeleteSnapshots lost)
+                sender.Tell(new DeleteSnapshotsSuccess(lost.Criteria));
             if (wentBackIn == life && request is DeleteMessagesTo or DeleteSnapshots)
                 return;
             if (request is DeleteMessagesTo delete)

@@ -35,6 +35,16 @@ public class SeedTests(ITestOutputHelper output)
         Assert.True(missing.Length == 0, $"Never come across: {string.Join("; ", missing)}");
     }
 
+    /// <summary>In these, a server installs the leader's snapshot just after its database has gone back.</summary>
+    [Fact]
+    [Trait("Tier", "System")]
+    public void Seeds_with_a_rare_order_of_faults_run_clean()
+    {
+        var seeds = Seeds.RunAll([4637, 16791]);
+
+        Assert.True(seeds.Failures.Count == 0, seeds.Report());
+    }
+
     [Fact]
     [Trait("Tier", "System")]
     public void One_seed_is_one_run_byte_for_byte()
