@@ -53,7 +53,10 @@ internal sealed class EpochNegotiation(
         if (Epoch != 0 && info.AcceptedEpoch > Epoch)
         {
             // That server can never join this epoch, and there may be a quorum of such servers.
-            term.StepDown($"server {info.Server} has accepted epoch {info.AcceptedEpoch} already");
+            // If it was excluded, it must not win the next round: its journal may still be stalled.
+            term.StepDown(
+                $"server {info.Server} has accepted epoch {info.AcceptedEpoch} already",
+                new Departure(Excluded: bootstrap.WasExcluded(info.Server) ? info.Server : 0));
             return;
         }
 
