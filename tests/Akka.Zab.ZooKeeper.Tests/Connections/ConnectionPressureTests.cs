@@ -41,11 +41,12 @@ public class ConnectionPressureTests : ConnectionTestKit
         var ask = Enumerable.Range(1, 2000).Select(i => Get(i, "/a")).ToArray();
         await client.SendAsync(ask);
         for (var read = 0; read < 2000; read += (await Session.ExpectMsgAsync<ClientRequests>()).Requests.Length) ;
-        var before = GC.GetTotalMemory(forceFullCollection: true);
+        // The delivering thread encodes the replies. The heap's size would also count the tests that run in parallel.
+        var before = GC.GetAllocatedBytesForCurrentThread();
         for (var i = 1; i <= 2000; i++) sink.Deliver([new ClientOutput(i, 1, reply)]);
-        var after = GC.GetTotalMemory(forceFullCollection: true);
+        var after = GC.GetAllocatedBytesForCurrentThread();
         // 2 GB of replies are owed.
-        Assert.InRange(after - before, -16 << 20, 16 << 20);
+        Assert.InRange(after - before, 1, 16 << 20);
         client.Hang();
         client.Connection.Abort();
     }
