@@ -38,7 +38,7 @@ internal sealed class TreePageChecks(IPage page, Uri address, ZabClient zab)
         await page.GotoAsync($"{server.Address}tree?at={Path}");
         await Expect(page.Locator("[data-live]")).ToHaveCountAsync(1);
         await checks.Button("New child…").ClickAsync();
-        await Expect(checks.Dialog).ToContainTextAsync("It inherits the ACL of its parent");
+        await Expect(checks.Dialog).ToContainTextAsync("It inherits the ACL of its parent, and is open if");
     }
 
     async Task EditsChangeOnlyWhatWasTypedAsync()

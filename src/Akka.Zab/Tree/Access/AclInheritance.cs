@@ -32,8 +32,9 @@ internal static class AclInheritance
     public static bool IsOwn(IReadOnlyList<Acl>? acl, ReadOnlySpan<char> parentPath, IReadOnlyList<Acl>? parentAcl) =>
         acl is not null && (parentAcl is null || IsExempt(parentPath) || !acl.ToHashSet().SetEquals(parentAcl));
 
-    // These two are read-only in production, so nobody could use their children.
-    private static bool IsExempt(ReadOnlySpan<char> parentPath) => parentPath is "" or PathRules.ZooKeeper;
+    /// <summary>True for the two parents that are read-only in production: nobody could use their children.</summary>
+    /// <param name="parentPath">The parent's path; empty for the root.</param>
+    public static bool IsExempt(ReadOnlySpan<char> parentPath) => parentPath is "" or PathRules.ZooKeeper;
 
     // An ACL that everyone may replace only fences, as in YARN, whose next leader must be able to use the children.
     private static bool Protects(IReadOnlyList<Acl> acl) => !AclRules.Permits(acl, Permissions.Admin, Identities.None);
