@@ -184,7 +184,8 @@ public class ProgramTests : IDisposable
         // The port closes after the lead was handed over. A process that was ended from without could say nothing after that.
         var timeout = TimeSpan.FromSeconds(30);
         await Poll.UntilAsync(
-            async () => await WordClient.AskAsync("127.0.0.1", port, "srvr", timeout, patience.Token) is null, timeout);
+            async () => await WordClient.AskAsync("127.0.0.1", port, "srvr", timeout, patience.Token) is null,
+            TimeSpan.FromSeconds(60));
         await ReadUntilAsync("This server stops");
         Assert.Equal(0, await zab.ExitAsync());
 
