@@ -26,7 +26,6 @@ internal sealed class InitFolder(string folder)
     /// <summary>Sends <c>srvr</c> over TLS. Returns null if the server does not answer.</summary>
     public async Task<string?> TryGetStatusAsync(IPEndPoint server, TimeSpan timeout)
     {
-        using var limit = new CancellationTokenSource(timeout);
         using var own = X509Certificate2.CreateFromPemFile(ClientCertificate);
         using var authority = X509CertificateLoader.LoadCertificateFromFile(Authority);
         var options = new SslClientAuthenticationOptions
@@ -40,17 +39,6 @@ internal sealed class InitFolder(string folder)
                 RevocationMode = X509RevocationMode.NoCheck,
             },
         };
-        try
-        {
-            await using var stream = new SslStream(await RawSession.DialAsync(server, limit.Token));
-            await stream.AuthenticateAsClientAsync(options, limit.Token);
-            await stream.WriteAsync("srvr"u8.ToArray(), limit.Token);
-            using var reader = new StreamReader(stream);
-            return await reader.ReadToEndAsync(limit.Token);
-        }
-        catch (Exception e) when (e is System.Net.Sockets.SocketException or IOException or OperationCanceledException)
-        {
-            return null;
-        }
+        return await FourLetterClient.TryAskAsync(server, "srvr", timeout, options);
     }
 }

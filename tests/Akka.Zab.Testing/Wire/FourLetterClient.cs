@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 using System.Text;
 
@@ -11,21 +12,26 @@ public static class FourLetterClient
     /// <param name="endpoint">The client port.</param>
     /// <param name="word">The command.</param>
     /// <param name="timeout"><see cref="FrameStream.DefaultTimeout"/> by default.</param>
-    public static async Task<string> AskAsync(IPEndPoint endpoint, string word, TimeSpan? timeout = null)
+    /// <param name="tls">For a port with TLS.</param>
+    public static async Task<string> AskAsync(
+        IPEndPoint endpoint, string word, TimeSpan? timeout = null, SslClientAuthenticationOptions? tls = null)
     {
         using var limit = new CancellationTokenSource(timeout ?? FrameStream.DefaultTimeout);
-        await using var stream = await RawSession.DialAsync(endpoint, limit.Token);
+        await using var plain = await RawSession.DialAsync(endpoint, limit.Token);
+        await using var stream = tls is null ? plain : new SslStream(plain);
+        if (tls is not null) await ((SslStream)stream).AuthenticateAsClientAsync(tls, limit.Token);
         await stream.WriteAsync(Encoding.ASCII.GetBytes(word), limit.Token);
         using var reader = new StreamReader(stream);
         return await reader.ReadToEndAsync(limit.Token);
     }
 
     /// <summary>Returns the answer, or null if the server is unreachable or does not finish answering in time.</summary>
-    public static async Task<string?> TryAskAsync(IPEndPoint endpoint, string word, TimeSpan timeout)
+    public static async Task<string?> TryAskAsync(
+        IPEndPoint endpoint, string word, TimeSpan timeout, SslClientAuthenticationOptions? tls = null)
     {
         try
         {
-            return await AskAsync(endpoint, word, timeout);
+            return await AskAsync(endpoint, word, timeout, tls);
         }
         catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
         {
