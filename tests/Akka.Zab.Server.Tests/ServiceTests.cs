@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net.Sockets;
+using System.Runtime.Versioning;
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
@@ -22,6 +23,32 @@ public sealed class ServiceTests : IDisposable
     [InlineData("a=\"b\\c\";", "\"a=\\\"b\\\\c\\\";\"")]
     public void An_argument_reaches_the_server_as_it_was_given(string argument, string expected)
         => Assert.Equal(expected, ServiceUnit.Quote(argument));
+
+    [Theory]
+    [InlineData(null, "User=zab\n#")]
+    [InlineData("/a b/$1%", "User=zab\nEnvironment=\"DOTNET_ROOT=/a b/$1%%\"\n")]
+    public void The_unit_finds_the_same_runtime(string? root, string expected) =>
+        Assert.Contains(expected, $"{new ServiceUnit("server 1", "zab", ["zab"], "zab.env", 0) { DotnetRoot = root }}");
+
+    [Theory]
+    [InlineData("nobody", "700", "755", "")]
+    [InlineData("nobody", "711", "744", "zab")]
+    [InlineData("nobody", "711", "755", null)]
+    [InlineData("not-created-yet", "700", "755", "")]
+    [InlineData("root", "700", "700", null)]
+    [Trait("Tier", "System")]
+    [UnsupportedOSPlatform("windows")]
+    public void A_program_that_the_account_cannot_run_is_found(string user, string folder, string file, string? closed)
+    {
+        var program = Path.Combine(_folder, "zab");
+        File.WriteAllText(program, "");
+        File.SetUnixFileMode(program, (UnixFileMode)Convert.ToInt32(file, 8));
+        File.SetUnixFileMode(_folder, (UnixFileMode)Convert.ToInt32(folder, 8));
+
+        var obstacle = new ServiceAccount(user).Obstacle(program, execute: true);
+
+        Assert.Equal(closed is null ? null : Path.Combine(_folder, closed), obstacle);
+    }
 
     /// <summary>The test opens the notification socket in place of systemd.</summary>
     [Fact]

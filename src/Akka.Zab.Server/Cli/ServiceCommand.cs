@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Runtime.InteropServices;
 using Akka.Zab.Server.Configuration;
 
 namespace Akka.Zab.Server.Cli;
@@ -45,7 +46,30 @@ internal static class ServiceCommand
             .. options.Sets.SelectMany(static set => (string[])["--set", set]),
         ];
         Console.WriteLine(new ServiceUnit(
-            ServerSummary.Name(plan.Settings), user, command, Path.ChangeExtension(options.ConfigFile, ".env"), plan.Settings.MaxConnections));
+            ServerSummary.Name(plan.Settings), user, command, Path.ChangeExtension(options.ConfigFile, ".env"), plan.Settings.MaxConnections)
+        {
+            DotnetRoot = Environment.GetEnvironmentVariable("DOTNET_ROOT"),
+        });
+        WarnOfClosedFiles(user, options.ConfigFile);
         return ExitCode.Ok;
+    }
+
+    static void WarnOfClosedFiles(string user, string configFile)
+    {
+        var account = new ServiceAccount(user);
+        Warn(
+            account.Obstacle(ThisProgram.Command[0], execute: true)
+                ?? account.Obstacle(Path.Combine(AppContext.BaseDirectory, "zab.dll"), execute: false)
+                ?? account.Obstacle(RuntimeEnvironment.GetRuntimeDirectory(), execute: true),
+            "Install zab and .NET for all accounts, then generate the unit again. Example: "
+                + "dotnet tool install --tool-path /opt/zab Akka.Zab.Server");
+        Warn(account.Obstacle(configFile, execute: false), "Let it read the settings, for example with chown.");
+
+        void Warn(string? obstacle, string remedy)
+        {
+            if (obstacle is null) return;
+            Console.Error.WriteLine(
+                $"warning: The service cannot start unless the account {user} has access to {obstacle}. {remedy}");
+        }
     }
 }

@@ -17,6 +17,14 @@ internal sealed record ServiceUnit(string Name, string User, IReadOnlyList<strin
     // Linux's default maximum per process (fs.nr_open).
     const int MaxFiles = 1 << 20;
 
+    /// <summary>The value of DOTNET_ROOT, by which the program finds a runtime in an unusual place.</summary>
+    public string? DotnetRoot { get; init; }
+
+    // In this setting, systemd expands specifiers but no variables.
+    string RuntimeLine => string.IsNullOrEmpty(DotnetRoot)
+        ? ""
+        : $"\nEnvironment={Quote($"DOTNET_ROOT={DotnetRoot}").Replace("$$", "$", StringComparison.Ordinal)}";
+
     /// <summary>The unit's text.</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"""
         [Unit]
@@ -29,7 +37,7 @@ internal sealed record ServiceUnit(string Name, string User, IReadOnlyList<strin
         [Service]
         Type=notify
         ExecStart={string.Join(' ', Command.Select(Quote))}
-        User={User}
+        User={User}{RuntimeLine}
         # Environment variables that the settings refer to, one NAME=value per line.
         EnvironmentFile=-{Variables.Replace("%", "%%", StringComparison.Ordinal)}
         # The single-file program extracts a native library to this folder.
