@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Akka.Zab.Client.Remoting;
 
 namespace Akka.Zab.Server.Cli.Init;
 
@@ -50,8 +51,13 @@ internal sealed class PrivateCa : IDisposable
         if (host is not null)
         {
             var names = new SubjectAlternativeNameBuilder();
-            if (IPAddress.TryParse(host, out var address)) names.AddIpAddress(address);
-            else names.AddDnsName(host);
+            // ZooKeeper's Java client verifies the name that an address resolves back to.
+            string[] hosts = CertificateRules.IsLoopback(host) ? [host, "localhost", "127.0.0.1", "::1"] : [host];
+            foreach (var one in hosts.Distinct())
+            {
+                if (IPAddress.TryParse(one, out var address)) names.AddIpAddress(address);
+                else names.AddDnsName(one);
+            }
             request.CertificateExtensions.Add(names.Build());
         }
         using var issued = request.Create(Certificate, ValidFrom, _expiry, RandomNumberGenerator.GetBytes(16));
