@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Configuration;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.Client.Transport;
 
 namespace Akka.Zab.Client;
@@ -11,6 +12,8 @@ namespace Akka.Zab.Client;
 /// </summary>
 /// <remarks>
 /// The inherited properties can be changed. A certificate context or chain policy that you replace is not renewed.
+/// <see cref="ZabClient"/> trusts each CA in the file without its root, unless you replace the chain policy. Your
+/// validation callback receives the errors that remain.
 /// </remarks>
 public sealed class ZabTlsOptions : SslClientAuthenticationOptions
 {
@@ -46,11 +49,21 @@ public sealed class ZabTlsOptions : SslClientAuthenticationOptions
     {
         var current = _files.Read();
         if (copy.ClientCertificateContext == _initial.Certificate) copy.ClientCertificateContext = current.Certificate;
-        if (_policy is null || copy.CertificateChainPolicy != _policy || current.Authorities == _initial.Authorities)
-            return current.Problem;
-        var trusted = (copy.CertificateChainPolicy = _policy.Clone()).CustomTrustStore;
-        trusted.Clear();
-        trusted.AddRange(_policy.CustomTrustStore.Except(_initial.Authorities!).Concat(current.Authorities!).ToArray());
+        if (_policy is null || copy.CertificateChainPolicy != _policy) return current.Problem;
+        var policy = copy.CertificateChainPolicy = _policy.Clone();
+        var trusted = policy.CustomTrustStore;
+        if (current.Authorities != _initial.Authorities)
+        {
+            trusted.Clear();
+            trusted.AddRange(_policy.CustomTrustStore.Except(_initial.Authorities!).ToArray());
+            trusted.AddRange(current.Authorities!);
+        }
+        // Each handshake would otherwise wait for the download of a root that is not needed.
+        if (trusted.Count > 0 && !trusted.Any(TrustAnchors.IsRoot)) policy.DisableCertificateDownloads = true;
+        var own = copy.RemoteCertificateValidationCallback;
+        copy.RemoteCertificateValidationCallback = (sender, certificate, chain, errors) =>
+            own?.Invoke(sender, certificate, chain, TrustAnchors.Apply(chain, errors))
+            ?? TrustAnchors.Require(chain, errors);
         return current.Problem;
     }
 }

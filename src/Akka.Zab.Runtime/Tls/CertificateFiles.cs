@@ -136,6 +136,6 @@ internal static class CertificateFiles
         return last >= 0 && text.AsSpan(last).Count("-----") < 4;
     }
 
-    private static bool IsAuthority(X509Certificate2 certificate) =>
+    public static bool IsAuthority(X509Certificate2 certificate) =>
         certificate.Extensions.OfType<X509BasicConstraintsExtension>().Any(static c => c.CertificateAuthority);
 }

@@ -125,7 +125,7 @@ internal sealed class Tls
     {
         if (_settings.Validator is { } validator)
         {
-            return validator(certificate, chain, peer, errors, _log)
+            return validator(certificate, chain, peer, TrustAnchors.Apply(chain, errors), _log)
                 ? null
                 : certificate is null ? "it presented no certificate"
                 : $"{Certificates.Name(certificate)} was rejected by the application's validation callback";

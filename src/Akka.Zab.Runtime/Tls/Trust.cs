@@ -58,8 +58,8 @@ internal sealed class Trust
         if (IsRevoked(certificate, chain)) return $"{Certificates.Name(certificate)} is revoked";
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
             return $"{Certificates.Name(certificate)} does not match the host name";
-        if (errors == SslPolicyErrors.None || IsListed(certificate, chain)) return null;
-        var reasons = chain?.ChainStatus.Select(static status => status.StatusInformation.Trim()).Distinct() ?? [];
+        if (TrustAnchors.Apply(chain, errors, _revoked?.Invoke()) == SslPolicyErrors.None) return null;
+        var reasons = TrustAnchors.Faults(chain).Select(static status => status.StatusInformation.Trim()).Distinct();
         return $"{Certificates.Name(certificate)} is not trusted: {string.Join("; ", reasons)}";
     }
 
@@ -78,15 +78,6 @@ internal sealed class Trust
         _revoked?.Invoke() is { } revoked
         && (revoked.Contains(certificate)
             || (chain is not null && chain.ChainElements.Any(element => revoked.Contains(element.Certificate))));
-
-    /// <summary>
-    /// True if the file has this very certificate, and only its issuer is in doubt. Java trust stores often list each server's
-    /// self-signed certificate, and OpenSSL tries only one of those that share a subject.
-    /// </summary>
-    private bool IsListed(X509Certificate2 certificate, X509Chain? chain) =>
-        chain is not null
-        && chain.ChainStatus.All(static status => status.Status is X509ChainStatusFlags.UntrustedRoot or X509ChainStatusFlags.PartialChain)
-        && _authorities?.Invoke().Any(listed => listed.RawDataMemory.Span.SequenceEqual(certificate.RawDataMemory.Span)) == true;
 
     private static Func<T> KeepLastValid<T>(Func<T> read, LimitedLog log)
     {

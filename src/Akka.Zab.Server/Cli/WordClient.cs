@@ -93,8 +93,13 @@ internal static class WordClient
         options.TargetHost ??= host;
         options.RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
         {
+            errors = TrustAnchors.Apply(chain, errors);
             if (certificate is X509Certificate2 presented)
-                failure = TlsFailure(errors == SslPolicyErrors.None ? tls.ExplainRejection() : tls.ExplainServerCertificate(host, presented, chain));
+            {
+                failure = TlsFailure(errors == SslPolicyErrors.None
+                    ? tls.ExplainRejection()
+                    : tls.ExplainServerCertificate(host, presented, chain, errors));
+            }
             return errors == SslPolicyErrors.None;
         };
         await using var encrypted = new SslStream(stream);

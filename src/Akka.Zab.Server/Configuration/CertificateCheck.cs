@@ -99,8 +99,17 @@ internal sealed class CertificateCheck
         var key = $"{section}.authorities";
         var all = Try(CertificateFiles.Read(
             key, Text(key) ?? "", content => CertificateFiles.Authorities(content, Text($"{key}-password"))));
-        if (all is not null && CertificateRules.DateWarning([.. all], _now) is { } warning)
+        if (all is null) return;
+        if (CertificateRules.DateWarning([.. all], _now) is { } warning)
             _warnings.Add(Finding(key, $"{warning}. Replace this CA, or remove it if it is unused."));
+        _warnings.AddRange(
+            from issuing in all
+            where CertificateFiles.IsAuthority(issuing) && !TrustAnchors.IsRoot(issuing)
+                && all.Any(above => above.Subject == issuing.Issuer)
+            select Finding(
+                key,
+                $"the file has the CA \"{issuing.Subject}\" and also its issuer \"{issuing.Issuer}\", whose other CAs "
+                + "can therefore issue any identity. Remove the issuer, unless you trust them all."));
     }
 
     /// <summary>Validates the certificate as a peer with the same settings would, apart from its dates.</summary>

@@ -82,12 +82,13 @@ internal sealed class TlsOptions(
     {
         if (certificate is null)
             return clientCertificates == ClientCertificates.Required ? "it presented no certificate" : null;
-        // Who names the authorities may have them sign what they like.
-        if (suppressValidation || (trust.HasAuthorities && IsOnlyForOtherUse(chain, errors))) errors = SslPolicyErrors.None;
-        return trust.Refuses(certificate, chain, errors);
+        if (suppressValidation) return trust.Refuses(certificate, chain, SslPolicyErrors.None);
+        // A certificate from a configured CA needs no clientAuth, which the TLS stack always demands.
+        return trust.HasAuthorities && IsForOtherUse(chain)
+            ? new PeerCertificate(certificate, chain).RefusalBy(trust)
+            : trust.Refuses(certificate, chain, errors);
     }
 
-    static bool IsOnlyForOtherUse(X509Chain? chain, SslPolicyErrors errors) =>
-        errors == SslPolicyErrors.RemoteCertificateChainErrors
-        && chain!.ChainStatus.All(static status => status.Status == X509ChainStatusFlags.NotValidForUsage);
+    static bool IsForOtherUse(X509Chain? chain) =>
+        chain?.ChainStatus.Any(static status => status.Status == X509ChainStatusFlags.NotValidForUsage) == true;
 }

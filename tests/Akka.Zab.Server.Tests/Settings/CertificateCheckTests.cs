@@ -8,6 +8,8 @@ public sealed class CertificateCheckTests
 
     [Theory]
     [InlineData("good", "", "^$")]
+    [InlineData("issuer listed", "", "^$")]
+    [InlineData("both listed", "", "^warning .*authorities: .*CN=Issuing.*CN=Root.*$")]
     [InlineData("soon", "", "^warning .*zab.conf, line .* expires in 5 days")]
     [InlineData("expired", "akka.zab.client-port.tls.enabled = on", "^error .* expired on .*$")]
     [InlineData("expired", $"{Ssl}.certificate.path = FOLDER", "^error .* expired on ")]
@@ -28,10 +30,12 @@ public sealed class CertificateCheckTests
         var own = issuer.File(issuer.Sign(
             "CN=server", IPAddress.Parse(kind == "elsewhere" ? "127.0.0.2" : "127.0.0.1"),
             now.AddDays(kind switch { "soon" => 5.5, "expired" => -1, _ => 90 }), []));
+        var authorities = kind.EndsWith("listed", StringComparison.Ordinal) ? issuer.PemFile() : root.PemFile();
+        if (kind == "both listed") File.AppendAllText(authorities, $"\n{root.Certificate.ExportCertificatePem()}");
         var file = files.Write("zab.conf", $$"""
             akka.remote.dot-netty.tcp.enable-ssl = on
             {{Ssl}}.certificate { {{Authority.Settings(own)}} }
-            {{Ssl}}.authorities = "{{root.PemFile().Escaped()}}"
+            {{Ssl}}.authorities = "{{authorities.Escaped()}}"
             akka.zab { server-id = 1, secret = "0123456789abcdef0123456789abcdef", members = [
               { id = 1, address = "akka.ssl.tcp://zab@127.0.0.1:4051" }
               { id = 2, address = "akka.ssl.tcp://zab@127.0.0.1:4052" }

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.Client.Transport;
 using Akka.Zab.Server.Cli.Output;
 
@@ -32,13 +33,14 @@ internal sealed record ClientTls(ClientTlsFiles Files, string? ServerName = null
     }
 
     /// <summary>Explains why a server's certificate failed validation.</summary>
-    public string ExplainServerCertificate(string host, X509Certificate2 certificate, X509Chain? chain)
+    public string ExplainServerCertificate(
+        string host, X509Certificate2 certificate, X509Chain? chain, SslPolicyErrors errors)
     {
-        var statuses = chain?.ChainStatus ?? [];
-        if (statuses.Any(static one => one.Status is X509ChainStatusFlags.UntrustedRoot or X509ChainStatusFlags.PartialChain))
+        var statuses = errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors) ? TrustAnchors.Faults(chain) : [];
+        if (statuses.Any(TrustAnchors.IsUnknownIssuer))
         {
             return $"its certificate is from the untrusted CA {TerminalText.Quote(certificate.Issuer)}; "
-                + (Authorities is null ? "name the CA's file with --ca or ZAB_CA" : "the file of --ca or ZAB_CA must have that CA and its root");
+                + (Authorities is null ? "name the CA's file with --ca or ZAB_CA" : "the file of --ca or ZAB_CA must have that CA");
         }
         if (chain?.ChainElements.Select(static element => OutOfDate(element.Certificate)).OfType<string>().FirstOrDefault() is { } outOfDate)
             return $"its certificate {outOfDate}";

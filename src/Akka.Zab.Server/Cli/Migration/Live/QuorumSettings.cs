@@ -25,8 +25,8 @@ internal sealed class QuorumSettings(string file)
         return host =>
         {
             var options = new ClientTls(files, host).CreateOptions();
-            // Without a callback, the error names the cause.
-            if (ignored != SslPolicyErrors.None) options.RemoteCertificateValidationCallback = (_, _, _, errors) => (errors & ~ignored) == 0;
+            options.RemoteCertificateValidationCallback =
+                (_, _, chain, errors) => TrustAnchors.Require(chain, errors & ~ignored);
             return options;
         };
     }
