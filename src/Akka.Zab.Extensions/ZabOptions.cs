@@ -87,6 +87,12 @@ public sealed class ZabOptions
     /// </summary>
     public TimeSpan StartTimeout { get; set; }
 
+    /// <summary>
+    /// When a stopping host cancels this client's leader, partitioned and scheduled services. An undefined value fails
+    /// host startup. Default <see cref="WorkStopOrder.AfterWebServer"/>.
+    /// </summary>
+    public WorkStopOrder WorkStopOrder { get; set; }
+
     /// <summary>The parent znode of the locks of <see cref="IZabLockProvider"/>. Default <c>/locks</c>.</summary>
     public string LockPath { get; set; } = "/locks";
 

@@ -78,6 +78,9 @@ internal sealed class ZabOptionsValidator(string name, string section, Func<bool
         if (of.MaxOutstandingRequests < 1)
             yield return $"{Key(nameof(of.MaxOutstandingRequests))} is {of.MaxOutstandingRequests}, but must be at " +
                 "least 1.";
+        if (!Enum.IsDefined(of.WorkStopOrder))
+            yield return $"{Key(nameof(of.WorkStopOrder))} is {of.WorkStopOrder}, but must be one of " +
+                $"{string.Join(", ", Enum.GetNames<WorkStopOrder>())}.";
         if (Refused(() => Chroot.Check(of.Chroot.Trim())) is { } chroot)
             yield return $"{Key(nameof(of.Chroot))} is invalid: {chroot}";
         if (Refused(() => Paths.Check(of.LockPath)) is { } path)

@@ -103,6 +103,7 @@ public static class ZabServiceCollectionExtensions
         services.TryAddScoped<Leadership>();
         services.TryAddScoped<ILeadership>(static scope => scope.GetRequiredService<Leadership>());
         services.TryAddScoped<T>();
+        WebServerDrain.Register(services);
         return services.AddSingleton<IHostedService>(all => StoppedBeforeSession(all, client, new LeaderService<T>(
             path, id ?? $"{Environment.MachineName}-{Environment.ProcessId}", all, client)));
     }

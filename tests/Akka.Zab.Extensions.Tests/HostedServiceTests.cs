@@ -117,7 +117,7 @@ public class HostedServiceTests(DenyOpenServer server)
         var journal = new Journal { Id = "a" };
         await using var services = new ServiceCollection().AddSingleton(journal).AddLogging()
             .AddLeaderService<Work>("/leader").AddKeyedSingleton<IZabClientProvider>("", clients).BuildServiceProvider();
-        var leader = Assert.Single(services.GetServices<IHostedService>());
+        var leader = Assert.Single(services.GetServices<IHostedService>().OfType<BackgroundService>());
         await leader.StartAsync(CancellationToken.None);
         await OneServer.UntilAsync(() => journal.Entries.Length == 1);
         await leader.StopAsync(CancellationToken.None);

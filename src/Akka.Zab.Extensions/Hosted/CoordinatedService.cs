@@ -2,12 +2,13 @@ using Akka.Zab.Client.Recipes;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 
 namespace Akka.Zab.Extensions;
 
 /// <summary>
 /// The lifetime of leader, partitioned and scheduled services. A service joins its recipe when the application has
-/// started, and its work is cancelled and awaited before the host's other services stop.
+/// started, and its work is cancelled and awaited as the <see cref="WorkStopOrder"/> says.
 /// </summary>
 internal abstract partial class CoordinatedService : BackgroundService, IHostedLifecycleService
 {
@@ -17,9 +18,11 @@ internal abstract partial class CoordinatedService : BackgroundService, IHostedL
     private readonly IHostApplicationLifetime? _lifetime;
     private readonly WorkTimeouts _timeouts;
     private readonly Lazy<Task> _drained;
+    private readonly bool _stopsFirst;
 
     protected CoordinatedService(
-        IServiceProvider services, string client, WorkTracker work, WorkTimeouts timeouts, ILogger log)
+        IServiceProvider services, string client, WorkTracker work, WorkTimeouts timeouts, ILogger log,
+        WebServerDrain? drain = null)
     {
         (Work, Log) = (work, log);
         _scopes = services.GetRequiredService<IServiceScopeFactory>();
@@ -28,6 +31,12 @@ internal abstract partial class CoordinatedService : BackgroundService, IHostedL
         _drained = new Lazy<Task>(() => Task.WhenAny(Work.Idle, Task.Delay(_timeouts.Stop)));
         Sessions = new SessionSource(services.GetRequiredKeyedService<IZabClientProvider>(client).GetAsync);
         Retries = new RetryPolicy(RetryScope.All) { IsFatal = IsFatal, Report = ReportRetry, Observe = work.Observe };
+        _stopsFirst = services.GetService<IOptionsMonitor<ZabOptions>>()?.Get(client).WorkStopOrder switch
+        {
+            WorkStopOrder.First => true,
+            WorkStopOrder.ReverseRegistration => false,
+            _ => drain?.TryAdd(this) != true,
+        };
     }
 
     public WorkTracker Work { get; }
@@ -38,14 +47,22 @@ internal abstract partial class CoordinatedService : BackgroundService, IHostedL
 
     protected RetryPolicy Retries { get; }
 
-    private bool IsStopping =>
-        _stop.IsCancellationRequested || _lifetime?.ApplicationStopping.IsCancellationRequested == true;
+    /// <summary>True if the recipe starts failed work again, while its other work continues.</summary>
+    protected virtual bool RestartsFailedWork => false;
+
+    private bool IsHostStopping => _lifetime?.ApplicationStopping.IsCancellationRequested == true;
+
+    private bool IsStopping => _stop.IsCancellationRequested || (_stopsFirst && IsHostStopping);
 
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public async Task StoppingAsync(CancellationToken cancellationToken)
+    public Task StoppingAsync(CancellationToken cancellationToken) =>
+        _stopsFirst ? StopWorkAsync(cancellationToken) : Task.CompletedTask;
+
+    /// <summary>Cancels the work, and waits until it has ended or is overdue.</summary>
+    public async Task StopWorkAsync(CancellationToken cancellationToken)
     {
         BeginStop();
         if (Work.Idle.IsCompleted) return;
@@ -66,8 +83,9 @@ internal abstract partial class CoordinatedService : BackgroundService, IHostedL
         try
         {
             await WaitForStartupAsync().ConfigureAwait(false);
+            if (IsHostStopping) BeginStop();
             // Callbacks run in reverse order, so this one precedes those that the start-up has registered.
-            using var stopping = _lifetime?.ApplicationStopping.Register(BeginStop);
+            using var stopping = _stopsFirst ? _lifetime?.ApplicationStopping.Register(BeginStop) : null;
             Work.Publish();
             await RunAsync(_stop.Token).ConfigureAwait(false);
         }
@@ -103,12 +121,10 @@ internal abstract partial class CoordinatedService : BackgroundService, IHostedL
         }
         catch (Exception e)
         {
-            if (IsStopping)
-            {
-                // The shutdown can break the work before it reaches the token, by which recipes judge a failure.
-                BeginStop();
+            // The shutdown can break the work before it reaches the token, by which recipes judge a failure.
+            if (IsStopping || (IsHostStopping && !RestartsFailedWork)) BeginStop();
+            if (_stop.IsCancellationRequested || (IsHostStopping && e is OperationCanceledException))
                 await Task.Delay(Timeout.Infinite, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
             var wasCancelled = e is OperationCanceledException && stop.IsCancellationRequested;
             Work.Count(wasCancelled ? WorkTracker.Stopped : WorkTracker.Failed);
             throw;

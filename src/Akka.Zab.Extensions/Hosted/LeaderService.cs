@@ -9,7 +9,7 @@ namespace Akka.Zab.Extensions;
 internal sealed partial class LeaderService<T>(string path, string id, IServiceProvider services, string client)
     : CoordinatedService(
         services, client, new WorkTracker("election", path), WorkTimeouts.Leader,
-        services.GetRequiredService<ILogger<LeaderService<T>>>())
+        services.GetRequiredService<ILogger<LeaderService<T>>>(), services.GetRequiredService<WebServerDrain>())
     where T : class, IHostedService
 {
     private bool _serviceFailed;

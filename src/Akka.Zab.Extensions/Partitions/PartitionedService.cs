@@ -10,9 +10,11 @@ internal sealed partial class PartitionedService<T>(
     PartitionSettings settings, IServiceProvider services, string client)
     : CoordinatedService(
         services, client, new WorkTracker("partition", settings.Path), WorkTimeouts.Default,
-        services.GetRequiredService<ILogger<PartitionedService<T>>>())
+        services.GetRequiredService<ILogger<PartitionedService<T>>>(), services.GetRequiredService<WebServerDrain>())
     where T : class, IHostedService
 {
+    protected override bool RestartsFailedWork => true;
+
     protected override Task RunAsync(CancellationToken stopping)
     {
         var partitions = new ZabPartitions(

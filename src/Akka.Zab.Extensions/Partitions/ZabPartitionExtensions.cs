@@ -38,6 +38,7 @@ public static class ZabPartitionExtensions
         services.TryAddScoped<ScopedPartition>();
         services.TryAddScoped<IPartition>(static scope => scope.GetRequiredService<ScopedPartition>());
         services.TryAddScoped<T>();
+        WebServerDrain.Register(services);
         return services.AddSingleton(all => ZabServiceCollectionExtensions.StoppedBeforeSession(
             all, client, new PartitionedService<T>(settings, all, client)));
     }
