@@ -31,9 +31,9 @@ data:
 
       # The first members. Change them later with "zab members".
       members = [
-        { id = 1, address = "akka.ssl.tcp://zab@zab-0.zab:4051", client = "zab-0.zab:2281" }
-        { id = 2, address = "akka.ssl.tcp://zab@zab-1.zab:4051", client = "zab-1.zab:2281" }
-        { id = 3, address = "akka.ssl.tcp://zab@zab-2.zab:4051", client = "zab-2.zab:2281" }
+        { id = 1, address = "akka.ssl.tcp://zab@zab-0.zab:4051" }
+        { id = 2, address = "akka.ssl.tcp://zab@zab-1.zab:4051" }
+        { id = 3, address = "akka.ssl.tcp://zab@zab-2.zab:4051" }
       ]
       reconfig = on
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.RegularExpressions;
 using Akka.Zab.Client;
 
 namespace Akka.Zab.Server.Tests;
@@ -178,10 +179,50 @@ public class MembersTests
         var spec = $"3={new Uri(ensemble.Addresses[2]).Authority}:1:observer;127.0.0.1:{ensemble.Ports[2]}";
         Assert.Contains(
             "another version than expected", await ZabAsync(1, ["members", "add", spec, "--from-version", "1", .. session]));
-        Assert.Contains(
-            ":1:observer;", await ZabAsync(0, ["members", "add", spec, "--from-version", version, .. session]));
+        var added = await ZabAsync(0, ["members", "add", spec, "--from-version", version, .. session]);
+        Assert.Contains(":1:observer;", added);
+        Assert.Contains("warning: /zookeeper/config publishes client addresses", added);
+        await ZabAsync(0, ["lead", "--to", $"{3 - other}", .. session]);
+        await Poll.UntilAsync(() => ensemble.Log(3 - other).Contains("members unpublish"), _patience);
         Assert.Contains(
             "--version-is must be", await ZabAsync(1, ["members", "remove", "3", "--from-version", "x", .. session]));
+    }
+
+    [Fact]
+    public async Task The_command_that_the_check_names_removes_stored_client_addresses_for_good()
+    {
+        await using var ensemble = new ServerProcesses();
+        await StartPublishingAsync(ensemble, weight: 2);
+        string[] session = ["--servers", ensemble.Hosts, "--auth", "super:secret"];
+        var before = await RunAsync(["members", "list", .. session]);
+        Assert.Equal(3, before.Count(character => character == ';'));
+
+        var command = (await WaitForAsync(CheckAsync, advice => advice.Length > 0)).Split(' ');
+        var after = await RunAsync([.. command, .. session]);
+
+        Assert.Equal(Regex.Replace(before, ";.*|version=.*", ""), Regex.Replace(after, "version=.*", ""));
+        await WaitForAsync(CheckAsync, advice => advice.Length == 0);
+
+        // The new leader still has the addresses in its settings.
+        await RunAsync(["lead", "--to", $"{(await ensemble.LeaderAsync() % 3) + 1}", .. session]);
+        Assert.Equal(after, await RunAsync(["members", "list", .. session]));
+        Assert.Equal(after, await RunAsync([.. command, .. session]));
+
+        // This file has no client addresses, so the check can find them only in the running server's data.
+        async Task<string> CheckAsync()
+        {
+            var folder = Path.Combine(ensemble.Folder, "1");
+            var file = Assert.Single(Directory.GetFiles(folder, "*.conf"));
+            var output = await RunAsync(["check", file, "--data", folder, .. Options]);
+            return Regex.Match(output, "warning: .*Curator.*\"zab (.+?)\"").Groups[1].Value;
+        }
+
+        static async Task<string> RunAsync(string[] arguments)
+        {
+            var (exitCode, output, errors) = await InProcessCommand.RunAsync(arguments);
+            Assert.True(exitCode == 0, errors);
+            return output;
+        }
     }
 
     [Fact]
@@ -241,7 +282,8 @@ public class MembersTests
     [ToolFact(ZkCli)]
     public async Task ZkCli_reconfigures_the_ensemble()
     {
-        await using var ensemble = await StartAsync();
+        await using var ensemble = new ServerProcesses();
+        await StartPublishingAsync(ensemble);
         var leader = await ensemble.LeaderAsync();
         var server = leader == 1 ? 2 : 1;
         var leaving = 6 - leader - server;
@@ -294,8 +336,18 @@ public class MembersTests
         return all[..^1];
     }
 
-    static Task<ServerProcesses> StartAsync() => ServerProcesses.StartAsync(
-        "--set", "akka.zab.reconfig=on", "--set", $"akka.zab.acl.super-digest={_superDigest}");
+    static Task<ServerProcesses> StartAsync() => ServerProcesses.StartAsync(Options);
+
+    static string[] Options => ["--set", "akka.zab.reconfig=on", "--set", $"akka.zab.acl.super-digest={_superDigest}"];
+
+    /// <summary>Starts servers whose settings have client addresses.</summary>
+    static Task StartPublishingAsync(ServerProcesses ensemble, int weight = 1)
+    {
+        var members = ensemble.Addresses.Select((address, i) => $$"""
+            { id = {{i + 1}}, address = "{{address}}", client = "127.0.0.1:{{ensemble.Ports[i]}}", weight = {{weight}} }
+            """);
+        return ensemble.RestartAsync([.. Options, "--set", $"akka.zab.members=[{string.Join(',', members)}]"]);
+    }
 
     static async Task<ZabClient> AdminAsync(string servers)
     {

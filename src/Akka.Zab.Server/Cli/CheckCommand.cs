@@ -34,6 +34,8 @@ internal static class CheckCommand
         foreach (var warning in check.Warnings) Console.WriteLine($"warning: {warning}");
         if (check.Plan is not null && DatabaseCheck.FindSharing(check.Plan) is { } shared)
             Console.WriteLine($"warning: {shared}");
+        if (check.Plan is not null && ClientAddressCheck.Find(check.Plan.Settings) is { } published)
+            Console.WriteLine($"warning: {published}");
         foreach (var problem in check.Problems) Console.Error.WriteLine($"zab: {problem}");
         return check.Problems.Count == 0 ? ExitCode.Ok : ExitCode.Refused;
     }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text;
 using Akka.Zab.Client;
+using Akka.Zab.Protocol;
 
 namespace Akka.Zab.Server.Cli;
 
@@ -12,7 +13,7 @@ internal static class MembersCommand
 
     public static Command Create() => new("members", "Shows or changes the members of a running ensemble.")
     {
-        List(), Add(), Remove(), Set(),
+        List(), Add(), Remove(), Set(), Unpublish(),
     };
 
     static Command List()
@@ -32,7 +33,7 @@ internal static class MembersCommand
         var session = new EnsembleSession();
         var servers = new Argument<string[]>("server")
         {
-            Description = "ID=HOST:PORT:PORT2[:participant|observer][;CLIENT-HOST:CLIENT-PORT]. PORT is the port "
+            Description = "ID=HOST:PORT:PORT2[:participant|observer]. PORT is the port "
                 + "of the server's actor system. ZooKeeper's format requires PORT2, which is not used: write any other number.",
             Arity = ArgumentArity.OneOrMore,
         };
@@ -41,7 +42,7 @@ internal static class MembersCommand
         {
             servers, version,
         };
-        return Ready(command, session, parsed => async client => Print(await client.ReconfigureAsync(
+        return Ready(command, session, parsed => async client => PrintAndWarn(await client.ReconfigureAsync(
             [.. parsed.GetRequiredValue(servers).Select(Named)], [], Version(parsed.GetValue(version)))));
     }
 
@@ -94,9 +95,27 @@ internal static class MembersCommand
         return Ready(command, session, parsed =>
         {
             var text = Read(parsed.GetRequiredValue(file));
-            return async client => Print(await client.ReconfigureAsync(text, Version(parsed.GetValue(version))));
+            return async client => PrintAndWarn(await client.ReconfigureAsync(text, Version(parsed.GetValue(version))));
         });
     }
+
+    static Command Unpublish() => Ready(
+        new Command("unpublish", "Removes the client addresses, with which Curator replaces its connection string."),
+        new EnsembleSession(),
+        _ => async client => Print(await UnpublishAsync(client)));
+
+    static async Task<string> UnpublishAsync(ZabClient client)
+    {
+        var config = await ReadConfigAsync(client);
+        if (Publishing(config) is not { } ensemble) return config;
+        // Only a whole configuration keeps weights and groups. The version protects a concurrent change.
+        return await client.ReconfigureAsync(
+            EnsembleText.Of(ClientAddresses.Remove(ensemble.Members), ensemble.Version), ensemble.Version);
+    }
+
+    /// <summary>Parses a configuration; returns null if it has no client addresses.</summary>
+    static Ensemble? Publishing(string config) =>
+        EnsembleText.TryParse(config, out var ensemble) && ClientAddresses.AreIn(ensemble.Members) ? ensemble : null;
 
     static Command Ready(Command command, EnsembleSession session, Func<ParseResult, Func<ZabClient, Task>> ask)
     {
@@ -136,4 +155,10 @@ internal static class MembersCommand
     }
 
     static void Print(string config) => Console.WriteLine(config);
+
+    static void PrintAndWarn(string config)
+    {
+        if (Publishing(config) is not null) Console.Error.WriteLine($"warning: {ClientAddresses.Warning}");
+        Print(config);
+    }
 }

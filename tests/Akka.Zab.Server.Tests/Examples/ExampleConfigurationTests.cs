@@ -20,6 +20,7 @@ public class ExampleConfigurationTests
         var plan = ServerPlan.Read(new ServerOptions(Path.Combine(Repository.Hocon, file), null, [], null, false));
         var (config, settings) = (plan.Config, plan.Settings);
         Assert.Empty(plan.Given.Notes);
+        Assert.Null(ClientAddressCheck.Find(settings with { HistoryArchive = null, Backups = null }));
         var needed = Math.Max(settings.Peer.MaxBatchBytes, 1 << 20) + (64 << 10);
         Assert.True(config.GetByteSize("akka.remote.dot-netty.tcp.maximum-frame-size", 0) >= needed);
         if (settings.Self.Address is { } address)

@@ -33,7 +33,7 @@ internal sealed record DevOptions(
         var members = string.Concat(Ids.Select(member =>
             $$"""
 
-                { id = {{member}}, address = "{{RemoteAddress(member)}}", client = "{{ClientAddress(member)}}" }
+                { id = {{member}}, address = "{{RemoteAddress(member)}}" }
             """));
         return $$"""
             # Written by "zab dev" at every start.

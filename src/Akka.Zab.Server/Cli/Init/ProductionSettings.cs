@@ -14,7 +14,7 @@ internal sealed record ProductionSettings(string Id, string Secret, string Admin
         var (listen, ca) = (Quote(server.ListenAddress), InConfig("ca.pem"));
         var system = $"akka.ssl.tcp://{plan.SeedNodesFor ?? MemberAddresses.DefaultSystemName}";
         var members = plan.Servers.Select(member =>
-            $$"""{ id = {{member.Id}}, address = "{{system}}@{{member.At(member.Ports.Akka)}}", client = "{{member.At(member.Ports.Client)}}" }""");
+            $$"""{ id = {{member.Id}}, address = "{{system}}@{{member.At(member.Ports.Akka)}}" }""");
         return $$"""
             # Mutual TLS between the servers, and for Akka clients. The certificate also serves the other two ports. Certificate
             # files can be replaced without a restart.

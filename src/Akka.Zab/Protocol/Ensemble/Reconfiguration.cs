@@ -1,4 +1,5 @@
 using Akka.Zab.Client;
+using Akka.Zab.Tree;
 
 namespace Akka.Zab.Protocol;
 
@@ -52,13 +53,22 @@ internal static class Reconfiguration
     {
         if (!HasAddresses(configured))
             return null;
-        var silent = configured.Members.Select(static member => member with { Client = "" }).ToArray();
+        var silent = ClientAddresses.Remove(configured.Members);
         var members = reconfigurable ? configured.Members : silent;
         if (recorded is null)
             return members;
+        if (reconfigurable && WasRequested(recorded))
+            return null;
         // What was written while it could not be changed lacks the clients' addresses.
         return IsSame(recorded.Members, members) || (reconfigurable && !IsSame(recorded.Members, silent)) ? null : members;
     }
+
+    /// <summary>
+    /// True if a client's reconfiguration made the record. A record of the settings has an epoch's zxid 0 as its
+    /// version, or a version in epoch 0 if it was imported.
+    /// </summary>
+    private static bool WasRequested(Ensemble recorded) =>
+        Zxid.Epoch(recorded.Version) != 0 && Zxid.Counter(recorded.Version) != 0;
 
     private static bool IsSame(IReadOnlyList<Member> some, IReadOnlyList<Member> others) =>
         EnsembleText.Of(some, 0) == EnsembleText.Of(others, 0);

@@ -31,6 +31,9 @@ internal sealed class MembershipChanges(
     {
         if (Reconfiguration.ToRecord(Context.Ensemble, Membership.Recorded(tree), Context.Reconfigurable) is { } members)
             batcher.AddOwn(new RecordEnsemble(members));
+        // New settings, such as those of a newer manifest, leave the stored addresses in place.
+        if (ClientAddresses.AreIn(membership.Latest.Members) && !ClientAddresses.AreIn(Context.Ensemble.Members))
+            Log.Warning("Server {0}: {1}", Self, ClientAddresses.Warning);
         // Data of format version 1 has no ensemble id.
         if (history.EnsembleId == 0 && Reconfiguration.HasAddresses(membership.Latest))
             batcher.AddOwn(new Readmit(0));
