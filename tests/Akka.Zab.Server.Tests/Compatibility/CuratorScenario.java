@@ -56,7 +56,7 @@ public final class CuratorScenario {
             Talk.check(client.blockUntilConnected(30, TimeUnit.SECONDS), "not connected");
             clients.add(client);
         }
-        framework(clients.get(0));
+        framework(clients.get(0), Talk.chrootOf(arguments[0]));
         locks(clients);
         elections(clients);
         barriers(clients);
@@ -64,7 +64,10 @@ public final class CuratorScenario {
         caches(clients);
         nodes(clients);
         queue(clients);
+        expiry(arguments[0], clients.get(1), clients.get(2));
         reconnect(clients);
+        for (CuratorFramework client : clients)
+            Talk.equal(arguments[0], client.getZookeeperClient().getCurrentConnectionString());
         clients.get(0).sync().forPath("/");
         clients.get(0).delete().guaranteed().deletingChildrenIfNeeded().forPath("/");
         for (CuratorFramework client : clients) client.close();
@@ -72,7 +75,7 @@ public final class CuratorScenario {
         System.exit(0);
     }
 
-    private static void framework(CuratorFramework client) throws Exception {
+    private static void framework(CuratorFramework client, String chroot) throws Exception {
         Talk.equal("/f/a/b", client.create().creatingParentContainersIfNeeded().forPath("/f/a/b", bytes("b")));
         Stat stat = new Stat();
         Talk.equal("b", new String(client.getData().storingStatIn(stat).forPath("/f/a/b"), UTF_8));
@@ -87,7 +90,8 @@ public final class CuratorScenario {
             client.transactionOp().create().forPath("/f/t", bytes("t")),
             client.transactionOp().setData().forPath("/f/or", bytes("3")),
             client.transactionOp().delete().forPath("/f/t"));
-        Talk.equal("/f/t", results.get(1).getResultPath());
+        // ZooKeeper's client leaves the chroot in the results of a multi, so Curator misses its namespace there.
+        Talk.equal(chroot.isEmpty() ? "/f/t" : chroot + "/curator/f/t", results.get(1).getResultPath());
         BlockingQueue<Integer> codes = new LinkedBlockingQueue<>();
         client.create().inBackground((c, event) -> codes.add(event.getResultCode())).forPath("/f/background");
         Talk.equal(0, Talk.next(codes));
@@ -264,6 +268,23 @@ public final class CuratorScenario {
         Talk.equal((byte) 0, first.get()[0]);
         for (byte i = 1; i < 5; i++) Talk.equal(i, out.poll(30, TimeUnit.SECONDS)[0]);
         Talk.equal(null, out.poll());
+    }
+
+    /** A client's next session has the same chroot, so it still waits for a lock that another client holds. */
+    private static void expiry(String hosts, CuratorFramework holder, CuratorFramework client) throws Exception {
+        InterProcessMutex held = new InterProcessMutex(holder, "/held");
+        held.acquire();
+        BlockingQueue<ConnectionState> states = new LinkedBlockingQueue<>();
+        client.getConnectionStateListenable().addListener((c, state) -> states.add(state));
+
+        Talk.expire(hosts, client.getZookeeperClient().getZooKeeper());
+        Talk.eventually(() -> Talk.next(states) == ConnectionState.LOST, "the session was not lost");
+        Talk.eventually(() -> Talk.next(states) == ConnectionState.RECONNECTED, "there is no new session");
+        InterProcessMutex wanted = new InterProcessMutex(client, "/held");
+        Talk.check(!wanted.acquire(50, TimeUnit.MILLISECONDS), "two have the lock");
+        held.release();
+        Talk.check(wanted.acquire(30, TimeUnit.SECONDS), "the lock was not passed on");
+        wanted.release();
     }
 
     /** The server of the one that leads is killed: it goes on with the same session, and leads again. */

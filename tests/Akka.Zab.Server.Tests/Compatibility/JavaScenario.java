@@ -30,9 +30,12 @@ import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 /** ZooKeeper's own client for Java, through all that it has. */
 public final class JavaScenario {
     private static String hosts;
+    /** The client applies no chroot to getEphemerals or to the results of a multi. */
+    private static String chroot;
 
     public static void main(String[] arguments) throws Exception {
         hosts = arguments[0];
+        chroot = Talk.chrootOf(hosts);
         try (Client zk = new Client(); Client other = new Client()) {
             data(zk);
             manyAtOnce(zk);
@@ -74,12 +77,14 @@ public final class JavaScenario {
         Talk.fails(Code.UNIMPLEMENTED, () -> zk.create(
             "/java/ttl", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_WITH_TTL, new Stat(), 1000));
         Talk.fails(Code.NOTEMPTY, () -> { zk.delete("/java", -1); return null; });
-        Talk.fails(Code.BADARGUMENTS, () -> { zk.delete("/zookeeper", -1); return null; });
+        Talk.fails(chroot.isEmpty() ? Code.BADARGUMENTS : Code.NONODE,
+            () -> { zk.delete("/zookeeper", -1); return null; });
         Talk.equal(Set.of("a", "box", "e", "e-0000000002", "s-0000000001"), Set.copyOf(zk.getChildren("/java", false)));
         Talk.equal(5, zk.getChildren("/java", false, stat).size());
         Talk.equal(5, stat.getNumChildren());
         Talk.equal(5, zk.getAllChildrenNumber("/java"));
-        Talk.equal(Set.of("/java/e", "/java/e-0000000002"), Set.copyOf(zk.getEphemerals("/java")));
+        Talk.equal(Set.of(chroot + "/java/e", chroot + "/java/e-0000000002"),
+            Set.copyOf(zk.getEphemerals(chroot + "/java")));
         zk.delete("/java/s-0000000001", 0);
         Talk.equal(5, ZKUtil.listSubTreeBFS(zk, "/java").size());
         Talk.equal(true, new String(zk.getConfig(false, stat)).contains("server.3="));
@@ -91,7 +96,7 @@ public final class JavaScenario {
             Op.create("/java/m", bytes("m"), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT),
             Op.create("/java/m/s-", bytes("m"), Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL_SEQUENTIAL),
             Op.setData("/java/m", bytes("mm"), 0), Op.delete("/java/m/s-0000000000", -1)));
-        Talk.equal("/java/m/s-0000000000", ((OpResult.CreateResult) results.get(2)).getPath());
+        Talk.equal(chroot + "/java/m/s-0000000000", ((OpResult.CreateResult) results.get(2)).getPath());
         Talk.equal(1, ((OpResult.SetDataResult) results.get(3)).getStat().getVersion());
         Talk.fails(Code.NONODE, () -> zk.multi(List.of(
             Op.delete("/java/m", -1), Op.delete("/java/none", -1), Op.setData("/java/a", null, -1))));
@@ -154,7 +159,7 @@ public final class JavaScenario {
         zk.addAuthInfo("digest", bytes("bob:pw"));
         zk.create("/java/mine", bytes("m"), Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
         if (secure) {
-            Talk.equal(Set.of(new ACL(Perms.ALL, bob), new ACL(Perms.ALL, new Id("x509", "CN=app"))),
+            Talk.equal(Set.of(new ACL(Perms.ALL, bob), new ACL(Perms.ALL, new Id("x509", "CN=orders"))),
                 Set.copyOf(zk.getACL("/java/mine", null)));
             // The other client has the same certificate, so the checks below need an ACL without it.
             zk.delete("/java/mine", 0);
@@ -173,7 +178,7 @@ public final class JavaScenario {
         Talk.fails(Code.BADVERSION, () -> zk.setACL("/java/mine", Ids.OPEN_ACL_UNSAFE, 0));
         Set<String> who = new TreeSet<>();
         zk.whoAmI().forEach(info -> who.add(info.getAuthScheme() + ":" + info.getUser()));
-        Talk.equal(secure, who.remove("x509:CN=app"));
+        Talk.equal(secure, who.remove("x509:CN=orders"));
         Talk.equal(Set.of("digest:bob", "ip:127.0.0.1"), who);
     }
 
@@ -230,13 +235,7 @@ public final class JavaScenario {
         brief.create("/java/brief", null, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
         Talk.surely(() -> Talk.catchUp(other));
         Talk.check(other.exists("/java/brief", gone) != null, "/java/brief is not there");
-        // Another connection takes the session over and closes it; the first one is told that it has expired.
-        BlockingQueue<KeeperState> states = new LinkedBlockingQueue<>();
-        brief.states.clear();
-        ZooKeeper thief = new ZooKeeper(
-            hosts, 10_000, event -> states.add(event.getState()), brief.getSessionId(), brief.getSessionPasswd());
-        Talk.equal(KeeperState.SyncConnected, Talk.next(states));
-        thief.close();
+        Talk.expire(hosts, brief);
         gone.expect(EventType.NodeDeleted, "/java/brief");
         KeeperState last = null;
         while (last != KeeperState.Expired) last = Talk.next(brief.states);

@@ -75,7 +75,7 @@ public abstract class KazooAndZkCliTests(ScenarioRunner runner)
         own = [make_acl("auth", "", all=True)]
         if options.get("use_ssl"):
             other.set_acls("/scenario/a", own)
-            assert other.get_acls("/scenario/a")[0] == [make_acl("x509", "CN=app", all=True)]
+            assert other.get_acls("/scenario/a")[0] == [make_acl("x509", "CN=orders", all=True)]
         else: raises(InvalidACLError, other.set_acls, "/scenario/a", own)
         raises(InvalidACLError, zk.create, "/scenario/bad", acl=[make_acl("ip", "nowhere", all=True)])
         zk.create("/scenario/here", acl=[make_acl("ip", "127.0.0.0/8", all=True)])
@@ -94,7 +94,8 @@ public abstract class KazooAndZkCliTests(ScenarioRunner runner)
     [ToolFact(ZkCli)]
     public async Task ZkCli_completes_its_scenario()
     {
-        const string commands = """
+        // The Java client applies no chroot to getEphemerals.
+        var commands = $"""
             create /cli first
             create -e /cli/e ephemeral
             create -s /cli/s- sequential
@@ -116,7 +117,7 @@ public abstract class KazooAndZkCliTests(ScenarioRunner runner)
             create /tree/a
             create -e /tree/a/e
             getAllChildrenNumber /tree
-            getEphemerals /tree
+            getEphemerals {runner.Chroot}/tree
             removewatches /tree -a
             addauth digest bob:pw
             whoami
@@ -135,9 +136,10 @@ public abstract class KazooAndZkCliTests(ScenarioRunner runner)
             "Created /cli\n", "Created /cli/e\n", "Created /cli/s-0000000001\n",
             "second", "dataVersion = 1", "[e, s-0000000001]", "numChildren = 2",
             "NodeDataChanged path:/cli",
-            "Created /box\n", "type:NodeCreated path:/tree/a/e", "[/tree/a/e]", "digest: bob", "'digest,'bob:ikIaKsbtGweaHnb/jKn7OHqbunM=",
+            "Created /box\n", "type:NodeCreated path:/tree/a/e", $"[{runner.Chroot}/tree/a/e]",
+            "digest: bob", "'digest,'bob:ikIaKsbtGweaHnb/jKn7OHqbunM=",
             ": cdrwa", "aclVersion = 1", "/tree/a/e\n",
-            "Sync is OK", "Node not empty: /cli", "[zookeeper]"])
+            "Sync is OK", "Node not empty: /cli", runner.Chroot == "" ? "[zookeeper]" : "[]"])
             Assert.True(output.Contains(expected), $"\"{expected}\" is missing in:\n{output}");
     }
 

@@ -21,6 +21,9 @@ public abstract class ScenarioRunner : IAsyncDisposable, IAsyncLifetime
 
     Task<string>? _hosts;
 
+    /// <summary>The path at the end of the connect string; empty for none.</summary>
+    public virtual string Chroot => "";
+
     Task IAsyncLifetime.InitializeAsync() => Task.CompletedTask;
 
     Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();

@@ -2,24 +2,32 @@ using Akka.Zab.Server.Tests.Init;
 
 namespace Akka.Zab.Server.Tests.Compatibility;
 
-/// <summary>Runs client programs against the set-up of <c>zab init</c>, with a client certificate from it.</summary>
+/// <summary>
+/// Runs client programs as the production page says: on the set-up of <c>zab init</c>, with a client certificate from
+/// it, a read-only root and a chroot.
+/// </summary>
 public sealed class SecuredScenarioRunner : ScenarioRunner
 {
     readonly SecuredEnsemble _ensemble = new();
+
+    public override string Chroot => "/orders";
 
     public override ValueTask DisposeAsync() => _ensemble.DisposeAsync();
 
     protected override async Task<string> StartAsync()
     {
         await _ensemble.StartAsync();
-        return _ensemble.Hosts;
+        await _ensemble.CloseRootAsync();
+        return _ensemble.Hosts + Chroot;
     }
 
     protected override Command Configure(Command client) => (client with { Folder = _ensemble.PathOf("clients") })
-        .With("KAZOO_OPTIONS", """{ "use_ssl": true, "ca": "ca.pem", "certfile": "app.pem", "keyfile": "app.pem" }""")
+        .With("KAZOO_OPTIONS", """
+            { "use_ssl": true, "ca": "ca.pem", "certfile": "orders.pem", "keyfile": "orders.pem" }
+            """)
         .With("JDK_JAVA_OPTIONS", """
             -Dzookeeper.client.secure=true -Dzookeeper.clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty
-            -Dzookeeper.ssl.keyStore.location=app.p12 -Dzookeeper.ssl.trustStore.location=ca.pem
+            -Dzookeeper.ssl.keyStore.location=orders.p12 -Dzookeeper.ssl.trustStore.location=ca.pem
             """)
         .With("CLIENT_JVMFLAGS", $"-cp {ZooKeeperProcess.Jar}:{NettyJars}");
 

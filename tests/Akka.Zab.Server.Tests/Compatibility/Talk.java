@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooKeeper;
 
 /** What the Java scenarios have in common: checks, and the test that started them, which kills servers for them. */
@@ -71,6 +72,23 @@ final class Talk {
         Matcher matcher = Pattern.compile("remoteserver:[^ ]*:(\\d+)").matcher(client.toString());
         check(matcher.find(), client);
         return Integer.parseInt(matcher.group(1));
+    }
+
+    /** The path at the end of a connect string; empty for none. */
+    static String chrootOf(String hosts) {
+        return hosts.replaceFirst("^[^/]*", "");
+    }
+
+    /** Ends a session from another connection. Its client may take it back first, so this repeats until it is gone. */
+    static void expire(String hosts, ZooKeeper client) throws Exception {
+        long session = client.getSessionId();
+        byte[] password = client.getSessionPasswd();
+        eventually(() -> {
+            BlockingQueue<KeeperState> states = new LinkedBlockingQueue<>();
+            try (var other = new ZooKeeper(hosts, 10_000, event -> states.add(event.getState()), session, password)) {
+                return next(states) == KeeperState.Expired;
+            }
+        }, "the session did not end");
     }
 
     /** Has the server killed; comes back when it is. */

@@ -32,8 +32,8 @@ class Heard:
             return self.items.pop(0)
 
 
-def connect():
-    zk = KazooClient(hosts=HOSTS, timeout=10, **json.loads(os.environ.get("KAZOO_OPTIONS", "{}")))
+def connect(session=None):
+    zk = KazooClient(hosts=HOSTS, timeout=10, client_id=session, **json.loads(os.environ.get("KAZOO_OPTIONS", "{}")))
     zk.start(PATIENCE)
     return zk
 
@@ -228,6 +228,25 @@ def watchers(clients):
     cache.close()
 
 
+def expiry(clients):
+    """A client's next session has the same chroot, so it still waits for a lock that another client holds."""
+    holder, zk = clients[1:]
+    session, states = zk.client_id, Heard()
+    zk.add_listener(states.put)
+    with holder.Lock("/k/held"):
+        is_alive = True
+        while is_alive:  # the client may take its session back before the other connection has closed it
+            other = connect(session)
+            is_alive = other.client_id in (session, None)
+            other.stop()
+            other.close()
+        while states.take() != KazooState.LOST:
+            pass
+        assert states.take() == KazooState.CONNECTED and zk.client_id != session
+        assert not zk.Lock("/k/held").acquire(blocking=False)
+    assert zk.Lock("/k/held").acquire(timeout=PATIENCE)
+
+
 def port_of(zk):
     return zk._connection._socket.getpeername()[1]
 
@@ -268,7 +287,7 @@ clients[0].ensure_path("/k")
 clients[0].ensure_path("/k/cached")
 for client in clients:
     client.sync("/k")
-for part in (locks, elections, barriers, counters, queues, parties, watchers, reconnect):
+for part in (locks, elections, barriers, counters, queues, parties, watchers, expiry, reconnect):
     part(clients)
 for client in clients:
     client.stop()

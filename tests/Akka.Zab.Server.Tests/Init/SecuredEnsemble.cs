@@ -1,3 +1,4 @@
+using Akka.Zab.Server.Tests.Manual;
 using Akka.Zab.Server.Tests.Settings;
 
 namespace Akka.Zab.Server.Tests.Init;
@@ -39,6 +40,20 @@ internal sealed class SecuredEnsemble : IAsyncDisposable
         var server = _servers[id] = ZabProcess.Start("server", "--config", PathOf($"server-{id}/zab.conf"));
         await server.LineAsync("https://");
         if (!server.Output.Contains("serves after", StringComparison.Ordinal)) await server.LineAsync("serves after");
+    }
+
+    /// <summary>Runs the production page's commands, which create <c>/orders</c> and close the root.</summary>
+    public async Task CloseRootAsync()
+    {
+        var commands = MarkdownPage.Read("src/docs/operate/production.md").Text.Split('\n')
+            .Select(line => line.Split(' ')).Where(words => words is ["zab", "create" or "acl", ..]).ToArray();
+        Assert.NotEmpty(commands);
+        foreach (var words in commands)
+        {
+            var (exitCode, _, errors) = await InProcessCommand.RunAsync(
+                [.. words[1..], "--servers", Hosts, "--ca", PathOf("ca/ca.pem"), "--cert", PathOf("admin/admin.pem")]);
+            Assert.True(exitCode == 0, errors);
+        }
     }
 
     /// <summary>Kills a server, unless it has exited.</summary>

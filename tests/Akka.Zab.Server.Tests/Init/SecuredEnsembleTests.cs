@@ -5,7 +5,6 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
-using Akka.Zab.Server.Tests.Examples;
 
 namespace Akka.Zab.Server.Tests.Init;
 
@@ -71,9 +70,8 @@ public sealed class SecuredEnsembleTests : IAsyncDisposable, IAsyncLifetime
     /// <summary>Runs the page's ACL commands, after which an application that names no ACL is protected.</summary>
     async Task AssertIsolationAsync(ZabClient other)
     {
-        var commands = File.ReadLines(Path.Combine(Repository.Hocon, "../src/docs/operate/production.md"))
-            .Where(line => line.Split(' ') is ["zab", "create" or "acl", ..]).Select(line => $"$ZAB{line[3..]}");
-        await AsAdminAsync(string.Join(" && ", commands.Prepend("$ZAB get /alive")));
+        await AsAdminAsync("$ZAB get /alive");
+        await _servers.CloseRootAsync();
         await using var orders = await ZabClient.ConnectAsync(
             $"127.0.0.1:{_servers.ClientPort}/orders", new ZabClientOptions { Tls = Tls("clients/orders.p12") });
         await new ZabQueue(orders, "/queue").EnqueueAsync([1]);
