@@ -6,7 +6,7 @@ namespace Akka.Zab.Server.Tests.Released;
 
 /// <summary>
 /// A history, a backup and an export of each release since 0.3. In each, <c>größe</c> was "one" and <c>gone</c>
-/// existed. Then a logged-in client set the first to "two", and the second was deleted, since 0.4 as a subtree.
+/// existed. Then a logged-in client set the first to "two", and the second was deleted, in 0.4 as a subtree.
 /// </summary>
 [Trait("Tier", "System")]
 public sealed class ReleasedArchivesTests : IDisposable
@@ -22,6 +22,9 @@ public sealed class ReleasedArchivesTests : IDisposable
     [InlineData("0.4", "größe=two", "zab.backup")]
     [InlineData("0.4", "größe=two", "history")]
     [InlineData("0.4", "gone= größe=one", "history", "--at", "0x10000000a")]
+    [InlineData("0.5", "größe=two", "zab.backup")]
+    [InlineData("0.5", "größe=two", "history")]
+    [InlineData("0.5", "gone=soon größe=one", "history", "--at", "0x100000007")]
     public async Task A_backup_and_a_history_are_verified_and_restored(
         string release, string expected, params string[] source)
     {
@@ -39,6 +42,7 @@ public sealed class ReleasedArchivesTests : IDisposable
     [Theory]
     [InlineData("0.3", "digest:ann")]
     [InlineData("0.4", "digest:digest")]
+    [InlineData("0.5", "digest:ann")]
     public async Task A_history_keeps_its_authors(string release, string author)
     {
         await ExtractAsync(release);
@@ -50,6 +54,7 @@ public sealed class ReleasedArchivesTests : IDisposable
     [Theory]
     [InlineData("0.3")]
     [InlineData("0.4")]
+    [InlineData("0.5")]
     public async Task An_export_is_imported(string release)
     {
         await ExtractAsync(release);
