@@ -17,7 +17,7 @@ internal sealed class SyncFailedException(string path, string cause)
 /// </summary>
 internal static class DurableFiles
 {
-    private const int EINTR = 4, EACCES = 13, EINVAL = 22, ENOTTY = 25, F_FULLFSYNC = 51;
+    private const int EINTR = 4, EBADF = 9, EACCES = 13, EINVAL = 22, ENOTTY = 25, F_FULLFSYNC = 51;
 
     // .NET's own methods return normally after a failed fsync. A DllImport would bypass a preloaded library's fsync.
     private static readonly Lazy<FsyncFunction> Fsync = new(static () =>
@@ -68,7 +68,7 @@ internal static class DurableFiles
     }
 
     /// <inheritdoc cref="SyncContent(FileStream)"/>
-    public static void SyncContent(SafeFileHandle handle, string path)
+    public static void SyncContent(SafeFileHandle handle, string path, bool isFolder = false)
     {
         if (OperatingSystem.IsWindows())
         {
@@ -79,9 +79,9 @@ internal static class DurableFiles
 
         // On macOS, fsync leaves the data in the drive's cache. Network file systems there have nothing stronger.
         var error = OperatingSystem.IsMacOS() ? ErrorOf(() => Control(handle, F_FULLFSYNC)) : EINVAL;
-        if (IsUnsupported(error))
+        if (IsUnsupported(error, isFolder))
             error = ErrorOf(() => Fsync.Value(handle));
-        if (error != 0 && !IsUnsupported(error))
+        if (error != 0 && !IsUnsupported(error, isFolder))
             throw new SyncFailedException(path, Marshal.GetPInvokeErrorMessage(error));
     }
 
@@ -108,7 +108,7 @@ internal static class DurableFiles
         try
         {
             using var handle = new SafeFileHandle(DescriptorOf(directory), ownsHandle: false);
-            SyncContent(handle, folder);
+            SyncContent(handle, folder, isFolder: true);
         }
         finally
         {
@@ -116,7 +116,9 @@ internal static class DurableFiles
         }
     }
 
-    private static bool IsUnsupported(int error) => error is EINVAL or ENOTTY || error == ENOTSUP;
+    // Some file systems refuse to sync a read-only descriptor, which is the only kind that a folder can have.
+    private static bool IsUnsupported(int error, bool isFolder) =>
+        error is EINVAL or ENOTTY || error == ENOTSUP || (isFolder && error == EBADF);
 
     private static int ErrorOf(Func<int> call)
     {

@@ -44,6 +44,7 @@ public sealed class FailingDiskTests : IDisposable
     /// <summary>Runs in the process with the library.</summary>
     internal static void Run(string root)
     {
+        OnlyFoldersMayAnswerEbadf(root);
         foreach (var (writer, call) in _writers.SelectMany(_ => Enum.GetValues<FileCall>(), ValueTuple.Create))
         {
             for (var position = 1; ; position++)
@@ -54,6 +55,15 @@ public sealed class FailingDiskTests : IDisposable
                 if (!faults.WasInjected) break;
             }
         }
+    }
+
+    static void OnlyFoldersMayAnswerEbadf(string folder)
+    {
+        var faults = new FileFaults(FileCall.Sync, 1, FileFaults.EBADF);
+        Assert.Null(faults.Run(() => DurableFiles.SyncFolder(folder)));
+        Assert.True(faults.WasInjected);
+        using var file = File.Create(Path.Combine(folder, "file"));
+        Assert.IsType<SyncFailedException>(faults.Run(() => DurableFiles.Sync(file)));
     }
 
     static void BackupOrExport(FileFaults faults, string folder)

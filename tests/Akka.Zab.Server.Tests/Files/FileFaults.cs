@@ -10,8 +10,10 @@ internal enum FileCall
 }
 
 /// <summary>Fails one system call of the current thread, in a process that has preloaded the library.</summary>
-internal sealed class FileFaults(FileCall call, int position)
+internal sealed class FileFaults(FileCall call, int position, int error = FileFaults.EIO)
 {
+    public const int EIO = 5, EBADF = 9;
+
     public const string Source = """
         #define _GNU_SOURCE
         #include <errno.h>
@@ -19,9 +21,9 @@ internal sealed class FileFaults(FileCall call, int position)
         #include <sys/syscall.h>
         #include <unistd.h>
 
-        static __thread int kind, left;
-        int fail_call(int k, int position) { int before = left; kind = k; left = position; return before; }
-        static int fails(int k) { return k == kind && left > 0 && --left == 0 && (errno = EIO); }
+        static __thread int kind, left, error;
+        int fail_call(int k, int at, int e) { int before = left; kind = k; left = at; error = e; return before; }
+        static int fails(int k) { return k == kind && left > 0 && --left == 0 && (errno = error); }
 
         ssize_t pwrite64(int f, const void *b, size_t n, off64_t at) {
             return fails(0) ? -1 : syscall(SYS_pwrite64, f, b, n, at);
@@ -35,7 +37,7 @@ internal sealed class FileFaults(FileCall call, int position)
     static readonly Lazy<FailCall> _fail = new(() => Marshal.GetDelegateForFunctionPointer<FailCall>(
         NativeLibrary.GetExport(NativeLibrary.GetMainProgramHandle(), "fail_call")));
 
-    delegate int FailCall(FileCall call, int position);
+    delegate int FailCall(FileCall call, int position, int error);
 
     public FileCall Call => call;
 
@@ -45,9 +47,9 @@ internal sealed class FileFaults(FileCall call, int position)
     /// <summary>Runs an action under the fault, and returns its exception.</summary>
     public Exception? Run(Action action)
     {
-        _fail.Value(call, position);
+        _fail.Value(call, position, error);
         var failure = Record.Exception(action);
-        WasInjected = _fail.Value(call, 0) == 0;
+        WasInjected = _fail.Value(call, 0, 0) == 0;
         return failure;
     }
 
