@@ -73,6 +73,30 @@ public sealed class BrokenJournalTests : IDisposable
     }
 
     [Fact]
+    public void A_journal_without_its_first_rows_stops_the_server_although_the_rest_is_consistent()
+    {
+        using (var kit = new Akka.TestKit.Xunit2.TestKit(Sqlite))
+        {
+            var history = Start(kit, kit.CreateTestProbe());
+            kit.ExpectMsg<Recovered>(Patience);
+            history.Tell(new AcceptEpoch(1, 1), kit.TestActor);
+            history.Tell(new EstablishEpoch(2, 1, null, 0, []), kit.TestActor);
+            history.Tell(new AppendBatch(3, Batch(1, 1, 5), 0), kit.TestActor);
+            history.Tell(new AcceptEpoch(4, 2), kit.TestActor);
+            for (var i = 1; i <= 4; i++)
+                Assert.Equal(i, kit.ExpectMsg<Durable>().Number);
+        }
+
+        using (var connection = new SqliteConnection(DataSource))
+        {
+            connection.Open();
+            SqliteTables.Run(connection, "DELETE FROM journal WHERE sequence_number <= 3");
+        }
+
+        Assert.Equal("The first rows of the journal of 'zab-1' are missing.", Refusal());
+    }
+
+    [Fact]
     public void A_damaged_chunk_of_a_snapshot_stops_the_server_with_a_sentence_that_says_which_and_loses_nothing()
     {
         var tree = Trees.Large(Zxid.Of(1, 9), chunks: 2);
