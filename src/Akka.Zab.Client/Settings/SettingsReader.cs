@@ -186,7 +186,8 @@ internal sealed class SettingsReader(Config config, string section)
         var text = value switch
         {
             null => "nothing",
-            _ when value.IsString() => value.GetString(),
+            // Akka.NET reads the text "null" as null, also if it is quoted.
+            _ when value.IsString() => value.GetString() ?? "null",
             // To Akka.NET a list without elements is none, and its text of it says that the value is unknown.
             _ when !value.IsObject() && !value.IsEmpty && value.GetArray().Count == 0 => "[]",
             _ => value.ToString(),

@@ -68,36 +68,54 @@ internal sealed record TransportSettings
         var hostname = config.GetString("hostname", "");
         if (string.IsNullOrWhiteSpace(hostname)) hostname = IPAddress.Any.ToString();
         var publicHostname = config.GetString("public-hostname", "");
-        var publicPort = config.GetInt("public-port", 0);
-        if (!config.GetString("transport-protocol", "tcp").Equals("tcp", StringComparison.OrdinalIgnoreCase))
+        var publicPort = Number("public-port", 0);
+        if (!"tcp".Equals(config.GetString("transport-protocol", "tcp"), StringComparison.OrdinalIgnoreCase))
             throw new ConfigurationException($"{Path}.transport-protocol must be tcp.");
         return new TransportSettings
         {
             Hostname = hostname,
             PublicHostname = string.IsNullOrWhiteSpace(publicHostname) ? hostname : publicHostname,
-            Port = config.GetInt("port", 2552),
+            Port = Number("port", 2552),
             PublicPort = publicPort > 0 ? publicPort : null,
-            MaxFrame = FrameLimit(config.GetByteSize("maximum-frame-size", 128000) ?? 128000),
-            BigEndian = config.GetString("byte-order", "little-endian").ToLowerInvariant() switch
+            MaxFrame = FrameLimit(Bytes("maximum-frame-size", 128000) ?? 128000),
+            BigEndian = config.GetString("byte-order", "little-endian")?.ToLowerInvariant() switch
             {
                 "little-endian" => false,
                 "big-endian" => true,
                 var other => throw new ConfigurationException(
                     $"{Path}.byte-order must be little-endian or big-endian, not {other}."),
             },
-            Backlog = config.GetInt("backlog", 4096),
-            KeepAlive = config.GetBoolean("tcp-keepalive", true),
-            NoDelay = config.GetBoolean("tcp-nodelay", true),
+            Backlog = Number("backlog", 4096),
+            KeepAlive = Flag("tcp-keepalive", true),
+            NoDelay = Flag("tcp-nodelay", true),
             ReuseAddress = OperatingSystem.IsWindows() && config.GetString("tcp-reuse-addr", "off") == "on",
-            SendBuffer = Size(config.GetByteSize("send-buffer-size", 256000)),
-            ReceiveBuffer = Size(config.GetByteSize("receive-buffer-size", 256000)),
-            Family = config.GetBoolean("dns-use-ipv6", false)
+            SendBuffer = Size(Bytes("send-buffer-size", 256000)),
+            ReceiveBuffer = Size(Bytes("receive-buffer-size", 256000)),
+            Family = Flag("dns-use-ipv6", false)
                 ? AddressFamily.InterNetworkV6
                 : AddressFamily.InterNetwork,
-            EnforceFamily = config.GetBoolean("enforce-ip-family", false),
-            ConnectionTimeout = config.GetTimeSpan("connection-timeout", TimeSpan.FromSeconds(15)),
-            Tls = config.GetBoolean("enable-ssl", false),
+            EnforceFamily = Flag("enforce-ip-family", false),
+            ConnectionTimeout = Value(
+                "connection-timeout", "a time", key => config.GetTimeSpan(key, TimeSpan.FromSeconds(15))),
+            Tls = Flag("enable-ssl", false),
         };
+
+        int Number(string name, int standard) => Value(name, "a whole number", key => config.GetInt(key, standard));
+        bool Flag(string name, bool standard) => Value(name, "on or off", key => config.GetBoolean(key, standard));
+        long? Bytes(string name, long standard) => Value(name, "a size", key => config.GetByteSize(key, standard));
+
+        T Value<T>(string key, string expected, Func<string, T> read)
+        {
+            try
+            {
+                return read(key);
+            }
+            catch (Exception)
+            {
+                // Akka.NET's exceptions differ by type of value, and do not name the key.
+                throw new ConfigurationException($"{Path}.{key} must be {expected}, not {config.GetString(key)}.");
+            }
+        }
     }
 
     private static int FrameLimit(long bytes) => bytes is >= SmallestFrameLimit and <= int.MaxValue / 2

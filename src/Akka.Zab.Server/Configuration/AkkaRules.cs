@@ -44,7 +44,8 @@ internal static class AkkaRules
 
     /// <summary>Returns the first seed node that is not a valid address, or null.</summary>
     public static TextSetting? WrongSeedNode(Setting nodes) =>
-        (nodes is ListSetting list ? list.Elements : [nodes]).OfType<TextSetting>()
+        (nodes is ListSetting list ? list.Elements : [nodes])
+            .Select(node => node as TextSetting ?? new TextSetting(node.Location, HoconWriter.Write(node)))
             .FirstOrDefault(node => !SettingsReader.IsAddress(node.Text, out _));
 
     /// <summary>Normalizes a boolean to a spelling that Akka.NET accepts; returns null for other text.</summary>

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Zab.Client;
+using Akka.Zab.Server.Configuration.Hocon;
 using Akka.Zab.Server.Logs;
 
 namespace Akka.Zab.Server.Configuration;
@@ -78,15 +79,22 @@ internal static class ServerConfig
     {
         var applied =
             from transport in config.GetStringList("akka.remote.enabled-transports", ["akka.remote.dot-netty.tcp"])
-            let key = $"{transport}.applied-adapters"
-            let others = config.GetStringList(key, []).Where(name => name != "zab-guard").Select(name => $"\"{name}\", ")
-            select $"{key} = [{string.Concat(others)}zab-guard]";
+            let key = $"{SectionOf(transport, config)}.applied-adapters"
+            let others = config.GetStringList(key, []).Where(name => name is not (null or "zab-guard"))
+            select $"{key} = [{string.Join(", ", others.Append("zab-guard").Select(HoconWriter.Quote))}]";
         // Akka.Remote cannot load an adapter whose type name has a space.
         return ConfigurationFactory.ParseString($"""
             akka.remote.adapters.zab-guard = "Akka.Zab.Remoting.ServerAdapter,Akka.Zab"
             {string.Join('\n', applied)}
             """);
     }
+
+    static string SectionOf(string? transport, Config config) =>
+        transport is { Length: > 0 }
+        && (config.GetValue(transport)?.IsObject() ?? KnownSettings.Find(transport.Split('.')) is SectionSetting)
+            ? transport
+            : throw new ConfigurationException("akka.remote.enabled-transports must name sections "
+                + $"such as akka.remote.dot-netty.tcp, not \"{transport}\".");
 
     /// <summary>
     /// Sets the scheduler's resolution to a fraction of <c>tick-time</c>, from which all ensemble timeouts derive. A coarse

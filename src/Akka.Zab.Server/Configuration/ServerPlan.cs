@@ -93,6 +93,7 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
         RefuseUnknownDatabase(settings.Snapshots);
         GivenFiles.RefuseLikelyMistakes(given.Settings);
         var plan = new ServerPlan(given, settings, ServerConfig.Complete(config, settings));
+        if (plan.HasRemoting) _ = TransportSettings.Read(plan._whole.GetConfig(Tcp));
         MemberSystem.Check(plan.Address, plan.Config, settings);
         plan.RefuseMissingCertificate();
         var folder = settings.DataFolder;
