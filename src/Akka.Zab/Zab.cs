@@ -44,10 +44,11 @@ public sealed class Zab : IExtension
         MemberSystem.Check(system, Settings);
         if (system.Settings.Config.HasPath(HandOver))
             Logging.GetLogger(system, typeof(Zab)).Warning("{0} has no effect any more, and can be removed.", HandOver);
-        var folder = DataFolder.Open(Settings.DataFolder);
+        var stores = MemberStores.Of(system, Settings);
+        var folder = stores.Folder;
         try
         {
-            Settings = Settings with { History = MemberSystem.OpenStores(system, Settings, folder) };
+            Settings = Settings with { History = stores.Attach(system, Settings) };
             ZabMessageSerializer.Register(system);
             system.ActorOf(PublicPaths.Props, ZabSupervisor.Name);
             Metrics = new MemberMetrics(Settings.ServerId);
@@ -60,9 +61,7 @@ public sealed class Zab : IExtension
         }
         catch
         {
-            Settings.History.Tree?.Stop();
-            Settings.History.Mark?.Dispose();
-            folder.Dispose();
+            stores.Dispose();
             throw;
         }
         if (OwnerOnly.IsOpenToOthers(folder.Path))

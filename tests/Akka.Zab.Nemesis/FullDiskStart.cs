@@ -26,7 +26,7 @@ internal static class FullDiskStart
             using var waiting = new CancellationTokenSource();
             try
             {
-                Assert.NotNull(await MemberSystem.WaitForStoresAsync(settings, config, _ => waiting.Cancel(), waiting.Token));
+                (await MemberStores.OpenAsync(settings, config, _ => waiting.Cancel(), waiting.Token)).Dispose();
             }
             catch (OperationCanceledException)
             {
@@ -34,9 +34,8 @@ internal static class FullDiskStart
             }
 
             disk.Free();
-            Assert.NotNull(await MemberSystem.WaitForStoresAsync(settings, config, Assert.Fail, CancellationToken.None));
-            using (var held = DataFolder.Open(settings.DataFolder))
-                DatabaseFiles.ClosePooledConnections(settings, held);
+            using (var stores = await MemberStores.OpenAsync(settings, config, Assert.Fail, CancellationToken.None))
+                DatabaseFiles.ClosePooledConnections(settings, stores.Folder);
             Directory.Delete(settings.DataFolder, recursive: true);
         }
 

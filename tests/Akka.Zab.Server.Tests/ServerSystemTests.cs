@@ -1,8 +1,6 @@
 using System.Net;
-using System.Net.Sockets;
 using Akka.Actor;
-using Akka.Configuration;
-using Akka.Zab.Journal;
+using Akka.Zab.Hosting;
 using Akka.Zab.Server.Host.ClusterMembership;
 using Akka.Zab.Server.Tests.Admin;
 
@@ -13,33 +11,27 @@ public sealed class ServerSystemTests : IDisposable
 {
     readonly string _folder = Directory.CreateTempSubdirectory("zab-system-").FullName;
 
-    /// <summary>The database was up during the server's check, and is down when the actor system needs it.</summary>
     [Fact]
-    public async Task A_start_that_fails_without_its_database_releases_the_ports_for_the_retry()
+    public async Task The_stores_stay_locked_while_the_actor_system_starts_and_a_failed_start_releases_them()
     {
-        // A bound port that does not listen.
-        using var closed = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         var file = Path.Combine(_folder, "zab.conf");
         await File.WriteAllTextAsync(file, $$"""
-            akka.extensions = ["{{typeof(SlowToEnd).FullName}}, {{typeof(SlowToEnd).Assembly.GetName().Name}}"]
+            akka.extensions = ["{{typeof(FolderProbe).FullName}}, {{typeof(FolderProbe).Assembly.GetName().Name}}"]
             akka.zab {
               members = [{ id = 1, address = "akka.tcp://zab@127.0.0.1:{{FreePorts.One()}}" }]
               client-port { host = "127.0.0.1", port = 0 }
-              journal {
-                provider-name = "PostgreSQL.15"
-                connection-string = "Host=127.0.0.1;Port={{((IPEndPoint)closed.LocalEndPoint!).Port}};Username=nobody"
-              }
             }
             """);
-        var plan = ServerPlan.Read(new ServerOptions(file, Path.Combine(_folder, "data"), [], null, false));
+        ServerPlan read(params string[] sets) =>
+            ServerPlan.Read(new ServerOptions(file, Path.Combine(_folder, "data"), sets, null, false));
+        var (wrong, plan) = (read("akka.scheduler.implementation=No.Such.Type"), read());
 
-        for (var attempt = 1; attempt <= 2; attempt++)
-        {
-            var failure = await Assert.ThrowsAsync<ConfigurationException>(
-                () => ServerSystem.StartAsync(plan, ClusterPlan.Of(plan), new KnownNodes()));
-            Assert.True(DatabaseLoss.IsTransient(failure));
-        }
+        await Assert.ThrowsAnyAsync<Exception>(
+            () => ServerSystem.StartAsync(wrong, ClusterPlan.Of(wrong), new KnownNodes()));
+        Assert.True(DataFolder.HasJournal(plan.Settings.DataFolder));
+        await (await ServerSystem.StartAsync(plan, ClusterPlan.Of(plan), new KnownNodes())).StopAsync();
+
+        Assert.Contains("is in use by another server", FolderProbe.Refusal?.Message);
     }
 
     [Fact]
@@ -95,17 +87,15 @@ public sealed class ServerSystemTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 }
 
-/// <summary>Delays an actor system's termination, as a busy machine does.</summary>
-public sealed class SlowToEnd : ExtensionIdProvider<SlowToEnd>, IExtension
+/// <summary>Tries to take the data folder while an actor system starts, before its member does.</summary>
+public sealed class FolderProbe : ExtensionIdProvider<FolderProbe>, IExtension
 {
-    public override SlowToEnd CreateExtension(ExtendedActorSystem system)
+    public static Exception? Refusal { get; private set; }
+
+    public override FolderProbe CreateExtension(ExtendedActorSystem system)
     {
-        CoordinatedShutdown.Get(system).AddTask(
-            CoordinatedShutdown.PhaseBeforeServiceUnbind, "take some time", async () =>
-            {
-                await Task.Delay(TimeSpan.FromSeconds(4.5));
-                return Done.Instance;
-            });
+        var folder = system.Settings.Config.GetString("akka.zab.data-dir");
+        Refusal = Record.Exception(() => DataFolder.Open(folder).Dispose());
         return this;
     }
 }

@@ -1,8 +1,5 @@
 using System.Diagnostics;
-using Akka.Configuration;
-using Akka.Zab.History;
 using Akka.Zab.Hosting;
-using Akka.Zab.Journal;
 using Akka.Zab.Server.Configuration;
 using Akka.Zab.Server.Host.ClusterMembership;
 using Akka.Zab.Server.Host.Logs;
@@ -68,7 +65,7 @@ internal static class ServerHost
             if (watch is not null && inMemory is null) await watch.CheckFirstStartAsync(stop).ConfigureAwait(false);
             using var export = MetricsExport.Start(plan.Settings);
             if (plan.Settings.Admin is not null) http = new HttpPort(plan.Settings);
-            var server = await StartAsync(plan, cluster, knownNodes, http, inMemory, isFirst: true, stop)
+            var server = await ServerSystem.StartAsync(plan, cluster, knownNodes, inMemory, http, stop)
                 .ConfigureAwait(false);
             standby?.OnStarted(server.WhenServingAsync(stop));
             PrintSummary(plan, server.Addresses);
@@ -78,6 +75,7 @@ internal static class ServerHost
             while (true)
             {
                 var began = Stopwatch.GetTimestamp();
+                _ = NotifyWhenServingAsync(server, stop);
                 if (watch is not null) _ = server.WatchAsync(watch);
                 var end = server.EndAsync();
                 await Task.WhenAny(stopRequested.Task, end).ConfigureAwait(false);
@@ -89,8 +87,7 @@ internal static class ServerHost
                 cluster = cluster with { Config = server.Ports.WithFallback(cluster.Config) };
                 await server.StopAsync(restarts: true).ConfigureAwait(false);
                 if (Stopwatch.GetElapsedTime(began) < _stableUptime) await Task.Delay(_pause, stop).ConfigureAwait(false);
-                server = await StartAsync(plan, cluster, knownNodes, http, inMemory: null, isFirst: false, stop)
-                    .ConfigureAwait(false);
+                server = await RestartAsync(plan, cluster, knownNodes, http, stop).ConfigureAwait(false);
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -110,41 +107,24 @@ internal static class ServerHost
         }
     }
 
-    /// <summary>
-    /// Starts an actor system once its databases respond. A restart retries other errors too: the first start succeeded, so they are
-    /// probably transient.
-    /// </summary>
-    static async Task<ServerSystem> StartAsync(
-        ServerPlan plan, ClusterPlan cluster, KnownNodes knownNodes, HttpPort? http, EarlyTree? inMemory, bool isFirst,
-        CancellationToken stop)
+    /// <summary>Retries errors, because after a successful first start they are probably transient.</summary>
+    static async Task<ServerSystem> RestartAsync(
+        ServerPlan plan, ClusterPlan cluster, KnownNodes knownNodes, HttpPort? http, CancellationToken stop)
     {
-        // A failed attempt releases the tree that was in memory.
-        for (; ; inMemory = null)
+        while (true)
         {
-            var tree = inMemory ?? await ReadTreeAsync(plan, cluster, stop).ConfigureAwait(false);
             try
             {
-                var server = await ServerSystem.StartAsync(plan, cluster, knownNodes, tree, http).ConfigureAwait(false);
-                _ = NotifyWhenServingAsync(server, stop);
-                return server;
+                return await ServerSystem.StartAsync(plan, cluster, knownNodes, null, http, stop).ConfigureAwait(false);
             }
-            catch (ConfigurationException e) when (DatabaseLoss.IsTransient(e))
+            catch (Exception e) when (e is not (OutOfMemoryException or DamagedDataException))
             {
-                // The database became unreachable again; retry.
-            }
-            catch (Exception e) when (!isFirst && e is not OutOfMemoryException)
-            {
+                stop.ThrowIfCancellationRequested();
                 Console.WriteLine($"This server could not restart its actor system, and retries in {_pause.TotalSeconds} s: {Refusals.Sentence(e)}");
                 await Task.Delay(_pause, stop).ConfigureAwait(false);
             }
         }
     }
-
-    /// <summary>Verifies the stores, and starts to read the tree in parallel with the start of the actor system.</summary>
-    static async Task<EarlyTree?> ReadTreeAsync(ServerPlan plan, ClusterPlan cluster, CancellationToken stop) =>
-        await MemberSystem.WaitForStoresAsync(plan.Settings, cluster.Config, Console.WriteLine, stop).ConfigureAwait(false) is { } stores
-            ? MemberSystem.ReadTree(plan.Settings, cluster.Config.WithFallback(stores))
-            : null;
 
     static async Task NotifyWhenServingAsync(ServerSystem server, CancellationToken stop)
     {

@@ -7,7 +7,6 @@ using Akka.Event;
 using Akka.Zab.Client.Remoting;
 using Akka.Zab.History;
 using Akka.Zab.Hosting;
-using Akka.Zab.Journal;
 using Akka.Zab.Remoting;
 using Akka.Zab.Server.Configuration;
 using Akka.Zab.Server.Host.ClusterMembership;
@@ -35,19 +34,24 @@ internal sealed class ServerSystem
     ServerSystem(ActorSystem system, ZooKeeperPort port, Task<string?> stopped, Task restartRequested, HttpPort? http) =>
         (_system, _port, _stopped, _restartRequested, _http) = (system, port, stopped, restartRequested, http);
 
-    /// <summary>Starts the actor system and opens the ports.</summary>
+    /// <summary>Opens the stores once they are available, starts the actor system, and opens the ports.</summary>
     /// <param name="plan">The server's validated configuration.</param>
     /// <param name="cluster">The actor system's configuration and its role in the Akka cluster.</param>
     /// <param name="knownNodes">The cluster nodes known from earlier actor systems.</param>
-    /// <param name="tree">The stored tree, if it is already being read.</param>
+    /// <param name="tree">The tree, if this process has just journalled it.</param>
     /// <param name="http">The HTTP port that serves the member; null for none.</param>
+    /// <param name="stop">Cancels the wait for the stores.</param>
     public static async Task<ServerSystem> StartAsync(
-        ServerPlan plan, ClusterPlan cluster, KnownNodes knownNodes, EarlyTree? tree = null, HttpPort? http = null)
+        ServerPlan plan, ClusterPlan cluster, KnownNodes knownNodes, EarlyTree? tree = null, HttpPort? http = null,
+        CancellationToken stop = default)
     {
+        RefuseTakenPorts(plan, cluster.Config);
+        var stores = await MemberStores.OpenAsync(plan.Settings, cluster.Config, Console.WriteLine, stop, tree)
+            .ConfigureAwait(false);
         ActorSystem? system = null;
         try
         {
-            system = Create(plan, cluster.Config, tree);
+            system = Create(plan, cluster.Config, stores);
             BackgroundGcThread.Start(system.Scheduler);
             IdleEndpoints.CoverAll(system);
             var member = Zab.Get(system);
@@ -57,13 +61,9 @@ internal sealed class ServerSystem
             if (http is not null) await http.AttachAsync(system).ConfigureAwait(false);
             return new ServerSystem(system, port, member.WhenStopped, restartRequested, http);
         }
-        catch (Exception e)
+        catch
         {
-            tree?.Stop();
-            if (system is null) throw;
-            // A retry needs the ports, so it waits for the termination. A fatal error waits only for the timeout.
-            var ended = system.Terminate();
-            await (DatabaseLoss.IsTransient(e) ? ended : Task.WhenAny(ended, Task.Delay(_stopTimeout))).ConfigureAwait(false);
+            await Task.WhenAny(ReleaseAsync(system, stores), Task.Delay(_stopTimeout, stop)).ConfigureAwait(false);
             throw;
         }
     }
@@ -123,17 +123,22 @@ internal sealed class ServerSystem
         await _system.Terminate().ConfigureAwait(false);
     }
 
-    static ActorSystem Create(ServerPlan plan, Config config, EarlyTree? tree)
+    static async Task ReleaseAsync(ActorSystem? system, MemberStores stores)
     {
-        RefuseTakenPorts(plan, config);
+        using (stores)
+            await (system?.Terminate() ?? Task.CompletedTask).ConfigureAwait(false);
+    }
+
+    static ActorSystem Create(ServerPlan plan, Config config, MemberStores stores)
+    {
         try
         {
             PortGuard? guard = null;
             var disconnects = new DisconnectLogFilter(peer => guard?.IsServer(peer) ?? true);
             var setup = ActorSystemSetup.Create(
                 BootstrapSetup.Create().WithConfig(config),
-                new LogFilterSetup([disconnects, new ReconnectLogFilter(TimeProvider.System)]));
-            if (tree is not null) setup = setup.And(new EarlyTreeSetup(tree));
+                new LogFilterSetup([disconnects, new ReconnectLogFilter(TimeProvider.System)]),
+                stores);
             var system = ActorSystem.Create(plan.SystemName, setup);
             guard = GuardedTransport.GuardOf(system);
             return system;

@@ -71,7 +71,7 @@ internal sealed class HighWaterMark : IHighWaterMark
     public MarkValue Initial { get; }
 
     /// <summary>Receives a warning when updates start to fail, on any thread.</summary>
-    public Action<string>? Warn { get; init; }
+    public Action<string>? Warn { get; set; }
 
     /// <summary>Reads a mark; null if it is missing (earlier releases wrote none), unreadable or another server's.</summary>
     public static MarkValue? Read(string path, int server)

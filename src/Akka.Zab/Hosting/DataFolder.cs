@@ -91,8 +91,7 @@ internal sealed class DataFolder : IDisposable
 
     /// <summary>Opens the high-water mark of a server.</summary>
     /// <exception cref="ConfigurationException">The file cannot be written.</exception>
-    public HighWaterMark OpenMark(int server, Action<string>? warn = null) =>
-        Access(() => new HighWaterMark(Mark, server) { Warn = warn });
+    public HighWaterMark OpenMark(int server) => Access(() => new HighWaterMark(Mark, server));
 
     /// <summary>Works with the folder's files, and reports their errors as those of the setting.</summary>
     /// <exception cref="ConfigurationException">A file cannot be read or written.</exception>

@@ -62,9 +62,9 @@ internal sealed class OfflineJournal : IAsyncDisposable
             // A database that exists already is marked only once it is known to be empty.
             if (installs && settings.Journal.ConnectionString.Length == 0 && !File.Exists(folder.Journal))
                 RestoreMarker.Create(folder);
-            config = ConfigurationFactory.ParseString(OfflineConfig)
-                .WithFallback(config).WithFallback(MemberSystem.Configuration(settings, config, folder));
-            folder.JournalLock = JournalLock.Acquire(settings, config);
+            var databases = new MemberDatabases(settings, config, folder);
+            databases.Prepare();
+            config = ConfigurationFactory.ParseString(OfflineConfig).WithFallback(databases.Config);
             system = ActorSystem.Create("zab-vote", config);
             var peer = system.ActorOf(OfflinePeer.Props(settings.History with { IsOffline = true }));
             var journal = new OfflineJournal(folder, system, peer)

@@ -105,7 +105,8 @@ public sealed class EarlyTreeTests : ActorTest
 
     private IActorRef Load() => history.ChildActorOf(TreeLoader.Props(store, Id, Begin()));
 
-    private EarlyTree Begin() => MemberSystem.ReadTree(ZabSettings.Read(Sys.Settings.Config), Sys.Settings.Config)!;
+    private EarlyTree Begin() =>
+        MemberStores.ReadTree(ZabSettings.Read(Sys.Settings.Config), Sys.Settings.Config)!;
 
     /// <summary>
     /// Stores the tree in parts, as a server's own snapshot, or in chunks, as a leader's snapshot and those of earlier releases.

@@ -131,13 +131,14 @@ public sealed class PostgresTests : IDisposable
         var settings = ZabSettings.Read(Configuration());
         _server.Value.Stop();
         var said = new TaskCompletionSource<string>();
-        var waiting = MemberSystem.WaitForStoresAsync(settings, Configuration(), said.SetResult, CancellationToken.None);
+        var waiting = MemberStores.OpenAsync(settings, Configuration(), said.SetResult, CancellationToken.None);
         Assert.Contains("akka.zab.journal.connection-string cannot be used", await said.Task.WaitAsync(Patience));
         Assert.False(waiting.IsCompleted);
 
         _server.Value.Restart();
 
-        await waiting.WaitAsync(Patience);
+        using var stores = await waiting.WaitAsync(Patience);
+        Assert.NotNull(stores.Folder.JournalLock);
     }
 
     private ActorSystem Start(string more = "", bool pooling = false) =>

@@ -1,0 +1,84 @@
+using Akka.Configuration;
+using Akka.Zab.Journal;
+
+namespace Akka.Zab.Hosting;
+
+/// <summary>Configures and prepares the databases of a member's journal and snapshots.</summary>
+internal sealed class MemberDatabases
+{
+    private readonly ZabSettings settings;
+    private readonly DataFolder folder;
+    private readonly bool isSqliteJournal;
+
+    /// <summary>Derives the configuration, without I/O.</summary>
+    /// <param name="settings">The member.</param>
+    /// <param name="config">The configuration of its actor system, without <see cref="Defaults"/>.</param>
+    /// <param name="folder">Its data folder.</param>
+    public MemberDatabases(ZabSettings settings, Config config, DataFolder folder)
+    {
+        (this.settings, this.folder) = (settings, folder);
+        isSqliteJournal = config.GetString($"{settings.Journal.Key}.class", null) is { } plugIn
+            ? plugIn.StartsWith(typeof(SqliteJournal).FullName!, StringComparison.Ordinal)
+            : settings.Journal.HasOwnPlugIn;
+        Defaults = DefaultsOf(settings.Journal, typeof(SqliteJournal), folder.Journal, isSqliteJournal)
+            .WithFallback(DefaultsOf(settings.Snapshots, typeof(SqliteSnapshots), folder.Snapshots, isExclusive: false))
+            .WithFallback(ZabSettings.Reference);
+        Config = config.WithFallback(Defaults);
+    }
+
+    /// <summary>The defaults of <c>akka.zab</c>, with the folder's files for stores that name no database.</summary>
+    public Config Defaults { get; }
+
+    /// <summary>The actor system's configuration with those defaults.</summary>
+    public Config Config { get; }
+
+    /// <summary>Creates and verifies the databases, converts the journal for its plug-in, and locks it.</summary>
+    /// <exception cref="ConfigurationException">
+    /// A database cannot be used, or an acknowledged write could be lost with it.
+    /// </exception>
+    public void Prepare()
+    {
+        StoreSettings[] stores = [settings.Journal, settings.Snapshots];
+        foreach (var store in stores.Where(store => store.IsPostgres).DistinctBy(store => store.ConnectionString))
+            PostgresDatabase.Verify(store);
+        CreateFile(settings.Journal, folder.Journal, isSqliteJournal);
+        CreateFile(settings.Snapshots, folder.Snapshots, isExclusive: false);
+        ConvertJournal();
+        folder.JournalLock = JournalLock.Acquire(settings, Config);
+    }
+
+    private void CreateFile(StoreSettings store, string file, bool isExclusive)
+    {
+        if (store.ConnectionString.Length == 0)
+        {
+            SqliteFile.Prepare(file, isExclusive);
+            DataOwner.Verify(file, settings.ServerId);
+        }
+        else if (DatabaseFiles.NamedFile(store) is { } named)
+        {
+            SqliteFile.TryCreate(named);
+        }
+    }
+
+    private void ConvertJournal()
+    {
+        var journal = settings.Journal;
+        var file = journal.ConnectionString.Length == 0 ? folder.Journal : DatabaseFiles.NamedFile(journal);
+        if (!isSqliteJournal && File.Exists(file))
+            SqliteFile.ShareJournal(file, Config.GetConfig(journal.Key));
+    }
+
+    private static Config DefaultsOf(StoreSettings store, Type plugIn, string file, bool isExclusive)
+    {
+        var set = store.HasOwnPlugIn
+            ? $"{store.Key}.class = {Quoted($"{plugIn.FullName}, {plugIn.Assembly.GetName().Name}")}\n" : "";
+        if (store.ConnectionString.Length == 0)
+        {
+            set += $"{store.Key}.connection-string = {Quoted(SqliteFile.ConnectionString(file))}\n";
+            set += isExclusive ? $"{store.Key}.{JournalTable.ExclusiveKey} = on\n" : "";
+        }
+        return ConfigurationFactory.ParseString(set);
+    }
+
+    private static string Quoted(string text) => $"\"{text.Replace("\\", "\\\\").Replace("\"", "\\\"")}\"";
+}

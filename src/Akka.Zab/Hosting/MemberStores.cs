@@ -1,0 +1,137 @@
+using Akka.Actor;
+using Akka.Actor.Setup;
+using Akka.Configuration;
+using Akka.Event;
+using Akka.Zab.History;
+using Akka.Zab.Journal;
+using Microsoft.Data.Sqlite;
+
+namespace Akka.Zab.Hosting;
+
+/// <summary>
+/// The verified and locked stores of a member that starts. A server opens them before its actor system, and passes them
+/// as a setup, so that the snapshot is read meanwhile. Once the member runs, its actors release them.
+/// </summary>
+internal sealed class MemberStores : Setup, IDisposable
+{
+    private Config defaults = ZabSettings.Reference;
+    private string? damage;
+    private HighWaterMark? mark;
+    private EarlyTree? tree;
+
+    private MemberStores(DataFolder folder) => Folder = folder;
+
+    public DataFolder Folder { get; }
+
+    /// <summary>Returns the stores in an actor system's setup, or else opens them.</summary>
+    /// <exception cref="ConfigurationException">A store cannot be used.</exception>
+    public static MemberStores Of(ActorSystem system, ZabSettings settings) =>
+        system.Settings.Setup.Get<MemberStores>() is { HasValue: true } opened
+            ? opened.Value
+            : Open(settings, system.Settings.Config, journalled: null);
+
+    /// <summary>Opens the stores, and waits while the disk is full or the database is unavailable.</summary>
+    /// <param name="settings">The member.</param>
+    /// <param name="config">The configuration of its actor system.</param>
+    /// <param name="log">Receives the reason for the wait, once.</param>
+    /// <param name="stop">Cancels the wait.</param>
+    /// <param name="journalled">The tree, if this process has just written it. Its files need no verification.</param>
+    /// <exception cref="DamagedDataException">The files are damaged, and no other server has the data.</exception>
+    /// <exception cref="ConfigurationException">A store cannot be used, and waiting does not help.</exception>
+    public static async Task<MemberStores> OpenAsync(
+        ZabSettings settings, Config config, Action<string> log, CancellationToken stop, EarlyTree? journalled = null)
+    {
+        for (var isFirst = true; ; isFirst = false)
+        {
+            try
+            {
+                if (settings.Journal.IsPostgres)
+                    PostgresDatabase.RequirePrimary(settings.Journal);
+                var stores = Open(settings, config, isFirst ? journalled : null);
+                if (stores.damage is null)
+                    return stores;
+                stores.Dispose();
+                throw new DamagedDataException(stores.damage);
+            }
+            catch (ConfigurationException e) when (DatabaseLoss.IsTransient(e))
+            {
+                journalled?.Stop();
+                if (isFirst)
+                {
+                    log($"{e.Message} This server waits, and tries again every second. "
+                        + "If the disk is full, free some space.");
+                }
+                await Task.Delay(DatabaseLoss.Pause, stop).ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>Starts to read the newest snapshot; returns null unless the store is a SQLite file.</summary>
+    /// <param name="settings">The member.</param>
+    /// <param name="config">The configuration of its actor system.</param>
+    public static EarlyTree? ReadTree(ZabSettings settings, Config config)
+    {
+        if (!settings.Snapshots.HasOwnPlugIn)
+            return null;
+        return EarlyTree.Begin(settings.History.PersistenceId, read =>
+        {
+            var plugIn = config.GetConfig(settings.Snapshots.Key);
+            var options = new SqliteConnectionStringBuilder(plugIn.GetString("connection-string")) { Pooling = false };
+            using var connection = new SqliteConnection(options.ToString());
+            connection.Open();
+            var rows = new SnapshotRows(plugIn, connection);
+            read((name, criteria, take) => rows.Find(name, criteria, take));
+        });
+    }
+
+    /// <summary>Adds the stores to an actor system's configuration, and returns the history's settings.</summary>
+    public HistorySettings Attach(ActorSystem system, ZabSettings settings)
+    {
+        system.Settings.InjectTopLevelFallback(defaults);
+        mark?.Warn = warning => system.Log.Warning("{0}", warning);
+        return settings.History with
+        {
+            Refusal = damage,
+            Mark = mark,
+            Tree = tree,
+            IsOnlyWriter = Folder.JournalLock is { } held ? () => held.IsCertain : null,
+            CanCatchUp = StorageRepair.CanCatchUp(settings),
+        };
+    }
+
+    /// <summary>Releases the stores after a failed start.</summary>
+    public void Dispose()
+    {
+        tree?.Stop();
+        mark?.Dispose();
+        Folder.Dispose();
+    }
+
+    private static MemberStores Open(ZabSettings settings, Config config, EarlyTree? journalled)
+    {
+        var folder = DataFolder.Open(settings.DataFolder);
+        var stores = new MemberStores(folder);
+        try
+        {
+            if (journalled is null)
+                StorageRepair.BeforeStart(settings, config, folder);
+            var databases = new MemberDatabases(settings, config, folder);
+            databases.Prepare();
+            stores.defaults = databases.Defaults;
+            if (DatabaseFiles.IsSql(settings.Journal, databases.Config))
+                stores.mark = folder.OpenMark(settings.ServerId);
+            stores.tree = journalled ?? ReadTree(settings, databases.Config);
+        }
+        catch (DamagedDataException damaged)
+        {
+            // An embedded member reports this through WhenStopped, so that its application still starts.
+            stores.damage = damaged.Message;
+        }
+        catch
+        {
+            stores.Dispose();
+            throw;
+        }
+        return stores;
+    }
+}
