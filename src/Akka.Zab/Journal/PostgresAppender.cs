@@ -49,7 +49,6 @@ internal sealed class PostgresAppender
     {
         using var connection = new NpgsqlConnection(connectionString);
         await connection.OpenAsync(cancellationToken).ConfigureAwait(false);
-        // The statements of a batch share one implicit transaction.
         using var batch = new NpgsqlBatch(connection);
         foreach (var part in rows.Chunk(RowsPerStatement))
         {
@@ -65,13 +64,15 @@ internal sealed class PostgresAppender
             batch.BatchCommands.Add(command);
         }
 
-        if (await batch.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false) != rows.Length)
+        if (await PostgresCommit.RunAsync(batch, cancellationToken).ConfigureAwait(false) != rows.Length)
             throw new LostRowsException(rows[0].PersistenceId, rows[0].SequenceNumber - 1);
     }
 
     public static string TableOf(JournalTableConfig tables) =>
-        (tables.SchemaName is { Length: > 0 } schema ? $"{Quoted(schema)}." : "")
-        + Quoted(tables.EventJournalTable.Name);
+        TableOf(tables.SchemaName, tables.EventJournalTable.Name);
+
+    public static string TableOf(string? schema, string table) =>
+        (schema is { Length: > 0 } ? $"{Quoted(schema)}." : "") + Quoted(table);
 
     public static string Quoted(string name) => $"\"{name.Replace("\"", "\"\"")}\"";
 }

@@ -27,6 +27,7 @@ internal sealed class SqlJournal : SqlWriteJournal
     private readonly DatabaseRetry retry;
     private readonly ByteArrayJournalSerializer serializer;
     private readonly PostgresAppender? appender;
+    private readonly ReplicationBarrier? barrier;
 
     // The last confirmed row of each persistence id.
     private readonly ConcurrentDictionary<string, long> written = new();
@@ -38,12 +39,9 @@ internal sealed class SqlJournal : SqlWriteJournal
         retry = new DatabaseRetry(Context.GetLogger(), stopped.Token, DatabaseRetry.PostgresOf(journal));
         serializer = new ByteArrayJournalSerializer(
             journal, serialization, journal.PluginConfig.TagSeparator, Guid.NewGuid().ToString("N"));
-        // An application's data options take the place of the connection string.
-        var setup = Context.System.Settings.Setup;
-        var hasOptions = setup.Get<DataOptionsSetup>().HasValue
-            || setup.Get<MultiDataOptionsSetup>().Select(all => all.TryGetDataOptionsFor(journal.PluginId ?? "", out _))
-                .GetOrElse(false);
-        appender = !hasOptions && PostgresAppender.Supports(journal) ? new PostgresAppender(journal) : null;
+        var options = ApplicationDataOptions.Find(Context.System, journal.PluginId);
+        appender = options is null && PostgresAppender.Supports(journal) ? new PostgresAppender(journal) : null;
+        barrier = ReplicationBarrier.For(journal, options);
     }
 
     protected override void PostStop()
@@ -75,10 +73,20 @@ internal sealed class SqlJournal : SqlWriteJournal
         return [.. serialized.Select(static write => write.IsSuccess ? null! : write.Failure.Value)];
     }
 
+    /// <summary>Confirms the rows of an earlier process, which may have ended before the standby had them.</summary>
     public override Task<long> ReadHighestSequenceNrAsync(
-        string persistenceId, long fromSequenceNr, CancellationToken cancellation) =>
-        retry.RunAsync(
-            () => InActorAsync(() => base.ReadHighestSequenceNrAsync(persistenceId, fromSequenceNr, cancellation)));
+        string persistenceId, long fromSequenceNr, CancellationToken cancellation) => retry.RunAsync(async () =>
+    {
+        // A commit that was still waiting for the standby becomes visible in the meantime.
+        for (var confirmed = 0L; ;)
+        {
+            var highest = await ReadHighestAsync(persistenceId, fromSequenceNr).ConfigureAwait(false);
+            if (barrier is null || highest <= Math.Max(confirmed, written.GetValueOrDefault(persistenceId)))
+                return highest;
+            await barrier.WaitAsync([persistenceId, highest], stopped.Token).ConfigureAwait(false);
+            confirmed = highest;
+        }
+    });
 
     /// <summary>Resumes after the last replayed row when the connection is lost.</summary>
     public override Task ReplayMessagesAsync(
@@ -103,15 +111,17 @@ internal sealed class SqlJournal : SqlWriteJournal
         await base.DeleteMessagesToAsync(persistenceId, last, stopped.Token).ConfigureAwait(false);
     }
 
-    /// <summary>A retry can conflict with an earlier attempt whose reply was lost.</summary>
+    /// <summary>A retry can conflict with an earlier attempt whose reply was lost or unconfirmed.</summary>
     private async Task AppendAsync(List<AtomicWrite> writes, JournalRow[] rows, bool isRetry)
     {
-        var (id, first) = (rows[0].PersistenceId, rows[0].SequenceNumber);
+        var (id, first, last) = (rows[0].PersistenceId, rows[0].SequenceNumber, rows[^1].SequenceNumber);
+        var isConfirmed = false;
         try
         {
             if (appender is not null)
             {
                 await appender.AppendAsync(rows, stopped.Token).ConfigureAwait(false);
+                isConfirmed = true;
             }
             else if (!isRetry || !await IsStoredAsync(writes).ConfigureAwait(false))
             {
@@ -125,12 +135,17 @@ internal sealed class SqlJournal : SqlWriteJournal
                 throw new IllegalStateException($"Another process has written to this journal: {e.Message}", e);
         }
 
-        written[id] = rows[^1].SequenceNumber;
+        if (!isConfirmed && barrier is not null)
+            await barrier.WaitAsync([id, last], stopped.Token).ConfigureAwait(false);
+        written[id] = last;
     }
+
+    private Task<long> ReadHighestAsync(string id, long from) =>
+        InActorAsync(() => base.ReadHighestSequenceNrAsync(id, from, stopped.Token));
 
     private async Task RequireRowAsync(string id, long row)
     {
-        if (await InActorAsync(() => base.ReadHighestSequenceNrAsync(id, 0, stopped.Token)).ConfigureAwait(false) < row)
+        if (await ReadHighestAsync(id, 0).ConfigureAwait(false) < row)
             throw new LostRowsException(id, row);
     }
 

@@ -16,6 +16,7 @@ internal sealed class SqlSnapshots : SqlSnapshotStore
 {
     private readonly CancellationTokenSource stopped = new();
     private readonly DatabaseRetry retry;
+    private readonly ReplicationBarrier? barrier;
 
     // The last confirmed row of each persistence id, and the id of the very last.
     private readonly ConcurrentDictionary<string, long> saved = new();
@@ -26,6 +27,7 @@ internal sealed class SqlSnapshots : SqlSnapshotStore
     {
         var store = new SnapshotConfig(config.WithFallback(SqlPersistence.DefaultSnapshotConfiguration));
         retry = new DatabaseRetry(Context.GetLogger(), stopped.Token, DatabaseRetry.PostgresOf(store));
+        barrier = ReplicationBarrier.For(store, ApplicationDataOptions.Find(Context.System, store.PluginId));
     }
 
     protected override void PostStop()
@@ -40,7 +42,13 @@ internal sealed class SqlSnapshots : SqlSnapshotStore
 
     protected override async Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken cancellation)
     {
-        await retry.RunAsync(() => base.SaveAsync(metadata, snapshot, cancellation)).ConfigureAwait(false);
+        await retry.RunAsync(async () =>
+        {
+            await base.SaveAsync(metadata, snapshot, cancellation).ConfigureAwait(false);
+            object[] key = [metadata.PersistenceId, metadata.SequenceNr, metadata.Timestamp.Ticks];
+            if (barrier is not null)
+                await barrier.WaitAsync(key, stopped.Token).ConfigureAwait(false);
+        }).ConfigureAwait(false);
         // The check comes last, so that it also covers a failover during the save.
         foreach (var id in new[] { metadata.PersistenceId, lastId }.Distinct())
         {

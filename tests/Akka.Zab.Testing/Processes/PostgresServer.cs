@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Text;
 
 namespace Akka.Zab.Testing;
 
@@ -92,7 +91,7 @@ public sealed class PostgresServer : IDisposable
     static Command Shell(int port, string clients)
     {
         var host = clients.StartsWith("127.", StringComparison.Ordinal) ? "127.0.0.1" : "0.0.0.0";
-        var script = new StringBuilder(
+        return Shell(
             $$"""
             dir=$(mktemp -d "${TMPDIR:-/tmp}/akka-postgres-XXXXXX"); cd "$dir"; trap '' INT TERM
             PATH={{Programs}}:$PATH
@@ -107,8 +106,12 @@ public sealed class PostgresServer : IDisposable
             done
             crash; [ ! -d standby ] || ctl standby stop -m immediate; rm -rf "$dir"
 
-            """).Replace("\r", "");
-        var shell = new Command("sh", "-c", script.ToString());
+            """);
+    }
+
+    internal static Command Shell(string script)
+    {
+        var shell = new Command("sh", "-c", script.Replace("\r", ""));
         // The server refuses to run as root; Debian's package has made a user for it.
         return Environment.UserName == "root" ? shell.Under("setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups") : shell;
     }

@@ -8,6 +8,7 @@ using Akka.Zab.Hosting;
 using Akka.Zab.Offline;
 using Akka.Zab.Protocol;
 using Akka.Zab.Tests.Journal;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Tests.Hosting;
 
@@ -137,6 +138,62 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IClassFixture<
     }
 
     [PostgresFact]
+    public void A_lock_is_certain_for_three_heartbeats()
+    {
+        var (clock, heartbeat) = (new FakeTimeProvider(), TimeSpan.FromDays(1));
+        using var held = Lock("", heartbeat, clock);
+
+        clock.Advance(heartbeat * 3 - Quick);
+        Assert.True(held.IsCertain);
+        clock.Advance(Quick);
+        Assert.False(held.IsCertain);
+    }
+
+    [PgBouncerFact]
+    public async Task A_pooler_can_pause_and_the_journal_keeps_its_writer()
+    {
+        using var pooler = new PgBouncer(postgres.Server);
+        var member = await RestartAsync(Behind(pooler));
+        await using var client = await ZabClient.ConnectAsync(system!, []);
+
+        pooler.Run("PAUSE");
+        await Poll.UntilAsync(() => !member.Settings.History.IsOnlyWriter!(), Timeout);
+        pooler.Run("RESUME");
+
+        await Poll.UntilAsync(member.Settings.History.IsOnlyWriter!, Timeout);
+        var refusal = Assert.Throws<ConfigurationException>(() => Lock(Behind(pooler), TimeSpan.FromSeconds(1)));
+        Assert.Contains("is in use by another server", refusal.Message);
+        await client.CreateAsync("/after", []);
+    }
+
+    [PgBouncerFact]
+    public async Task A_holder_that_is_cut_off_does_not_block_its_pooler()
+    {
+        using var pooler = new PgBouncer(postgres.Server);
+        using var proxy = new LosingProxy(pooler.Port);
+        using var held = Lock($"journal.connection-string = \"{database};Port={proxy.Port}\"", Quick * 20);
+
+        proxy.Dispose();
+        proxy.Silence();
+
+        pooler.Run("PAUSE");
+        await Poll.UntilAsync(() => !held.IsCertain, Timeout);
+    }
+
+    [PgBouncerFact]
+    public async Task A_holder_notices_a_lock_that_was_taken_while_its_pooler_was_paused()
+    {
+        using var pooler = new PgBouncer(postgres.Server);
+        using var former = Lock(Behind(pooler), Quick * 20);
+        pooler.Run("PAUSE");
+        using var successor = Lock("name = other", Quick);
+
+        pooler.Run("RESUME");
+
+        Assert.Contains("is in use by another server", await former.Lost.WaitAsync(Timeout));
+    }
+
+    [PostgresFact]
     public async Task A_member_stops_when_another_process_has_taken_its_lock()
     {
         var member = await RestartAsync();
@@ -200,8 +257,10 @@ public sealed class PostgresFaultTests(SharedPostgres postgres) : IClassFixture<
         return Zab.Get(system = ActorSystem.Create("zab", Settings(more)));
     }
 
-    private JournalLock Lock(string more, TimeSpan heartbeat) =>
-        JournalLock.Acquire(ZabSettings.Read(Settings(more)), Settings(more), heartbeat)!;
+    private JournalLock Lock(string more, TimeSpan heartbeat, TimeProvider? clock = null) =>
+        JournalLock.Acquire(ZabSettings.Read(Settings(more)), Settings(more), heartbeat, clock)!;
+
+    private string Behind(PgBouncer pooler) => $"journal.connection-string = \"{pooler.Redirect(database)}\"";
 
     private void Sql(string sql) => SharedPostgres.Rows(database, sql);
 

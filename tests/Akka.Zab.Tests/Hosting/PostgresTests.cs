@@ -16,6 +16,15 @@ public sealed class PostgresFactAttribute : FactAttribute
     }
 }
 
+/// <summary>A fact that needs PostgreSQL and PgBouncer.</summary>
+public sealed class PgBouncerFactAttribute : FactAttribute
+{
+    public PgBouncerFactAttribute()
+    {
+        if (!PgBouncer.IsInstalled) Skip = "PostgreSQL or /usr/sbin/pgbouncer is not installed.";
+    }
+}
+
 /// <summary>A member whose journal and snapshots are in PostgreSQL.</summary>
 [Trait("Tier", "System")]
 public sealed class PostgresTests : IDisposable

@@ -19,13 +19,31 @@ public sealed class JournalContractTests(SharedPostgres postgres) : JournalTestK
         ExclusiveSqlite,
         SqlOnSqlite,
         Postgres,
+        PgBouncer,
     }
 
     public static TheoryData<Store> Stores => [Store.Unmodified, .. Installed];
 
     public static TheoryData<Store> OwnStores => [.. Installed];
 
-    private static Store[] Installed => Enum.GetValues<Store>()[1..(PostgresServer.Programs is null ? ^1 : ^0)];
+    private static Store[] Installed =>
+        Enum.GetValues<Store>()[1..^(PostgresServer.Programs is null ? 2 : PgBouncer.IsInstalled ? 0 : 1)];
+
+    public static TheoryData<Store> SqlStores => [.. Installed.Where(store => store >= Store.SqlOnSqlite)];
+
+    /// <summary>The lost rows may include the record of the snapshot that made the first ones obsolete.</summary>
+    [Theory, MemberData(nameof(SqlStores))]
+    public void Nothing_is_deleted_after_the_database_went_back(Store store)
+    {
+        using var journal = Open(store);
+        journal.Write(1, new EpochAccepted(1), new EpochAccepted(2), new EpochAccepted(3));
+        Rows("DELETE FROM journal WHERE sequence_number = 3");
+
+        journal.Journal.Tell(new DeleteMessagesTo(Id, 2, journal.TestActor));
+
+        Assert.IsType<LostRowsException>(journal.ExpectMsg<DeleteMessagesFailure>().Cause);
+        Assert.Equal([1L, 2], journal.Read().Events.Select(e => e.SequenceNr));
+    }
 
     [Theory, MemberData(nameof(OwnStores))]
     public void Nothing_is_appended_after_a_missing_row(Store store)
@@ -183,6 +201,8 @@ public sealed class JournalContractTests(SharedPostgres postgres) : JournalTestK
     {
         if (store == Store.Postgres)
             database ??= postgres.CreateDatabase();
+        if (store == Store.PgBouncer)
+            database ??= postgres.Pooler.Redirect(postgres.CreateDatabase());
         if (database is not null)
             more += $"\nprovider-name = PostgreSQL.15, connection-string = \"{database}\"";
         if (store >= Store.SqlOnSqlite)

@@ -11,6 +11,7 @@ internal sealed class LosingProxy : IDisposable
     private readonly TcpListener listener = new(IPAddress.Loopback, 0);
     private readonly int server;
     private int armed;
+    private int generation;
 
     public LosingProxy(int server)
     {
@@ -25,6 +26,9 @@ internal sealed class LosingProxy : IDisposable
     public bool HasLost { get; private set; }
 
     public void LoseNextCommit() => Volatile.Write(ref armed, 1);
+
+    /// <summary>Drops all further bytes of the open connections without closing them, as a dead host does.</summary>
+    public void Silence() => Interlocked.Increment(ref generation);
 
     public void Dispose() => listener.Dispose();
 
@@ -47,19 +51,27 @@ internal sealed class LosingProxy : IDisposable
         using var database = new TcpClient();
         await database.ConnectAsync(IPAddress.Loopback, server);
         var (near, far) = (client.GetStream(), database.GetStream());
-        var answers = PumpAsync(far, near, _ => false);
+        var openedIn = Volatile.Read(ref generation);
+        var answers = PumpAsync(far, near, IsSilent, _ => false);
         var requests = PumpAsync(
-            near, far, bytes => bytes.IndexOf("INSERT"u8) >= 0 && Interlocked.Exchange(ref armed, 0) == 1);
+            near, far, IsSilent, bytes => bytes.IndexOf("INSERT"u8) >= 0 && Interlocked.Exchange(ref armed, 0) == 1);
         await Task.WhenAny(answers, requests);
+        if (IsSilent())
+            await Task.WhenAll(answers, requests);
+
+        bool IsSilent() => openedIn != Volatile.Read(ref generation);
     }
 
-    private async Task PumpAsync(NetworkStream from, NetworkStream to, Func<ReadOnlySpan<byte>, bool> loses)
+    private async Task PumpAsync(
+        NetworkStream from, NetworkStream to, Func<bool> isSilent, Func<ReadOnlySpan<byte>, bool> loses)
     {
         var buffer = new byte[64 << 10];
         try
         {
             while (await from.ReadAsync(buffer) is > 0 and var count)
             {
+                if (isSilent())
+                    continue;
                 if (loses(buffer.AsSpan(0, count)))
                 {
                     // Close the client's side first, so that no reply gets through.

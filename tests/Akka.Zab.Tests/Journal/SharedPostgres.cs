@@ -6,9 +6,12 @@ namespace Akka.Zab.Tests.Journal;
 public sealed class SharedPostgres : IDisposable
 {
     private readonly Lazy<PostgresServer> server = new(PostgresServer.Start);
+    private PgBouncer? pooler;
     private int databases;
 
     public PostgresServer Server => server.Value;
+
+    public PgBouncer Pooler => pooler ??= new PgBouncer(Server);
 
     /// <summary>Runs SQL, and returns each row with commas between its values.</summary>
     public static IReadOnlyList<string> Rows(string connectionString, string sql)
@@ -32,6 +35,7 @@ public sealed class SharedPostgres : IDisposable
 
     public void Dispose()
     {
+        pooler?.Dispose();
         if (server.IsValueCreated) server.Value.Dispose();
     }
 }

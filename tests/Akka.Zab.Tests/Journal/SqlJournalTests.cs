@@ -60,9 +60,22 @@ public sealed class SqlJournalTests : IDisposable
         journal.Delete(1);
     }
 
-    private RunningJournal Open(int port)
+    [PostgresFact]
+    public void A_write_gives_up_its_connection_to_a_dead_host()
     {
-        var address = new NpgsqlConnectionStringBuilder(server.Value.ConnectionString("postgres"))
+        using var proxy = new LosingProxy(server.Value.Port);
+        using var journal = Open(proxy.Port, ";Command Timeout=1;Cancellation Timeout=100");
+        journal.Write(1, new EpochAccepted(1));
+
+        proxy.Silence();
+
+        journal.Write(2, new EpochAccepted(2));
+        Assert.Equal(2, journal.Read().Highest);
+    }
+
+    private RunningJournal Open(int port, string options = "")
+    {
+        var address = new NpgsqlConnectionStringBuilder(server.Value.ConnectionString("postgres") + options)
         {
             Port = port,
             Pooling = true,
