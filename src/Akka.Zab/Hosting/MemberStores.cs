@@ -16,6 +16,7 @@ internal sealed class MemberStores : Setup, IDisposable
 {
     private Config defaults = ZabSettings.Reference;
     private string? damage;
+    private string? risk;
     private HighWaterMark? mark;
     private EarlyTree? tree;
 
@@ -58,7 +59,7 @@ internal sealed class MemberStores : Setup, IDisposable
                 journalled?.Stop();
                 if (isFirst)
                 {
-                    log($"{e.Message} This server waits, and tries again every second. "
+                    log($"{e.Message.TrimEnd('.')}. This server waits, and tries again every second. "
                         + "If the disk is full, free some space.");
                 }
                 await Task.Delay(DatabaseLoss.Pause, stop).ConfigureAwait(false);
@@ -88,6 +89,8 @@ internal sealed class MemberStores : Setup, IDisposable
     public HistorySettings Attach(ActorSystem system, ZabSettings settings)
     {
         system.Settings.InjectTopLevelFallback(defaults);
+        if (risk is not null)
+            system.Log.Warning("{0}", risk);
         mark?.Warn = warning => system.Log.Warning("{0}", warning);
         return settings.History with
         {
@@ -117,6 +120,8 @@ internal sealed class MemberStores : Setup, IDisposable
                 StorageRepair.BeforeStart(settings, config, folder);
             var databases = new MemberDatabases(settings, config, folder);
             databases.Prepare();
+            stores.risk = PostgresDatabase.FindUnconfirmedCommits(settings.Journal, databases.Config)
+                ?? PostgresDatabase.FindUnconfirmedCommits(settings.Snapshots, databases.Config);
             stores.defaults = databases.Defaults;
             if (DatabaseFiles.IsSql(settings.Journal, databases.Config))
                 stores.mark = folder.OpenMark(settings.ServerId);

@@ -29,6 +29,20 @@ internal static class PostgresDatabase
                     $"{NameOf(store)} runs with {setting} = off: an acknowledged write could be lost.");
     });
 
+    /// <summary>Returns a warning if a store's plug-in is not ours and has a standby to wait for; else null.</summary>
+    /// <exception cref="ConfigurationException">The database cannot be used.</exception>
+    public static string? FindUnconfirmedCommits(StoreSettings store, Config config)
+    {
+        var (key, hasStandby) = ($"{store.Key}.class", false);
+        var isUnmodified = config.GetString(key)?.StartsWith("Akka.Persistence.Sql.", StringComparison.Ordinal) == true;
+        if (store.IsPostgres && isUnmodified)
+            Use(store, connection => hasStandby = connection.Query("SHOW synchronous_standby_names") is not [""]);
+        return hasStandby
+            ? $"The plug-in of {key} stops waiting for PostgreSQL's synchronous standby after a timeout, "
+                + "so a failover can lose an acknowledged write. Remove that setting."
+            : null;
+    }
+
     /// <summary>Refuses a standby as a transient error. One that lags would look as if it had lost rows.</summary>
     /// <exception cref="ConfigurationException">The database is a standby, or cannot be used.</exception>
     public static void RequirePrimary(StoreSettings store) => Use(store, static connection =>

@@ -150,6 +150,20 @@ public sealed class PostgresTests : IDisposable
         Assert.NotNull(stores.Folder.JournalLock);
     }
 
+    [PostgresFact]
+    public void The_unmodified_journal_gets_a_warning_if_there_is_a_synchronous_standby()
+    {
+        var journal = ZabSettings.Read(Configuration()).Journal;
+        Config stock =
+            "akka.zab.journal.class = \"Akka.Persistence.Sql.Journal.SqlWriteJournal, Akka.Persistence.Sql\"";
+        Assert.Null(PostgresDatabase.FindUnconfirmedCommits(journal, stock));
+        Ask("ALTER SYSTEM SET synchronous_standby_names = 'absent'");
+        _server.Value.Restart();
+
+        Assert.Contains("akka.zab.journal.class", PostgresDatabase.FindUnconfirmedCommits(journal, stock));
+        Assert.Null(PostgresDatabase.FindUnconfirmedCommits(journal, ZabSettings.Reference));
+    }
+
     private ActorSystem Start(string more = "", bool pooling = false) =>
         ActorSystem.Create("zab", Configuration(more, pooling));
 
