@@ -231,6 +231,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
     {
         if (message is PeerTimer)
             Host.OnTimer();
+        Host.Repeater?.SetRunning(true);
         try
         {
             role!.Receive(message);
@@ -242,6 +243,7 @@ internal sealed class Peer : UntypedActor, IWithTimers
             Context.Parent.Tell(new HistoryFailed(conflict.Explain(world.DataFolder), IsPermanent: true), Self);
             Context.Stop(Self);
         }
+        Host.Repeater?.SetRunning(false);
     }
 
     private void BeginRole(PeerRole next, TimeSpan silence = default)

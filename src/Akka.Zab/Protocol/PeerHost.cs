@@ -23,7 +23,11 @@ internal sealed class PeerHost
         (Context, this.actor, this.timerOwner) = (context, actor, timerOwner);
         clock = new PeerClock(context.Settings, () => Now);
         if (context is { RepeaterTime: { } time, Settings.Failover: { } times })
-            Repeater = new HeartbeatRepeater(time, times, context.Settings.SyncTimeout, Me);
+        {
+            // In virtual time, nothing waits for a thread.
+            Action<Action> schedule = time == TimeProvider.System ? actor.Dispatcher.Schedule : static run => run();
+            Repeater = new HeartbeatRepeater(time, times, context.Settings.SyncTimeout, Me, schedule);
+        }
         Log = actor.GetLogger();
         Filter = new PeerFilter(this, context.Secrets, actor.System, Log);
     }
