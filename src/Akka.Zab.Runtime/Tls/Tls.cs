@@ -6,6 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
+using Akka.Zab.Client.Dispatch;
 
 namespace Akka.Zab.Client.Remoting;
 
@@ -38,6 +39,9 @@ internal sealed class Tls
 
     public TlsSettings Settings => _settings;
 
+    /// <summary>Runs inbound handshakes. No other port shares it, because the servers' own links need it.</summary>
+    public SlowLane Handshakes { get; init; } = new("zab-remote-tls");
+
     /// <summary>
     /// True if a dialled peer may have an application's certificate, which names no host. Only a private CA vouches for
     /// that, and an application with a certificate for its host expects the same of its peers.
@@ -59,18 +63,30 @@ internal sealed class Tls
     /// <summary>Performs the handshake on an inbound connection.</summary>
     /// <exception cref="AuthenticationException">The handshake failed; the message says why.</exception>
     public Task<(SslStream Stream, PeerCertificate? Peer)> AcceptAsync(
-        Stream stream, string peer, CancellationToken cancellationToken) =>
-        HandshakeAsync(stream, peer, (tls, check) => tls.AuthenticateAsServerAsync(
-            new SslServerAuthenticationOptions
-            {
-                ServerCertificateContext = _certificates.Current(),
-                ClientCertificateRequired = _settings.Mutual,
-                CertificateChainPolicy = _trust.Policy(_certificates.Others),
-                RemoteCertificateValidationCallback = _settings.Mutual ? check : null,
-                // A resumed session would skip the chain and revocation checks.
-                AllowTlsResume = false,
-            },
-            cancellationToken));
+        Stream stream, string peer, CancellationToken cancellationToken)
+    {
+        // An application's callback may block, and would then hold up all handshakes.
+        if (_settings.Validator is not null) return HandshakeAsync(stream, peer, AuthenticateAsync);
+        var paced = new HandshakeStream(stream, stream);
+        return HandshakeAsync(paced, peer, async (tls, check) =>
+        {
+            var ran = paced.RunAsync(Handshakes, () => AuthenticateAsync(tls, check), cancellationToken);
+            if (!await ran.ConfigureAwait(false)) throw new OperationCanceledException(cancellationToken);
+        });
+
+        Task AuthenticateAsync(SslStream tls, RemoteCertificateValidationCallback check) =>
+            tls.AuthenticateAsServerAsync(
+                new SslServerAuthenticationOptions
+                {
+                    ServerCertificateContext = _certificates.Current(),
+                    ClientCertificateRequired = _settings.Mutual,
+                    CertificateChainPolicy = _trust.Policy(_certificates.Others),
+                    RemoteCertificateValidationCallback = _settings.Mutual ? check : null,
+                    // A resumed session would skip the chain and revocation checks.
+                    AllowTlsResume = false,
+                },
+                cancellationToken);
+    }
 
     /// <summary>Performs the handshake on an outbound connection.</summary>
     /// <exception cref="AuthenticationException">The handshake failed; the message says why.</exception>
