@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Akka.Zab.Client;
 using Akka.Zab.Tree;
@@ -7,7 +6,7 @@ namespace Akka.Zab.Replica;
 
 /// <summary>
 /// What the replica keeps of one connection: what is to be told to its session at the end of the batch in hand, and the
-/// reads that wait for an earlier write of the session.
+/// reads that wait for an earlier write of the session or for their turn.
 /// </summary>
 internal sealed class Attachment(int connection, long sessionId, IActorRef session, Identities who, DirectReads direct)
 {
@@ -52,6 +51,9 @@ internal sealed class Attachment(int connection, long sessionId, IActorRef sessi
     /// <summary>Whether the replica has closed the connection, and answers it no more.</summary>
     public bool IsDropped { get; set; }
 
+    /// <summary>True while it is queued in <see cref="DeferredReads"/>.</summary>
+    public bool IsDeferred { get; set; }
+
     /// <summary>Makes room for results to come.</summary>
     public void Reserve(int count)
     {
@@ -89,20 +91,22 @@ internal sealed class Attachment(int connection, long sessionId, IActorRef sessi
     public bool MustWait(long afterWrite) =>
         _waiting is { Count: > 0 } || (afterWrite != 0 && (int)(_answered - (uint)afterWrite) < 0);
 
-    /// <summary>Keeps a read until the write that it follows is answered.</summary>
+    /// <summary>Keeps a read until the write that it follows is answered, and its turn has come.</summary>
     public void Wait(in NumberedRead read) => (_waiting ??= new Queue<NumberedRead>()).Enqueue(read);
 
-    /// <summary>The next read that waits no longer.</summary>
-    public bool TryTakeWaiting([MaybeNullWhen(false)] out NumberedRead read)
+    /// <summary>Returns the first waiting read, unless its write is still unanswered.</summary>
+    public bool TryPeekReady(out NumberedRead read)
     {
-        if (_waiting is not null && _waiting.TryPeek(out read) &&
-            (read.AfterWrite == 0 || (int)(_answered - (uint)read.AfterWrite) >= 0))
-        {
-            _waiting.Dequeue();
-            return true;
-        }
         read = default;
-        return false;
+        return _waiting is not null && _waiting.TryPeek(out read)
+            && (read.AfterWrite == 0 || (int)(_answered - (uint)read.AfterWrite) >= 0);
+    }
+
+    /// <summary>Removes the first waiting read. The queue of a burst is released, because sessions are many.</summary>
+    public void TakeReady()
+    {
+        _waiting!.Dequeue();
+        if (_waiting is { Count: 0, Capacity: > 1024 }) _waiting = null;
     }
 
     /// <summary>What was added since the last time, in an array that is the caller's; empty if nothing was.</summary>

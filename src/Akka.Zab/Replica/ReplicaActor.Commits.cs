@@ -79,7 +79,7 @@ internal sealed partial class ReplicaActor
         {
             Note(asker);
             asker.AddAnswer(txn.Header.RequestId, zxid, reply);
-            ReadWaiting(asker, edit);
+            ReadWaiting(asker, edit, _deferred.Budget);
         }
         if (txn.Body is OpenSessionTxn && txn.Header.RequestId != 0) _attachments.SetOwner(txn.Header.SessionId, txn.Header.RequestId);
         if (txn.Body is CloseSessionTxn closed)
@@ -142,33 +142,44 @@ internal sealed partial class ReplicaActor
     private void Release(in Answer answer, long zxid, TreeEdit? edit)
     {
         if (!_attachments.TryGet(answer.SessionId, answer.RequestId, out var asker)) return;
+        // An event that follows this answer must not be overtaken by an earlier read that shows its change.
+        ReadWaiting(asker, edit, long.MaxValue);
         Note(asker);
         asker.AddAnswer(answer.RequestId, zxid, answer.Reply);
-        ReadWaiting(asker, edit);
+        ReadWaiting(asker, edit, _deferred.Budget);
     }
 
     /// <summary>
-    /// Executes the reads that were waiting for the write just answered. They cannot wait for the end of the batch,
-    /// because the next transaction may be the session's next write, which they must not see.
+    /// Executes the reads whose write is answered, up to a budget, and defers the rest. To its client, a deferred read
+    /// looks like one that arrived later.
     /// </summary>
-    private void ReadWaiting(Attachment attachment, TreeEdit? edit)
+    private void ReadWaiting(Attachment attachment, TreeEdit? edit, long budget)
     {
-        while (attachment.TryTakeWaiting(out var read))
+        while (attachment.TryPeekReady(out var read))
         {
             if (edit is not null && read.Operation is not (GetData or Exists))
                 (_tree, edit) = (edit.Commit(), null);
             else if (edit is not null && edit.LastZxid != _tree.LastZxid)
                 _tree = edit.Glance();
+            if ((budget -= DeferredReads.CostOf(read.Operation, _tree)) < 0)
+            {
+                _deferred.Add(attachment);
+                return;
+            }
+            attachment.TakeReady();
+            Note(attachment);
             Read(attachment, read);
         }
     }
 
-    /// <summary>Executes the reads before a write that still wait, because an election lost a sync's reply.</summary>
+    /// <summary>
+    /// Executes the reads before a write, which they must not see. They still wait if they were deferred, or if an
+    /// election lost a sync's reply.
+    /// </summary>
     private void ReadOvertaken(Attachment attachment, long write, TreeEdit edit)
     {
-        if (!attachment.IsSuspended) return;
-        attachment.SetAnswered((uint)write - 1);
-        ReadWaiting(attachment, edit);
+        if (attachment.IsSuspended) attachment.SetAnswered((uint)write - 1);
+        ReadWaiting(attachment, edit, long.MaxValue);
     }
 
     private void Note(Attachment attachment)

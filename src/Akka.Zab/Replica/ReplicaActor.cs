@@ -20,6 +20,7 @@ internal sealed partial class ReplicaActor : UntypedActor
     private readonly List<(WatchKind Kind, string Path)> _toRegister = [];
     private readonly WatchRefusals _refusals;
     private readonly PinnedTrees _pins;
+    private readonly DeferredReads _deferred;
     private readonly ResultTable _results;
     private WatchTable _watches;
     private ZnodeTree _tree = ZnodeTree.Empty;
@@ -40,8 +41,11 @@ internal sealed partial class ReplicaActor : UntypedActor
     private readonly Action<long, string[]>? _whenSessionEnds;
     private readonly ArchiveFeed[] _archives;
 
-    public ReplicaActor(TreeRules rules, MemberMetrics metrics, Action<long, string[]>? whenSessionEnds, ArchiveFeed[] archives)
+    public ReplicaActor(
+        TreeRules rules, MemberMetrics metrics, Action<long, string[]>? whenSessionEnds, ArchiveFeed[] archives,
+        ReadPacing pacing)
     {
+        _deferred = new DeferredReads(pacing, Self);
         (_denyOpen, _metrics, _whenSessionEnds, _archives) = (rules.DenyOpen, metrics, whenSessionEnds, archives);
         _published = new PublishedTree(_denyOpen, metrics.BytesRead);
         _suspensions = new Suspensions(_attachments, Self);
@@ -60,14 +64,17 @@ internal sealed partial class ReplicaActor : UntypedActor
     /// which the server starts. Null for nobody.
     /// </param>
     /// <param name="archives">The queues that get every committed batch; null for none.</param>
+    /// <param name="pacing">How expensive reads are deferred; null for a slow lane.</param>
     public static Props Props(
-        TreeRules? rules = null, MemberMetrics? metrics = null, Action<long, string[]>? whenSessionEnds = null, ArchiveFeed[]? archives = null)
+        TreeRules? rules = null, MemberMetrics? metrics = null, Action<long, string[]>? whenSessionEnds = null,
+        ArchiveFeed[]? archives = null, ReadPacing? pacing = null)
     {
         // Akka.NET reads variables out of this expression, and would compile code for anything else.
         rules ??= TreeRules.Default;
         metrics ??= MemberMetrics.None;
         archives ??= [];
-        return Actor.Props.Create(() => new ReplicaActor(rules, metrics, whenSessionEnds, archives));
+        pacing ??= ReadPacing.OnSlowLane();
+        return Actor.Props.Create(() => new ReplicaActor(rules, metrics, whenSessionEnds, archives, pacing));
     }
 
     protected override void PostStop() => _published.Tree = null;
@@ -81,6 +88,9 @@ internal sealed partial class ReplicaActor : UntypedActor
                 break;
             case CommitBatches commit:
                 OnCommit(commit.Batches, commit.Made);
+                break;
+            case ReadTurn:
+                if (_deferred.TakeTurn(_attachments) is { } next) OnTurn(next);
                 break;
             case DeliverAnswers deliver:
                 foreach (ref readonly var answer in deliver.Answers.AsSpan()) _heldAnswers.Enqueue(answer);
@@ -147,6 +157,7 @@ internal sealed partial class ReplicaActor : UntypedActor
         _watches.Trim();
         _suspensions.ResumeIfSettled(_tree);
         if (_awaiting.Count > 0) _awaiting.RemoveAll(TryAnswer);
+        _deferred.RequestTurn();
     }
 
     private void OnAttach(AttachSession attach)
@@ -180,14 +191,25 @@ internal sealed partial class ReplicaActor : UntypedActor
         Note(attachment);
         attachment.Reserve(submitted.Reads.Length);
         var (left, single) = (submitted.Reads.Length, submitted.Reads.Length % MeasuredOneIn);
+        var budget = _deferred.Budget;
         foreach (ref readonly var read in submitted.Reads.AsSpan())
         {
             _readsToMeasure = left <= single ? 1 : (left - single) % MeasuredOneIn == 0 ? MeasuredOneIn : 0;
             left--;
-            if (attachment.MustWait(read.AfterWrite)) attachment.Wait(read);
-            else Read(attachment, read);
+            if (attachment.MustWait(read.AfterWrite) || (budget -= DeferredReads.CostOf(read.Operation, _tree)) < 0)
+                attachment.Wait(read);
+            else
+                Read(attachment, read);
         }
         _readsToMeasure = 1;
+        if (budget < 0) _deferred.Add(attachment);
+    }
+
+    private void OnTurn(Attachment attachment)
+    {
+        if (!attachment.TryPeekReady(out var first)) return;
+        // A turn has room for its first read at any cost, and for enough short ones to be worth a thread switch.
+        ReadWaiting(attachment, null, Math.Max(4 * _deferred.Budget, DeferredReads.CostOf(first.Operation, _tree)));
     }
 
     private void Read(Attachment attachment, in NumberedRead read)

@@ -52,6 +52,8 @@ internal abstract class SimulatedServer(int id, Safety safety)
 
     protected void EndLife() => (IsUp, Peer) = (false, null);
 
+    protected virtual ReadPacing Pacing => new(static (replica, turn) => replica.Tell(turn));
+
     protected abstract HistorySettings CreateHistorySettings();
 
     protected abstract Props CreateSessions(IActorRef replica);
@@ -107,7 +109,7 @@ internal abstract class SimulatedServer(int id, Safety safety)
 
         protected override void PreStart()
         {
-            var replica = server.ReplicaRef = Context.ActorOf(ReplicaActor.Props(), "replica");
+            var replica = server.ReplicaRef = Context.ActorOf(ReplicaActor.Props(pacing: server.Pacing), "replica");
             var history = Context.ActorOf(HistoryActor.Props(server.CreateHistorySettings(), replica), "history");
             var sessions = server.SessionsRef = Context.ActorOf(server.CreateSessions(replica), "sessions");
             var context = server.CreateContext(

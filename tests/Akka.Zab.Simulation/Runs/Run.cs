@@ -87,6 +87,7 @@ internal sealed class Run : IDisposable
             SnapshotAfterTxns = chance.Next(20, 300),
             KeepSnapshots = chance.Next(1, 4),
             WorkPerByte = seed % 3 == 0 ? 2 : 0,
+            DefersReads = seed > 1_000 && seed % 4 == 2,
             Peers = WorldOptions.Shipped with
             {
                 // One seed in four keeps this, to test the fallback on sync-limit.

@@ -35,6 +35,17 @@ public class SeedTests(ITestOutputHelper output)
         Assert.True(missing.Length == 0, $"Never come across: {string.Join("; ", missing)}");
     }
 
+    [Fact]
+    [Trait("Tier", "System")]
+    public void Seeds_with_deferred_reads_run_clean()
+    {
+        var count = Seeds.Setting("SIMULATION_SEEDS", Fixed) / 16;
+        var seeds = Seeds.RunAll(
+            Enumerable.Range(1, int.MaxValue).Where(static seed => Run.OptionsFor(seed).DefersReads).Take(count));
+
+        Assert.True(seeds.Failures.Count == 0, seeds.Report());
+    }
+
     /// <summary>In these, a server installs the leader's snapshot just after its database has gone back.</summary>
     [Fact]
     [Trait("Tier", "System")]

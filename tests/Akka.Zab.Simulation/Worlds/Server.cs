@@ -145,6 +145,10 @@ internal sealed class Server : SimulatedServer
         Machine.GiveBack(last);
     }
 
+    protected override ReadPacing Pacing => world.Options.DefersReads
+        ? new((replica, turn) => Machine.Schedule(TimeSpan.FromMilliseconds(5), () => replica.Tell(turn), null), 0)
+        : base.Pacing;
+
     protected override HistorySettings CreateHistorySettings() => HistorySettings.Default with
     {
         PersistenceId = $"zab-{Id}",

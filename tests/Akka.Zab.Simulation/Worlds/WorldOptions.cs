@@ -60,6 +60,9 @@ internal sealed record WorldOptions
     /// <summary>How long a peer works on each byte of a batch that it appends, in microseconds.</summary>
     public double WorkPerByte { get; init; }
 
+    /// <summary>True makes every read wait for a turn, as expensive ones do.</summary>
+    public bool DefersReads { get; init; }
+
     /// <summary>False switches the <see cref="HeartbeatRepeater"/> off, to show what it prevents.</summary>
     public bool RepeatsHeartbeats { get; init; } = true;
 
