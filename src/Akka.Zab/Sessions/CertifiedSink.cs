@@ -30,9 +30,14 @@ internal sealed class CertifiedSink(IClientSink inner, Func<bool> isSamePeer) : 
         if (Continues()) inner.Deliver(outputs);
     }
 
-    // The reason Closed would flush queued replies.
+    public void TakeTurn()
+    {
+        if (Continues()) inner.TakeTurn();
+    }
+
+    // Other reasons would flush queued replies.
     public void Disconnected(DisconnectReason reason) =>
-        inner.Disconnected(reason == DisconnectReason.Closed && !isSamePeer() ? DisconnectReason.NotServing : reason);
+        inner.Disconnected(isSamePeer() ? reason : DisconnectReason.MessageLost);
 
     private bool Continues()
     {

@@ -2,6 +2,7 @@ using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Codecs;
+using Akka.Zab.Client.Dispatch;
 
 namespace Akka.Zab.Sessions;
 
@@ -29,6 +30,11 @@ internal sealed class RemoteSink(IActorRef client, IActorRef gateway, ClientLink
     private IActorRef _session = ActorRefs.Nobody;
     private long _bytesInFlight;
     private long _bytesToConfirm;
+    private long _costSinceEmpty;
+    private bool _awaitsTurn;
+
+    /// <summary>Paces long output, which the session and Akka.Remote's writer then encode on its thread.</summary>
+    public SlowLane Lane { get; init; } = SlowLane.Replies;
 
     public void Connected(Connected connected)
     {
@@ -48,17 +54,26 @@ internal sealed class RemoteSink(IActorRef client, IActorRef gateway, ClientLink
 
     public void Deliver(ClientOutput[] outputs)
     {
+        _costSinceEmpty = (_waiting.Count == 0 ? 0 : _costSinceEmpty) + ReplyCost.Of(outputs);
         foreach (var output in outputs) _waiting.Enqueue(output);
-        SendWaiting(link.MaxInFlight);
+        SendOrAwaitTurn();
         if (_waiting.Count <= MaxWaiting) return;
         _waiting.Clear();
         _session.Tell(new ReleaseClient(DisconnectReason.MessageLost));
+    }
+
+    public void TakeTurn()
+    {
+        _awaitsTurn = false;
+        SendWaiting(Math.Min(link.MaxInFlight, _bytesInFlight + ClientLink.Batch));
+        SendOrAwaitTurn();
     }
 
     public void Disconnected(DisconnectReason reason)
     {
         // The client is waiting for the reply to its close, so the queue is flushed regardless of the window.
         if (reason == DisconnectReason.Closed) SendWaiting(long.MaxValue);
+        else if (reason != DisconnectReason.MessageLost) SendWaiting(link.MaxInFlight);
         client.Tell(new Disconnected(reason) { Link = link.Id }, _session);
     }
 
@@ -96,7 +111,15 @@ internal sealed class RemoteSink(IActorRef client, IActorRef gateway, ClientLink
     private void Acknowledge(long number)
     {
         while (_inFlight.TryPeek(out var oldest) && oldest.Number <= number) _bytesInFlight -= _inFlight.Dequeue().Bytes;
-        SendWaiting(link.MaxInFlight);
+        SendOrAwaitTurn();
+    }
+
+    private void SendOrAwaitTurn()
+    {
+        if (_awaitsTurn || _waiting.Count == 0 || _bytesInFlight >= link.MaxInFlight) return;
+        _awaitsTurn = _costSinceEmpty > ReplyCost.Short;
+        if (_awaitsTurn) Lane.Tell(_session, new SinkTurn());
+        else SendWaiting(link.MaxInFlight);
     }
 
     private void SendWaiting(long window)

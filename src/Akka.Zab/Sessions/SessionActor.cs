@@ -238,6 +238,9 @@ internal sealed partial class SessionActor : UntypedActor
             case PieceRead piece:
                 Answer(piece);
                 break;
+            case SinkTurn:
+                _sink.TakeTurn();
+                break;
             case SessionUpgraded:
                 _local = false;
                 break;

@@ -38,11 +38,19 @@ internal interface IClientSink
     /// <summary>Replies and events in order; to be flushed once. The array is the sink's from now on.</summary>
     void Deliver(ClientOutput[] outputs);
 
+    /// <summary>Continues with long output, after the sink has had a <see cref="SinkTurn"/> sent.</summary>
+    void TakeTurn()
+    {
+    }
+
     /// <summary>
     /// The connection has ended from this side, after everything that was delivered. Nothing follows.
     /// </summary>
     void Disconnected(DisconnectReason reason);
 }
+
+/// <summary>Slow lane to session: its sink may encode long output now.</summary>
+internal sealed record SinkTurn : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
 /// <summary>
 /// Port to the session registry (<c>/system/zab/sessions</c>): a client wants to open or reattach a session. The registry

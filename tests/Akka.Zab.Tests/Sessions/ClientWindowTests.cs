@@ -1,6 +1,4 @@
 using Akka.Zab.Client;
-using Akka.Zab.Client.Codecs;
-using Akka.Zab.Sessions;
 using Akka.Zab.Tests.Hosting;
 
 namespace Akka.Zab.Tests.Sessions;
@@ -24,19 +22,5 @@ public sealed class ClientWindowTests() : EnsembleTestKit("memory.available = 16
             var reads = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => client.GetDataAsync($"/{i}")));
             Assert.All(reads, read => Assert.Equal((data.Length, 16), (read.Data!.Length, read.Stat.Version)));
         })).WaitAsync(2 * TestTimeout);
-    }
-
-    [Fact]
-    public void Replies_beyond_the_window_wait_until_the_client_confirms_earlier_ones()
-    {
-        var link = new ClientLink(1, ClientMessageRegistry.For(Outside), 1 << 20, 1 << 20);
-        var nobody = Outside.DeadLetters;
-        var sink = new RemoteSink(nobody, nobody, link, 1 << 20);
-        sink.Connected(new Connected(1, [], 5000, nobody) { Window = 150_000 });
-
-        sink.Deliver([.. Enumerable.Range(1, 4).Select(xid => new ClientOutput(xid, 1, new DataReply(new byte[100_000], default)))]);
-        Assert.Equal(1, link.Sent);
-        sink.Admit(new ClientRequests([]) { Link = 1, Number = 1, Taken = 1 }, nobody);
-        Assert.Equal(2, link.Sent);
     }
 }

@@ -5,26 +5,43 @@ using Akka.Zab.Client;
 namespace Akka.Zab.Tree;
 
 /// <summary>
-/// The names of a znode's children in the tree's own form: a long list of children takes no memory of its own, however
-/// many clients ask for it and however slowly they read it. It holds the version of the tree that was asked. A short list,
-/// which mostly is asked for again and again, is kept as those who ask need it.
+/// The names of a znode's children in one version of the tree. A short list keeps its encodings. A long one shares them
+/// by weak reference, so that a crowd encodes it once, and slow readers of many versions retain no memory.
 /// </summary>
 /// <param name="children">Of a committed tree.</param>
 internal sealed class ChildNames(OrderedMap<Znode, ZnodeHead> children) : IReadOnlyList<string>, IInPlace<string>
 {
     private const int MostKept = 256;
+    private const int MaxSharedBytes = 4 << 20;
 
-    private byte[]? sized;
-    private string[]? strings;
+    // An array for a short list, and a weak reference to one for a long list.
+    private object? sized, strings;
+    private long sizedLength;
+    private bool wasEncoded;
 
     /// <summary>Whether the list is so short that what is made of it is kept.</summary>
     public bool IsShort => Count <= MostKept;
 
     /// <summary>
-    /// The names of a short list one after the other, each after its length in 4 bytes, the highest first: as ZooKeeper's
-    /// clients get them.
+    /// The names as ZooKeeper's clients get them: each after its length, in 4 bytes and big-endian. For a long list,
+    /// ask <see cref="ShouldShare"/> first.
     /// </summary>
-    public ReadOnlySpan<byte> Sized => sized ??= MakeSized();
+    public ReadOnlySpan<byte> Sized => Find<byte[]>(sized) ?? Keep(ref sized, MakeSized());
+
+    /// <summary>The length of <see cref="Sized"/>, without creating it.</summary>
+    public long SizedLength
+    {
+        get
+        {
+            var length = Volatile.Read(ref sizedLength);
+            if (length > 0)
+                return length;
+            foreach (ref readonly var child in children)
+                length += sizeof(int) + child.Head.Name.Length;
+            Volatile.Write(ref sizedLength, length);
+            return length;
+        }
+    }
 
     /// <summary>How many there are.</summary>
     public int Count => children.Count;
@@ -36,7 +53,24 @@ internal sealed class ChildNames(OrderedMap<Znode, ZnodeHead> children) : IReadO
     public OrderedMapEnumerator<Znode, ZnodeHead> GetEnumerator() => children.GetEnumerator();
 
     /// <summary>As strings. Do not change them.</summary>
-    public string[] ToArray() => strings ?? (IsShort ? strings = MakeStrings() : MakeStrings());
+    public string[] ToArray() => Find<string[]>(strings) ?? Keep(ref strings, MakeStrings());
+
+    /// <summary>
+    /// True if a reply should copy <see cref="Sized"/> instead of walking the children. The first reply of a long list
+    /// walks them, because most versions are listed only once.
+    /// </summary>
+    public bool ShouldShare() =>
+        IsShort || (Interlocked.Exchange(ref wasEncoded, true) && SizedLength <= MaxSharedBytes);
+
+    private static T? Find<T>(object? slot)
+        where T : class => slot as T ?? (T?)((WeakReference?)slot)?.Target;
+
+    private T Keep<T>(ref object? slot, T made)
+        where T : class
+    {
+        slot = IsShort ? made : new WeakReference(made);
+        return made;
+    }
 
     private string[] MakeStrings()
     {
@@ -49,10 +83,7 @@ internal sealed class ChildNames(OrderedMap<Znode, ZnodeHead> children) : IReadO
 
     private byte[] MakeSized()
     {
-        var length = 0;
-        foreach (ref readonly var child in children)
-            length += sizeof(int) + child.Head.Name.Length;
-        var names = new byte[length];
+        var names = new byte[SizedLength];
         var rest = names.AsSpan();
         foreach (ref readonly var child in children)
         {

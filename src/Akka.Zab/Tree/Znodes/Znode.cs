@@ -84,7 +84,7 @@ internal sealed class Parent(object owner, byte[]? data, long childrenZxid)
     public OrderedMap<Znode, ZnodeHead> Children;
 
     /// <summary>
-    /// The names of the children, once they were listed and if they are few. Only a committed tree is listed, and a later
+    /// The names of the children, once they were listed. Only a committed tree is listed, and a later
     /// edit changes a copy that does not have them.
     /// </summary>
     public ChildNames? Names;

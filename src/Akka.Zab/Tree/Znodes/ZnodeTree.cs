@@ -206,10 +206,7 @@ internal sealed class ZnodeTree
     {
         if (znode.Body is not Parent parent)
             return [];
-        if (parent.Names is { } listed)
-            return listed;
-        var names = new ChildNames(parent.Children);
-        return names.IsShort ? parent.Names = names : names;
+        return parent.Names ??= new ChildNames(parent.Children);
     }
 
     private ref readonly Znode Find(string path)

@@ -1,0 +1,68 @@
+using Akka.Actor;
+using Akka.Zab.Client;
+using Akka.Zab.Client.Codecs;
+using Akka.Zab.Client.Dispatch;
+using Akka.Zab.Sessions;
+
+namespace Akka.Zab.Tests.Sessions;
+
+public sealed class RemoteSinkTests : ActorTest
+{
+    private readonly SlowLane _lane = new("manual", maxThreads: 0);
+    private readonly ClientLink _link;
+    private readonly CertifiedSink _sink;
+    private bool _isSamePeer = true;
+
+    public RemoteSinkTests()
+    {
+        _link = new ClientLink(1, ClientMessageRegistry.For(Sys), 1 << 20, 1 << 20);
+        var remote = new RemoteSink(TestActor, ActorRefs.Nobody, _link, 1 << 20) { Lane = _lane };
+        _sink = new CertifiedSink(remote, () => _isSamePeer);
+        _sink.Connected(new Connected(1, [], 5000, ActorRefs.Nobody) { Window = 150_000 });
+        ExpectMsg<Connected>();
+    }
+
+    [Fact]
+    public void Replies_beyond_the_window_wait_until_the_client_confirms_earlier_ones()
+    {
+        _sink.Deliver([.. Enumerable.Range(1, 4).Select(xid => Data(xid, 100_000))]);
+        GiveTurns();
+        Assert.Equal(1, _link.Sent);
+        _sink.Admit(new ClientRequests([]) { Link = 1, Number = 1, Taken = 1 }, TestActor);
+        GiveTurns();
+        Assert.Equal(2, _link.Sent);
+    }
+
+    [Fact]
+    public void A_long_reply_and_those_after_it_wait_for_a_turn()
+    {
+        foreach (var output in (ClientOutput[])[Data(1, 10), Data(2, 100_000), Data(3, 10)]) _sink.Deliver([output]);
+        Assert.Equal((1, 1), (_link.Sent, _lane.Count));
+        GiveTurns();
+        _sink.Deliver([Data(4, 10)]);
+
+        var sent = ReceiveN(3).Cast<ClientOutputs>().SelectMany(message => message.Outputs);
+        Assert.Equal([1, 2, 3, 4], sent.Select(output => output.Xid));
+    }
+
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 0)]
+    public void A_waiting_reply_precedes_a_disconnect_unless_another_process_has_the_address(bool isSame, long sent)
+    {
+        _sink.Deliver([Data(1, 100_000)]);
+        _isSamePeer = isSame;
+        if (!isSame) GiveTurns();
+
+        _sink.Disconnected(DisconnectReason.NotServing);
+
+        Assert.Equal(sent, _link.Sent);
+    }
+
+    private static ClientOutput Data(int xid, int length) => new(xid, 1, new DataReply(new byte[length], default));
+
+    private void GiveTurns()
+    {
+        while (_lane.RunNext()) _sink.TakeTurn();
+    }
+}
