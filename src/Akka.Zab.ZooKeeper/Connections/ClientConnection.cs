@@ -33,6 +33,7 @@ internal sealed class ClientConnection : IClientSink
     readonly FlowControl _flow;
     readonly ReplyWriter _replies;
     readonly DirectReader _direct;
+    readonly SlowLane _lane;
 
     // These two are guarded by the state's lock.
     Connected? _session;
@@ -65,6 +66,7 @@ internal sealed class ClientConnection : IClientSink
         _flow = new FlowControl(limits, budget, last => limits.Slow?.Answered(last, SessionId, Remote));
         _replies = new ReplyWriter(transport.Output, _state, _flow, limits, fault => onFault(this, fault));
         _direct = new DirectReader(_state, _requests, _flow, _replies, limits);
+        _lane = limits.RequestLane;
     }
 
     /// <summary>The client's address and port.</summary>
@@ -207,10 +209,14 @@ internal sealed class ClientConnection : IClientSink
             if (_state.IsClosed) return;
 
             var result = await _input.ReadAsync().ConfigureAwait(false);
-            if (_state.IsClosed) return;
             var rest = result.Buffer;
-            _direct.Answer(ref rest);
-            var end = Dispatch(ref rest, session);
+            var isInTurn = _requests.IsExpensive(rest);
+            if (isInTurn) await _lane.Enter();
+            if (_requests.LargeWriteLength(rest) is > 0 and var bytes)
+                await AwaitRoomAsync(bytes).ConfigureAwait(false);
+            if (_state.IsClosed) return;
+            _direct.Answer(ref rest, isInTurn);
+            var end = Dispatch(ref rest, session, isInTurn);
             if (rest.Length < result.Buffer.Length) _largeRequests.Release();
             nextLength = end == BatchEnd.Incomplete ? _requests.NextLength(rest) : 0;
             _input.AdvanceTo(rest.Start, end == BatchEnd.Incomplete ? result.Buffer.End : rest.Start);
@@ -226,13 +232,19 @@ internal sealed class ClientConnection : IClientSink
         }
     }
 
+    Task AwaitRoomAsync(int bytes)
+    {
+        lock (_state.Lock)
+            return _state.IsClosed ? Task.CompletedTask : _largeRequests.WaitAsync(_flow.ReserveWrite(bytes));
+    }
+
     bool MayRead()
     {
         lock (_state.Lock) return _flow.MayRead(_replies.IsBlocked);
     }
 
     /// <summary>Takes a batch of requests off <paramref name="received"/> and sends it to the session.</summary>
-    BatchEnd Dispatch(ref ReadOnlySequence<byte> received, IActorRef session)
+    BatchEnd Dispatch(ref ReadOnlySequence<byte> received, IActorRef session, bool isInTurn)
     {
         var end = _requests.Read(ref received, out var batch);
         if (batch.Requests.Length == 0) return end;
@@ -245,7 +257,9 @@ internal sealed class ClientConnection : IClientSink
 
         // Inline dispatch runs the session and the replica on this thread. After a large batch or a partial frame more requests
         // are about to arrive, so the session runs on the thread pool and handles them together.
-        var isInline = received.IsEmpty && batch.Summary.Bytes < LargeRequestGate.Threshold && InlineDispatch.Open(InlineDispatch.Usual);
+        // Expensive requests stay on their lane.
+        var isInline = (isInTurn || (received.IsEmpty && batch.Summary.Bytes < LargeRequestGate.Threshold))
+            && InlineDispatch.Open(InlineDispatch.Usual);
         session.Tell(new ClientRequests(batch.Requests), ActorRefs.NoSender);
         if (isInline) InlineDispatch.Close();
         return end;
@@ -254,7 +268,7 @@ internal sealed class ClientConnection : IClientSink
     // Runs under the state's lock.
     void OnClosed()
     {
-        _flow.ReleaseBudget();
+        _flow.Close();
         _replies.DropQueued();
         // Cancelling may continue the read loop inline, which must not happen under the lock.
         ThreadPool.UnsafeQueueUserWorkItem(static input => input.CancelPendingRead(), _input, preferLocal: false);

@@ -27,6 +27,7 @@ internal sealed class ClientPort : IAsyncDisposable
     readonly ILoggingAdapter _log;
     readonly OutstandingBudget _budget;
     readonly TraceMask _traceMask = new();
+    readonly WordPacer _pacer = new();
     readonly Reserve _reserve;
     readonly RefusalLog _refusals;
     readonly List<ClientListener> _listeners = [];
@@ -126,7 +127,7 @@ internal sealed class ClientPort : IAsyncDisposable
                 try
                 {
                     opened.Add(new ClientListener(
-                        new GuardedListener(endpoint, Admits, OnAcceptFailed),
+                        new GuardedListener(endpoint, Admits, OnAcceptFailed) { Handshakes = tls?.Handshakes },
                         tls is null
                             ? context => AdmitAsync(context, remote => ServeAsync(context, context.Transport, remote, null))
                             : context => AdmitAsync(context, remote => ServeSecureAsync(context, remote, tls)),
@@ -243,7 +244,10 @@ internal sealed class ClientPort : IAsyncDisposable
     public int Shed(int percentage) => _connections.Shed(percentage);
 
     /// <summary>What a word tells of, after what it does; null while nothing can be told.</summary>
-    public async Task<ServerSnapshot?> DescribeAsync(FourLetterWord word)
+    public Task<ServerSnapshot?> DescribeAsync(FourLetterWord word) =>
+        _pacer.RunAsync(word, _connections.Count, () => GatherAsync(word));
+
+    async Task<ServerSnapshot?> GatherAsync(FourLetterWord word)
     {
         var (connections, traffic) = _connections.Snapshot();
         var refused = new PortRefusals(

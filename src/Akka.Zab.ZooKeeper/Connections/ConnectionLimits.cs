@@ -1,3 +1,5 @@
+using Akka.Zab.Client.Dispatch;
+
 namespace Akka.Zab.ZooKeeper.Connections;
 
 /// <summary>What one connection may cost the server.</summary>
@@ -33,6 +35,18 @@ internal sealed record ConnectionLimits(
 
     /// <summary>How many bytes of replies are encoded before the client has to read some of them.</summary>
     public int ReplyBuffer { get; init; } = 512 << 10;
+
+    /// <summary>Runs the read loop while its input is expensive.</summary>
+    public SlowLane RequestLane { get; init; } = SlowLane.Requests;
+
+    /// <summary>Runs the writer while its queue is long.</summary>
+    public SlowLane ReplyLane { get; init; } = SlowLane.Replies;
+
+    /// <summary>
+    /// The large writes that all connections have passed on to the leader. It orders writes as they arrive, so further
+    /// ones wait at their connections, where small writes can overtake them.
+    /// </summary>
+    public OutstandingBudget LargeWrites { get; } = new(2 << 20);
 
     /// <summary>Counts what these limits refused.</summary>
     public Refusals Refusals { get; } = new();

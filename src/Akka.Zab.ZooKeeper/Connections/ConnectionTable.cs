@@ -18,6 +18,9 @@ internal sealed class ConnectionTable(int maxPerAddress, int max = 0)
     /// <summary>How many connections were refused because there were too many.</summary>
     public long Refused => Volatile.Read(ref _refused);
 
+    /// <summary>The number of connections. It is read without the lock, which a snapshot may hold.</summary>
+    public int Count => _connections.Count;
+
     /// <summary>
     /// Somebody has come in, and counts from now on until <see cref="Leave"/>, whether he gets as far as to be a
     /// connection or not; unless his address has too many, or there are too many.

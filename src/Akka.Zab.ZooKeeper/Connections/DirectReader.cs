@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Diagnostics;
 using Akka.Zab.Replica;
+using Akka.Zab.Sessions;
 using Akka.Zab.Tree;
 using Akka.Zab.ZooKeeper.Jute;
 
@@ -19,7 +20,9 @@ internal sealed class DirectReader(
     public void Enable(DirectReads reads) => _reads = reads;
 
     /// <summary>Answers the plain reads at the start of <paramref name="received"/>, and takes them off it.</summary>
-    public void Answer(ref ReadOnlySequence<byte> received)
+    /// <param name="received">The bytes from the client.</param>
+    /// <param name="isInTurn">True on the slow lane, where it may encode more.</param>
+    public void Answer(ref ReadOnlySequence<byte> received, bool isInTurn)
     {
         if (_reads is not { } reads) return;
         if (!requests.TryPeek(requests.Contiguous(received), out var first) || !DirectReply.MayBePlain(first)) return;
@@ -27,7 +30,8 @@ internal sealed class DirectReader(
         lock (state.Lock)
         {
             if (!replies.IsIdle || flow.InFlight.Requests > 0 || !reads.TryBegin(out var view)) return;
-            answeredBytes = Encode(received, reads, view);
+            var maxBytes = isInTurn ? limits.ReplyBuffer : Math.Min(limits.ReplyBuffer, ReplyCost.Short);
+            answeredBytes = Encode(received, reads, view, maxBytes);
             if (answeredBytes == 0) return;
             replies.BeginWrite();
         }
@@ -36,13 +40,13 @@ internal sealed class DirectReader(
     }
 
     /// <summary>Encodes the replies, and returns the total length of the requests that they answer.</summary>
-    int Encode(in ReadOnlySequence<byte> received, DirectReads reads, TreeView view)
+    int Encode(in ReadOnlySequence<byte> received, DirectReads reads, TreeView view, int maxBytes)
     {
         var readAt = Stopwatch.GetTimestamp();
         var writer = new JuteWriter(replies.Buffer);
         var (count, bytes, xid, operation) = (0, 0, 0, 0);
         var span = received.FirstSpan;
-        while (writer.Written < limits.ReplyBuffer)
+        while (writer.Written < maxBytes)
         {
             if (!requests.TryPeek(span, out var frame))
             {

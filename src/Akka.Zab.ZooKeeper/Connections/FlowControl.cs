@@ -13,6 +13,8 @@ namespace Akka.Zab.ZooKeeper.Connections;
 internal sealed class FlowControl(ConnectionLimits limits, OutstandingBudget budget, Action<LastAnswer> onBatchAnswered)
 {
     int _chargedBytes;
+    long _receivedBytes;
+    Queue<(long Start, OutstandingBudget.Reservation Room)>? _largeWrites;
 
     /// <summary>The requests that have no reply yet.</summary>
     public InFlightRequests InFlight { get; } = new(limits.Metrics);
@@ -32,6 +34,14 @@ internal sealed class FlowControl(ConnectionLimits limits, OutstandingBudget bud
         return !IsPaused;
     }
 
+    /// <summary>Asks for room for the large write that starts the next batch, until that batch is answered.</summary>
+    public OutstandingBudget.Reservation ReserveWrite(int bytes)
+    {
+        var room = limits.LargeWrites.Reserve(bytes);
+        (_largeWrites ??= new()).Enqueue((_receivedBytes, room));
+        return room;
+    }
+
     /// <summary>Records a batch that was read.</summary>
     /// <param name="batch">The batch.</param>
     /// <param name="shapes">The layouts of its replies, which are moved out; null if the replies are already encoded.</param>
@@ -40,6 +50,7 @@ internal sealed class FlowControl(ConnectionLimits limits, OutstandingBudget bud
         InFlight.Add(batch, shapes);
         budget.Take(batch.Bytes);
         _chargedBytes += batch.Bytes;
+        _receivedBytes += batch.Bytes;
         limits.Metrics.BytesReceived.Add(batch.Bytes);
     }
 
@@ -55,8 +66,22 @@ internal sealed class FlowControl(ConnectionLimits limits, OutstandingBudget bud
     /// <summary>Returns all of this connection's bytes to the budget.</summary>
     public void ReleaseBudget() => ChargeAtMost(0);
 
+    /// <summary>Returns everything that a closed connection has, or waits for.</summary>
+    public void Close()
+    {
+        ReleaseBudget();
+        ReleaseWritesBefore(long.MaxValue);
+    }
+
+    void ReleaseWritesBefore(long position)
+    {
+        while (_largeWrites is { Count: > 0 } && _largeWrites.Peek().Start < position)
+            _largeWrites.Dequeue().Room.Dispose();
+    }
+
     void ChargeAtMost(int bytes)
     {
+        ReleaseWritesBefore(_receivedBytes - bytes);
         if (_chargedBytes <= bytes) return;
         budget.Return(_chargedBytes - bytes);
         _chargedBytes = bytes;

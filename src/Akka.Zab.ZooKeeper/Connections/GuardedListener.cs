@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Akka.Zab.Client.Dispatch;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 
@@ -13,6 +14,9 @@ internal sealed class GuardedListener : IDisposable
 {
     /// <summary>How many connections may wait to be accepted.</summary>
     public const int Backlog = 1024;
+
+    /// <summary>With this many handshakes queued, further connections wait in the kernel's backlog.</summary>
+    public const int MaxQueuedHandshakes = 1024;
 
     // Retrying at once would spin a core while the machine is out of file descriptors or memory.
     static readonly TimeSpan _retryDelay = TimeSpan.FromMilliseconds(100);
@@ -36,11 +40,15 @@ internal sealed class GuardedListener : IDisposable
     /// <summary>The bound address, with the actual port if 0 was requested.</summary>
     public IPEndPoint Endpoint { get; }
 
+    /// <summary>The lane of the port's TLS handshakes; null without TLS.</summary>
+    public SlowLane? Handshakes { get; init; }
+
     /// <summary>Returns the next admitted connection, or null once the listener is unbound.</summary>
     public async ValueTask<ConnectionContext?> AcceptAsync()
     {
         while (true)
         {
+            while (Handshakes?.Count >= MaxQueuedHandshakes) await Task.Delay(_retryDelay).ConfigureAwait(false);
             Socket? accepted = null;
             try
             {

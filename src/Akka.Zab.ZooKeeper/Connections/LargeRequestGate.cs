@@ -21,18 +21,23 @@ internal sealed class LargeRequestGate(ConnectionState state, OutstandingBudget 
     /// <summary>Waits until the budget has room for the request, or the connection is closed.</summary>
     public async Task ReserveAsync(int bytes)
     {
-        var granted = (_reservation = budget.Reserve(bytes)).Granted;
-        if (!granted.IsCompleted)
-        {
-            granted.GetAwaiter().UnsafeOnCompleted(state.Signal);
-            await state.WaitAsync(() => granted.IsCompleted).ConfigureAwait(false);
-        }
+        await WaitAsync(_reservation = budget.Reserve(bytes)).ConfigureAwait(false);
         _stallTimer = new Timer(
             _ =>
             {
                 if (budget.HasWaiting) state.Close();
             },
             null, timeout, timeout);
+    }
+
+    /// <summary>Waits until a reservation is granted or the connection is closed. That is not a stall.</summary>
+    public Task WaitAsync(OutstandingBudget.Reservation reservation)
+    {
+        _stallTimer?.Dispose();
+        var granted = reservation.Granted;
+        if (granted.IsCompleted) return granted;
+        granted.GetAwaiter().UnsafeOnCompleted(state.Signal);
+        return state.WaitAsync(() => granted.IsCompleted);
     }
 
     /// <summary>Releases the reservation, if there is one.</summary>

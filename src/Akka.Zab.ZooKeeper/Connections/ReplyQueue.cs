@@ -1,5 +1,6 @@
 using System.Buffers;
 using Akka.Zab.Client;
+using Akka.Zab.Sessions;
 using Akka.Zab.ZooKeeper.Jute;
 
 namespace Akka.Zab.ZooKeeper.Connections;
@@ -20,6 +21,7 @@ internal sealed class ReplyQueue(ConnectionLimits limits)
     readonly ReplyEncoder _encoder = new(limits.MaxReply, limits.Refusals);
     readonly Queue<ClientOutput[]> _deliveries = new();
     int _nextOfFirst;
+    long _costSinceEmpty;
 
     /// <summary>The number of replies and events whose encoding has not begun.</summary>
     public int Count { get; private set; }
@@ -27,11 +29,15 @@ internal sealed class ReplyQueue(ConnectionLimits limits)
     /// <summary>True if nothing is left to encode.</summary>
     public bool IsEmpty => Count == 0 && !_encoder.IsInReply;
 
+    /// <summary>True if so much was queued that the rest belongs on a slow lane.</summary>
+    public bool IsLong => !IsEmpty && _costSinceEmpty > ReplyCost.Short;
+
     /// <summary>What the last encoded reply means for the connection. A reply that closes it discards the rest of the queue.</summary>
     public AfterReply After { get; private set; }
 
     public void Add(ClientOutput[] outputs)
     {
+        _costSinceEmpty = (IsEmpty ? 0 : _costSinceEmpty) + ReplyCost.Of(outputs);
         _deliveries.Enqueue(outputs);
         Count += outputs.Length;
     }

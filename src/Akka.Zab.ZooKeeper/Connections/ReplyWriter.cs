@@ -9,6 +9,7 @@ namespace Akka.Zab.ZooKeeper.Connections;
 /// <summary>
 /// Sends a connection's output, and closes the connection of a client that does not read. It has no thread of its own: the
 /// thread that finds it idle becomes the writer, and encodes and flushes until the queue is empty or a flush has to wait.
+/// A long queue passes to a slow lane, where each turn encodes one buffer.
 /// </summary>
 /// <param name="output">The pipe to the client.</param>
 /// <param name="state">The connection. Its lock guards this class.</param>
@@ -124,10 +125,16 @@ internal sealed class ReplyWriter(
     }
 
     /// <summary>Encodes the next part of the queue. Returns false, and ends the caller's turn as the writer, if there is none.</summary>
-    bool TryEncode()
+    /// <param name="isInTurn">False outside the slow lane, which then takes over as the writer of a long queue.</param>
+    bool TryEncode(bool isInTurn = false)
     {
         lock (state.Lock)
         {
+            if (!isInTurn && !state.IsClosed && _queue.IsLong)
+            {
+                limits.ReplyLane.Add(TakeTurn);
+                return false;
+            }
             try
             {
                 if (!state.IsClosed && !_queue.IsEmpty)
@@ -164,6 +171,11 @@ internal sealed class ReplyWriter(
         }
         flush.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(Unblock);
         return false;
+    }
+
+    void TakeTurn()
+    {
+        if (TryEncode(isInTurn: true)) Flush();
     }
 
     void Unblock()

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Diagnostics;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Jute;
 using Akka.Zab.ZooKeeper.Jute;
 
 namespace Akka.Zab.ZooKeeper.Connections;
@@ -40,6 +41,12 @@ internal sealed class RequestReader(ConnectionLimits limits) : IDisposable
     // Holds a read request with a path of ordinary length.
     const int JoinedLength = 512;
 
+    // One read of the transport returns up to this many bytes.
+    const int TransportBuffer = 4096;
+
+    // A longer SASL token is a Kerberos ticket, which takes about as long as a step of a TLS handshake.
+    const int ShortToken = 512;
+
     readonly FrameReader _frames = new(limits.MaxFrame, LongSetWatches.MaxLength);
     readonly List<NumberedRequest> _batch = [];
     readonly PendingShapes _shapes = new();
@@ -47,6 +54,28 @@ internal sealed class RequestReader(ConnectionLimits limits) : IDisposable
     byte[]? _joined;
     int _lastOperation;
     int _restoredWatches;
+    bool _isInBurst;
+
+    /// <summary>
+    /// True if the bytes belong on a slow lane: a burst of reads or a long one, or a Kerberos login. Writes never do,
+    /// because the leader paces them. Call it once for each read of the transport.
+    /// </summary>
+    public bool IsExpensive(in ReadOnlySequence<byte> received)
+    {
+        var length = received.Length;
+        var isLong = length > TransportBuffer || (_isInBurst && length >= TransportBuffer / 2);
+        _isInBurst = length >= TransportBuffer;
+        if (length <= ShortToken) return false;
+        if (_setWatches is not null) return true;
+        var operation = FirstOperation(received);
+        return operation == OpCode.Sasl || (isLong && !operation.IsUpdate());
+    }
+
+    /// <summary>The length of the first request, if it is a large write that has arrived completely; else 0.</summary>
+    public int LargeWriteLength(in ReadOnlySequence<byte> received) =>
+        received.Length > LargeRequestGate.Threshold
+        && NextLength(received) is > LargeRequestGate.Threshold and var next
+        && received.Length >= sizeof(int) + next && FirstOperation(received).IsUpdate() ? next : 0;
 
     /// <summary>Takes one batch of complete requests off <paramref name="received"/>.</summary>
     public BatchEnd Read(ref ReadOnlySequence<byte> received, out RequestBatch batch)
@@ -89,6 +118,9 @@ internal sealed class RequestReader(ConnectionLimits limits) : IDisposable
     public int NextLength(in ReadOnlySequence<byte> received) => _setWatches is null ? _frames.NextLength(received) : 0;
 
     public void Dispose() => _frames.Dispose();
+
+    OpCode FirstOperation(in ReadOnlySequence<byte> received) =>
+        (OpCode)RequestDecoder.OperationOf(Contiguous(received)[sizeof(int)..]);
 
     /// <summary>Reads one frame. Returns null if the batch may continue.</summary>
     BatchEnd? ReadFrame(ref ReadOnlySequence<byte> received)

@@ -3,6 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
+using Akka.Zab.Client.Dispatch;
 using Akka.Zab.Client.Remoting;
 
 namespace Akka.Zab.ZooKeeper.Connections;
@@ -18,6 +19,9 @@ internal sealed class TlsOptions(
 {
     const string Section = "akka.zab.client-port.tls";
     const string ClientPortName = "the client port";
+
+    /// <summary>Runs the handshakes of this port.</summary>
+    public SlowLane Handshakes { get; init; } = new("zab-handshakes");
 
     /// <summary>Reads the settings of remoting, the certificate and the authorities.</summary>
     /// <param name="settings">Whom the port lets in.</param>

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using Akka.Zab.Client.Remoting;
 using Microsoft.AspNetCore.Connections;
 
 namespace Akka.Zab.ZooKeeper.Connections;
@@ -36,24 +37,28 @@ internal sealed class TlsTransport : IDuplexPipe, IAsyncDisposable
         ConnectionContext connection, TlsOptions options, string peer, TimeSpan timeout)
     {
         var closed = connection.ConnectionClosed;
-        var pipes = new PipeStream(connection.Transport) { IsHandshaking = true };
+        var pipes = new PipeStream(connection.Transport);
         var stream = new FramedSslStream(pipes);
         string? refusal = null;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(closed);
         limit.CancelAfter(timeout);
         try
         {
-            await stream.AuthenticateAsServerAsync(options.ForHandshake(why => refusal = why), limit.Token).ConfigureAwait(false);
-            pipes.IsHandshaking = false;
-            return new TlsTransport(stream, connection, timeout);
+            if (await pipes.RunAsync(options.Handshakes, authenticateAsync, limit.Token).ConfigureAwait(false))
+                return new TlsTransport(stream, connection, timeout);
+            refusal = "its TLS handshake timed out while the server was busy with others";
         }
         catch (Exception e) when (e is AuthenticationException or IOException or OperationCanceledException
             or InvalidOperationException or System.ComponentModel.Win32Exception)
         {
-            if (!closed.IsCancellationRequested) options.TellRefused(peer, refusal ?? e.GetBaseException().Message);
-            await stream.DisposeAsync().ConfigureAwait(false);
-            return null;
+            refusal ??= e.GetBaseException().Message;
         }
+        if (!closed.IsCancellationRequested) options.TellRefused(peer, refusal);
+        await stream.DisposeAsync().ConfigureAwait(false);
+        return null;
+
+        Task authenticateAsync() =>
+            stream.AuthenticateAsServerAsync(options.ForHandshake(why => refusal = why), limit.Token);
     }
 
     /// <summary>Lets frames share TLS records, which saves CPU time on both sides.</summary>
@@ -85,63 +90,19 @@ internal sealed class TlsTransport : IDuplexPipe, IAsyncDisposable
     }
 
     /// <summary>The two pipes of a connection as one stream.</summary>
-    sealed class PipeStream(IDuplexPipe transport) : Stream
+    sealed class PipeStream(IDuplexPipe transport)
+        : HandshakeStream(transport.Input.AsStream(leaveOpen: true), transport.Output.AsStream(leaveOpen: true))
     {
         // Records wait for the flush, so that they share a system call. The limit keeps the pipe's backpressure.
         const int MaxUnflushed = 32 << 10;
-
-        readonly Stream _input = transport.Input.AsStream(leaveOpen: true);
-        readonly Stream _output = transport.Output.AsStream(leaveOpen: true);
-
-        /// <summary>
-        /// True while reads continue on the thread pool. A handshake takes milliseconds of CPU time, and must not stall a socket
-        /// thread that also carries the traffic between servers.
-        /// </summary>
-        public bool IsHandshaking { get; set; }
-
-        public override bool CanRead => true;
-
-        public override bool CanSeek => false;
-
-        public override bool CanWrite => true;
-
-        public override long Length => throw new NotSupportedException();
-
-        public override long Position
-        {
-            get => throw new NotSupportedException();
-            set => throw new NotSupportedException();
-        }
-
-        public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
-            => IsHandshaking ? ReadAndYieldAsync(buffer, cancellationToken) : _input.ReadAsync(buffer, cancellationToken);
 
         public override ValueTask WriteAsync(
             ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
         {
             if (IsHandshaking || transport.Output.UnflushedBytes + buffer.Length >= MaxUnflushed)
-                return _output.WriteAsync(buffer, cancellationToken);
+                return base.WriteAsync(buffer, cancellationToken);
             transport.Output.Write(buffer.Span);
             return ValueTask.CompletedTask;
-        }
-
-        public override Task FlushAsync(CancellationToken cancellationToken) => _output.FlushAsync(cancellationToken);
-
-        public override int Read(byte[] buffer, int offset, int count) => _input.Read(buffer, offset, count);
-
-        public override void Write(byte[] buffer, int offset, int count) => _output.Write(buffer, offset, count);
-
-        public override void Flush() => _output.Flush();
-
-        public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-        public override void SetLength(long value) => throw new NotSupportedException();
-
-        async ValueTask<int> ReadAndYieldAsync(Memory<byte> buffer, CancellationToken cancellationToken)
-        {
-            var length = await _input.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
-            await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-            return length;
         }
     }
 }

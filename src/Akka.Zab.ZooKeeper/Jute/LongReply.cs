@@ -103,7 +103,7 @@ internal sealed class LongReply
         switch (content)
         {
             case DataReply data:
-                yield return Data(data.Data);
+                yield return Bytes(data.Data?.Length ?? -1, () => data.Data);
                 yield return Stat(data.Stat);
                 break;
             case ChildrenReply children:
@@ -123,7 +123,8 @@ internal sealed class LongReply
 
     static Part Stat(Stat stat) => Once(JuteWriter.StatSize, (ref JuteWriter writer) => writer.Stat(stat));
 
-    static Part Data(byte[]? data)
+    // The source is called for each chunk, so that a slow reader does not keep a shared list alive.
+    static Part Bytes(int prefix, Func<ReadOnlySpan<byte>> source)
     {
         var at = -1;
         return (ref JuteWriter writer, long until) =>
@@ -131,14 +132,15 @@ internal sealed class LongReply
             if (at < 0)
             {
                 writer.BeginPiece(sizeof(int));
-                writer.Int(data?.Length ?? -1);
+                writer.Int(prefix);
                 writer.EndPiece();
                 at = 0;
             }
-            while (at < data?.Length)
+            var data = source();
+            while (at < data.Length)
             {
                 if (writer.Written >= until) return false;
-                var piece = data.AsSpan(at, Math.Min(DataChunk, data.Length - at));
+                var piece = data.Slice(at, Math.Min(DataChunk, data.Length - at));
                 writer.BeginPiece(piece.Length);
                 writer.Bytes(piece);
                 writer.EndPiece();
@@ -152,6 +154,7 @@ internal sealed class LongReply
     static Part Names(IReadOnlyList<string> names)
     {
         var inTree = names as ChildNames;
+        if (inTree?.ShouldShare() == true) return Bytes(names.Count, () => inTree.Sized);
         var children = inTree is null ? default : inTree.GetEnumerator();
         var at = -1;
         return (ref JuteWriter writer, long until) =>

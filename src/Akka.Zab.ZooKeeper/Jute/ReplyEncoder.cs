@@ -204,7 +204,7 @@ internal sealed class ReplyEncoder(int maxReply = int.MaxValue, Connections.Refu
     static void Names(ref JuteWriter writer, IReadOnlyList<string> names)
     {
         writer.Int(names.Count);
-        if (names is ChildNames { IsShort: true } listed)
+        if (names is ChildNames listed && listed.ShouldShare())
         {
             writer.Bytes(listed.Sized);
             return;

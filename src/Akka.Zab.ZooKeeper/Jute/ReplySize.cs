@@ -56,12 +56,7 @@ internal static class ReplySize
     static long Of(IReadOnlyList<string> strings)
     {
         var size = (long)sizeof(int);
-        if (strings is ChildNames { IsShort: true } listed) return size + listed.Sized.Length;
-        if (strings is ChildNames inTree)
-        {
-            foreach (ref readonly var child in inTree) size += sizeof(int) + child.Head.Name.Length;
-            return size;
-        }
+        if (strings is ChildNames inTree) return size + inTree.SizedLength;
         foreach (var text in Strings(strings)) size += sizeof(int) + Encoding.UTF8.GetByteCount(text);
         return size;
     }

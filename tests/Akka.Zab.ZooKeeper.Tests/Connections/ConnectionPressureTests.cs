@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Dispatch;
 using Akka.Zab.Sessions;
 using Akka.Zab.ZooKeeper.Connections;
 using Akka.Zab.ZooKeeper.Tests.Jute;
@@ -35,15 +36,18 @@ public class ConnectionPressureTests : ConnectionTestKit
     [Fact]
     public async Task A_client_that_does_not_read_costs_one_reply_buffer_and_references_for_the_rest()
     {
+        var lane = new SlowLane("manual", maxThreads: 0);
         var (client, sink) = await ConnectedAsync(
-            new ConnectionLimits(MaxRequests: 50_000, MaxReply: 2 << 20), serverBuffer: 64);
+            new ConnectionLimits(MaxRequests: 50_000, MaxReply: 2 << 20) { ReplyLane = lane }, serverBuffer: 64);
         var reply = new DataReply(new byte[1 << 20], default);
         var ask = Enumerable.Range(1, 2000).Select(i => Get(i, "/a")).ToArray();
         await client.SendAsync(ask);
         for (var read = 0; read < 2000; read += (await Session.ExpectMsgAsync<ClientRequests>()).Requests.Length) ;
-        // The delivering thread encodes the replies. The heap's size would also count the tests that run in parallel.
+        // This thread encodes the replies. The heap's size would also count the tests that run in parallel.
         var before = GC.GetAllocatedBytesForCurrentThread();
         for (var i = 1; i <= 2000; i++) sink.Deliver([new ClientOutput(i, 1, reply)]);
+        Assert.True(lane.RunNext());
+        Assert.Equal(0, lane.Count);
         var after = GC.GetAllocatedBytesForCurrentThread();
         // 2 GB of replies are owed.
         Assert.InRange(after - before, 1, 16 << 20);

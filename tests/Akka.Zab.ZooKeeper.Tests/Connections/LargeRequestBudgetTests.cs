@@ -76,6 +76,30 @@ public class LargeRequestBudgetTests : ConnectionTestKit
         Assert.False(Registry.HasMessages);
     }
 
+    [Fact]
+    public async Task A_small_write_overtakes_large_ones_that_wait_for_the_answers_to_others()
+    {
+        var limits = new ConnectionLimits();
+        limits.LargeWrites.Take((2 << 20) - 1);
+        var (first, firstSink) = await ConnectedAsync(limits);
+        var (second, _) = await ConnectedAsync(limits);
+        await first.SendAsync(Large(1));
+        await ExpectRequestAsync(1);
+        await second.SendAsync(Large(2));
+        await Poll.UntilAsync(() => limits.LargeWrites.HasWaiting, TestClient.Patience);
+
+        await first.SendAsync(Frame.Request(3, 5).String("/a").Buffer([]).Int(-1).WithLength());
+        await ExpectRequestAsync(3);
+        firstSink.Deliver([Missing(1)]);
+        await ExpectRequestAsync(2);
+
+        await first.SendAsync(Large(4));
+        await Poll.UntilAsync(() => limits.LargeWrites.HasWaiting, TestClient.Patience);
+        first.Connection.Abort();
+        second.Connection.Abort();
+        Assert.Equal((false, (2 << 20) - 1), (limits.LargeWrites.HasWaiting, limits.LargeWrites.Used));
+    }
+
     static byte[] Large(int xid) => Frame.Request(xid, 5).String("/a").Buffer(new byte[60_000]).Int(-1).WithLength();
 
     async Task ExpectRequestAsync(int xid) => Assert.Equal([xid], XidsOf(await Session.ExpectMsgAsync<ClientRequests>()));

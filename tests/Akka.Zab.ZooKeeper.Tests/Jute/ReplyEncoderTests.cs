@@ -299,6 +299,7 @@ public class ReplyEncoderTests
     [InlineData(0)]
     [InlineData(200)]
     [InlineData(1000)]
+    [InlineData(9000)]
     public void Children_in_the_trees_own_form_are_written_like_any_others(int count)
     {
         var tree = Akka.Zab.Tree.ZnodeTree.Empty.Edit();
