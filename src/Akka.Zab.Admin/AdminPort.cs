@@ -194,8 +194,14 @@ internal sealed class AdminPort : IAsyncDisposable
         listen.UseHttps(new TlsHandshakeCallbackOptions
         {
             HandshakeTimeout = _timeout,
-            OnConnection = context => ValueTask.FromResult(_tls.ForHandshake(
-                reason => _tls.TellRefused($"{context.Connection.RemoteEndPoint}", reason))),
+            OnConnection = async context =>
+            {
+                var tls = _tls;
+                await tls.Handshakes.EnterNewestFirst(context.CancellationToken);
+                context.CancellationToken.ThrowIfCancellationRequested();
+                context.Connection.ConnectionClosed.ThrowIfCancellationRequested();
+                return tls.ForHandshake(reason => tls.TellRefused($"{context.Connection.RemoteEndPoint}", reason));
+            },
         });
     }
 }

@@ -36,8 +36,7 @@ internal static class Routes
     public static void MapRestarting(IEndpointRouteBuilder routes, MetricsRegistry metrics)
     {
         MapHealth(routes, RunsAsync, RestartsAsync);
-        routes.MapMethods("/metrics", _get, http => http.WriteAsync(
-            StatusCodes.Status200OK, MetricsRegistry.ContentType, NamespaceMetrics.RemoveFrom(metrics.Write())))
+        routes.MapMethods("/metrics", _get, http => WriteMetricsAsync(http, metrics, showsNamespaces: false))
             .RequireAuthorization(Policies.Monitor);
         MapNamedCommands(routes, static (http, command) => AdminCommands.WhileNotServing(command).WriteAsync(http));
         routes.Map("/{**path}", RestartsAsync).RequireAuthorization(Policies.Monitor);
@@ -94,7 +93,12 @@ internal static class Routes
     static async Task MetricsAsync(HttpContext http, PortContext context)
     {
         var showsNamespaces = await NamespaceMetrics.AreVisibleAsync(context.Member, CallerIdentity.Of(http.User)).ConfigureAwait(false);
-        var text = context.Metrics.Write();
+        await WriteMetricsAsync(http, context.Metrics, showsNamespaces).ConfigureAwait(false);
+    }
+
+    static async Task WriteMetricsAsync(HttpContext http, MetricsRegistry metrics, bool showsNamespaces)
+    {
+        var text = await metrics.WriteAsync().ConfigureAwait(false);
         await http.WriteAsync(StatusCodes.Status200OK, MetricsRegistry.ContentType, showsNamespaces ? text : NamespaceMetrics.RemoveFrom(text))
             .ConfigureAwait(false);
     }

@@ -75,12 +75,13 @@ internal static class AdminCommands
         if (command.Word == FourLetterWord.Mntr)
         {
             var showsNamespaces = await NamespaceMetrics.AreVisibleAsync(context.Member, caller).ConfigureAwait(false);
-            metrics.Report((metric, value) =>
+            await metrics.ReportAsync((metric, value) =>
             {
                 if (showsNamespaces || !NamespaceMetrics.Include(metric)) json.TryAdd(metric, ServerAnswers.Number(value));
-            });
+            }).ConfigureAwait(false);
         }
-        if (command.Word is FourLetterWord.Srvr or FourLetterWord.Stat) ServerAnswers.AddMetrics(metrics, json);
+        if (command.Word is FourLetterWord.Srvr or FourLetterWord.Stat)
+            await ServerAnswers.AddMetricsAsync(metrics, json).ConfigureAwait(false);
         return answer;
     }
 

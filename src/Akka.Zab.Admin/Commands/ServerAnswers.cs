@@ -66,10 +66,10 @@ internal static class ServerAnswers
     }
 
     /// <summary>Adds the statistics that come from metrics rather than from the server snapshot.</summary>
-    public static void AddMetrics(MetricsRegistry metrics, JsonObject json)
+    public static async Task AddMetricsAsync(MetricsRegistry metrics, JsonObject json)
     {
         var values = new Dictionary<string, double>(StringComparer.Ordinal);
-        metrics.Report((name, value) => values[name] = value);
+        await metrics.ReportAsync((name, value) => values[name] = value).ConfigureAwait(false);
         var stats = json["server_stats"]!;
         stats["provider_null"] = false;
         stats["fsync_threshold_exceed_count"] = read("fsync_threshold_exceed_count");

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using System.Text;
+using Akka.Zab.Client.Dispatch;
 
 namespace Akka.Zab.Admin.Metrics;
 
@@ -18,7 +19,9 @@ internal sealed class MetricsRegistry : IDisposable
 
     readonly ConcurrentDictionary<Instrument, MetricFamily> _families = new();
     readonly MeterListener _listener = new();
-    readonly Lock _writing = new();
+
+    // Gauges block until the member's actors answer. On the thread pool, a few scrapes would starve those actors.
+    readonly SlowLane _lane = new("zab-metrics", maxThreads: 1);
 
     /// <param name="server">The member's id.</param>
     public MetricsRegistry(int server)
@@ -35,29 +38,23 @@ internal sealed class MetricsRegistry : IDisposable
         _listener.Start();
     }
 
-    /// <summary>Returns all current values. Blocks while the member's gauges are read.</summary>
-    public string Write()
+    /// <summary>Returns all current values.</summary>
+    public async Task<string> WriteAsync()
     {
-        lock (_writing)
-        {
-            Observe();
-            var text = new StringBuilder(32 * 1024);
-            foreach (var family in _families.Values.OrderBy(static family => family.Name, StringComparer.Ordinal)) family.Write(text);
-            return text.ToString();
-        }
+        await _lane.Enter();
+        var text = new StringBuilder(32 * 1024);
+        foreach (var family in Observe()) family.Write(text);
+        return text.ToString();
     }
 
-    /// <summary>Reports ZooKeeper's metrics under the names of the <c>monitor</c> command. Blocks while the gauges are read.</summary>
-    public void Report(Action<string, double> report)
+    /// <summary>Reports ZooKeeper's metrics under the names of the <c>monitor</c> command.</summary>
+    public async Task ReportAsync(Action<string, double> report)
     {
-        lock (_writing)
-        {
-            Observe();
-            foreach (var family in _families.Values.OrderBy(static family => family.Name, StringComparer.Ordinal)) family.Report(report);
-        }
+        await _lane.Enter();
+        foreach (var family in Observe()) family.Report(report);
     }
 
-    void Observe()
+    IEnumerable<MetricFamily> Observe()
     {
         foreach (var family in _families.Values) family.ClearObserved();
         try
@@ -68,6 +65,7 @@ internal sealed class MetricsRegistry : IDisposable
         {
             // Instruments that cannot be read now, such as those of a member that has just stopped, are omitted.
         }
+        return _families.Values.OrderBy(static family => family.Name, StringComparer.Ordinal);
     }
 
     /// <summary>Returns the combined bucket counts of these summaries since the previous call.</summary>

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Akka.Zab.Admin.Pipeline;
 using Akka.Zab.Admin.Security;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Dispatch;
 using Akka.Zab.Client.Recipes;
 using Microsoft.AspNetCore.Http;
 
@@ -55,8 +56,15 @@ internal sealed class ZnodeEndpoints(CallerSessions sessions)
     public static Task MethodNotAllowedAsync(HttpContext http) =>
         WriteAsync(http, Error(StatusCodes.Status405MethodNotAllowed, "A znode takes GET, POST, PUT and DELETE."));
 
-    static async Task RunAsync(HttpContext http, Operation operation) =>
-        await WriteAsync(http, await TryAsync(http, operation).ConfigureAwait(false)).ConfigureAwait(false);
+    static async Task RunAsync(HttpContext http, Operation operation)
+    {
+        var answer = await TryAsync(http, operation).ConfigureAwait(false);
+        // Only an answer from the history succeeds without a stat.
+        var mayBeLong = answer is { Stat: null, Status: StatusCodes.Status200OK }
+            or { Stat: { DataLength: > 16 << 10 } or { ChildCount: > 256 } };
+        if (mayBeLong && HttpMethods.IsGet(http.Request.Method)) await SlowLane.Replies.Enter();
+        await WriteAsync(http, answer).ConfigureAwait(false);
+    }
 
     static Task WriteAsync(HttpContext http, Answer answer)
     {

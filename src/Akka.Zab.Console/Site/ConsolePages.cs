@@ -1,5 +1,6 @@
 using Akka.Zab.Admin;
 using Akka.Zab.Admin.Security;
+using Akka.Zab.Client.Dispatch;
 using Akka.Zab.Pages.Ensemble;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -13,6 +14,9 @@ namespace Akka.Zab.Pages.Site;
 /// </summary>
 internal sealed class ConsolePages : IPages
 {
+    static readonly TimeSpan _longestTurn = TimeSpan.FromMilliseconds(250);
+
+    readonly SlowLane _lane = new("zab-pages");
     readonly Recorder _recorder;
     readonly Lazy<Task<PageServer>> _server;
 
@@ -27,7 +31,9 @@ internal sealed class ConsolePages : IPages
     public void Map(IEndpointRouteBuilder routes)
     {
         var console = routes.MapGroup("").RequireAuthorization(Policies.Read).WithMetadata(new LinkTarget());
-        foreach (var path in (string[])["/", "/tree", "/sessions", "/locks", "/history", "/_blazor/{**path}"]) console.Map(path, ForwardAsync);
+        foreach (var path in (string[])["/", "/tree", "/sessions", "/locks", "/history"])
+            console.Map(path, http => _lane.PaceAsync(() => ForwardAsync(http), _longestTurn));
+        console.Map("/_blazor/{**path}", ForwardAsync);
         console.Map("/console/{**name:required}", Assets.AnswerAsync);
         routes.Map("/login", LoginEndpoints.LogInAsync).RequireAuthorization(Policies.Login).WithMetadata(new LinkTarget());
         routes.Map("/logout", LoginEndpoints.LogOutAsync).RequireAuthorization(Policies.Login);

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Zab.Archive;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Dispatch;
 using Akka.Zab.Replica;
 using Akka.Zab.Tree;
 
@@ -18,6 +19,9 @@ internal sealed class HistoryQueries(HistoryArchive? archive, IActorRef replica,
     /// <summary>How long a query waits for its turn before it is refused.</summary>
     public static readonly TimeSpan QueueTimeout = TimeSpan.FromSeconds(30);
 
+    private static readonly TimeSpan LongestTurn = TimeSpan.FromMilliseconds(250);
+
+    private readonly SlowLane _lane = new("zab-queries");
     private readonly TreeMemory _memory = new(memory, QueueTimeout);
 
     /// <summary>One for each query that is waiting or running.</summary>
@@ -44,13 +48,15 @@ internal sealed class HistoryQueries(HistoryArchive? archive, IActorRef replica,
             var now = (await replica.Ask<TreeSnapshot>(new GetTree(), QueueTimeout, cancellationToken).ConfigureAwait(false)).Tree;
             // An archive that cannot be written still has the past, and PointResolver refuses what it lacks.
             await archive.FlushAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await Task.Factory.StartNew(
+            await _lane.PaceAsync(Start, LongestTurn).ConfigureAwait(false);
+
+            Task Start() => Task.Factory.StartNew(
                 () =>
                 {
                     var context = new QueryContext(archive.Reader, now, new HistoryAccess(who, sessionId, denyOpen), _memory, cancellationToken);
                     foreach (var record in context.Run(query)) write(record);
                 },
-                cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default).ConfigureAwait(false);
+                cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {

@@ -1,4 +1,6 @@
+using System.Diagnostics.Metrics;
 using System.Globalization;
+using Akka.Zab.Admin.Metrics;
 using Akka.Zab.Client;
 
 namespace Akka.Zab.Server.Tests.Admin;
@@ -17,6 +19,16 @@ public class MetricsTests
         var values = await ReadAsync(server);
 
         Assert.Equal([], Wanted.Except(values.Keys));
+    }
+
+    [Fact]
+    public async Task Gauges_are_read_outside_the_thread_pool_because_they_wait_for_actors()
+    {
+        using var registry = new MetricsRegistry(1000);
+        using var meter = new Meter(ZabMetrics.MeterName, null, [new("server", 1000)]);
+        meter.CreateObservableGauge("on_pool", static () => Thread.CurrentThread.IsThreadPoolThread ? 1 : 0);
+
+        Assert.Contains("\non_pool 0\n", await Task.Run(registry.WriteAsync));
     }
 
     [Fact]
