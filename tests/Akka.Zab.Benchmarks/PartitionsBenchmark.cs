@@ -15,7 +15,7 @@ internal sealed class PartitionsBenchmark(int count, int workers)
     public async Task RunAsync(string folder)
     {
         await using var ensemble = new ZabEnsemble(folder);
-        await ensemble.StartAsync(new Shape(Voters: 3));
+        await ensemble.StartAsync(new Shape(Servers: 3));
         var zabs = await Task.WhenAll(_running.Select(_ => ZabClient.ConnectAsync(ensemble.Hosts)));
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(5));
         Console.WriteLine($"| {count:n0} partitions | settled after | partitions started |");

@@ -4,15 +4,12 @@ using Akka.Zab.Benchmarks;
 using Akka.Zab.Benchmarks.Backups;
 using Akka.Zab.Benchmarks.Ensembles;
 using Akka.Zab.Benchmarks.Failures;
-using Akka.Zab.Benchmarks.Parts;
 using Akka.Zab.Benchmarks.RuntimeParts;
-using Akka.Zab.Benchmarks.Scaling;
 using Akka.Zab.Benchmarks.SideBySide;
 using Akka.Zab.Benchmarks.Soak;
 
 const string usage = """
     usage: zab-benchmarks MODE ...
-      parts [FILTER]                             microbenchmarks of server components, with allocations
       side-by-side [ROUNDS] [SECS] [ROW...]      compare with Apache ZooKeeper; see the script side-by-side
       table FILE...                              print the table from the samples of earlier side-by-side runs
       chart FILE...                              print the headline rows of those samples as an SVG chart
@@ -21,9 +18,6 @@ const string usage = """
       stability [MINUTES=10] [PART...]           needless elections, and the CPU time of idle servers: idle, pause-all,
                                                  pause-one, flapping, distant, load; needs root
       soak [MINUTES=60]                          heap, threads and descriptors under churn; fails unless they level off
-      scaling [SECS=3] [DIMENSION...]            servers, observers, values, connections, znodes, watches, sessions,
-                                                 children; SYSTEMS=zab or SYSTEMS=zookeeper for one of the two
-      size [SECS=3] [DIMENSION...]               the same at ten times the usual size: values, watches, sessions, znodes, folders, children
       runtime [ROUNDS=4] [PART...]               the defaults, and each runtime part switched back to Akka.NET's own: transport,
                                                  dispatch, journal-thread, scheduler, journal, snapshots
       backup [ZNODES...]                         time and memory of zab restore, backup and verify; a million znodes by default
@@ -31,7 +25,6 @@ const string usage = """
       cut-over [ZNODES=1000000]                  the time without writes in a live migration from three ZooKeeper servers
       history [TRANSACTIONS=1000000]             the time to the first row of a history query
       history-cost [ROUNDS=10] [SECS=3]          writes with the history on and off
-      recovery-cost [ROUNDS=20]                  writes of ZabClient with their recovery on and off
       leases [COUNT=1000]                        the time for that many leases to change their owner
       partitions [COUNT=5000] [WORKERS=50]       the time until partitions are shared evenly
       testkit [ROUNDS=20]                        the start of a TestEnsemble, a test of a lock under expiry, and a failover
@@ -66,9 +59,6 @@ static async Task<int> RunAsync(string[] args)
             return 0;
         case ["history", .. var rest] when rest.Length <= 1:
             await InFolderAsync(work => HistoryQueryRun.RunAsync(Number(rest, 0, 1_000_000), work));
-            return 0;
-        case ["recovery-cost", .. var rest] when rest.Length <= 1:
-            await InFolderAsync(work => RecoveryCostRun.RunAsync(Number(rest, 0, 20), work));
             return 0;
         case ["history-cost", .. var rest] when rest.Length <= 2:
             await InFolderAsync(work => HistoryCostRun.RunAsync(Number(rest, 0, 10), Number(rest, 1, 3), work));
@@ -105,17 +95,6 @@ static async Task<int> RunAsync(string[] args)
             var (duration, passed) = (TimeSpan.FromMinutes(Number(rest, 0, 60)), false);
             await InFolderAsync(async work => passed = await SoakRun.RunAsync(duration, work));
             return passed ? 0 : 1;
-        case ["parts", .. var rest] when rest.Length <= 1:
-            PartsRun.Run(rest.FirstOrDefault());
-            return 0;
-        case ["scaling", .. var rest]:
-            await InFolderAsync(work => ScalingRun.RunAsync(
-                Dimension.All, 100_000, Number(rest, 0, 3), rest.Length > 1 ? rest[1..] : [], work));
-            return 0;
-        case ["size", .. var rest]:
-            await InFolderAsync(work => ScalingRun.RunAsync(
-                Dimension.Large, 1_000_000, Number(rest, 0, 3), rest.Length > 1 ? rest[1..] : [], work));
-            return 0;
         case ["side-by-side", .. var rest]:
             var rows = SideBySideRun.Select(rest.Length > 2 ? rest[2..] : []);
             var file = Setting("SAMPLES", Path.GetFullPath("side-by-side.tsv"));

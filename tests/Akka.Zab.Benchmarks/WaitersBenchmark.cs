@@ -21,7 +21,7 @@ internal static class WaitersBenchmark
     public static async Task RunAsync(IReadOnlyList<int> counts, string folder)
     {
         await using var ensemble = new ZabEnsemble(folder);
-        await ensemble.StartAsync(new Shape(Voters: 1));
+        await ensemble.StartAsync(new Shape(Servers: 1));
         Console.WriteLine($"| waiters |{string.Concat(counts.Select(static count => $" {count:n0} |"))}");
         Console.WriteLine($"|---|{string.Concat(counts.Select(static _ => "---:|"))}");
         foreach (var (name, clients, acquire) in Recipes)

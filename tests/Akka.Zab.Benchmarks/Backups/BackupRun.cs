@@ -35,7 +35,7 @@ internal static class BackupRun
         GC.Collect(2, GCCollectionMode.Aggressive, blocking: true, compacting: true);
 
         await using var server = new ZabEnsemble(Path.Combine(work, "servers"));
-        await server.StartAsync(new Shape(Voters: 1));
+        await server.StartAsync(new Shape(Servers: 1));
         var emptyHeap = await server.LiveHeapAsync(1);
         server.Kill(1);
         var settings = await File.ReadAllTextAsync(config);

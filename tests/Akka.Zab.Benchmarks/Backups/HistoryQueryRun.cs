@@ -17,7 +17,7 @@ internal static class HistoryQueryRun
     {
         var tools = await LoadTools.CompileAsync(Path.Combine(work, "tools"));
         await using var server = new ZabEnsemble(Path.Combine(work, "servers"));
-        await server.StartAsync(new Shape(Voters: 1));
+        await server.StartAsync(new Shape(Servers: 1));
         await using var client = await ZabClient.ConnectAsync(server.Hosts);
         var oldest = await client.CreateAsync("/oldest", []);
         await tools.RunAsync("zkflood", server, $"-m set -n {transactions} -d 3600");

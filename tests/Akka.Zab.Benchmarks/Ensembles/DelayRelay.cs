@@ -5,15 +5,16 @@ namespace Akka.Zab.Benchmarks.Ensembles;
 /// <summary>The process that delays the traffic between the servers of relayed ensembles; see <c>Load/zkdelay.c</c>.</summary>
 internal sealed class DelayRelay(LoadTools tools, IEnumerable<(int Relay, int Server)> ports) : IDisposable
 {
-    private readonly Process process = new Command([tools.Relay, .. ports.Select(static pair => $"{pair.Relay}:{pair.Server}")]).Start();
+    private readonly Process process =
+        new Command([tools.PathOf("zkdelay"), .. ports.Select(static pair => $"{pair.Relay}:{pair.Server}")]).Start();
 
     /// <summary>Completes when the relay listens and the new delay applies.</summary>
     /// <exception cref="InvalidOperationException">The relay has exited, for example because a port is in use.</exception>
-    public async Task SetRoundTripAsync(int milliseconds)
+    public async Task SetRoundTripAsync(double milliseconds)
     {
         try
         {
-            await process.StandardInput.WriteLineAsync($"{milliseconds * 1000}");
+            await process.StandardInput.WriteLineAsync($"{milliseconds * 1000:f0}");
         }
         catch (IOException)
         {

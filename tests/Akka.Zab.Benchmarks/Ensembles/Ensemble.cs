@@ -83,6 +83,7 @@ internal abstract class Ensemble(string name, string folder, int firstPort) : IA
     public void Launch(int id)
     {
         var command = Program(id).Under(Shape.Network?.In(id) ?? []);
+        command = Shape.Disk?.Attach(command, Folder(id)) ?? command;
         Process process;
         lock (Starting)
         {

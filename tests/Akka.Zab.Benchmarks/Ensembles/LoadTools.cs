@@ -3,10 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Akka.Zab.Benchmarks.Ensembles;
 
-/// <summary>
-/// The load generators in C, in the folder <c>Load</c>: <c>zkflood</c>, which speaks the protocol itself, <c>zkload</c>,
-/// on ZooKeeper's client library, and <c>zkgap</c>; and the <see cref="DelayRelay"/>. They are compiled first.
-/// </summary>
+/// <summary>Compiles and runs the C programs in the folder <c>Load</c>, each of which describes itself.</summary>
 internal sealed partial class LoadTools(string built)
 {
     public static string Sources => Path.Combine(Repository.Root, "tests", "Akka.Zab.Benchmarks", "Load");
@@ -19,6 +16,7 @@ internal sealed partial class LoadTools(string built)
             [
                 ("zkflood", ["-lm", "-lpthread", "-lssl"]), ("zkload", ["-lzookeeper_st", "-lm"]),
                 ("zkgap", ["-lpthread"]), ("zkdelay", ["-lpthread"]),
+                ("zkfleet", ["-lssl", "-lcrypto"]), ("slowdisk", ["-shared", "-fPIC", "-lpthread", "-ldl"]),
             ])
         {
             if (only is not null && name != only) continue;
@@ -29,8 +27,12 @@ internal sealed partial class LoadTools(string built)
         return new LoadTools(into);
     }
 
-    /// <summary>The executable of <see cref="DelayRelay"/>.</summary>
-    public string Relay => Path.Combine(built, "zkdelay");
+    /// <summary>Reads the name=value pairs that a load generator has printed.</summary>
+    public static Dictionary<string, double> Parse(string line) => Result().Matches(line).ToDictionary(
+        match => match.Groups[1].Value,
+        match => double.Parse(match.Groups[2].Value, CultureInfo.InvariantCulture));
+
+    public string PathOf(string tool) => Path.Combine(built, tool);
 
     /// <summary>Runs a load generator and returns the name=value pairs that it prints.</summary>
     public Task<IReadOnlyDictionary<string, double>> RunAsync(string tool, Ensemble ensemble, string arguments) =>
@@ -40,11 +42,8 @@ internal sealed partial class LoadTools(string built)
     public async Task<IReadOnlyDictionary<string, double>> RunAsync(
         string tool, string hosts, string arguments, params string[] more)
     {
-        var command = new Command([Path.Combine(built, tool), "-s", hosts, .. arguments.Split(' '), .. more]);
-        var line = await command.OutputAsync();
-        return Result().Matches(line).ToDictionary(
-            match => match.Groups[1].Value,
-            match => double.Parse(match.Groups[2].Value, CultureInfo.InvariantCulture));
+        var command = new Command([PathOf(tool), "-s", hosts, .. arguments.Split(' '), .. more]);
+        return Parse(await command.OutputAsync());
     }
 
     [GeneratedRegex(@"\b(\w+)=(-?[0-9.]+)(?=\s|$)")]

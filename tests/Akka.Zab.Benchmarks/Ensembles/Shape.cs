@@ -1,7 +1,7 @@
 namespace Akka.Zab.Benchmarks.Ensembles;
 
-/// <summary>How many servers of which kind; the observers have the highest numbers.</summary>
-internal sealed record Shape(int Voters = 3, int Observers = 0)
+/// <summary>The number of servers, and their environment.</summary>
+internal sealed record Shape(int Servers = 3)
 {
     /// <summary>Whether the servers reach each other through a <see cref="DelayRelay"/>.</summary>
     public bool IsRelayed { get; init; }
@@ -12,9 +12,11 @@ internal sealed record Shape(int Voters = 3, int Observers = 0)
     /// <summary>Gives each server its own address, so that links can be cut; null for loopback.</summary>
     public ServerNetwork? Network { get; init; }
 
-    public int Servers => Voters + Observers;
+    /// <summary>Simulates the servers' disks; null for the real one.</summary>
+    public SlowDisk? Disk { get; init; }
+
+    /// <summary>Whether ZooKeeper's listen backlog is raised from Java's 50, which a fleet overflows.</summary>
+    public bool HasLongBacklog { get; init; }
 
     public IEnumerable<int> Ids => Enumerable.Range(1, Servers);
-
-    public bool Observes(int id) => id > Voters;
 }

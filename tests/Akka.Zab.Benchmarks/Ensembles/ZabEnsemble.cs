@@ -63,8 +63,7 @@ internal sealed class ZabEnsemble(string folder, string? otherBuild = null, int 
 
         var members = string.Concat(Shape.Ids.Select(member =>
             $$"""
-            { id = {{member}}, address = "{{AkkaAddress(member)}}"
-              role = {{(Shape.Observes(member) ? "observer" : "participant")}}, client = "{{Host(member)}}" }
+            { id = {{member}}, address = "{{AkkaAddress(member)}}", client = "{{Host(member)}}" }
 
             """));
         File.WriteAllText(Config(id),

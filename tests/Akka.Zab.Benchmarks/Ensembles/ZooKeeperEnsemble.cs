@@ -14,12 +14,6 @@ internal sealed class ZooKeeperEnsemble(string folder) : Ensemble("ZooKeeper", f
     public static readonly string ClassPath =
         Environment.GetEnvironmentVariable("ZK_CLASSPATH") is { Length: > 0 } classPath ? classPath : ZooKeeperProcess.Jar;
 
-    /// <summary>Whether ZK_CLASSPATH is set or Debian's package is installed.</summary>
-    public static bool IsAvailable => ClassPath != ZooKeeperProcess.Jar || File.Exists(ClassPath);
-
-    /// <summary>More lines of <c>zoo.cfg</c>.</summary>
-    public string MoreSettings { get; init; } = "";
-
     /// <summary>The release that the servers run, such as "ZooKeeper 3.9.4".</summary>
     /// <exception cref="ArgumentException">Java is missing, or the class path has no ZooKeeper that reports its version.</exception>
     public static async Task<string> ReleaseAsync()
@@ -47,8 +41,7 @@ internal sealed class ZooKeeperEnsemble(string folder) : Ensemble("ZooKeeper", f
     {
         var members = Shape.Servers == 1 ? "" : string.Concat(Shape.Ids.Select(member =>
             $"server.{member}={Address(member)}:{(member == id ? PeerPort(member) : AdvertisedPort(member))}"
-            + $":{13880 + Offset + member}"
-            + (Shape.Observes(member) ? ":observer\n" : "\n")));
+            + $":{13880 + Offset + member}\n"));
         var clientPort = Shape.IsSecured ? "secureClientPort" : "clientPort";
         ZooKeeperProcess.Configure(Folder(id), id,
             $"""
@@ -58,9 +51,8 @@ internal sealed class ZooKeeperEnsemble(string folder) : Ensemble("ZooKeeper", f
             {clientPort}Address={Address(id)}
             {clientPort}={Port(id)}
             {(Setup is { } setup ? TlsSettings(setup, id) : "")}
-            {(Shape.Observes(id) ? "peerType=observer" : "")}
+            {(Shape.HasLongBacklog ? "clientPortListenBacklog=4096" : "")}
             {members}
-            {MoreSettings}
             """);
     }
 

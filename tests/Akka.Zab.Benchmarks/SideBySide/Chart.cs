@@ -11,7 +11,27 @@ internal static class Chart
 
     private static readonly XNamespace Svg = "http://www.w3.org/2000/svg";
 
-    private static readonly (string Key, string Label)[] Headlines =
+    private static readonly (string Key, string Label)[] SlowDisks =
+    [
+        ("disk-1ms-follower", "Simulated 1 ms disk: one writer at a follower"),
+        ("disk-1ms-256", "Simulated 1 ms disk: 256 writers"),
+        ("disk-1ms-4k", "Simulated 1 ms disk: sets of 4 KB"),
+        ("disk-1ms-hand-offs", "Simulated 1 ms disk: lock hand-offs"),
+        ("disk-4ms-16", "Simulated 4 ms disk: 16 writers"),
+        ("disk-4ms-4k", "Simulated 4 ms disk: sets of 4 KB"),
+    ];
+
+    private static readonly (string Key, string Label)[] Fleet =
+    [
+        ("fleet-join-ms", "Fleet: time to connect"),
+        ("fleet-tls-join-ms", "Fleet: time to connect with TLS"),
+        ("fleet-resident", "Fleet: resident memory"),
+        ("fleet-fan-ms", "Fleet: a change reaches every session"),
+        ("fleet-herd-max", "Fleet: slowest write during a herd"),
+        ("fleet-kill-ms", "Fleet: recovery from a leader kill"),
+    ];
+
+    private static readonly (string Key, string Label)[] Others =
     [
         ("get", "Pipelined reads"),
         ("set", "Pipelined sets"),
@@ -28,22 +48,25 @@ internal static class Chart
         ("idle", "CPU time while idle"),
     ];
 
+    private static readonly (string Key, string Label)[][] Sections = [Fleet, SlowDisks, Others];
+
     /// <exception cref="ArgumentException">No headline row has samples of both systems.</exception>
     public static XElement Draw(Samples samples)
     {
         var bars = (
-            from headline in Headlines
+            from section in Sections.Index()
+            from headline in section.Item
             let advantage = Advantage(samples, headline.Key)
             where double.IsNormal(advantage)
-            orderby advantage descending
+            orderby section.Index, advantage descending
             select (headline.Label, Log: Math.Log(advantage))).ToArray();
         if (bars.Length == 0)
         {
-            var keys = string.Join(", ", Headlines.Select(static headline => headline.Key));
+            var keys = string.Join(", ", Sections.SelectMany(static rows => rows).Select(static row => row.Key));
             throw new ArgumentException($"The chart needs samples of both systems for one of these rows: {keys}.");
         }
 
-        var (low, high) = (Math.Min(bars[^1].Log, -0.5), Math.Max(bars[0].Log, 0.5));
+        var (low, high) = (Math.Min(bars.Min(bar => bar.Log), -0.5), Math.Max(bars.Max(bar => bar.Log), 0.5));
         var (axis, height) = (X(0), Top + (bars.Length * RowHeight) + Margin);
         var title = $"{Table.Ours} against {string.Join(" and ", samples.Releases.DefaultIfEmpty(Table.ZooKeeper))}";
         var svg = Element(

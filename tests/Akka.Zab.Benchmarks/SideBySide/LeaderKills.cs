@@ -12,13 +12,9 @@ internal static class LeaderKills
     private static readonly TimeSpan Before = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(0.5);
 
-    public static async Task RunAsync(Bench bench)
-    {
-        await ShortRows.StartAsync(bench);
-        for (var kill = 0; kill < bench.Settings.Kills; kill++)
-            await bench.TryAsync("gap", () => KillAsync(bench));
-        await bench.Ensemble.StopAsync();
-    }
+    /// <summary>Measures ensembles that are started.</summary>
+    public static Task RunAsync(IReadOnlyList<Bench> benches, Settings settings) =>
+        new Turns(benches, settings with { Turns = settings.Kills }).EachAsync("gap", (bench, _) => KillAsync(bench));
 
     private static async Task KillAsync(Bench bench)
     {

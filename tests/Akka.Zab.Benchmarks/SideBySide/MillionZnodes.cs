@@ -4,7 +4,7 @@ using Akka.Zab.Benchmarks.Wire;
 namespace Akka.Zab.Benchmarks.SideBySide;
 
 /// <summary>
-/// A large tree, once for each system: memory, a long load in which snapshots are taken and everything is collected, and
+/// A large tree: memory, a long load in which snapshots are taken and everything is collected, and
 /// starting again.
 /// </summary>
 internal static class MillionZnodes

@@ -1,3 +1,6 @@
+using System.Text.Json;
+using Akka.Zab.Benchmarks.Fleets;
+
 namespace Akka.Zab.Benchmarks.SideBySide;
 
 /// <summary>One line of the table.</summary>
@@ -9,6 +12,9 @@ internal sealed record Row(string Key, string What, bool HigherIsBetter, Part Pa
 {
     public static IReadOnlyList<Row> All { get; } =
     [
+        .. SlowDiskRows.Rows,
+        .. FleetRows.Both.SelectMany(static fleet => fleet.Rows),
+        .. TlsStorm.Rows,
         Throughput("get", "get"),
         Throughput("exists", "exists"),
         Throughput("children", "children of 64 names"),
@@ -57,10 +63,11 @@ internal sealed record Row(string Key, string What, bool HigherIsBetter, Part Pa
     ];
 
     /// <summary>The names that select this row on the command line.</summary>
-    public IEnumerable<string> Names => ["all", Part.ToString().ToLowerInvariant(), Key];
+    public IEnumerable<string> Names => ["all", JsonNamingPolicy.KebabCaseLower.ConvertName($"{Part}"), Key];
 
     /// <summary>True if the middle halves of two sorted lists of results are more than 5 % apart, against us.</summary>
-    public bool IsWorse(double[] ours, double[] theirs) => ours.Length > 0 && theirs.Length > 0 && (HigherIsBetter
+    /// <remarks>A single sample says nothing about the noise, so it is never worse.</remarks>
+    public bool IsWorse(double[] ours, double[] theirs) => ours.Length > 1 && theirs.Length > 1 && (HigherIsBetter
         ? UpperQuartile(ours) < 0.95 * LowerQuartile(theirs)
         : LowerQuartile(ours) > 1.05 * UpperQuartile(theirs));
 
@@ -73,9 +80,21 @@ internal sealed record Row(string Key, string What, bool HigherIsBetter, Part Pa
     private static Row Time(string key, string what, Part part) => new(key, what, false, part);
 }
 
-/// <summary>What is measured together. On the command line, the name of a part in lower case selects its rows.</summary>
+/// <summary>What is measured together. On the command line, a part's name in kebab case selects its rows.</summary>
 internal enum Part
 {
+    /// <summary>Writes and locks on simulated slow disks.</summary>
+    Disks,
+
+    /// <summary>Many mostly idle sessions.</summary>
+    Fleet,
+
+    /// <summary>Many mostly idle sessions with TLS.</summary>
+    FleetTls,
+
+    /// <summary>TLS clients that connect all at once.</summary>
+    Storm,
+
     /// <summary>Short measurements, in every round, the systems in turn.</summary>
     Rounds,
 

@@ -9,7 +9,7 @@ internal sealed record Settings(int Rounds, double Seconds, IReadOnlyList<Row> R
     public double WarmUpSeconds { get; } = Number("WARMUP_SECS", 12);
 
     /// <summary>How often each system is given each load in a round.</summary>
-    public int Turns { get; } = (int)Number("TURNS", 3);
+    public int Turns { get; init; } = (int)Number("TURNS", 3);
 
     /// <summary>The most attempts at one turn, which is repeated while the JIT compilers are busy.</summary>
     public int Attempts { get; init; } = (int)Number("ATTEMPTS", 10);
@@ -35,6 +35,19 @@ internal sealed record Settings(int Rounds, double Seconds, IReadOnlyList<Row> R
 
     public int Clients { get; } = (int)Number("CLIENTS", 5_000);
 
+    /// <summary>The size of a fleet.</summary>
+    public int Sessions { get; } = Count("SESSIONS", 10_000);
+
+    /// <summary>The sessions of a fleet that list all its members at once.</summary>
+    public int Herd { get; } = Count("HERD", 1_000);
+
+    public int StormSessions { get; } = Count("STORM_SESSIONS", 2_000);
+
+    public int StormTimeoutSeconds { get; } = Count("STORM_TIMEOUT_SECS", 10);
+
+    /// <summary>The time limit of each step of a fleet or a storm.</summary>
+    public int StepSeconds { get; } = Count("STEP_SECS", 60);
+
     public bool Wants(string key) => Rows.Any(row => row.Key == key);
 
     public bool Wants(Part part) => Rows.Any(row => row.Part == part);
@@ -44,6 +57,9 @@ internal sealed record Settings(int Rounds, double Seconds, IReadOnlyList<Row> R
     public static double Number(string variable, double otherwise) =>
         Environment.GetEnvironmentVariable(variable) is { Length: > 0 } given
             ? double.Parse(given, System.Globalization.CultureInfo.InvariantCulture) : otherwise;
+
+    private static int Count(string variable, int otherwise) => (int)Number(variable, otherwise) is > 0 and var count
+        ? count : throw new ArgumentException($"{variable} must be at least 1.");
 }
 
 /// <summary>A system under measurement, and what measures it.</summary>
@@ -54,6 +70,13 @@ internal sealed record Bench(Settings Settings, Ensemble Ensemble, LoadTools Too
         or InvalidDataException or OperationCanceledException or System.Net.Sockets.SocketException;
 
     public void Add(string key, double value) => Samples.Add(Ensemble.Name, key, value);
+
+    /// <summary>Adds each result for which the row <c>prefix-name</c> is wanted.</summary>
+    public void Add(string prefix, IReadOnlyDictionary<string, double> results)
+    {
+        foreach (var (name, value) in results.Where(result => Settings.Wants($"{prefix}-{result.Key}")))
+            Add($"{prefix}-{name}", value);
+    }
 
     public Task<IReadOnlyDictionary<string, double>> FloodAsync(FormattableString arguments) =>
         Tools.RunAsync("zkflood", Ensemble, FormattableString.Invariant(arguments));

@@ -1,9 +1,10 @@
 using System.Diagnostics;
 using Akka.Zab.Benchmarks.Ensembles;
+using Akka.Zab.Benchmarks.Fleets;
 
 namespace Akka.Zab.Benchmarks.SideBySide;
 
-/// <summary>Both systems on this machine, in turn: first the rounds, then what is done once.</summary>
+/// <summary>Both systems on this machine, in turn.</summary>
 internal static class SideBySideRun
 {
     /// <exception cref="ArgumentException">There is no such row.</exception>
@@ -30,28 +31,50 @@ internal static class SideBySideRun
             : new ZabEnsemble(Path.Combine(work, "other"), otherBuild, shift: 100);
         Bench[] Wanted(string name, Ensemble ensemble) => systems.Contains(name) ? [new(settings, ensemble, tools, samples)] : [];
         Bench[] both = [.. Wanted("zookeeper", theirs), .. Wanted("zab", ours)];
+        // Going first may be an advantage, so the order is random at first and then alternates.
+        Random.Shared.Shuffle(both);
         var watch = Stopwatch.StartNew();
         try
         {
-            for (var round = 1; settings.Wants(Part.Rounds) && round <= settings.Rounds; round++)
-                await RoundAsync(ShortRows.StartAsync, ShortRows.RunAsync, $"round {round} of {settings.Rounds}");
-            for (var round = 1; settings.Wants(Part.Tls) && round <= settings.Rounds; round++)
-                await RoundAsync(SecuredRows.StartAsync, SecuredRows.RunAsync, $"round {round} with TLS");
+            foreach (var round in Rounds(Part.Disks))
+            {
+                using var relay = new DelayRelay(
+                    tools, both.SelectMany(static bench => bench.Ensemble.RelayedPorts(SlowDiskRows.Shape)));
+                await relay.SetRoundTripAsync(0);
+                await RoundAsync(
+                    SlowDiskRows.StartAsync, (started, _) => SlowDiskRows.RunAsync(started, settings, relay), round);
+            }
+
+            foreach (var fleet in FleetRows.Both)
+            {
+                foreach (var round in Rounds(fleet.Part))
+                    await RoundAsync(fleet.StartAsync, fleet.RunAsync, round);
+            }
+
+            foreach (var round in Rounds(Part.Storm))
+                await EachAsync(both, TlsStorm.RunAsync, round, watch);
+            foreach (var round in Rounds(Part.Rounds))
+                await RoundAsync(ShortRows.StartAsync, ShortRows.RunAsync, round);
+            foreach (var round in Rounds(Part.Tls))
+                await RoundAsync(SecuredRows.StartAsync, SecuredRows.RunAsync, round);
             await DelayedWrites.RunAsync(both, settings, tools);
-            for (var round = 1; settings.Wants(Part.Tail) && round <= settings.Rounds; round++)
-                await EachAsync(both, TailLatency.RunAsync, "slowest writes", watch);
-            if (settings.Wants(Part.Connections))
-                await EachAsync(both, KeptConnections.RunAsync, "connections through leader kills", watch);
+            foreach (var round in Rounds(Part.Tail))
+                await EachAsync(both, TailLatency.RunAsync, round, watch);
+            foreach (var round in Rounds(Part.Connections))
+                await EachAsync(both, KeptConnections.RunAsync, round, watch);
             if (settings.Wants(Part.Gap))
-                await EachAsync(both, LeaderKills.RunAsync, "leaders killed", watch);
-            if (settings.Wants(Part.Million))
-                await EachAsync(both, MillionZnodes.RunAsync, $"{settings.Znodes:n0} znodes", watch);
+                await RoundAsync(ShortRows.StartAsync, LeaderKills.RunAsync, "leader kills");
+            foreach (var round in Rounds(Part.Million))
+                await EachAsync(both, MillionZnodes.RunAsync, round, watch);
         }
         finally
         {
             Table.Print(samples, FormattableString.Invariant(
                 $"`{command}`, {settings.WarmUpSeconds} s of warm-up"));
         }
+
+        IEnumerable<string> Rounds(Part part) => Enumerable.Range(1, settings.Wants(part) ? settings.Rounds : 0)
+            .Select(round => $"{part}, round {round} of {settings.Rounds}");
 
         async Task RoundAsync(Func<Bench, Task> start, Func<Bench[], Settings, Task> measure, string what)
         {
@@ -64,6 +87,7 @@ internal static class SideBySideRun
 
     private static async Task EachAsync(Bench[] both, Func<Bench, Task> run, string what, Stopwatch watch)
     {
+        Array.Reverse(both);
         foreach (var bench in both)
         {
             await Console.Error.WriteLineAsync($"{watch.Elapsed:mm\\:ss} {what}, {bench.Ensemble.Name}");

@@ -23,16 +23,28 @@ internal sealed class Turns(IReadOnlyList<Bench> benches, Settings settings)
     /// <summary>Measures each system as often as the settings say, and adds the results to the samples.</summary>
     /// <param name="key">The row.</param>
     /// <param name="measure">One measurement, which returns a result for this row and possibly for others.</param>
-    public async Task TakeAsync(string key, Func<Bench, Task<(string Key, double Value)[]>> measure)
+    public Task TakeAsync(string key, Func<Bench, Task<(string Key, double Value)[]>> measure) =>
+        settings.Wants(key) ? EachAsync(key, (bench, _) => TakeAsync(bench, key, measure)) : Task.CompletedTask;
+
+    /// <summary>Gives each running system its turns, numbered from 1, without repeating any.</summary>
+    public async Task EachAsync(string what, Func<Bench, int, Task> take)
     {
-        for (var turn = 0; benches.Count > 0 && turn < settings.Turns; turn++)
+        for (var turn = 1; benches.Count > 0 && turn <= settings.Turns; turn++)
         {
             // The systems take turns at going first, which may be an advantage.
             var first = taken++ % benches.Count;
-            foreach (var bench in benches.Skip(first).Concat(benches.Take(first)))
-                await bench.TryAsync(key, () => TakeAsync(bench, key, measure));
+            foreach (var bench in benches.Skip(first).Concat(benches.Take(first)).Where(Runs))
+            {
+                await bench.TryAnywayAsync(what, async () =>
+                {
+                    await WhenQuietAsync();
+                    await take(bench, turn);
+                });
+            }
         }
     }
+
+    private static bool Runs(Bench bench) => bench.Ensemble.Runs;
 
     /// <summary>
     /// Repeats the measurement until the JIT compilers are nearly idle, since each new load gives them work. The results do not
@@ -40,7 +52,6 @@ internal sealed class Turns(IReadOnlyList<Bench> benches, Settings settings)
     /// </summary>
     private async Task TakeAsync(Bench bench, string key, Func<Bench, Task<(string Key, double Value)[]>> measure)
     {
-        await WhenQuietAsync();
         for (var attempt = 1; ; attempt++)
         {
             var compilers = new CompilerTime(bench.Ensemble.Processes);
@@ -70,5 +81,5 @@ internal sealed class Turns(IReadOnlyList<Bench> benches, Settings settings)
         await Console.Error.WriteLineAsync($"The servers are still busy after {LongestWait.TotalSeconds} s without load.");
     }
 
-    private TimeSpan Used() => benches.Aggregate(TimeSpan.Zero, (sum, bench) => sum + bench.Ensemble.Cpu());
+    private TimeSpan Used() => benches.Where(Runs).Aggregate(TimeSpan.Zero, (sum, bench) => sum + bench.Ensemble.Cpu());
 }

@@ -8,7 +8,6 @@ namespace Akka.Zab.Benchmarks.Wire;
 /// <summary>Sessions that acquire one lock with ZooKeeper's standard recipe, release it at once, and queue again.</summary>
 internal sealed class ContendedLock
 {
-    private const int Contenders = 9;
     private const int EphemeralSequential = 3;
 
     private readonly string path = $"/lock-{Stopwatch.GetTimestamp():x}";
@@ -18,13 +17,13 @@ internal sealed class ContendedLock
 
     /// <summary>Returns the hand-offs per second. The contenders are spread over the servers.</summary>
     /// <exception cref="InvalidDataException">A request failed, or the lock was granted out of order.</exception>
-    public static async Task<double> RunAsync(IReadOnlyList<int> ports, TimeSpan time)
+    public static async Task<double> RunAsync(IReadOnlyList<int> ports, TimeSpan time, int contenders = 9)
     {
         var contended = new ContendedLock();
         List<RawSession> sessions = [];
         try
         {
-            for (var i = 0; i < Contenders; i++)
+            for (var i = 0; i < contenders; i++)
                 sessions.Add(await RawSession.OpenAsync(new IPEndPoint(IPAddress.Loopback, ports[i % ports.Count])));
             Replies.Check(await sessions[0].CreateAsync(contended.path));
             contended.watch.Start();

@@ -42,6 +42,8 @@ public sealed class ChartTests : IDisposable
     {
         (string Row, int Ours)[] results =
             [("get", 93), ("set", 96), ("create", 80), ("create", 99), ("set-one", 107), ("get-one", 80)];
+        // A single sample says nothing about the noise.
+        results = [.. results, .. results, ("multi", 50)];
 
         var (_, output) = await RunAsync(
             "table", [.. results.Select(one => $"Akka.Zab\t{one.Row}\t{one.Ours}\nother build\t{one.Row}\t100")]);

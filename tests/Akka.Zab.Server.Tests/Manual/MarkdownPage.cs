@@ -42,7 +42,7 @@ internal sealed partial record MarkdownPage(string Name, string Text)
 
     static IEnumerable<string> SourceFiles(DirectoryInfo folder, string pattern) =>
         folder.EnumerateFiles(pattern).Select(file => NameOf(file.FullName)).Concat(folder.EnumerateDirectories()
-            .Where(child => child.Name is not ("bin" or "obj" or "node_modules" or "BenchmarkDotNet.Artifacts" or ['.', ..]))
+            .Where(child => child.Name is not ("bin" or "obj" or "node_modules" or ['.', ..]))
             .SelectMany(child => SourceFiles(child, pattern)));
 
     static string NameOf(string path) => Path.GetRelativePath(Repository.Folder, path).Replace('\\', '/');
