@@ -46,7 +46,8 @@ internal static class ServiceCommand
             .. options.Sets.SelectMany(static set => (string[])["--set", set]),
         ];
         Console.WriteLine(new ServiceUnit(
-            ServerSummary.Name(plan.Settings), user, command, Path.ChangeExtension(options.ConfigFile, ".env"), plan.Settings.MaxConnections)
+            ServerSummary.Name(plan.Settings), user, command, Path.ChangeExtension(options.ConfigFile, ".env"),
+            plan.Settings.MaxConnections)
         {
             DotnetRoot = Environment.GetEnvironmentVariable("DOTNET_ROOT"),
         });
