@@ -24,6 +24,10 @@ internal static class InlineDispatch
     [ThreadStatic]
     private static InlineQueue? _thread;
 
+    /// <summary>True while inline dispatch is open on a thread that also serves sockets, timers or a journal.</summary>
+    public static bool IsOnBorrowedThread =>
+        _thread is { Capacity: > 0 } && !Thread.CurrentThread.IsThreadPoolThread && !SlowLane.IsInStep;
+
     /// <summary>Queues an actor to run inline on this thread.</summary>
     /// <returns>False if inline dispatch is not open on this thread, or its queue is full.</returns>
     public static bool TryTake(IRunnable actor)

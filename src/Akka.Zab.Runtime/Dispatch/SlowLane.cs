@@ -31,6 +31,10 @@ internal sealed class SlowLane(string name, int? maxThreads = null)
     /// <summary>Encodes long replies.</summary>
     public static SlowLane Replies { get; } = new("zab-replies");
 
+    /// <summary>True while this thread runs a step of any lane.</summary>
+    [field: ThreadStatic]
+    public static bool IsInStep { get; private set; }
+
     /// <summary>The number of steps that wait.</summary>
     public int Count
     {
@@ -125,7 +129,9 @@ internal sealed class SlowLane(string name, int? maxThreads = null)
                 _newestFirst.RemoveFirst();
             }
         }
+        IsInStep = true;
         step();
+        IsInStep = false;
         return true;
     }
 

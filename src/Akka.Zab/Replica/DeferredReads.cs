@@ -51,10 +51,12 @@ internal sealed class DeferredReads(ReadPacing pacing, IActorRef replica)
         _connections.Enqueue(attachment.Connection);
     }
 
-    /// <summary>Returns the connection whose turn has come; null if it has closed.</summary>
+    /// <summary>Returns the connection whose turn has come; null if it has closed, or has to wait again.</summary>
     public Attachment? TakeTurn(Attachments attachments)
     {
         _isTurnRequested = false;
+        // A turn can arrive while a socket's thread runs the replica, and further ones would then keep that thread.
+        if (InlineDispatch.IsOnBorrowedThread) return null;
         if (!_connections.TryDequeue(out var connection) || !attachments.TryGet(connection, out var next)) return null;
         next.IsDeferred = false;
         return next;

@@ -88,6 +88,23 @@ public class DeferredReadsTests : ActorTest
         Assert.Equal("/7", Assert.IsType<WatchEvent>(Drain()[0].Content).Path);
     }
 
+    [Fact]
+    public async Task A_turn_that_arrives_on_a_sockets_thread_is_put_off()
+    {
+        Read(1, Large);
+        await Task.Factory.StartNew(
+            () =>
+            {
+                InlineDispatch.Open();
+                _replica.Tell(new ReadTurn());
+                InlineDispatch.Close();
+            },
+            CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        Read(2, new Exists("/a"));
+
+        Assert.Equal([Id(2, 1), Id(1, 1)], Drain().Select(result => result.RequestId));
+    }
+
     private static long Id(int connection, int number) => RequestIds.Of(connection, (uint)number);
 
     private void Read(int connection, params ReadRequest[] reads) => _replica.Tell(
