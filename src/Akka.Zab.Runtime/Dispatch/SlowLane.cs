@@ -16,6 +16,7 @@ internal sealed class SlowLane(string name, int? maxThreads = null)
     public const int MaxUnfinished = 64;
 
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan TrickleInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly int _maxThreads = maxThreads ?? Math.Max(1, Environment.ProcessorCount - 1);
     private readonly object _lock = new();
@@ -24,6 +25,7 @@ internal sealed class SlowLane(string name, int? maxThreads = null)
     private int _threads;
     private int _idleThreads;
     private int _unfinished;
+    private long _lastBegunAt;
 
     /// <summary>Decodes long requests and bursts of reads.</summary>
     public static SlowLane Requests { get; } = new("zab-requests");
@@ -41,8 +43,12 @@ internal sealed class SlowLane(string name, int? maxThreads = null)
         get { lock (_lock) return _inOrder.Count + _newestFirst.Count; }
     }
 
-    private int Runnable =>
-        _inOrder.Count + (_unfinished < MaxUnfinished * Math.Max(1, _maxThreads) ? _newestFirst.Count : 0);
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    private bool MayBegin =>
+        _unfinished < MaxUnfinished * Math.Max(1, _maxThreads) || Time.GetElapsedTime(_lastBegunAt) >= TrickleInterval;
+
+    private bool CanRun => _inOrder.Count > 0 || (_newestFirst.Count > 0 && MayBegin);
 
     /// <summary>Queues a step, which must neither throw nor wait for the network.</summary>
     public void Add(Action step)
@@ -100,11 +106,11 @@ internal sealed class SlowLane(string name, int? maxThreads = null)
     });
 
     /// <summary>
-    /// Counts begun work that needs further steps. At the limit, <see cref="EnterNewestFirst"/> waits: while clients
-    /// are slow to answer, the lane would otherwise begin more than anyone can finish in time.
+    /// Counts begun work that needs further steps. At the limit, <see cref="EnterNewestFirst"/> slows to a trickle:
+    /// while clients are slow to answer, the lane would otherwise begin more than anyone can finish in time.
     /// </summary>
     /// <param name="work">Ends the count. Its failure is ignored.</param>
-    /// <param name="timeout">Also ends it, so that stalled clients do not block others.</param>
+    /// <param name="timeout">Also ends it, so that stalled clients do not slow others down for long.</param>
     public async Task CountAsUnfinishedAsync(Task work, TimeSpan timeout)
     {
         lock (_lock) _unfinished++;
@@ -122,11 +128,12 @@ internal sealed class SlowLane(string name, int? maxThreads = null)
         Action? step;
         lock (_lock)
         {
-            if (Runnable == 0) return false;
+            if (!CanRun) return false;
             if (!_inOrder.TryDequeue(out step))
             {
                 step = _newestFirst.First!.Value;
                 _newestFirst.RemoveFirst();
+                _lastBegunAt = Time.GetTimestamp();
             }
         }
         IsInStep = true;
@@ -149,7 +156,7 @@ internal sealed class SlowLane(string name, int? maxThreads = null)
     private void Wake()
     {
         Monitor.Pulse(_lock);
-        if (Runnable <= _idleThreads || _threads == _maxThreads) return;
+        if (Count <= _idleThreads || _threads == _maxThreads) return;
         _threads++;
         try
         {
@@ -174,7 +181,7 @@ internal sealed class SlowLane(string name, int? maxThreads = null)
         lock (_lock)
         {
             _idleThreads++;
-            var continues = Runnable > 0 || Monitor.Wait(_lock, IdleTimeout) || Runnable > 0;
+            var continues = CanRun || Monitor.Wait(_lock, Count > 0 ? TrickleInterval : IdleTimeout) || Count > 0;
             _idleThreads--;
             if (!continues) _threads--;
             return continues;

@@ -8,7 +8,7 @@ namespace Akka.Zab.Client.Remoting;
 /// </summary>
 internal class HandshakeStream(Stream input, Stream output) : Stream
 {
-    private static readonly TimeSpan StalledAfter = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan StalledAfter = TimeSpan.FromSeconds(5);
 
     private SlowLane? _lane;
     private bool _hasRead;

@@ -127,6 +127,9 @@ static void dial(session_t *s) {
 
 static void handshake(session_t *s) {
     if (s->state == CONNECTING) {
+        int error = 0;
+        getsockopt(s->fd, SOL_SOCKET, SO_ERROR, &error, &(socklen_t){sizeof error});
+        if (error) { disconnect(s); return; }
         s->state = HANDSHAKE;
         epoll_ctl(epoll, EPOLL_CTL_MOD, s->fd, &(struct epoll_event){EPOLLIN, {s}});
         if (certificate && !(s->tls = tls_new(s->fd, certificate))) die("cannot load the certificate", errno);

@@ -1,4 +1,5 @@
 using Akka.Zab.Client.Dispatch;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Client.Tests.Dispatch;
 
@@ -24,15 +25,18 @@ public class SlowLaneTests
     }
 
     [Fact]
-    public async Task At_the_limit_of_unfinished_work_nothing_new_begins_until_some_ends_or_stalls()
+    public async Task At_the_limit_of_unfinished_work_new_work_trickles_until_some_ends_or_stalls()
     {
-        var (lane, work) = (new SlowLane("manual", maxThreads: 0), new TaskCompletionSource());
+        var (time, work) = (new FakeTimeProvider(), new TaskCompletionSource());
+        var lane = new SlowLane("manual", maxThreads: 0) { Time = time };
         await lane.CountAsUnfinishedAsync(work.Task, TimeSpan.FromMilliseconds(1));
         for (var i = 1; i < SlowLane.MaxUnfinished; i++)
             _ = lane.CountAsUnfinishedAsync(new TaskCompletionSource().Task, Timeout.InfiniteTimeSpan);
         var last = lane.CountAsUnfinishedAsync(work.Task, Timeout.InfiniteTimeSpan);
-        lane.EnterNewestFirst(default).OnCompleted(() => { });
+        for (var i = 0; i < 3; i++) lane.EnterNewestFirst(default).OnCompleted(() => { });
         lane.Add(() => { });
+        Assert.Equal((true, true, false), (lane.RunNext(), lane.RunNext(), lane.RunNext()));
+        time.Advance(TimeSpan.FromMilliseconds(100));
         Assert.Equal((true, false), (lane.RunNext(), lane.RunNext()));
 
         work.SetCanceled();
