@@ -17,6 +17,8 @@ internal sealed class EarlyTree
     // Cleared once the tree is taken. The settings keep a reference to this object, and must not keep an outdated tree alive.
     private volatile TaskCompletionSource<ZnodeTree?>? tree = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    private Thread? thread;
+
     private EarlyTree()
     {
     }
@@ -39,12 +41,20 @@ internal sealed class EarlyTree
     public static EarlyTree Begin(string persistenceId, Action<Action<FindRow>> withRows)
     {
         var early = new EarlyTree();
-        new Thread(() => early.Read(persistenceId, withRows)) { IsBackground = true, Name = "zab-early-tree" }.Start();
+        early.thread = new(() => early.Read(persistenceId, withRows)) { IsBackground = true, Name = "zab-early-tree" };
+        early.thread.Start();
         return early;
     }
 
     /// <summary>Stops reading, and releases the tree.</summary>
     public void Stop() => (tree, Committed) = (null, null);
+
+    /// <summary>Stops reading, and blocks until the store is closed.</summary>
+    public void Close()
+    {
+        Stop();
+        thread?.Join();
+    }
 
     private void Read(string persistenceId, Action<Action<FindRow>> withRows)
     {

@@ -105,7 +105,7 @@ internal sealed class MemberStores : Setup, IDisposable
     /// <summary>Releases the stores after a failed start.</summary>
     public void Dispose()
     {
-        tree?.Stop();
+        tree?.Close();
         mark?.Dispose();
         Folder.Dispose();
     }
