@@ -3,29 +3,40 @@ namespace Akka.Zab.Server.Tests.Packages;
 /// <summary>The SDK's own commands.</summary>
 internal static class DotNet
 {
+    static readonly TimeSpan _lineTimeout = TimeSpan.FromMinutes(2);
+
     /// <summary>Runs one to its end, and returns what it printed.</summary>
     /// <exception cref="InvalidOperationException">It failed; the message has what it printed.</exception>
     public static Task<string> RunAsync(string folder, IReadOnlyDictionary<string, string> environment, params string[] arguments) =>
         In(folder, arguments).With(environment).OutputAsync();
 
-    /// <summary>Runs one that does not end by itself until a line of its output has a text, and ends it.</summary>
-    /// <returns>That line; null if it has ended without one.</returns>
-    public static async Task<string?> RunUntilAsync(string folder, string text, params string[] arguments)
+    /// <summary>Runs a built program until it prints a line with the text, kills it, and returns the line.</summary>
+    /// <exception cref="InvalidOperationException">It exited or fell silent; the message has its output.</exception>
+    public static async Task<string> RunUntilAsync(string assembly, string text)
     {
-        using var process = In(folder, arguments).Start();
-        var error = process.StandardError.ReadToEndAsync();
+        using var process = In(Path.GetDirectoryName(assembly)!, [assembly]).Start();
+        var errors = process.StandardError.ReadToEndAsync();
+        var output = new List<string>();
+        var failure = "exited";
         try
         {
-            string? line;
-            do line = await process.StandardOutput.ReadLineAsync().WaitAsync(TimeSpan.FromMinutes(2));
-            while (line?.Contains(text, StringComparison.Ordinal) == false);
-            return line;
+            while (await process.StandardOutput.ReadLineAsync().WaitAsync(_lineTimeout) is { } line)
+            {
+                if (line.Contains(text, StringComparison.Ordinal)) return line;
+                output.Add(line);
+            }
+        }
+        catch (TimeoutException)
+        {
+            failure = $"was silent for {_lineTimeout}";
         }
         finally
         {
-            process.Kill(entireProcessTree: true);
-            await error;
+            process.Kill();
+            output.Add(await errors);
         }
+        throw new InvalidOperationException(
+            $"{assembly} {failure} and did not print '{text}'. Its output:\n{string.Join('\n', output)}");
     }
 
     static Command In(string folder, string[] arguments) => new(["dotnet", .. arguments]) { Folder = folder };

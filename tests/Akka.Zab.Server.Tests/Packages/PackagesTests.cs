@@ -26,9 +26,7 @@ public sealed class PackagesTests : IDisposable
     public PackagesTests()
     {
         // The new packages are restored into a temporary cache. All others may come from the machine's cache.
-        var cache = Environment.GetEnvironmentVariable("NUGET_PACKAGES") is { Length: > 0 } set
-            ? set
-            : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages");
+        var cache = LinkThirdPartyPackages();
         _environment = new()
         {
             ["NUGET_PACKAGES"] = Path.Combine(_folder, "cache"),
@@ -68,37 +66,59 @@ public sealed class PackagesTests : IDisposable
             Path.Combine(tools, "zab"), "--set", "akka.zab.system-name=orders");
 
         // The lock program is also trimmed, which the client supports over the ZooKeeper protocol.
-        Save("lock.cs", SampleTests.LockPage, ensemble.Hosts);
+        var lockFolder = Save("lock", ProgramOf(SampleTests.LockPage, ensemble.Hosts));
         await DotNet.RunAsync(
-            _folder, _environment,
+            lockFolder, _environment,
             "publish", "lock.cs", "--self-contained", "-p:PublishAot=false", "-p:PublishTrimmed=true", "-o", "trimmed");
-        using var locking = new Command(Path.Combine(_folder, "trimmed", "lock")).Start();
+        using var locking = new Command(Path.Combine(lockFolder, "trimmed", "lock")).Start();
 
-        Save("messages.cs", SampleTests.MessagesPage, ensemble.Hosts);
-        Assert.Matches("/greeting-[0-9]+ says hello", await DotNet.RunUntilAsync(_folder, "says hello", "run", "messages.cs"));
-        Save("lead.cs", SampleTests.FailoverPage, ensemble.Hosts);
-        Assert.Matches("Process [0-9]+ sends bill 1, fencing token [0-9]+", await DotNet.RunUntilAsync(_folder, "sends bill", "run", "lead.cs"));
-        Save("orders.cs", SampleTests.EmbeddingPage, ensemble.Hosts);
-        Assert.Matches("fencing token [0-9]+", await DotNet.RunUntilAsync(_folder, "sends the bills", "run", "orders.cs"));
+        var messages = await BuildAsync("messages", ProgramOf(SampleTests.MessagesPage, ensemble.Hosts));
+        Assert.Matches("/greeting-[0-9]+ says hello", await DotNet.RunUntilAsync(messages, "says hello"));
+        var lead = await BuildAsync("lead", ProgramOf(SampleTests.FailoverPage, ensemble.Hosts));
+        Assert.Matches(
+            "Process [0-9]+ sends bill 1, fencing token [0-9]+", await DotNet.RunUntilAsync(lead, "sends bill"));
+        var orders = await BuildAsync("orders", ProgramOf(SampleTests.EmbeddingPage, ensemble.Hosts));
+        Assert.Matches("fencing token [0-9]+", await DotNet.RunUntilAsync(orders, "sends the bills"));
         var seedNodes = string.Join(',', ensemble.Addresses.Select(address => address.Split('@')[1]));
+        var seedsCode = MarkdownPage.Read(SeedNodesPage).Programs.Single().Replace(DevSeedNodes, seedNodes);
         // A registry may lack the oldest versions of the dependencies of Akka.Cluster.Hosting.
-        File.WriteAllText(
-            Path.Combine(_folder, "seeds.cs"),
-            $"#:property NoWarn=NU1603\n{MarkdownPage.Read(SeedNodesPage).Programs.Single().Replace(DevSeedNodes, seedNodes)}");
-        Assert.Contains("akka.tcp://orders@", await DotNet.RunUntilAsync(_folder, "The singleton runs on", "run", "seeds.cs"));
-        File.WriteAllText(Path.Combine(_folder, "readme.cs"), ReadmeProgram.For(seedNodes));
-        Assert.Contains("The price is 7", await DotNet.RunUntilAsync(_folder, "The price is", "run", "readme.cs"));
+        var seeds = await BuildAsync("seeds", $"#:property NoWarn=NU1603\n{seedsCode}");
+        Assert.Contains("akka.tcp://orders@", await DotNet.RunUntilAsync(seeds, "The singleton runs on"));
+        var readme = await BuildAsync("readme", ReadmeProgram.For(seedNodes));
+        Assert.Contains("The price is 7", await DotNet.RunUntilAsync(readme, "The price is"));
         Assert.Matches("Process [0-9]+ holds the lock, fencing token [0-9]+", await locking.StandardOutput.ReadToEndAsync());
         await locking.WaitForExitAsync();
         Assert.Equal(0, locking.ExitCode);
 
-        File.WriteAllText(Path.Combine(_folder, "testkit.cs"), """
+        var testKitFolder = Save("testkit", """
             #:package Akka.Zab.TestKit@*
             #:property PublishAot=false
             await using var ensemble = await Akka.Zab.TestKit.TestEnsemble.StartAsync(servers: 3);
             await ensemble.KillLeaderAsync();
             """);
-        await DotNet.RunAsync(_folder, _environment, "run", "testkit.cs");
+        await DotNet.RunAsync(testKitFolder, _environment, "run", "testkit.cs");
+
+        // A library that is missing from the temporary cache was taken from another build.
+        var restored = Directory.GetDirectories(_environment["NUGET_PACKAGES"]).Select(Path.GetFileName);
+        Assert.Empty(_packages.Except([.. restored, "Akka.Zab.Server"], StringComparer.OrdinalIgnoreCase));
+    }
+
+    /// <summary>
+    /// Returns a view of the machine's package cache without our packages. NuGet prefers a cached package to any
+    /// source, so an earlier build with the same version would replace the one under test.
+    /// </summary>
+    string LinkThirdPartyPackages()
+    {
+        var cache = Environment.GetEnvironmentVariable("NUGET_PACKAGES") is { Length: > 0 } set
+            ? set
+            : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages");
+        var view = Directory.CreateDirectory(Path.Combine(_folder, "third-party")).FullName;
+        foreach (var package in new DirectoryInfo(cache).GetDirectories())
+        {
+            if (!_packages.Contains(package.Name, StringComparer.OrdinalIgnoreCase))
+                Directory.CreateSymbolicLink(Path.Combine(view, package.Name), package.FullName);
+        }
+        return view;
     }
 
     /// <summary>Compares the notices with the packages from which the runtime loads files.</summary>
@@ -118,9 +138,26 @@ public sealed class PackagesTests : IDisposable
         Assert.Contains("Apache License", File.ReadAllText(Path.Combine(folder, "LICENSE")));
     }
 
-    /// <summary>Saves the program of a page as it is printed, except for the ports of the servers.</summary>
-    void Save(string file, string page, string servers) =>
-        File.WriteAllText(Path.Combine(_folder, file), MarkdownPage.Read(page).Programs.Single().Replace(DevServers, servers));
+    /// <summary>Returns the program of a page as it is printed, except for the ports of the servers.</summary>
+    static string ProgramOf(string page, string servers) =>
+        MarkdownPage.Read(page).Programs.Single().Replace(DevServers, servers);
+
+    /// <summary>Saves a program, and returns its folder.</summary>
+    string Save(string name, string code)
+    {
+        // Each program has its own folder, because the Web SDK copies all JSON files below it to the output.
+        var folder = Directory.CreateDirectory(Path.Combine(_folder, name)).FullName;
+        File.WriteAllText(Path.Combine(folder, $"{name}.cs"), code);
+        return folder;
+    }
+
+    /// <summary>Builds a program without a timeout, and returns the path of its assembly.</summary>
+    async Task<string> BuildAsync(string name, string code)
+    {
+        var folder = Save(name, code);
+        await DotNet.RunAsync(folder, _environment, "build", $"{name}.cs", "-o", "bin");
+        return Path.Combine(folder, "bin", $"{name}.dll");
+    }
 
     /// <summary>Packs what was built with the tests. A solution filter needs only one run of MSBuild for all projects.</summary>
     Task PackAsync()
