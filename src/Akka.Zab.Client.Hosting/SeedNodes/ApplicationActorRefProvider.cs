@@ -10,10 +10,18 @@ namespace Akka.Zab.Hosting;
 /// Akka.NET's cluster provider, except that it does not quarantine a seed node that the cluster has removed. Sessions
 /// use the same association, and must not end with a server's cluster membership.
 /// </summary>
-internal sealed class ApplicationActorRefProvider(string name, Settings settings, EventStream events)
-    : ClusterActorRefProvider(name, settings, events), IRemoteActorRefProvider
+internal sealed class ApplicationActorRefProvider : ClusterActorRefProvider, IRemoteActorRefProvider
 {
-    private readonly HashSet<Address> _servers = SeedNodeSettings.ServersOf(settings.Config);
+    private readonly HashSet<Address> _servers;
+
+    public ApplicationActorRefProvider(string name, Settings settings, EventStream events)
+        : base(name, settings, events)
+    {
+        _servers = SeedNodeSettings.ServersOf(settings.Config);
+        // A fallback replaces Akka's default, but not a detector that the application has chosen.
+        var detector = typeof(ApplicationFailureDetector).TypeQualifiedName();
+        settings.InjectTopLevelFallback($"akka.cluster.failure-detector.implementation-class = \"{detector}\"");
+    }
 
     public static ProviderSelection Selection { get; } =
         new ProviderSelection.Custom(typeof(ApplicationActorRefProvider).TypeQualifiedName(), "cluster", true);

@@ -23,6 +23,8 @@ internal static class ClusterMembers
     /// <summary>True for the members that Akka's resolver counts.</summary>
     public static bool IsCounted(this Member member) => member.Status is MemberStatus.Up or MemberStatus.Leaving;
 
+    public static bool IsCountedNode(this Member member) => member.IsCounted() && !member.IsServer();
+
     /// <summary>The application nodes that are counted; if there are none, those that are joining.</summary>
     public static Member[] Applications(this Cluster.Cluster cluster)
     {

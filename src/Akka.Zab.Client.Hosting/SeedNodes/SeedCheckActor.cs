@@ -2,6 +2,7 @@ using System.Text;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
+using Akka.Remote;
 using Akka.Zab.Client;
 
 namespace Akka.Zab.Hosting;
@@ -12,23 +13,28 @@ namespace Akka.Zab.Hosting;
 /// </summary>
 internal sealed class SeedCheckActor : ReceiveActor, IWithTimers
 {
-    /// <summary>The checks between two log entries, and before the first warning that has no known cause.</summary>
-    private const int ChecksPerReport = 15;
+    /// <summary>The checks before a warning that has no known cause.</summary>
+    private const int ChecksBeforeWarning = 15;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
     private readonly Cluster.Cluster _cluster = Cluster.Cluster.Get(Context.System);
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly HashSet<Address> _reported = [];
-    private readonly HashSet<Address> _servers = SeedNodeSettings.ServersOf(Context.System.Settings.Config);
-    private int _checks;
+    private readonly HashSet<Address> _corrected = [];
+    private readonly Dictionary<Address, SeedContact> _servers = SeedNodeSettings
+        .ServersOf(Context.System.Settings.Config).ToDictionary(static seed => seed, static _ => new SeedContact());
+
+    private long _checks;
     private int _answeredChecks;
-    private bool _isAnswered;
+    private bool _hasServer;
+    private bool _hasWarned;
 
     public SeedCheckActor()
     {
         Receive<Tick>(_ => Check());
-        Receive<ActorIdentity>(_ => OnAnswered());
+        Receive<PortTried>(OnPortTried);
+        Receive<AssociatedEvent>(OnAssociated);
+        Receive<ActorIdentity>(_ => OnAnswered(Sender.Path.Address));
         Receive<byte[]>(answer => OnText(Encoding.UTF8.GetString(answer)));
     }
 
@@ -39,37 +45,57 @@ internal sealed class SeedCheckActor : ReceiveActor, IWithTimers
         $"The actor system \"{systemName}\" cannot join the seed node {server}, whose actor system is called \"{server.System}\". "
         + $"Set akka.zab.system-name = {systemName} on every server.";
 
-    protected override void PreStart() => Timers.StartPeriodicTimer(nameof(Tick), new Tick(), TimeSpan.Zero, Interval);
+    protected override void PreStart()
+    {
+        Context.System.EventStream.Subscribe(Self, typeof(AssociatedEvent));
+        Timers.StartPeriodicTimer(nameof(Tick), new Tick(), TimeSpan.Zero, Interval);
+    }
 
     private void Check()
     {
         var members = _cluster.State.Members;
         if (_cluster.IsTerminated || _servers.Count == 0) return;
-        // Servers of 0.4 do not answer this. They take any report to mean that the cluster has no server.
-        foreach (var seed in _servers) Context.ActorSelection($"{seed}/user").Tell(new Identify(null));
-        if (members.Any(member => member.IsServer() || _servers.Contains(member.Address)))
+        _checks++;
+        _hasServer = members.Any(member => member.IsServer() || _servers.ContainsKey(member.Address));
+        foreach (var (seed, contact) in _servers)
         {
-            (_checks, _answeredChecks, _isAnswered) = (0, 0, false);
-            return;
+            // Akka.Cluster itself dials its members, and all seed nodes until this node has joined.
+            if (members.IsEmpty || contact.Answers(_checks) || members.Any(member => member.Address.Equals(seed)))
+                Contact(seed);
+            else if (!_hasServer || contact.IsDue(_checks))
+                SeedContact.IsOpenAsync(seed, Interval).PipeTo(Self, success: isOpen => new PortTried(seed, isOpen));
         }
-        (_answeredChecks, _isAnswered) = (_isAnswered ? _answeredChecks + 1 : 0, false);
-        if (++_checks % ChecksPerReport == 0)
-        {
-            if (_reported.Count == 0) Warn(hasJoined: !members.IsEmpty);
-            _reported.Clear();
-        }
-        foreach (var seed in _servers) Report(seed);
+        WarnOnce(hasJoined: !members.IsEmpty);
     }
 
-    private void OnAnswered()
+    private void OnPortTried(PortTried port)
     {
-        _isAnswered = true;
-        if (_checks == 0) Report(Sender.Path.Address);
+        _servers[port.Seed].OnPortTried(port.IsOpen, _checks);
+        if (port.IsOpen) Contact(port.Seed);
+    }
+
+    private void Contact(Address seed)
+    {
+        // Servers of 0.4 do not answer this. They take any report to mean that the cluster has no server.
+        Context.ActorSelection($"{seed}/user").Tell(new Identify(null));
+        if (!_hasServer) Report(seed);
+    }
+
+    private void OnAssociated(AssociatedEvent association)
+    {
+        if (association.IsInbound) _servers.GetValueOrDefault(association.RemoteAddress)?.OnAnswered(_checks);
+    }
+
+    private void OnAnswered(Address server)
+    {
+        if (!_servers.TryGetValue(server, out var contact)) return;
+        contact.OnAnswered(_checks);
+        if (_hasServer) Report(server);
     }
 
     private void Report(Address server)
     {
-        if (_cluster.SelfMember.Status != MemberStatus.Up || !_servers.Contains(server)) return;
+        if (_cluster.SelfMember.Status != MemberStatus.Up) return;
         var state = _cluster.State;
         var uids = state.Members.Where(ClusterMembers.IsActive)
             .ToLookup(ClusterMembers.IsApplication, static member => member.UniqueAddress.Uid);
@@ -84,7 +110,7 @@ internal sealed class SeedCheckActor : ReceiveActor, IWithTimers
         {
             OnCorrection(text);
         }
-        else if (_servers.Contains(Sender.Path.Address) && _cluster.SelfMember.Status == MemberStatus.Up)
+        else if (_servers.ContainsKey(Sender.Path.Address) && _cluster.SelfMember.Status == MemberStatus.Up)
         {
             _log.Error(
                 "This node downs itself, because it is in a second cluster of the application, as after a partition or "
@@ -94,28 +120,33 @@ internal sealed class SeedCheckActor : ReceiveActor, IWithTimers
         }
     }
 
-    private void Warn(bool hasJoined)
+    private void WarnOnce(bool hasJoined)
     {
-        if (!hasJoined)
+        var isAnswered = hasJoined && !_hasServer && _servers.Values.Any(contact => contact.Answers(_checks));
+        _answeredChecks = isAnswered ? _answeredChecks + 1 : 0;
+        _hasWarned &= !_hasServer;
+        if (!hasJoined && _checks == ChecksBeforeWarning && _corrected.Count == 0)
         {
             _log.Warning(
                 "This node has not joined the cluster of {0} after {1} s. Check that the servers have a leader, that these are their "
                 + "Akka.Remote ports, that they can reach {2}, that they have akka.zab.system-name = {3}, and that "
                 + "both sides or neither use TLS, with a CA that the other side trusts.",
-                string.Join(", ", _servers), _checks * Interval.TotalSeconds, _cluster.SelfAddress,
+                string.Join(", ", _servers.Keys), _checks * Interval.TotalSeconds, _cluster.SelfAddress,
                 Context.System.Name);
         }
-        else if (_answeredChecks >= ChecksPerReport)
+        else if (_answeredChecks == ChecksBeforeWarning && !_hasWarned)
         {
+            _hasWarned = true;
             _log.Warning(
-                "The servers are reachable, but none of them is in this node's cluster. Either they cannot reach all "
-                + "of its nodes, or they are in a second cluster. Their logs say which.");
+                "No server is in this node's cluster, although {0} of {1} answer it. A server stays out while it "
+                + "cannot reach every node, or is in a second cluster. Its log says why.",
+                _servers.Values.Count(contact => contact.Answers(_checks)), _servers.Count);
         }
     }
 
     private void OnCorrection(string text)
     {
-        if (!SettingsReader.IsAddress(text, out var server) || !_reported.Add(server)) return;
+        if (!SettingsReader.IsAddress(text, out var server) || !_corrected.Add(server)) return;
         _log.Error("{0}", server.System != Context.System.Name
             ? NameMismatch(server, Context.System.Name)
             : $"A seed node calls itself {server}, and Akka.Remote accepts no other name for it. Write {server.Host}:{server.Port} in WithZabSeedNodes.");
@@ -123,4 +154,6 @@ internal sealed class SeedCheckActor : ReceiveActor, IWithTimers
 
     /// <summary>Triggers the next check.</summary>
     private sealed record Tick;
+
+    private sealed record PortTried(Address Seed, bool IsOpen) : INoSerializationVerificationNeeded;
 }

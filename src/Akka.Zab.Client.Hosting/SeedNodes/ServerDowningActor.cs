@@ -1,6 +1,8 @@
+using System.Reflection;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
+using Akka.Zab.Client.Remoting;
 
 namespace Akka.Zab.Hosting;
 
@@ -12,7 +14,9 @@ internal sealed class ServerDowningActor : ReceiveActor, IWithTimers
 {
     private readonly Cluster.Cluster _cluster;
     private readonly Func<Member, bool> _hears;
-    private readonly HashSet<UniqueAddress> _unreachable = [];
+    private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly Dictionary<UniqueAddress, Member> _unreachable = [];
+    private TimeSpan _unstableSince;
 
     /// <param name="cluster">This node.</param>
     /// <param name="hears">True if a member answers this node's own heartbeats.</param>
@@ -22,12 +26,15 @@ internal sealed class ServerDowningActor : ReceiveActor, IWithTimers
         Receive<ClusterEvent.ReachabilityEvent>(
             change => Track(change.Member, change is ClusterEvent.UnreachableMember));
         Receive<ClusterEvent.IMemberEvent>(
-            change => Track(change.Member, _unreachable.Contains(change.Member.UniqueAddress)));
-        Receive<ClusterEvent.IClusterDomainEvent>(TrackSelf);
+            change => Track(change.Member, _unreachable.ContainsKey(change.Member.UniqueAddress)));
+        ReceiveAccusations();
+        Receive<ClusterEvent.IClusterDomainEvent>(static _ => { });
         Receive<Due>(_ => DownServers());
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
+
+    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
     protected override void PreStart() =>
         _cluster.Subscribe(Self, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IClusterDomainEvent));
@@ -35,20 +42,32 @@ internal sealed class ServerDowningActor : ReceiveActor, IWithTimers
     protected override void PostStop() => _cluster.Unsubscribe(Self);
 
     // Only Akka's internal ReachabilityChanged tells a node that others accuse it. The last server must go too.
-    private void TrackSelf(ClusterEvent.IClusterDomainEvent change)
+    private void ReceiveAccusations()
     {
-        var table = change.GetType().GetProperty("Reachability")?.GetValue(change);
-        var isReachable = table?.GetType().GetMethod("IsReachable", [typeof(UniqueAddress)]);
-        if (isReachable?.Invoke(table, [_cluster.SelfUniqueAddress]) is bool result)
-            Track(_cluster.SelfMember, !result);
+        PropertyInfo? table = null;
+        MethodInfo? isReachable = null;
+        var accusations = new AkkaInternal(
+            "ClusterEvent.ReachabilityChanged",
+            "A node without WithZabSeedNodes that cannot reach the last server may be downed with it.",
+            () =>
+            {
+                table = typeof(ClusterEvent).GetNestedType("ReachabilityChanged", BindingFlags.NonPublic)
+                    ?.GetProperty("Reachability");
+                isReachable = table?.PropertyType.GetMethod("IsReachable", [typeof(UniqueAddress)]);
+                return isReachable?.ReturnType == typeof(bool);
+            });
+        if (!accusations.Check(_log)) return;
+        Receive(table!.DeclaringType, change => Track(
+            _cluster.SelfMember, isReachable!.Invoke(table.GetValue(change), [_cluster.SelfUniqueAddress]) is false));
     }
 
     // Further changes do not restart the timer, because they do not restart Akka's clock of instability.
     private void Track(Member member, bool isUnreachable)
     {
-        if (isUnreachable && member.IsServer() && member.IsActive()) _unreachable.Add(member.UniqueAddress);
+        if (_unreachable.Count == 0) _unstableSince = Now;
+        if (isUnreachable && member.IsActive()) _unreachable[member.UniqueAddress] = member;
         else _unreachable.Remove(member.UniqueAddress);
-        if (_unreachable.Count == 0) Timers.CancelAll();
+        if (!_unreachable.Values.Any(ClusterMembers.IsServer)) Timers.CancelAll();
         else if (!Timers.IsTimerActive(nameof(Due)))
             Timers.StartPeriodicTimer(nameof(Due), new Due(), _cluster.StableAfter() / 4);
     }
@@ -58,16 +77,24 @@ internal sealed class ServerDowningActor : ReceiveActor, IWithTimers
         // A node that is cut off must not have all servers restart when it returns.
         var nodes = _cluster.Applications();
         if (_cluster.IsTerminated || 2 * nodes.Count(IsInReach) <= nodes.Length) return;
-        foreach (var server in _unreachable.OrderBy(_cluster.SelfUniqueAddress.Equals))
+        foreach (var server in _unreachable.Values.Where(MustGo).OrderBy(IsSelf))
         {
-            Context.GetLogger().Info("The server {0} is unreachable, and is downed. It can rejoin.", server.Address);
+            _log.Info("The server {0} is downed, because at least one node cannot reach it.", server.Address);
             _cluster.Down(server.Address);
         }
     }
 
+    // Downing restarts stable-after, which can delay the decision on a node until Akka downs all. That is worth it only
+    // early, and for a server that still gossips: the resolver would down its accusers with it.
+    private bool MustGo(Member member) => member.IsServer()
+        && (!_unreachable.Values.Any(ClusterMembers.IsCountedNode)
+            || (_cluster.State.SeenBy.Contains(member.Address) && Now - _unstableSince < _cluster.StableAfter() * 0.6));
+
     // In a large cluster, a node monitors only some members.
     private bool IsInReach(Member node) =>
         _cluster.FailureDetector.IsMonitoring(node.Address) ? _hears(node) : !_cluster.State.Unreachable.Contains(node);
+
+    private bool IsSelf(Member member) => member.UniqueAddress.Equals(_cluster.SelfUniqueAddress);
 
     private sealed record Due;
 }

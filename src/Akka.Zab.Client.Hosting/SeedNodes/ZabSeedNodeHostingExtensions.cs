@@ -44,6 +44,7 @@ public static class ZabSeedNodeHostingExtensions
             {
                 var cluster = Cluster.Cluster.Get(system);
                 SeedNodeSettings.Verify(cluster);
+                ApplicationFailureDetector.Attach(cluster);
                 if (SeedNodeSettings.ResolverWarning(system.Settings.Config) is { } warning)
                     system.Log.Warning("{0}", warning);
                 if (SeedNodeSettings.MinimumWarning(cluster.Settings) is { } minimum)

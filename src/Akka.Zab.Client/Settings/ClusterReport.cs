@@ -26,6 +26,8 @@ internal sealed record ClusterReport(int[] Servers, int[] Nodes)
             : new([], []);
     }
 
+    public bool Lists(int uid) => Nodes.Contains(uid) || Servers.Contains(uid);
+
     public byte[] ToBytes()
     {
         int[] numbers = [Servers.Length, .. Servers, .. Nodes];

@@ -36,7 +36,9 @@ public sealed class ApplicationMajorityTests
             await HostedApplication.UntilAsync(() => node.State.Members.Count(member => member.Status == Cluster.MemberStatus.Up) == 2);
         }
 
-        await HostedApplication.UntilAsync(() => node.IsTerminated || node.State.Members.Count == 1);
+        await server.WarnsAsync("No server hears");
+        await using var restarted = await JoinAsync(ports[0], ports[1]);
+        await restarted.HasNodesAsync(2);
         Assert.Equal(Cluster.MemberStatus.Up, node.SelfMember.Status);
     }
 

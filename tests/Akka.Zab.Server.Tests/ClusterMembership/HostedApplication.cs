@@ -37,7 +37,12 @@ internal sealed class HostedApplication(IHost host, ConcurrentQueue<string> log)
 
     public static Task UntilAsync(Func<bool> condition) => Poll.UntilAsync(condition, Timeout, intervalMs: 20);
 
-    public Task LogsAsync(string text) => UntilAsync(() => log.Any(line => line.Contains(text, StringComparison.Ordinal)));
+    public Task LogsAsync(string text) => UntilAsync(() => CountLines(text) > 0);
+
+    public int CountLines(string text) => log.Count(line => line.Contains(text, StringComparison.Ordinal));
+
+    public IInternalActorRef SystemActor(params string[] path) =>
+        (IInternalActorRef)((ExtendedActorSystem)System).SystemGuardian.GetChild(path);
 
     /// <summary>Waits until the cluster has this many nodes, all of them up.</summary>
     public Task HasNodesAsync(int count) => UntilAsync(

@@ -61,15 +61,28 @@ public sealed class SystemNameTests : IDisposable
     [Fact]
     public void A_restarted_server_knows_the_application_nodes_of_its_name()
     {
-        Address Node(string name, int port) => new("akka.tcp", name, "a", port);
+        Cluster.UniqueAddress Node(string name, int port) => new(new Address("akka.tcp", name, "a", port), -port);
         var before = new KnownNodes(_files.Folder);
         foreach (var port in (int[])[2, 3]) before.Add(Node("orders", port));
-        before.Remove(Node("orders", 3));
+        before.Forget(Node("orders", 3).Equals);
         File.AppendAllText(Path.Combine(_files.Folder, "cluster-nodes"), "damaged\n");
 
         var after = new KnownNodes(_files.Folder);
-        Assert.Equal([Node("orders", 2)], after.PeersOf(Node("orders", 1)));
-        Assert.Empty(after.PeersOf(Node("renamed", 1)));
+        Assert.Equal([Node("orders", 2)], after.PeersOf(Node("orders", 1).Address));
+        Assert.Empty(after.PeersOf(Node("renamed", 1).Address));
+    }
+
+    [Fact]
+    public void A_node_from_the_file_of_an_earlier_release_has_any_uid_until_it_answers()
+    {
+        var address = new Address("akka.tcp", "orders", "a", 1);
+        File.WriteAllText(Path.Combine(_files.Folder, "cluster-nodes"), $"{address}\nakka.tcp://orders@b:1\n");
+        var known = new KnownNodes(_files.Folder);
+        Assert.Equal(2, known.PeersOf(address).Count());
+        Assert.True(known.Contains(new(address, 8)));
+
+        known.Add(new(address, 7));
+        Assert.False(new KnownNodes(_files.Folder).Contains(new(address, 8)));
     }
 
     [Fact]

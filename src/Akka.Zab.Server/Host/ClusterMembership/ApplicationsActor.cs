@@ -33,7 +33,9 @@ internal sealed class ApplicationsActor : ReceiveActor, IWithTimers
     readonly Heartbeats _heartbeats = Heartbeats.Of(Cluster.Cluster.Get(Context.System));
     readonly ClusterArbiter _arbiter = new();
     readonly Evidence _outside = new();
-    readonly Dictionary<Address, Member> _nodes = [];
+    readonly NodeContacts _contacts = new();
+    readonly TimeSpan _startedAt = Now;
+    readonly Dictionary<UniqueAddress, Member> _nodes = [];
     readonly Dictionary<JoinRequested, TimeSpan> _waiting = [];
     readonly ClusterPlan _plan;
     readonly MemberActors _server;
@@ -44,6 +46,7 @@ internal sealed class ApplicationsActor : ReceiveActor, IWithTimers
     TimeSpan _nextSearch;
     bool _wasRemoved;
     bool _hasWarnedOfRole;
+    bool _hasWarnedOfSilence;
 
     public ApplicationsActor(ClusterPlan plan, MemberActors server, KnownNodes knownNodes)
     {
@@ -51,22 +54,28 @@ internal sealed class ApplicationsActor : ReceiveActor, IWithTimers
         Receive<Servers>(OnServers);
         Receive<ClusterEvent.IMemberEvent>(OnMember);
         Receive<JoinRequested>(OnJoinRequested);
+        Receive<FindSeeds>(OnFindSeeds);
+        Receive<RemoteWatcher.HeartbeatRsp>(answer => OnProbeAnswered(new(Sender.Path.Address, answer.AddressUid)));
         Receive<Retry>(_ => OnRetry());
         Receive<Outside>(sign => Suspect(sign.Reason));
         Receive<ThisActorSystemQuarantinedEvent>(quarantine => OnQuarantined(quarantine.RemoteAddress));
         Receive<byte[]>(report => OnReport(Sender.Path.Address, ClusterReport.Parse(report)));
-        Receive<object>(answer => answer.GetType().Name == "InitJoinAck", OnProbeAnswered);
+        Receive<object>(answer => answer.GetType().Name == "InitJoinAck", OnJoinOffered);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
     static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
-    IEnumerable<Address> Known => _knownNodes.PeersOf(_cluster.SelfAddress);
+    IEnumerable<UniqueAddress> Known => _knownNodes.PeersOf(_cluster.SelfAddress);
 
-    IEnumerable<Address> Heard => _nodes.Values.Where(_heartbeats.Hears).Select(node => node.Address);
+    IEnumerable<UniqueAddress> Heard => _nodes.Values.Where(_heartbeats.Hears).Select(node => node.UniqueAddress);
 
-    IEnumerable<Address> Candidates => !_wasRemoved && Heard.Any() ? Heard : Known;
+    bool HearsNode => !_wasRemoved && Heard.Any();
+
+    bool HasJoined => !_cluster.State.Members.IsEmpty;
+
+    IEnumerable<UniqueAddress> Candidates => HearsNode ? Heard : Known;
 
     protected override void PreStart()
     {
@@ -81,7 +90,8 @@ internal sealed class ApplicationsActor : ReceiveActor, IWithTimers
     void OnServers(Servers servers)
     {
         _servers = servers.Addresses;
-        if (_nodes.Count > 0) (_lastContact, _nextSearch) = (Now, Now);
+        _contacts.ForgetOld(Now);
+        if (HearsNode) (_lastContact, _nextSearch) = (Now, Now);
         else if (Now >= _nextSearch)
         {
             _nextSearch = Now + ((Now - _lastContact) / 4);
@@ -89,75 +99,122 @@ internal sealed class ApplicationsActor : ReceiveActor, IWithTimers
         }
     }
 
+    /// <summary>Replies with the nodes to join through, unless this server must wait for a silent one.</summary>
+    void OnFindSeeds(FindSeeds request)
+    {
+        var nodes = Known.ToLookup(Answers, node => node.Address);
+        foreach (var node in Known) Probe(node.Address);
+        var waited = Now - _startedAt;
+        if (nodes[false].Any() && waited < _cluster.Settings.SeedNodeTimeout) return;
+        var limit = _contacts.WaitForSilent(_cluster.StableAfter(), _plan.Backoff.WaitForSilent, Now);
+        if (!nodes[false].Any() || !nodes[true].Any() || waited >= limit)
+        {
+            Sender.Tell(new Seeds([.. nodes[true].Order()], request.Bootstraps));
+        }
+        else if (!_hasWarnedOfSilence)
+        {
+            _hasWarnedOfSilence = true;
+            _log.Warning(
+                "This server stays out of the Akka cluster until it reaches {0}, or the cluster has removed that node. "
+                + "It keeps serving its clients.", nodes[false].First());
+        }
+    }
+
     /// <summary>Tracks the application's nodes, until this one is removed: it rejoins through them.</summary>
     void OnMember(ClusterEvent.IMemberEvent change)
     {
-        var (member, node) = (change.Member, change.Member.Address);
+        var (member, node) = (change.Member, change.Member.UniqueAddress);
         var isGone = change is ClusterEvent.MemberDowned or ClusterEvent.MemberRemoved;
-        _wasRemoved |= isGone && member.UniqueAddress.Equals(_cluster.SelfUniqueAddress);
-        if (_wasRemoved) return;
-        if (member.IsServer() || node.Equals(_cluster.SelfAddress) || _servers.Contains(node)) return;
+        var isSelf = node.Equals(_cluster.SelfUniqueAddress);
+        _wasRemoved |= isGone && isSelf;
+        if (_wasRemoved || isSelf || member.IsServer() || _servers.Contains(node.Address)) return;
         if (isGone)
         {
             _nodes.Remove(node);
-            // A downed application node may still run, on the other side of a partition.
-            if (change is ClusterEvent.MemberRemoved { PreviousStatus: MemberStatus.Exiting })
-                Save(() => _knownNodes.Remove(node));
+            // The last nodes that were downed may still run, on the other side of a partition.
+            if (change is ClusterEvent.MemberRemoved { PreviousStatus: var status }
+                && (status == MemberStatus.Exiting || (status == MemberStatus.Down && HearsNode)))
+            {
+                Save(() => _knownNodes.Forget(node.Equals));
+            }
             return;
         }
-        Save(() => _knownNodes.Add(node));
         _nodes[node] = member;
-        if (change is not ClusterEvent.MemberUp) return;
-        Save(() => _knownNodes.Retain(_nodes.Keys));
-        if (!member.IsApplication()) WarnOfMissingRole(node);
+        if (change is ClusterEvent.MemberUp) Save(() => _knownNodes.Forget(known => !_nodes.ContainsKey(known)));
+        Save(() => _knownNodes.Add(node));
+        if (change is ClusterEvent.MemberUp && !member.IsApplication()) WarnOfMissingRole(node.Address);
     }
 
     void OnJoinRequested(JoinRequested request)
     {
-        if (Candidates.All(request.Joiner.Path.Address.Equals)) Admit(request);
+        // A joiner that finds its own address among the silent members would have to try again 10 s later.
+        var isBlocked = _heartbeats.HasLostApplication;
+        if (isBlocked) Context.Parent.Tell(new MembershipActor.ReplaceSilentNodes());
+        if (!isBlocked && Candidates.All(node => node.Address.Equals(request.Joiner.Path.Address))) Admit(request);
         else if (_waiting.Count < MaxWaiting && _waiting.TryAdd(request, Now) && _waiting.Count == 1) OnRetry();
     }
 
     void Admit(JoinRequested request)
     {
-        if (!_servers.Contains(request.Joiner.Path.Address) && _cluster.State.Members.IsEmpty) _plan.Backoff.Reset();
+        if (!_servers.Contains(request.Joiner.Path.Address) && !HasJoined) _plan.Backoff.Reset();
         if (!_outside.IsRecent(Now)) request.Daemon.Tell(request);
     }
 
-    void OnProbeAnswered(object ack)
+    void OnProbeAnswered(UniqueAddress node)
     {
-        if (!Candidates.Contains(Sender.Path.Address)) return;
+        if (!_contacts.OnAnswer(node, _nodes.ContainsKey(node) || _knownNodes.Contains(node), Now))
+        {
+            Save(() => _knownNodes.Forget(known => known.Address.Equals(node.Address)));
+            // The new process at a silent member's address would receive this cluster's gossip forever.
+            if (HasMemberAt(node.Address)) Context.Parent.Tell(new MembershipActor.ReplaceSilentNodes());
+            return;
+        }
+        if (!HearsNode) Save(() => _knownNodes.Add(node));
+        if (_waiting.Count == 0 && (!HasJoined || _nodes.ContainsKey(node))) return;
+        // Every member of a cluster acknowledges Akka's own first contact.
+        Context.ActorSelection($"{node.Address}{ClusterMessages.Daemon}").Tell(
+            Context.System.Serialization.Deserialize([], SerializerId.Cluster, ClusterMessages.InitJoin));
+    }
+
+    void OnJoinOffered(object ack)
+    {
+        if (Candidates.FirstOrDefault(one => one.Address.Equals(Sender.Path.Address) && Answers(one)) is not { } node)
+            return;
         foreach (var request in _waiting.Keys)
         {
-            // A server accepts an answer only from the node that it names.
-            if (!_servers.Contains(request.Joiner.Path.Address)) request.Joiner.Tell(ack);
             Sender.Tell(request.InitJoin, request.Joiner);
+            // A server accepts an answer only from the node that it names.
+            if (_servers.Contains(request.Joiner.Path.Address)) continue;
+            request.Joiner.Tell(ack);
+            if (!HasJoined) Meet(request.Joiner.Path.Address, []);
         }
         _waiting.Clear();
-        OnRunning(Sender.Path.Address);
+        OnRunning(node);
     }
 
     void OnQuarantined(Address node)
     {
-        if (_nodes.ContainsKey(node) || (Known.Contains(node) && !Heard.Any())) Leave($"{node} has removed it");
+        if (HasMemberAt(node) || (_knownNodes.HasNodeAt(node) && !HearsNode)) Leave($"{node} has removed it");
     }
 
     void OnReport(Address node, ClusterReport report)
     {
         if (!_plan.Joins || node.System != _cluster.SelfAddress.System || node.HasLocalScope) return;
-        if (!report.Servers.Contains(_cluster.SelfUniqueAddress.Uid) && _nodes.ContainsKey(node))
+        _contacts.OnReport(report, Now);
+        if (!report.Servers.Contains(_cluster.SelfUniqueAddress.Uid) && HasMemberAt(node))
             Suspect($"{node} has removed it");
-        OnRunning(node);
+        if (!HasJoined && report.Nodes.Length > 0)
+            Save(() => _knownNodes.Forget(known => !Answers(known) && !report.Lists(known.Uid)));
+        if (!HearsNode) Meet(node, report.Nodes);
         if (_arbiter.FindRivals(node, report.Nodes, Now) is [_, ..] rivals)
             _ = ArbitrateAsync(report.Nodes, rivals, Sender, Self);
     }
 
-    void OnRunning(Address node)
+    void OnRunning(UniqueAddress node)
     {
         // With application nodes in both clusters, a server that changed sides would change again forever.
-        if (_nodes.ContainsKey(node) || (!_wasRemoved && Heard.Any())) return;
-        if (Known.Count() < MaxWaiting) Save(() => _knownNodes.Add(node));
-        Suspect($"the application runs in another one, with {node}");
+        if (!_nodes.ContainsKey(node) && !HearsNode)
+            Suspect($"the application runs in another one, with {node.Address}");
     }
 
     async Task ArbitrateAsync(int[] nodes, int[][] rivals, IActorRef reporter, IActorRef self)
@@ -187,28 +244,38 @@ internal sealed class ApplicationsActor : ReceiveActor, IWithTimers
 
     void Suspect(string reason)
     {
-        if (_wasRemoved || _cluster.State.Members.IsEmpty) return;
+        if (_wasRemoved || !HasJoined) return;
         if (_outside.Add(Now)) Leave(reason);
         else if (!Timers.IsTimerActive(nameof(Retry))) OnRetry();
     }
 
     void Leave(string reason)
     {
-        if (_wasRemoved || _cluster.State.Members.IsEmpty) return;
+        if (_wasRemoved || !HasJoined) return;
         _wasRemoved = true;
         _log.Info("This server leaves its Akka cluster to join again, because {0}", reason);
         _cluster.Down(_cluster.SelfAddress);
     }
 
-    /// <summary>Sends Akka's own first contact, which every member of a cluster acknowledges.</summary>
+    bool Answers(UniqueAddress node) => _contacts.Answers(node, Now);
+
+    bool HasMemberAt(Address address) => _nodes.Keys.Any(node => node.Address.Equals(address));
+
+    /// <summary>Learns the uid of a node that uses this server as a seed node.</summary>
+    void Meet(Address node, int[] uids)
+    {
+        _contacts.Expect(node, uids, Now);
+        Probe(node);
+    }
+
     void Probe()
     {
-        foreach (var node in Candidates.Shuffle().Take(MaxProbed))
-        {
-            Context.ActorSelection($"{node}{ClusterMessages.Daemon}").Tell(
-                Context.System.Serialization.Deserialize([], SerializerId.Cluster, ClusterMessages.InitJoin));
-        }
+        foreach (var node in Candidates.Shuffle().OrderByDescending(Answers).Take(MaxProbed)) Probe(node.Address);
     }
+
+    /// <summary>Sends Akka.Remote's heartbeat, which every actor system answers with its uid.</summary>
+    static void Probe(Address node) =>
+        Context.ActorSelection($"{node}/system/remote-watcher").Tell(RemoteWatcher.Heartbeat.Instance);
 
     void Save(Action change)
     {
@@ -237,6 +304,12 @@ internal sealed class ApplicationsActor : ReceiveActor, IWithTimers
 
     /// <summary>The other members of the ensemble, sent with every check of the membership.</summary>
     internal sealed record Servers(Address[] Addresses);
+
+    /// <summary>Asks for <see cref="Seeds"/>. No reply comes while this server must not join.</summary>
+    internal sealed record FindSeeds(bool Bootstraps);
+
+    /// <summary>The application nodes that answer.</summary>
+    internal sealed record Seeds(Address[] Nodes, bool Bootstraps);
 
     /// <summary>A sign that this server is not in the cluster in which it should be.</summary>
     internal sealed record Outside(string Reason);

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using System.Text;
 using Akka.Actor;
+using Akka.Cluster;
 using Akka.Zab.Client;
 
 namespace Akka.Zab.Server.Host.ClusterMembership;
@@ -9,54 +11,73 @@ namespace Akka.Zab.Server.Host.ClusterMembership;
 /// The application nodes that a server knows. They are kept in a file, so that servers which were all down rejoin the
 /// application's cluster instead of starting a second one.
 /// </summary>
-/// <remarks>One actor writes, and others may read.</remarks>
+/// <remarks>
+/// Each address is followed by a line with its uid, which releases up to 0.5 skip. Their files have no uids, so such an
+/// entry stands for the first process that answers at its address.
+/// </remarks>
 internal sealed class KnownNodes
 {
+    const int AnyUid = 0;
+    const int MaxNodes = 1000;
+
     readonly string? _file;
-    volatile ImmutableHashSet<Address> _applications;
+    volatile ImmutableDictionary<Address, int> _uids;
 
     /// <param name="dataFolder">The server's data folder; null to keep the nodes in memory only.</param>
     public KnownNodes(string? dataFolder = null)
     {
         _file = dataFolder is null ? null : Path.Combine(dataFolder, "cluster-nodes");
-        _applications = Load();
+        _uids = Load();
     }
 
+    IEnumerable<UniqueAddress> All => _uids.Select(node => new UniqueAddress(node.Key, node.Value));
+
     /// <summary>The nodes that can be in one cluster with this address: an earlier actor system may have had another name.</summary>
-    public IEnumerable<Address> PeersOf(Address self) =>
-        _applications.Where(node => node.System == self.System && node.Protocol == self.Protocol);
+    public IEnumerable<UniqueAddress> PeersOf(Address self) =>
+        All.Where(node => node.Address.System == self.System && node.Address.Protocol == self.Protocol);
 
-    /// <exception cref="IOException">The file cannot be written. The node is known in memory anyway.</exception>
+    public bool HasNodeAt(Address address) => _uids.ContainsKey(address);
+
+    public bool Contains(UniqueAddress node) =>
+        _uids.TryGetValue(node.Address, out var uid) && (uid == node.Uid || uid == AnyUid);
+
+    /// <exception cref="IOException">The file cannot be written. The change is made in memory anyway.</exception>
     /// <exception cref="UnauthorizedAccessException">The same, for lack of permission.</exception>
-    public void Add(Address node) => Save(_applications.Add(node));
+    public void Add(UniqueAddress node)
+    {
+        if (_uids.Count < MaxNodes || _uids.ContainsKey(node.Address)) Save(_uids.SetItem(node.Address, node.Uid));
+    }
 
     /// <inheritdoc cref="Add"/>
-    public void Remove(Address node) => Save(_applications.Remove(node));
-
-    /// <summary>Forgets the application nodes that are not among the members of the cluster that this server has joined.</summary>
-    /// <inheritdoc cref="Add"/>
-    public void Retain(IEnumerable<Address> members) => Save(_applications.Intersect(members));
+    public void Forget(Func<UniqueAddress, bool> isGone) =>
+        Save(_uids.RemoveRange(All.Where(isGone).Select(node => node.Address)));
 
     // The file only holds hints, so a missing or damaged one never stops a server.
-    ImmutableHashSet<Address> Load()
+    ImmutableDictionary<Address, int> Load()
     {
+        var uids = ImmutableDictionary<Address, int>.Empty;
         try
         {
             string[] lines = File.Exists(_file) ? File.ReadAllLines(_file) : [];
-            return [.. lines.Select(line => SettingsReader.IsAddress(line, out var node) ? node : null).OfType<Address>()];
+            foreach (var (line, next) in lines.Zip(lines.Skip(1).Append("")))
+            {
+                if (!SettingsReader.IsAddress(line, out var node)) continue;
+                uids = uids.SetItem(node, int.TryParse(next, CultureInfo.InvariantCulture, out var uid) ? uid : AnyUid);
+            }
+            return uids;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return [];
+            return uids;
         }
     }
 
-    void Save(ImmutableHashSet<Address> applications)
+    void Save(ImmutableDictionary<Address, int> uids)
     {
-        if (applications.SetEquals(_applications)) return;
-        _applications = applications;
+        if (uids == _uids) return;
+        _uids = uids;
         if (_file is null) return;
-        var lines = string.Concat(applications.Select(node => $"{node}\n"));
+        var lines = string.Concat(uids.Select(node => FormattableString.Invariant($"{node.Key}\n{node.Value}\n")));
         OwnerOnly.Replace(_file, Encoding.UTF8.GetBytes(lines), syncs: false);
     }
 }

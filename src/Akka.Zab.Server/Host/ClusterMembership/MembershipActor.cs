@@ -20,31 +20,29 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
     readonly TimeSpan _startedAt = Now;
     readonly ClusterPlan _plan;
     readonly MemberActors _server;
-    readonly KnownNodes _knownNodes;
     readonly IActorRef _applications;
     readonly TaskCompletionSource _restartRequested;
 
-    (bool Serves, bool Leads) _role;
+    (bool Serves, bool Leads, bool RestartsLast) _role;
     TimeSpan _since = Now;
     TimeSpan _nextRestartCheck;
     TimeSpan? _joinedAt, _lostApplicationAt;
+    bool _mustReplaceNodes, _hasWarnedOfLoss;
     Address[] _servers = [];
     ImmutableArray<Address> _seeds = [];
 
     public MembershipActor(ClusterPlan plan, MemberActors server, KnownNodes knownNodes, TaskCompletionSource restartRequested)
     {
-        (_plan, _server, _knownNodes, _restartRequested) = (plan, server, knownNodes, restartRequested);
+        (_plan, _server, _restartRequested) = (plan, server, restartRequested);
         _applications = Context.ActorOf(
             Props.Create(() => new ApplicationsActor(plan, server, knownNodes)), "applications");
         server.HealthProbe.Tell(new HealthProbeActor.Hearing(node => !node.IsApplication() || _heartbeats.Hears(node)));
         Receive<Tick>(_ => _server.Peer.Tell(new GetPeerStatus()));
         Receive<PeerStatus>(OnStatus);
         Receive<Finding>(OnFinding);
-        Receive<RestartChecked>(restart =>
-        {
-            if (restart.IsSafe) Restart();
-            else _server.HealthProbe.Tell(new HealthProbeActor.Stay());
-        });
+        Receive<ApplicationsActor.Seeds>(JoinCluster);
+        Receive<ReplaceSilentNodes>(_ => OnReplaceSilentNodes());
+        Receive<RestartChecked>(OnRestartChecked);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -76,7 +74,8 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
         CheckAfter(node != NodeState.Joined ? _fastInterval
             : _cluster.Applications().Length > 0 ? _watchInterval
             : _slowInterval);
-        var role = (status.Serving, status.Serving && status.Role == ServerRole.Leading);
+        var leads = status.Serving && status.Role == ServerRole.Leading;
+        var role = (status.Serving, leads, leads && node == NodeState.Removed && _servers.Length > 0);
         if (role != _role) (_role, _since) = (role, Now);
         var allSynced = status.SyncedFollowers + status.SyncedObservers + 1 >= status.Ensemble.Members.Count;
         var state = new MembershipState(node, _role.Serves, _role.Leads, allSynced, Now - _since);
@@ -85,22 +84,40 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
             case MembershipAction.None when node == NodeState.Joined:
                 AskOtherServers(status);
                 break;
-            case MembershipAction.Join:
-                JoinCluster(bootstraps: false);
+            case MembershipAction.Join when _plan.Joins:
+                _applications.Tell(new ApplicationsActor.FindSeeds(Bootstraps: false));
                 break;
-            case MembershipAction.Bootstrap:
-                JoinCluster(_plan.Bootstraps);
+            case MembershipAction.Bootstrap when _plan.Joins:
+                _applications.Tell(new ApplicationsActor.FindSeeds(_plan.Bootstraps));
                 break;
             case MembershipAction.Restart:
                 Restart();
                 break;
             case MembershipAction.RollingRestart when Now >= _nextRestartCheck:
-                // Two servers that check at the same time each find the other unavailable, so retries are staggered by server id.
-                _nextRestartCheck = Now + (3 * _fastInterval) + (status.ServerId * TimeSpan.FromMilliseconds(370));
+                _nextRestartCheck = TimeSpan.MaxValue;
                 _server.HealthProbe.Tell(new HealthProbeActor.Withdraw());
-                CheckRestartAsync(Context.System, status).PipeTo(Self);
+                CheckRestartAsync(Context.System, status).PipeTo(Self, failure: _ => new RestartChecked(false));
                 break;
         }
+    }
+
+    void OnRestartChecked(RestartChecked restart)
+    {
+        if (restart.IsSafe)
+        {
+            Restart();
+            return;
+        }
+        _server.HealthProbe.Tell(new HealthProbeActor.Stay());
+        // Two servers that check at the same time each find the other unavailable, so retries have jitter.
+        _nextRestartCheck = Now + (Random.Shared.NextDouble() * 2 * _fastInterval);
+    }
+
+    void OnReplaceSilentNodes()
+    {
+        if (_mustReplaceNodes || _lostApplicationAt is null) return;
+        _mustReplaceNodes = true;
+        Self.Tell(new Tick());
     }
 
     void CheckAfter(TimeSpan delay) => Timers.StartSingleTimer(nameof(Tick), new Tick(), delay);
@@ -109,6 +126,7 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
     void AskOtherServers(PeerStatus status)
     {
         _lostApplicationAt = _heartbeats.HasLostApplication ? _lostApplicationAt ?? Now : null;
+        if (_lostApplicationAt is null) (_mustReplaceNodes, _hasWarnedOfLoss) = (false, false);
         var isLost = Now - _lostApplicationAt >= _cluster.StableAfter()
             && _cluster.DowningProvider is ServerDowningProvider;
         if (isLost || (status.Serving && !_heartbeats.HearsApplication))
@@ -124,20 +142,37 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
         }
         else if (finding == Finding.ApplicationFailed && _heartbeats.HasLostApplication)
         {
-            _log.Info("No server hears the application's nodes, so they are downed");
+            OnApplicationSilent();
+        }
+    }
+
+    /// <summary>Downs the silent nodes only if they block another member, because they may just be paused.</summary>
+    void OnApplicationSilent()
+    {
+        if (_mustReplaceNodes || _cluster.State.Members.Any(IsWaiting))
+        {
+            _log.Info("No server hears the application's nodes, so they are downed to let others join or leave");
             foreach (var node in _cluster.Applications()) _cluster.Down(node.Address);
         }
+        else if (!_hasWarnedOfLoss)
+        {
+            _hasWarnedOfLoss = true;
+            _log.Warning("No server hears the application's nodes. They stay members until another node joins.");
+        }
+
+        bool IsWaiting(Cluster.Member member) => member.Status != MemberStatus.Up
+            && (member.Status == MemberStatus.Down || member.IsServer() || _heartbeats.Hears(member));
     }
 
     /// <summary>
     /// Contacts the seed nodes. Akka lets the first seed node start a cluster, so a bootstrapping server lists itself first.
     /// </summary>
-    void JoinCluster(bool bootstraps)
+    void JoinCluster(ApplicationsActor.Seeds found)
     {
         var self = _cluster.SelfAddress;
-        var others = _plan.Seeds.Concat(_servers).Concat(_knownNodes.PeersOf(self)).Except([self]);
-        ImmutableArray<Address> seeds = bootstraps ? [self, .. others] : [.. others];
-        if (!_plan.Joins || seeds.IsEmpty || seeds.SequenceEqual(_seeds)) return;
+        var others = _plan.Seeds.Concat(_servers).Concat(found.Nodes).Except([self]);
+        ImmutableArray<Address> seeds = found.Bootstraps ? [self, .. others] : [.. others];
+        if (Node != NodeState.NotJoined || seeds.IsEmpty || seeds.SequenceEqual(_seeds)) return;
         if (Now - _startedAt < _plan.Backoff.Delay) return;
         _seeds = seeds;
         _cluster.JoinSeedNodes(seeds);
@@ -179,6 +214,9 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
         _restartRequested.TrySetResult();
         Context.Stop(Self);
     }
+
+    /// <summary>A node wants to join, or another process has the address of a silent one.</summary>
+    internal sealed record ReplaceSilentNodes;
 
     /// <summary>Triggers the next check.</summary>
     sealed record Tick;

@@ -40,7 +40,7 @@ internal enum MembershipAction
 /// <param name="Serves">True if this server leads or follows a leader.</param>
 /// <param name="Leads">True if this server leads.</param>
 /// <param name="AllMembersSynced">True if every member of the ensemble follows this leader.</param>
-/// <param name="Since">The time since <paramref name="Serves"/> or <paramref name="Leads"/> last changed.</param>
+/// <param name="Since">The time since its role last changed, or since the cluster removed it as the leader.</param>
 internal readonly record struct MembershipState(
     NodeState Node, bool Serves, bool Leads, bool AllMembersSynced, TimeSpan Since)
 {

@@ -1,8 +1,8 @@
 namespace Akka.Zab.Server.Host.ClusterMembership;
 
 /// <summary>
-/// Delays the join of a server that the cluster keeps removing, as when one application node cannot reach it. Each
-/// removal restarts its actor system, and so disconnects its clients.
+/// Delays the join of a server that the cluster keeps removing. Each removal restarts its actor system, and so
+/// disconnects its clients.
 /// </summary>
 internal sealed class RejoinBackoff
 {
@@ -12,12 +12,16 @@ internal sealed class RejoinBackoff
 
     public TimeSpan Delay { get; private set; }
 
+    /// <summary>How long the server waits for a silent node, if nobody reports whether that is a member.</summary>
+    public TimeSpan WaitForSilent { get; private set; }
+
     public void OnRemoved(TimeSpan membership, TimeSpan stableAfter)
     {
         _briefInRow = membership < 2 * stableAfter ? _briefInRow + 1 : 0;
         Delay = stableAfter * ((1 << Math.Clamp(_briefInRow - 1, 0, MaxDoublings)) - 1);
+        WaitForSilent = 15 * (stableAfter + Delay);
     }
 
     /// <summary>Ends the delay, because a new node finds no other member to join.</summary>
-    public void Reset() => (_briefInRow, Delay) = (0, TimeSpan.Zero);
+    public void Reset() => (_briefInRow, Delay, WaitForSilent) = (0, TimeSpan.Zero, TimeSpan.Zero);
 }

@@ -1,0 +1,74 @@
+using Akka.Cluster;
+using Akka.Hosting;
+using Akka.Zab.Hosting;
+using Akka.Zab.Server.Host.ClusterMembership;
+using Akka.Zab.Server.Tests.Port;
+
+namespace Akka.Zab.Server.Tests.ClusterMembership;
+
+/// <summary>What a server does about an application node that does not answer.</summary>
+[Trait("Tier", "System")]
+public sealed class NodeFaultTests
+{
+    const string Settings = $"akka.zab.system-name = orders\n{ServerOutageTests.Fast}";
+
+    readonly int _port = FreePorts.One();
+
+    [Fact]
+    public async Task A_new_node_is_not_referred_to_another_process_at_a_crashed_nodes_address()
+    {
+        var (productionPort, reusedPort) = (FreePorts.One(), FreePorts.One());
+        await using var staging = await InProcessServer.StartAsync(1, [_port], Settings);
+        await using var production = await InProcessServer.StartAsync(1, [productionPort], Settings);
+        await using (var crashed = await JoinAsync(_port, reusedPort)) await crashed.HasNodesAsync(2);
+        await using var productionNode = await JoinAsync(productionPort, reusedPort);
+        await productionNode.HasNodesAsync(2);
+
+        await using var stagingNode = await JoinAsync(_port);
+
+        await HostedApplication.UntilAsync(() => stagingNode.Node.SelfMember.Status == MemberStatus.Up);
+        Assert.DoesNotContain(production.Address, stagingNode.Node.State.Members.Select(member => member.Address));
+    }
+
+    [Fact]
+    public async Task The_only_node_stays_a_member_during_a_long_pause()
+    {
+        await using var server = await InProcessServer.StartAsync(1, [_port], Settings);
+        await using var node = await JoinAsync(_port);
+        await node.HasNodesAsync(2);
+
+        node.SystemActor("cluster", "heartbeatReceiver").Suspend();
+        await server.WarnsAsync("stay members until");
+        await node.HasNodesAsync(2);
+        node.SystemActor("cluster", "heartbeatReceiver").Resume();
+
+        await using var next = await JoinAsync(_port);
+        await next.HasNodesAsync(3);
+    }
+
+    [Fact]
+    public async Task A_server_stays_out_of_the_cluster_until_it_reaches_every_node()
+    {
+        var known = new KnownNodes();
+        await using var server = await InProcessServer.StartAsync(1, [_port], Settings, known);
+        await using var healthy = await JoinAsync(_port);
+        await using var cutOff = await JoinAsync(_port);
+        await healthy.HasNodesAsync(3);
+        await server.DisposeAsync();
+        await healthy.HasNodesAsync(2);
+
+        cutOff.SystemActor("remote-watcher").Suspend();
+        await using var restarted = await InProcessServer.StartAsync(1, [_port], Settings, known);
+        await restarted.WarnsAsync($"until it reaches {cutOff.Node.SelfAddress}");
+        await using var added = await JoinAsync(_port);
+        await added.HasNodesAsync(3);
+        Assert.Empty(Cluster.Cluster.Get(restarted.System).State.Members);
+
+        cutOff.SystemActor("remote-watcher").Resume();
+        await healthy.HasNodesAsync(4);
+    }
+
+    static Task<HostedApplication> JoinAsync(int server, int port = 0) => HostedApplication.StartAsync(
+        akka => akka.AddHocon(ServerOutageTests.Fast, HoconAddMode.Prepend).WithZabSeedNodes($"127.0.0.1:{server}"),
+        port);
+}
