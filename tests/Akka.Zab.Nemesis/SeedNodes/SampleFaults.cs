@@ -1,23 +1,29 @@
 namespace Akka.Zab.Nemesis.SeedNodes;
 
-/// <summary>The faults of a <see cref="SampleSite"/>. Each returns the nodes that must survive it.</summary>
+/// <summary>What must hold from the start of a fault until the recovery from it.</summary>
+/// <param name="Survivors">The nodes that keep running.</param>
+/// <param name="Disturbances">The most elections, and restarts of each server; null if a server is faulty.</param>
+internal sealed record Expected(int[] Survivors, int? Disturbances = null);
+
+/// <summary>The faults of a <see cref="SampleSite"/>.</summary>
 internal sealed class SampleFaults(SampleSite site, Random random, TimeSpan stableAfter)
 {
     /// <summary>A short round has only the first.</summary>
-    public Func<Task<int[]>>[] All =>
+    public Func<Task<Expected>>[] All =>
     [
         ServerLosesItsRouteAsync, ServersFailInTurnAsync, ServerLinksFailAsync, NodeCrashesAsync, NodePausesAsync,
-        NodeLinksFailAsync, NodeStartsInPartitionAsync, PausedNodesAreReplacedAsync,
+        NodeLinksFailAsync, NodeStartsInPartitionAsync, PausedNodesAreReplacedAsync, NodeLosesItsRouteAsync,
+        AllNodesPauseAsync, NodeThenServerCrashAsync, ServerThenNodeCrashAsync,
     ];
 
-    async Task<int[]> ServerLosesItsRouteAsync()
+    async Task<Expected> ServerLosesItsRouteAsync()
     {
         site.Cut(Shuffled(site.Servers)[..1], site.Nodes);
         await WaitAsync(2, 2.5);
-        return site.Nodes;
+        return new(site.Nodes);
     }
 
-    async Task<int[]> ServersFailInTurnAsync()
+    async Task<Expected> ServersFailInTurnAsync()
     {
         foreach (var server in Shuffled(site.Servers))
         {
@@ -28,10 +34,10 @@ internal sealed class SampleFaults(SampleSite site, Random random, TimeSpan stab
             await WaitAsync(0.1, 0.8);
         }
         await WaitAsync(0, 2);
-        return site.Nodes;
+        return new(site.Nodes);
     }
 
-    async Task<int[]> ServerLinksFailAsync()
+    async Task<Expected> ServerLinksFailAsync()
     {
         for (var cuts = random.Next(1, 5); cuts > 0; cuts--)
         {
@@ -39,44 +45,73 @@ internal sealed class SampleFaults(SampleSite site, Random random, TimeSpan stab
             await WaitAsync(0, 0.6);
         }
         await WaitAsync(0.5, 2.5);
-        return site.Nodes;
+        return new(site.Nodes);
     }
 
-    async Task<int[]> NodeCrashesAsync()
+    async Task<Expected> NodeCrashesAsync()
     {
         var nodes = Shuffled(site.Nodes);
         await site.KillAsync(nodes[0]);
         await WaitAsync(0, 2);
-        return nodes[1..];
+        return new(nodes[1..], Disturbances: 0);
+    }
+
+    // Host 1 leads the cluster. If it crashes shortly before its decision, Akka downs all nodes.
+    Task<Expected> NodeThenServerCrashAsync() => CrashInTurnAsync(site.Nodes, [.. site.Servers.Except([1])], 0.4, 1.3);
+
+    Task<Expected> ServerThenNodeCrashAsync() => CrashInTurnAsync(site.Servers, site.Nodes, 0, 1.2);
+
+    async Task<Expected> CrashInTurnAsync(int[] first, int[] second, double leastGap, double mostGap)
+    {
+        int[] crashed = [Shuffled(first)[0], Shuffled(second)[0]];
+        await site.KillAsync(crashed[0]);
+        await WaitAsync(leastGap, mostGap);
+        await site.KillAsync(crashed[1]);
+        await WaitAsync(2, 2.2);
+        return new([.. site.Nodes.Except(crashed)]);
+    }
+
+    async Task<Expected> NodeLosesItsRouteAsync()
+    {
+        site.Cut(Shuffled(site.Nodes)[..1], site.Servers);
+        await WaitAsync(4, 6);
+        return new(site.Nodes, Disturbances: 1);
+    }
+
+    async Task<Expected> AllNodesPauseAsync()
+    {
+        Array.ForEach(site.Nodes, site.Pause);
+        await WaitAsync(2, 3);
+        return new(site.Nodes, Disturbances: 0);
     }
 
     // Akka may down all nodes if one returns during its decision, or is indirectly connected.
-    async Task<int[]> NodePausesAsync()
+    async Task<Expected> NodePausesAsync()
     {
         site.Pause(Shuffled(site.Nodes)[0]);
         await WaitAsync(0.3, 3.5);
-        return [];
+        return new([], Disturbances: 1);
     }
 
-    async Task<int[]> NodeLinksFailAsync()
+    async Task<Expected> NodeLinksFailAsync()
     {
         CutOneWay(Shuffled(site.Nodes)[0]);
         await WaitAsync(0.3, 3);
-        return [];
+        return new([], Disturbances: 1);
     }
 
-    async Task<int[]> NodeStartsInPartitionAsync()
+    async Task<Expected> NodeStartsInPartitionAsync()
     {
         var nodes = Shuffled(site.Nodes);
         await ReplaceAsync(nodes[0], () => site.Cut(nodes[1..], [nodes[0], .. site.Servers]));
-        return nodes[1..];
+        return new(nodes[1..]);
     }
 
-    async Task<int[]> PausedNodesAreReplacedAsync()
+    async Task<Expected> PausedNodesAreReplacedAsync()
     {
         var nodes = Shuffled(site.Nodes);
         await ReplaceAsync(nodes[0], () => Array.ForEach(nodes[1..], site.Pause));
-        return [];
+        return new([], Disturbances: 1);
     }
 
     async Task ReplaceAsync(int node, Action separate)

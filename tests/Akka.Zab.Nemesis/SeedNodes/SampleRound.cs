@@ -16,6 +16,7 @@ internal sealed class SampleRound(SampleSite site)
 
     int[] _survivors = [];
     int _price;
+    long _epoch;
 
     /// <summary>Runs rounds with successive seeds. Without a duration, there is one round with one fault.</summary>
     public static async Task RunAsync(int seed, TimeSpan duration, string folder)
@@ -42,14 +43,20 @@ internal sealed class SampleRound(SampleSite site)
         while (running.Elapsed < duration);
     }
 
-    async Task RunAsync(Func<Task<int[]>>[] faults)
+    async Task RunAsync(Func<Task<Expected>>[] faults)
     {
         await RecoverAsync();
         foreach (var fault in faults)
         {
             Console.WriteLine($"  {DateTime.UtcNow:HH:mm:ss} {fault.Method.Name}");
-            _survivors = await fault();
+            var (epoch, restarts) = (_epoch, Restarts());
+            var expected = await fault();
+            _survivors = expected.Survivors;
             await RecoverAsync();
+            if (expected.Disturbances is not { } most) continue;
+            int[] counts = [(int)(_epoch - epoch), .. Restarts().Zip(restarts, (now, before) => now - before)];
+            Console.WriteLine($"    {counts[0]} elections, {counts[1..].Sum()} restarts");
+            Assert.True(counts.Max() <= most, "An application node has disturbed the ensemble.");
         }
     }
 
@@ -69,9 +76,14 @@ internal sealed class SampleRound(SampleSite site)
         await UntilAsync("one cluster sells", () => Task.FromResult((whole = IsWhole() ? whole + 1 : 0) >= 10));
         await UntilAsync("the resolver's lease is free", () =>
             site.TryAsync(async zab => await zab.ExistsAsync("/leases/orders-akka-sbr") is null));
+        await UntilAsync("the epoch is known", () => site.TryAsync(
+            async zab => (_epoch = (await zab.SetDataAsync("/price", price)).ModifiedZxid >> 32) > 0));
         Assert.Distinct(site.Nodes.SelectMany(node => NodeOutput.RunningActors(site[node].Output)));
         Console.WriteLine($"    recovered in {recovery.Elapsed.TotalSeconds:0} s");
     }
+
+    int[] Restarts() =>
+        Array.ConvertAll(site.Servers, host => site[host].Output.AsSpan().Count("restarts its actor system"));
 
     bool IsWhole() => site.Nodes.Select(node => site[node].Output).All(output =>
         NodeOutput.Sees(output, servers: 3, nodes: 3) && output.Contains($"every account was billed {_price} EUR"));
