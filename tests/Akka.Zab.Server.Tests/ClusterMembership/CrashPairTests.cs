@@ -71,8 +71,10 @@ public sealed class CrashPairTests
 
         await fault([first, second], third, server);
 
-        await HostedApplication.UntilAsync(
-            () => survivors.All(one => one.IsTerminated || one.State.Members.Count == 2));
+        await Poll.ForAsync(
+            () => Task.FromResult((Members: string.Join(' ', survivors[0].State.Members), first.Log)),
+            _ => survivors.All(one => one.IsTerminated || one.State.Members.Count == 2),
+            HostedApplication.Timeout, intervalMs: 250);
         return survivors.All(one => !one.IsTerminated && one.SelfMember.Status == MemberStatus.Up);
 
         Task<HostedApplication> JoinAsync(int node) => HostedApplication.StartAsync(

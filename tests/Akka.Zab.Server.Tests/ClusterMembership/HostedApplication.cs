@@ -17,6 +17,8 @@ internal sealed class HostedApplication(IHost host, ConcurrentQueue<string> log)
 
     public Cluster.Cluster Node => Cluster.Cluster.Get(System);
 
+    public string Log => string.Join('\n', log);
+
     public static async Task<HostedApplication> StartAsync(Action<AkkaConfigurationBuilder> configure, int port = 0)
     {
         var log = new ConcurrentQueue<string>();

@@ -149,15 +149,18 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
     /// <summary>Downs the silent nodes only if they block another member, because they may just be paused.</summary>
     void OnApplicationSilent()
     {
+        if (!_cluster.SelfMember.IsActive()) return;
         if (_mustReplaceNodes || _cluster.State.Members.Any(IsWaiting))
         {
             _log.Info("No server hears the application's nodes, so they are downed to let others join or leave");
-            foreach (var node in _cluster.Applications()) _cluster.Down(node.Address);
+            // No resolver has run during the silence, so a crashed server would block them too.
+            var crashed = _cluster.State.Unreachable.Where(member => member.IsServer() && !_heartbeats.Hears(member));
+            foreach (var member in _cluster.Applications().Concat(crashed)) _cluster.Down(member.Address);
         }
         else if (!_hasWarnedOfLoss)
         {
             _hasWarnedOfLoss = true;
-            _log.Warning("No server hears the application's nodes. They stay members until another node joins.");
+            _log.Warning("No server hears the application's nodes. They stay members until others join or leave.");
         }
 
         bool IsWaiting(Cluster.Member member) => member.Status != MemberStatus.Up
