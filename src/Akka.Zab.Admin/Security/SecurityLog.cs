@@ -1,4 +1,5 @@
 using Akka.Event;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.Sessions;
 
 namespace Akka.Zab.Admin.Security;
@@ -13,23 +14,24 @@ internal sealed class SecurityLog(ILoggingAdapter log, AuditLog? audit)
 {
     const int MaxLength = 300;
 
-    readonly LogBudget _logins = new(TimeProvider.System), _refusals = new(TimeProvider.System);
+    readonly LimitedLog _failures = AuditLog.FailureLimiter(log);
 
     /// <summary>Names only a configured user, because an unknown name may be a password in the wrong field.</summary>
     public void FailedLogin(Caller caller)
     {
         var user = caller.Password == PasswordCheck.Wrong ? caller.User : "";
         audit?.LogFailedLogin(user, caller.Remote);
-        if (_logins.TryTake(out var suppressed))
-            log.Warning("Failed login from {0}: {1}.{2}", caller.Remote, user == "" ? "unknown user" : $"wrong password for {Clean(user)}", Note(suppressed));
+        var reason = user == "" ? "unknown user" : $"wrong password for {Clean(user)}";
+        _failures.Warn("login", $"Failed login from {caller.Remote}: {reason}.");
     }
 
     /// <summary>Logs a request that the caller's role or permissions do not allow.</summary>
     public void Refused(Caller caller, string action)
     {
-        if (!_refusals.TryTake(out var suppressed)) return;
+        var text = $"Refused for {NameOf(caller)} from {caller.Remote}: {Clean(action)}.";
+        if (_failures.Admit("refusal", text) is not { } line) return;
         audit?.LogAction(caller.Logins, caller.Remote, Clean(action), "failure");
-        log.Warning("Refused for {0} from {1}: {2}.{3}", NameOf(caller), caller.Remote, Clean(action), Note(suppressed));
+        log.Warning("{0}", line);
     }
 
     /// <summary>Logs an operator action that was allowed.</summary>
@@ -44,6 +46,4 @@ internal sealed class SecurityLog(ILoggingAdapter log, AuditLog? audit)
     static string NameOf(Caller caller) => caller.IsKnown ? Clean(string.Join(" and ", caller.Logins)) : "a caller without a verified login";
 
     static string Clean(string text) => AuditLog.OneLine(text.Length > MaxLength ? $"{text[..MaxLength]}..." : text);
-
-    static string Note(long suppressed) => suppressed == 0 ? "" : $" {suppressed} earlier entries were suppressed.";
 }

@@ -3,38 +3,118 @@ using Akka.Event;
 namespace Akka.Zab.Client.Remoting;
 
 /// <summary>
-/// Rate-limits warnings that an unauthenticated peer can trigger at will: each kind is logged once a minute, and the number of
-/// kinds is limited.
+/// Limits the lines that a lasting condition or a retrying peer repeats. A kind of line is logged when it starts, and
+/// then at doubling intervals with the number of suppressed lines. There is no timer, so callers report a condition
+/// for as long as it lasts. Thread-safe.
 /// </summary>
 internal sealed class LimitedLog(ILoggingAdapter log, TimeProvider time)
 {
-    private const int MaxKinds = 50;
+    /// <summary>Further kinds share one limit.</summary>
+    public const int MaxKinds = 50;
 
-    private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
+    private const int MaxKindLength = 300;
 
-    private readonly HashSet<string> _written = [];
-    private long _since = time.GetTimestamp();
-    private int _suppressed;
+    /// <summary>A kind starts afresh after this many first intervals without an occurrence.</summary>
+    private const int QuietIntervals = 5;
 
-    /// <summary>Writes a warning, unless one of this kind was written within the last minute.</summary>
-    public void Warn(string kind, string text)
+    /// <summary>A flapping kind is logged at once this many times, and then once per first interval.</summary>
+    private const int MaxRestarts = 3;
+
+    private readonly Dictionary<string, Kind> _kinds = [];
+    private readonly Kind _overflow = new();
+
+    public TimeSpan FirstInterval { get; init; } = TimeSpan.FromMinutes(1);
+
+    public TimeSpan MaxInterval { get; init; } = TimeSpan.FromHours(1);
+
+    public int LinesPerInterval { get; init; } = 1;
+
+    public void Warn(string kind, string text) => Write(LogLevel.WarningLevel, kind, text);
+
+    public void Info(string kind, string text) => Write(LogLevel.InfoLevel, kind, text);
+
+    public void Write(LogLevel level, string kind, string text, Exception? cause = null)
     {
-        int suppressed;
-        lock (_written)
+        if (Admit(kind, text) is { } line) log.Log(level, cause, "{0}", line);
+    }
+
+    /// <summary>Logs at INFO that a condition has ended, if a line has reported it since its last end.</summary>
+    public void End(string kind, string text)
+    {
+        long suppressed;
+        lock (_kinds)
         {
-            if (time.GetElapsedTime(_since) >= Period)
-            {
-                _written.Clear();
-                _since = time.GetTimestamp();
-            }
-            if (_written.Count >= MaxKinds || !_written.Add(kind))
-            {
-                _suppressed++;
-                return;
-            }
-            (suppressed, _suppressed) = (_suppressed, 0);
+            if (!_kinds.TryGetValue(KeyOf(kind), out var state) || !state.IsReported) return;
+            (suppressed, state.Suppressed) = (state.Suppressed, 0);
+            (state.IsReported, state.Interval) = (false, FirstInterval);
+            if (state.Restarts++ < MaxRestarts) state.Lines = 0;
         }
-        if (suppressed == 0) log.Warning("{0}", text);
-        else log.Warning("{0} ({1} earlier warnings were suppressed.)", text, suppressed);
+        log.Info("{0}", WithCount(text, suppressed));
+    }
+
+    /// <summary>Records an occurrence, and returns the line for the caller to write; null if none is due.</summary>
+    public string? Admit(string kind, string text) =>
+        TryTake(kind, out var suppressed) ? WithCount(text, suppressed) : null;
+
+    /// <summary>Records an occurrence, and returns true if a line is due.</summary>
+    public bool TryTake(string kind, out long suppressed)
+    {
+        lock (_kinds)
+        {
+            var now = time.GetTimestamp();
+            var state = Find(KeyOf(kind), now);
+            if (IsQuiet(state, now))
+            {
+                (state.Lines, state.Restarts, state.Interval) = (0, 0, FirstInterval);
+            }
+            else if (time.GetElapsedTime(state.Since, now) >= state.Interval)
+            {
+                state.Lines = 0;
+                if (state.IsReported) state.Interval = new(Math.Min(2 * state.Interval.Ticks, MaxInterval.Ticks));
+            }
+            state.SeenAt = now;
+            suppressed = state.Suppressed++;
+            if (state.Lines == LinesPerInterval) return false;
+            if (state.Lines++ == 0) state.Since = now;
+            (state.Suppressed, state.IsReported) = (0, true);
+            return true;
+        }
+    }
+
+    private static string WithCount(string text, long suppressed) =>
+        suppressed == 0 ? text : $"{text} (Similar lines suppressed: {suppressed}.)";
+
+    private static string KeyOf(string kind) => kind.Length > MaxKindLength ? kind[..MaxKindLength] : kind;
+
+    private bool IsQuiet(Kind state, long now) =>
+        state.SeenAt is not { } seen || time.GetElapsedTime(seen, now) >= QuietIntervals * FirstInterval;
+
+    private Kind Find(string key, long now)
+    {
+        if (_kinds.TryGetValue(key, out var state)) return state;
+        if (_kinds.Count == MaxKinds)
+        {
+            var (oldestKey, oldest) = _kinds.MinBy(static pair => pair.Value.SeenAt);
+            if (!IsQuiet(oldest, now)) return _overflow;
+            _kinds.Remove(oldestKey);
+        }
+        return _kinds[key] = new Kind();
+    }
+
+    private sealed class Kind
+    {
+        public long? SeenAt { get; set; }
+
+        public long Since { get; set; }
+
+        public TimeSpan Interval { get; set; }
+
+        public int Lines { get; set; }
+
+        public long Suppressed { get; set; }
+
+        public long Restarts { get; set; }
+
+        public bool IsReported { get; set; }
     }
 }

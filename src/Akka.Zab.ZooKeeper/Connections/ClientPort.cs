@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Event;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.Sessions;
 using Akka.Zab.Tree;
 using Akka.Zab.ZooKeeper.Words;
@@ -29,7 +30,7 @@ internal sealed class ClientPort : IAsyncDisposable
     readonly TraceMask _traceMask = new();
     readonly WordPacer _pacer = new();
     readonly Reserve _reserve;
-    readonly RefusalLog _refusals;
+    readonly LimitedLog _refusals;
     readonly List<ClientListener> _listeners = [];
     IPEndPoint? _plain;
 
@@ -44,7 +45,7 @@ internal sealed class ClientPort : IAsyncDisposable
         _connections = new ConnectionTable(settings.MaxConnectionsPerAddress, settings.MaxConnections);
         _budget = new OutstandingBudget(settings.MaxOutstandingBytes);
         _reserve = settings.Reserve ?? Reserve.OfThisProcess();
-        _refusals = new RefusalLog(log, TimeProvider.System);
+        _refusals = new LimitedLog(log, TimeProvider.System);
         _limits.Metrics.Watch(_connections, _limits.Refusals);
     }
 
@@ -153,13 +154,13 @@ internal sealed class ClientPort : IAsyncDisposable
     {
         if (_reserve.Refuses(client) is not { } why) return true;
         _connections.Refuse();
-        _refusals.Note(nameof(Reserve), $"The client {client.RemoteEndPoint} is refused: {why}", isWarning: true);
+        _refusals.Warn(nameof(Reserve), $"The client {client.RemoteEndPoint} is refused: {why}.");
         return false;
     }
 
     void OnAcceptFailed(Exception e)
-        => _refusals.Note(
-            nameof(OnAcceptFailed), $"The client port failed to accept a connection and will retry: {e.Message}", isWarning: true);
+        => _refusals.Warn(
+            nameof(OnAcceptFailed), $"The client port failed to accept a connection and will retry: {e.Message}.");
 
     async Task AdmitAsync(ConnectionContext context, Func<IPEndPoint, Task> serve)
     {
@@ -167,10 +168,9 @@ internal sealed class ClientPort : IAsyncDisposable
         // A connection counts before its TLS handshake, which costs more than most requests.
         if (!_connections.TryEnter(remote.Address))
         {
-            _refusals.Note(
+            _refusals.Warn(
                 nameof(ConnectionTable),
-                $"The client {remote} is refused: the limit of connections is reached (max-connections-per-address or max-connections of akka.zab.client-port)",
-                isWarning: true);
+                $"The client {remote} is refused: the limit of connections is reached (max-connections-per-address or max-connections of akka.zab.client-port).");
             return;
         }
         try

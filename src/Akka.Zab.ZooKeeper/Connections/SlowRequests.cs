@@ -7,7 +7,7 @@ namespace Akka.Zab.ZooKeeper.Connections;
 /// <summary>Logs slow requests, and for writes the time spent in each stage.</summary>
 /// <param name="limit">Requests that take at least this long are logged.</param>
 /// <param name="stages">The timestamps of the member's recent writes.</param>
-/// <param name="log">Logs one request per second, with the number of suppressed ones.</param>
+/// <param name="log">Limits the number of lines.</param>
 internal sealed class SlowRequests(TimeSpan limit, WriteStages stages, SlowLog log)
 {
     readonly long _limit = (long)(limit.TotalSeconds * Stopwatch.Frequency);

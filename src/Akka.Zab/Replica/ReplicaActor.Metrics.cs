@@ -1,5 +1,6 @@
 using Akka.Event;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Replica;
@@ -8,6 +9,7 @@ namespace Akka.Zab.Replica;
 internal sealed partial class ReplicaActor
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly LimitedLog _quotaLog = new(Context.GetLogger(), TimeProvider.System);
 
     /// <summary>
     /// Records the time since the leader validated a transaction, as measured by two machines' clocks.
@@ -56,7 +58,11 @@ internal sealed partial class ReplicaActor
 
     private void WarnOfQuotas()
     {
-        foreach (var usage in _overQuota) _log.Warning("A quota is exceeded: {0}.", usage);
+        foreach (var usage in _overQuota)
+        {
+            var path = usage[..usage.LastIndexOf(" uses ", StringComparison.Ordinal)];
+            _quotaLog.Warn(path, $"A quota is exceeded: {usage}.");
+        }
         _overQuota.Clear();
     }
 }

@@ -28,7 +28,7 @@ internal sealed partial class ReplicaActor : UntypedActor
 
     private readonly ChangeLog _changes;
     private readonly TreeSizeWarning _sizeWarning;
-    private readonly SequenceWarning _sequenceWarning = new(static () => Environment.TickCount64);
+    private readonly SequenceWarning _sequenceWarning = new(TimeProvider.System);
     private readonly List<PastEvent> _past = [];
     private readonly bool _denyOpen;
 

@@ -1,20 +1,22 @@
+using Akka.Event;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Replica;
 
 /// <summary>Decides when to warn that a sequence counter will overflow.</summary>
-/// <param name="clock">Returns a monotonic time in milliseconds. It is read only while a counter is near its overflow.</param>
-internal sealed class SequenceWarning(Func<long> clock)
+/// <param name="time">The clock, which is read only while a counter is near its overflow.</param>
+internal sealed class SequenceWarning(TimeProvider time)
 {
     public const long IntervalMs = 10 * 60_000;
 
-    private long? _warnedAt;
+    private readonly LimitedLog _limit =
+        new(NoLogger.Instance, time) { FirstInterval = TimeSpan.FromMilliseconds(IntervalMs) };
 
     /// <summary>The warning that is due for a new version of the tree, or null.</summary>
     public string? For(ZnodeTree tree)
     {
-        if (tree.State.NearOverflow.Count == 0 || clock() - _warnedAt < IntervalMs) return null;
-        _warnedAt = clock();
+        if (tree.State.NearOverflow.Count == 0 || !_limit.TryTake(nameof(SequenceWarning), out _)) return null;
         var (path, counter) = ("", 0u);
         foreach (ref readonly var candidate in tree.State.NearOverflow)
         {

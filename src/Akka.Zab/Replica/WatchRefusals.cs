@@ -1,16 +1,17 @@
+using System.Globalization;
 using Akka.Event;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Replica;
 
-/// <summary>Counts the watches that the memory limit refuses, and logs at most one warning a minute.</summary>
+/// <summary>Counts the watches that the memory limit refuses, and warns of them.</summary>
 internal sealed class WatchRefusals(ILoggingAdapter log, TimeProvider time)
 {
-    private static readonly TimeSpan WarnEvery = TimeSpan.FromMinutes(1);
     private static readonly ErrorReply Refusal = new(ZabError.SystemError);
 
-    private long? _warnedAt;
+    private readonly LimitedLog _log = new(log, time);
 
     public long Count { get; private set; }
 
@@ -28,14 +29,12 @@ internal sealed class WatchRefusals(ILoggingAdapter log, TimeProvider time)
     private void Record(Attachment client, WatchTable watches, string outcome)
     {
         Count++;
-        if (_warnedAt is { } at && time.GetElapsedTime(at) < WarnEvery) return;
-        _warnedAt = time.GetTimestamp();
-        log.Warning(
-            "Session 0x{0:x} {1}: its watches take {2:0.0#} MiB, and all watches {3:0.0#} MiB of {4:0.0#} MiB "
-            + "(akka.zab.memory.max-watches), of which one connection gets at most two thirds. Use fewer watches, "
-            + "such as one recursive watch, or give the server more memory.",
-            client.SessionId, outcome, MiB(watches.BytesOf(client.Connection)), MiB(watches.Bytes),
-            MiB(watches.MaxBytes));
+        _log.Warn(nameof(WatchRefusals), string.Create(
+            CultureInfo.InvariantCulture,
+            $"Session 0x{client.SessionId:x} {outcome}: its watches take "
+            + $"{MiB(watches.BytesOf(client.Connection)):0.0#} MiB, and all watches {MiB(watches.Bytes):0.0#} MiB of "
+            + $"{MiB(watches.MaxBytes):0.0#} MiB (akka.zab.memory.max-watches), of which one connection gets at most "
+            + $"two thirds. Use fewer watches, such as one recursive watch, or give the server more memory."));
     }
 
     private static double MiB(long bytes) => bytes / 1048576.0;

@@ -3,6 +3,7 @@ using System.Text;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.Sessions;
@@ -14,7 +15,15 @@ namespace Akka.Zab.Sessions;
 /// <param name="superDigest">The superuser's digest id; empty for none.</param>
 internal sealed class AuditLog(ILoggingAdapter log, string superDigest = "")
 {
-    private readonly LogBudget _logins = new(TimeProvider.System);
+    private readonly LimitedLog _logins = FailureLimiter(log);
+
+    /// <summary>Returns the limiter for failed logins and refusals, which anyone can cause at will.</summary>
+    public static LimitedLog FailureLimiter(ILoggingAdapter log) => new(log, TimeProvider.System)
+    {
+        LinesPerInterval = 20,
+        FirstInterval = TimeSpan.FromSeconds(10),
+        MaxInterval = TimeSpan.FromSeconds(10),
+    };
 
     /// <summary>Returns a server's audit log; null if it is off.</summary>
     public static AuditLog? Of(ActorSystem system, ZabSettings settings) =>
@@ -28,7 +37,7 @@ internal sealed class AuditLog(ILoggingAdapter log, string superDigest = "")
     /// <param name="remote">The client's address and port, or the path of its actor.</param>
     public void LogFailedLogin(string user, string remote)
     {
-        if (!_logins.TryTake(out var suppressed)) return;
+        if (!_logins.TryTake("login", out var suppressed)) return;
         // The field "user" is left out, because it names who a client is, not who it claims to be.
         var line = LineOf("", remote, "login", "failure");
         Add(line, "login", user);

@@ -78,7 +78,8 @@ internal sealed class ConnectionIdentity(
     private Reply Refuse(SaslSettings sasl, string why)
     {
         RecordFailure();
-        log().Info("The SASL login of session 0x{0:x} is refused: {1}.", opening.SessionId, why);
+        var text = $"The SASL login of session 0x{opening.SessionId:x} is refused: {why}.";
+        if (settings.SaslRefusals.Admit(why, text) is { } line) log().Info("{0}", line);
         var required = settings.RequiredSchemes.Contains(Identities.Sasl);
         if (sasl.AllowFailed && !required) return new SaslReply(null);
         return new ErrorReply(required ? ZabError.SessionClosedRequireAuth : ZabError.AuthFailed);

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.Protocol;
 using Akka.Zab.Tree;
 
@@ -41,7 +42,7 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
     private readonly LocalSessions _local;
     private readonly FailedRestores _failedRestores = new();
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly RefusalLog _refusals;
+    private readonly LimitedLog _refusals;
     private AwakeClock _clock;
     private SessionNeighbours? _neighbours;
     private Service _service;
@@ -56,7 +57,7 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
         _replica = replica;
         _ids = new SessionIds(settings.ServerId, settings.Time.GetUtcNow().ToUnixTimeMilliseconds());
         _local = new LocalSessions(settings.TickMs);
-        _refusals = new RefusalLog(_log, settings.Time);
+        _refusals = new LimitedLog(_log, settings.Time);
         _clock = new AwakeClock(settings.MonotonicMs, settings.TickMs);
     }
 
@@ -97,9 +98,9 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
                 Upgrade(upgraded, Sender);
                 break;
             case ClientIsAhead ahead:
-                _refusals.Note(
+                _refusals.Info(
                     nameof(DisconnectReason.Behind),
-                    $"The client {ahead.Remote} is refused: it has seen transaction 0x{ahead.Seen:x}, but this server has only applied 0x{ahead.Applied:x}. The client has to try another server");
+                    $"The client {ahead.Remote} is refused: it has seen transaction 0x{ahead.Seen:x}, but this server has only applied 0x{ahead.Applied:x}. The client has to try another server.");
                 break;
             case RestoreFailed failed:
                 OnRestoreFailed(failed);
@@ -146,9 +147,9 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
                 _held.Enqueue((attach, Now() + Math.Min(LongestHoldMs, _settings.TickMs)));
                 return;
             case Admission.TurnAway:
-                _refusals.Note(
+                _refusals.Info(
                     nameof(Admission.TurnAway),
-                    $"The client {attach.Remote} is refused: there is no leader, and the client does not accept a read-only session");
+                    $"The client {attach.Remote} is refused: there is no leader, and the client does not accept a read-only session.");
                 attach.Sink.Refused(DisconnectReason.NotServing);
                 return;
             case Admission.Barred:
@@ -223,7 +224,7 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
         if (!_failedRestores.IsBarred(failed.SessionId)) return;
         const string why = "its watches cannot be restored within memory.max-watches, client-port.max-request and "
             + "max-outstanding-requests. It expires unless another server accepts them";
-        _refusals.Note(nameof(RestoreFailed), $"Session 0x{failed.SessionId:x} is refused: {why}", isWarning: true);
+        _refusals.Warn(nameof(RestoreFailed), $"Session 0x{failed.SessionId:x} is refused: {why}.");
     }
 
     private void Upgrade(SessionUpgraded upgraded, IActorRef session)
@@ -295,9 +296,9 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
         var now = Now();
         while (_held.TryPeek(out var held) && held.RefuseAtMs <= now)
         {
-            _refusals.Note(
+            _refusals.Info(
                 nameof(Admission.Wait),
-                $"The client {held.Attach.Remote} is refused: this server has no leader yet");
+                $"The client {held.Attach.Remote} is refused: this server has no leader yet.");
             _held.Dequeue().Attach.Sink.Refused(DisconnectReason.NotServing);
         }
 

@@ -2,7 +2,9 @@ using System.Security.Cryptography;
 using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Event;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.Metrics;
 using Akka.Zab.Protocol;
 using Akka.Zab.Queries;
@@ -103,6 +105,9 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
     /// other clients have the limit of a transaction.
     /// </summary>
     public LargeWriteWarning? LargeWrites { get; init; }
+
+    /// <summary>Limits the lines about refused SASL logins across sessions, because clients retry.</summary>
+    public LimitedLog SaslRefusals { get; } = new(NoLogger.Instance, TimeProvider.System);
 
     /// <summary>Bounds the writes in flight of all Akka clients; null for no bound.</summary>
     public WriteBudget? AkkaWrites { get; init; }

@@ -3,6 +3,7 @@ using Akka.Event;
 using Akka.Zab.Client;
 using Akka.Zab.Replica;
 using Akka.Zab.Tree;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Akka.Zab.Server.Tests.Inspection;
 
@@ -13,11 +14,11 @@ public sealed class SequenceWarningTests
 
     readonly SequenceWarning _warning;
     ZnodeTree _tree = ZnodeTree.Empty;
-    long _now;
+    readonly FakeTimeProvider _time = new();
 
     public SequenceWarningTests()
     {
-        _warning = new SequenceWarning(() => _now);
+        _warning = new SequenceWarning(_time);
         Commit(Create("/q", 1));
     }
 
@@ -26,9 +27,9 @@ public sealed class SequenceWarningTests
     {
         Assert.Null(Commit(Create("/q/a", Threshold - 1)));
         Assert.Contains($"/q is {Threshold}", Commit(new MultiTxn([Create("/q/b", Threshold)])));
-        _now += SequenceWarning.IntervalMs - 1;
+        _time.Advance(TimeSpan.FromMilliseconds(SequenceWarning.IntervalMs - 1));
         Assert.Null(Commit(Create("/q/c", int.MaxValue)));
-        _now++;
+        _time.Advance(TimeSpan.FromMilliseconds(1));
         Assert.Contains("/q has overflowed", Commit(Create("/q/d", int.MinValue)));
         Assert.Equal(1, _tree.State.NearOverflow.Count);
     }

@@ -74,7 +74,7 @@ public class SlowRequestsTests : ActorTest
         Answer(OpCode.SetData, 6, 1000);
 
         At(2000);
-        EventFilter.Warning(contains: "happened 1 more").ExpectOne(() => Answer(OpCode.SetData, 7, 2000));
+        EventFilter.Warning(contains: "suppressed: 1.").ExpectOne(() => Answer(OpCode.SetData, 7, 2000));
     }
 
     [Fact]
