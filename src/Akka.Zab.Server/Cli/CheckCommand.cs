@@ -11,16 +11,20 @@ internal static class CheckCommand
         var file = new Argument<string>("file") { Description = "Settings file of the server: HOCON, or a zoo.cfg." };
         var data = ServerCommand.DataOption();
         var sets = ServerCommand.SetOption();
-        var command = new Command("check", "Validates a settings file and shows the resulting configuration. Starts no server and changes no data.")
+        var command = new Command(
+            "check",
+            "Validates a settings file and shows the resulting configuration. Starts no server and changes no data. "
+            + $"Tries a configured database for at most {DatabaseCheck.TimeoutSeconds} s. One that cannot be used is "
+            + "only a warning, with exit code 0, because the file may be meant for another machine.")
         {
             file, data, sets,
         };
-        command.SetAction(parsed => Run(new ServerOptions(
+        command.SetAction((parsed, _) => RunAsync(new ServerOptions(
             parsed.GetRequiredValue(file), parsed.GetValue(data), parsed.GetValue(sets) ?? [], Log: null, UntilInputEnds: false)));
         return command;
     }
 
-    static int Run(ServerOptions options)
+    static async Task<int> RunAsync(ServerOptions options)
     {
         var check = CertificateCheck.AddTo(ServerCheck.Of(GivenSettings.Read(options)), DateTimeOffset.UtcNow);
         if (check.Plan is { } plan)
@@ -32,8 +36,8 @@ internal static class CheckCommand
         if (differences.Length > 0) Console.WriteLine($"{(check.Plan is null ? "" : "\n")}changed from the defaults:");
         foreach (var (name, value, location) in differences) Console.WriteLine($"  {name} = {value}   ({location.Short})");
         foreach (var warning in check.Warnings) Console.WriteLine($"warning: {warning}");
-        if (check.Plan is not null && DatabaseCheck.FindSharing(check.Plan) is { } shared)
-            Console.WriteLine($"warning: {shared}");
+        foreach (var warning in check.Plan is null ? [] : await DatabaseCheck.FindAsync(check.Plan))
+            Console.WriteLine($"warning: {warning}");
         if (check.Plan is not null && ClientAddressCheck.Find(check.Plan.Settings) is { } published)
             Console.WriteLine($"warning: {published}");
         foreach (var problem in check.Problems) Console.Error.WriteLine($"zab: {problem}");

@@ -12,7 +12,7 @@ internal sealed record AkkaRule(string Expected, Func<string, string?> Read)
     public static AkkaRule Where(string expected, Func<string, bool> isRight) => new(expected, text => isRight(text) ? text : null);
 }
 
-/// <summary>Rules for Akka.NET's address and logging settings, whose valid values cannot be inferred from their defaults.</summary>
+/// <summary>Rules for Akka.NET's settings whose valid values cannot be inferred from their defaults.</summary>
 internal static class AkkaRules
 {
     const string Tcp = "akka.remote.dot-netty.tcp";
@@ -26,6 +26,11 @@ internal static class AkkaRules
     static readonly AkkaRule _host = AkkaRule.Where(
         "a host name or an IP address, without a port", text => text.Length == 0 || SettingsReader.IsHost(text));
 
+    // A type of another assembly may exist on the machine that the file is meant for.
+    static readonly AkkaRule _plugIn = AkkaRule.Where(
+        "the type of an Akka.Persistence plug-in, as \"NAMESPACE.TYPE, ASSEMBLY\"",
+        text => text.Length == 0 || text.Contains(',') || TypeNames.IsPlugIn(text));
+
     static readonly Dictionary<string, AkkaRule> _all = new()
     {
         ["akka.loglevel"] = _level,
@@ -37,6 +42,8 @@ internal static class AkkaRules
         [$"{Tcp}.hostname"] = _host,
         [$"{Tcp}.public-hostname"] = _host,
         [$"{Tcp}.enable-ssl"] = new AkkaRule("on or off", Flag),
+        ["akka.zab.journal.class"] = _plugIn,
+        ["akka.zab.snapshots.class"] = _plugIn,
     };
 
     /// <summary>Returns the rule for a setting; null if its type is inferred from its default.</summary>

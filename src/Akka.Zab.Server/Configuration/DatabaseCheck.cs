@@ -3,13 +3,57 @@ using Akka.Zab.Hosting;
 
 namespace Akka.Zab.Server.Configuration;
 
-/// <summary>The part of <c>zab check</c> that reads a server's PostgreSQL database.</summary>
+/// <summary>The part of <c>zab check</c> that reads a server's databases. It creates nothing.</summary>
 internal static class DatabaseCheck
 {
-    /// <summary>Returns a warning if other members use the same database; null if they do not.</summary>
-    public static string? FindSharing(ServerPlan plan)
+    /// <summary>The limit for a whole check. The driver's timeouts apply to each host and query separately.</summary>
+    public const int TimeoutSeconds = 6;
+
+    /// <summary>Returns a warning for each configured database that is missing, unusable or shared.</summary>
+    public static async Task<IEnumerable<string>> FindAsync(ServerPlan plan)
     {
-        if (plan.Settings is not { Journal.IsPostgres: true, Members.Count: > 1 }) return null;
+        StoreSettings[] stores = [plan.Settings.Journal, plan.Settings.Snapshots];
+        var checks = stores.Where(static store => store.ConnectionString.Length > 0)
+            .DistinctBy(static store => store.ConnectionString).Select(store => FindAsync(plan, store));
+        return (await Task.WhenAll(checks)).OfType<string>().Select(plan.Given.WithLocation);
+    }
+
+    static async Task<string?> FindAsync(ServerPlan plan, StoreSettings store)
+    {
+        var key = $"{store.Key}.connection-string";
+        try
+        {
+            if (store.IsPostgres)
+                return await Task.Run(() => CheckPostgres(plan, store)).WaitAsync(TimeSpan.FromSeconds(TimeoutSeconds));
+            return DatabaseFiles.NamedFile(store) is { } file && !File.Exists(file)
+                ? $"{key}: the SQLite database {file} does not exist on this machine yet."
+                : null;
+        }
+        catch (TimeoutException)
+        {
+            return $"The PostgreSQL database of {key} did not answer within {TimeoutSeconds} s.";
+        }
+        catch (ConfigurationException e) when (e.InnerException is not ArgumentException)
+        {
+            return Refusals.Sentence(e);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            // The drivers throw many types, and quote the text that they reject, which may be part of a password.
+            return $"{key} cannot be used. Check its keywords, values and files, and quote a value with a semicolon.";
+        }
+    }
+
+    static string? CheckPostgres(ServerPlan plan, StoreSettings store)
+    {
+        PostgresDatabase.Verify(store);
+        return store == plan.Settings.Journal ? FindSharing(plan) : null;
+    }
+
+    /// <summary>Returns a warning if other members use the same database; null if they do not.</summary>
+    static string? FindSharing(ServerPlan plan)
+    {
+        if (plan.Settings.Members.Count <= 1) return null;
         const string risk = "If a shared database fails over and loses rows, all its servers lose them at once. "
             + "Give each server its own database, or replicate synchronously.";
         try
@@ -20,7 +64,7 @@ internal static class DatabaseCheck
         }
         catch (ConfigurationException)
         {
-            // The database may be unreachable from this machine, or have no tables yet.
+            // The database may have no tables yet.
             return null;
         }
     }

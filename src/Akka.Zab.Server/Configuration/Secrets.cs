@@ -28,8 +28,9 @@ internal static class Secrets
         try
         {
             var parts = new DbConnectionStringBuilder { ConnectionString = connectionString };
+            // The rest of an unquoted password with a semicolon becomes part of the next key.
             foreach (var key in parts.Keys.Cast<string>().ToArray())
-                if (key is "pwd" || IsNamedIn(key)) parts.Remove(key);
+                if (key is "pwd" or "psw" || key.Contains(';') || IsNamedIn(key)) parts.Remove(key);
             return parts.ConnectionString;
         }
         catch (ArgumentException)

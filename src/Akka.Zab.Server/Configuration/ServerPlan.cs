@@ -74,6 +74,7 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
         try
         {
             var plan = Of(given);
+            TypeNames.RefuseMissingPlugIns(given.Settings);
             return plan.FindZooKeepersData() is { } refusal ? throw new RefusedException(refusal) : plan;
         }
         catch (ConfigurationException e)
@@ -128,7 +129,8 @@ internal sealed record ServerPlan(GivenSettings Given, ZabSettings Settings, Con
         from setting in (Settings.Admin?.Users ?? []).Select(static id => (Key: "admin.users", Id: id))
             .Prepend((Key: "acl.super-digest", Id: Settings.Sessions.SuperDigest))
         let parts = setting.Id.Split(':')
-        where parts is [_, var hash] && !(Base64.IsValid(hash, out var bytes) && bytes == SHA1.HashSizeInBytes)
+        where parts is [_, var hash]
+            && (hash.Any(char.IsWhiteSpace) || !Base64.IsValid(hash, out var bytes) || bytes != SHA1.HashSizeInBytes)
         select Given.WithLocation(
             $"{ZabSettings.Path}.{setting.Key}: the user {parts[0]} cannot log in. "
             + "The text after the colon must be the SHA-1 hash of USER:PASSWORD, in Base64.");

@@ -1,4 +1,6 @@
 using System.Text.RegularExpressions;
+using Akka.Actor;
+using Akka.Configuration;
 using Akka.Zab.Server.Configuration.Hocon;
 
 namespace Akka.Zab.Server.Configuration;
@@ -15,18 +17,34 @@ internal static partial class TypeNames
         TextSetting text => [text],
         ListSetting list => list.Elements.OfType<TextSetting>(),
         _ => [],
-    }).Where(text => (IsOne(text.Text) || path is ["akka", "extensions"] or ["akka", "actor", "serializers", _]) && !Exists(text.Text));
+    }).Where(text => (IsOne(text.Text) || path is ["akka", "extensions"] or ["akka", "actor", "serializers", _]) && Find(text.Text) is null);
 
-    static bool Exists(string name)
+    /// <summary>True if the name is that of an actor. Akka.Persistence's own types need no assembly name.</summary>
+    public static bool IsPlugIn(string name) =>
+        typeof(ActorBase).IsAssignableFrom(Find(name) ?? Find($"{name}, Akka.Persistence"));
+
+    /// <summary>Refuses a journal or snapshot store that this installation cannot load.</summary>
+    /// <exception cref="ConfigurationException">A plug-in is missing; the message names its setting.</exception>
+    public static void RefuseMissingPlugIns(SectionSetting settings)
+    {
+        foreach (var key in (string[])["akka.zab.journal.class", "akka.zab.snapshots.class"])
+        {
+            if (GivenFiles.Text(settings, key) is { Length: > 0 } name && !IsPlugIn(name))
+                throw new ConfigurationException(
+                    $"{key}: this program has no plug-in \"{name}\". Correct the name, or remove the setting.");
+        }
+    }
+
+    static Type? Find(string name)
     {
         try
         {
-            return Type.GetType(name) is not null;
+            return Type.GetType(name);
         }
         // The assembly cannot be loaded.
         catch (Exception e) when (e is IOException or ArgumentException or BadImageFormatException or TypeLoadException)
         {
-            return false;
+            return null;
         }
     }
 

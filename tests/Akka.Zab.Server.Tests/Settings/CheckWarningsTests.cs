@@ -72,6 +72,46 @@ public sealed class CheckWarningsTests : IDisposable
         Assert.Equal(isMissing, GivenFiles.IsMissing(check.Given.Settings, setting));
     }
 
+    [Theory]
+    [InlineData("SQLite.MS", "Data Source=FOLDER/none.db")]
+    [InlineData("PostgreSQL.15", "Host=FOLDER;Password=geheim")]
+    [InlineData("PostgreSQL.15", "Host=FOLDER;PSW=geheim")]
+    public async Task An_unusable_database_is_a_warning_without_its_password(string provider, string connection)
+    {
+        // A folder as PostgreSQL's host names a Unix socket, which does not exist here.
+        var file = _files.Write("zab.conf", $"""
+            akka.zab.journal.provider-name = "{provider}"
+            akka.zab.journal.connection-string = "{connection.Replace("FOLDER", _files.Folder.Escaped())}"
+            """);
+
+        var (exitCode, output, errors) = await InProcessCommand.RunAsync("check", file);
+
+        Assert.Equal((0, ""), (exitCode, errors));
+        Assert.Matches("warning: .*line 2.*akka.zab.journal.connection-string", output);
+        Assert.DoesNotContain("geheim", output);
+        Assert.Equal([file], Directory.GetFileSystemEntries(_files.Folder));
+    }
+
+    [Fact]
+    public void The_rest_of_a_password_after_a_semicolon_is_not_shown() =>
+        Assert.Equal("host=db", Secrets.Shown("Host=db;Password=a;geheim;Database=zab"));
+
+    [Theory]
+    [InlineData("journal", "Nope", 1)]
+    [InlineData("snapshots", "System.String", 1)]
+    [InlineData("journal", "Other.Journal, Other", 0)]
+    public void A_server_refuses_a_missing_plug_in_in_one_sentence(string store, string type, int checkErrors)
+    {
+        var check = Check("zab.conf", $"akka.zab.{store}.class = \"{type}\"");
+
+        Assert.Equal(checkErrors, check.Problems.Count);
+        Assert.Contains($"{store}.class", Assert.Throws<RefusedException>(() => ServerPlan.Read(check.Given)).Message);
+    }
+
+    [Fact]
+    public void A_plug_in_of_Akka_Persistence_needs_no_assembly_name() =>
+        Assert.Empty(Check("zab.conf", "akka.zab.journal.class = Akka.Persistence.Journal.MemoryJournal").Problems);
+
     ServerCheck Check(string name, string text) =>
         ServerCheck.Of(GivenSettings.Read(new ServerOptions(_files.Write(name, text), null, [], null, false)));
 }

@@ -138,6 +138,7 @@ public sealed class SettingsMistakesTests : IDisposable
     [InlineData("acl.super-digest = \"admin:geheim\"", "acl.super-digest")]
     [InlineData("acl.super-digest = \"admin:geheim78a4c1d5e0b2f36978a4c1d5e0b2f36978\"", "acl.super-digest")]
     [InlineData("admin { port = 0, users = [\"a:3YeXU05ek4GIDyXQWHSDX/EPujo=\", \"admin:geheim\"] }", "admin.users")]
+    [InlineData("acl.super-digest = \"admin: 3YeXU05ek4GIDyXQWHSDX/EPujo=\"", "acl.super-digest")]
     public void A_hash_that_no_password_has_is_a_warning(string line, string key)
     {
         var plan = FolderOfFiles.Read(_files.Write("zab.conf", $"akka.zab {{\n  {line}\n}}\n"));
