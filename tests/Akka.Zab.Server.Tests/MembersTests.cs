@@ -186,6 +186,10 @@ public class MembersTests
         await Poll.UntilAsync(() => ensemble.Log(3 - other).Contains("members unpublish"), _patience);
         Assert.Contains(
             "--version-is must be", await ZabAsync(1, ["members", "remove", "3", "--from-version", "x", .. session]));
+
+        // Server 4 never starts. Its port is reserved for this ensemble.
+        await ZabAsync(0, ["members", "add", $"4=127.0.0.2:{ensemble.Ports[2]}:1", .. session]);
+        Assert.Contains("Server 4 cannot lead now", await ZabAsync(1, ["lead", "--to", "4", .. session]));
     }
 
     [Fact]

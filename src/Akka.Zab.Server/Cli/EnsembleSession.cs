@@ -54,14 +54,14 @@ internal sealed class EnsembleSession
                     servers, (server, limit) => ZabClient.ConnectAsync(server, options, limit), HistoryServer.DefaultTimeout, stop);
             }
             await using var client = await SessionConnector.ConnectAsync(servers, options, tls, stop);
-            await ask(client).WaitAsync(timeout ?? DefaultTimeout, stop);
+            // A chroot that is missing now may have existed in the past.
+            var action = ReadsHistory || hasPoint ? ask(client) : ChrootErrors.ExplainAsync(client, ask, stop);
+            await action.WaitAsync(timeout ?? DefaultTimeout, stop);
             return ExitCode.Ok;
         }
         catch (ZabException e) when (e.Error == ZabError.NoAuth)
         {
-            throw new RefusedException(e.Path is null or "/zookeeper/config"
-                ? "This needs write permission on /zookeeper/config, which the superuser has. Log in with --auth or --sasl, or present its certificate with --cert."
-                : $"{e.Message} Log in with --auth or --sasl, or present a certificate with --cert.");
+            throw new RefusedException(LoginAdvice.For(e));
         }
         catch (ZabException e) when (e.Error == ZabError.SessionClosedRequireAuth)
         {

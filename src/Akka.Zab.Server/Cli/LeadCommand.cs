@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Akka.Zab.Client;
+using Akka.Zab.Server.Cli.Connections;
 
 namespace Akka.Zab.Server.Cli;
 
@@ -15,13 +16,28 @@ internal static class LeadCommand
             HelpName = "ID",
             Required = true,
         };
-        var command = new Command("lead", "Transfers leadership to another server.") { to };
+        var command = new Command("lead", $"Transfers leadership to another server.\n{LoginAdvice.EnsembleChange}");
+        command.Options.Add(to);
         foreach (var option in session.Options) command.Options.Add(option);
         command.SetAction((parsed, stop) => session.RunAsync(
             parsed,
-            client => SurelyAsync(() => client.TransferLeadershipAsync(parsed.GetRequiredValue(to), stop)),
+            client => TransferAsync(client, parsed.GetRequiredValue(to), stop),
             stop));
         return command;
+    }
+
+    static async Task TransferAsync(ZabClient client, int to, CancellationToken stop)
+    {
+        try
+        {
+            await SurelyAsync(() => client.TransferLeadershipAsync(to, stop));
+        }
+        catch (ZabException e) when (e.Error == ZabError.NewConfigNoQuorum)
+        {
+            throw new RefusedException(
+                $"Server {to} cannot lead now: it is down, cut off from the leader, or still catching up. "
+                + "Leadership was not transferred. 'zab status' shows the state of each server.");
+        }
     }
 
     /// <summary>

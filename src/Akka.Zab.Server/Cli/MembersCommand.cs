@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using Akka.Zab.Client;
 using Akka.Zab.Protocol;
+using Akka.Zab.Server.Cli.Connections;
 
 namespace Akka.Zab.Server.Cli;
 
@@ -11,7 +12,10 @@ internal static class MembersCommand
 {
     const string Config = "/zookeeper/config";
 
-    public static Command Create() => new("members", "Shows or changes the members of a running ensemble.")
+    public static Command Create() => new(
+        "members",
+        "Shows or changes the members of a running ensemble. A change needs akka.zab.reconfig = on, and write "
+        + $"permission on {Config}, which the superuser has.\n{LoginAdvice.Superuser}")
     {
         List(), Add(), Remove(), Set(), Unpublish(),
     };

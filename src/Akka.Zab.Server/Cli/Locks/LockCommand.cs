@@ -46,6 +46,7 @@ internal sealed class LockCommand
         var command = new Command(
             "lock",
             "Takes a lock, runs a program, and holds the lock until the program and all its child processes have ended. "
+            + "While it waits, it names the holder on standard error, if that is a terminal. "
             + "If the lock is lost, they are stopped before the session can expire. Signals are passed on. "
             + "The exit code is the program's; 128+N after signal N, 126 or 127 if it cannot be run, 1 if the lock was not acquired or was lost. "
             + $"The program gets its fencing token in the environment variable {TokenVariable}. Example: zab lock /deploy -- ./deploy.sh")
@@ -87,13 +88,19 @@ internal sealed class LockCommand
         var (exitCode, error) = run.Explain(outcome);
         return error is null ? exitCode : throw new RefusedException(error, exitCode);
 
-        async Task HoldAsync(ZabClient client)
+        async Task<Hold> AcquireAsync(ZabClient client)
         {
             var mutex = new ZabMutex(client, path);
-            var hold = wait > MaxSeconds
+            await using var notice = Console.IsErrorRedirected ? null : new WaitNotice(client, path);
+            return wait > MaxSeconds
                 ? await mutex.AcquireAsync(signals.Waiting)
                 : await mutex.TryAcquireAsync(TimeSpan.FromSeconds(Math.Max(0, wait)), signals.Waiting)
                     ?? throw new RefusedException($"The lock {path} is held by another client.");
+        }
+
+        async Task HoldAsync(ZabClient client)
+        {
+            var hold = await AcquireAsync(client);
             signals.EndWaiting();
             outcome = await Task.Factory.StartNew(() => run.Run(client.Hub.Lease, hold, signals), TaskCreationOptions.LongRunning);
             // A failed release must not replace the outcome; closing the session releases the lock too.

@@ -46,7 +46,8 @@ internal static class WriteCommands
     static async Task<CreatedReply> CreateAsync(
         ZabClient client, string path, byte[] data, CreateOptions options, CancellationToken stop)
     {
-        if (ReferenceEquals(options.Acl ?? client.DefaultAcl, Acl.Open) || options.Parents == MissingParents.Refuse)
+        if (options.Parents == MissingParents.Refuse) return await CreateChildAsync(client, path, data, options, stop);
+        if (ReferenceEquals(options.Acl ?? client.DefaultAcl, Acl.Open))
             return await client.CreateAsync(path, data, options, stop);
         var missing = new Stack<string>();
         while (true)
@@ -71,6 +72,19 @@ internal static class WriteCommands
         static RefusedException LockedOut(string parent) => new(
             $"The missing parent {parent} would get the same ACL, which does not let you create its children. Nothing "
             + "was created. Give yourself the permission c, or create the parents first.");
+    }
+
+    static async Task<CreatedReply> CreateChildAsync(
+        ZabClient client, string path, byte[] data, CreateOptions options, CancellationToken stop)
+    {
+        try
+        {
+            return await client.CreateAsync(path, data, options, stop);
+        }
+        catch (NoNodeException e) when (path.LastIndexOf('/') is > 0 and var end)
+        {
+            throw e.Because($"The parent {path[..end]} does not exist. Add -p to create missing parents.");
+        }
     }
 
     public static Command Set()
