@@ -27,8 +27,7 @@ if (Console.IsOutputRedirected)
 var parsed = CommandLineParser.Parse(ZabCommand.Create(), args);
 if (parsed.Errors.Count > 0 && parsed.Action is not GroupedHelpAction)
 {
-    foreach (var error in UsageErrors.Of(parsed)) Console.Error.WriteLine($"zab: {error}");
-    Console.Error.WriteLine("Try --help.");
+    UsageErrors.Write(parsed, Console.Error);
     return ExitCode.Usage;
 }
 

@@ -8,6 +8,7 @@ internal static class CommandLineParser
 {
     public static ParseResult Parse(RootCommand root, string[] arguments)
     {
+        arguments = ReplaceHelpWord(root, arguments);
         var configuration = new ParserConfiguration();
         if (arguments is ["create" or "set" or "lock", ..])
         {
@@ -28,5 +29,24 @@ internal static class CommandLineParser
             help.Aliases.Remove("/?");
         }
         return root.Parse(arguments, configuration);
+    }
+
+    /// <summary>Turns <c>help acl set</c> and <c>acl help set</c> into <c>acl set --help</c>.</summary>
+    static string[] ReplaceHelpWord(Command command, string[] arguments)
+    {
+        var names = new List<string>();
+        var wantsHelp = false;
+        foreach (var word in arguments)
+        {
+            if (command.Subcommands.Count == 0 || word is ['-' or '@', ..]) break;
+            wantsHelp |= word == "help";
+            if (word == "help") continue;
+            names.Add(word);
+            // An unknown command stays an error. The words after it are dropped, so that they cannot run a command.
+            if (command.Subcommands.FirstOrDefault(known => known.Name == word) is not { } next)
+                return wantsHelp ? [.. names] : arguments;
+            command = next;
+        }
+        return wantsHelp ? [.. names, "--help"] : arguments;
     }
 }

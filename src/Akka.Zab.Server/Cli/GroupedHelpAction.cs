@@ -28,7 +28,7 @@ internal sealed class GroupedHelpAction(IReadOnlyList<CommandGroup> groups) : Sy
             WriteTable(output, group.Title, group.Entries.Select(static entry => (entry.Command.Name, entry.Summary)));
         WriteTable(output, "Options", [("-h, --help", "Show this help"), ("--version", "Show the version")]);
         output.WriteLine();
-        output.WriteLine("Run 'zab COMMAND --help' for the details of a command.");
+        output.WriteLine("Run 'zab help COMMAND' or 'zab COMMAND --help' for the details of a command.");
         return ExitCode.Ok;
     }
 

@@ -7,6 +7,21 @@ namespace Akka.Zab.Server.Cli;
 /// <summary>Explains the errors in a command line, and suggests corrections.</summary>
 internal static class UsageErrors
 {
+    /// <summary>Writes the errors. If only the command or subcommand is missing, the choices follow.</summary>
+    public static void Write(ParseResult parsed, TextWriter output)
+    {
+        foreach (var error in Of(parsed)) output.WriteLine($"zab: {error}");
+        if (parsed.CommandResult.Command.Subcommands.Count == 0
+            || parsed.Tokens.Any(static token => token.Type != TokenType.Command))
+        {
+            output.WriteLine("Try --help.");
+            return;
+        }
+        output.WriteLine();
+        parsed.RootCommandResult.Command.Parse([.. parsed.Tokens.Select(static token => token.Value), "--help"])
+            .Invoke(new InvocationConfiguration { Output = output });
+    }
+
     /// <summary>Returns one sentence for each error.</summary>
     public static IEnumerable<string> Of(ParseResult parsed)
     {

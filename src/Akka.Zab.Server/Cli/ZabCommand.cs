@@ -82,5 +82,8 @@ internal static class ZabCommand
             "Move from and to ZooKeeper",
             (ConfigCommand.Create(), "Convert a zoo.cfg to HOCON"),
             (MigrateCommand.Create(), "Move data between Apache ZooKeeper and Akka.Zab")),
+        new(
+            "Set up your shell",
+            (CompletionCommand.Create(), "Print a tab completion script for bash, zsh or PowerShell")),
     ];
 }

@@ -58,6 +58,50 @@ public class HelpTests
         Assert.DoesNotContain(detail, HelpOf(""));
     }
 
+    [Theory]
+    [InlineData("help", "")]
+    [InlineData("help help", "")]
+    [InlineData("help members add", "members add")]
+    [InlineData("members help add", "members add")]
+    [InlineData("help dev -- x", "dev")]
+    public void The_word_help_prints_the_help(string line, string command)
+    {
+        using var help = new StringWriter { NewLine = "\n" };
+        var parsed = Parse(line);
+
+        Assert.IsType<GroupedHelpAction>(parsed.Action);
+        Assert.Equal(0, parsed.Invoke(new InvocationConfiguration { Output = help }));
+        Assert.Equal(HelpOf(command), $"{help}");
+    }
+
+    [Theory]
+    [InlineData("set /a help")]
+    [InlineData("lock /a -- git help")]
+    [InlineData("check help")]
+    public void The_word_help_can_be_an_argument(string line) =>
+        Assert.Equal(line, string.Join(' ', Parse(line).Tokens));
+
+    [Theory]
+    [InlineData("", "  status ")]
+    [InlineData("members", "  unpublish ")]
+    [InlineData("acl", "  get ")]
+    [InlineData("quota", "  delete ")]
+    [InlineData("migrate", "  cut-over ")]
+    [InlineData("help statu", "did you mean status?")]
+    public void A_missing_command_is_an_error_that_names_the_choices(string line, string choice)
+    {
+        using var errors = new StringWriter();
+        var parsed = Parse(line);
+
+        UsageErrors.Write(parsed, errors);
+
+        Assert.NotEmpty(parsed.Errors);
+        Assert.Contains(choice, $"{errors}");
+    }
+
+    static ParseResult Parse(string line) =>
+        CommandLineParser.Parse(ZabCommand.Create(), line.Split(' ', StringSplitOptions.RemoveEmptyEntries));
+
     internal static string HelpOf(string command)
     {
         using var help = new StringWriter { NewLine = "\n" };

@@ -45,7 +45,11 @@ public sealed class ConnectionOptionsTests : IDisposable
     [Fact]
     public void Every_command_that_connects_has_the_connection_options()
     {
-        string[] withoutClientPort = ["server", "dev", "init", "check", "config", "service", "inspect", "verify", "begin", "rejoin", "restore", "migrate"];
+        string[] withoutClientPort =
+        [
+            "server", "dev", "init", "check", "config", "service", "inspect", "verify", "begin", "rejoin", "restore",
+            "migrate", "completion",
+        ];
         HashSet<string> expected = ["--servers", "--tls", "--ca", "--cert", "--key", "--auth-file", "--sasl-file"];
 
         Assert.All(
