@@ -17,7 +17,8 @@ internal static partial class TypeNames
         TextSetting text => [text],
         ListSetting list => list.Elements.OfType<TextSetting>(),
         _ => [],
-    }).Where(text => (IsOne(text.Text) || path is ["akka", "extensions"] or ["akka", "actor", "serializers", _]) && Find(text.Text) is null);
+    }).Where(text => (IsOne(text.Text) || path is ["akka", "extensions"] or ["akka", "actor", "serializers", _])
+        && Find(text.Text) is null);
 
     /// <summary>True if the name is that of an actor. Akka.Persistence's own types need no assembly name.</summary>
     public static bool IsPlugIn(string name) =>

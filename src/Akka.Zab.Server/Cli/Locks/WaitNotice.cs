@@ -50,14 +50,7 @@ internal sealed class WaitNotice : IAsyncDisposable
             shown = holder;
             var line = $"zab: Waiting for the lock {TerminalText.Escape(path)}, held by {holder}.";
             // A paused terminal blocks the write, which must delay neither the session nor the program.
-            await Task.Run(() => Write(line), stop).WaitAsync(stop);
+            await Task.Run(() => Console.Error.WriteLine(line), stop).WaitAsync(stop);
         }
-    }
-
-    /// <summary>Avoids <see cref="Console.Error"/>, which would change the keypad mode of a Unix terminal.</summary>
-    static void Write(string line)
-    {
-        using var errors = Console.OpenStandardError();
-        errors.Write(Console.OutputEncoding.GetBytes(line + Environment.NewLine));
     }
 }
