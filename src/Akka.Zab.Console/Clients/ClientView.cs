@@ -20,6 +20,17 @@ internal sealed record ClientView(
     long Session, string Name, string Address, int Server, TimeSpan For, TimeSpan Timeout, TimeSpan? Left, int Watches,
     IReadOnlyList<string> Owns, int Ephemerals)
 {
+    /// <summary>Its logins; empty if it has none, and null if they are unknown or hidden.</summary>
+    public string? Logins { get; init; }
+
+    public bool AreLoginsHidden { get; init; }
+
+    /// <summary>Its requests per second; null if no server reports them.</summary>
+    public int? Rate { get; init; }
+
+    /// <summary>True if only its server knows the session.</summary>
+    public bool IsLocal { get; init; }
+
     /// <summary>True if a heartbeat is overdue. A client sends three per session timeout.</summary>
     public bool IsSilent => Left < Timeout / 2;
 
@@ -28,10 +39,17 @@ internal sealed record ClientView(
 
     public string Id => $"0x{Session:x}";
 
-    /// <summary>True if its name, address, session id or one of its znodes contains the text.</summary>
+    /// <summary>True if its name, address, logins, session id or one of its znodes contains the text.</summary>
     public bool Has(string text) => Name.Contains(text, StringComparison.OrdinalIgnoreCase)
         || Address.Contains(text, StringComparison.OrdinalIgnoreCase) || Id.Contains(text, StringComparison.OrdinalIgnoreCase)
+        || Logins?.Contains(text, StringComparison.OrdinalIgnoreCase) == true
         || Owns.Any(path => path.Contains(text, StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>True if the user has the permissions with which the history names a znode's creator.</summary>
+    /// <param name="tree">Supplies the user's permissions.</param>
+    /// <param name="owns">The client's ephemeral znodes that the user may see.</param>
+    public static bool MaySeeLogins(VisibleTree tree, IEnumerable<string> owns) =>
+        tree.Who.IsSuper || owns.Any(tree.AdministersParentOf);
 
     /// <summary>Lists all clients, sorted by name.</summary>
     /// <param name="tree">Supplies the open sessions.</param>
@@ -48,17 +66,28 @@ internal sealed record ClientView(
             foreach (var client in server.Clients) connected[client.Session] = (server.Server, client);
         var due = told.SelectMany(static server => server.Due).DistinctBy(static one => one.Session)
             .ToDictionary(static one => one.Session, static one => TimeSpan.FromMilliseconds(one.InMs));
+        var local = connected.Values.Select(static one => one.Client)
+            .Where(client => client.LocalTimeoutMs > 0 && !tree.Has(client.Session))
+            .Select(static one => (Id: one.Session, TimeoutMs: one.LocalTimeoutMs, Owns: (IReadOnlyList<string>)[]));
         return
         [
-            .. tree.Sessions.Select(session =>
+            .. tree.Sessions.Concat(local).Select(session =>
             {
                 var isKnown = connected.TryGetValue(session.Id, out var at);
                 var address = isKnown ? at.Client.Remote : "";
                 var name = names.GetValueOrDefault(session.Id) ?? (isKnown ? address : $"session 0x{session.Id:x}");
+                var hasDetails = at.Client.Logins is not null;
+                var isHidden = hasDetails && !MaySeeLogins(tree, session.Owns);
                 return new ClientView(
                     session.Id, name, address, at.Server, TimeSpan.FromMilliseconds(at.Client.ForMs), TimeSpan.FromMilliseconds(session.TimeoutMs),
                     due.TryGetValue(session.Id, out var left) ? TimeSpan.FromMilliseconds(Math.Min(left.TotalMilliseconds, session.TimeoutMs)) : null,
-                    at.Client.Watches, session.Owns, tree.EphemeralCount(session.Id));
+                    at.Client.Watches, session.Owns, tree.EphemeralCount(session.Id))
+                {
+                    Logins = isHidden ? null : at.Client.Logins,
+                    AreLoginsHidden = isHidden,
+                    Rate = hasDetails ? at.Client.Rate : null,
+                    IsLocal = at.Client.LocalTimeoutMs > 0,
+                };
             }).OrderBy(static client => client.Name, StringComparer.OrdinalIgnoreCase).ThenBy(static client => client.Session),
         ];
     }

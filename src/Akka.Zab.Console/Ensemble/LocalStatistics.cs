@@ -1,10 +1,8 @@
-using Akka.Actor;
 using Akka.Zab.Admin;
 using Akka.Zab.Admin.Metrics;
 using Akka.Zab.Client.Remoting;
 using Akka.Zab.Hosting;
 using Akka.Zab.Protocol;
-using Akka.Zab.Replica;
 using Akka.Zab.ZooKeeper.Words;
 
 namespace Akka.Zab.Pages.Ensemble;
@@ -12,11 +10,7 @@ namespace Akka.Zab.Pages.Ensemble;
 /// <summary>This server's own statistics, for its console and for those of the other servers.</summary>
 internal sealed class LocalStatistics(PortContext context)
 {
-    /// <summary>The maximum number of clients in a report to another server.</summary>
-    const int MaxClients = 10_000;
-
     static readonly TimeSpan _diskInterval = TimeSpan.FromSeconds(30);
-    static readonly TimeSpan _timeout = TimeSpan.FromSeconds(1);
 
     readonly DateTimeOffset _started = DateTimeOffset.UtcNow;
 
@@ -62,37 +56,6 @@ internal sealed class LocalStatistics(PortContext context)
             Lags = peer.Lags,
             Warnings = _warnings,
         }, server);
-    }
-
-    /// <summary>Returns this server's clients, or the requested watches; null if the member does not respond.</summary>
-    public async Task<ServerClients?> AnswerAsync(GetClients request)
-    {
-        try
-        {
-            if (request is { WatchedPath: null, WatchingSession: 0 }) return await ReportClientsAsync().ConfigureAwait(false);
-            var actors = await context.Member.Actors.ConfigureAwait(false);
-            var found = await actors.Replica.Ask<FoundWatches>(new FindWatches(request.WatchedPath, request.WatchingSession), _timeout).ConfigureAwait(false);
-            return new ServerClients(context.Member.Settings.ServerId, [], []) { ListsWatches = true, Watches = found.Watches, OmittedWatches = found.Omitted };
-        }
-        catch (AskTimeoutException)
-        {
-            return null;
-        }
-    }
-
-    async Task<ServerClients?> ReportClientsAsync()
-    {
-        if (await context.Port.Clients.DescribeAsync(FourLetterWord.Wchs).ConfigureAwait(false) is not { } server) return null;
-        var now = DateTimeOffset.UtcNow;
-        var watches = server.Watches.CountBy(static watch => watch.SessionId).ToDictionary();
-        var actors = await context.Member.Actors.ConfigureAwait(false);
-        var expiry = await actors.Peer.Ask<SessionExpiry>(new GetSessionExpiry(), _timeout).ConfigureAwait(false);
-        return new ServerClients(
-            server.Peer.ServerId,
-            [.. server.Connections.Where(static one => one.SessionId != 0).Take(MaxClients).Select(one => new ConnectedClient(
-                one.SessionId, one.Remote, (long)(now - one.OpenedAt).TotalMilliseconds, watches.GetValueOrDefault(one.SessionId)))],
-            [.. expiry.Buckets.SelectMany(bucket => bucket.Sessions.Select(session => new SessionDue(
-                session, (long)(bucket.Due - now).TotalMilliseconds))).Take(MaxClients)]);
     }
 
     ServerCondition ReadCondition()

@@ -4,6 +4,7 @@ using Akka.Event;
 using Akka.Zab.Admin;
 using Akka.Zab.Admin.Metrics;
 using Akka.Zab.Hosting;
+using Akka.Zab.Pages.Clients;
 using Akka.Zab.Protocol;
 using Akka.Zab.Replica;
 using Akka.Zab.ZooKeeper.Words;
@@ -41,9 +42,13 @@ internal sealed class Recorder : IAsyncDisposable
     {
         _context = context;
         _own = new LocalStatistics(context);
-        _actor = context.System.ActorOf(Props.Create(() => new Responder(_own)), Name);
+        var clients = Clients = new LocalClients(context);
+        _actor = context.System.ActorOf(Props.Create(() => new Responder(_own, clients)), Name);
         _running = Task.Run(RunAsync);
     }
+
+    /// <summary>This server's clients.</summary>
+    public LocalClients Clients { get; }
 
     /// <summary>The current state of the ensemble; null before the first poll.</summary>
     public EnsembleState? Now { get; private set; }
@@ -148,7 +153,7 @@ internal sealed class Recorder : IAsyncDisposable
         var request = new GetClients(peer.ServerId, watches?.Path, watches?.Session ?? 0);
         var others = Task.WhenAll(peer.Ensemble.Members.Where(member => member.Id != peer.ServerId).Select(async member =>
             (member.Id, member.Host.Length == 0 || _silent.Contains(member.Id) ? null : await AskAsync<ServerClients>(member, request).ConfigureAwait(false))));
-        return [(peer.ServerId, await _own.AnswerAsync(request).ConfigureAwait(false)), .. await others.ConfigureAwait(false)];
+        return [(peer.ServerId, await Clients.AnswerAsync(request).ConfigureAwait(false)), .. await others.ConfigureAwait(false)];
     }
 
     async Task<T?> AskAsync<T>(Protocol.Member member, IServerMessage question) where T : class
@@ -198,7 +203,7 @@ internal sealed class Recorder : IAsyncDisposable
     }
 
     /// <summary>Answers the polls of the other servers.</summary>
-    sealed class Responder(LocalStatistics own) : UntypedActor
+    sealed class Responder(LocalStatistics own, LocalClients local) : UntypedActor
     {
         protected override void OnReceive(object message)
         {
@@ -208,7 +213,7 @@ internal sealed class Recorder : IAsyncDisposable
 
         async Task AnswerClientsAsync(GetClients request, IActorRef asker)
         {
-            if (await own.AnswerAsync(request).ConfigureAwait(false) is { } clients) asker.Tell(clients, ActorRefs.NoSender);
+            if (await local.AnswerAsync(request).ConfigureAwait(false) is { } clients) asker.Tell(clients, ActorRefs.NoSender);
         }
 
         async Task AnswerAsync(IActorRef asker)

@@ -17,8 +17,10 @@ internal sealed class AkkaLog(ILoggingAdapter log) : ILoggerProvider, ILogger
         LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
         if (!IsEnabled(logLevel)) return;
-        if (logLevel == LogLevel.Warning) log.Warning(exception, "{0}", formatter(state, exception));
-        else log.Error(exception, "{0}", formatter(state, exception));
+        // Blazor quotes what a browser sends.
+        var text = Sessions.AuditLog.OneLine(formatter(state, exception).ReplaceLineEndings(" "));
+        if (logLevel == LogLevel.Warning) log.Warning(exception, "{0}", text);
+        else log.Error(exception, "{0}", text);
     }
 
     public void Dispose()

@@ -87,8 +87,12 @@ internal sealed class ZabSupervisor : UntypedActor
         }
 
         var audit = AuditLog.Of(Context.System, _settings);
+        var expiries = new ExpiryLog(_log, TimeProvider.System);
+        var known = new ClientDirectory(_settings.Sessions, expiries, _settings.Peer.StoresAuthors);
         var replica = Start(
-            ReplicaActor.Props(_settings.Peer.Rules, _metrics, audit is null ? null : audit.TellEnd, _archives.Feeds), "replica");
+            ReplicaActor.Props(
+                _settings.Peer.Rules, _metrics, audit is null ? null : audit.TellEnd, _archives.Feeds, sessions: known),
+            "replica");
         var history = Start(HistoryActor.Props(_settings.History with { Metrics = _metrics }, replica), "history");
         _archives.Start(history);
         var queries = new HistoryQueries(_archives.History, replica, _settings.Peer.Rules.DenyOpen, _settings.Memory.MaxTree, _log);
@@ -98,6 +102,7 @@ internal sealed class ZabSupervisor : UntypedActor
         {
             Metrics = _metrics,
             Audit = audit,
+            Clients = known,
             Queries = queries,
             CreateSlowWrites = () => new SlowWrites(_settings.Log.SlowRequest, _metrics.Stages, _slowLog, time),
         };

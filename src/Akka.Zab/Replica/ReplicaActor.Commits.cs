@@ -21,6 +21,7 @@ internal sealed partial class ReplicaActor
     private readonly Dictionary<string, IReadOnlyList<Acl>> _removedAcls = new(StringComparer.Ordinal);
     private readonly List<string> _overQuota = [];
     private bool _isRecovered;
+    private bool _isServing;
 
     private void OnCommit(TxnBatch[] batches, LoggedTxn[]?[]? made)
     {
@@ -39,7 +40,7 @@ internal sealed partial class ReplicaActor
             _changes.Add(batch);
             foreach (ref readonly var txn in (made?[i] ?? TxnCodec.Decode(batch)).AsSpan())
             {
-                if (txn.Header.Zxid > edit.LastZxid) Apply(edit, txn);
+                if (txn.Header.Zxid > edit.LastZxid) Apply(edit, txn, batch);
                 time = txn.Header.Time;
             }
         }
@@ -53,8 +54,10 @@ internal sealed partial class ReplicaActor
         if (time != 0 && _metrics.Propagation.IsWanted) MeasureFrom(time);
     }
 
-    private void Apply(TreeEdit edit, in LoggedTxn txn)
+    private void Apply(TreeEdit edit, in LoggedTxn txn, TxnBatch batch)
     {
+        if (txn.Header.RequestId == 0 || txn.Body is OpenSessionTxn or CloseSessionTxn)
+            _sessions?.Applying(txn, batch, edit.Glance(), _isServing);
         Reply? reply = null;
         if (txn.Header.RequestId != 0 && _attachments.TryGet(txn.Header.SessionId, txn.Header.RequestId, out var asker))
             ReadOvertaken(asker, txn.Header.RequestId, edit);

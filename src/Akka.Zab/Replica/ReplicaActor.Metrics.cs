@@ -61,7 +61,7 @@ internal sealed partial class ReplicaActor
         foreach (var usage in _overQuota)
         {
             var path = usage[..usage.LastIndexOf(" uses ", StringComparison.Ordinal)];
-            _quotaLog.Warn(path, $"A quota is exceeded: {usage}.");
+            _quotaLog.Warn(path, $"A quota is exceeded: {usage.ReplaceLineEndings("")}.");
         }
         _overQuota.Clear();
     }

@@ -40,11 +40,13 @@ internal sealed partial class ReplicaActor : UntypedActor
 
     private readonly Action<long, string[]>? _whenSessionEnds;
     private readonly ArchiveFeed[] _archives;
+    private readonly ISessionObserver? _sessions;
 
     public ReplicaActor(
         TreeRules rules, MemberMetrics metrics, Action<long, string[]>? whenSessionEnds, ArchiveFeed[] archives,
-        ReadPacing pacing)
+        ReadPacing pacing, ISessionObserver? sessions)
     {
+        _sessions = sessions;
         _deferred = new DeferredReads(pacing, Self);
         (_denyOpen, _metrics, _whenSessionEnds, _archives) = (rules.DenyOpen, metrics, whenSessionEnds, archives);
         _published = new PublishedTree(_denyOpen, metrics.BytesRead);
@@ -65,16 +67,17 @@ internal sealed partial class ReplicaActor : UntypedActor
     /// </param>
     /// <param name="archives">The queues that get every committed batch; null for none.</param>
     /// <param name="pacing">How expensive reads are deferred; null for a slow lane.</param>
+    /// <param name="sessions">Follows the lifetime of sessions; null for none.</param>
     public static Props Props(
         TreeRules? rules = null, MemberMetrics? metrics = null, Action<long, string[]>? whenSessionEnds = null,
-        ArchiveFeed[]? archives = null, ReadPacing? pacing = null)
+        ArchiveFeed[]? archives = null, ReadPacing? pacing = null, ISessionObserver? sessions = null)
     {
         // Akka.NET reads variables out of this expression, and would compile code for anything else.
         rules ??= TreeRules.Default;
         metrics ??= MemberMetrics.None;
         archives ??= [];
         pacing ??= ReadPacing.OnSlowLane();
-        return Actor.Props.Create(() => new ReplicaActor(rules, metrics, whenSessionEnds, archives, pacing));
+        return Actor.Props.Create(() => new ReplicaActor(rules, metrics, whenSessionEnds, archives, pacing, sessions));
     }
 
     protected override void PostStop() => _published.Tree = null;
@@ -113,7 +116,7 @@ internal sealed partial class ReplicaActor : UntypedActor
                 Sender.Tell(new ResultsTold(), Self);
                 break;
             case ClientsServed clients:
-                _isRecovered = true;
+                (_isRecovered, _isServing) = (true, clients.Serving);
                 foreach (var archive in _archives) archive.ServingChanged(clients.Serving);
                 _metrics.Stages.ServingChanged(clients.Serving);
                 // These may wait for a zxid that is about to be truncated.
@@ -124,6 +127,7 @@ internal sealed partial class ReplicaActor : UntypedActor
                 Forget();
                 _tree = reset.Tree;
                 foreach (var archive in _archives) archive.Reset(_tree);
+                _sessions?.Reset(_tree);
                 _changes.Reset(_tree.LastZxid);
                 _results.Reset(_tree.LastZxid);
                 WarnOfSize();

@@ -62,7 +62,7 @@ internal sealed class CertificateLogins
         if (refusal is null) return SubjectName.Of(certificate.Subject);
         log.Warn(
             certificate.Name,
-            $"The client at {client} gets no x509 identity: {refusal.TrimEnd('.')}. "
+            AuditLog.OneLine($"The client at {client} gets no x509 identity: {refusal.TrimEnd('.')}. ")
             + "For one, it needs a certificate that the client port accepts.");
         return null;
     }

@@ -41,7 +41,8 @@ internal sealed class ClientGateway(IActorRef registry, int longestRequest, Cert
             case Connect connect when ClientVersion.InCommon(connect) == 0:
                 _log.Warn(
                     "version",
-                    $"A client at {Sender.Path.Address} is refused: it speaks the versions {connect.OldestVersion} to "
+                    $"A client at {ClientText.Clean(Sender.Path.Address.ToString())} is refused: "
+                    + $"it speaks the versions {connect.OldestVersion} to "
                     + $"{connect.NewestVersion} of the protocol, this server {ClientVersion.Oldest} to {ClientVersion.Newest}.");
                 Sender.Tell(new ConnectRefused(DisconnectReason.ProtocolError), Self);
                 break;

@@ -24,6 +24,9 @@ internal sealed class ConnectionIdentity(
 
     public Identities Who { get; private set; } = settings.SkipAcl ? ClientIdentities.AsSuper(who) : who;
 
+    /// <summary>The logins, for the log and the console.</summary>
+    public string Logins { get; private set; } = ClientText.Logins(who, settings.SkipAcl);
+
     public void Dispose() => _login?.Dispose();
 
     public bool IsKnownAsRequired()
@@ -60,7 +63,7 @@ internal sealed class ConnectionIdentity(
             ? new KerberosServer(kerberos)
             : new DigestMd5Server(sasl.HashOf, settings.FillRandom);
         var step = _login.Take(request.Token);
-        if (step.State == SaslState.Failed) return Refuse(sasl, step.Text);
+        if (step.State == SaslState.Failed) return Refuse(sasl, ClientText.Clean(step.Text));
         if (step.State == SaslState.Done)
         {
             var user = Who.With(new Identity(Identities.Sasl, step.Text));
@@ -91,7 +94,8 @@ internal sealed class ConnectionIdentity(
     /// </summary>
     private void Recognise(Identities proved)
     {
-        if (!ReferenceEquals(proved, Who)) replica.Tell(new IdentitiesChanged(connection, proved));
-        Who = proved;
+        if (ReferenceEquals(proved, Who)) return;
+        replica.Tell(new IdentitiesChanged(connection, proved));
+        (Who, Logins) = (proved, ClientText.Logins(proved, settings.SkipAcl));
     }
 }

@@ -40,6 +40,9 @@ internal sealed class RequestQueue(int connection)
     /// <summary>How many requests are not answered yet.</summary>
     public int Count => (int)(_tail - _head);
 
+    /// <summary>The number of requests so far, which wraps around. Any thread may read it.</summary>
+    public uint Accepted => Volatile.Read(ref _tail) - 1;
+
     /// <summary>The last zxid that was passed to the client.</summary>
     public long LastZxid { get; private set; }
 

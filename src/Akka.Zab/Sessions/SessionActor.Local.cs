@@ -36,6 +36,7 @@ internal sealed partial class SessionActor
     {
         ForwardRequests();
         _local = false;
+        _record?.IsLocal = false;
         _writes.Add(new NumberedWrite(0, new OpenSession(_sessionId, _opening.Secret, _timeoutMs)));
         Context.Parent.Tell(new SessionUpgraded(_sessionId));
     }

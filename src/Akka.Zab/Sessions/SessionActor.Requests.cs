@@ -120,9 +120,9 @@ internal sealed partial class SessionActor
             case Ping when _isTracked:
                 return Dispatch(requestId, ReadZxid.Instance);
             case AddAuth auth:
-                return _identity.Authenticate(auth);
+                return AfterLogin(_identity.Authenticate(auth));
             case SaslLogin login:
-                return _identity.Authenticate(login);
+                return AfterLogin(_identity.Authenticate(login));
             case WhoAmI:
                 return new WhoAmIReply(DigestId.WithoutSecrets(_identity.Who, hideSuper: _settings.SkipAcl));
             case ReadBackup backup:
@@ -136,6 +136,12 @@ internal sealed partial class SessionActor
             default:
                 return DoneReply.Instance;
         }
+    }
+
+    private Reply AfterLogin(Reply reply)
+    {
+        _record?.Logins = _identity.Logins;
+        return reply;
     }
 
     private void AddWrite(long requestId, WriteRequest write)

@@ -33,6 +33,7 @@ internal sealed partial class SessionActor : UntypedActor
     private readonly bool _isTracked;
     private long _touchedMs;
     private DirectReads? _direct;
+    private ClientRecord? _record;
     private ICancelable? _holdTimer;
     private ICancelable? _cutOffTimer;
 
@@ -81,6 +82,7 @@ internal sealed partial class SessionActor : UntypedActor
     protected override void PostStop()
     {
         _neighbours.Replica.Tell(new DetachSession(_connection));
+        _record?.Disconnect(_settings.MonotonicMs);
         _identity.Dispose();
         _queries?.Dispose();
         _backup?.Close();
@@ -243,6 +245,7 @@ internal sealed partial class SessionActor : UntypedActor
                 break;
             case SessionUpgraded:
                 _local = false;
+                _record?.IsLocal = false;
                 break;
             case ResultsTold or SessionSuspended:
                 End(DisconnectReason.NotServing);
@@ -334,6 +337,13 @@ internal sealed partial class SessionActor : UntypedActor
         Become(Open);
         _tellEnd = _sink.Disconnected;
         _touchedMs = _settings.MonotonicMs;
+        _record = new ClientRecord(_sessionId, _connection, ClientText.Address(_opening.Remote), _queue, _touchedMs)
+        {
+            TimeoutMs = timeoutMs,
+            IsLocal = _local,
+            Logins = _identity.Logins,
+        };
+        _settings.Clients?.Add(_record);
         Context.Parent.Tell(new SessionEstablished(_sessionId)
         {
             Local = _local ? new LocalSession(_opening.Secret, timeoutMs) : null,
@@ -355,6 +365,7 @@ internal sealed partial class SessionActor : UntypedActor
         var now = _settings.MonotonicMs;
         if (now - _touchedMs < _settings.TouchEveryMs) return;
         _touchedMs = now;
+        _record?.HeardMs = now;
         Context.Parent.Tell(new SessionTouched(_sessionId));
     }
 

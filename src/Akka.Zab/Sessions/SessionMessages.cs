@@ -125,3 +125,9 @@ internal sealed record SessionsStatus(int Connected)
     /// <summary>How many local sessions there are.</summary>
     public int Local { get; init; }
 }
+
+/// <summary>Asks the registry for <see cref="KnownClients"/>.</summary>
+internal sealed record GetKnownClients;
+
+/// <summary>The clients that are connected to this server, and the latest expiries, newest first.</summary>
+internal sealed record KnownClients(ClientRecord[] Connected, Expiry[] Expired);

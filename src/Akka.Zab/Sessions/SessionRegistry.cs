@@ -86,7 +86,8 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
         switch (message)
         {
             case AttachClient attach:
-                Attach(attach);
+                // An Akka client chooses its own path, which several log lines quote.
+                Attach(attach with { Remote = AuditLog.OneLine(attach.Remote) });
                 break;
             case SessionTouched touched:
                 Touch(touched.SessionId);
@@ -122,6 +123,9 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
                 break;
             case GetSessionExpiry:
                 Sender.Tell(new SessionExpiry(LocalExpiry()));
+                break;
+            case GetKnownClients:
+                Sender.Tell(_settings.Clients?.Snapshot() ?? new KnownClients([], []));
                 break;
             case GetSessionsStatus:
                 Sender.Tell(new SessionsStatus(_established.Count) { Local = _local.Count });
@@ -239,6 +243,7 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
         // A connection that was let go closes nothing any more.
         if (!_established.TryGetValue(sessionId, out var current) || !current.Equals(session)) return;
         _local.Remove(sessionId);
+        _settings.Clients?.Remove(sessionId);
     }
 
     private void Forget(IActorRef session)
@@ -303,6 +308,7 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
         }
 
         _failedRestores.Expire(now);
+        _settings.Clients?.Tick();
         if (_local.Count > 0 && _service != Service.None) ExpireLocal(now);
         // The leader expires sessions at each of these: it must know of all that was heard before.
         if (_touched.Count == 0 && !_leads) return;
@@ -318,7 +324,7 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
         _settings.Metrics.SessionsExpired.Add(_expired.Count);
         foreach (var sessionId in _expired)
         {
-            _log.Info("Local session 0x{0:x} has expired: its client was silent for the whole timeout.", sessionId);
+            _settings.Clients?.ExpireLocal(sessionId);
             if (_established.TryGetValue(sessionId, out var session)) session.Tell(new LocalSessionEnded());
         }
         _expired.Clear();

@@ -121,6 +121,9 @@ internal sealed record SessionSettings(int ServerId, int TickMs, int MinTimeoutM
     /// <summary>Tells who changed what; null if nobody wants to know.</summary>
     public AuditLog? Audit { get; init; }
 
+    /// <summary>Remembers the clients for the log and the console; null in the simulation.</summary>
+    public ClientDirectory? Clients { get; init; }
+
     /// <summary>Creates the timer for the writes of a connection; null if they are not timed.</summary>
     public Func<SlowWrites>? CreateSlowWrites { get; init; }
 

@@ -1,4 +1,3 @@
-using Akka.Event;
 using Akka.Zab.Client;
 using Akka.Zab.Tree;
 
@@ -95,7 +94,6 @@ internal sealed class SessionTracker : PeerComponent
         Host.Metrics.SessionsExpired.Add(expired.Count);
         foreach (var session in expired)
         {
-            Log.Info("Session 0x{0:x} has expired: its client was silent for the whole timeout.", session);
             // A queued request of the session must fail: its success would renew the client's lease.
             batcher.Pending.AddFirst(new OriginWrite(Self, session, 0, new CloseSession()));
         }

@@ -110,12 +110,18 @@ internal static class ServerMessageRegistry
         Of<ServerClients>("clients/1", (f, m) => new(
             f.Int32(m.Server),
             f.List(m.Clients, static (f, one) => f.Group(one, static (f, one) => new ConnectedClient(
-                f.Int64(one.Session), f.Text(one.Remote), f.Int64(one.ForMs), f.Int32(one.Watches)))),
+                f.Int64(one.Session), f.Text(one.Remote), f.Int64(one.ForMs), f.Int32(one.Watches),
+                f.TextOrNull(one.Logins), f.Int32(one.Rate), f.Int32(one.LocalTimeoutMs)))),
             f.List(m.Due, static (f, one) => f.Group(one, static (f, one) => new SessionDue(f.Int64(one.Session), f.Int64(one.InMs)))))
             {
                 ListsWatches = f.Flag(m.ListsWatches), OmittedWatches = f.Int32(m.OmittedWatches),
                 Watches = f.List(m.Watches, static (f, one) => f.Group(one, static (f, one) => new SessionWatch(
                     f.Int64(one.Session), f.Text(one.Path), (Tree.WatchKind)f.Int32((int)one.Kinds)))),
+                HasRates = f.Flag(m.HasRates), OmittedClients = f.Int32(m.OmittedClients),
+                Expired = f.List(m.Expired, static (f, one) => f.Group(one, static (f, one) => new ExpiredSession(
+                    f.Int64(one.Id), f.Int64(one.AtMs), f.Int32(one.TimeoutMs), f.Choice(one.Cause),
+                    f.Int32(one.Ephemerals), f.Text(one.Address), f.Int32(one.Server), f.Text(one.Logins),
+                    f.Int64(one.SilentMs), f.Int64(one.DisconnectedMs), f.Flag(one.IsLocal)))),
             }),
     ]);
 
