@@ -93,6 +93,8 @@ internal sealed class Round(FaultMode mode, int seed, TimeSpan faultTime, string
             Report("the scheduled backups are intact", problem);
         // Added last, because a stall is no reason to skip the other checks.
         _violations.AddRange(progress);
+        foreach (var server in servers)
+            if (server.FindLogFlood() is { } flood) Report("no log is flooded", $"server {server.Id}: {flood}");
         Count(tally, clients);
         foreach (var writer in writers) writer.Count(tally);
         foreach (var server in servers)

@@ -178,6 +178,9 @@ internal sealed class ServerProcess(
         }
     }
 
+    /// <summary>Describes a flood of lines in its log; null if there is none.</summary>
+    public string? FindLogFlood() => LogFlood.Find(File.ReadAllText(Log));
+
     /// <summary>The end of its log.</summary>
     public string Tail() => string.Join('\n', File.ReadLines(Log).TakeLast(15));
 

@@ -76,6 +76,8 @@ public class MembersTests
 
         public string Address => $"akka.tcp://zab@127.0.0.1:{akka}";
 
+        public string Log => _process?.Output ?? "";
+
         public void Start(string member)
         {
             var config = Path.Combine(folder, $"{id}.conf");
@@ -147,6 +149,7 @@ public class MembersTests
                 var there = await client.GetChildrenAsync("/written", ReadConsistency.Linearizable);
                 Assert.Empty(writer.Acknowledged.Except(there.Names));
             }
+            LogFlood.AssertNone(newcomers.Select(newcomer => newcomer.Log));
         }
         finally
         {

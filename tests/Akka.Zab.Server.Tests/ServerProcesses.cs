@@ -128,7 +128,8 @@ public sealed class ServerProcesses : IAsyncDisposable, IAsyncLifetime
         foreach (var id in servers)
         {
             await this[id].DisposeAsync();
-            _unsupervised.Remove(id);
+            _unsupervised.Remove(id, out var killed);
+            LogFlood.AssertNone(killed!.Output);
         }
     }
 
@@ -186,13 +187,21 @@ public sealed class ServerProcesses : IAsyncDisposable, IAsyncLifetime
         reports => reports.All(report => report.Serves) && reports.Count(report => report.Leads) == 1,
         TimeSpan.FromSeconds(60));
 
-    public string Log(int server) => File.ReadAllText(Path.Combine(Folder, $"{server}", "server.log"));
+    public string Log(int server) => File.ReadAllText(LogFile(server));
+
+    string LogFile(int server) => Path.Combine(Folder, $"{server}", "server.log");
 
     public async ValueTask DisposeAsync()
     {
         if (_dev is not null) await _dev.DisposeAsync();
         foreach (var server in _unsupervised.Values) await server.DisposeAsync();
+        string[] logs =
+        [
+            .. _unsupervised.Values.Select(server => server.Output),
+            .. Enumerable.Range(1, Servers).Where(id => File.Exists(LogFile(id))).Select(Log),
+        ];
         Directory.Delete(Folder, recursive: true);
+        LogFlood.AssertNone(logs);
     }
 
     Task IAsyncLifetime.InitializeAsync() => Task.CompletedTask;

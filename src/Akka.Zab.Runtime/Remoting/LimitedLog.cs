@@ -7,7 +7,7 @@ namespace Akka.Zab.Client.Remoting;
 /// then at doubling intervals with the number of suppressed lines. There is no timer, so callers report a condition
 /// for as long as it lasts. Thread-safe.
 /// </summary>
-internal sealed class LimitedLog(ILoggingAdapter log, TimeProvider time)
+internal sealed class LimitedLog(Action<LogLevel, Exception?, string> write, TimeProvider time)
 {
     /// <summary>Further kinds share one limit.</summary>
     public const int MaxKinds = 50;
@@ -23,6 +23,11 @@ internal sealed class LimitedLog(ILoggingAdapter log, TimeProvider time)
     private readonly Dictionary<string, Kind> _kinds = [];
     private readonly Kind _overflow = new();
 
+    public LimitedLog(ILoggingAdapter log, TimeProvider time)
+        : this((level, cause, line) => log.Log(level, cause, "{0}", line), time)
+    {
+    }
+
     public TimeSpan FirstInterval { get; init; } = TimeSpan.FromMinutes(1);
 
     public TimeSpan MaxInterval { get; init; } = TimeSpan.FromHours(1);
@@ -35,11 +40,13 @@ internal sealed class LimitedLog(ILoggingAdapter log, TimeProvider time)
 
     public void Write(LogLevel level, string kind, string text, Exception? cause = null)
     {
-        if (Admit(kind, text) is { } line) log.Log(level, cause, "{0}", line);
+        if (Admit(kind, text) is { } line) write(level, cause, line);
     }
 
     /// <summary>Logs at INFO that a condition has ended, if a line has reported it since its last end.</summary>
-    public void End(string kind, string text)
+    /// <param name="kind">The condition.</param>
+    /// <param name="text">Null for no line, if another condition replaces this one.</param>
+    public void End(string kind, string? text)
     {
         long suppressed;
         lock (_kinds)
@@ -49,7 +56,7 @@ internal sealed class LimitedLog(ILoggingAdapter log, TimeProvider time)
             (state.IsReported, state.Interval) = (false, FirstInterval);
             if (state.Restarts++ < MaxRestarts) state.Lines = 0;
         }
-        log.Info("{0}", WithCount(text, suppressed));
+        if (text is not null) write(LogLevel.InfoLevel, null, WithCount(text, suppressed));
     }
 
     /// <summary>Records an occurrence, and returns the line for the caller to write; null if none is due.</summary>

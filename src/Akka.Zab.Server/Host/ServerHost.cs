@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.Hosting;
 using Akka.Zab.Server.Configuration;
 using Akka.Zab.Server.Host.ClusterMembership;
@@ -111,6 +112,7 @@ internal static class ServerHost
     static async Task<ServerSystem> RestartAsync(
         ServerPlan plan, ClusterPlan cluster, KnownNodes knownNodes, HttpPort? http, CancellationToken stop)
     {
+        var log = new LimitedLog(static (_, _, line) => Console.WriteLine(line), TimeProvider.System);
         while (true)
         {
             try
@@ -120,7 +122,11 @@ internal static class ServerHost
             catch (Exception e) when (e is not (OutOfMemoryException or DamagedDataException))
             {
                 stop.ThrowIfCancellationRequested();
-                Console.WriteLine($"This server could not restart its actor system, and retries in {_pause.TotalSeconds} s: {Refusals.Sentence(e)}");
+                var reason = Refusals.Sentence(e);
+                log.Warn(
+                    reason,
+                    $"This server could not restart its actor system, and retries every {_pause.TotalSeconds} s: "
+                    + reason);
                 await Task.Delay(_pause, stop).ConfigureAwait(false);
             }
         }

@@ -135,11 +135,14 @@ internal sealed class ServerSystem
         {
             PortGuard? guard = null;
             var disconnects = new DisconnectLogFilter(peer => guard?.IsServer(peer) ?? true);
+            ActorSystem? system = null;
+            var reconnects = new ReconnectLogFilter(line => system?.EventStream.Publish(line), TimeProvider.System);
+            var isDebug = "DEBUG".Equals(config.GetString("akka.loglevel"), StringComparison.OrdinalIgnoreCase);
             var setup = ActorSystemSetup.Create(
                 BootstrapSetup.Create().WithConfig(config),
-                new LogFilterSetup([disconnects, new ReconnectLogFilter(TimeProvider.System)]),
+                new LogFilterSetup(isDebug ? [disconnects] : [disconnects, reconnects]),
                 stores);
-            var system = ActorSystem.Create(plan.SystemName, setup);
+            system = ActorSystem.Create(plan.SystemName, setup);
             guard = GuardedTransport.GuardOf(system);
             return system;
         }

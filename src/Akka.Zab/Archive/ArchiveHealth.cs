@@ -1,4 +1,5 @@
 using Akka.Event;
+using Akka.Zab.Client.Remoting;
 
 namespace Akka.Zab.Archive;
 
@@ -8,10 +9,10 @@ internal sealed class ArchiveHealth(ArchiveSettings settings, Action<LogLevel, s
     /// <summary>How long one file operation may take before it counts as a failure.</summary>
     public static readonly TimeSpan StallTimeout = TimeSpan.FromMinutes(1);
 
-    private static readonly TimeSpan EvictionLogInterval = TimeSpan.FromHours(1);
+    private readonly LimitedLog conditions =
+        new((level, _, line) => log(level, line), settings.Time) { FirstInterval = TimeSpan.FromHours(1) };
 
     private long failures, evictions;
-    private long? evictionLoggedAt;
     private volatile BaseSchedule? newest;
     private string? failure;
     private volatile Contents contents = new(0, null);
@@ -38,19 +39,19 @@ internal sealed class ArchiveHealth(ArchiveSettings settings, Action<LogLevel, s
 
     public void Log(LogLevel level, string message) => log(level, $"{Subject}: {message}");
 
-    /// <summary>Counts a failure, and logs it unless it continues the previous one.</summary>
+    /// <summary>Counts a failure, and logs it when it starts and then every hour.</summary>
     public void Failed(
         string reason, string summary = "writing failed, and will be retried; clients are still served.")
     {
         Interlocked.Increment(ref failures);
-        if (Interlocked.Exchange(ref failure, reason) is null)
-            Log(LogLevel.WarningLevel, $"{summary} {reason}");
+        Volatile.Write(ref failure, reason);
+        conditions.Warn(nameof(Failed), $"{Subject}: {summary} {reason}");
     }
 
     public void Succeeded()
     {
         if (Interlocked.Exchange(ref failure, null) is not null)
-            Log(LogLevel.InfoLevel, "writing works again.");
+            conditions.End(nameof(Failed), $"{Subject}: writing works again.");
     }
 
     public void Scheduled(BaseSchedule schedule) => newest = schedule;
@@ -61,10 +62,9 @@ internal sealed class ArchiveHealth(ArchiveSettings settings, Action<LogLevel, s
         Interlocked.Increment(ref evictions);
         if (settings.IsBackup)
             Interlocked.Increment(ref failures);
-        if (evictionLoggedAt is { } at && settings.Time.GetElapsedTime(at) < EvictionLogInterval)
-            return;
-        evictionLoggedAt = settings.Time.GetTimestamp();
-        Log(LogLevel.WarningLevel, $"deleted the oldest {bytes} bytes early, to leave room for the journal. "
+        conditions.Warn(
+            nameof(Evicted),
+            $"{Subject}: deleted the oldest {bytes} bytes early, to leave room for the journal. "
             + (settings.IsBackup ? "Move akka.zab.backup.folder to another disk, or free space." : "Free disk space."));
     }
 

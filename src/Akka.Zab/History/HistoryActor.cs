@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.Replica;
 using Akka.Zab.Tree;
 
@@ -16,6 +17,7 @@ internal sealed class HistoryActor : UntypedPersistentActor
     private readonly HistorySettings settings;
     private readonly IActorRef replica;
     private readonly ILoggingAdapter log = Context.GetLogger();
+    private readonly LimitedLog retries = new(Context.GetLogger(), TimeProvider.System);
     private readonly JournalState state;
     private readonly JournalReplay replay;
     private readonly AppendMonitor appends;
@@ -125,13 +127,14 @@ internal sealed class HistoryActor : UntypedPersistentActor
                 snapshots.OnCostEstimated(estimate);
                 break;
             case SnapshotWriter.Written written when snapshots.IsCurrent(written.Snapshot.Number):
+                retries.End("snapshot", "Snapshots can be written again.");
                 RecordSnapshot(written.Snapshot);
                 break;
             case SnapshotWriter.Failed failed when snapshots.IsCurrent(failed.Number):
                 snapshots.OnWriteFailed();
-                log.Warning(
-                    "The snapshot of '{0}' could not be written, and will be retried: {1}",
-                    PersistenceId, failed.Reason);
+                retries.Warn(
+                    "snapshot",
+                    $"The snapshot of '{PersistenceId}' could not be written, and will be retried: {failed.Reason}");
                 break;
             case SaveSnapshotFailure { Cause: LostRowsException lost }:
                 log.Warning("{0} This server writes a new snapshot.", lost.Message);
@@ -179,9 +182,10 @@ internal sealed class HistoryActor : UntypedPersistentActor
                 });
                 break;
             case DeleteMessagesFailure failure:
-                log.Warning(
-                    "The journal of '{0}' before the snapshot could not be deleted: {1}",
-                    PersistenceId, failure.Cause.Message);
+                retries.Warn(
+                    "deletion",
+                    $"The journal of '{PersistenceId}' before the snapshot could not be deleted: "
+                    + failure.Cause.Message);
                 break;
         }
     }

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
+using Akka.Zab.Client.Remoting;
 
 namespace Akka.Zab.History;
 
@@ -10,9 +11,8 @@ namespace Akka.Zab.History;
 /// </summary>
 internal sealed class SnapshotCleaner(IActorRef store, string persistenceId, TimeSpan retry) : UntypedActor, IWithTimers
 {
-    private readonly ILoggingAdapter log = Context.GetLogger();
+    private readonly LimitedLog log = new(Context.GetLogger(), TimeProvider.System);
     private readonly Queue<int> numbers = new();
-    private bool failing;
 
     /// <param name="store">The snapshot store.</param>
     /// <param name="persistenceId">The persistence id of the journal.</param>
@@ -34,16 +34,16 @@ internal sealed class SnapshotCleaner(IActorRef store, string persistenceId, Tim
                     DeleteNext();
                 break;
             case DeleteSnapshotsSuccess:
-                failing = false;
                 numbers.Dequeue();
+                if (numbers.Count == 0)
+                    log.End(nameof(Delete), "The old snapshots are deleted.");
                 DeleteNext();
                 break;
             case DeleteSnapshotsFailure failure:
-                if (!failing)
-                    log.Warning(
-                        "The old snapshot {0} could not be deleted, and takes up space: {1} Retrying every {2} s.",
-                        numbers.Peek(), failure.Cause.Message, retry.TotalSeconds);
-                failing = true;
+                log.Warn(
+                    nameof(Delete),
+                    $"The old snapshot {numbers.Peek()} could not be deleted, and takes up space: "
+                    + $"{failure.Cause.Message} Retrying every {retry.TotalSeconds} s.");
                 // Move it to the back, so that it does not block the others.
                 numbers.Enqueue(numbers.Dequeue());
                 Timers.StartSingleTimer(TryAgain.Instance, TryAgain.Instance, retry);

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Event;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.History;
 using Akka.Zab.Journal;
 using Microsoft.Data.Sqlite;
@@ -14,6 +15,8 @@ namespace Akka.Zab.Hosting;
 /// </summary>
 internal sealed class MemberStores : Setup, IDisposable
 {
+    private static readonly TimeSpan SlowOpen = TimeSpan.FromSeconds(10);
+
     private Config defaults = ZabSettings.Reference;
     private string? damage;
     private string? risk;
@@ -34,7 +37,7 @@ internal sealed class MemberStores : Setup, IDisposable
     /// <summary>Opens the stores, and waits while the disk is full or the database is unavailable.</summary>
     /// <param name="settings">The member.</param>
     /// <param name="config">The configuration of its actor system.</param>
-    /// <param name="log">Receives the reason for the wait, once.</param>
+    /// <param name="log">Receives the reason for the wait, at long intervals.</param>
     /// <param name="stop">Cancels the wait.</param>
     /// <param name="journalled">The tree, if this process has just written it. Its files need no verification.</param>
     /// <exception cref="DamagedDataException">The files are damaged, and no other server has the data.</exception>
@@ -42,10 +45,14 @@ internal sealed class MemberStores : Setup, IDisposable
     public static async Task<MemberStores> OpenAsync(
         ZabSettings settings, Config config, Action<string> log, CancellationToken stop, EarlyTree? journalled = null)
     {
+        var waits = new LimitedLog((_, _, line) => log(line), TimeProvider.System);
         for (var isFirst = true; ; isFirst = false)
         {
             try
             {
+                using var slow = settings.Journal.IsPostgres
+                    ? TimeProvider.System.CreateTimer(_ => ReportSlowOpen(), null, SlowOpen, SlowOpen)
+                    : null;
                 if (settings.Journal.IsPostgres)
                     PostgresDatabase.RequirePrimary(settings.Journal);
                 var stores = Open(settings, config, isFirst ? journalled : null);
@@ -57,14 +64,19 @@ internal sealed class MemberStores : Setup, IDisposable
             catch (ConfigurationException e) when (DatabaseLoss.IsTransient(e))
             {
                 journalled?.Stop();
-                if (isFirst)
-                {
-                    log($"{e.Message.TrimEnd('.')}. This server waits, and tries again every second. "
-                        + "If the disk is full, free some space.");
-                }
+                var advice = DatabaseLoss.IsOfServer(e)
+                    ? "Check the database server and the connection to it."
+                    : "If the disk is full, free some space.";
+                waits.Warn(
+                    e.Message, $"{e.Message.TrimEnd('.')}. This server waits, and tries again every second. {advice}");
                 await Task.Delay(DatabaseLoss.Pause, stop).ConfigureAwait(false);
             }
         }
+
+        void ReportSlowOpen() => waits.Warn(
+            nameof(SlowOpen),
+            "This server is still waiting for PostgreSQL. Check that the database is reachable, and that its "
+            + "synchronous standby, if it has one, is up.");
     }
 
     /// <summary>Starts to read the newest snapshot; returns null unless the store is a SQLite file.</summary>

@@ -22,6 +22,10 @@ internal static class DatabaseLoss
         _ => IsTransient(e.InnerException),
     };
 
+    /// <summary>True if the error concerns a database server, and not a local file.</summary>
+    public static bool IsOfServer(Exception? e) => e is (DbException and not SqliteException) or SocketException
+        || (e is not null && IsOfServer(e.InnerException));
+
     /// <summary>True if the error is a unique key violation.</summary>
     public static bool IsDuplicate(Exception? e) => e switch
     {

@@ -1,5 +1,6 @@
 using Akka.Event;
 using Akka.Persistence.Sql.Config;
+using Akka.Zab.Client.Remoting;
 using Npgsql;
 
 namespace Akka.Zab.Journal;
@@ -10,6 +11,8 @@ namespace Akka.Zab.Journal;
 /// <param name="postgres">The connection string, if the database is PostgreSQL.</param>
 internal sealed class DatabaseRetry(ILoggingAdapter log, CancellationToken stopped, string? postgres = null)
 {
+    private readonly LimitedLog outages = new(log, TimeProvider.System);
+
     /// <summary>The connection string of a store in PostgreSQL; null for other databases.</summary>
     public static string? PostgresOf<TTable>(IProviderConfig<TTable> store) =>
         StoreSettings.NamesPostgres(store.ProviderName) ? store.ConnectionString : null;
@@ -21,14 +24,14 @@ internal sealed class DatabaseRetry(ILoggingAdapter log, CancellationToken stopp
             try
             {
                 var result = await action().ConfigureAwait(false);
-                if (logged is not null) log.Info("The database is available again.");
+                if (logged is not null) outages.End(logged, "The database is available again.");
                 return result;
             }
             catch (Exception e) when (DatabaseLoss.IsRetried(e) && !stopped.IsCancellationRequested)
             {
                 var reason = Reason(e);
-                if (reason != logged)
-                    log.Warning("The database is unavailable: {0}. Retrying now, and then every second.", reason);
+                if (logged is not null && reason != logged) outages.End(logged, null);
+                outages.Warn(reason, $"The database is unavailable: {reason}. Retrying now, and then every second.");
                 // The first retry is immediate, because often only a pooled connection was closed.
                 if (logged is not null)
                     await Task.Delay(DatabaseLoss.Pause, stopped).ConfigureAwait(false);

@@ -8,6 +8,7 @@ using Akka.Persistence.Sql.Config;
 using Akka.Persistence.Sql.Journal.Dao;
 using Akka.Persistence.Sql.Journal.Types;
 using Akka.Zab.Client.Dispatch;
+using Akka.Zab.Client.Remoting;
 using Microsoft.Data.Sqlite;
 
 namespace Akka.Zab.Journal;
@@ -28,7 +29,7 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
     private readonly JournalConfig config;
     private readonly ByteArrayJournalSerializer serializer;
     private readonly ExtendedActorSystem system = (ExtendedActorSystem)Context.System;
-    private readonly ILoggingAdapter log = Context.GetLogger();
+    private readonly LimitedLog log = new(Context.GetLogger(), TimeProvider.System);
     private readonly Queue<Work> works = new();
     private readonly Queue<WriteMessages> held = new();
     private readonly Func<bool> hasWork;
@@ -102,11 +103,10 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
         }
         catch (SqliteException e) when (DatabaseLoss.IsTransient(e))
         {
-            if (held.Count == 0)
-                log.Warning(
-                    "The journal {0} cannot be written now: {1}. No write is acknowledged until it can. Retrying " +
-                    "every second. If the disk is full, free some space.",
-                    DataSource, e.Message.TrimEnd('.'));
+            log.Warn(
+                "write",
+                $"The journal {DataSource} cannot be written now: {e.Message.TrimEnd('.')}. No write is acknowledged "
+                + "until it can. Retrying every second. If the disk is full, free some space.");
             return false;
         }
         catch (Exception e)
@@ -138,7 +138,7 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
         }
 
         Timers.Cancel(TryAgain.Instance);
-        log.Info("The journal can be written again.");
+        log.End("write", "The journal can be written again.");
     }
 
     /// <summary>Serializes the events. An atomic write whose adapter or serializer fails is rejected alone.</summary>
@@ -231,25 +231,24 @@ internal sealed class SqliteJournal : WriteJournalBase, IWithTimers
     /// </summary>
     private IEnumerable<NextStep> ReadWithRetries(Action read)
     {
-        for (var isLogged = false; !TryRead(read, isLogged); isLogged = true)
+        while (!TryRead(read))
             yield return NextStep.Later;
     }
 
-    private bool TryRead(Action read, bool isLogged)
+    private bool TryRead(Action read)
     {
         try
         {
             read();
-            if (isLogged)
-                log.Info("The journal can be read again.");
+            log.End("read", "The journal can be read again.");
             return true;
         }
         catch (SqliteException e) when (DatabaseLoss.IsTransient(e))
         {
-            if (!isLogged)
-                log.Warning(
-                    "The journal {0} cannot be read now: {1}. Retrying every second. If the disk is full, free some space.",
-                    DataSource, e.Message.TrimEnd('.'));
+            log.Warn(
+                "read",
+                $"The journal {DataSource} cannot be read now: {e.Message.TrimEnd('.')}. Retrying every second. "
+                + "If the disk is full, free some space.");
             return false;
         }
     }

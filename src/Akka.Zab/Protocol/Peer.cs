@@ -121,16 +121,24 @@ internal sealed class Peer : UntypedActor, IWithTimers
     /// </param>
     /// <param name="cause">Why, for the console.</param>
     /// <param name="departure">What this server has concluded from silence.</param>
+    /// <param name="refusedBy">A leader that is joined again only after a pause; 0 for none.</param>
     public void Look(
         string reason, Vote preferred = default, PeerEventKind cause = PeerEventKind.ServiceEnded,
-        Departure departure = default)
+        Departure departure = default, int refusedBy = 0)
     {
         if (Serving.IsServing)
+        {
             events.Add(cause, role!.Leader, successor: preferred.Leader, reason: reason);
-        Host.Log.Info("Server {0}: looking for a leader: {1}", world.Self, reason);
+            Host.Log.Info("Server {0}: looking for a leader: {1}", world.Self, reason);
+        }
+        else
+        {
+            Host.LogAttempt($"looking for a leader: {reason}");
+        }
+
         Serving.OnNoLeader(reason);
         Backoff.OnElection();
-        BeginRole(new Looking(this, preferred, departure.Excluded), departure.Silence);
+        BeginRole(new Looking(this, preferred, departure.Excluded, refusedBy), departure.Silence);
     }
 
     /// <summary>Joins a leader.</summary>

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.Metrics;
 using Akka.Zab.Replica;
 using Akka.Zab.Tree;
@@ -16,6 +17,7 @@ internal sealed class PeerHost
     private readonly IActorContext actor;
     private readonly IWithTimers timerOwner;
     private readonly PeerClock clock;
+    private readonly LimitedLog attempts;
     private int rolesEnded;
 
     public PeerHost(PeerContext context, IActorContext actor, IWithTimers timerOwner)
@@ -29,6 +31,8 @@ internal sealed class PeerHost
             Repeater = new HeartbeatRepeater(time, times, context.Settings.SyncTimeout, Me, schedule);
         }
         Log = actor.GetLogger();
+        Conditions = new LimitedLog(Log, context.Time ?? TimeProvider.System);
+        attempts = new LimitedLog(Log, context.Time ?? TimeProvider.System) { LinesPerInterval = 5 };
         Filter = new PeerFilter(this, context.Secrets, actor.System, Log);
     }
 
@@ -39,6 +43,9 @@ internal sealed class PeerHost
     public MemberMetrics Metrics => Context.Metrics;
 
     public ILoggingAdapter Log { get; }
+
+    /// <summary>The log for conditions that last, also across roles.</summary>
+    public LimitedLog Conditions { get; }
 
     /// <summary>Authenticates and validates the messages of other servers.</summary>
     public PeerFilter Filter { get; }
@@ -67,6 +74,17 @@ internal sealed class PeerHost
             return;
         clock.HasHeartbeat = true;
         Timers.StartPeriodicTimer(PeerTimer.Heartbeat, PeerTimer.Heartbeat, times.Check);
+    }
+
+    /// <summary>Logs a step of an election or a join. Lines that differ only in numbers share a limit.</summary>
+    /// <param name="text">The step.</param>
+    /// <param name="server">The learner that it concerns, which gets its own limit; 0 for none.</param>
+    public void LogAttempt(string text, int server = 0)
+    {
+        if (!Log.IsInfoEnabled)
+            return;
+        var words = text.Split(' ').Where(static word => !word.Any(char.IsAsciiDigit));
+        attempts.Info($"{server} {string.Join(' ', words)}", $"Server {Context.Self}: {text}");
     }
 
     public IActorRef Spawn(Props props) => actor.ActorOf(props);

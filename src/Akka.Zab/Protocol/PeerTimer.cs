@@ -32,4 +32,7 @@ internal enum PeerTimer
 
     /// <summary>Leading: the server is about to stop, and no follower has caught up in time.</summary>
     TransferTimeout,
+
+    /// <summary>Looking: the pause after a refused join is over.</summary>
+    Refused,
 }

@@ -59,7 +59,7 @@ internal sealed class ServingState(PeerHost host, PeerEvents events, Func<PeerRo
     /// </summary>
     public void AnnounceReadOnly()
     {
-        Log.Info("Server {0}: serves read-only clients while it looks for a leader", Self);
+        Host.LogAttempt("serves read-only clients while it looks for a leader");
         IsReadOnly = true;
         Periods.Release();
         Publish(new ServingChanged(role().Name, role().Leader, role().Epoch, Serving: false)

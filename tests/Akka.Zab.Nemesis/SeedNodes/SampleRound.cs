@@ -39,6 +39,7 @@ internal sealed class SampleRound(SampleSite site)
             var faults = new SampleFaults(site, random, stableAfter).All[..(duration > TimeSpan.Zero ? ^0 : 1)];
             random.Shuffle(faults);
             await new SampleRound(site).RunAsync(faults);
+            LogFlood.AssertNone(site.ServerLogs);
         }
         while (running.Elapsed < duration);
     }

@@ -34,6 +34,9 @@ internal sealed class SampleSite : IAsyncDisposable
 
     public bool HasRunTwice => _started.Sum(started => Conflicts(started.Process)) > _conflictsOnResuming;
 
+    public IEnumerable<string> ServerLogs =>
+        _started.Where(started => Servers.Contains(started.Host)).Select(started => started.Process.Output);
+
     public ZabProcess this[int host] => _latest[host];
 
     public bool IsRunning(int host) => _latest.TryGetValue(host, out var process) && !process.HasExited;

@@ -140,8 +140,10 @@ public sealed class PostgresTests : IDisposable
         var settings = ZabSettings.Read(Configuration());
         _server.Value.Stop();
         var said = new TaskCompletionSource<string>();
-        var waiting = MemberStores.OpenAsync(settings, Configuration(), said.SetResult, CancellationToken.None);
+        var waiting = MemberStores.OpenAsync(
+            settings, Configuration(), line => said.TrySetResult(line), CancellationToken.None);
         Assert.Contains("akka.zab.journal.connection-string cannot be used", await said.Task.WaitAsync(Patience));
+        Assert.DoesNotContain("disk", await said.Task);
         Assert.False(waiting.IsCompleted);
 
         _server.Value.Restart();

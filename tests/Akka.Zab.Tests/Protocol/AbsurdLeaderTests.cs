@@ -69,6 +69,9 @@ public class AbsurdLeaderTests : FollowerTest
         var vote = new Vote(Leader, Zxid.Of(99, 1), 99);
         Vote(2, vote, round: 1, ServerRole.Following);
         Vote(Leader, vote, round: 1, ServerRole.Leading);
+        // The pause does not follow a message that the filter has rejected.
+        if (Status().Role == ServerRole.Looking)
+            Time.Advance(Settings.Tick / 2);
         link = Next<FollowerInfo>(Leader).Link;
         sent = 0;
         Send(new LeaderInfo(link, ++sent, ProtocolVersion.Current, 5));

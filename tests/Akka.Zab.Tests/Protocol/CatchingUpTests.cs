@@ -94,7 +94,7 @@ public class CatchingUpTests : FollowerTest
         Send(new SyncSnapshot(link, ++sent, Tree.LastZxid, false, damaged));
 
         AssertLooking();
-        Assert.Equal(0, JoinAgain().ChunksHeld);
+        Assert.Equal(0, JoinAgain(Settings.Tick / 2).ChunksHeld);
     }
 
     [Fact]
@@ -116,13 +116,14 @@ public class CatchingUpTests : FollowerTest
         new(link, ++sent, Tree.LastZxid, chunk == Chunks.Length - 1, Chunks[chunk]);
 
     /// <summary>Looks for a leader, finds the same, and joins it once more.</summary>
-    private AckEpoch JoinAgain()
+    private AckEpoch JoinAgain(TimeSpan pause = default)
     {
         Told(Leader);
         var round = Told(2).OfType<Notification>().Last().Round;
         var vote = new Vote(Leader, Zxid.Of(99, 1), 99);
         Vote(2, vote, round);
         Vote(Leader, vote, round);
+        Time.Advance(pause);
         link = Next<FollowerInfo>(Leader).Link;
         sent = 0;
         Send(new LeaderInfo(link, ++sent, ProtocolVersion.Current, 5));

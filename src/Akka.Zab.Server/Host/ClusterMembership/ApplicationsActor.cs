@@ -4,6 +4,7 @@ using Akka.Cluster;
 using Akka.Event;
 using Akka.Remote;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.Hosting;
 using Akka.Zab.Protocol;
 using Akka.Zab.Remoting;
@@ -30,6 +31,7 @@ internal sealed class ApplicationsActor : ReceiveActor, IWithTimers
 
     readonly Cluster.Cluster _cluster = Cluster.Cluster.Get(Context.System);
     readonly ILoggingAdapter _log = Context.GetLogger();
+    readonly LimitedLog _conditions = new(Context.GetLogger(), TimeProvider.System);
     readonly Heartbeats _heartbeats = Heartbeats.Of(Cluster.Cluster.Get(Context.System));
     readonly ClusterArbiter _arbiter = new();
     readonly Evidence _outside = new();
@@ -285,9 +287,10 @@ internal sealed class ApplicationsActor : ReceiveActor, IWithTimers
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            _log.Warning(
-                "The list of application nodes cannot be saved, so this server may not find them after a restart: {0}",
-                e.Message);
+            _conditions.Warn(
+                nameof(Save),
+                "The list of application nodes cannot be saved, so this server may not find them after a restart: "
+                + e.Message);
         }
     }
 

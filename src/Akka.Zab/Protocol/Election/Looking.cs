@@ -11,7 +11,8 @@ namespace Akka.Zab.Protocol;
 /// <param name="peer">The peer.</param>
 /// <param name="preferred">Whom to vote for at first if nothing speaks against it; nobody's vote for no preference.</param>
 /// <param name="excluded">A server that the first round does without; 0 for none.</param>
-internal sealed class Looking(Peer peer, Vote preferred = default, int excluded = 0) : PeerRole(peer)
+/// <param name="refusedBy">A leader that is joined only after half a tick; 0 for none.</param>
+internal sealed class Looking(Peer peer, Vote preferred = default, int excluded = 0, int refusedBy = 0) : PeerRole(peer)
 {
     private const int RepeatsBetweenExplanations = 30;
 
@@ -30,6 +31,8 @@ internal sealed class Looking(Peer peer, Vote preferred = default, int excluded 
         // Who has not followed the ensemble, or never did, has nothing to show. A restored tree still has its sessions.
         if (Settings.ReadOnlyAfter is { } delay && Membership.Active.Has(Self) && !History.AwaitsRecovery)
             Host.Timers.StartSingleTimer(PeerTimer.ReadOnly, PeerTimer.ReadOnly, delay);
+        if (refusedBy != 0)
+            Host.Timers.StartSingleTimer(PeerTimer.Refused, PeerTimer.Refused, Settings.Tick / 2);
         Begin(preferred, excluded == 0 ? default : new ServerSet(excluded));
     }
 
@@ -61,6 +64,10 @@ internal sealed class Looking(Peer peer, Vote preferred = default, int excluded 
                 break;
             case PeerTimer.Repeat:
                 OnRepeat();
+                break;
+            case PeerTimer.Refused:
+                refusedBy = 0;
+                Evaluate();
                 break;
             case PeerTimer.Round:
                 OnRoundTimeout();
@@ -214,6 +221,8 @@ internal sealed class Looking(Peer peer, Vote preferred = default, int excluded 
             Membership.Latest.Quorum, Membership.Active.Quorum, Votes.ConfigHint?.Quorum);
         if (running is not null && !Votes.Unreachable.Contains(running.Sender))
         {
+            if (running.Sender == refusedBy)
+                return;
             Election.JoinRound(running.Round, running.Vote);
             Peer.Follow(running.Sender);
             return;
@@ -241,7 +250,7 @@ internal sealed class Looking(Peer peer, Vote preferred = default, int excluded 
             Begin(); // The others voted for what it was before it lost its history; a new round tells them.
         else if (leader == Self)
             Peer.Lead(Election.Result);
-        else if (!Votes.Unreachable.Contains(leader))
+        else if (!Votes.Unreachable.Contains(leader) && leader != refusedBy)
             Peer.Follow(leader);
     }
 

@@ -43,11 +43,12 @@ internal sealed class EpochNegotiation(
     {
         if (Refusal(info) is { } reason)
         {
-            Log.Warning("Server {0}: refuses server {1}: {2}", Self, info.Server, reason);
+            Host.Conditions.Warn($"refuses {info.Server}", $"Server {Self}: refuses server {info.Server}: {reason}");
             sender.Tell(new LinkBroken(info.Link, reason), Host.Me);
             return;
         }
 
+        Host.Conditions.End($"refuses {info.Server}", $"Server {Self}: no longer refuses server {info.Server}");
         votes.Reached(info.Server);
         votes.SawEpoch(info.AcceptedEpoch);
         if (Epoch != 0 && info.AcceptedEpoch > Epoch)
@@ -116,6 +117,7 @@ internal sealed class EpochNegotiation(
         UnanimousRecovery.IsSafe(membership, servers, learners.Eligible().And(servers));
 
     /// <summary>Why a server may not join; null if it may.</summary>
+    // Each reason contains "server ID ", by which the learner knows to pause before it retries.
     private string? Refusal(FollowerInfo info)
     {
         if (ProtocolVersion.InCommon(info.OldestVersion, info.Version) == 0)

@@ -78,10 +78,10 @@ internal sealed class Leading : PeerRole
         // A single server stays asleep until a learner joins.
         if (Membership.Voters.Count > 1)
             Host.StartHeartbeat();
-        Log.Info("Server {0}: elected in round {1}", Self, Peer.Election.Round);
+        Host.LogAttempt($"elected in round {Peer.Election.Round}");
         if (bootstrap.AwaitsAllVoters)
         {
-            Log.Info("Server {0}: waits for every server, because some have lost their data", Self);
+            Host.LogAttempt("waits for every server, because some have lost their data");
             learners.NotifyAbsent(Votes.FullOpinion);
         }
 

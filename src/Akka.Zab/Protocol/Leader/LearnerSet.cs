@@ -1,6 +1,5 @@
 using System.Runtime.Serialization;
 using Akka.Actor;
-using Akka.Event;
 using Akka.Zab.Client.Codecs;
 
 namespace Akka.Zab.Protocol;
@@ -110,7 +109,7 @@ internal sealed class LearnerSet(
     {
         if (!byLink.ContainsKey(learner.Link))
             return;
-        Log.Info("Server {0}: disconnects server {1}: {2}", Self, learner.Server, reason);
+        Host.LogAttempt($"disconnects server {learner.Server}: {reason}", learner.Server);
         Remove(learner);
         learner.Send(new LinkBroken(learner.Link, reason));
         LoseSupport(learner.Server);

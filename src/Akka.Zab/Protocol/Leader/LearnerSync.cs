@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Event;
 using Akka.Zab.History;
 using Akka.Zab.Tree;
 
@@ -226,9 +225,10 @@ internal sealed class LearnerSync(
 
     private void SendSnapshot(LearnerLink learner, ZnodeTree tree)
     {
-        Log.Info(
-            "Server {0}: sends server {1} the snapshot at {2}, starting at chunk {3}", Self, learner.Server,
-            Zxid.Text(tree.LastZxid), learner.ChunksHeld);
+        Host.LogAttempt(
+            $"sends server {learner.Server} the snapshot at {Zxid.Text(tree.LastZxid)}, "
+            + $"starting at chunk {learner.ChunksHeld}",
+            learner.Server);
         snapshots.Put(tree, Host.Now);
         learner.WasSentSnapshot = true;
         var sync = learner.Sync!;

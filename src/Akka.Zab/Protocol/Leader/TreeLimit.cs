@@ -8,10 +8,7 @@ namespace Akka.Zab.Protocol;
 /// <param name="own">The leader's own limit, in bytes.</param>
 internal sealed class TreeLimit(int self, long own)
 {
-    private static readonly TimeSpan WarnEvery = TimeSpan.FromMinutes(1);
-
     private readonly Dictionary<int, long> reported = [];
-    private TimeSpan? warnedAt;
 
     /// <summary>The lowest limit in bytes, and the server that has it.</summary>
     public (long Bytes, int Server) Lowest { get; private set; } = (own, self);
@@ -36,13 +33,8 @@ internal sealed class TreeLimit(int self, long own)
         }
     }
 
-    /// <summary>The warning for a refused write; null if there was one within the last minute.</summary>
-    public string? WarningAt(TimeSpan now, long treeBytes)
-    {
-        if (now - warnedAt < WarnEvery)
-            return null;
-        warnedAt = now;
-        return FormattableString.Invariant(
+    /// <summary>The warning for a refused write.</summary>
+    public string Warning(long treeBytes) =>
+        FormattableString.Invariant(
             $"refuses writes that grow the tree, with the error -1: the tree takes {treeBytes / 1048576.0:0.0#} MiB, and the limit of server {Lowest.Server} is {Lowest.Bytes / 1048576.0:0.0#} MiB (akka.zab.memory.max-tree). Delete znodes, or give the servers more memory.");
-    }
 }

@@ -1,4 +1,3 @@
-using Akka.Event;
 using Akka.Zab.Client;
 using Akka.Zab.Tree;
 
@@ -164,7 +163,6 @@ internal sealed class WriteProcessor(
     private void ReportFullTree(Proposer proposer)
     {
         Host.Metrics.WritesOverTreeLimit.Add(1);
-        if (treeLimit.WarningAt(Host.Now, proposer.Footprint) is { } warning)
-            Log.Warning("Server {0}: {1}", Self, warning);
+        Host.Conditions.Warn(nameof(TreeLimit), $"Server {Self}: {treeLimit.Warning(proposer.Footprint)}");
     }
 }

@@ -156,7 +156,7 @@ internal sealed class Following : PeerRole
         {
             case LeaderInfo info when Phase == JoinPhase.Joining:
                 if (join.OnLeaderInfo(info) is { } refusal)
-                    Peer.Look(refusal);
+                    Peer.Look(refusal, refusedBy: Leader);
                 break;
             case SyncDiff diff when Phase == JoinPhase.CatchingUp:
                 join.OnDiff(diff);
@@ -243,7 +243,7 @@ internal sealed class Following : PeerRole
         }
         catch (SerializationException invalid)
         {
-            Peer.Look($"a message from server {Leader} is invalid: {invalid.Message}");
+            Peer.Look($"a message from server {Leader} is invalid: {invalid.Message}", refusedBy: Leader);
         }
     }
 
@@ -264,7 +264,7 @@ internal sealed class Following : PeerRole
         }
         catch (InvalidDataException invalid)
         {
-            Peer.Look($"a message from server {Leader} is invalid: {invalid.Message}");
+            Peer.Look($"a message from server {Leader} is invalid: {invalid.Message}", refusedBy: Leader);
         }
     }
 
@@ -275,7 +275,11 @@ internal sealed class Following : PeerRole
             ? default
             : new Vote(broken.Successor, History.LastZxid, History.CurrentEpoch);
         var cause = broken.Reason == LinkBroken.Stopping ? PeerEventKind.LeaderStopping : PeerEventKind.ServiceEnded;
-        Peer.Look($"server {Leader} ended the link: {broken.Reason}", preferred, cause);
+        // The message has no code for a refusal, but only a refusal names the learner.
+        var isRefusal = Phase == JoinPhase.Joining
+            && broken.Reason.Contains($"server {Self} ", StringComparison.Ordinal);
+        Peer.Look(
+            $"server {Leader} ended the link: {broken.Reason}", preferred, cause, refusedBy: isRefusal ? Leader : 0);
     }
 
     private void OnUpToDate(UpToDate upToDate)

@@ -1,0 +1,53 @@
+using Akka.Event;
+using Akka.Zab.Protocol;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Tests.Protocol;
+
+public class RefusedJoinTests : FollowerTest
+{
+    [Theory]
+    [InlineData("server 1 is not a member of the ensemble")]
+    [InlineData("the data of server 1 belongs to another ensemble")]
+    [InlineData("server 1 speaks version 1 of the protocol, this one version 2")]
+    public void A_refused_server_pauses_before_each_retry_and_logs_only_the_first(string reason)
+    {
+        var log = CreateTestProbe();
+        Sys.EventStream.SetLogLevel(LogLevel.InfoLevel);
+        Elect();
+        Sys.EventStream.Subscribe(log, typeof(Info));
+
+        for (var i = 0; i < 10; i++)
+        {
+            Send(new LinkBroken(link, reason));
+            Announce(Leader, follower: 2);
+            Assert.Empty(Told(Leader).OfType<FollowerInfo>());
+
+            Time.Advance(Settings.Tick / 2);
+            link = Next<FollowerInfo>(Leader).Link;
+        }
+
+        log.ReceiveN(5);
+        ExpectNothing(log);
+    }
+
+    [Theory]
+    [InlineData("server 1 is not a member of the ensemble", 2, Leader)]
+    [InlineData("this server does not lead", Leader, 2)]
+    public void An_election_is_not_delayed(string reason, int leader, int follower)
+    {
+        Elect();
+
+        Send(new LinkBroken(link, reason));
+        Announce(leader, follower);
+
+        Assert.Single(Told(leader).OfType<FollowerInfo>());
+    }
+
+    private void Announce(int leader, int follower)
+    {
+        var vote = new Vote(leader, Zxid.Of(99, 1), 99);
+        Vote(follower, vote, state: ServerRole.Following);
+        Vote(leader, vote, state: ServerRole.Leading);
+    }
+}

@@ -1,0 +1,34 @@
+using Akka.Event;
+using Akka.Zab.Client;
+using Akka.Zab.Sessions;
+using Akka.Zab.Tree;
+
+namespace Akka.Zab.Tests.Sessions;
+
+public sealed class AuditLogTests : ActorTest
+{
+    [Fact]
+    public void Every_repeated_change_and_action_is_logged_during_a_flood_of_failed_logins()
+    {
+        var bus = new LoggingBus();
+        bus.SetLogLevel(LogLevel.InfoLevel);
+        bus.Subscribe(TestActor, typeof(Info));
+        var audit = new AuditLog(new BusLogging(bus, "audit", GetType(), DefaultLogMessageFormatter.Instance));
+
+        for (var i = 0; i < 200; i++)
+        {
+            audit.LogFailedLogin("op", "127.0.0.1:5");
+            audit.LogWrite(new Delete("/a"), DoneReply.Instance, 1, Identities.None, "127.0.0.1:5");
+            audit.LogAction(["digest:op"], "127.0.0.1:5", "snapshot", "success");
+            audit.TellEnd(1, ["/b"]);
+
+            if (i < 20) Expect("operation=login");
+            Expect("operation=delete");
+            Expect("operation=snapshot");
+            Expect("znode=/b");
+        }
+
+        void Expect(string field) =>
+            FishForMessage<Info>(entry => $"{entry.Message}".Contains(field, StringComparison.Ordinal));
+    }
+}
