@@ -23,6 +23,7 @@ public sealed class ZooKeeperPort : IExtension
 
     readonly ZabSettings _settings;
     readonly Task<MemberActors> _member;
+    readonly HealthMonitor _health;
     readonly DateTime _openedAt = DateTime.UtcNow;
     readonly ClientPort? _port; // null while it is being opened
     readonly Lazy<Task> _stopped;
@@ -32,6 +33,7 @@ public sealed class ZooKeeperPort : IExtension
         var zab = Zab.Get(system);
         _settings = zab.Settings;
         _member = zab.Actors;
+        _health = zab.Health;
         // Programs read Endpoint at once, and count on the exception that says that the port is taken. So the port is open
         // when this ends. It waits for no actor and no thread, but may wait for the addresses of a name, and for a folder
         // of certificates to be read.
@@ -111,6 +113,8 @@ public sealed class ZooKeeperPort : IExtension
             var watches = await member.Replica.Ask<WatchesOfSessions>(new GetWatches(), _patience).ConfigureAwait(false);
             server = server with { Watches = watches.Watches };
         }
+        if (word == FourLetterWord.Diag)
+            return server with { States = await _health.SurveyAsync(server.Peer).ConfigureAwait(false) };
         if (word == FourLetterWord.Dirs)
         {
             return server with

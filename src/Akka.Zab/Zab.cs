@@ -54,6 +54,11 @@ public sealed class Zab : IExtension
             Metrics = new MemberMetrics(Settings.ServerId);
             Archives = new MemberArchives(Settings, Metrics.Meter, Logging.GetLogger(system, typeof(Zab)));
             SlowLog = new SlowLog(Logging.GetLogger(system, typeof(Zab)), TimeProvider.System);
+            Health = new HealthMonitor(system, Settings, Archives);
+            Settings = Settings with
+            {
+                History = Settings.History with { Pauses = Health.Pauses, OnSlowness = Health.Local.OnSlowness },
+            };
             var supervisor = system.SystemActorOf(
                 ZabSupervisor.Props(Settings, Metrics, Archives, SlowLog, _state, _actors), ZabSupervisor.Name);
             folder.JournalLock?.Lost.PipeTo(supervisor, success: static reason => new HistoryFailed(reason));
@@ -61,9 +66,11 @@ public sealed class Zab : IExtension
         }
         catch
         {
+            Health?.Pauses.Dispose();
             stores.Dispose();
             throw;
         }
+        _ = Health.RunAsync(Actors, WhenStopped);
         if (OwnerOnly.IsOpenToOthers(folder.Path))
         {
             Logging.GetLogger(system, typeof(Zab)).Warning(
@@ -107,6 +114,8 @@ public sealed class Zab : IExtension
     internal MemberMetrics Metrics { get; }
 
     internal MemberArchives Archives { get; }
+
+    internal HealthMonitor Health { get; }
 
     /// <summary>The member's history; null if it is off.</summary>
     internal HistoryArchive? Archive => Archives.History;

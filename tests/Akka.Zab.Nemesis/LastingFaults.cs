@@ -1,3 +1,4 @@
+using Akka.Zab.Health;
 using Akka.Zab.Simulation.Checking;
 
 namespace Akka.Zab.Nemesis;
@@ -20,6 +21,7 @@ internal sealed class LastingFaults(
     static readonly TimeSpan _timeout = TimeSpan.FromMinutes(2);
 
     readonly Random _random = new(seed);
+    readonly DiagnosisCheck _diagnosis = new(servers, log);
     int _nextClient = firstClient;
 
     /// <summary>Divides the time among the faults of the seed, and returns the violations.</summary>
@@ -32,7 +34,20 @@ internal sealed class LastingFaults(
             tally.AddFault($"{fault}", 1);
             violations.AddRange(await RunAsync(fault, faultTime / faults.Length, tally));
         }
-        return violations;
+        await BreakLinkAsync();
+        return [.. violations, .. _diagnosis.Violations];
+    }
+
+    /// <summary>Two followers need no link for replication, so only the diagnosis shows that it is broken.</summary>
+    async Task BreakLinkAsync()
+    {
+        using var timeout = new CancellationTokenSource(_timeout);
+        var leader = await ChooseAsync(hitsLeader: true, timeout.Token);
+        int[] followers = [.. servers.Except([leader]).Select(server => server.Id)];
+        network.Cut(followers[0], followers[1]);
+        await _diagnosis.ExpectAsync(followers, FindingKind.BrokenLink);
+        await network.HealAllAsync();
+        await _diagnosis.ExpectHealthyAsync();
     }
 
     async Task<Violation[]> RunAsync(LastingFault fault, TimeSpan duration, Tally tally)
@@ -50,7 +65,7 @@ internal sealed class LastingFaults(
             // A write through every server shows that the previous fault is over.
             await Task.WhenAll(probes.Select(probe => probe.StartAsync(timeout.Token)));
             await CalmDownAsync();
-            var target = await ChooseAsync(fault, timeout.Token);
+            var target = await ChooseAsync(fault.HitsLeader, timeout.Token);
             var writers = probes.Where(probe => probe.Writes && probe.Home != target).ToArray();
             // The other clients stay at their servers, so that the writes measure the servers and not a reconnection.
             foreach (var probe in probes.Where(probe => probe.Home == target)) probe.AllowServers(servers);
@@ -68,11 +83,13 @@ internal sealed class LastingFaults(
                 CpuWait = cpu.Measure(),
             };
             tally.AddWork("faults on an overloaded machine", period.IsOverloaded ? 1 : 0);
+            await _diagnosis.ExpectAsync(fault.Kind, target.Id);
             await HealAsync(fault.Kind, target);
 
             // A client learns of an expiry only when it reaches a server that serves.
             await Task.WhenAll(probes.Select(probe => probe.SyncAsync()));
             var events = log.Events;
+            await _diagnosis.ExpectHealthyAsync();
             var longest = writers.Max(writer => Progress.LongestWithoutWrite(events, writer.Id, period));
             Console.WriteLine(
                 $"  {period.Fault}: at most {longest.TotalSeconds:f1} s without a write "
@@ -96,13 +113,13 @@ internal sealed class LastingFaults(
         while (Progress.ElectionsInARow(log.Events) > 1 && log.Now < until) await Task.Delay(1000);
     }
 
-    async Task<ServerProcess> ChooseAsync(LastingFault fault, CancellationToken timeout)
+    async Task<ServerProcess> ChooseAsync(bool hitsLeader, CancellationToken timeout)
     {
         for (var follower = _random.Next(servers.Count - 1); ; await Task.Delay(50, timeout))
         {
             var leads = await Task.WhenAll(servers.Select(server => server.LeadsAsync()));
             if (leads.Count(leader => leader) != 1) continue;
-            return servers.Where((_, i) => leads[i] == fault.HitsLeader).ElementAt(fault.HitsLeader ? 0 : follower);
+            return servers.Where((_, i) => leads[i] == hitsLeader).ElementAt(hitsLeader ? 0 : follower);
         }
     }
 

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using System.Text;
 
 namespace Akka.Zab.Nemesis;
 
@@ -162,19 +163,22 @@ internal sealed class ServerProcess(
     }
 
     /// <summary>True if the server answers <c>srvr</c>, and the answer contains the text.</summary>
-    async Task<bool> AnswersAsync(string text)
+    async Task<bool> AnswersAsync(string text) => (await AskAsync("srvr")).Contains(text, StringComparison.Ordinal);
+
+    /// <summary>Returns the answer to a four-letter word; empty if there is none.</summary>
+    public async Task<string> AskAsync(string word)
     {
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(2));
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         try
         {
             using var answer = new StreamReader(await ConnectAsync(socket, timeout.Token));
-            await answer.BaseStream.WriteAsync("srvr"u8.ToArray(), timeout.Token);
-            return (await answer.ReadToEndAsync(timeout.Token)).Contains(text, StringComparison.Ordinal);
+            await answer.BaseStream.WriteAsync(Encoding.ASCII.GetBytes(word), timeout.Token);
+            return await answer.ReadToEndAsync(timeout.Token);
         }
         catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
         {
-            return false;
+            return "";
         }
     }
 

@@ -8,7 +8,12 @@ public partial class FoldersTests
     private static readonly Dictionary<string, string[]> MayUse = new()
     {
         ["Offline"] = ["Hosting", "Protocol", "History", "Replica", "Archive", "Tree", "Journal"],
-        ["Hosting"] = ["Sessions", "Queries", "Remoting", "Protocol", "History", "Replica", "Archive", "Tree", "Journal", "Metrics"],
+        ["Hosting"] =
+        [
+            "Sessions", "Queries", "Remoting", "Health", "Protocol", "History", "Replica", "Archive", "Tree", "Journal",
+            "Metrics",
+        ],
+        ["Health"] = ["Protocol", "History"],
         ["Remoting"] = ["Protocol"],
         ["Sessions"] = ["Queries", "Protocol", "Replica", "Tree", "Metrics"],
         ["Queries"] = ["Replica", "Archive", "Tree"],

@@ -1,6 +1,5 @@
 using Akka.Zab.Admin;
 using Akka.Zab.Admin.Metrics;
-using Akka.Zab.Client.Remoting;
 using Akka.Zab.Hosting;
 using Akka.Zab.Protocol;
 using Akka.Zab.ZooKeeper.Words;
@@ -11,8 +10,6 @@ namespace Akka.Zab.Pages.Ensemble;
 internal sealed class LocalStatistics(PortContext context)
 {
     static readonly TimeSpan _diskInterval = TimeSpan.FromSeconds(30);
-
-    readonly DateTimeOffset _started = DateTimeOffset.UtcNow;
 
     ServerWarning[] _warnings = [];
     (long Used, long Size, DateTimeOffset At) _disk;
@@ -33,7 +30,7 @@ internal sealed class LocalStatistics(PortContext context)
         (P99, P50) = (Quantiles.Read(latency, 0.99), Quantiles.Read(latency, 0.5));
         Flush = Quantiles.Read(context.Metrics.TakeLatest("fsynctime"), 0.99);
         if (DateTimeOffset.UtcNow - _disk.At > _diskInterval) _disk = MeasureDisk(context.Member.Settings.DataFolder);
-        _warnings = [.. ReadCondition().Warnings(DateTimeOffset.UtcNow)];
+        _warnings = [.. context.Member.Health.Local.Warnings()];
     }
 
     /// <summary>Returns the current statistics; null if the member does not respond.</summary>
@@ -58,36 +55,9 @@ internal sealed class LocalStatistics(PortContext context)
         }, server);
     }
 
-    ServerCondition ReadCondition()
-    {
-        var (archives, ports) = (context.Member.Archives.Workers, TlsPorts.Of(context.System));
-        var backups = archives.FirstOrDefault(static archive => archive.Settings.IsBackup);
-        return new ServerCondition
-        {
-            BackupFailure = backups?.Health.Failure,
-            HistoryFailure = archives.FirstOrDefault(static archive => !archive.Settings.IsBackup)?.Health.Failure,
-            BackedUp = backups is null ? null : backups.Health.Newest ?? _started,
-            BackupPeriod = backups?.Settings.Every ?? default,
-            Certificates = [.. ports.OwnExpiry],
-            Authorities = [.. ports.AuthorityExpiry],
-            RefusedRenewals = [.. ports.Refusals],
-            FormerZooKeeper = MigrationAlarm.Of(context.System).Text,
-            DamagedFiles = StorageRepair.LastSetAside(context.Member.Settings),
-        };
-    }
-
     static long Microseconds(double? milliseconds) => milliseconds is { } value ? (long)(value * 1000) : -1;
 
-    static (long, long, DateTimeOffset) MeasureDisk(string folder)
-    {
-        try
-        {
-            var drive = new DriveInfo(folder);
-            return (drive.TotalSize - drive.AvailableFreeSpace, drive.TotalSize, DateTimeOffset.UtcNow);
-        }
-        catch (Exception e) when (e is IOException or ArgumentException or UnauthorizedAccessException)
-        {
-            return (0, 0, DateTimeOffset.UtcNow);
-        }
-    }
+    static (long, long, DateTimeOffset) MeasureDisk(string folder) => DiskSpace.Of(folder) is var (free, size)
+        ? (size - free, size, DateTimeOffset.UtcNow)
+        : (0, 0, DateTimeOffset.UtcNow);
 }

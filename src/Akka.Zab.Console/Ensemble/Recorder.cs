@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Zab.Admin;
 using Akka.Zab.Admin.Metrics;
+using Akka.Zab.Health;
 using Akka.Zab.Hosting;
 using Akka.Zab.Pages.Clients;
 using Akka.Zab.Protocol;
@@ -115,8 +116,9 @@ internal sealed class Recorder : IAsyncDisposable
         if (isDue) _own.Measure();
         if (await _own.ReportAsync().ConfigureAwait(false) is not var (self, server)) return;
         var ensemble = server.Peer.Ensemble;
+        var states = _context.Member.Health.SurveyAsync(server.Peer);
         await AskOthersAsync(ensemble, self.Server).ConfigureAwait(false);
-        var now = EnsembleState.Of(at, self, ensemble, _heard, _silent);
+        var now = EnsembleState.Of(at, self, ensemble, _heard, Diagnosis.Of(await states.ConfigureAwait(false)));
         _events.Update(now, server.Peer.Events);
         if (isDue) Record(now);
         (Server, Now) = (server, now);
@@ -181,7 +183,7 @@ internal sealed class Recorder : IAsyncDisposable
         }
         var down = now.Down.ToArray();
         Samples = Samples.Add(new Sample(
-            now.At, now.Leader, now.Epoch, down.Length == 0 ? "" : Heading.Named(down), now.Up,
+            now.At, now.Leader, now.Epoch, down.Length == 0 ? "" : Display.Servers(down), now.Up,
             seconds > 0 ? writes / seconds : 0, seconds > 0 ? requests / seconds : 0, _own.P99, _own.P50, _own.Flush));
         while (now.At - Samples[0].At > Timeline.Length) Samples = Samples.RemoveAt(0);
         _recorded = now;

@@ -112,6 +112,7 @@ internal sealed class SocketTransport : Akka.Remote.Transport.Transport
         }
         catch (Exception e) when (SendQueue.IsLost(e))
         {
+            System.EventStream.Publish(new ConnectFailed(remoteAddress, e.GetBaseException()));
             throw new InvalidAssociationException($"Cannot connect to {remoteAddress.Host}:{remoteAddress.Port}: {Reason(e)}.");
         }
     }

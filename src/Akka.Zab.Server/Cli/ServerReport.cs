@@ -16,6 +16,17 @@ internal sealed record ServerReport(string Address, string Role)
     public const string Unreachable = "unreachable";
     public const string TlsError = "TLS error";
 
+    /// <summary>The server id; null if it is unknown.</summary>
+    public int? Id { get; init; }
+
+    /// <summary>True if it serves, but is not a member.</summary>
+    public bool IsOutsider { get; init; }
+
+    /// <summary>False for ZooKeeper and releases before 0.6, which would log the word <c>diag</c> as an error.</summary>
+    public bool MayKnowDiag => Failure is null && (Version.Length == 0
+        || (Version.Split('-') is [_, "akka.zab", var own, ..] && System.Version.TryParse(own, out var release)
+            && release >= new Version(0, 6)));
+
     /// <summary>Why the server did not answer; null if it did.</summary>
     public string? Failure { get; init; }
 
@@ -75,11 +86,11 @@ internal sealed record ServerReport(string Address, string Role)
         .Select(static cause => $"{string.Join(", ", cause)}: {cause.Key}."));
 
     /// <summary>Names each server whose journal is stalled, and says what to do; null if there is none.</summary>
-    public static string? DescribeStalls(IEnumerable<ServerReport> reports)
+    public static string? DescribeStalls(IEnumerable<ServerReport> reports, bool advises = true)
     {
         var stalls = string.Concat(reports.Select(static report =>
             report.JournalStalledFor is { } time ? $"{report.Address}: {JournalStall.Describe(time)}. " : ""));
-        return stalls.Length == 0 ? null : stalls + JournalStall.Advice;
+        return stalls.Length == 0 ? null : advises ? stalls + JournalStall.Advice : stalls;
     }
 
     /// <summary>Names the servers without <c>acl.inherit</c> if others have it; null if all agree.</summary>

@@ -1,15 +1,12 @@
 using System.CommandLine;
-using System.Globalization;
-using System.Text.Json;
 using Akka.Zab.Client.Transport;
 using Akka.Zab.Server.Cli.Connections;
-using Akka.Zab.Server.Cli.Output;
 using Akka.Zab.Server.Cli.Status;
 using Spectre.Console;
 
 namespace Akka.Zab.Server.Cli;
 
-/// <summary><c>zab status</c>: prints the state of each server, and whether one of them can stop.</summary>
+/// <summary><c>zab status</c>: prints the diagnosis and each server's state, or whether one can stop.</summary>
 internal static class StatusCommand
 {
     public static Command Create()
@@ -20,8 +17,23 @@ internal static class StatusCommand
             Description = "Exit with 0 only if the other servers keep a quorum without this one. List all members in --servers.",
             HelpName = "ID",
         };
-        var json = new Option<bool>("--json") { Description = "Print JSON." };
-        var command = new Command("status", "Shows role, epoch, zxid, sessions, znodes and latency of each server.") { canStop, json };
+        var canWrite = new Option<bool>("--can-write")
+        {
+            Description = "Exit with 0 only if the ensemble is known to have a leader and a quorum that can write.",
+        };
+        var json = new Option<bool>("--json")
+        {
+            Description = "Print JSON: an array of servers. With --can-write, an object that also has the findings.",
+        };
+        var command = new Command("status", "Says what is wrong with the ensemble, and shows each server's state.")
+        {
+            canWrite, canStop, json,
+        };
+        command.Validators.Add(result =>
+        {
+            if (result.GetResult(canWrite) is { Implicit: false } && result.GetResult(canStop) is not null)
+                result.AddError("Use either --can-write or --can-stop.");
+        });
         foreach (var option in connection.For(logsIn: false, usesDefaultAcl: false)) command.Options.Add(option);
         command.SetAction((parsed, stop) =>
         {
@@ -29,19 +41,24 @@ internal static class StatusCommand
             var survey = new EnsembleSurvey(Addresses(connection.Servers(parsed)), tls, WordClient.DefaultTimeout(tls));
             return parsed.GetValue(canStop) is { } id
                 ? CheckStopAsync(survey, id, parsed.GetValue(json), stop)
-                : ShowAsync(survey, parsed.GetValue(json), stop);
+                : ShowAsync(survey, parsed.GetValue(canWrite), parsed.GetValue(json), stop);
         });
         return command;
     }
 
-    static async Task<int> ShowAsync(EnsembleSurvey survey, bool json, CancellationToken stop)
+    static async Task<int> ShowAsync(EnsembleSurvey survey, bool mustWrite, bool json, CancellationToken stop)
     {
         var (reports, split) = await survey.CompareAsync(stop);
-        if (json) WriteJson(writer => Write(writer, reports));
-        else WriteTable(reports);
+        var status = await survey.DiagnoseAsync(reports, split is not null, stop);
+        if (!json) Print(status);
+        else if (mustWrite) StatusJson.Print(status);
+        else StatusJson.Print(status.Reports);
         ReportFailures(reports, json);
         if (ServerReport.DescribeAclMismatch(reports) is { } mismatch) Console.Error.WriteLine($"warning: {mismatch}");
-        var problems = $"{split} {ServerReport.DescribeStalls(reports)}".Trim();
+        if (mustWrite && split is null) return status.Diagnosis.CanWrite == true ? ExitCode.Ok : ExitCode.Refused;
+        // The general advice would blur a finding's cause.
+        var stalls = ServerReport.DescribeStalls(reports, advises: json || status.Diagnosis.Findings.Count == 0);
+        var problems = $"{split} {stalls}".Trim();
         return problems.Length == 0 ? ExitCode.Ok : throw new RefusedException(problems);
     }
 
@@ -50,7 +67,7 @@ internal static class StatusCommand
         var members = await survey.MembersAsync(stop);
         var reports = members.Select(static member => member.Report).ToArray();
         var decision = StopDecision.Decide(id, members);
-        if (json) WriteJson(writer => Write(writer, decision, reports));
+        if (json) StatusJson.Print(decision, reports);
         ReportFailures(reports, json);
         if (!decision.CanStop) throw new RefusedException(decision.Reason);
         if (!json) Console.WriteLine(decision.Reason);
@@ -78,80 +95,23 @@ internal static class StatusCommand
         }
     }
 
-    static void WriteTable(ServerReport[] reports)
+    static void Print(EnsembleStatus status)
     {
-        var table = new Table().Border(TableBorder.Rounded);
-        table.AddColumns("Server", "Role", "Epoch", "Zxid", "Sessions", "Connections", "Znodes", "Latency min/avg/max");
-        foreach (var report in reports)
+        var (diagnosis, isTerminal) = (status.Diagnosis, !Console.IsOutputRedirected);
+        var width = isTerminal ? AnsiConsole.Profile.Width : int.MaxValue;
+        var colour = diagnosis.CanWrite != true ? Color.Red : diagnosis.Findings.Count > 0 ? Color.Yellow : Color.Green;
+        foreach (var line in StatusTable.Wrap("", $"{diagnosis.Verdict}. {diagnosis.Detail}", width))
         {
-            var role = report switch
-            {
-                { JournalStalledFor: not null } => $"[red]{report.Role}, journal stalled[/]",
-                { Leads: true } => $"[green]{report.Role}[/]",
-                { Serves: true } => report.Role,
-                _ => $"[red]{report.Role}[/]",
-            };
-            if (!report.Serves) table.AddRow(Markup.Escape(report.Address), role);
-            else
-                table.AddRow(
-                    Markup.Escape(report.Address), role, Text(report.Epoch), $"0x{report.Zxid:x}",
-                    Text(report.Sessions), Text(report.Connections), Text(report.Znodes), Latency(report));
+            if (isTerminal) AnsiConsole.Console.WriteLine(line, colour);
+            else Console.WriteLine(line);
         }
-        AnsiConsole.Write(table);
-    }
-
-    static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
-
-    static string Latency(ServerReport report) => string.Create(
-        CultureInfo.InvariantCulture,
-        $"{report.LatencyMinMs:0}/{report.LatencyAverageMs:0.0##}/{report.LatencyMaxMs:0} ms");
-
-    static void WriteJson(Action<Utf8JsonWriter> write)
-    {
-        using var output = StandardStreams.OpenOutput();
-        using (var writer = new Utf8JsonWriter(output, new JsonWriterOptions { Indented = true })) write(writer);
-        output.WriteByte((byte)'\n');
-    }
-
-    static void Write(Utf8JsonWriter writer, StopDecision decision, ServerReport[] reports)
-    {
-        writer.WriteStartObject();
-        writer.WriteBoolean("canStop", decision.CanStop);
-        writer.WriteString("reason", decision.Reason);
-        writer.WritePropertyName("servers");
-        Write(writer, reports);
-        writer.WriteEndObject();
-    }
-
-    static void Write(Utf8JsonWriter writer, ServerReport[] reports)
-    {
-        writer.WriteStartArray();
-        foreach (var report in reports) Write(writer, report);
-        writer.WriteEndArray();
-    }
-
-    static void Write(Utf8JsonWriter writer, ServerReport report)
-    {
-        writer.WriteStartObject();
-        writer.WriteString("server", report.Address);
-        writer.WriteString("role", report.Role);
-        writer.WriteBoolean("serving", report.Serves);
-        if (report.Failure is not null) writer.WriteString("error", report.Failure);
-        if (report.JournalStalledFor is { } stalledFor)
-            writer.WriteNumber("journalStalledSeconds", (long)stalledFor.TotalSeconds);
-        if (report.Serves)
-        {
-            writer.WriteNumber("epoch", report.Epoch);
-            writer.WriteString("zxid", $"0x{report.Zxid:x}");
-            writer.WriteNumber("sessions", report.Sessions);
-            writer.WriteNumber("connections", report.Connections);
-            writer.WriteNumber("outstanding", report.Outstanding);
-            writer.WriteNumber("znodes", report.Znodes);
-            writer.WriteNumber("latencyMinMs", report.LatencyMinMs);
-            writer.WriteNumber("latencyAverageMs", report.LatencyAverageMs);
-            writer.WriteNumber("latencyMaxMs", report.LatencyMaxMs);
-            writer.WriteString("version", report.Version);
-        }
-        writer.WriteEndObject();
+        string[] lines =
+        [
+            .. diagnosis.Findings.SelectMany(finding => StatusTable.Wrap("- ", $"{finding}", width)),
+            "",
+            .. StatusTable.Lines(status.Reports, width),
+            .. diagnosis.Past.SelectMany(past => StatusTable.Wrap("", past, width).Prepend("")),
+        ];
+        foreach (var line in lines) Console.WriteLine(line);
     }
 }

@@ -62,5 +62,6 @@ internal sealed record PortSettings(
     public static IReadOnlyList<FourLetterWord> WordsOf(IReadOnlyList<string> names, bool readOnlyMode = false)
         => [.. Enum.GetValues<FourLetterWord>().Where(word => word == FourLetterWord.Srvr
             || (word == FourLetterWord.Isro && readOnlyMode)
+            || (word == FourLetterWord.Diag && names.Contains("conf"))
             || names.Contains("*") || names.Contains(FourLetterWords.NameOf(word)))];
 }

@@ -1,3 +1,4 @@
+using Akka.Zab.Health;
 using Akka.Zab.History;
 using Akka.Zab.Protocol;
 using Akka.Zab.Replica;
@@ -80,6 +81,9 @@ internal sealed record ServerSnapshot(
 
     /// <summary>Of the process that this server is in, whatever else is in it.</summary>
     public GcStatistics Collector { get; init; }
+
+    /// <summary>For <c>diag</c>: this server's state, and those of the members that answer it.</summary>
+    public IReadOnlyList<ServerState> States { get; init; } = [];
 }
 
 /// <summary>How often the port refused something.</summary>

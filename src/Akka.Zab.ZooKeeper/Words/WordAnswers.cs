@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Reflection;
 using Akka.Zab.Client.Remoting;
+using Akka.Zab.Health;
 using Akka.Zab.Metrics;
 using Akka.Zab.Protocol;
 using Akka.Zab.Tree;
@@ -29,6 +30,8 @@ internal static class WordAnswers
         {
             case FourLetterWord.Ruok:
                 return "imok";
+            case FourLetterWord.Diag when server is not null:
+                return string.Concat(server.States.Select(ServerStateText.Of));
             case FourLetterWord.Envi:
                 return EnvironmentAnswer.Text;
             case FourLetterWord.Isro when server is { Peer.Serving: true }:

@@ -1,12 +1,19 @@
 using Akka.Event;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.Tree;
 
 namespace Akka.Zab.History;
 
-/// <summary>Records the metrics of journal appends, and logs the slow ones.</summary>
+/// <summary>
+/// Records the metrics of journal appends, and reports the slow ones. A pause of the process does not count, and the
+/// appends that have waited for one slow sync count as one.
+/// </summary>
 internal sealed class AppendMonitor(HistorySettings settings, ILoggingAdapter log)
 {
+    private readonly LimitedLog warnings = new(log, settings.Time);
     private int inFlight;
+    private int slowInRow;
+    private long slowEndedAt = long.MinValue, countedAt = long.MinValue;
 
     /// <summary>Counts a batch that is passed to the journal. Returns the timestamp for <see cref="End"/>.</summary>
     public long Begin(TxnBatch batch)
@@ -22,16 +29,36 @@ internal sealed class AppendMonitor(HistorySettings settings, ILoggingAdapter lo
     public void End(BatchAppended row, long startedAt)
     {
         inFlight--;
-        var took = settings.Time.GetElapsedTime(startedAt);
+        var now = settings.Time.GetTimestamp();
+        var took = settings.Time.GetElapsedTime(startedAt, now);
+        took = settings.Pauses?.WithoutPauses(took) ?? took;
         settings.Metrics.Stages.Written(row.LastZxid, took);
         if (settings.Metrics.Fsync.IsWanted)
             settings.Metrics.Fsync.Record(took);
-        if (took >= settings.SlowAppend)
+        if (startedAt >= slowEndedAt)
+            TrackSlowness(took, now);
+        if (took < settings.SlowAppend || startedAt < countedAt)
+            return;
+        countedAt = now;
+        settings.Metrics.SlowFsyncs.Add(1);
+        warnings.Warn(nameof(AppendMonitor), FormattableString.Invariant(
+            $"The journal took {took.TotalMilliseconds:0} ms to write {row.Size} bytes, up to {Zxid.Text(row.LastZxid)}."));
+    }
+
+    // A disk that is always slow hurts long before a single write deserves a warning.
+    private void TrackSlowness(TimeSpan took, long now)
+    {
+        const int Lasting = 3, Fraction = 10;
+        if (took >= settings.SlowAppend / Fraction)
         {
-            settings.Metrics.SlowFsyncs.Add(1);
-            log.Warning(
-                "The journal took {0:0} ms to write {1} bytes, up to {2}", took.TotalMilliseconds, row.Size,
-                Zxid.Text(row.LastZxid));
+            slowEndedAt = now;
+            if (++slowInRow >= Lasting)
+                settings.OnSlowness?.Invoke(took);
+        }
+        else if (slowInRow > 0)
+        {
+            slowInRow = 0;
+            settings.OnSlowness?.Invoke(TimeSpan.Zero);
         }
     }
 }

@@ -99,6 +99,12 @@ internal sealed record HistorySettings
     /// <summary>An append that takes longer is told in the log.</summary>
     public required TimeSpan SlowAppend { get; init; }
 
+    /// <summary>Knows the pauses of the process, which are not the journal's fault.</summary>
+    public PauseMonitor? Pauses { get; init; }
+
+    /// <summary>Is told how long appends take while all are slow, and zero afterwards.</summary>
+    public Action<TimeSpan>? OnSlowness { get; init; }
+
     /// <summary>Measures how long things take.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 

@@ -15,6 +15,7 @@ internal sealed class HealthProbeActor : ReceiveActor
         ((ExtendedActorSystem)Context.System).Provider is IClusterActorRefProvider ? Cluster.Cluster.Get(Context.System) : null;
 
     private Func<Cluster.Member, bool> _hears = static _ => true;
+    private Func<PeerStatus, string>? _describe;
     private bool _serving;
     private bool _withdrawn;
 
@@ -25,12 +26,16 @@ internal sealed class HealthProbeActor : ReceiveActor
         Receive<Withdraw>(_ => { _withdrawn = true; });
         Receive<Stay>(_ => { _withdrawn = false; });
         Receive<Hearing>(hearing => _hears = hearing.Hears);
+        Receive<Describing>(describing => _describe = describing.Describe);
         Receive<HealthProbe>(asked =>
         {
             // A server whose journal is stalled cannot take the place of one that restarts.
-            var report = Describe(asked.Node);
-            _ = JournalStall.AskAsync(peer).PipeTo(
-                Sender, Self, stalledFor => report with { Serves = report.Serves && stalledFor is null });
+            var (report, describe) = (Describe(asked.Node), _describe);
+            _ = JournalStall.AskStatusAsync(peer).PipeTo(Sender, Self, status => report with
+            {
+                Serves = report.Serves && status?.JournalStalledFor is null,
+                State = status is null ? null : describe?.Invoke(status),
+            });
         });
     }
 
@@ -45,18 +50,24 @@ internal sealed class HealthProbeActor : ReceiveActor
         ActorSystem system, IEnumerable<Protocol.Member> members, int node, TimeSpan timeout)
     {
         var answers = await Task.WhenAll(members.Select(async member =>
-        {
-            try
-            {
-                var target = system.ActorSelection($"{AddressOf(member, system)}/user/zab/{PublicPaths.HealthProbe}");
-                return (member.Id, Answer: (HealthReport?)await target.Ask<HealthReport>(new HealthProbe(node), timeout).ConfigureAwait(false));
-            }
-            catch (AskTimeoutException)
-            {
-                return (member.Id, Answer: null);
-            }
-        })).ConfigureAwait(false);
+            (member.Id,
+                Answer: await AskAsync(system, AddressOf(member, system), node, timeout).ConfigureAwait(false))))
+            .ConfigureAwait(false);
         return answers.Where(answer => answer.Answer is not null).ToDictionary(answer => answer.Id, answer => answer.Answer!);
+    }
+
+    /// <summary>Probes one server; returns null if it does not reply in time.</summary>
+    public static async Task<HealthReport?> AskAsync(ActorSystem system, Address server, int node, TimeSpan timeout)
+    {
+        try
+        {
+            var target = system.ActorSelection($"{server}/user/zab/{PublicPaths.HealthProbe}");
+            return await target.Ask<HealthReport>(new HealthProbe(node), timeout).ConfigureAwait(false);
+        }
+        catch (AskTimeoutException)
+        {
+            return null;
+        }
     }
 
     /// <summary>The address of another member's actor system.</summary>
@@ -80,6 +91,9 @@ internal sealed class HealthProbeActor : ReceiveActor
 
     /// <summary>From this process: report a node only while it answers this server's heartbeats.</summary>
     internal sealed record Hearing(Func<Cluster.Member, bool> Hears) : INoSerializationVerificationNeeded;
+
+    /// <summary>From this process: add this server's state to each report.</summary>
+    internal sealed record Describing(Func<PeerStatus, string> Describe) : INoSerializationVerificationNeeded;
 
     /// <summary>From this process: cancel the withdrawal.</summary>
     internal sealed record Stay;

@@ -44,8 +44,6 @@ internal static class HostGauges
 
     private static Measurement<long> Labelled(long value, string label, string text) => new(value, new KeyValuePair<string, object?>(label, text));
 
-    private sealed record DiskSpace(long Free, long Size);
-
     /// <summary>Measures on another thread, one query at a time, so that a hung network file system does not block all metrics.</summary>
     private sealed class Disk(string name, string folder)
     {
@@ -60,16 +58,6 @@ internal static class HostGauges
             return query.Wait(DiskTimeout) ? query.Result : null;
         }
 
-        private DiskSpace? Query()
-        {
-            try
-            {
-                return new DriveInfo(folder) is { TotalSize: > 0 and var size } drive ? new DiskSpace(drive.AvailableFreeSpace, size) : null;
-            }
-            catch (Exception e) when (e is IOException or ArgumentException or UnauthorizedAccessException)
-            {
-                return null;
-            }
-        }
+        private DiskSpace? Query() => DiskSpace.Of(folder);
     }
 }

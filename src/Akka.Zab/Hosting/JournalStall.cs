@@ -16,11 +16,15 @@ internal static class JournalStall
         FormattableString.Invariant($"its journal has been stalled for {(long)stalledFor.TotalSeconds} s");
 
     /// <summary>How long the journal has been stalled; null if it is not, or the peer is too busy to say.</summary>
-    public static async Task<TimeSpan?> AskAsync(IActorRef peer)
+    public static async Task<TimeSpan?> AskAsync(IActorRef peer) =>
+        (await AskStatusAsync(peer).ConfigureAwait(false))?.JournalStalledFor;
+
+    /// <summary>The peer's status; null if it is too busy to answer.</summary>
+    public static async Task<PeerStatus?> AskStatusAsync(IActorRef peer)
     {
         try
         {
-            return (await peer.Ask<PeerStatus>(new GetPeerStatus(), Timeout).ConfigureAwait(false)).JournalStalledFor;
+            return await peer.Ask<PeerStatus>(new GetPeerStatus(), Timeout).ConfigureAwait(false);
         }
         catch (AskTimeoutException)
         {

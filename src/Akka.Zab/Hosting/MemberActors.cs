@@ -16,6 +16,8 @@ internal sealed record MemberActors(
 
     /// <summary>The member's history; null if it is off.</summary>
     public HistoryArchive? Archive { get; init; }
+
+    public PeerDirectory? Directory { get; init; }
 }
 
 /// <summary>

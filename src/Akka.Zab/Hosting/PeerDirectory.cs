@@ -86,6 +86,9 @@ internal sealed class PeerDirectory : IPeerDirectory
     public int? ServerAt(Address? address) =>
         address is not null && _servers.TryGetValue(address, out var server) ? server : null;
 
+    /// <summary>The ids of the other servers, by their current addresses. Thread-safe.</summary>
+    public IReadOnlyDictionary<Address, int> Servers => _servers;
+
     private void Put(int server, Address address)
     {
         if (server == _self || (_addresses.TryGetValue(server, out var known) && known.Equals(address))) return;

@@ -124,7 +124,12 @@ internal sealed class ZabSupervisor : UntypedActor
         _reconnector = Start(
             Reconnector.Props(peer, () => _directory.Others, server => connections.Reset([server]), time),
             "reconnector");
-        var actors = new MemberActors(peer, history, replica, sessions, clients, _healthProbe) { Metrics = _metrics, Archive = _archives.History };
+        var actors = new MemberActors(peer, history, replica, sessions, clients, _healthProbe)
+        {
+            Metrics = _metrics,
+            Archive = _archives.History,
+            Directory = _directory,
+        };
         _ = new MemberGauges(_metrics, actors);
         HostGauges.Create(_metrics.Meter, _settings, Context.System);
         _started.SetResult(actors);

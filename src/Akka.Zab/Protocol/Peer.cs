@@ -298,6 +298,11 @@ internal sealed class Peer : UntypedActor, IWithTimers
             ReadOnly = Serving.IsReadOnly,
             Events = events.Latest,
             JournalStalledFor = History.Health.StalledFor,
+            JournalWaitsFor = History.Health.Waiting,
+            IsLoading = role is null,
+            Vote = History.Vote,
+            LeaderlessFor = Serving.LeaderlessFor,
+            ReadmittedAgo = Serving.ReadmittedAgo,
         };
         return role?.Describe(status) ?? status;
     }

@@ -1,4 +1,5 @@
 using Akka.Zab.Client;
+using Akka.Zab.History;
 using Akka.Zab.Replica;
 using Akka.Zab.Tree;
 
@@ -130,6 +131,19 @@ internal sealed record PeerStatus(
     /// For how long the journal has left a write waiting, if it is stalled; null while it is healthy.
     /// </summary>
     public TimeSpan? JournalStalledFor { get; init; }
+
+    /// <summary>The age of the journal's oldest pending command, also while that may take long.</summary>
+    public TimeSpan JournalWaitsFor { get; init; }
+
+    /// <summary>True until the journal has been read.</summary>
+    public bool IsLoading { get; init; }
+
+    public VoteState Vote { get; init; }
+
+    public TimeSpan LeaderlessFor { get; init; }
+
+    /// <summary>The time since this voter caught up after a start without its data; null if it had its data.</summary>
+    public TimeSpan? ReadmittedAgo { get; init; }
 
     /// <summary>The latest changes of leader and of connections, oldest first.</summary>
     public IReadOnlyList<PeerEvent> Events { get; init; } = [];

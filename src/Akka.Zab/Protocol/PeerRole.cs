@@ -1,6 +1,3 @@
-using Akka.Event;
-using Akka.Zab.Tree;
-
 namespace Akka.Zab.Protocol;
 
 /// <summary>
@@ -48,15 +45,4 @@ internal abstract class PeerRole(Peer peer) : PeerComponent(peer.Host)
 
     /// <summary>Adds what only this role knows to the peer's status.</summary>
     public virtual PeerStatus Describe(PeerStatus status) => status;
-
-    /// <summary>Whoever runs this server has to know that the ensemble does without it.</summary>
-    protected void WarnIfNoMember()
-    {
-        if (Membership.Active.Has(Self) || Membership.Active == Ensemble.Unknown)
-            return;
-        Log.Warning(
-            "Server {0}: is not a member of the ensemble (configuration {1}). It follows without a vote until a "
-            + "reconfiguration adds it. If it was removed, stop it.",
-            Self, Zxid.Text(Membership.Active.Version));
-    }
 }

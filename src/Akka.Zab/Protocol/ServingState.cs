@@ -7,6 +7,11 @@ namespace Akka.Zab.Protocol;
 internal sealed class ServingState(PeerHost host, PeerEvents events, Func<PeerRole> role) : PeerComponent(host)
 {
     private (TimeSpan At, string Reason)? withoutLeader;
+    private TimeSpan? readmittedAt;
+
+    public TimeSpan LeaderlessFor => Host.Now - withoutLeader?.At ?? TimeSpan.Zero;
+
+    public TimeSpan? ReadmittedAgo => Host.Now - readmittedAt;
 
     /// <summary>Decides whether held connections resume.</summary>
     public ServicePeriods Periods { get; } = new(host.Context.Settings.HoldsConnections);
@@ -18,6 +23,8 @@ internal sealed class ServingState(PeerHost host, PeerEvents events, Func<PeerRo
 
     /// <summary>Starts to measure the time without a leader. The first reason is kept.</summary>
     public void OnNoLeader(string reason) => withoutLeader ??= (Host.Now, reason);
+
+    public void OnReadmitted() => readmittedAt = Host.Now;
 
     /// <summary>Starts to serve clients under a leader.</summary>
     /// <param name="settledAt">As <see cref="UpToDate.SettledAt"/>; null if the leader does not settle writes.</param>

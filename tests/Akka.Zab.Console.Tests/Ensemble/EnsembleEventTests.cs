@@ -98,7 +98,8 @@ public sealed class EnsembleEventTests
         Member[] others = [.. Enumerable.Range(2, 3).Select(static id => new Member(id, MemberRole.Participant) { Host = "h" })];
         var state = States.Of(others, 2);
 
-        Assert.Equal((1, 3, 1), (state.Self, state.Up, state.Spare));
+        Assert.Equal((1, 3), (state.Self, state.Up));
+        Assert.Contains("one may fail", state.Diagnosis.Detail);
         Assert.NotEqual(0, state.Applied);
     }
 

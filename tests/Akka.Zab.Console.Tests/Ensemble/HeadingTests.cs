@@ -1,3 +1,4 @@
+using Akka.Zab.Health;
 using Akka.Zab.Pages.Ensemble;
 using Akka.Zab.Protocol;
 
@@ -23,15 +24,12 @@ public sealed class HeadingTests
     [Fact]
     public void A_server_with_a_stalled_journal_is_named_and_is_no_spare()
     {
-        var reports = States.Of(3, 2).Servers.ToDictionary(server => server.Id, server => (server.Last!, States.Noon));
-        reports[3] = (reports[3].Item1 with { JournalStalledForMs = 12_500 }, States.Noon);
-        var members = new Protocol.Ensemble([.. reports.Keys.Select(id => new Member(id, MemberRole.Participant))]);
+        var states = States.Reported([.. "123".Select(id => new Member(id - '0', MemberRole.Participant))], leader: 2);
+        states[2] = states[2] with { Storage = StorageFault.Stalled, StorageDelay = TimeSpan.FromSeconds(12.5) };
 
-        var state = EnsembleState.Of(States.Noon, reports[1].Item1, members, reports, new HashSet<int>());
+        var state = States.Of(3, 2) with { Diagnosis = Diagnosis.Of(states) };
 
-        var warning = Heading.OfStalled(Assert.Single(state.Stalled));
-        Assert.Equal("Server 3 cannot write", warning.Title);
-        Assert.StartsWith("Its journal has been stalled for 12 s", warning.More);
+        Assert.Equal("Server 3 cannot write: its journal has been stalled for 12 s", state.Findings.Single().What);
         Assert.EndsWith("if one more fails, writes stop.", Heading.Of(state).More);
     }
 
@@ -68,8 +66,8 @@ public sealed class HeadingTests
     {
         Member[] members = [new(1, MemberRole.Participant), new(2, MemberRole.Participant), new(3, MemberRole.Participant), new(4, MemberRole.Observer)];
 
-        Assert.Equal(1, States.Of(members, 2, 4).Spare);
-        Assert.Equal(0, States.Of(members, 2, 3).Spare);
+        Assert.Contains("one may fail", Heading.Of(States.Of(members, 2, 4)).More);
+        Assert.Contains("if one more fails", Heading.Of(States.Of(members, 2, 3)).More);
         Assert.Equal("Last. It does not vote", Advice.For(States.Of(members, 0, 2, 3, 4).Servers[3], States.Of(members, 0, 2, 3, 4)));
     }
 

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using Akka.Zab.Health;
 using Akka.Zab.Pages.Ensemble;
 using Akka.Zab.Protocol;
 
@@ -18,7 +20,7 @@ internal static class States
     /// <summary>The state of server 1 before it has found the ensemble to join.</summary>
     public static EnsembleState Unknown { get; } = EnsembleState.Of(
         Noon, new ServerStatistics(1, ServerRole.Looking, 0, 0, false, 0, 0, 0), Protocol.Ensemble.Unknown,
-        new Dictionary<int, (ServerStatistics, DateTimeOffset)>(), new HashSet<int>());
+        new Dictionary<int, (ServerStatistics, DateTimeOffset)>(), Diagnosis.Of([new(1, Protocol.Ensemble.Unknown)]));
 
     public static EnsembleState Of(Member[] members, int leader, params int[] down)
     {
@@ -33,6 +35,17 @@ internal static class States
         return EnsembleState.Of(
             Noon, told(1), new Protocol.Ensemble(members),
             members.Where(static member => member.Id != 1).ToDictionary(static member => member.Id, member => (told(member.Id), Noon)),
-            down.ToHashSet());
+            Diagnosis.Of(Reported(members, leader, down)));
     }
+
+    /// <summary>The states of the members that are up.</summary>
+    public static ServerState[] Reported(Member[] members, int leader, params int[] down) =>
+    [
+        .. members.Select(static member => member.Id).Except(down).Select(id => new ServerState(id, new(members))
+        {
+            Phase = leader == 0 ? ServerPhase.Looking : ServerPhase.Serving,
+            Leader = leader,
+            Contacts = down.ToImmutableDictionary(static other => other, static _ => Contact.Refused),
+        }),
+    ];
 }

@@ -1,3 +1,4 @@
+using Akka.Zab.Health;
 using Akka.Zab.Pages.Ensemble;
 using Akka.Zab.Protocol;
 

@@ -46,7 +46,7 @@ internal static class ServerMessages
         new CheckDigest(1, 2, 3),
         new TreeDigest(1, 2, 3, 4),
         new HealthProbe(1),
-        new HealthReport(true, true, true),
+        new HealthReport(true, true, true, "server\t1\n\n"),
         new GetStatistics(1),
         new ServerStatistics(1, ServerRole.Leading, 2, 3, true, 4, 5, 6)
         {

@@ -362,7 +362,8 @@ public class WordAnswersTests
     }
 
     [Theory]
-    [InlineData("*", 18)]
+    [InlineData("*", 19)]
+    [InlineData("conf", 3)]
     [InlineData("stat", 2)]
     [InlineData("none", 1)]
     public void The_white_list_names_words_or_all_of_them(string name, int count)

@@ -1,4 +1,5 @@
 using Akka.Zab.Client.Transport;
+using Akka.Zab.Health;
 using Akka.Zab.Server.Cli.Connections;
 
 namespace Akka.Zab.Server.Cli.Status;
@@ -9,7 +10,7 @@ namespace Akka.Zab.Server.Cli.Status;
 /// <param name="timeout">The timeout of each word.</param>
 internal sealed class EnsembleSurvey(IReadOnlyList<string> addresses, ClientTls? tls, TimeSpan timeout)
 {
-    const int CatchUpAttempts = 5;
+    const int CatchUpAttempts = 5, DiagnosisAttempts = 4;
     static readonly TimeSpan _catchUpPause = TimeSpan.FromMilliseconds(200);
     static readonly TimeSpan _confirmationPause = TimeSpan.FromMilliseconds(500);
 
@@ -30,6 +31,19 @@ internal sealed class EnsembleSurvey(IReadOnlyList<string> addresses, ClientTls?
             var split = EnsembleSplit.Find(await Task.WhenAll(serving.Select(async report =>
                 MemberReport.FromConf(report, needsConf ? (await ConfAsync(report, stop)).Text ?? "" : ""))));
             if (split is null || isRepeated) return (reports, split);
+            await Task.Delay(_confirmationPause, stop);
+        }
+    }
+
+    /// <summary>Diagnoses the ensemble. The servers need up to three seconds to find that another one is silent.</summary>
+    public async Task<EnsembleStatus> DiagnoseAsync(ServerReport[] reports, bool isSplit, CancellationToken stop)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            var surveys = await Task.WhenAll(reports.Select(async report =>
+                report.MayKnowDiag ? ServerStateText.Parse((await AskAsync(report, "diag", stop)).Text) : []));
+            var status = EnsembleStatus.Of(reports, surveys, isSplit);
+            if (status.IsSettled || attempt == DiagnosisAttempts) return status;
             await Task.Delay(_confirmationPause, stop);
         }
     }
@@ -55,6 +69,8 @@ internal sealed class EnsembleSurvey(IReadOnlyList<string> addresses, ClientTls?
         }));
     }
 
-    Task<WordAnswer> ConfAsync(ServerReport report, CancellationToken stop) =>
-        WordClient.AskAsync(ConnectString.ParseServer(report.Address), "conf", tls, timeout, stop);
+    Task<WordAnswer> ConfAsync(ServerReport report, CancellationToken stop) => AskAsync(report, "conf", stop);
+
+    Task<WordAnswer> AskAsync(ServerReport report, string word, CancellationToken stop) =>
+        WordClient.AskAsync(ConnectString.ParseServer(report.Address), word, tls, timeout, stop);
 }

@@ -14,10 +14,7 @@ namespace Akka.Zab.Protocol;
 /// <param name="refusedBy">A leader that is joined only after half a tick; 0 for none.</param>
 internal sealed class Looking(Peer peer, Vote preferred = default, int excluded = 0, int refusedBy = 0) : PeerRole(peer)
 {
-    private const int RepeatsBetweenExplanations = 30;
-
     private TimeSpan interval;
-    private int repeats;
 
     public override ServerRole Name => ServerRole.Looking;
 
@@ -26,7 +23,6 @@ internal sealed class Looking(Peer peer, Vote preferred = default, int excluded 
     public override void Enter()
     {
         interval = Settings.NotificationInterval;
-        WarnIfNoMember();
 
         // Who has not followed the ensemble, or never did, has nothing to show. A restored tree still has its sessions.
         if (Settings.ReadOnlyAfter is { } delay && Membership.Active.Has(Self) && !History.AwaitsRecovery)
@@ -208,11 +204,6 @@ internal sealed class Looking(Peer peer, Vote preferred = default, int excluded 
 
         Broadcast();
         Host.Timers.StartSingleTimer(PeerTimer.Repeat, PeerTimer.Repeat, interval);
-        if (interval == Settings.MaxNotificationInterval && repeats++ % RepeatsBetweenExplanations == 0
-            && StalledElection.Explain(Membership, Election.Heard, Election.WithVote) is { } explanation)
-        {
-            Log.Warning("Server {0}: there can be no leader yet: {1}", Self, explanation);
-        }
     }
 
     private void Evaluate()

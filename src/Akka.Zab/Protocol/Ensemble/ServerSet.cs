@@ -62,6 +62,8 @@ internal struct ServerSet : IEquatable<ServerSet>
         return servers;
     }
 
+    public readonly int[] ToArray() => Array.ConvertAll(ToBytes(), static id => (int)id);
+
     public readonly bool Equals(ServerSet other) => ((ReadOnlySpan<ulong>)words).SequenceEqual(other.words);
 
     public override readonly bool Equals(object? obj) => obj is ServerSet other && Equals(other);

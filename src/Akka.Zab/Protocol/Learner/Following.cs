@@ -304,8 +304,6 @@ internal sealed class Following : PeerRole
         if (Phase != JoinPhase.Serving || !History.Vote.HasVote())
             return;
         Log.Info("Server {0}: configuration {1} is now active", Self, Zxid.Text(ensemble.Version));
-        if (before.Has(Self))
-            WarnIfNoMember();
         if (before.Votes(Self) != ensemble.Votes(Self))
             Serving.Announce(true);
     }
@@ -364,7 +362,12 @@ internal sealed class Following : PeerRole
 
     private void RejoinAsVoter()
     {
-        Log.Info("Server {0}: has caught up with server {1}, and is eligible to vote", Self, Leader);
+        var votes = Membership.Active.Votes(Self);
+        Log.Info(
+            "Server {0}: has caught up with server {1}{2}", Self, Leader,
+            votes ? " after a start without its data, and is eligible to vote" : "");
+        if (votes)
+            Serving.OnReadmitted();
         isRejoining = true;
         Peer.Follow(Leader);
     }

@@ -19,11 +19,13 @@ internal sealed class PeerFilter
     private readonly ServerSecrets secrets;
     private readonly MessageAuthenticator? authenticator;
     private readonly LimitedLog log;
+    private readonly EventStream events;
 
     public PeerFilter(PeerHost host, ServerSecrets secrets, ActorSystem system, ILoggingAdapter log)
     {
         this.host = host;
         this.secrets = secrets;
+        events = system.EventStream;
         this.log = new LimitedLog(log, TimeProvider.System);
         if (secrets.Accepted.Count > 0)
             authenticator = new MessageAuthenticator(secrets.Accepted, ((ExtendedActorSystem)system).Provider.DefaultAddress);
@@ -101,6 +103,7 @@ internal sealed class PeerFilter
     {
         var from = sender.Path.Address;
         host.Metrics.ServersRefused.Add(1);
+        events.Publish(new SecretMismatch(from));
         log.Warn("no secret", $"The server at {from} is refused: it has no akka.zab.secret, and this one has one. Set the same secret on both.");
         // The reply makes the other server log the mismatch too.
         if (authenticator!.Knows(from))
@@ -110,6 +113,7 @@ internal sealed class PeerFilter
 
     private object? LackSecret(Address from)
     {
+        events.Publish(new SecretMismatch(from));
         log.Warn("secret", $"The server at {from} has an akka.zab.secret, and this one has none. They ignore each other until both have the same.");
         return null;
     }
@@ -117,6 +121,7 @@ internal sealed class PeerFilter
     private void OtherSecret(Address from)
     {
         host.Metrics.ServersRefused.Add(1);
+        events.Publish(new SecretMismatch(from));
         log.Warn(
             $"secret {from}", $"The server at {from} is refused: its akka.zab.secret differs from that of this server.");
     }

@@ -92,7 +92,8 @@ internal static class ServerMessageRegistry
         Of<TreeDigest>("digest/1", (f, m) => new(f.Int64(m.Link), f.Int64(m.Number), f.Int64(m.Zxid), f.Int64(m.Digest))),
 
         Of<HealthProbe>("how-do-you-stand/1", (f, m) => new(f.Int32(m.Node))),
-        Of<HealthReport>("standing/1", (f, m) => new(f.Flag(m.Serves), f.Flag(m.InCluster), f.Flag(m.SeesNode))),
+        Of<HealthReport>("standing/1", (f, m) => new(
+            f.Flag(m.Serves), f.Flag(m.InCluster), f.Flag(m.SeesNode), f.TextOrNull(m.State))),
         Of<GetStatistics>("tell-figures/1", (f, m) => new(f.Int32(m.Asker))),
         Of<ServerStatistics>("figures/1", (f, m) => new(
             f.Int32(m.Server), f.Choice(m.Role), f.Int32(m.Leader), f.Int32(m.Epoch), f.Flag(m.Serving), f.Int64(m.LastApplied),

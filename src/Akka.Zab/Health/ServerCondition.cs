@@ -1,7 +1,7 @@
 using Akka.Zab.Client.Remoting;
 using Akka.Zab.Protocol;
 
-namespace Akka.Zab.Pages.Ensemble;
+namespace Akka.Zab.Health;
 
 /// <summary>The state of a server's backups, certificates and files, which can be bad while it serves.</summary>
 internal sealed record ServerCondition

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Akka.Zab.Pages.Ensemble;
+namespace Akka.Zab;
 
 /// <summary>Formats numbers, times and lists for display.</summary>
 internal static class Display
@@ -62,6 +62,12 @@ internal static class Display
     /// <summary><c>1 server</c>, <c>3 servers</c>.</summary>
     public static string Count(long count, string one, string? many = null) =>
         $"{Number(count)} {(count == 1 ? one : many ?? one + "s")}";
+
+    /// <summary><c>server 1</c>, <c>servers 1 and 3</c>.</summary>
+    public static string Servers(IReadOnlyCollection<int> ids) =>
+        $"server{(ids.Count == 1 ? "" : "s")} {List(ids.Select(static id => $"{id}"))}";
+
+    public static string Capital(string text) => char.ToUpperInvariant(text[0]) + text[1..];
 
     /// <summary><c>1, 2 and 3</c>.</summary>
     public static string List(IEnumerable<string> items)

@@ -1,6 +1,7 @@
+using Akka.Zab.Health;
 using Akka.Zab.Protocol;
 
-namespace Akka.Zab.Tests.Protocol;
+namespace Akka.Zab.Tests.Health;
 
 public class StalledElectionTests
 {
@@ -8,11 +9,11 @@ public class StalledElectionTests
     [InlineData("1 2", "", "a new ensemble begins when all of its servers are up, and server 3 has not been heard from.")]
     [InlineData("2 3", "3", "server 2 has no data, and cannot vote until server 1 has come back.")]
     [InlineData("1 2 3", "1", "servers 2 and 3 have lost data, and the others are too few to know of every write.")]
-    public void The_log_says_what_the_election_waits_for_and_how_to_force_a_recovery(string heard, string withVote, string waits)
+    public void It_says_what_the_election_waits_for_and_how_to_force_a_recovery(string heard, string withVote, string waits)
     {
         var explanation = Explain(heard, withVote);
 
-        Assert.StartsWith(waits, explanation);
+        Assert.Contains($"no leader yet: {waits}", explanation);
         Assert.Contains("'zab begin'", explanation);
     }
 
@@ -24,7 +25,8 @@ public class StalledElectionTests
         Assert.Null(Explain(heard, withVote));
 
     private static string? Explain(string heard, string withVote) =>
-        StalledElection.Explain(new MajorityQuorum(new ServerSet(1, 2, 3)), Servers(heard), Servers(withVote));
+        StalledElection.Explain(new MajorityQuorum(new ServerSet(1, 2, 3)), Servers(heard), Servers(withVote))
+            ?.ToString();
 
     private static ServerSet Servers(string ids) =>
         new([.. ids.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(int.Parse)]);

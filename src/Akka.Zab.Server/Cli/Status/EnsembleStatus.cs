@@ -1,0 +1,62 @@
+using Akka.Zab.Client.Transport;
+using Akka.Zab.Health;
+
+namespace Akka.Zab.Server.Cli.Status;
+
+/// <summary>The listed servers with their ids, and the diagnosis of their ensemble.</summary>
+internal sealed record EnsembleStatus(ServerReport[] Reports, Diagnosis Diagnosis)
+{
+    const string NoStates = "A diagnosis needs servers of 0.6 or later that answer the word conf or diag.";
+
+    /// <summary>False while a probe is pending, or a fault has no known cause. Asking again may help.</summary>
+    public bool IsSettled { get; private init; } = true;
+
+    /// <param name="reports">One report for each address.</param>
+    /// <param name="surveys">For each report, that server's state and then those that it relays; possibly none.</param>
+    /// <param name="isSplit">True if the servers belong to different ensembles.</param>
+    public static EnsembleStatus Of(ServerReport[] reports, ServerState[][] surveys, bool isSplit = false)
+    {
+        reports = [.. reports.Zip(surveys, static (report, own) => report with { Id = own.FirstOrDefault()?.Id })];
+        if (isSplit) return new(reports, new(null, Diagnosis.CannotTell, "The servers are in different ensembles."));
+        ServerState[] states =
+            [.. surveys.SelectMany(static one => one.Take(1)), .. surveys.SelectMany(static one => one.Skip(1))];
+        if (states.Length == 0) return new(reports, FromRoles(reports));
+
+        var (diagnosis, survey) = (Diagnosis.Of(states), new Survey(states));
+        if (diagnosis.Leader == 0 && reports.Any(static report => report is { Id: null, Serves: true }))
+            diagnosis = FromRoles(reports) with { Findings = diagnosis.Findings, Past = diagnosis.Past };
+        return new([.. reports.Select(report => Identify(report, reports, survey))], diagnosis)
+        {
+            IsSettled = !survey.States.Any(static state => state.Contacts.ContainsValue(Contact.Pending))
+                && diagnosis.Findings.All(static finding => finding.Kind != FindingKind.Unexplained),
+        };
+    }
+
+    static Diagnosis FromRoles(ServerReport[] reports) => reports switch
+    {
+        _ when reports.All(static report => report.Failure is not null) => Diagnosis.Of([]),
+        _ when !reports.Any(static report => report.Serves) =>
+            new(null, "No listed server has a leader or a quorum", NoStates),
+        _ when reports.Any(static report => report.JournalStalledFor is not null) =>
+            new(null, Diagnosis.CannotTell, NoStates),
+        _ => new(true, "The ensemble has a leader", NoStates),
+    };
+
+    /// <summary>A server that does not say its id is the one unidentified member on its host, if there is one.</summary>
+    static ServerReport Identify(ServerReport report, ServerReport[] all, Survey survey)
+    {
+        if (report.Id is { } id) return report with { IsOutsider = report.Serves && !survey.Ensemble.Has(id) };
+        var host = HostOf(report);
+        int[] members =
+        [
+            .. from member in survey.Ensemble.Members
+               where member.Host == host && all.All(other => other.Id != member.Id)
+               select member.Id,
+        ];
+        return members is [var only] && all.Count(other => other.Id is null && HostOf(other) == host) == 1
+            ? report with { Id = only }
+            : report;
+    }
+
+    static string HostOf(ServerReport report) => ConnectString.ParseServer(report.Address).Host;
+}

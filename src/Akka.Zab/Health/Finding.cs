@@ -1,0 +1,36 @@
+namespace Akka.Zab.Health;
+
+/// <summary>The causes that a <see cref="Diagnosis"/> tells apart. <c>zab status</c> prints these names in JSON.</summary>
+internal enum FindingKind
+{
+    NotRunning,
+    Silent,
+    UnknownHost,
+    Isolated,
+    BrokenLink,
+    WrongSecret,
+    TlsFailure,
+    DiskFull,
+    JournalStalled,
+    JournalSlow,
+    DatabaseUnreachable,
+    StalledElection,
+    NotMember,
+    CatchingUp,
+
+    /// <summary>A warning about backups, certificates or repairs. Its source has logged the details.</summary>
+    Upkeep,
+
+    /// <summary>Something is wrong, and the states do not say why.</summary>
+    Unexplained,
+}
+
+/// <summary>A condition that needs attention.</summary>
+/// <param name="Kind">Its cause.</param>
+/// <param name="Servers">The servers to look at.</param>
+/// <param name="What">What is wrong, without a final period.</param>
+/// <param name="Next">What to do, in sentences.</param>
+internal sealed record Finding(FindingKind Kind, int[] Servers, string What, string Next)
+{
+    public override string ToString() => $"{What}. {Next}";
+}

@@ -1,0 +1,61 @@
+using Akka.Zab.Protocol;
+
+namespace Akka.Zab.Health;
+
+/// <summary>The states of some servers, and what follows from them about the others.</summary>
+internal sealed class Survey
+{
+    /// <param name="states">At least one state. Of several for one server, the first counts.</param>
+    public Survey(IEnumerable<ServerState> states)
+    {
+        States = [.. states.DistinctBy(static state => state.Id).OrderBy(static state => state.Id)];
+        var best = States.MaxBy(static state => (
+            state.Serves ? state.Epoch : -1, state.Leader == state.Id, state.Ensemble.Version,
+            state.Ensemble.Members.Count))!;
+        (Leader, Epoch, Ensemble, Learners) = (best.Serves ? best.Leader : 0, best.Epoch, best.Ensemble, best.Learners);
+        Members = [.. Ensemble.Members.Select(static member => member.Id).Order()];
+        Reached = Array.FindAll(Members, server => ContactWith(server) == Contact.Answers);
+    }
+
+    public ServerState[] States { get; }
+
+    /// <summary>The leader of the latest epoch that any server serves; 0 if none serves.</summary>
+    public int Leader { get; }
+
+    public int Epoch { get; }
+
+    public Ensemble Ensemble { get; }
+
+    public ServerSet Learners { get; }
+
+    public int[] Members { get; }
+
+    /// <summary>The members that are known to run.</summary>
+    public int[] Reached { get; }
+
+    /// <summary>Those of them that have not reported that they do not serve.</summary>
+    public int[] Serving => Array.FindAll(Reached, server => this[server] is not { Serves: false });
+
+    public ServerState? this[int server] => Array.Find(States, state => state.Id == server);
+
+    /// <summary>Combines all that is known of a server. One answer outweighs any failure.</summary>
+    public Contact ContactWith(int server)
+    {
+        if (this[server] is not null) return Contact.Answers;
+        var contact = Combine([.. States.Select(state => state.ContactWith(server))]);
+        return contact == Contact.None && (server == Leader || Learners.Contains(server)) ? Contact.Answers : contact;
+    }
+
+    /// <summary>Combines what two servers know of each other.</summary>
+    public Contact Link(int one, int other) =>
+        Combine([this[one]?.ContactWith(other) ?? Contact.None, this[other]?.ContactWith(one) ?? Contact.None]);
+
+    public bool IsQuorum(IEnumerable<int> servers) => Ensemble.Quorum.IsReachedBy(new ServerSet([.. servers]));
+
+    /// <summary><c>zab3:4051</c>, the address of a server's Akka.Remote port.</summary>
+    public string AddressOf(int server) =>
+        Ensemble.Find(server) is { Host.Length: > 0 } member ? $"{member.Host}:{member.Port}" : "its address";
+
+    private static Contact Combine(Contact[] contacts) =>
+        contacts.Contains(Contact.Answers) ? Contact.Answers : contacts.Max();
+}

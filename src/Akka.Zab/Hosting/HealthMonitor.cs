@@ -1,0 +1,83 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Zab.Client.Remoting;
+using Akka.Zab.Health;
+using Akka.Zab.Metrics;
+using Akka.Zab.Protocol;
+
+namespace Akka.Zab.Hosting;
+
+/// <summary>Surveys the ensemble from one member, on request and for its log.</summary>
+internal sealed class HealthMonitor
+{
+    private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(5), AlertInterval = TimeSpan.FromSeconds(1);
+
+    private readonly ExtendedActorSystem _system;
+    private readonly ILoggingAdapter _log;
+    private readonly bool _isInProcess;
+    private volatile ServerProbes? _probes;
+
+    public HealthMonitor(ExtendedActorSystem system, ZabSettings settings, MemberArchives archives)
+    {
+        (_system, _log) = (system, Logging.GetLogger(system, nameof(Diagnosis)));
+        _isInProcess = settings.InProcessPeers is not null;
+        Local = new LocalHealth(system, settings, archives, Pauses);
+    }
+
+    public PauseMonitor Pauses { get; } = new(TimeProvider.System);
+
+    public LocalHealth Local { get; }
+
+    /// <summary>Returns this server's state, and then those of the members that answer it.</summary>
+    public async Task<ServerState[]> SurveyAsync(PeerStatus peer)
+    {
+        var others = _probes is { } probes ? await probes.AskAsync(peer).ConfigureAwait(false) : [];
+        return [Describe(peer), .. others];
+    }
+
+    /// <summary>Logs the diagnosis until the member stops.</summary>
+    public async Task RunAsync(Task<MemberActors> started, Task stopped)
+    {
+        using var pauses = Pauses;
+        try
+        {
+            var actors = await started.ConfigureAwait(false);
+            // The TestKit's servers have no addresses to probe.
+            await (_isInProcess ? stopped : WatchAsync(actors, stopped)).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            // An actor system that terminates refuses new actors and timers.
+            await stopped.WaitAsync(IdleInterval).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!stopped.IsCompleted) _log.Error(e, "This server no longer logs its diagnosis of the ensemble.");
+        }
+    }
+
+    private async Task WatchAsync(MemberActors actors, Task stopped)
+    {
+        _probes = new ServerProbes(_system, actors.Directory!, Pauses);
+        _system.SystemActorOf(_probes.ListenerProps, "zab-contacts");
+        actors.HealthProbe.Tell(new HealthProbeActor.Describing(peer => ServerStateText.Of(Describe(peer))));
+        var warnings = new LimitedLog(_log, TimeProvider.System);
+        var (findings, interval) = (new DiagnosisLog(warnings), AlertInterval);
+        for (PauseMonitor.Pause? logged = null; ;)
+        {
+            Local.ReadDisk();
+            if (await Task.WhenAny(stopped, Task.Delay(interval)).ConfigureAwait(false) == stopped) return;
+            if (Local.LastPause is { } pause && pause != logged) warnings.Warn("pause", Explain(logged = pause));
+            if (await JournalStall.AskStatusAsync(actors.Peer).ConfigureAwait(false) is not { } peer) continue;
+            var diagnosis = Diagnosis.Of(await SurveyAsync(peer).ConfigureAwait(false));
+            findings.Update(diagnosis, Pauses.Awake);
+            var isWell = diagnosis.CanWrite == true && diagnosis.Findings.All(static one => one.Kind == FindingKind.Upkeep);
+            interval = isWell ? IdleInterval : AlertInterval;
+        }
+    }
+
+    private ServerState Describe(PeerStatus peer) =>
+        _probes is { } probes ? Local.Describe(peer) with { Contacts = probes.Contacts() } : Local.Describe(peer);
+
+    private static string Explain(PauseMonitor.Pause pause) =>
+        $"This process was paused for {Display.Duration(pause.Length)}" + (pause.InGc > pause.Length / 2
+            ? ", mostly by the garbage collector. Check its memory limit, and whether the machine swaps."
+            : ". Check for a frozen VM or container, a CPU limit, swapping or a debugger.");
+}

@@ -1,0 +1,104 @@
+using Akka.Actor;
+using Akka.Zab.Client.Remoting;
+using Akka.Zab.Health;
+using Akka.Zab.Metrics;
+using Akka.Zab.Protocol;
+
+namespace Akka.Zab.Hosting;
+
+/// <summary>Collects what a server knows of its own process, storage and upkeep. Thread-safe.</summary>
+internal sealed class LocalHealth(ActorSystem system, ZabSettings settings, MemberArchives archives, PauseMonitor pauses)
+{
+    /// <summary>Shorter pauses are common on busy machines, and are not reported.</summary>
+    private static readonly TimeSpan LongPause = TimeSpan.FromSeconds(2);
+
+    private static readonly TimeSpan SlownessLifetime = TimeSpan.FromSeconds(10);
+    private static readonly TimeProvider Time = TimeProvider.System;
+
+    private readonly DateTimeOffset _started = Time.GetUtcNow();
+    private volatile Slowness? _slowness;
+    private volatile string? _damagedFiles;
+    private volatile bool _isDiskFull;
+    private Task _reading = Task.CompletedTask;
+
+    public PauseMonitor.Pause? LastPause => Array.FindLast(pauses.Latest(), static pause => pause.Length >= LongPause);
+
+    /// <summary>Records how long the journal's writes take while they are slow; zero when that is over.</summary>
+    public void OnSlowness(TimeSpan took) => _slowness = took > TimeSpan.Zero ? new(took, Time.GetTimestamp()) : null;
+
+    /// <summary>Looks at the disk in the background, because it may hang. One caller at a time.</summary>
+    public void ReadDisk()
+    {
+        if (!_reading.IsCompleted) return;
+        _reading = Task.Run(() =>
+        {
+            const long Full = 256 << 10;
+            var folder = Path.GetDirectoryName(DatabaseFiles.NamedFile(settings.Journal)) ?? settings.DataFolder;
+            _isDiskFull = DiskSpace.Of(folder)?.Free < Full;
+            _damagedFiles = StorageRepair.LastSetAside(settings);
+        });
+    }
+
+    public ServerState Describe(PeerStatus peer)
+    {
+        var ((storage, delay), pause) = (Storage(peer), LastPause);
+        return new ServerState(peer.ServerId, peer.Ensemble)
+        {
+            Phase = peer switch
+            {
+                { Serving: true } => ServerPhase.Serving,
+                { IsLoading: true } => ServerPhase.Loading,
+                { Role: ServerRole.Following or ServerRole.Observing, Unanswered: false } => ServerPhase.CatchingUp,
+                _ => ServerPhase.Looking,
+            },
+            Leader = peer.Leader,
+            Epoch = peer.Epoch,
+            Vote = peer.Vote,
+            LeaderlessFor = peer.LeaderlessFor,
+            Learners = new ServerSet([.. peer.Lags.Select(static lag => lag.Server)]),
+            Storage = storage,
+            StorageDelay = delay,
+            HasDatabase = settings.Journal.IsPostgres,
+            Warnings = [.. Warnings().Select(static warning => warning.Title).Distinct()],
+            Pause = pause?.Length ?? default,
+            PausedAgo = pause is null ? null : Time.GetElapsedTime(pause.EndedAt),
+            ReadmittedAgo = peer.ReadmittedAgo,
+        };
+    }
+
+    public IEnumerable<ServerWarning> Warnings()
+    {
+        var (workers, ports) = (archives.Workers, TlsPorts.Of(system));
+        var backups = workers.FirstOrDefault(static archive => archive.Settings.IsBackup);
+        return new ServerCondition
+        {
+            BackupFailure = backups?.Health.Failure,
+            HistoryFailure = workers.FirstOrDefault(static archive => !archive.Settings.IsBackup)?.Health.Failure,
+            BackedUp = backups is null ? null : backups.Health.Newest ?? _started,
+            BackupPeriod = backups?.Settings.Every ?? default,
+            Certificates = [.. ports.OwnExpiry],
+            Authorities = [.. ports.AuthorityExpiry],
+            RefusedRenewals = [.. ports.Refusals],
+            FormerZooKeeper = MigrationAlarm.Of(system).Text,
+            DamagedFiles = _damagedFiles,
+        }.Warnings(Time.GetUtcNow());
+    }
+
+    private (StorageFault, TimeSpan) Storage(PeerStatus peer)
+    {
+        // Just after a pause, the journal and its lock only look overdue.
+        var hasRun = pauses.WithoutPauses(JournalHealth.StallLimit) == JournalHealth.StallLimit;
+        var stalled = hasRun && peer.JournalWaitsFor >= JournalHealth.StallLimit ? peer.JournalWaitsFor : default;
+        if (hasRun && settings.History.IsOnlyWriter?.Invoke() == false) return (StorageFault.DatabaseUnreachable, stalled);
+        if (_isDiskFull && !(settings.Journal.IsPostgres && stalled > TimeSpan.Zero))
+            return (StorageFault.DiskFull, stalled);
+        // A server that catches up may write a large snapshot, but that does not take forever.
+        if (stalled > TimeSpan.Zero && (peer.JournalStalledFor is not null || stalled > settings.Peer.SyncTimeout))
+            return (StorageFault.Stalled, stalled);
+        return _slowness is { } slow && Time.GetElapsedTime(slow.At) < SlownessLifetime
+            ? (StorageFault.Slow, slow.Took)
+            : default;
+    }
+
+    private sealed record Slowness(TimeSpan Took, long At);
+}
