@@ -45,12 +45,6 @@ internal sealed record ClientView(
         || Logins?.Contains(text, StringComparison.OrdinalIgnoreCase) == true
         || Owns.Any(path => path.Contains(text, StringComparison.OrdinalIgnoreCase));
 
-    /// <summary>True if the user has the permissions with which the history names a znode's creator.</summary>
-    /// <param name="tree">Supplies the user's permissions.</param>
-    /// <param name="owns">The client's ephemeral znodes that the user may see.</param>
-    public static bool MaySeeLogins(VisibleTree tree, IEnumerable<string> owns) =>
-        tree.Who.IsSuper || owns.Any(tree.AdministersParentOf);
-
     /// <summary>Lists all clients, sorted by name.</summary>
     /// <param name="tree">Supplies the open sessions.</param>
     /// <param name="told">The connections that the servers reported.</param>
@@ -77,7 +71,7 @@ internal sealed record ClientView(
                 var address = isKnown ? at.Client.Remote : "";
                 var name = names.GetValueOrDefault(session.Id) ?? (isKnown ? address : $"session 0x{session.Id:x}");
                 var hasDetails = at.Client.Logins is not null;
-                var isHidden = hasDetails && !MaySeeLogins(tree, session.Owns);
+                var isHidden = hasDetails && !tree.Who.IsSuper;
                 return new ClientView(
                     session.Id, name, address, at.Server, TimeSpan.FromMilliseconds(at.Client.ForMs), TimeSpan.FromMilliseconds(session.TimeoutMs),
                     due.TryGetValue(session.Id, out var left) ? TimeSpan.FromMilliseconds(Math.Min(left.TotalMilliseconds, session.TimeoutMs)) : null,

@@ -38,8 +38,7 @@ internal sealed record ExpiryView(Expiry Expiry, bool AreLoginsHidden)
         var visible = held
             .Where(one => one.Ancestors.All(acl => tree.Grants(acl, Permissions.Read)) && tree.MaySee(one.Path))
             .ToArray();
-        var administered = visible.Where(one => !one.IsCut && tree.Grants(one.Ancestors[^1], Permissions.Admin));
-        var isHidden = !ClientView.MaySeeLogins(tree, administered.Select(static one => one.Path));
+        var isHidden = !tree.Who.IsSuper;
         return new ExpiryView(new Expiry(isHidden ? session with { Logins = "" } : session, visible), isHidden);
     }
 }

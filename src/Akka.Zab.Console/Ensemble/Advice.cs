@@ -36,7 +36,8 @@ internal sealed record Advice(string What, string How, string Command = "")
             "sudo journalctl -u zab -n 50");
         if (order.Count > state.Missing)
             yield return new Advice(
-                $"Then recover {Display.Servers([.. order.Skip(state.Missing).Select(static server => server.Id)])}", "Writes resume without this step.");
+                $"Then recover {Display.Servers([.. order.Skip(state.Missing).Select(static server => server.Id)])}",
+                "Writes resume without this step.");
         yield return new Advice(
             "Force a recovery only if the quorum is permanently lost",
             "Writes that only the lost servers had are discarded. Stop this server, run this command, and start it again. Replace the lost servers with ones that have empty data folders:",

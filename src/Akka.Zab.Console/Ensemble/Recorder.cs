@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Zab.Admin;
 using Akka.Zab.Admin.Metrics;
+using Akka.Zab.Client.Remoting;
 using Akka.Zab.Health;
 using Akka.Zab.Hosting;
 using Akka.Zab.Pages.Clients;
@@ -24,6 +25,7 @@ internal sealed class Recorder : IAsyncDisposable
 
     readonly PortContext _context;
     readonly LocalStatistics _own;
+    readonly LimitedLog _log;
     readonly IActorRef _actor;
     readonly CancellationTokenSource _stop = new();
     readonly SemaphoreSlim _wanted = new(0);
@@ -42,6 +44,7 @@ internal sealed class Recorder : IAsyncDisposable
     public Recorder(PortContext context)
     {
         _context = context;
+        _log = new LimitedLog(context.Log, TimeProvider.System);
         _own = new LocalStatistics(context);
         var clients = Clients = new LocalClients(context);
         _actor = context.System.ActorOf(Props.Create(() => new Responder(_own, clients)), Name);
@@ -105,7 +108,7 @@ internal sealed class Recorder : IAsyncDisposable
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {
-            _context.Log.Warning(e, "The console could not poll the ensemble");
+            _log.Write(LogLevel.WarningLevel, nameof(PollAsync), "The console could not poll the ensemble.", e);
         }
     }
 
@@ -155,7 +158,8 @@ internal sealed class Recorder : IAsyncDisposable
         var request = new GetClients(peer.ServerId, watches?.Path, watches?.Session ?? 0);
         var others = Task.WhenAll(peer.Ensemble.Members.Where(member => member.Id != peer.ServerId).Select(async member =>
             (member.Id, member.Host.Length == 0 || _silent.Contains(member.Id) ? null : await AskAsync<ServerClients>(member, request).ConfigureAwait(false))));
-        return [(peer.ServerId, await Clients.AnswerAsync(request).ConfigureAwait(false)), .. await others.ConfigureAwait(false)];
+        var own = await Clients.AnswerAsync(request).ConfigureAwait(false);
+        return [(peer.ServerId, own), .. await others.ConfigureAwait(false)];
     }
 
     async Task<T?> AskAsync<T>(Protocol.Member member, IServerMessage question) where T : class
@@ -215,7 +219,8 @@ internal sealed class Recorder : IAsyncDisposable
 
         async Task AnswerClientsAsync(GetClients request, IActorRef asker)
         {
-            if (await local.AnswerAsync(request).ConfigureAwait(false) is { } clients) asker.Tell(clients, ActorRefs.NoSender);
+            if (await local.AnswerAsync(request).ConfigureAwait(false) is { } clients)
+                asker.Tell(clients, ActorRefs.NoSender);
         }
 
         async Task AnswerAsync(IActorRef asker)

@@ -171,15 +171,6 @@ internal sealed class VisibleTree(ZnodeTree tree, Viewer viewer, bool mayOperate
     /// <summary>True if an ACL grants the user the permission. Null is the open ACL.</summary>
     public bool Grants(IReadOnlyList<Acl>? acl, Permissions needed) => viewer.Has(needed, acl);
 
-    /// <summary>True if the user has ADMIN permission on the nearest existing ancestor of a path.</summary>
-    public bool AdministersParentOf(string path)
-    {
-        Znode parent;
-        do path = ZnodePath.Parent(path);
-        while (!tree.TryGet(path, out parent));
-        return viewer.Has(Permissions.Admin, parent.Acl);
-    }
-
     /// <summary>The user's identities.</summary>
     public Identities Who => viewer.Who;
 

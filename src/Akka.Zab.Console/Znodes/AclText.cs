@@ -18,7 +18,8 @@ internal sealed record AclText(string Who, string What, string Entry)
     public static AclText Of(Acl entry)
     {
         var given = All.Where(one => (entry.Permissions & one.Permission) != 0).ToArray();
-        var what = given.Length == All.Length ? "everything" : given.Length == 0 ? "nothing" : Display.List(given.Select(static one => one.Word));
+        var what = given.Length == All.Length ? "everything" : given.Length == 0 ? "nothing"
+            : Display.List(given.Select(static one => one.Word));
         var who = entry.Scheme switch
         {
             "world" => "Everyone",

@@ -88,8 +88,12 @@ internal sealed class LimitedLog(Action<LogLevel, Exception?, string> write, Tim
         }
     }
 
-    private static string WithCount(string text, long suppressed) =>
-        suppressed == 0 ? text : $"{text} (Similar lines suppressed: {suppressed}.)";
+    private static string WithCount(string text, long suppressed)
+    {
+        // The text may quote a peer, which must not be able to start a line of its own.
+        text = string.Concat(text.Select(static c => char.IsControl(c) || c is '\u2028' or '\u2029' ? ' ' : c));
+        return suppressed == 0 ? text : $"{text} (Similar lines suppressed: {suppressed}.)";
+    }
 
     private static string KeyOf(string kind) => kind.Length > MaxKindLength ? kind[..MaxKindLength] : kind;
 

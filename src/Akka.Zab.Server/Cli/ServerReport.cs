@@ -22,7 +22,7 @@ internal sealed record ServerReport(string Address, string Role)
     /// <summary>True if it serves, but is not a member.</summary>
     public bool IsOutsider { get; init; }
 
-    /// <summary>False for ZooKeeper and releases before 0.6, which would log the word <c>diag</c> as an error.</summary>
+    /// <summary>False for ZooKeeper and releases before 0.6, which log the word <c>diag</c> as an error.</summary>
     public bool MayKnowDiag => Failure is null && (Version.Length == 0
         || (Version.Split('-') is [_, "akka.zab", var own, ..] && System.Version.TryParse(own, out var release)
             && release >= new Version(0, 6)));

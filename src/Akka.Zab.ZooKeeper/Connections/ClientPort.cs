@@ -170,7 +170,8 @@ internal sealed class ClientPort : IAsyncDisposable
         {
             _refusals.Warn(
                 nameof(ConnectionTable),
-                $"The client {remote} is refused: the limit of connections is reached (max-connections-per-address or max-connections of akka.zab.client-port).");
+                $"The client {remote} is refused: the limit of connections is reached "
+                + "(max-connections-per-address or max-connections of akka.zab.client-port).");
             return;
         }
         try

@@ -1,6 +1,6 @@
 namespace Akka.Zab.Health;
 
-/// <summary>The causes that a <see cref="Diagnosis"/> tells apart. <c>zab status</c> prints these names in JSON.</summary>
+/// <summary>The causes that a diagnosis tells apart. <c>zab status</c> prints these names in JSON.</summary>
 internal enum FindingKind
 {
     NotRunning,

@@ -42,7 +42,8 @@ internal static class NetworkFindings
             FindingKind.NotRunning, [server], $"Server {server} is down: {address} refuses connections",
             "Start it. If its process runs or exits again, read its log."),
         Contact.UnknownHost => new(
-            FindingKind.UnknownHost, [server], $"Server {server} is unreachable: the name in {address} does not resolve",
+            FindingKind.UnknownHost, [server],
+            $"Server {server} is unreachable: the name in {address} does not resolve",
             "Check that its machine or pod exists, and its DNS record."),
         Contact.Silent => new(
             FindingKind.Silent, [server], $"Server {server} does not answer at {address}",

@@ -33,7 +33,8 @@ internal static class ServerFindings
 
     public static Finding NotMember(int id) => new(
         FindingKind.NotMember, [id], $"Server {id} is not a member of the ensemble, and has no vote",
-        "Add it with zab members add; without reconfig, list it in every server's members. If it was removed, stop it.");
+        "Add it with zab members add; without reconfig, list it in every server's members. "
+        + "If it was removed, stop it.");
 
     /// <summary>Explains why a server does not serve, if no other finding does.</summary>
     public static Finding? OfPhase(ServerState state, int leader) => state switch

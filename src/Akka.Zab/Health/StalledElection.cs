@@ -5,7 +5,7 @@ namespace Akka.Zab.Health;
 /// <summary>Explains an election that cannot end because servers without a history cannot vote.</summary>
 internal static class StalledElection
 {
-    /// <summary>What the ensemble waits for, and the command that ends the wait; null if eligibility is not the cause.</summary>
+    /// <summary>What the ensemble waits for, and what to do; null if eligibility is not the cause.</summary>
     /// <param name="quorum">The current quorum.</param>
     /// <param name="heard">The servers that take part in the election.</param>
     /// <param name="withVote">Those of them that are eligible to vote.</param>

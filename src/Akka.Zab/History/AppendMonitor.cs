@@ -41,8 +41,8 @@ internal sealed class AppendMonitor(HistorySettings settings, ILoggingAdapter lo
             return;
         countedAt = now;
         settings.Metrics.SlowFsyncs.Add(1);
-        warnings.Warn(nameof(AppendMonitor), FormattableString.Invariant(
-            $"The journal took {took.TotalMilliseconds:0} ms to write {row.Size} bytes, up to {Zxid.Text(row.LastZxid)}."));
+        var ms = (long)took.TotalMilliseconds;
+        warnings.Warn("slow", $"The journal took {ms} ms to write {row.Size} bytes, up to {Zxid.Text(row.LastZxid)}.");
     }
 
     // A disk that is always slow hurts long before a single write deserves a warning.

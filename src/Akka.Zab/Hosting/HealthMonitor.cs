@@ -68,7 +68,8 @@ internal sealed class HealthMonitor
             if (await JournalStall.AskStatusAsync(actors.Peer).ConfigureAwait(false) is not { } peer) continue;
             var diagnosis = Diagnosis.Of(await SurveyAsync(peer).ConfigureAwait(false));
             findings.Update(diagnosis, Pauses.Awake);
-            var isWell = diagnosis.CanWrite == true && diagnosis.Findings.All(static one => one.Kind == FindingKind.Upkeep);
+            var isWell = diagnosis.CanWrite == true
+                && diagnosis.Findings.All(static one => one.Kind == FindingKind.Upkeep);
             interval = isWell ? IdleInterval : AlertInterval;
         }
     }

@@ -7,7 +7,8 @@ using Akka.Zab.Protocol;
 namespace Akka.Zab.Hosting;
 
 /// <summary>Collects what a server knows of its own process, storage and upkeep. Thread-safe.</summary>
-internal sealed class LocalHealth(ActorSystem system, ZabSettings settings, MemberArchives archives, PauseMonitor pauses)
+internal sealed class LocalHealth(
+    ActorSystem system, ZabSettings settings, MemberArchives archives, PauseMonitor pauses)
 {
     /// <summary>Shorter pauses are common on busy machines, and are not reported.</summary>
     private static readonly TimeSpan LongPause = TimeSpan.FromSeconds(2);
@@ -89,7 +90,8 @@ internal sealed class LocalHealth(ActorSystem system, ZabSettings settings, Memb
         // Just after a pause, the journal and its lock only look overdue.
         var hasRun = pauses.WithoutPauses(JournalHealth.StallLimit) == JournalHealth.StallLimit;
         var stalled = hasRun && peer.JournalWaitsFor >= JournalHealth.StallLimit ? peer.JournalWaitsFor : default;
-        if (hasRun && settings.History.IsOnlyWriter?.Invoke() == false) return (StorageFault.DatabaseUnreachable, stalled);
+        if (hasRun && settings.History.IsOnlyWriter?.Invoke() == false)
+            return (StorageFault.DatabaseUnreachable, stalled);
         if (_isDiskFull && !(settings.Journal.IsPostgres && stalled > TimeSpan.Zero))
             return (StorageFault.DiskFull, stalled);
         // A server that catches up may write a large snapshot, but that does not take forever.

@@ -72,7 +72,8 @@ internal sealed class ServerProbes(ExtendedActorSystem system, PeerDirectory dir
 
     private async Task ProbeAsync(int server, Address address)
     {
-        if (await HealthProbeActor.AskAsync(system, address, 0, Timeout).ConfigureAwait(false) is not { } report) return;
+        if (await HealthProbeActor.AskAsync(system, address, 0, Timeout).ConfigureAwait(false) is not { } report)
+            return;
         var state = Array.Find(ServerStateText.Parse(report.State), state => state.Id == server);
         lock (_lock) RecordOf(server).OnAnswered(state);
     }
@@ -105,7 +106,7 @@ internal sealed class ServerProbes(ExtendedActorSystem system, PeerDirectory dir
             Receive<ConnectFailed>(
                 failed => probes.Record(failed.Remote, (record, now) => record.OnFailed(CauseOf(failed.Cause), now)));
             Receive<SecretMismatch>(
-                with => probes.Record(with.Server, static (record, now) => record.OnFailed(Contact.SecretDiffers, now)));
+                one => probes.Record(one.Server, static (record, now) => record.OnFailed(Contact.SecretDiffers, now)));
             foreach (var type in (Type[])[typeof(AssociatedEvent), typeof(ConnectFailed), typeof(SecretMismatch)])
                 Context.System.EventStream.Subscribe(Self, type);
         }

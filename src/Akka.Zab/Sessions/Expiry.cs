@@ -49,8 +49,6 @@ internal sealed record Expiry(ExpiredSession Session, IReadOnlyList<HeldZnode> H
 /// </param>
 internal sealed record HeldZnode(string Path, IReadOnlyList<IReadOnlyList<Acl>?> Ancestors)
 {
-    public bool IsCut => Path.Length > ClientText.MaxLength;
-
     public static HeldZnode Of(ZnodeTree tree, string path)
     {
         path = ClientText.Cut(path);

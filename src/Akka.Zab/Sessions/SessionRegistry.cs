@@ -101,7 +101,8 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
             case ClientIsAhead ahead:
                 _refusals.Info(
                     nameof(DisconnectReason.Behind),
-                    $"The client {ahead.Remote} is refused: it has seen transaction 0x{ahead.Seen:x}, but this server has only applied 0x{ahead.Applied:x}. The client has to try another server.");
+                    $"The client {ahead.Remote} is refused: it has seen transaction 0x{ahead.Seen:x}, but this "
+                    + $"server has only applied 0x{ahead.Applied:x}. The client has to try another server.");
                 break;
             case RestoreFailed failed:
                 OnRestoreFailed(failed);
@@ -153,7 +154,8 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
             case Admission.TurnAway:
                 _refusals.Info(
                     nameof(Admission.TurnAway),
-                    $"The client {attach.Remote} is refused: there is no leader, and the client does not accept a read-only session.");
+                    $"The client {attach.Remote} is refused: there is no leader, and the client does not "
+                    + "accept a read-only session.");
                 attach.Sink.Refused(DisconnectReason.NotServing);
                 return;
             case Admission.Barred:

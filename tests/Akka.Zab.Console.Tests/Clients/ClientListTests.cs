@@ -54,24 +54,23 @@ public sealed class ClientListTests
     }
 
     [Theory]
-    [InlineData(Permissions.All, Owner, true)]
-    [InlineData(Permissions.Read, Owner, false)]
-    [InlineData(Permissions.Admin, Owner, false)]
-    [InlineData(Permissions.All, 0, false)]
-    public void A_login_needs_READ_and_ADMIN_above_an_ephemeral_znode(Permissions granted, long owner, bool isShown)
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Only_the_superuser_sees_a_login(bool isShown)
     {
-        var tree = Of(Znode("/a", Everyone(granted)), new CreateTxn("/a/b", [], Acl.Open, owner, 1));
+        var who = isShown ? ClientIdentities.AsSuper(Identities.None) : Identities.None;
+        var tree = SeenBy(who, new CreateTxn("/a", [], Acl.Open, Owner, 1));
         var client = Assert.Single(ClientView.All(tree, [new(1, [_ann], [])], null));
         Assert.Equal((isShown, !isShown), (client.Has("ann"), client.AreLoginsHidden));
     }
 
     [Theory]
-    [InlineData(Permissions.All, null, true, true)]
-    [InlineData(Permissions.Create, null, false, false)]
-    [InlineData(Permissions.Read, Permissions.All, true, false)]
-    [InlineData(Permissions.All, Permissions.Read, true, false)]
-    [InlineData(Permissions.All, Permissions.Create, false, false)]
-    public void An_expiry_needs_the_permissions_then_and_now(Permissions then, Permissions? now, bool path, bool login)
+    [InlineData(Permissions.All, null, true)]
+    [InlineData(Permissions.Create, null, false)]
+    [InlineData(Permissions.Create, Permissions.All, false)]
+    [InlineData(Permissions.Read, Permissions.Read, true)]
+    [InlineData(Permissions.All, Permissions.Create, false)]
+    public void An_expired_znode_needs_READ_then_and_now(Permissions then, Permissions? now, bool path)
     {
         var before = ZnodeTree.Empty.Edit();
         before.Apply(new LoggedTxn(new TxnHeader(1, 0, 0, 0), Znode("/a", Everyone(then))));
@@ -83,7 +82,7 @@ public sealed class ClientListTests
             [new(3, [], []) { Expired = [last with { Server = 3, SilentMs = 9000 }, last] }],
             [new Expiry(here, [HeldZnode.Of(before.Commit(), "/a/merger")])]));
 
-        Assert.Equal((2, path, login), (view.Expiry.Session.Server, view.Has("merger"), view.Has("ann")));
+        Assert.Equal((2, path, false), (view.Expiry.Session.Server, view.Has("merger"), view.Has("ann")));
     }
 
     static Dictionary<int, long> Counts(params long[] counts) => counts.Index().ToDictionary();

@@ -85,7 +85,8 @@ public sealed class IncidentTests : IAsyncLifetime
     {
         var survey = new EnsembleSurvey(_servers.Hosts.Split(','), null, WordClient.DefaultTimeout(null));
         Health.Diagnosis last = null!;
-        await Poll.ForAsync(ReadAsync, found => found == (canWrite, findings), TimeSpan.FromMinutes(2), intervalMs: 300);
+        await Poll.ForAsync(
+            ReadAsync, found => found == (canWrite, findings), TimeSpan.FromMinutes(2), intervalMs: 300);
         return last;
 
         async Task<(bool?, string)> ReadAsync()

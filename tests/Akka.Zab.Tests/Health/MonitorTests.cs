@@ -27,6 +27,13 @@ public class MonitorTests
     }
 
     [Fact]
+    public void A_quoted_text_cannot_start_a_line()
+    {
+        new LimitedLog(_log, _time).Warn("kind", "a\n[ERROR] b\u2028c");
+        Assert.Equal(["a [ERROR] b c"], _log.All);
+    }
+
+    [Fact]
     public void A_server_is_silent_only_after_the_timeout_and_a_known_cause_is_preferred()
     {
         var record = new ContactRecord();

@@ -9,7 +9,7 @@ public class StalledElectionTests
     [InlineData("1 2", "", "a new ensemble begins when all of its servers are up, and server 3 has not been heard from.")]
     [InlineData("2 3", "3", "server 2 has no data, and cannot vote until server 1 has come back.")]
     [InlineData("1 2 3", "1", "servers 2 and 3 have lost data, and the others are too few to know of every write.")]
-    public void It_says_what_the_election_waits_for_and_how_to_force_a_recovery(string heard, string withVote, string waits)
+    public void It_says_what_the_election_waits_for_and_what_to_do(string heard, string withVote, string waits)
     {
         var explanation = Explain(heard, withVote);
 

@@ -42,7 +42,7 @@ internal sealed record EnsembleStatus(ServerReport[] Reports, Diagnosis Diagnosi
         _ => new(true, "The ensemble has a leader", NoStates),
     };
 
-    /// <summary>A server that does not say its id is the one unidentified member on its host, if there is one.</summary>
+    /// <summary>A server that does not say its id is the one unidentified member on its host, if any.</summary>
     static ServerReport Identify(ServerReport report, ServerReport[] all, Survey survey)
     {
         if (report.Id is { } id) return report with { IsOutsider = report.Serves && !survey.Ensemble.Has(id) };

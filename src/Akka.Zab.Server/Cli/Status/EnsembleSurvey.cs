@@ -35,7 +35,7 @@ internal sealed class EnsembleSurvey(IReadOnlyList<string> addresses, ClientTls?
         }
     }
 
-    /// <summary>Diagnoses the ensemble. The servers need up to three seconds to find that another one is silent.</summary>
+    /// <summary>Diagnoses the ensemble. Servers need three seconds to find that another one is silent.</summary>
     public async Task<EnsembleStatus> DiagnoseAsync(ServerReport[] reports, bool isSplit, CancellationToken stop)
     {
         for (var attempt = 1; ; attempt++)

@@ -32,8 +32,9 @@ internal static class StatusTable
         {
             var count = columns.Count;
             while (count > KeyColumns + 1 && Width(columns[..count], gap) > width) count--;
+            var shown = columns[..count];
             for (var row = 0; row <= reports.Count; row++)
-                yield return string.Concat(columns[..count].Select(one => one[row].PadRight(Width(one) + gap))).TrimEnd();
+                yield return string.Concat(shown.Select(one => one[row].PadRight(Width(one) + gap))).TrimEnd();
             if (count == columns.Count) yield break;
             columns.RemoveRange(repeated, count - repeated);
             yield return "";
