@@ -56,7 +56,7 @@ internal sealed record EnsembleState(
         select (same.Key, same.ToArray());
 
     /// <summary>The icon and colour of the status in the header: ok, warn or bad.</summary>
-    public string Tone => Diagnosis.CanWrite == false || HasNoQuorum ? "bad"
+    public string Tone => Diagnosis.CanWrite == false ? "bad"
         : Diagnosis.CanWrite is null || Diagnosis.Findings.Count > 0 || Stalled.Any() || Warnings.Any() ? "warn" : "ok";
 
     public int Up => Servers.Count(static server => server.IsUp);

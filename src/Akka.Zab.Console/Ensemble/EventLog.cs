@@ -44,7 +44,7 @@ internal sealed class EventLog
             }
         }
         foreach (var server in now.Servers) Compare(server, now);
-        if (now.HasNoQuorum && now.Diagnosis.CanWrite == false && !_writesStopped)
+        if (now.HasNoQuorum && !_writesStopped)
         {
             _writesStopped = true;
             var at = now.Down.Select(server => Of(server).LostAt).Append(_termEnd?.At).Max() ?? now.At;

@@ -26,7 +26,7 @@ internal sealed record Heading(string Title, string More)
     /// <summary>Returns the label of a server's role.</summary>
     public static string RoleOf(ServerView server, EnsembleState state) => server switch
     {
-        { IsUp: false } => "Down",
+        { IsUp: false } => state.Diagnosis.CanWrite is null ? "Unreachable" : "Down",
         { Id: var id } when id == state.Diagnosis.Leader => "Leader",
         _ when !state.Diagnosis.Serving.Contains(server.Id) => state.Diagnosis.Leader == 0 ? "Looking" : "Not serving",
         { Last.Role: ServerRole.Looking } => "Looking",

@@ -80,7 +80,9 @@ internal static class StatusCommand
         var failures = ServerReport.DescribeFailures(reports);
         if (reports.All(static report => report.Failure is not null))
             throw new RefusedException($"No server answers at {string.Join(", ", reports.Select(static report => report.Address))}. {failures}");
-        if (!json && failures.Length > 0) Console.Error.WriteLine(failures);
+        if (json || failures.Length == 0) return;
+        var width = Console.IsErrorRedirected ? int.MaxValue : AnsiConsole.Profile.Width;
+        foreach (var line in StatusTable.Wrap("", failures, width)) Console.Error.WriteLine(line);
     }
 
     static IReadOnlyList<string> Addresses(string servers)

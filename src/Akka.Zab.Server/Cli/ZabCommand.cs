@@ -39,7 +39,7 @@ internal static class ZabCommand
             (ServiceCommand.Create(), "Print a systemd unit for a server")),
         new(
             "Administer an ensemble",
-            (StatusCommand.Create(), "Show the role and state of each server"),
+            (StatusCommand.Create(), "Say what is wrong, and show each server"),
             (MembersCommand.Create(), "List, add or remove members"),
             (LeadCommand.Create(), "Transfer leadership to another server")),
         new(

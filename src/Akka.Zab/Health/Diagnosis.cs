@@ -26,7 +26,7 @@ internal sealed record Diagnosis(bool? CanWrite, string Verdict, string Detail)
     /// <summary>The members from which no server gets a sign of life.</summary>
     public IReadOnlyList<int> Down { get; private init; } = [];
 
-    /// <summary>The members that are reached, and have not reported that they do not serve.</summary>
+    /// <summary>The members that serve, as far as the states tell.</summary>
     public IReadOnlyList<int> Serving { get; private init; } = [];
 
     /// <summary>How many of the servers that are down must return to form a quorum.</summary>
@@ -58,7 +58,7 @@ internal sealed record Diagnosis(bool? CanWrite, string Verdict, string Detail)
             Past = [.. survey.States.SelectMany(ServerFindings.PastOf)],
             Down = down,
             Serving = survey.Serving,
-            Missing = survey.Leader == 0
+            Missing = survey.Leader == 0 && diagnosis.CanWrite == false
                 ? Quorums.Missing(quorum, [.. survey.Members.Except(down)], Array.FindAll(down, survey.Ensemble.Votes))
                 : 0,
         };
@@ -79,7 +79,9 @@ internal sealed record Diagnosis(bool? CanWrite, string Verdict, string Detail)
         if (FindStalledElection(survey) is { } stalled) findings.Add(stalled);
         findings.AddRange(
             from state in survey.States
+            // Backups also fail because their server is outside the quorum, which has its own finding.
             from warning in state.Warnings
+            where state.Serves || !warning.StartsWith("Backups", StringComparison.Ordinal)
             group state.Id by warning into same
             select new Finding(
                 FindingKind.Upkeep, [.. same], $"{same.Key} on {Servers([.. same])}",
@@ -116,7 +118,7 @@ internal sealed record Diagnosis(bool? CanWrite, string Verdict, string Detail)
         if (count == 1) return new(true, leads, "This is the only server: if it fails, writes stop.");
         var up = down.Length > 0
             ? $"{count - down.Length} of {count} servers are up, {Servers(down)} {IsOrAre(down)} down"
-            : survey.Serving.Length < count ? $"{survey.Serving.Length} of {count} servers serve"
+            : survey.Serving.Length < count ? $"Only {survey.Serving.Length} of {count} servers serve"
             : count == 2 ? "Both servers are up" : $"All {count} servers are up";
         return new(true, leads, spare == 0
             ? $"{up}: if one more fails, writes stop."

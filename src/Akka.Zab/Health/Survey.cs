@@ -33,8 +33,9 @@ internal sealed class Survey
     /// <summary>The members that are known to run.</summary>
     public int[] Reached { get; }
 
-    /// <summary>Those of them that have not reported that they do not serve.</summary>
-    public int[] Serving => Array.FindAll(Reached, server => this[server] is not { Serves: false });
+    /// <summary>Those of them that serve. Without a server's own state, the leader's view counts.</summary>
+    public int[] Serving => Array.FindAll(Reached, server => Leader != 0 && Link(server, Leader) < Contact.Silent
+        && (this[server]?.Serves ?? (this[Leader] is null || Learners.Contains(server))));
 
     public ServerState? this[int server] => Array.Find(States, state => state.Id == server);
 

@@ -54,6 +54,14 @@ public class DiagnosisTests
     }
 
     [Fact]
+    public void A_server_that_only_another_follower_reaches_is_no_spare() =>
+        Assert.EndsWith("if one more fails, writes stop.", Of("1 3=Silent; 2").Detail);
+
+    [Fact]
+    public void A_server_that_may_be_cut_off_asks_for_no_restarts() =>
+        Assert.Equal(0, Of("3 Looking 1=Silent 2=Silent").Missing);
+
+    [Fact]
     public void A_deposed_leader_does_not_count() =>
         Assert.Equal(2, Diagnosis.Of([State("1"), State("3") with { Leader = 2, Epoch = 2 }]).Leader);
 
@@ -94,6 +102,7 @@ public class DiagnosisTests
             Phase = ServerPhase.Serving,
             Leader = 1,
             Epoch = 1,
+            Learners = id == 1 ? new ServerSet(2, 3) : default,
             LeaderlessFor = TimeSpan.FromMinutes(1),
             StorageDelay = TimeSpan.FromSeconds(3),
             Contacts = Enumerable.Range(1, 3).Except([id]).ToImmutableDictionary(other => other, _ => Contact.Answers),

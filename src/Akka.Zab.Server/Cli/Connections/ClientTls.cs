@@ -42,7 +42,7 @@ internal sealed record ClientTls(ClientTlsFiles Files, string? ServerName = null
             return $"its certificate is from the untrusted CA {TerminalText.Quote(certificate.Issuer)}; "
                 + (Authorities is null
                     ? "name the CA's file with --ca or ZAB_CA"
-                    : "the file of --ca or ZAB_CA must have that CA");
+                    : "either that certificate is wrong, or the file of --ca or ZAB_CA must have that CA");
         }
         if (chain?.ChainElements.Select(static element => OutOfDate(element.Certificate)).OfType<string>().FirstOrDefault() is { } outOfDate)
             return $"its certificate {outOfDate}";

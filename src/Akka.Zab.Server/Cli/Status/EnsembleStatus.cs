@@ -6,7 +6,7 @@ namespace Akka.Zab.Server.Cli.Status;
 /// <summary>The listed servers with their ids, and the diagnosis of their ensemble.</summary>
 internal sealed record EnsembleStatus(ServerReport[] Reports, Diagnosis Diagnosis)
 {
-    const string NoStates = "A diagnosis needs servers of 0.6 or later that answer the word conf or diag.";
+    const string NoStates = "A diagnosis needs servers of 0.6 or later with diag or conf in four-letter-words.";
 
     /// <summary>False while a probe is pending, or a fault has no known cause. Asking again may help.</summary>
     public bool IsSettled { get; private init; } = true;
