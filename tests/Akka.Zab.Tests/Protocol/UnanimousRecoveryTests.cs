@@ -1,4 +1,3 @@
-using Akka.Event;
 using Akka.Zab.History;
 using Akka.Zab.Protocol;
 using Akka.Zab.Tree;
@@ -106,11 +105,9 @@ public class UnanimousRecoveryTests : LeaderTest
     }
 
     [Fact]
-    public void If_writes_may_be_lost_the_log_names_the_command_for_a_forced_recovery()
+    public void If_writes_may_be_lost_the_election_waits()
     {
         Reconfigurable = true;
-        Sys.EventStream.SetLogLevel(LogLevel.WarningLevel);
-        Sys.EventStream.Subscribe(TestActor, typeof(Warning));
         Start(2, currentEpoch: 1, batches: [Change(1, 1, 3)]);
 
         var vote = new Vote(2, Zxid.Of(1, 1), 1);
@@ -119,14 +116,7 @@ public class UnanimousRecoveryTests : LeaderTest
         for (var i = 0; i < 10; i++)
             Time.Advance(Settings.MaxNotificationInterval);
 
-        AssertWaits(ExpectMsg<Warning>());
-    }
-
-    private static void AssertWaits(Warning warning)
-    {
-        var said = $"{warning.Message}";
-        Assert.Contains("server 3 has lost data, and the others are too few to know of every write", said);
-        Assert.Contains("run 'zab begin'", said);
+        AssertLooking();
     }
 
     /// <summary>Server 3 of four is elected; servers 1, 2 and 4 are in the given states.</summary>
