@@ -43,7 +43,7 @@ public sealed class CiScriptTests : IDisposable
     [InlineData("", "format restore build publish test", "test -p:SystemTests=true")]
     [InlineData("--filter A", "format restore build publish test", "test -p:SystemTests=true --filter A")]
     [InlineData("format", "format", "--verify-no-changes")]
-    [InlineData("build", "restore build", "build --no-restore")]
+    [InlineData("build", "restore build", "build --no-restore --verbosity quiet -p:RunAnalyzers=true")]
     [InlineData("first-tier", "restore build test", "test -p:SystemTests=false")]
     [InlineData("upgrades", "restore build test", "-p:SystemTests=true --filter UpgradeTests")]
     [InlineData("nemesis --filter A", "restore build publish test", "Nemesis -p:SystemTests=true --filter A")]

@@ -1,0 +1,26 @@
+using Akka.Zab.Server.Tests.Examples;
+using Akka.Zab.Server.Tests.Settings;
+
+namespace Akka.Zab.Server.Tests.Suite;
+
+/// <summary>Builds a small project with the repository's build settings and CI script.</summary>
+[Collection("builds")]
+[Trait("Tier", "System")]
+public sealed class AnalyzerTests
+{
+    [Fact]
+    public async Task A_violation_passes_a_plain_build_and_then_fails_the_CI_build()
+    {
+        using var clone = new FolderOfFiles();
+        foreach (var file in (string[])[".ci/run", "Directory.Build.props"])
+            clone.Write(file, File.ReadAllBytes(Path.Combine(Repository.Folder, file)));
+        clone.Write("a.csproj", """<Project Sdk="Microsoft.NET.Sdk" />""");
+        clone.Write("A.cs", "class A { void B() { try { B(); } catch (Exception e) { throw e; } } }");
+
+        await new Command("dotnet", "build", "-c", "Release") { Folder = clone.Folder }.OutputAsync();
+        var (exitCode, output) = await new Command("bash", ".ci/run", "build") { Folder = clone.Folder }.RunAsync();
+
+        Assert.Equal(1, exitCode);
+        Assert.Contains("CA2200", output);
+    }
+}
