@@ -12,6 +12,7 @@ namespace Akka.Zab.TestKit;
 /// <remarks>
 /// After <see cref="DisposeAsync"/>, every method throws <see cref="ObjectDisposedException"/>. A wait for the servers throws
 /// <see cref="TimeoutException"/> after 60 s, and <see cref="OperationCanceledException"/> if it is cancelled.
+/// The servers accept session timeouts from 400 ms to 1 h, and log only errors by default.
 /// </remarks>
 public sealed class TestEnsemble : IAsyncDisposable
 {

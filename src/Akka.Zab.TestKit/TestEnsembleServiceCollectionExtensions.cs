@@ -19,6 +19,11 @@ public static class TestEnsembleServiceCollectionExtensions
     /// Hosts whose seed nodes are the servers then form their own cluster, and an embedded member runs alone on
     /// temporary data.
     /// </summary>
+    /// <remarks>
+    /// Credentials are kept, so a SASL login needs its user in the ensemble's settings. The application's sessions go
+    /// to the test ensemble even if it embeds a member. In a <c>ServiceCollection</c> without a host, call this after
+    /// <c>AddAkka</c>.
+    /// </remarks>
     /// <param name="services">The services.</param>
     /// <param name="ensemble">The ensemble.</param>
     /// <param name="client">The name of a keyed client; empty for the default client.</param>

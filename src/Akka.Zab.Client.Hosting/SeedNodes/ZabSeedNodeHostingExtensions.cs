@@ -18,6 +18,7 @@ public static class ZabSeedNodeHostingExtensions
     /// <remarks>
     /// Call it after <c>WithRemoting</c> and, if you use it, <c>WithClustering</c>. If the node cannot join, it keeps
     /// trying and logs the reason.
+    /// Your <c>min-nr-of-members</c> settings do not apply while a server leads the cluster.
     /// </remarks>
     /// <param name="builder">The actor system's builder.</param>
     /// <param name="servers">

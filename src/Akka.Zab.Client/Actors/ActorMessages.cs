@@ -55,6 +55,9 @@ public sealed record AcquireLock(string Path, IActorRef Owner)
 /// </summary>
 /// <param name="Path">The lock's znode.</param>
 /// <param name="Owner">The owner named in <see cref="AcquireLock"/>.</param>
+/// <remarks>
+/// An <c>AcquireLock</c> that still waits fails with <c>OperationCanceledException</c>.
+/// </remarks>
 public sealed record ReleaseLock(string Path, IActorRef Owner);
 
 /// <summary>The owner holds the lock until it releases it, stops, or receives <see cref="LockLost"/>.</summary>

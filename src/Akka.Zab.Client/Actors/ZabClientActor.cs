@@ -13,6 +13,32 @@ namespace Akka.Zab.Client.Actors;
 /// <remarks>
 /// The actor also accepts <see cref="SubscribeToSession"/>, <see cref="AcquireLock"/> and <see cref="JoinElection"/>. It runs until
 /// you stop it, which closes its session, or until the application's actors have stopped.
+/// <para>
+/// <c>Create</c> is answered by <c>CreatedReply</c>; <c>GetData</c> and <c>Reconfigure</c> by <c>DataReply</c>;
+/// <c>Exists</c>, <c>SetData</c> and <c>SetAcl</c> by <c>StatReply</c>; <c>MultiRead</c> by <c>MultiReply</c>;
+/// <c>GetEphemerals</c> by <c>PathsReply</c>; and <c>GetAllChildrenNumber</c> by <c>CountReply</c>. Other replies are
+/// named after their request, such as <c>ChildrenReply</c>, or are <c>DoneReply</c> if there is no result. Answers keep
+/// the order of the requests, except for <c>ThrottledException</c>.
+/// </para>
+/// <para>
+/// <c>Exists</c> fails with <c>NoNodeException</c> for a missing znode. <c>CloseSession</c>, <c>SaslLogin</c> and
+/// <c>SetWatches</c> fail with <c>BadArgumentsException</c>, and unknown messages with <c>ArgumentException</c>. A
+/// failure without a sender is logged. With <c>serialize-messages = on</c>, run the servers in other actor systems, and
+/// do not forward failures: Akka.NET cannot serialize a <c>ZabException</c>.
+/// </para>
+/// <para>
+/// A watch ends when its actor sends <c>RemoveWatches</c> or stops. Events that <c>ResumeWatch</c> replays also reach
+/// other actors that watch the same znodes. When the actor system terminates, locks and leadership are released, but a
+/// session over Akka messages is left to its timeout.
+/// </para>
+/// <para>
+/// A sender in another process must call <c>ZabMessageSerializer.Register(system)</c>. Otherwise it gets failures,
+/// although its writes outside a <c>CorrelatedRequest</c> are executed. It cannot use subscriptions, locks or
+/// elections, and can lose watch events without notice. Its failures have an <c>InvalidOperationException</c> as the
+/// cause, and an <c>ErrorReply</c> as the state, inside a <c>CorrelatedReply</c> if the request had an id. Akka.Remote
+/// drops a request above <c>maximum-frame-size</c>. If only the reply is too large, the request is executed, and fails
+/// with <c>MarshallingError</c>.
+/// </para>
 /// </remarks>
 [SuppressMessage("ApiDesign", "RS0026", Justification = "The overloads differ in their required parameters.")]
 public sealed class ZabClientActor

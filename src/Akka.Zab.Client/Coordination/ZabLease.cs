@@ -33,6 +33,10 @@ namespace Akka.Zab.Client.Coordination;
 /// <c>heartbeat-timeout</c> and <c>heartbeat-interval</c> have no effect, because the session has its own heartbeat.
 /// Session timeouts of at least three server ticks are safe.
 /// </para>
+/// <para>
+/// Owners that share a session still exclude each other. Akka's singleton manager ignores a loss that reaches it before
+/// the result of <c>Acquire</c>, which a pause can cause, so fence a singleton's writes.
+/// </para>
 /// </remarks>
 public sealed class ZabLease : Lease, ILeaseHost
 {

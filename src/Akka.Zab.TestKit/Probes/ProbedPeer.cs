@@ -11,6 +11,16 @@ namespace Akka.Zab.TestKit.Probes;
 /// calling thread in virtual time: every call returns when the peer is idle again, and timers fire only in
 /// <see cref="Advance"/>. Use it from one thread at a time; separate instances are independent.
 /// </summary>
+/// <remarks>
+/// Probes speak protocol version 4, so new messages never appear in existing tests. They hide link ids, sequence
+/// numbers and flow control.
+/// <para>
+/// Unlike a server with default settings, the peer proposes single transactions, with up to 64 in flight. As a follower
+/// it commits only on <c>Commit</c>, and leaves a silent leader only after <c>SyncTimeout</c>. Pending writes fail with
+/// <c>ConnectionLoss</c> when the leader is lost. Refused writes get no zxid. Tree digests and the change history are
+/// off.
+/// </para>
+/// </remarks>
 public sealed class ProbedPeer : IDisposable
 {
     private static readonly TimeSpan TimeStep = TimeSpan.FromMilliseconds(10), MaxAdvance = TimeSpan.FromHours(1);
