@@ -37,8 +37,9 @@ public sealed record CreateOptions
     public IReadOnlyList<Acl>? ParentAcl { get; init; }
 
     /// <summary>
-    /// True to recover from a connection loss while the create is in flight: the client checks whether the znode was
-    /// created, and retries if not. Default false: the call fails with <see cref="ConnectionLossException"/>.
+    /// True to recover from a connection loss even if no server can tell the create's outcome, as on Apache ZooKeeper:
+    /// the client checks whether the znode was created, and retries if not. Default false: in that case, the call fails
+    /// with <see cref="ConnectionLossException"/>.
     /// </summary>
     /// <remarks>
     /// <para>

@@ -10,8 +10,21 @@ public sealed record ZabClientOptions
     /// The requested session timeout, at least 1 ms; the server clamps it to its own bounds. Default 10 s. The client
     /// disconnects from a server that has answered no request sent within the last two thirds of the timeout, even if
     /// the cause is a slow write. While it holds a lock, it disconnects after a quarter of the timeout without an
-    /// answer, to keep the lock. Writes in flight then fail with <see cref="ConnectionLossException"/>.
+    /// answer, to keep the lock. Writes in flight are then recovered as after any connection loss.
     /// </summary>
+    /// <remarks>
+    /// <para>
+    /// A holder keeps its lock if the next server answers within another 15 % of the timeout. It waits one more second
+    /// for each 32 KiB of a large request, and longer for a request that it has already interrupted once. In these two
+    /// cases, a silent server can cost it the lock. After a silent server, the session expires locally at up to four
+    /// thirds of the timeout.
+    /// </para>
+    /// <para>
+    /// A pause of this process does not count as the server's silence. After a long pause, the client confirms its
+    /// session before it takes a lock, which takes up to a quarter of the timeout on Apache ZooKeeper. A machine's
+    /// sleep counts as time without an answer (tested only on Linux). Changes of the wall clock have no effect.
+    /// </para>
+    /// </remarks>
     public TimeSpan SessionTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
@@ -20,9 +33,16 @@ public sealed record ZabClientOptions
     /// wait until a server answers, however long that takes; the session can then outlast an outage of the whole ensemble.
     /// </summary>
     /// <remarks>
+    /// <para>
     /// Unless it is set, it reads as true and calls fail in the same way, but a client keeps its session while a recipe
-    /// holds, watches or waits for something in it. Those recipes continue if the servers return with the session.
-    /// A client of <see cref="ZabSessions"/> expires even then.
+    /// holds, watches or waits for something in it. Those recipes continue if the servers return with the session. A
+    /// client of <see cref="ZabSessions"/> expires even then.
+    /// </para>
+    /// <para>
+    /// While the session is kept, other calls fail within a quarter of the timeout, including a wait for a lock. Once
+    /// one has failed, the client releases its lost locks, permits, leadership, names and queue items, so that a new
+    /// client can take them. Other ephemeral znodes stay. The session expires as soon as no recipe uses it.
+    /// </para>
     /// </remarks>
     public bool ExpireSessionLocally
     {
@@ -59,6 +79,9 @@ public sealed record ZabClientOptions
     /// Whether to try the servers, and the addresses of each name, in random order, which spreads clients across them.
     /// Default true.
     /// </summary>
+    /// <remarks>
+    /// A name is looked up again for every attempt. Its known addresses are used while the name server is slow or down.
+    /// </remarks>
     public bool Shuffle { get; init; } = true;
 
     /// <summary>

@@ -47,6 +47,18 @@ public sealed class UnimplementedException(string? path = null) : ZabException(Z
 /// The connection was lost while the request was in flight, and no server could tell its outcome. A read throws this
 /// only if a later write in flight may have changed its result; otherwise it is retried.
 /// </summary>
+/// <remarks>
+/// <para>
+/// A write's outcome is unknown if the session ends first, or no server answers for the session timeout. It is also
+/// unknown if the servers keep no results: on Apache ZooKeeper, with <c>sessions.hold = off</c>, or on a connection
+/// that began as a local session. The next server also lacks the result if it started from a later snapshot.
+/// </para>
+/// <para>
+/// Rarely, the result was evicted (a session keeps up to 16 MiB), it exceeds <c>MaxFrame</c>, or the write was sent
+/// again ten times without progress. Leadership transfers, backups, and the removal or resumption of a watch are never
+/// recovered. If a write may not have been applied, those queued behind it fail too, without being sent.
+/// </para>
+/// </remarks>
 /// <param name="path">The path of the request, if it has one.</param>
 public sealed class ConnectionLossException(string? path = null) : ZabException(ZabError.ConnectionLoss, path);
 

@@ -110,6 +110,9 @@ public sealed class ZabTransaction
     public ZabTransaction Check(string path, int version = -1) => Add(new Check(path, version), null);
 
     /// <summary>Fail the transaction if a znode exists. Needs Akka.Zab 0.4 on all servers.</summary>
+    /// <remarks>
+    /// The error is <c>NodeExists</c>, or <c>NoAuth</c> without READ on the existing znode.
+    /// </remarks>
     /// <param name="path">The znode's absolute path. Its parent need not exist.</param>
     /// <returns>This transaction.</returns>
     public ZabTransaction CheckAbsent(string path) => Add(new CheckAbsent(path), null);

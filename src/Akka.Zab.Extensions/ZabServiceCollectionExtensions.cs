@@ -84,9 +84,15 @@ public static class ZabServiceCollectionExtensions
     /// creates and starts the service in a new scope, and stops it when leadership is lost.
     /// </summary>
     /// <remarks>
+    /// <para>
     /// Write <typeparamref name="T"/> like any other hosted service; <see cref="ILeadership"/> provides the fencing
     /// token. Leadership is released after the service has stopped. If the service fails, the host fails, as with other
     /// background services, and another process takes over. If it completes, the process stays the leader.
+    /// </para>
+    /// <para>
+    /// While a background service blocks before its first await, the thread pool's minimum is one higher, so that other
+    /// work continues. That has no effect if the runtime configuration fixes <c>MinThreads</c>.
+    /// </para>
     /// </remarks>
     /// <typeparam name="T">The service: a <see cref="BackgroundService"/> or another hosted service.</typeparam>
     /// <param name="services">The services, which must include a client.</param>

@@ -4,7 +4,7 @@ using Akka.Zab.Simulation.Checking;
 namespace Akka.Zab.Nemesis;
 
 /// <summary>
-/// Finds the cause of each unknown outcome, among those of <c>reference/client.md</c>. The others cannot occur: all
+/// Finds the cause of each unknown outcome, among those of <c>ConnectionLossException</c>. Others cannot occur: all
 /// servers are current and keep results, and the writers have small windows and never expire a session themselves.
 /// </summary>
 internal static class UnknownOutcomes

@@ -18,14 +18,15 @@ namespace Akka.Zab.Client;
 /// Up-down counter: calls in flight, by <c>db.operation.name</c>.
 /// </description></item>
 /// <item><term><c>zab.client.operation.retries</c></term><description>
-/// Counter: calls retried after a connection loss, by <c>db.operation.name</c>. Only idempotent calls are retried.
+/// Counter: calls retried after a connection loss, by <c>db.operation.name</c>.
 /// </description></item>
 /// <item><term><c>db.client.connection.count</c></term><description>
-/// Up-down counter: open clients, by <c>db.client.connection.state</c>: <c>connected</c> or <c>disconnected</c>.
+/// Up-down counter: open clients, by <c>db.client.connection.state</c>: <c>connected</c>,
+/// <c>connected read-only</c> or <c>disconnected</c>.
 /// </description></item>
 /// <item><term><c>zab.client.connection.changes</c></term><description>
 /// Counter: connection state changes, by the new state: <c>connected</c>, <c>disconnected</c>, <c>expired</c>,
-/// <c>closed</c>.
+/// <c>closed</c>, <c>connected read-only</c>.
 /// </description></item>
 /// <item><term><c>zab.client.connection.interruption.duration</c></term><description>
 /// Histogram, seconds: how long a client was disconnected; has <c>error.type</c> if the session ended. Its count is the
@@ -43,10 +44,21 @@ namespace Akka.Zab.Client;
 /// Histogram, seconds: time spent waiting to acquire a hold, by <c>zab.recipe</c>; has <c>error.type</c> if it was not
 /// acquired: <c>busy</c>, <c>cancelled</c> or the name of a <see cref="ZabError"/>.
 /// </description></item>
+/// <item><term><c>zab.client.work.active</c></term><description>
+/// Up-down counter: work that runs in this host. All work metrics have <c>zab.path</c> and <c>zab.recipe</c>:
+/// <c>election</c>, <c>partition</c> or <c>job</c>.
+/// </description></item>
+/// <item><term><c>zab.client.work.overdue</c></term><description>
+/// Up-down counter: jobs that still run when the next is due, and work that still runs 10 s after its cancellation.
+/// </description></item>
+/// <item><term><c>zab.client.work.runs</c></term><description>
+/// Counter: ended work, by <c>zab.work.outcome</c>: <c>failed</c>, <c>stopped</c>, and for jobs <c>succeeded</c> or
+/// <c>abandoned</c>.
+/// </description></item>
 /// </list>
 /// <para>
-/// All metrics have <c>db.system.name</c> (<c>akka.zab</c> over Akka.Remote, <c>zookeeper</c> over ZooKeeper's
-/// protocol) and, with a chroot, <c>db.namespace</c>.
+/// All but the work metrics have <c>db.system.name</c> (<c>akka.zab</c> over Akka.Remote, <c>zookeeper</c> over
+/// ZooKeeper's protocol) and, with a chroot, <c>db.namespace</c>.
 /// </para>
 /// <para>
 /// Each call is a span of kind <c>CLIENT</c>, named after its operation and the chroot, with the metric's attributes

@@ -18,7 +18,10 @@ public enum ZabError
     /// <summary>The connection was lost while the request was in flight; its outcome is unknown.</summary>
     ConnectionLoss = -4,
 
-    /// <summary>The request could not be parsed, or is not allowed in this context.</summary>
+    /// <summary>
+    /// The request could not be parsed, is not allowed in this context, or exceeds the server's limit; or the reply
+    /// exceeds <c>MaxFrame</c>. Apache ZooKeeper closes the connection on an oversized request instead.
+    /// </summary>
     MarshallingError = -5,
 
     /// <summary>The server does not support the operation.</summary>

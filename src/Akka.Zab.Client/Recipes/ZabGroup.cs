@@ -73,6 +73,9 @@ public sealed class ZabGroup(ZabClient zab, string path)
     /// <summary>
     /// Yields the current members, then a new list whenever a member joins, leaves or updates its data.
     /// </summary>
+    /// <remarks>
+    /// Servers do not report the changes of a member that this client may not read.
+    /// </remarks>
     /// <param name="cancellation">Ends the operation.</param>
     /// <exception cref="SessionExpiredException">The session has ended.</exception>
     /// <exception cref="NoAuthException">The ACLs do not allow this client to read the znode.</exception>

@@ -7,8 +7,14 @@ namespace Akka.Zab.Client.Recipes;
 /// the next waiter is notified.
 /// </summary>
 /// <remarks>
+/// <para>
 /// The lock is owned by the returned <see cref="Hold"/>, not by a thread or by this object, and is released by
 /// disposing that hold. It is not re-entrant by default.
+/// </para>
+/// <para>
+/// With re-entrancy, child tasks of the holder get the lock one at a time, but run concurrently with the holder.
+/// Several calls from one flow count as nested, whichever tasks await them.
+/// </para>
 /// </remarks>
 public sealed class ZabMutex
 {

@@ -5,6 +5,11 @@ namespace Akka.Zab.Client.Recipes;
 /// <summary>
 /// A fair distributed semaphore: permits are granted in request order. Only the first waiter watches the permits.
 /// </summary>
+/// <remarks>
+/// A client waits, even past its timeout, for earlier clients that are taking their permits. If one of them has
+/// crashed, the wait lasts until its session expires. Each acquisition lists the held permits. Curator's permits are
+/// counted, but its configured number of permits is not checked.
+/// </remarks>
 /// <param name="zab">The client whose session holds the permits.</param>
 /// <param name="path">
 /// A znode used only by this semaphore; created if missing, and deleted some time after its last use.

@@ -22,7 +22,14 @@ public sealed class ZabServiceRegistry(ZabClient zab, string path, TimeProvider?
     /// </param>
     /// <param name="interval">The interval between health checks. Default 5 s.</param>
     /// <param name="cancellation">Cancels the operation.</param>
-    /// <remarks>After a connection loss, checks whether the registration succeeded.</remarks>
+    /// <remarks>
+    /// <para>
+    /// After a connection loss, checks whether the registration succeeded.
+    /// </para>
+    /// <para>
+    /// A health check that throws counts as unhealthy. Each one that still hangs doubles the time until the next.
+    /// </para>
+    /// </remarks>
     /// <exception cref="NodeExistsException">
     /// The id is taken. Wait until that instance's session ends, or choose another id.
     /// </exception>

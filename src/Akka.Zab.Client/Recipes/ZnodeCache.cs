@@ -26,9 +26,15 @@ public sealed record ZnodeChange(string Path, CachedZnode? Before, CachedZnode? 
 /// expiry if it is started with <see cref="ZabSessions"/>.
 /// </summary>
 /// <remarks>
+/// <para>
 /// After a change, only the affected znodes are read again; after a connection loss, the whole subtree is. The whole
 /// subtree is kept in memory. On Apache ZooKeeper and servers before 0.4, a subtree that keeps changing faster than it
 /// can be read may be shown with znodes from slightly different times.
+/// </para>
+/// <para>
+/// A znode whose data and list of children exceed <c>MaxFrame</c> stops the cache with <c>MarshallingError</c>, which
+/// <c>StartAsync</c> or <c>ReadChangesAsync</c> throws.
+/// </para>
 /// </remarks>
 public sealed class ZnodeCache : IAsyncDisposable
 {

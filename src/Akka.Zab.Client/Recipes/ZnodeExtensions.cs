@@ -35,7 +35,15 @@ public static class ZnodeExtensions
     /// <param name="zab">The client.</param>
     /// <param name="path">An absolute path; a znode that does not exist is no error.</param>
     /// <param name="cancellation">Cancels the operation, which may leave it partly done.</param>
-    /// <remarks>Retried after a connection loss.</remarks>
+    /// <remarks>
+    /// <para>
+    /// Retried after a connection loss.
+    /// </para>
+    /// <para>
+    /// Needs DELETE on the root's parent, and READ and DELETE on each znode that has children. Watches, quotas and the
+    /// history see ordinary deletes.
+    /// </para>
+    /// </remarks>
     /// <exception cref="NoAuthException">The ACLs do not permit it; some znodes may have been deleted.</exception>
     /// <exception cref="SessionExpiredException">The session has ended; some znodes may have been deleted.</exception>
     public static async Task DeleteTreeAsync(

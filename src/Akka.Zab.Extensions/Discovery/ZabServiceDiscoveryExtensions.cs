@@ -14,9 +14,22 @@ public static class ZabServiceDiscoveryExtensions
     /// registry, and otherwise leaves them to DNS. Call <c>AddServiceDiscovery()</c> on each HTTP client that should use it.
     /// </summary>
     /// <remarks>
-    /// The registry is loaded at the first lookup and then watched, so lookups send no request, and they keep their last
-    /// results during an outage. A lookup fails with <see cref="HttpRequestException"/> if the registry cannot be loaded
-    /// in time, or if the service has instances but none is healthy and has a matching endpoint.
+    /// <para>
+    /// The registry is loaded at the first lookup and then watched, so lookups send no request, and they keep their
+    /// last results during an outage. A lookup fails with <see cref="HttpRequestException"/> if the registry cannot be
+    /// loaded in time, or if the service has instances but none is healthy and has a matching endpoint.
+    /// </para>
+    /// <para>
+    /// Names ignore case. <c>https+http://orders</c> prefers instances with an HTTPS address; an instance offers a
+    /// second scheme as the metadata <c>endpoint.https</c> or <c>endpoint.http</c>. <c>http://_admin.orders</c>
+    /// resolves to the URL in the metadata <c>endpoint.admin</c>, or to the port in <c>port.admin</c>. An instance of
+    /// weight 0 gets no calls while another is available; other weights have no effect. Unreadable znodes count as
+    /// absent.
+    /// </para>
+    /// <para>
+    /// If the registry cannot be loaded, a name with a dot goes to DNS instead of failing. IP addresses and
+    /// <c>localhost</c> are never looked up.
+    /// </para>
     /// </remarks>
     /// <param name="services">The services, which must include a client.</param>
     /// <param name="configure">Sets the options; null for the defaults.</param>

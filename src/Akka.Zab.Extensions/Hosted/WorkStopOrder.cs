@@ -1,6 +1,11 @@
 namespace Akka.Zab.Extensions;
 
 /// <summary>When a stopping host cancels its leader, partitioned and scheduled services.</summary>
+/// <remarks>
+/// By default, other hosted services wait up to 10 s for cancelled work, even if requests have used up the host's
+/// <c>ShutdownTimeout</c>. The session stays open until the work ends. If the process exits first, or the session's
+/// actor system terminates, others take over when the session has expired.
+/// </remarks>
 public enum WorkStopOrder
 {
     /// <summary>

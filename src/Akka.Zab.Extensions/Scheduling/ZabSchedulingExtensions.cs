@@ -11,9 +11,26 @@ public static class ZabSchedulingExtensions
 {
     /// <summary>Adds a job that runs on a schedule, each time in only one of the processes that add it.</summary>
     /// <remarks>
+    /// <para>
     /// Runs do not overlap, and a run that was recorded as finished is not repeated. An interrupted run is repeated; of
     /// several missed ones, the latest is made up for. The ensemble's clock decides when a run is due, unless the
     /// services have a <see cref="TimeProvider"/> other than the system's.
+    /// </para>
+    /// <para>
+    /// Cronos parses the schedule. If it has both a day of the month and a day of the week, both must match. A time
+    /// that daylight saving skips runs right after the change. A time that occurs twice runs once, but an interval runs
+    /// in both hours. On Windows with <c>InvariantGlobalization</c>, zones have only their Windows names.
+    /// </para>
+    /// <para>
+    /// A new job starts with its next occurrence. If hosts have different schedules, that of the job's leader applies.
+    /// A new leader runs the latest occurrence since its host started, unless the job has run since then. An older
+    /// missed occurrence runs only if it is in both schedules.
+    /// </para>
+    /// <para>
+    /// After a restore of the ensemble, the latest run can repeat. If the last run is over five minutes in the future
+    /// for both the ensemble and the process, the schedule continues from the current time. If ACLs refuse the process,
+    /// or <c>last-run</c> has other data, it logs an error and keeps trying.
+    /// </para>
     /// </remarks>
     /// <typeparam name="T">The job.</typeparam>
     /// <param name="services">The services, which must include a client.</param>

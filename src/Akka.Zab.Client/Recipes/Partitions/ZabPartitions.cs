@@ -6,6 +6,20 @@ namespace Akka.Zab.Client.Recipes;
 /// Shares numbered partitions evenly among live workers. Each partition has at most one owner, with a fencing token.
 /// When workers join or leave, the fewest partitions move, and the others keep running.
 /// </summary>
+/// <remarks>
+/// <para>
+/// Below the path, <c>assignment</c> has the count and each worker's share as text, <c>owners/N</c> is the hold on
+/// partition N, <c>workers/NAME</c> marks a live worker, and <c>coordinator</c> elects the assignment's writer.
+/// <c>workers</c> itself records the grace periods. With the default request limit, the assignment has room for at
+/// least 1,000 workers. There are no weights or replicas. Delete the path when you retire the workers.
+/// </para>
+/// <para>
+/// A deleted or invalid assignment is reported and repaired while the work continues. If an owner's or a worker's znode
+/// is deleted, its work restarts with new tokens. A new worker that joins during a grace period inherits the waiting
+/// partitions. Conflicting writes, exceeded quotas and full servers are retried. Each callback has its own thread until
+/// its first await.
+/// </para>
+/// </remarks>
 public sealed class ZabPartitions
 {
     private readonly SessionSource _source;
