@@ -7,7 +7,7 @@ using Xunit.Abstractions;
 
 namespace Akka.Zab.Simulation.Exploration;
 
-/// <summary>Explores the scripts. src/docs/internals/simulation.md describes the environment variables.</summary>
+/// <summary>Explores the scripts. This project's README describes the environment variables.</summary>
 [Trait("Tier", "System")]
 public class ExplorationTests(ITestOutputHelper output)
 {

@@ -7,7 +7,7 @@ namespace Akka.Zab.Simulation.RealClients;
 
 /// <summary>
 /// Compares the writes of one session, across its connections, with the transaction log. It checks ExactlyOnce,
-/// TrueResult and KnownOutcome, which <c>docs/internals/simulation.md</c> defines.
+/// TrueResult and KnownOutcome.
 /// </summary>
 internal sealed class WriteOutcomes
 {

@@ -7,7 +7,7 @@ using Akka.Zab.Simulation.Exploration;
 
 namespace Akka.Zab.Simulation.Scripts;
 
-/// <summary>Takes the steps of a script on a <see cref="Stage"/>. src/docs/internals/simulation.md describes the steps.</summary>
+/// <summary>Takes the steps of a script on a <see cref="Stage"/>. This project's README lists them.</summary>
 internal sealed class ScriptRunner(StageOptions? defaults = null) : IDisposable
 {
     private Stage? stage;
