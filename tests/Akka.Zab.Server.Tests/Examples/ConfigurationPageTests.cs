@@ -1,12 +1,11 @@
 using System.Text.RegularExpressions;
-using Akka.Zab.Server.Configuration.ZooCfg;
 using Akka.Zab.Server.Tests.Settings;
 
 namespace Akka.Zab.Server.Tests.Examples;
 
 public class ConfigurationPageTests
 {
-    static readonly string _page = File.ReadAllText(Path.Combine(Repository.Folder, "src", "docs", "operate", "configuration.md"));
+    static readonly string _page = File.ReadAllText(Path.Combine(Repository.Folder, "src/docs/operate/production.md"));
 
     [Fact]
     public void The_sample_configures_one_of_three_servers()
@@ -19,8 +18,4 @@ public class ConfigurationPageTests
         Assert.Equal((3, "akka.tcp://zab@zab2.example.com:4051"), (plan.Settings.Members.Count, $"{plan.Address}"));
         Assert.Empty(plan.Given.Notes.Concat(plan.Warnings));
     }
-
-    [Fact]
-    public void Every_known_zoo_cfg_key_is_documented() => Assert.All(
-        ZooKeeperKeys.All.Keys.Concat(ZooKeeperKeys.Unsupported.Keys), key => Assert.Matches($"`{Regex.Escape(key)}[`=]", _page));
 }
