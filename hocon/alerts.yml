@@ -1,6 +1,6 @@
 # Prometheus alert rules for Akka.Zab. Add this file to rule_files, and scrape each ensemble as one job.
 # "and zab_epoch" keeps a rule from matching Apache ZooKeeper, which has metrics of the same names.
-# See src/docs/operate/monitoring.md.
+# See src/docs/operate/monitoring.md, and src/docs/operate/troubleshooting.md when an alert fires.
 groups:
   - name: zab
     rules:
@@ -93,7 +93,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: Journal writes are slow.
-          description: Check the disk of the data folder.
+          description: Check the disk of the data folder, and whether zab status reports a paused process.
 
       - alert: ZabDiskLow
         expr: zab_disk_free_bytes / zab_disk_size_bytes < 0.15

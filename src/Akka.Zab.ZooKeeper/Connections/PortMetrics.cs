@@ -22,11 +22,21 @@ internal sealed class PortMetrics
     public PortMetrics(Meter meter)
     {
         _meter = meter;
-        _reads = new Timing([meter.CreateHistogram<double>("readlatency", description: "Milliseconds to answer a read.")]);
-        _updates = new Timing([meter.CreateHistogram<double>("updatelatency", description: "Milliseconds to answer a write.")]);
+        _reads = new Timing([meter.CreateHistogram<double>(
+            "readlatency",
+            description: "Milliseconds to answer a read on the client port. Requests sent together count once, as "
+            + "the kind of the last one.")]);
+        _updates = new Timing([meter.CreateHistogram<double>(
+            "updatelatency",
+            description: "Milliseconds to answer a write on the client port. Requests sent together count once, as "
+            + "the kind of the last one.")]);
         _bytesSent = meter.CreateCounter<long>("response_bytes", description: "Bytes sent on the client port.");
-        _handshakesExceeded = meter.CreateCounter<long>("tls_handshake_exceeded", description: "TLS handshakes that timed out.");
-        _handshakesFailed = meter.CreateCounter<long>("unsuccessful_handshake", description: "TLS handshakes that failed.");
+        _handshakesExceeded = meter.CreateCounter<long>(
+            "tls_handshake_exceeded",
+            description: "TLS handshakes that timed out on the client port.");
+        _handshakesFailed = meter.CreateCounter<long>(
+            "unsuccessful_handshake",
+            description: "TLS handshakes that failed on the client port.");
         _localWithoutCertificate = meter.CreateCounter<long>(
             "non_mtls_local_conn_count", description: "Loopback connections without a client certificate.");
         _remoteWithoutCertificate = meter.CreateCounter<long>(
@@ -49,23 +59,41 @@ internal sealed class PortMetrics
         _meter.CreateObservableGauge(
             "outstanding_requests", () => connections.Total().Traffic.Outstanding, description: "Requests in flight on the client port.");
         _meter.CreateObservableGauge(
-            "packets_received", () => connections.Total().Traffic.Received, description: "Packets received since the statistics were reset.");
+            "packets_received", () => connections.Total().Traffic.Received,
+            description: "Packets received on the client port since the statistics were reset.");
         _meter.CreateObservableGauge(
-            "packets_sent", () => connections.Total().Traffic.Sent, description: "Packets sent since the statistics were reset.");
+            "packets_sent", () => connections.Total().Traffic.Sent,
+            description: "Packets sent on the client port since the statistics were reset.");
         _meter.CreateObservableGauge(
-            "min_latency", () => connections.Total().Traffic.LatencyMinMs, description: "The lowest request latency in milliseconds.");
+            "min_latency", () => connections.Total().Traffic.LatencyMinMs,
+            description: "The lowest latency on the client port since the statistics were reset, in milliseconds.");
         _meter.CreateObservableGauge(
-            "avg_latency", () => connections.Total().Traffic.LatencyAverageMs, description: "The mean request latency in milliseconds.");
+            "avg_latency", () => connections.Total().Traffic.LatencyAverageMs,
+            description: "The mean latency on the client port since the statistics were reset, in milliseconds.");
         _meter.CreateObservableGauge(
-            "max_latency", () => connections.Total().Traffic.LatencyMaxMs, description: "The highest request latency in milliseconds.");
+            "max_latency", () => connections.Total().Traffic.LatencyMaxMs,
+            description: "The highest latency on the client port since the statistics were reset, in milliseconds.");
         _meter.CreateObservableGauge(
-            "outstanding_tls_handshake", () => Volatile.Read(ref _handshakes), description: "TLS handshakes in progress.");
-        _meter.CreateObservableCounter("connection_rejected", () => connections.Refused, description: "Connections refused at a limit.");
+            "outstanding_tls_handshake", () => Volatile.Read(ref _handshakes),
+            description: "TLS handshakes in progress on the client port.");
         _meter.CreateObservableCounter(
-            "large_requests_rejected", () => Volatile.Read(ref refusals.LongRequests), description: "Requests refused for their size.");
-        _meter.CreateObservableGauge("last_client_response_size", () => _sizes.Last, description: "Bytes of the latest reply.");
-        _meter.CreateObservableGauge("min_client_response_size", () => _sizes.Min, description: "Bytes of the smallest reply.");
-        _meter.CreateObservableGauge("max_client_response_size", () => _sizes.Max, description: "Bytes of the largest reply.");
+            "connection_rejected", () => connections.Refused,
+            description: "Connections refused at a limit on the client port.");
+        _meter.CreateObservableCounter(
+            "large_requests_rejected", () => Volatile.Read(ref refusals.LongRequests),
+            description: "Requests refused for their size on the client port.");
+        _meter.CreateObservableGauge(
+            "last_client_response_size", () => _sizes.Last,
+            description: "Bytes of the latest reply on the client port, averaged over replies sent together; -1 "
+            + "before the first.");
+        _meter.CreateObservableGauge(
+            "min_client_response_size", () => _sizes.Min,
+            description: "Bytes of the smallest reply on the client port, averaged over replies sent together; -1 "
+            + "before the first.");
+        _meter.CreateObservableGauge(
+            "max_client_response_size", () => _sizes.Max,
+            description: "Bytes of the largest reply on the client port, averaged over replies sent together; -1 "
+            + "before the first.");
     }
 
     /// <summary>Records a batch's latency as a read or an update, according to its last request.</summary>

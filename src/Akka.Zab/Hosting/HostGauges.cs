@@ -18,12 +18,18 @@ internal static class HostGauges
 
         List<Disk> disks = [new("data", settings.DataFolder)];
         if (settings.Backups is { } backups) disks.Add(new Disk("backup", backups.Folder));
-        meter.CreateObservableGauge("zab.disk.free", () => Space(static space => space.Free), "By", "The space available in a folder's file system.");
-        meter.CreateObservableGauge("zab.disk.size", () => Space(static space => space.Size), "By", "The size of a folder's file system.");
+        meter.CreateObservableGauge(
+            "zab.disk.free", () => Space(static space => space.Free), "By",
+            "The space available in the file system, by folder: data or backup.");
+        meter.CreateObservableGauge(
+            "zab.disk.size", () => Space(static space => space.Size), "By",
+            "The size of the file system, by folder: data or backup.");
 
         var ports = TlsPorts.Of(system);
         meter.CreateObservableGauge(
-            "zab.certificate.expiry_timestamp", () => Times(ports.OwnExpiry), "s", "When a port's certificate or its chain expires, in Unix time.");
+            "zab.certificate.expiry_timestamp", () => Times(ports.OwnExpiry), "s",
+            "When a certificate or its chain expires, in Unix time, by port: client, http or remoting (not with "
+            + "Akka.NET's own transport).");
         meter.CreateObservableGauge(
             "zab.ca.expiry_timestamp", () => Times(ports.AuthorityExpiry), "s", "When the first CA that a port trusts expires, in Unix time.");
 

@@ -64,15 +64,21 @@ internal sealed class MemberArchives : IDisposable
         // Without any backup the age counts from the start, so that an alert on it still fires.
         var started = backups?.Settings.Time.GetUtcNow();
         meter.CreateObservableGauge(
-            "zab.backup.age", () => Age(backups, backups?.Health.Newest ?? started), "s", "The age of the newest verified scheduled backup.");
+            "zab.backup.age", () => Age(backups, backups?.Health.Newest ?? started), "s",
+            "The age of the newest verified scheduled backup. Before the first, the time since the server started.");
         meter.CreateObservableCounter(
-            "zab.backup.failures", () => Value(backups?.Health.Failures), description: "Failed or stalled attempts to write scheduled backups.");
+            "zab.backup.failures", () => Value(backups?.Health.Failures),
+            description: "Writes of scheduled backups that failed or hung for a minute. It also rises with each "
+            + "early deletion, and every 30 s while the server is outside the quorum.");
         meter.CreateObservableGauge("zab.backup.bytes", () => Value(backups?.Health.Bytes), description: "The size of this server's scheduled backups.");
         meter.CreateObservableGauge(
             "zab.history.age", () => Age(history, history?.Health.Oldest), "s", "How far back the history goes.");
         meter.CreateObservableCounter(
-            "zab.history.failures", () => Value(history?.Health.Failures), description: "Failed or stalled attempts to write the history.");
-        meter.CreateObservableGauge("zab.history.bytes", () => Value(history?.Health.Bytes), description: "The size of the history.");
+            "zab.history.failures", () => Value(history?.Health.Failures),
+            description: "Attempts to write the history that failed or hung for a minute.");
+        meter.CreateObservableGauge(
+            "zab.history.bytes", () => Value(history?.Health.Bytes),
+            description: "The size of the history on disk.");
         meter.CreateObservableCounter(
             "zab.backup.evictions", () => Value(backups?.Health.Evictions),
             description: "Early deletions of scheduled backups, to leave room for the journal.");

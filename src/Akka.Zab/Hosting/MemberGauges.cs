@@ -47,17 +47,33 @@ internal sealed class MemberGauges
         _meter.CreateObservableGauge(
             "max_file_descriptor_count", () => Files(static files => files.Most), description: "The limit of open files.");
 
-        LeadersGauge("learners", static peer => peer.Learners, "Learners connected to the leader.");
-        LeadersGauge("synced_followers", static peer => peer.SyncedFollowers, "Voters synchronized with the leader.");
-        LeadersGauge("synced_observers", static peer => peer.SyncedObservers, "Observers synchronized with the leader.");
-        LeadersGauge("synced_non_voting_followers", static peer => peer.SyncedNonMembers, "Synchronized servers that are not members.");
-        LeadersGauge("last_proposal_size", static peer => peer.LastProposalBytes, "Bytes of the latest proposal.");
-        LeadersGauge("min_proposal_size", static peer => peer.MinProposalBytes, "Bytes of the smallest proposal.");
-        LeadersGauge("max_proposal_size", static peer => peer.MaxProposalBytes, "Bytes of the largest proposal.");
+        LeadersGauge("learners", static peer => peer.Learners, "Connected followers and observers. Leader only.");
+        LeadersGauge(
+            "synced_followers", static peer => peer.SyncedFollowers,
+            "Voters synchronized with the leader. Leader only.");
+        LeadersGauge(
+            "synced_observers", static peer => peer.SyncedObservers,
+            "Observers synchronized with the leader. Leader only.");
+        LeadersGauge(
+            "synced_non_voting_followers", static peer => peer.SyncedNonMembers,
+            "Synchronized servers that are not members. Leader only.");
+        LeadersGauge(
+            "last_proposal_size", static peer => peer.LastProposalBytes,
+            "Bytes of the latest proposal. Leader only.");
+        LeadersGauge(
+            "min_proposal_size", static peer => peer.MinProposalBytes,
+            "Bytes of the smallest proposal. Leader only.");
+        LeadersGauge(
+            "max_proposal_size", static peer => peer.MaxProposalBytes,
+            "Bytes of the largest proposal. Leader only.");
         LeadersGauge("leader_uptime", static peer => (long)peer.LeadsFor.TotalMilliseconds, "Milliseconds since this server became the leader.");
-        LeadersGauge("pending_syncs", static peer => peer.PendingSyncs, "Sync requests that wait for a quorum.");
+        LeadersGauge(
+            "pending_syncs", static peer => peer.PendingSyncs,
+            "Sync requests that wait for a quorum. Leader only.");
 
-        LeadersGauge("zab.writes.waiting", static peer => peer.WaitingWrites, "Writes that wait to be proposed.");
+        LeadersGauge(
+            "zab.writes.waiting", static peer => peer.WaitingWrites,
+            "Writes that wait to be proposed. Leader only.");
         Gauge("zab.sessions.connected", static s => s.Sessions.Connected, "Clients of every kind that are connected to this server.");
         Gauge("zab.tree.bytes", static s => s.Replica.TreeBytes, "The estimated memory of the tree.");
         Gauge("zab.tree.limit_bytes", static s => s.Peer.MaxTreeBytes, "The memory limit of the tree; on the leader, the lowest limit of all servers.");
@@ -72,12 +88,12 @@ internal sealed class MemberGauges
         Gauge("zab.serving", static s => s.Peer.Serving ? 1 : 0, "1 while this server serves clients, otherwise 0.");
         Gauge(
             "zab.journal.stalled_seconds", static s => (long)(s.Peer.JournalStalledFor?.TotalSeconds ?? 0),
-            "Seconds that the oldest write has waited for a stalled journal; 0 while the journal is healthy.");
+            "Seconds that the oldest write has waited for the journal; 0 until that wait reaches 2 s.");
         Gauge("zab.leading", static s => s.Peer.Role == ServerRole.Leading ? 1 : 0, "1 while this server leads, otherwise 0.");
         Gauge("zab.epoch", static s => s.Peer.Epoch, "The epoch of the leader, which each election raises.");
         _meter.CreateObservableGauge("zab.learner.lag", () => Sample("zab.learner.lag")?.Peer.Lags
             .Select(static lag => new Measurement<long>(lag.Txns, new KeyValuePair<string, object?>("learner", lag.Server))) ?? [],
-            description: "Transactions that the journal of a learner lacks.");
+            description: "Transactions that a follower's or observer's journal lacks, by learner. Leader only.");
     }
 
     private void LeadersGauge(string name, Func<PeerStatus, long> read, string description) => _meter.CreateObservableGauge(

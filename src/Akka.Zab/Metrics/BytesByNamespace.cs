@@ -23,9 +23,13 @@ internal sealed class BytesByNamespace
     public BytesByNamespace(Meter meter, string name, string operations)
     {
         _sum = meter.CreateObservableCounter(
-            $"{name}_sum", () => Read(static tally => tally.Bytes), description: $"Bytes of paths and data in {operations}, by top-level znode.");
+            $"{name}_sum", () => Read(static tally => tally.Bytes),
+            description: $"Bytes of paths and data in {operations}, by top-level znode (key). Beyond 100 of them, "
+            + "the key is (others).");
         meter.CreateObservableCounter(
-            $"{name}_count", () => Read(static tally => tally.Count), description: $"The number of {operations}, by top-level znode.");
+            $"{name}_count", () => Read(static tally => tally.Count),
+            description: $"The number of {operations}, by top-level znode (key). Beyond 100 of them, the key is "
+            + "(others).");
     }
 
     /// <summary>True if the metric has a listener.</summary>

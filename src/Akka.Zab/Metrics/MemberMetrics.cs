@@ -25,14 +25,16 @@ internal sealed class MemberMetrics : IDisposable
         Meter = new Meter(options);
 
         Fsync = Time(
-            "zab.fsync.duration", "From when the journal is given a batch until it holds it.",
+            "zab.fsync.duration", "Time from passing a batch to the journal until it is durable.",
             "fsynctime", "sync_process_time", "proposal_ack_creation_latency", "sync_processor_queue_and_flush_time_ms");
-        Snapshot = Time("zab.snapshot.duration", "The writing of a snapshot.", "snapshottime");
+        Snapshot = Time("zab.snapshot.duration", "Time to write a snapshot.", "snapshottime");
         Election = Time("zab.election.duration", "How long this server looked for a leader.", "election_time");
         Proposal = Time(
-            "zab.proposal.duration", "On the leader, from a proposal until a quorum holds it.", "quorum_ack_latency", "proposal_latency");
+            "zab.proposal.duration",
+            "On the leader, time from a proposal until a quorum has acknowledged it.",
+            "quorum_ack_latency", "proposal_latency");
         Commit = Time(
-            "zab.commit.duration", "From when a batch has come until this server knows that it is committed.",
+            "zab.commit.duration", "Time from receiving a batch until this server knows that it is committed.",
             "commit_propagation_latency");
         Unavailable = Time("unavailable_time", "Milliseconds from when this server stopped serving until it served again.");
         LeaderUnavailable = Time("leader_unavailable_time", "Milliseconds without service, after which this server was the leader.");
@@ -43,13 +45,17 @@ internal sealed class MemberMetrics : IDisposable
         Validation = Time("prep_process_time", "Milliseconds that the leader spent validating writes.");
         Applying = Time("commit_process_time", "Milliseconds to apply committed transactions to the tree.");
         Propagation = Time("propagation_latency", "Milliseconds from a transaction's timestamp until this server applied it.");
-        AckLatency = Summary("ack_latency", "Milliseconds from a proposal to a learner's acknowledgement.");
+        AckLatency = Summary(
+            "ack_latency",
+            "Milliseconds from a proposal to a learner's acknowledgement, by learner (key).");
 
         TxnsLoaded = Summary("startup_txns_loaded", "Transactions read from the journal at startup.");
         BatchSize = Summary("sync_processor_batch_size", "Transactions in a batch.");
         AppendsInFlight = Summary("sync_processor_queue_size", "Journal writes in flight when another one begins.");
         WritesWaiting = Summary("prep_processor_queue_size", "Writes that waited for validation.");
-        LearnerQueue = Summary("learner_handler_qp_size", "Transactions sent to a learner and not yet acknowledged.");
+        LearnerQueue = Summary(
+            "learner_handler_qp_size",
+            "Transactions sent to a learner and not yet acknowledged, by learner (key).");
         CreatedWatches = Summary("node_created_watch_count", "Watches triggered by creating a znode.");
         DeletedWatches = Summary("node_deleted_watch_count", "Watches triggered by deleting a znode.");
         ChangedWatches = Summary("node_changed_watch_count", "Watches triggered by a change of data.");
@@ -70,7 +76,10 @@ internal sealed class MemberMetrics : IDisposable
         ClientsCame = Count("connection_request_count", "Requests to open or resume a session.");
         ClientsCameBack = Count("revalidate_count", "Requests to resume a session.");
         ClientsReconnected = Count("connection_revalidate_count", "Requests to resume a session.");
-        ClientsDropped = Count("connection_drop_count", "Clients disconnected because their session moved or this server stopped serving.");
+        ClientsDropped = Count(
+            "connection_drop_count",
+            "Clients disconnected because their session moved, or this server stopped serving and could not hold "
+            + "them.");
         ClientsResumed = Count("connection_resume_count", "Connections that were held without a leader, and then resumed.");
         SessionsExpired = Count("stale_sessions_expired", "Sessions that this server expired.");
         Failures = Count("unrecoverable_error_count", "Failures that stopped the member.");
