@@ -17,6 +17,7 @@ internal sealed class GroupedHelpAction(IReadOnlyList<CommandGroup> groups) : Sy
         {
             // The standard help lists every alias, without saying which one is the name.
             OptionSpellings.RemoveFrom(command);
+            command.Description = CommandDetails.Describe(command);
             return new HelpAction().Invoke(parseResult);
         }
 
