@@ -2,7 +2,7 @@ namespace Akka.Zab.Client;
 
 /// <summary>
 /// The calls that were in flight when a connection was lost, and what a server has said of their writes. The argument
-/// is in <c>docs/internals/exactly-once.md</c>.
+/// is in <c>docs/internals/protocol.md</c>.
 /// </summary>
 internal sealed class LostRequests
 {

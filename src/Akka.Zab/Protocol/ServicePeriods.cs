@@ -2,7 +2,7 @@ namespace Akka.Zab.Protocol;
 
 /// <summary>
 /// Decides whether client connections are held when this server stops serving, and whether they resume when it serves again.
-/// The reasons are in internals/held-connections.md.
+/// The reasons are in internals/protocol.md.
 /// </summary>
 /// <param name="isEnabled">Whether this server holds connections at all.</param>
 internal sealed class ServicePeriods(bool isEnabled)

@@ -5,7 +5,7 @@ namespace Akka.Zab.Replica;
 
 /// <summary>
 /// The recent results of the tracked connections of all servers, for clients that lose theirs. The argument is in
-/// <c>docs/internals/exactly-once.md</c>.
+/// <c>docs/internals/protocol.md</c>.
 /// </summary>
 /// <param name="maxBytes">The heap memory that results may take.</param>
 internal sealed class ResultTable(long maxBytes)

@@ -6,7 +6,7 @@ using Akka.Zab.Sample.Demo;
 
 namespace Akka.Zab.Nemesis.SeedNodes;
 
-/// <summary>Runs the sample through faults, and checks the rules of docs/internals/seed-nodes.md after each.</summary>
+/// <summary>Runs the sample through faults, and checks the rules of docs/internals/runtime.md after each.</summary>
 internal sealed class SampleRound(SampleSite site)
 {
     public const string Mode = "SeedNodes";

@@ -4,7 +4,7 @@ namespace Akka.Zab.Simulation.Faults;
 
 /// <summary>
 /// Repeats one <see cref="RecurringFault"/> more often than a session can time out, and lets a client die meanwhile.
-/// Checks DeadSession: its session ends within the bound of <c>docs/internals/failover.md</c>.
+/// Checks DeadSession: its session ends within the bound of <c>docs/internals/protocol.md</c>.
 /// </summary>
 internal sealed class RecurringFaultPlan(World world, RecurringFault fault, int lengthMs) : IFaultSchedule
 {

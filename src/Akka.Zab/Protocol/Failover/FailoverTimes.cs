@@ -4,7 +4,7 @@ namespace Akka.Zab.Protocol;
 
 /// <summary>
 /// The timers that derive from <c>failover-after</c>. They decide who is suspected, never what is safe. The rules are
-/// in <c>docs/internals/failover.md</c>.
+/// in <c>docs/internals/protocol.md</c>.
 /// </summary>
 /// <param name="After">How long a leader on a fast network may be silent.</param>
 internal readonly record struct FailoverTimes(TimeSpan After)

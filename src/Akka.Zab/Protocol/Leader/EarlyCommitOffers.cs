@@ -5,7 +5,7 @@ namespace Akka.Zab.Protocol;
 /// <summary>
 /// The leader's side of early commits: it tells the followers that await a write what its own journal holds, and has
 /// other followers acknowledge to them where that is no quorum. The safety argument is in
-/// <c>docs/internals/early-commit.md</c>.
+/// <c>docs/internals/protocol.md</c>.
 /// </summary>
 internal sealed class EarlyCommitOffers(
     PeerHost host, PeerHistory history, Membership membership, LearnerSet learners) : PeerComponent(host)

@@ -2,7 +2,7 @@ namespace Akka.Zab.Protocol;
 
 /// <summary>
 /// Decides how far a follower may commit before the leader's COMMIT, from what it knows of the journals in this epoch. The safety
-/// argument is in <c>docs/internals/early-commit.md</c>.
+/// argument is in <c>docs/internals/protocol.md</c>.
 /// </summary>
 /// <param name="self">The follower's id.</param>
 /// <param name="leader">The leader's id.</param>
