@@ -37,14 +37,15 @@ internal static class CommandDetails
             waits at most 1 s for a follower to catch up.
 
             It exits with 1 if its transaction log conflicts with the leader's, or if its data is damaged and no other
-            server has a copy. Under systemd (NOTIFY_SOCKET is set), these two cases give 65.
+            server has a copy. It also does if a move from ZooKeeper was not cut over, or if ZooKeeper runs or has
+            written before the first start. Under systemd (NOTIFY_SOCKET is set), these cases give 65.
             """,
         "service" => """
             Files that the settings name need absolute paths. The unit keeps --data and --set, and reads environment
             variables from a file beside the settings: zab.env for zab.conf.
 
-            The unit restarts the server 2 s after every exit, except after code 65, which means that its data needs an
-            operator. Start the unit again after the repair.
+            The unit restarts the server 2 s after every exit, except after code 2 (an invalid command line) or 65 (the
+            data needs an operator). Start the unit again after the repair.
             """,
         "status" => """
             It uses the four-letter words srvr, mntr and diag, so it needs no leader and no login. A server is
@@ -84,8 +85,9 @@ internal static class CommandDetails
             """,
         "set" => "JSON has the new stat.",
         "delete" => """
-            With -R, up to 120,000 znodes are deleted in one transaction, which 'zab undo ZXID' reverses. The version is
-            checked once, at the start.
+            With -R, up to 120,000 znodes with 32 MiB of paths are deleted in one transaction, which 'zab undo ZXID'
+            reverses. Above that, and on ZooKeeper, a failure can leave it partly done. The version is checked once, at
+            the start.
             """,
         "acl get" => """
             Without ADMIN permission, a digest hash shows as x. With -R, subtrees that you may not read are skipped, and
@@ -129,9 +131,10 @@ internal static class CommandDetails
             JSON: path, count, bytes. The last two have used, soft and hard; null means no limit.
             """,
         "quota list" => """
-            You must also be allowed to read their ancestors. JSON: an array of the objects of 'zab quota get'.
+            It lists a quota only if you may read its znode and that znode's ancestors. JSON: an array of the objects of
+            'zab quota get'.
             """,
-        "quota delete" => "Quotas below it stay. Deleting a znode does not remove its quota.",
+        "quota delete" => "The quotas of descendants stay. Deleting a znode does not remove its quota.",
         "lock" => """
             The program inherits the terminal, the environment and open files. Its signal handling is reset to the
             defaults, except that nohup still applies. The command fails if its session expires while it waits.
@@ -144,7 +147,8 @@ internal static class CommandDetails
             """,
         "history" => """
             The znode need not exist any more. If the history starts after --since, it lists what it has and warns. The
-            operation autoDelete means that the ensemble removed a container or TTL znode.
+            operation autoDelete means that the ensemble removed a container or TTL znode. For a time that a clock
+            change made ambiguous, it lists the widest period that the time can mean.
 
             ZooKeeper's clients delete a subtree in many transactions. The suggested undo covers all of a session's
             deletes there, unless another of its writes or a pause of 30 s separates them. A second suggestion includes
@@ -161,7 +165,7 @@ internal static class CommandDetails
 
             A new znode that reuses an old name stays with --keep-new, and is otherwise overwritten. With --delete-new,
             ephemeral znodes and their ancestors stay. The option --last-values also brings back znodes that were
-            created after the point, and excludes --delete-new.
+            created after the point, and cannot be combined with --delete-new.
 
             Raising the sequence counter of a parent that another client has recreated needs ADMIN permission. Without
             it, the preview warns.
@@ -199,7 +203,7 @@ internal static class CommandDetails
 
             The journal reaches back at least to the last snapshot; the subfolder history has earlier transactions.
             Their times are in UTC. Values are cut after 60 characters, except in JSON, which has one transaction per
-            line. Passwords and their hashes are never printed.
+            line. Session passwords and the hashes in ACLs are never printed, but secrets in a znode's data are.
 
             The journal records each commit with a later write, so the last transactions are marked UNCOMMITTED even if
             clients saw them succeed. The tree includes them.
@@ -212,8 +216,9 @@ internal static class CommandDetails
             """,
         "import" => """
             A znode with other data or another ACL, or an ephemeral one at the path, is a conflict. Then nothing is
-            imported, and the exit code is 1, also in a dry run. A znode that you may not read is left out, with exit
-            code 1. Types are not compared, and masked digests only by their user names.
+            imported, and the exit code is 1, also in a dry run. With --overwrite, other data and ACLs are replaced,
+            unless another client changes them after the comparison. A znode that you may not read is left out, with
+            exit code 1. Types are not compared, and masked digests only by their user names.
 
             Permissions, quotas and the request limit are checked before the first write, but not in a dry run. TTL
             znodes need akka.zab.extended-types, and their time starts again. The default ACL applies only to missing
@@ -226,16 +231,17 @@ internal static class CommandDetails
             JSON: the counts, and the action for each znode that is not unchanged.
             """,
         "restore" => """
-            It needs memory for the tree. Of scheduled backups, it uses any server's that have the point; give the
-            subfolder server-ID to choose. It avoids a damaged file if others lead to the same zxid.
+            It needs memory for the tree. It uses the scheduled backups of any server that has the point; give the
+            subfolder server-ID to choose one. It avoids a damaged file if others lead to the same zxid.
 
-            A time after the last recorded write gives the latest point, with a warning. It also warns if the server
-            later ran outside the quorum, if another server's subfolder has later writes, or if only one server's
-            backups are there and they end over five minutes ago. A server's record of being in the quorum lags by up to
-            two minutes.
+            A time after the last recorded write gives the latest point, with a warning. A restore of the latest point
+            also warns if the server later ran outside the quorum, if another server's subfolder has later writes, or if
+            only one server's backups are there and they end over five minutes ago. A server's record of being in the
+            quorum lags by up to two minutes.
 
-            If the data's epoch is up to 10 ahead of the clock's, 2 epochs are skipped. If it is further ahead, 10,000
-            are, with a warning. A jump to more than about 8 million above the clock's epoch is refused.
+            If the data's epoch is up to 10 ahead of the clock's, 2 epochs are skipped. If it is further ahead, the
+            command skips 10,000 and warns. The option --epoch-jump counts from the data's last epoch. A jump to more
+            than about 8 million above the clock's epoch is refused.
 
             JSON: source, at, zxid, time, zone, znodes, ephemerals, sessions, firstEpoch, warnings.
             """,
