@@ -30,7 +30,7 @@ public sealed class ZabMutex
     /// </param>
     /// <param name="reentrant">
     /// Whether an asynchronous flow that holds the lock can acquire it again immediately. The lock is released when all
-    /// holds are disposed. Parallel child tasks of the holder take turns. A hold that an <c>async</c> method returns
+    /// holds are disposed. A hold that an <c>async</c> method returns
     /// needs <see cref="Adopt"/>.
     /// </param>
     /// <param name="time">The clock; null for the system clock.</param>

@@ -23,8 +23,8 @@ public static class ZabSchedulingExtensions
     /// </para>
     /// <para>
     /// A new job starts with its next occurrence. If hosts have different schedules, that of the job's leader applies.
-    /// A new leader runs the latest occurrence since its host started, unless the job has run since then. An older
-    /// missed occurrence runs only if it is in both schedules.
+    /// A new leader with another schedule runs the latest occurrence since its host started, unless the job has run
+    /// since then. An older missed occurrence runs only if it is in both schedules.
     /// </para>
     /// <para>
     /// After a restore of the ensemble, the latest run can repeat. If the last run is over five minutes in the future
