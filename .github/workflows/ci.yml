@@ -43,7 +43,7 @@ jobs:
       fail-fast: false
       matrix:
         # The part "test" includes install, build, simulation, servers and nemesis.
-        command: [run format, run test, run upgrades, run windows, run turkish, run containers, release]
+        command: [run format, run test, run upgrades, run windows, run turkish, run containers, run docs, release]
     runs-on: ubuntu-latest
     timeout-minutes: 60
     # The tests need Debian's packages, root, network namespaces, ptrace, and an init process that reaps orphans.

@@ -26,7 +26,8 @@ public class MetricsTests
     {
         using var registry = new MetricsRegistry(1000);
         using var meter = new Meter(ZabMetrics.MeterName, null, [new("server", 1000)]);
-        meter.CreateObservableGauge("on_pool", static () => Thread.CurrentThread.IsThreadPoolThread ? 1 : 0);
+        meter.CreateObservableGauge(
+            "on_pool", static () => Thread.CurrentThread.IsThreadPoolThread ? 1 : 0, description: "1 in the pool.");
 
         Assert.Contains("\non_pool 0\n", await Task.Run(registry.WriteAsync));
     }

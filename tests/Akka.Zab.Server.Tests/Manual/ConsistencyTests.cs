@@ -31,14 +31,12 @@ public class ConsistencyTests
         Assert.DoesNotContain(texts, text => Regex.IsMatch(text, @" history\b(?!-)|""[Hh]istory "));
     }
 
-    [Theory]
-    [InlineData("src/docs/start/install.md")]
-    [InlineData("src/PACKAGE.md")]
-    public void A_table_of_packages_has_every_package(string page)
+    [Fact]
+    public void The_table_of_packages_has_every_package()
     {
         var packed = MarkdownPage.SourceFiles("*.csproj")
             .Where(file => File.ReadAllText(Path.Combine(Repository.Folder, file)).Contains("<IsPackable>true"));
-        var listed = Regex.Matches(MarkdownPage.Read(page).Text, @"(?m)^\| (Akka\S+) \|");
+        var listed = Regex.Matches(MarkdownPage.Read("src/PACKAGE.md").Text, @"(?m)^\| (Akka\S+) \|");
 
         Assert.Equal(
             packed.Select(Path.GetFileNameWithoutExtension).Order(), listed.Select(row => row.Groups[1].Value).Order());

@@ -1,12 +1,23 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
 using Akka.Zab.Server.Cli.Connections;
+using Command = System.CommandLine.Command;
 
 namespace Akka.Zab.Server.Tests.Manual;
 
 /// <summary><c>zab --help</c> is an overview by task, and each command's own help has the details.</summary>
 public class HelpTests
 {
+    /// <summary>Every command, by its full name, such as <c>zab acl get</c>.</summary>
+    static readonly Dictionary<string, Command> _commands = Below("zab", ZabCommand.Create()).ToDictionary();
+
+    [Fact]
+    public void Every_command_option_and_argument_has_a_description() => Assert.Empty(
+        from command in _commands
+        from symbol in command.Value.Children.Append(command.Value)
+        where !symbol.Hidden && string.IsNullOrWhiteSpace(symbol.Description)
+        select $"{command.Key}: {symbol.Name}");
+
     [Fact]
     public void Every_command_is_in_exactly_one_group() => Assert.Equal(
         ZabCommand.Create().Subcommands.Select(command => command.Name).Order(),
@@ -25,7 +36,7 @@ public class HelpTests
     public void A_command_lists_its_own_options_before_the_connection_options()
     {
         var shared = new ConnectionOptions().All.Select(option => option.Name).Append("--help").ToHashSet();
-        var helps = CommandTables.Commands.Keys.Select(name => OptionsOf(name["zab ".Length..]))
+        var helps = _commands.Keys.Select(name => OptionsOf(name["zab ".Length..]))
             .Where(options => options.Contains("--tls")).ToArray();
 
         Assert.NotEmpty(helps);
@@ -35,7 +46,7 @@ public class HelpTests
     [Fact]
     public void Only_the_commands_that_use_the_default_ACL_list_it() => Assert.Equal(
         ["zab create", "zab import", "zab lock"],
-        CommandTables.Commands.Keys.Where(name => OptionsOf(name["zab ".Length..]).Contains("--default-acl")).Order());
+        _commands.Keys.Where(name => OptionsOf(name["zab ".Length..]).Contains("--default-acl")).Order());
 
     [Theory]
     [InlineData("get /a", "--default-acl auth::r")]
@@ -99,6 +110,9 @@ public class HelpTests
         Assert.Contains(choice, $"{errors}");
     }
 
+    static IEnumerable<(string, Command)> Below(string name, Command parent) => parent.Subcommands.SelectMany(
+        command => Below($"{name} {command.Name}", command).Prepend(($"{name} {command.Name}", command)));
+
     static ParseResult Parse(string line) =>
         CommandLineParser.Parse(ZabCommand.Create(), line.Split(' ', StringSplitOptions.RemoveEmptyEntries));
 
@@ -114,7 +128,7 @@ public class HelpTests
     static string[] OptionsOf(string command) =>
         [.. Regex.Matches(HelpOf(command), @"(?m)^  (?:-\S, )*(--[-a-z]+)").Select(row => row.Groups[1].Value)];
 
-    internal static IEnumerable<(string Title, IEnumerable<string> Commands)> Groups() =>
+    static IEnumerable<(string Title, IEnumerable<string> Commands)> Groups() =>
         Regex.Matches(HelpOf(""), @"\n(.+):\n(?:  ([a-z]\S*)  +\S.*\n)+")
             .Select(table => (table.Groups[1].Value, table.Groups[2].Captures.Select(name => name.Value)));
 }

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Akka.Zab.Server.Tests.Examples;
 
 namespace Akka.Zab.Server.Tests.Manual;
@@ -15,6 +16,24 @@ public class LinkTests
         Assert.NotEmpty(links);
         AssertNone("Broken links", links.Where(link => !Exists(link.Path, link.Anchor))
             .Select(link => $"{link.Page} -> {link.Path}#{link.Anchor}".TrimEnd('#')));
+    }
+
+    [Fact]
+    public void Every_page_and_anchor_named_in_code_messages_and_settings_exists()
+    {
+        const string Page = @"(?:(?<=docs/)|\b(?:start|concepts|develop|operate|reference|internals)/)[-\w]+\.md";
+        var links = (
+            from file in MarkdownPage.SourceFiles("*").Concat([".ci/run", ".ci/release", ".github/workflows/ci.yml"])
+            where Regex.IsMatch(file, @"^\.ci/|\.(cs|razor|conf|ya?ml|json|props|targets|csproj|pml|txt)$|PACKAGE\.md")
+                && Path.GetFileName(file) != $"{nameof(LinkTests)}.cs"
+            from line in File.ReadLines(Path.Combine(Repository.Folder, file))
+            where line.Contains(".md", StringComparison.Ordinal)
+            from link in Regex.Matches(line, $@"({Page})(?:#([-\w]+))?")
+            select (File: file, Page: link.Groups[1].Value, Anchor: link.Groups[2].Value)).ToList();
+
+        Assert.NotEmpty(links);
+        AssertNone("Broken links", links.Where(link => !Exists($"src/docs/{link.Page}", link.Anchor))
+            .Select(link => $"{link.File} -> {link.Page}#{link.Anchor}".TrimEnd('#')));
     }
 
     [Fact]

@@ -10,6 +10,9 @@ internal sealed partial record MarkdownPage(string Name, string Text)
 {
     public static IReadOnlyList<MarkdownPage> All { get; } = [.. SourceFiles("*.md").Select(Read)];
 
+    /// <summary>The code blocks of all languages.</summary>
+    public IEnumerable<string> CodeBlocks => CodeBlock().Matches(Text).Select(block => block.Groups[2].Value);
+
     /// <summary>The C# code blocks.</summary>
     public IEnumerable<string> Samples =>
         CodeBlock().Matches(Text).Where(block => block.Groups[1].Value == "csharp").Select(block => block.Groups[2].Value);
@@ -42,7 +45,7 @@ internal sealed partial record MarkdownPage(string Name, string Text)
 
     static IEnumerable<string> SourceFiles(DirectoryInfo folder, string pattern) =>
         folder.EnumerateFiles(pattern).Select(file => NameOf(file.FullName)).Concat(folder.EnumerateDirectories()
-            .Where(child => child.Name is not ("bin" or "obj" or "node_modules" or ['.', ..]))
+            .Where(child => child.Name is not ("bin" or "obj" or "artifacts" or "node_modules" or ['.', ..]))
             .SelectMany(child => SourceFiles(child, pattern)));
 
     static string NameOf(string path) => Path.GetRelativePath(Repository.Folder, path).Replace('\\', '/');

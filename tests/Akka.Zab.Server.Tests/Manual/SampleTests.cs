@@ -5,13 +5,14 @@ namespace Akka.Zab.Server.Tests.Manual;
 /// <summary>Every C# sample for application developers is code that a test runs.</summary>
 public class SampleTests
 {
-    /// <summary>The pages whose programs <see cref="Packages.PackagesTests"/> runs.</summary>
-    public const string LockPage = "src/docs/start/first-lock.md",
-        FailoverPage = "src/docs/start/first-failover.md",
-        MessagesPage = "src/docs/develop/akka-messages.md",
-        EmbeddingPage = "src/docs/develop/embedding.md";
+    // PackagesTests runs these programs.
+    public static string Lock => MarkdownPage.Read("src/docs/start.md").Programs.First();
+    public static string Failover => MarkdownPage.Read("src/docs/start.md").Programs.Skip(1).Single();
+    public static string Messages => MarkdownPage.Read("src/docs/develop/akka-messages.md").Programs.Single();
+    public static string Embedding => MarkdownPage.Read("src/docs/develop/embedding.md").Programs.Single();
 
-    static readonly string[] _pages = ["README.md", "src/PACKAGE.md", "src/docs/start/", "src/docs/concepts/", "src/docs/develop/"];
+    static readonly string[] _pages =
+        ["README.md", "src/PACKAGE.md", "src/docs/start.md", "src/docs/concepts/", "src/docs/develop/"];
     static readonly string[] _projects =
     [
         "tests/Akka.Zab.Examples/", "tests/Akka.Zab.TestKit.Tests/", "tests/Akka.Zab.Extensions.Tests/",
@@ -23,7 +24,7 @@ public class SampleTests
     {
         var tested = MarkdownPage.SourceFiles("*.cs").Where(file => IsIn(_projects, file))
             .Select(file => File.ReadAllText(Path.Combine(Repository.Folder, file)))
-            .Concat(new[] { LockPage, FailoverPage, MessagesPage, EmbeddingPage }.Select(page => MarkdownPage.Read(page).Programs.Single()))
+            .Concat([Lock, Failover, Messages, Embedding])
             .Select(WithoutIndentation).ToList();
         var samples = MarkdownPage.All.Where(page => IsIn(_pages, page.Name))
             .SelectMany(page => page.Samples, (page, code) => (page.Name, Code: code)).ToList();

@@ -66,18 +66,18 @@ public sealed class PackagesTests : IDisposable
             Path.Combine(tools, "zab"), "--set", "akka.zab.system-name=orders");
 
         // The lock program is also trimmed, which the client supports over the ZooKeeper protocol.
-        var lockFolder = Save("lock", ProgramOf(SampleTests.LockPage, ensemble.Hosts));
+        var lockFolder = Save("lock", WithServers(SampleTests.Lock, ensemble.Hosts));
         await DotNet.RunAsync(
             lockFolder, _environment,
             "publish", "lock.cs", "--self-contained", "-p:PublishAot=false", "-p:PublishTrimmed=true", "-o", "trimmed");
         using var locking = new Command(Path.Combine(lockFolder, "trimmed", "lock")).Start();
 
-        var messages = await BuildAsync("messages", ProgramOf(SampleTests.MessagesPage, ensemble.Hosts));
+        var messages = await BuildAsync("messages", WithServers(SampleTests.Messages, ensemble.Hosts));
         Assert.Matches("/greeting-[0-9]+ says hello", await DotNet.RunUntilAsync(messages, "says hello"));
-        var lead = await BuildAsync("lead", ProgramOf(SampleTests.FailoverPage, ensemble.Hosts));
+        var lead = await BuildAsync("lead", WithServers(SampleTests.Failover, ensemble.Hosts));
         Assert.Matches(
             "Process [0-9]+ sends bill 1, fencing token [0-9]+", await DotNet.RunUntilAsync(lead, "sends bill"));
-        var orders = await BuildAsync("orders", ProgramOf(SampleTests.EmbeddingPage, ensemble.Hosts));
+        var orders = await BuildAsync("orders", WithServers(SampleTests.Embedding, ensemble.Hosts));
         Assert.Matches("fencing token [0-9]+", await DotNet.RunUntilAsync(orders, "sends the bills"));
         var seedNodes = string.Join(',', ensemble.Addresses.Select(address => address.Split('@')[1]));
         var seedsCode = MarkdownPage.Read(SeedNodesPage).Programs.Single().Replace(DevSeedNodes, seedNodes);
@@ -139,8 +139,7 @@ public sealed class PackagesTests : IDisposable
     }
 
     /// <summary>Returns the program of a page as it is printed, except for the ports of the servers.</summary>
-    static string ProgramOf(string page, string servers) =>
-        MarkdownPage.Read(page).Programs.Single().Replace(DevServers, servers);
+    static string WithServers(string program, string servers) => program.Replace(DevServers, servers);
 
     /// <summary>Saves a program, and returns its folder.</summary>
     string Save(string name, string code)
