@@ -158,5 +158,15 @@ internal sealed class ZnodeOperations
 
     private SetAcl SetAcl(IReadOnlyList<Acl> acl) => new(_path, acl, _aclVersion++);
 
-    private Acl[] Interim(IEnumerable<Acl> acl) => InterimAcl.Of(acl, _to, _path);
+    private Acl[] Interim(IEnumerable<Acl> acl)
+    {
+        var writesSecret = (_write.Has(UndoActions.Create) || _write.Has(UndoActions.SetData))
+            && _write.Wanted is { Data: [_, ..] } wanted && !IsPublic(wanted);
+        if (writesSecret && _to.IsExtended && !IsAtomic && !_to.HasLogin)
+        {
+            throw ZabException.For(ZabError.NoAuth, _path).Because(
+                "This value is too large to be written together with its ACL, which needs a client with a login.");
+        }
+        return InterimAcl.Of(acl, _to, _path);
+    }
 }
