@@ -54,12 +54,16 @@ internal sealed class DiagnosisCheck(IReadOnlyList<ServerProcess> servers, Clien
                 Console.WriteLine($"  after {waiting.Elapsed.TotalSeconds:0} s, {rule}");
                 return;
             }
-            var hasFalseCause = findings.Select(finding => finding.Kind).Except(_injected).Except(_transient).Any();
+            var hasFalseCause = findings.Where(finding => !finding.Servers.Any(HasRestarted))
+                .Select(finding => finding.Kind).Except(_injected).Except(_transient).Any();
             if (!hasFalseCause && waiting.Elapsed < _timeout) continue;
             Violations.Add(new Violation(rule, log.Now, $"{diagnosis.Verdict}. {string.Join<Finding>(' ', findings)}"));
             return;
         }
     }
+
+    /// <summary>A server that the Akka cluster removed during a fault is really down for a moment, later on.</summary>
+    bool HasRestarted(int id) => servers[id - 1].HasLogged("restarts its actor system");
 
     static async Task<ServerState[]> AskAsync(ServerProcess server) =>
         ServerStateText.Parse(await server.AskAsync("diag"));

@@ -185,6 +185,8 @@ internal sealed class ServerProcess(
     /// <summary>Describes a flood of lines in its log; null if there is none.</summary>
     public string? FindLogFlood() => LogFlood.Find(File.ReadAllText(Log));
 
+    public bool HasLogged(string text) => File.ReadAllText(Log).Contains(text, StringComparison.Ordinal);
+
     /// <summary>The end of its log.</summary>
     public string Tail() => string.Join('\n', File.ReadLines(Log).TakeLast(15));
 
