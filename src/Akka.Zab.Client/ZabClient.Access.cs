@@ -1,6 +1,6 @@
 namespace Akka.Zab.Client;
 
-/// <summary>ACLs and authentication.</summary>
+// ACLs and authentication.
 public sealed partial class ZabClient
 {
     /// <summary>

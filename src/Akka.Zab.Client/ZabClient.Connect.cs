@@ -6,7 +6,7 @@ using Akka.Zab.Client.Transport;
 
 namespace Akka.Zab.Client;
 
-/// <summary>Opening a session.</summary>
+// Opening a session.
 public sealed partial class ZabClient
 {
     /// <summary>Opens a session.</summary>

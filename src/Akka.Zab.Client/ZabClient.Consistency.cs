@@ -1,9 +1,7 @@
 namespace Akka.Zab.Client;
 
-/// <summary>
-/// Reads with a choice of consistency. Against Apache ZooKeeper, which cannot guarantee it,
-/// <see cref="ReadConsistency.Linearizable"/> fails with <see cref="UnimplementedException"/>.
-/// </summary>
+// Reads with a choice of consistency. Against Apache ZooKeeper, which cannot guarantee it,
+// ReadConsistency.Linearizable fails with UnimplementedException.
 public sealed partial class ZabClient
 {
     /// <summary>Reads data and stat.</summary>

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Akka.Zab.Client;
 
-/// <summary>Membership changes and leadership transfer.</summary>
+// Membership changes and leadership transfer.
 public sealed partial class ZabClient
 {
     /// <summary>

@@ -2,7 +2,7 @@ using Akka.Zab.Client.Diagnostics;
 
 namespace Akka.Zab.Client;
 
-/// <summary>Metrics and tracing of calls; see <see cref="ZabTelemetry"/>.</summary>
+// Metrics and tracing of calls; see ZabTelemetry.
 public sealed partial class ZabClient
 {
     /// <summary>What this client tells of itself.</summary>

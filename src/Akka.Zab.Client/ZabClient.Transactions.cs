@@ -1,6 +1,6 @@
 namespace Akka.Zab.Client;
 
-/// <summary>Transactions and multi-reads.</summary>
+// Transactions and multi-reads.
 public sealed partial class ZabClient
 {
     /// <summary>Begins a transaction: add operations to it, and commit it. Nothing is sent before that.</summary>

@@ -3,9 +3,7 @@ using Akka.Zab.Client.Recipes;
 
 namespace Akka.Zab.Client;
 
-/// <summary>
-/// Operations that take several requests: creates with options, subtrees and paged lists of children.
-/// </summary>
+// Operations that take several requests: creates with options, subtrees and paged lists of children.
 public sealed partial class ZabClient
 {
     private const int DeletesAtOnce = 500;

@@ -4,7 +4,7 @@ using Akka.Actor;
 
 namespace Akka.Zab.Client;
 
-/// <summary>Watches, and the streams of watch events and connection states.</summary>
+// Watches, and the streams of watch events and connection states.
 public sealed partial class ZabClient
 {
     /// <summary>

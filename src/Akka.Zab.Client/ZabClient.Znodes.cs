@@ -1,6 +1,6 @@
 namespace Akka.Zab.Client;
 
-/// <summary>Creating, reading, updating, listing and deleting znodes.</summary>
+// Creating, reading, updating, listing and deleting znodes.
 public sealed partial class ZabClient
 {
     /// <summary>Creates a znode.</summary>
