@@ -163,10 +163,11 @@ internal sealed class ServerProcess(
     }
 
     /// <summary>True if the server answers <c>srvr</c>, and the answer contains the text.</summary>
-    async Task<bool> AnswersAsync(string text) => (await AskAsync("srvr")).Contains(text, StringComparison.Ordinal);
+    async Task<bool> AnswersAsync(string text) =>
+        (await AskAsync("srvr"))?.Contains(text, StringComparison.Ordinal) == true;
 
-    /// <summary>Returns the answer to a four-letter word; empty if there is none.</summary>
-    public async Task<string> AskAsync(string word)
+    /// <summary>Returns the answer to a four-letter word; null if there is none.</summary>
+    public async Task<string?> AskAsync(string word)
     {
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(2));
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
@@ -178,7 +179,7 @@ internal sealed class ServerProcess(
         }
         catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
         {
-            return "";
+            return null;
         }
     }
 
