@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>The settings and the state of one run of the retry loop in <see cref="SessionSource"/>.</summary>
@@ -22,7 +20,7 @@ internal sealed class RetryPolicy(Func<RetryScope> scope)
 
     /// <summary>
     /// Receives each kind of retried failure once until <see cref="Reset"/>, but no expiry. Without this and
-    /// <see cref="Observe"/>, they go to the client's log and to <see cref="Trace"/>.
+    /// <see cref="Observe"/>, they go to the <see cref="RecipeLog"/>.
     /// </summary>
     public Action<Exception>? Report { get; init; }
 
@@ -46,23 +44,21 @@ internal sealed class RetryPolicy(Func<RetryScope> scope)
     }
 
     /// <summary>Reports a failure that will be retried, and waits until the next attempt is due.</summary>
-    public Task PauseAsync(Exception failure, ZabClient? zab, CancellationToken cancellationToken)
+    /// <param name="failure">The failure.</param>
+    /// <param name="zab">The attempt's client; null if no session could be opened.</param>
+    /// <param name="previous">An earlier client, whose log serves in that case.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public Task PauseAsync(Exception failure, ZabClient? zab, ZabClient? previous, CancellationToken cancellationToken)
     {
-        if (failure is not SessionExpiredException && _reported.IsNew(failure)) ReportNew(failure, zab);
+        if (failure is not SessionExpiredException && _reported.IsNew(failure)) ReportNew(failure, zab ?? previous);
         return Backoff.WaitAsync(Time ?? zab?.Hub.Time ?? TimeProvider.System, cancellationToken);
     }
 
     private void ReportNew(Exception failure, ZabClient? zab)
     {
         if (Report is null && Observe is null)
-        {
-            var text = $"An Akka.Zab recipe retries after a failure: {failure.Message}";
-            zab?.Hub.LogWarning?.Invoke(text);
-            Trace.TraceWarning(text);
-        }
+            RecipeLog.Warn(zab, $"An Akka.Zab recipe retries after a failure: {failure.Message}");
         else if (ReportsOutages || failure is not OperationTimeoutException)
-        {
             Report?.Invoke(failure);
-        }
     }
 }

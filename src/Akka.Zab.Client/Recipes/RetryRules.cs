@@ -1,3 +1,5 @@
+using Akka.Configuration;
+
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>The failures that a recipe outlasts. Each scope includes those before it.</summary>
@@ -6,7 +8,7 @@ internal enum RetryScope
     /// <summary>The end of a session, if another follows.</summary>
     Expiry,
 
-    /// <summary>Outages, lost connections, read-only servers and throttling.</summary>
+    /// <summary>Outages, failed connect functions, lost connections, read-only servers and throttling.</summary>
     Transient,
 
     /// <summary>The deletion of the recipe's znodes, but not of the chroot.</summary>
@@ -22,7 +24,10 @@ internal enum RetryScope
 /// <summary>The state of the session in which an attempt failed.</summary>
 internal enum SessionFate
 {
-    /// <summary>No session could be opened.</summary>
+    /// <summary>No session could be opened, and the source has not had one yet.</summary>
+    NeverOpened,
+
+    /// <summary>No further session could be opened.</summary>
     NotOpened,
 
     /// <summary>The session is alive.</summary>
@@ -66,6 +71,16 @@ internal static class RetryRules
     /// <summary>True for a failure that a later attempt or another session cures without anybody's help.</summary>
     public static bool IsTransient(Exception failure) => ScopeOf(failure) <= RetryScope.Transient;
 
+    /// <summary>True for a failure of a connect function that no later attempt cures.</summary>
+    /// <param name="failure">The failure.</param>
+    /// <param name="isFirst">True if the function has never succeeded, so that its settings may be wrong.</param>
+    public static bool EndsConnecting(Exception failure, bool isFirst) => failure switch
+    {
+        ZabException => ScopeOf(failure) == RetryScope.All,
+        ObjectDisposedException => true,
+        _ => isFirst && failure is ArgumentException or ConfigurationException,
+    };
+
     /// <summary>True if the decision depends on whether the chroot exists, which takes a request to find out.</summary>
     public static bool DependsOnChroot(Exception failure, RetryScope scope) =>
         ScopeOf(failure) == RetryScope.Deletion && scope is >= RetryScope.Deletion and < RetryScope.All;
@@ -74,8 +89,9 @@ internal static class RetryRules
     {
         return (ScopeOf(failure), session) switch
         {
+            (_, SessionFate.NeverOpened or SessionFate.NotOpened) => RetryFrom(
+                EndsConnecting(failure, session == SessionFate.NeverOpened) ? RetryScope.All : RetryScope.Transient),
             (RetryScope.Expiry, SessionFate.Ended) => RetryAction.NextSession,
-            (RetryScope.Expiry, SessionFate.NotOpened) => RetryFrom(RetryScope.Transient),
             (RetryScope.Expiry, SessionFate.Last) => RetryFrom(RetryScope.All),
             (RetryScope.Deletion, _) when isChrootMissing => RetryFrom(RetryScope.All),
             var (needed, _) => RetryFrom(needed),

@@ -7,11 +7,12 @@ internal sealed class SessionSource
 {
     private readonly Func<CancellationToken, ValueTask<ZabClient>> _clients;
     private readonly ZabClient? _only;
+    private volatile ZabClient? _latest;
 
     public SessionSource(ZabClient zab)
     {
         ArgumentNullException.ThrowIfNull(zab);
-        _only = zab;
+        _only = _latest = zab;
         _clients = _ => ValueTask.FromResult(zab);
     }
 
@@ -26,6 +27,9 @@ internal sealed class SessionSource
 
     /// <summary>Returns the current client, for a call that must not be repeated.</summary>
     public ValueTask<ZabClient> GetAsync(CancellationToken cancellationToken) => _clients(cancellationToken);
+
+    /// <summary>Logs a failure that no caller sees.</summary>
+    public void Warn(string text) => RecipeLog.Warn(_latest, text);
 
     /// <summary>Keeps a single client's session through outages, until the result is disposed.</summary>
     public IDisposable? Use() => _only?.Hub.Outage.Use();
@@ -98,7 +102,7 @@ internal sealed class SessionSource
                     var action = RetryRules.Decide(e, policy.Scope, FateOf(current, null), isChrootMissing: false);
                     if (action == RetryAction.Fail) throw;
                     if (action == RetryAction.Retry)
-                        await policy.PauseAsync(e, current, cancellationToken).ConfigureAwait(false);
+                        await policy.PauseAsync(e, current, null, cancellationToken).ConfigureAwait(false);
                     break;
                 }
             }
@@ -155,7 +159,7 @@ internal sealed class SessionSource
             ZabClient? zab = null;
             try
             {
-                zab = await _clients(cancellationToken).ConfigureAwait(false);
+                _latest = zab = await _clients(cancellationToken).ConfigureAwait(false);
                 return await attempt(zab).ConfigureAwait(false);
             }
             catch (Exception e) when (e is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
@@ -163,19 +167,19 @@ internal sealed class SessionSource
                 policy.Observe?.Invoke(e);
                 if (policy.IsFatal?.Invoke(e) == true) throw;
                 var scope = policy.Scope;
-                var isChrootMissing = RetryRules.DependsOnChroot(e, scope)
-                    && (zab is null || await zab.ProbeMissingChrootAsync(cancellationToken).ConfigureAwait(false));
+                var isChrootMissing = zab is not null && RetryRules.DependsOnChroot(e, scope)
+                    && await zab.ProbeMissingChrootAsync(cancellationToken).ConfigureAwait(false);
                 var action = RetryRules.Decide(e, scope, FateOf(zab, ended), isChrootMissing);
                 if (action == RetryAction.Fail) throw;
                 if (action == RetryAction.NextSession) ended = zab;
-                else await policy.PauseAsync(e, zab, cancellationToken).ConfigureAwait(false);
+                else await policy.PauseAsync(e, zab, _latest, cancellationToken).ConfigureAwait(false);
             }
         }
     }
 
     private SessionFate FateOf(ZabClient? zab, ZabClient? ended)
     {
-        if (zab is null) return SessionFate.NotOpened;
+        if (zab is null) return _latest is null ? SessionFate.NeverOpened : SessionFate.NotOpened;
         // A source that returns an ended client again has no further sessions.
         if (!Renews || zab == ended) return SessionFate.Last;
         return ZabSessions.IsAlive(zab) ? SessionFate.Alive : SessionFate.Ended;

@@ -13,6 +13,9 @@ internal sealed class WatchedState<T>(T first) where T : class?
     private readonly TaskCompletionSource _loaded = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _lock = new();
     private readonly List<Channel<T>> _readers = [];
+    // The source has no timer, and is not disposed so that several callers can stop at once.
+    private readonly CancellationTokenSource _stop = new();
+    private Task _following = Task.CompletedTask;
     private volatile T _current = first;
     private Exception? _failure;
     private bool _ended;
@@ -20,8 +23,8 @@ internal sealed class WatchedState<T>(T first) where T : class?
     /// <summary>The last published state.</summary>
     public T Current => _current;
 
-    /// <summary>Completes when the initial load has finished; fails if it never will.</summary>
-    public Task Loaded => _loaded.Task;
+    /// <summary>True once the initial load has finished.</summary>
+    public bool IsLoaded => _loaded.Task.IsCompleted;
 
     /// <summary>Publishes a new state.</summary>
     public void Publish(T state)
@@ -36,22 +39,27 @@ internal sealed class WatchedState<T>(T first) where T : class?
     /// <summary>Marks the initial load as finished.</summary>
     public void MarkLoaded() => _loaded.TrySetResult();
 
-    /// <summary>Runs the watch loop until it is cancelled or fails, which ends all readers.</summary>
-    /// <remarks>A failure is passed to the readers instead of being thrown.</remarks>
-    public async Task FollowAsync(Func<Task> follow)
+    /// <summary>Starts the watch loop, and waits for its initial load. A later failure is passed to the readers.</summary>
+    public async Task LoadAsync(
+        SessionSource source, string path, Func<CancellationToken, Task> follow, CancellationToken cancellationToken)
     {
+        _following = FollowAsync(source, path, follow);
         try
         {
-            await follow().ConfigureAwait(false);
+            await source.WaitForLoadAsync(_loaded.Task, path, cancellationToken).ConfigureAwait(false);
         }
-        catch (OperationCanceledException)
+        catch
         {
-            End(null);
+            await StopAsync().ConfigureAwait(false);
+            throw;
         }
-        catch (Exception e)
-        {
-            End(e);
-        }
+    }
+
+    /// <summary>Ends the watch loop, and with it all readers.</summary>
+    public async ValueTask StopAsync()
+    {
+        await _stop.CancelAsync().ConfigureAwait(false);
+        await _following.ConfigureAwait(false);
     }
 
     /// <summary>Yields the current state, then later ones until the watch loop ends.</summary>
@@ -75,6 +83,25 @@ internal sealed class WatchedState<T>(T first) where T : class?
         }
     }
 
+    private async Task FollowAsync(SessionSource source, string path, Func<CancellationToken, Task> follow)
+    {
+        try
+        {
+            await follow(_stop.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (_stop.IsCancellationRequested)
+        {
+            End(null);
+        }
+        catch (Exception e)
+        {
+            End(e);
+            // The application has caused a disposal, and learns of an expiry from its client.
+            if (_loaded.Task.IsCompletedSuccessfully && e is not (ObjectDisposedException or SessionExpiredException))
+                source.Warn($"The local copy of {path} is no longer updated: {e.Message}");
+        }
+    }
+
     private void End(Exception? failure)
     {
         lock (_lock)
@@ -84,6 +111,6 @@ internal sealed class WatchedState<T>(T first) where T : class?
             foreach (var reader in _readers) reader.Writer.TryComplete(failure);
         }
         if (failure is null) _loaded.TrySetCanceled();
-        else if (_loaded.TrySetException(failure)) Loaded.Forget();
+        else if (_loaded.TrySetException(failure)) _loaded.Task.Forget();
     }
 }

@@ -17,9 +17,7 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
     private readonly SessionSource _source;
     private readonly string _path;
     private readonly JsonTypeInfo<T> _json;
-    private readonly CancellationTokenSource _stop = new();
     private readonly WatchedState<T?> _settings = new(null);
-    private readonly Task _following;
     private volatile JsonException? _invalid;
 
     private ZabConfiguration(SessionSource source, string path, JsonTypeInfo<T> json)
@@ -27,7 +25,6 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
         _source = source;
         _path = Paths.Check(path);
         _json = json;
-        _following = _settings.FollowAsync(FollowAsync);
     }
 
     /// <summary>The latest valid settings; null if the znode does not exist or is empty.</summary>
@@ -37,6 +34,10 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
     /// The parse error of the current document, or null if it is valid. <see cref="Current"/> keeps its last valid
     /// value.
     /// </summary>
+    /// <remarks>
+    /// If a constructor, setter or converter refuses a value, its exception is the inner one. During the first load,
+    /// <c>StartAsync</c> throws that exception instead.
+    /// </remarks>
     public JsonException? Invalid => _invalid;
 
     /// <summary>Reads the settings and starts watching them.</summary>
@@ -79,16 +80,9 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
     {
         ArgumentNullException.ThrowIfNull(json);
         var configuration = new ZabConfiguration<T>(source, path, json);
-        try
-        {
-            await source.WaitForLoadAsync(configuration._settings.Loaded, path, cancellation).ConfigureAwait(false);
-            return configuration;
-        }
-        catch
-        {
-            await configuration.DisposeAsync().ConfigureAwait(false);
-            throw;
-        }
+        await configuration._settings.LoadAsync(source, path, configuration.FollowAsync, cancellation)
+            .ConfigureAwait(false);
+        return configuration;
     }
 
     /// <summary>
@@ -135,17 +129,11 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
 
     /// <summary>Stops watching the settings.</summary>
     /// <remarks>Throws nothing.</remarks>
-    public async ValueTask DisposeAsync()
-    {
-        if (_stop.IsCancellationRequested) return;
-        await _stop.CancelAsync().ConfigureAwait(false);
-        await _following.ConfigureAwait(false);
-        _stop.Dispose();
-    }
+    public ValueTask DisposeAsync() => _settings.StopAsync();
 
-    private async Task FollowAsync()
+    private async Task FollowAsync(CancellationToken stop)
     {
-        await foreach (var state in _source.WatchDataAsync(_path, _stop.Token).ConfigureAwait(false))
+        await foreach (var state in _source.WatchDataAsync(_path, stop).ConfigureAwait(false))
         {
             Take(state.Data);
             _settings.MarkLoaded();
@@ -159,9 +147,10 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
         {
             settings = Read(data);
         }
-        catch (JsonException e)
+        catch (Exception e) when (e is JsonException || _settings.IsLoaded)
         {
-            _invalid = e;
+            _invalid = e as JsonException ?? new JsonException(e.Message, e);
+            _source.Warn($"The document at {_path} is invalid, so the settings are unchanged: {e.Message}");
             return;
         }
         _invalid = null;

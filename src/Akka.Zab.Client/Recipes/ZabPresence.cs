@@ -52,7 +52,7 @@ public sealed class ZabPresence : IAsyncDisposable
             IsFatal = static failure => failure is ObjectDisposedException,
             Time = time ?? TimeProvider.System,
         };
-        _loop = Task.Run(() => new SessionSource(clients).RepeatAsync(CreateAndWatchAsync, policy, _stop.Token));
+        _loop = Task.Run(() => RunAsync(new SessionSource(clients), policy));
     }
 
     /// <summary>The znode's path.</summary>
@@ -61,7 +61,7 @@ public sealed class ZabPresence : IAsyncDisposable
     /// <summary>True if the znode exists, as far as this client knows.</summary>
     public bool IsThere => _current.State.IsThere;
 
-    /// <summary>Yields the current state, then every change, until this object is disposed.</summary>
+    /// <summary>Yields the current state, then every change, until this object or its sessions are disposed.</summary>
     /// <param name="cancellation">Ends the stream.</param>
     /// <exception cref="OperationCanceledException">The stream was cancelled. No other exception is thrown.</exception>
     public async IAsyncEnumerable<PresenceState> ReadStatesAsync(
@@ -77,10 +77,11 @@ public sealed class ZabPresence : IAsyncDisposable
     /// <summary>Waits until the znode exists, even through an outage or while another session owns the path.</summary>
     /// <param name="cancellation">Cancels the wait.</param>
     /// <exception cref="ZabException">
-    /// The servers rejected the znode because of its size, an ACL or a missing chroot. Retries continue in the
-    /// background.
+    /// The servers rejected the credentials, or the znode because of its size, an ACL or a missing chroot. Retries
+    /// continue in the background.
     /// </exception>
-    /// <exception cref="ObjectDisposedException">This object has been disposed.</exception>
+    /// <exception cref="ArgumentException">The connection string is malformed.</exception>
+    /// <exception cref="ObjectDisposedException">This object or its sessions have been disposed.</exception>
     public Task WhenThereAsync(CancellationToken cancellation = default) => WaitForZnodeAsync(IsRefusal, cancellation);
 
     /// <summary>Changes the data of the current znode, and of those that are created later.</summary>
@@ -90,7 +91,7 @@ public sealed class ZabPresence : IAsyncDisposable
     /// <exception cref="ConnectionLossException">The data may have been changed; it is safe to retry.</exception>
     /// <exception cref="OperationTimeoutException">No session could be opened; the data is unchanged.</exception>
     /// <exception cref="ZabException">The servers rejected the data; it is unchanged.</exception>
-    /// <exception cref="ObjectDisposedException">This object has been disposed.</exception>
+    /// <exception cref="ObjectDisposedException">This object or its sessions have been disposed.</exception>
     public Task SetDataAsync(byte[]? data, CancellationToken cancellation = default)
     {
         var setting = SetInTurnAsync([.. data ?? []]);
@@ -116,6 +117,19 @@ public sealed class ZabPresence : IAsyncDisposable
         _stop.Dispose();
         if (last.Znode is not var (zab, created, _)) return;
         await zab.Hub.Outage.FinishAsync(new OwnedZnode(zab, Path, created).DeleteAsync()).ConfigureAwait(false);
+    }
+
+    private async Task RunAsync(SessionSource source, RetryPolicy policy)
+    {
+        try
+        {
+            await source.RepeatAsync(CreateAndWatchAsync, policy, _stop.Token).ConfigureAwait(false);
+        }
+        catch (ObjectDisposedException)
+        {
+            // The last state has the reason.
+            _current.End();
+        }
     }
 
     /// <summary>Creates the znode, and waits until it is gone.</summary>
@@ -151,17 +165,17 @@ public sealed class ZabPresence : IAsyncDisposable
         before.Follow(_current);
     }
 
-    private static bool IsRefusal(ZabError error) =>
-        error is ZabError.MarshallingError or ZabError.NoNode or ZabError.NoAuth or ZabError.NoChildrenForEphemerals;
+    private static bool IsRefusal(Exception failure) =>
+        failure is NoNodeException || RetryRules.EndsConnecting(failure, isFirst: true);
 
     /// <summary>Waits for the znode, or for the next failure that the caller does not want to wait out.</summary>
-    private async Task<StateEntry> WaitForZnodeAsync(Func<ZabError, bool> endsWaiting, CancellationToken cancellation)
+    private async Task<StateEntry> WaitForZnodeAsync(Func<Exception, bool> endsWaiting, CancellationToken cancellation)
     {
         for (var entry = _current; entry is not null;)
         {
             if (entry.Znode is not null) return entry;
             entry = await entry.Next.WaitAsync(cancellation).ConfigureAwait(false);
-            if (entry?.State.Failure is ZabException failure && endsWaiting(failure.Error)) ExceptionDispatchInfo.Throw(failure);
+            if (entry?.State.Failure is { } failure && endsWaiting(failure)) ExceptionDispatchInfo.Throw(failure);
         }
         throw new ObjectDisposedException(nameof(ZabPresence));
     }
@@ -179,7 +193,7 @@ public sealed class ZabPresence : IAsyncDisposable
                 // The znode was deleted, and its replacement may have been created with the old data.
             }
         }
-        catch (ZabException)
+        catch
         {
             _data = before;
             throw;
@@ -193,8 +207,9 @@ public sealed class ZabPresence : IAsyncDisposable
     /// <summary>Sets the data of the current znode; false if it has been deleted.</summary>
     private async Task<bool> TrySetAsync(byte[] data)
     {
-        var there = await WaitForZnodeAsync(static error => error == ZabError.OperationTimeout || IsRefusal(error), CancellationToken.None)
-            .ConfigureAwait(false);
+        var there = await WaitForZnodeAsync(
+            static failure => failure is OperationTimeoutException or not ZabException || IsRefusal(failure),
+            CancellationToken.None).ConfigureAwait(false);
         var znode = there.Znode!;
         if (ReferenceEquals(znode.Data, data)) return true;
         try
@@ -228,6 +243,6 @@ public sealed class ZabPresence : IAsyncDisposable
 
         public void Follow(StateEntry next) => _next.SetResult(next);
 
-        public void End() => _next.SetResult(null);
+        public void End() => _next.TrySetResult(null);
     }
 }

@@ -38,14 +38,10 @@ public sealed record ZnodeChange(string Path, CachedZnode? Before, CachedZnode? 
 /// </remarks>
 public sealed class ZnodeCache : IAsyncDisposable
 {
-    private readonly CancellationTokenSource _stop = new();
     private readonly WatchedState<SubtreeState> _states = new(SubtreeState.Empty);
-    private readonly Task _following;
 
-    private ZnodeCache(SessionSource source, string path)
+    private ZnodeCache()
     {
-        var policy = RetryPolicy.AfterFirstLoad(IsLoaded);
-        _following = _states.FollowAsync(() => source.RetryAsync(zab => FollowAsync(zab, path), policy, _stop.Token));
     }
 
     /// <summary>
@@ -85,30 +81,22 @@ public sealed class ZnodeCache : IAsyncDisposable
     internal static async Task<ZnodeCache> LoadAsync(SessionSource source, string path, CancellationToken cancellation)
     {
         ArgumentNullException.ThrowIfNull(path);
-        var cache = new ZnodeCache(source, path);
-        try
-        {
-            await source.WaitForLoadAsync(cache._states.Loaded, path, cancellation).ConfigureAwait(false);
-            return cache;
-        }
-        catch
-        {
-            await cache.DisposeAsync().ConfigureAwait(false);
-            throw;
-        }
+        var cache = new ZnodeCache();
+        var policy = RetryPolicy.AfterFirstLoad(() => cache._states.IsLoaded);
+        await cache._states.LoadAsync(
+            source, path, stop => source.RetryAsync(zab => cache.FollowAsync(zab, path, stop), policy, stop),
+            cancellation).ConfigureAwait(false);
+        return cache;
     }
 
     /// <summary>
-    /// Yields the changes from now on, one batch per state. A slow reader gets the net change since its last batch.
+    /// Yields the changes since this call, one batch per state. A slow reader gets the net change since its last batch.
     /// </summary>
     /// <param name="cancellation">Ends the operation.</param>
     /// <exception cref="SessionExpiredException">The cache was started with one client, whose session has ended.</exception>
     /// <exception cref="ObjectDisposedException">The cache was started with sessions, which have been disposed.</exception>
-    public async IAsyncEnumerable<IReadOnlyList<ZnodeChange>> ReadChangesAsync(
-        [EnumeratorCancellation] CancellationToken cancellation = default)
-    {
-        await foreach (var changes in ReadChangesAsync(_states.Current, cancellation).ConfigureAwait(false)) yield return changes;
-    }
+    public IAsyncEnumerable<IReadOnlyList<ZnodeChange>> ReadChangesAsync(CancellationToken cancellation = default) =>
+        ReadChangesAsync(_states.Current, cancellation);
 
     /// <summary>The changes from a state that was read before.</summary>
     internal async IAsyncEnumerable<IReadOnlyList<ZnodeChange>> ReadChangesAsync(
@@ -124,21 +112,13 @@ public sealed class ZnodeCache : IAsyncDisposable
 
     /// <summary>Stops updating the cache, and removes its watch.</summary>
     /// <remarks>Throws nothing.</remarks>
-    public async ValueTask DisposeAsync()
-    {
-        if (_stop.IsCancellationRequested) return;
-        await _stop.CancelAsync().ConfigureAwait(false);
-        await _following.ConfigureAwait(false);
-        _stop.Dispose();
-    }
+    public ValueTask DisposeAsync() => _states.StopAsync();
 
-    private bool IsLoaded() => _states.Loaded.IsCompleted;
-
-    private async Task FollowAsync(ZabClient zab, string path)
+    private async Task FollowAsync(ZabClient zab, string path, CancellationToken stop)
     {
         // The new session's server may be behind the previous one's.
-        if (IsLoaded()) await zab.SyncAsync(_stop.Token).ConfigureAwait(false);
-        using var follower = new SubtreeFollower(zab.Persistent, path, _states, _stop.Token);
+        if (_states.IsLoaded) await zab.SyncAsync(stop).ConfigureAwait(false);
+        using var follower = new SubtreeFollower(zab.Persistent, path, _states, stop);
         await follower.FollowAsync().ConfigureAwait(false);
     }
 }

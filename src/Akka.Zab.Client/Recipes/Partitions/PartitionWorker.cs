@@ -14,8 +14,12 @@ internal sealed class PartitionWorker(PartitionSettings settings, Func<int, Hold
         OutagePolicy? outage = null;
         try
         {
-            await source.RetryAsync(RunInSessionAsync, new RetryPolicy(RetryScope.Transient), cancellationToken)
-                .ConfigureAwait(false);
+            var policy = new RetryPolicy(RetryScope.Transient)
+            {
+                Report = failure => settings.Report(null, "The worker has no session, and will retry.", failure),
+                ReportsOutages = true,
+            };
+            await source.RetryAsync(RunInSessionAsync, policy, cancellationToken).ConfigureAwait(false);
         }
         finally
         {
