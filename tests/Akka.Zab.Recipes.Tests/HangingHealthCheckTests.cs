@@ -49,7 +49,8 @@ public class HangingHealthCheckTests(Ensembles ensembles) : TestsOfEnsembles(ens
     [Fact]
     public async Task Checks_that_never_return_do_not_pile_up()
     {
-        var health = new InstanceHealth(static _ => new TaskCompletionSource<bool>().Task, Interval, _time);
+        var health = new InstanceHealth(
+            static _ => new TaskCompletionSource<bool>().Task, Interval, _time, static _ => { });
         var started = 0;
         for (var tick = 0; tick < 1_000; tick++)
         {

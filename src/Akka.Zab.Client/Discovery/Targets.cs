@@ -19,7 +19,7 @@ internal static class Targets
     {
         foreach (var instance in instances)
         {
-            if (!instance.Healthy || !Speaks(instance, lookup.Protocol)) continue;
+            if (!instance.Healthy || !instance.Address.IsAbsoluteUri || !Speaks(instance, lookup.Protocol)) continue;
             if (PortOf(instance, lookup.PortName) is not { } port) continue;
             var host = instance.Address.IdnHost;
             yield return new ServiceDiscovery.ResolvedTarget(

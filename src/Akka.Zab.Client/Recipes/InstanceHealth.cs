@@ -4,11 +4,14 @@ namespace Akka.Zab.Client.Recipes;
 /// <param name="check">The application's check; it may block, and may ignore its token.</param>
 /// <param name="interval">The interval between checks; infinite for a single check without a timeout.</param>
 /// <param name="time">The clock.</param>
-internal sealed class InstanceHealth(Func<CancellationToken, Task<bool>> check, TimeSpan interval, TimeProvider time)
+/// <param name="warn">Logs a failure.</param>
+internal sealed class InstanceHealth(
+    Func<CancellationToken, Task<bool>> check, TimeSpan interval, TimeProvider time, Action<string> warn)
 {
     private const double LeastTimeoutMs = 3_000;
 
     private readonly List<Task> _hanging = [];
+    private readonly FailureFilter _logged = new();
     private readonly TimeSpan _timeout = interval == Timeout.InfiniteTimeSpan
         ? interval
         : TimeSpan.FromMilliseconds(Math.Clamp(2 * interval.TotalMilliseconds, LeastTimeoutMs, int.MaxValue));
@@ -17,6 +20,9 @@ internal sealed class InstanceHealth(Func<CancellationToken, Task<bool>> check, 
 
     /// <summary>Creates the timer at whose ticks the checks are due.</summary>
     public PeriodicTimer CreateTimer() => new(interval, time);
+
+    /// <summary>Logs a failure to publish the result.</summary>
+    public void Warn(string text) => warn(text);
 
     /// <summary>Returns true if the instance is healthy. For one caller at a time.</summary>
     public async Task<bool> CheckAsync(CancellationToken cancellationToken)
@@ -33,10 +39,16 @@ internal sealed class InstanceHealth(Func<CancellationToken, Task<bool>> check, 
         var checking = Task.Run(() => check(abandoned.Token), CancellationToken.None);
         checking.Forget();
         await ((Task)checking).WaitAsync(ended.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (checking.IsCompletedSuccessfully) return await checking.ConfigureAwait(false);
+        if (checking.IsCompletedSuccessfully)
+        {
+            _logged.Reset();
+            return await checking.ConfigureAwait(false);
+        }
         _hanging.Add(checking);
         abandoned.CancelAsync().Forget();
         cancellationToken.ThrowIfCancellationRequested();
+        var failure = checking.Exception?.InnerException ?? new TimeoutException("It did not return in time.");
+        if (_logged.IsNew(failure)) warn($"A service instance's health check has failed: {failure.Message}");
         return false;
     }
 }

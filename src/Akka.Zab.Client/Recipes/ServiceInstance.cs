@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Serialization;
 
 namespace Akka.Zab.Client.Recipes;
@@ -15,8 +16,18 @@ public sealed record ServiceInstance(string Id, Uri Address)
 
     /// <summary>Whether the instance reports itself healthy. Default true.</summary>
     public bool Healthy { get; init; } = true;
+
+    /// <summary>Returns a copy that does not share the caller's metadata.</summary>
+    internal ServiceInstance Copy() => this with { Metadata = Metadata?.ToDictionary() ?? [] };
 }
 
+/// <summary>A registry entry as it is stored. One that was written by hand may omit anything.</summary>
+internal sealed record StoredInstance(
+    string? Id, Uri? Address, double? Weight, Dictionary<string, string?>? Metadata, bool? Healthy);
+
 [JsonSerializable(typeof(ServiceInstance))]
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+[JsonSerializable(typeof(StoredInstance))]
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, PropertyNameCaseInsensitive = true,
+    AllowTrailingCommas = true, ReadCommentHandling = JsonCommentHandling.Skip)]
 internal sealed partial class ServiceInstanceJson : JsonSerializerContext;

@@ -19,6 +19,9 @@ public sealed class ZabGroup(ZabClient zab, string path)
 {
     private readonly string _path = Paths.Check(zab, path);
 
+    /// <summary>Receives the names of unreadable members, which are then left out unless no other is readable.</summary>
+    internal Action<string>? OnUnreadable { get; init; }
+
     /// <summary>Joins the group. Dispose the result to leave.</summary>
     /// <param name="name">The member's name: one component of a path.</param>
     /// <param name="data">The member's data; null for none.</param>
@@ -65,7 +68,7 @@ public sealed class ZabGroup(ZabClient zab, string path)
         var list = await zab.Unordered.CallAsync(new GetChildren(_path), cancellation).ConfigureAwait(false);
         if (list is ErrorReply { Error: ZabError.NoNode }) return [];
         var names = ZabClient.Expect<ChildrenReply>(list, _path).Names;
-        var replies = await ReadAsync(zab, names, cancellation).ConfigureAwait(false);
+        var replies = await ReadAsync(zab, names, isAll: true, cancellation).ConfigureAwait(false);
         return [.. names.Zip(replies, static (name, data) => data is null ? null : Member(name, data))
             .OfType<GroupMember>()];
     }
@@ -84,13 +87,14 @@ public sealed class ZabGroup(ZabClient zab, string path)
     {
         using var children = new ChildWatch(zab.Persistent, _path);
         var members = new SortedDictionary<string, (GroupMember Member, long ModifiedZxid)>(StringComparer.Ordinal);
-        for (var hasChanged = true; ; hasChanged = false)
+        for (var isFirst = true; ; isFirst = false)
         {
+            var hasChanged = isFirst;
             var changed = await children.ReadAsync(cancellation).ConfigureAwait(false);
             foreach (var name in changed)
                 if (!children.Names.Contains(name)) hasChanged |= members.Remove(name);
             var present = changed.Where(children.Names.Contains).ToList();
-            var replies = await ReadAsync(zab.Persistent, present, cancellation).ConfigureAwait(false);
+            var replies = await ReadAsync(zab.Persistent, present, isFirst, cancellation).ConfigureAwait(false);
             foreach (var (name, data) in present.Zip(replies))
             {
                 if (data is null) hasChanged |= members.Remove(name);
@@ -107,7 +111,25 @@ public sealed class ZabGroup(ZabClient zab, string path)
     private static GroupMember Member(string name, DataReply data) => new(name, data.Data ?? [], data.Stat.CreatedZxid);
 
     /// <summary>Reads members concurrently; null for those that have left.</summary>
-    private Task<DataReply?[]> ReadAsync(ZabClient reader, IEnumerable<string> names, CancellationToken cancellation) =>
-        Task.WhenAll(names.Select(
-            name => reader.TryReadAsync<DataReply>(new GetData(Paths.Child(_path, name)), cancellation)));
+    private async Task<DataReply?[]> ReadAsync(
+        ZabClient reader, IReadOnlyList<string> names, bool isAll, CancellationToken cancellation)
+    {
+        var refusals = 0;
+        return await Task.WhenAll(names.Select(ReadOneAsync)).ConfigureAwait(false);
+
+        async Task<DataReply?> ReadOneAsync(string name)
+        {
+            try
+            {
+                return await reader.TryReadAsync<DataReply>(new GetData(Paths.Child(_path, name)), cancellation)
+                    .ConfigureAwait(false);
+            }
+            catch (NoAuthException)
+                when (OnUnreadable is not null && (!isAll || Interlocked.Increment(ref refusals) < names.Count))
+            {
+                OnUnreadable(name);
+                return null;
+            }
+        }
+    }
 }

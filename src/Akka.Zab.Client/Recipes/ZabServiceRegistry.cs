@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 
@@ -10,8 +11,11 @@ namespace Akka.Zab.Client.Recipes;
 /// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
 public sealed class ZabServiceRegistry(ZabClient zab, string path, TimeProvider? time = null)
 {
+    private const int MaxLoggedEntries = 100;
+
     private readonly string _path = Paths.Check(zab, path);
     private readonly TimeProvider _time = time ?? TimeProvider.System;
+    private readonly ConcurrentDictionary<string, bool> _ignored = [];
 
     /// <summary>Registers an instance. Dispose the result to deregister it.</summary>
     /// <param name="service">The service: one component of a path.</param>
@@ -52,7 +56,10 @@ public sealed class ZabServiceRegistry(ZabClient zab, string path, TimeProvider?
             ArgumentOutOfRangeException.ThrowIfGreaterThan(every, TimeSpan.FromMilliseconds(uint.MaxValue - 1L), nameof(interval));
         }
         var group = Group(service);
-        var check = health is null ? null : new InstanceHealth(health, interval ?? TimeSpan.FromSeconds(5), _time);
+        instance = instance.Copy();
+        var check = health is null
+            ? null
+            : new InstanceHealth(health, interval ?? TimeSpan.FromSeconds(5), _time, text => RecipeLog.Warn(zab, text));
         if (check is not null)
         {
             var healthy = await check.CheckAsync(cancellation).ConfigureAwait(false);
@@ -65,13 +72,17 @@ public sealed class ZabServiceRegistry(ZabClient zab, string path, TimeProvider?
     }
 
     /// <summary>The instances of a service, in ordinal order of their ids.</summary>
+    /// <remarks>
+    /// An entry that was written by hand needs only an address. One that is invalid or unreadable is logged and left out.
+    /// </remarks>
     /// <param name="service">The service.</param>
     /// <param name="cancellation">Cancels the wait.</param>
     /// <exception cref="SessionExpiredException">The session has ended.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not allow this client to read the znode.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to read any instance.</exception>
     public async Task<IReadOnlyList<ServiceInstance>> GetInstancesAsync(
         string service, CancellationToken cancellation = default) =>
-        Read(await Group(service).GetMembersAsync(cancellation).ConfigureAwait(false));
+        [.. (await Group(service).GetMembersAsync(cancellation).ConfigureAwait(false))
+            .Select(member => Read(service, member)).OfType<ServiceInstance>()];
 
     /// <summary>
     /// Yields the current instances of a service, then a new list whenever one is added, removed or updated.
@@ -79,7 +90,7 @@ public sealed class ZabServiceRegistry(ZabClient zab, string path, TimeProvider?
     /// <param name="service">The service.</param>
     /// <param name="cancellation">Ends the operation.</param>
     /// <exception cref="SessionExpiredException">The session has ended.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not allow this client to read the znode.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to read any instance.</exception>
     public async IAsyncEnumerable<IReadOnlyList<ServiceInstance>> WatchAsync(
         string service, [EnumeratorCancellation] CancellationToken cancellation = default)
     {
@@ -87,7 +98,7 @@ public sealed class ZabServiceRegistry(ZabClient zab, string path, TimeProvider?
         var parsed = new ConditionalWeakTable<GroupMember, ServiceInstance?>();
         await foreach (var members in Group(service).WatchAsync(cancellation).ConfigureAwait(false))
         {
-            yield return [.. members.Select(member => parsed.GetValue(member, static added => Parse(added.Data)))
+            yield return [.. members.Select(member => parsed.GetValue(member, added => Read(service, added)))
                 .OfType<ServiceInstance>()];
         }
     }
@@ -107,23 +118,43 @@ public sealed class ZabServiceRegistry(ZabClient zab, string path, TimeProvider?
     private static string PathOf(string registry, string service, string id) =>
         Paths.Child(Paths.Child(registry, Paths.CheckName(service)), Paths.CheckName(id));
 
-    private ZabGroup Group(string service) => new(zab, Paths.Check(Paths.Child(_path, service)));
+    private ZabGroup Group(string service) =>
+        new(zab, Paths.Check(Paths.Child(_path, service))) { OnUnreadable = name => Ignore(service, name) };
 
-    // What somebody else has put there is no instance, and no reason to hide the others.
-    private static List<ServiceInstance> Read(IReadOnlyList<GroupMember> members) =>
-        [.. members.Select(static member => Parse(member.Data)).OfType<ServiceInstance>()];
-
-    /// <summary>Parses the data of an instance's znode; null if it is not an instance.</summary>
-    internal static ServiceInstance? Parse(byte[]? data)
+    private ServiceInstance? Read(string service, GroupMember member)
     {
+        var instance = Parse(member.Name, member.Data);
+        if (instance is null) Ignore(service, member.Name);
+        return instance;
+    }
+
+    private void Ignore(string service, string name)
+    {
+        // Lookups are frequent, so each entry is logged once.
+        var entry = PathOf(_path, service, name);
+        if (_ignored.Count < MaxLoggedEntries && _ignored.TryAdd(entry, true))
+            RecipeLog.Warn(zab, $"{entry} is ignored: it is unreadable, or is not JSON with an address.");
+    }
+
+    /// <summary>Parses an instance's znode, whose name is the default id; null if it is not an instance.</summary>
+    internal static ServiceInstance? Parse(string name, byte[]? data)
+    {
+        StoredInstance? stored;
         try
         {
-            return JsonSerializer.Deserialize(ZnodeText.Json(data), ServiceInstanceJson.Default.ServiceInstance);
+            stored = JsonSerializer.Deserialize(ZnodeText.Json(data), ServiceInstanceJson.Default.StoredInstance);
         }
         catch (JsonException)
         {
             return null;
         }
+        if (stored?.Address is null || !double.IsFinite(stored.Weight ?? 1)) return null;
+        return new ServiceInstance(stored.Id ?? name, stored.Address)
+        {
+            Weight = stored.Weight ?? 1,
+            Metadata = (stored.Metadata ?? []).Where(static entry => entry.Value is not null).ToDictionary()!,
+            Healthy = stored.Healthy ?? true,
+        };
     }
 }
 
@@ -153,7 +184,7 @@ public sealed class ServiceRegistration : IAsyncDisposable
         _say = say;
         _listed = listed;
         Lost = lost;
-        _said = instance;
+        _said = instance.Copy();
         _ended = ended;
         _isChecked = health is not null;
         _checking = health is null ? Task.CompletedTask : CheckAsync(health);
@@ -178,8 +209,8 @@ public sealed class ServiceRegistration : IAsyncDisposable
     public Task UpdateAsync(ServiceInstance instance, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(instance);
-        return SayAsync(
-            said => _isChecked ? instance with { Healthy = said.Healthy } : instance, cancellation);
+        var copy = instance.Copy();
+        return SayAsync(said => _isChecked ? copy with { Healthy = said.Healthy } : copy, cancellation);
     }
 
     /// <summary>Deregisters the instance.</summary>
@@ -217,29 +248,35 @@ public sealed class ServiceRegistration : IAsyncDisposable
     private async Task CheckAsync(InstanceHealth health)
     {
         using var timer = health.CreateTimer();
+        var hasFailed = false;
         try
         {
             while (await timer.WaitForNextTickAsync(_stop.Token).ConfigureAwait(false) && _ended?.IsCompleted != true)
             {
                 var healthy = await health.CheckAsync(_stop.Token).ConfigureAwait(false);
-                if (healthy == _said.Healthy) continue;
+                // A write that failed may have been applied, so the next result is written even if it is unchanged.
+                if (healthy == _said.Healthy && !hasFailed) continue;
                 try
                 {
                     await SayAsync(said => said with { Healthy = healthy }, _stop.Token).ConfigureAwait(false);
+                    hasFailed = false;
                 }
-                catch (NoNodeException) when (Lost.IsCancellationRequested)
+                catch (Exception e) when (e is ObjectDisposedException || (e is NoNodeException && IsLost()))
                 {
                     return;
                 }
-                catch (ZabException)
+                catch (Exception e) when (e is not OperationCanceledException || !_stop.IsCancellationRequested)
                 {
-                    // Told or not: it is told again at the next tick, unless it is off the list by then.
+                    if (!hasFailed) health.Warn($"The health of instance {_said.Id} is not updated yet: {e.Message}");
+                    hasFailed = true;
                 }
             }
         }
         catch (OperationCanceledException)
         {
-            // Off the list, or about to be.
+            // The instance is being deregistered.
         }
+
+        bool IsLost() => Lost.IsCancellationRequested;
     }
 }

@@ -42,9 +42,9 @@ internal static class InstanceEndpoints
             ? new UriBuilder(instance.Address.Scheme == Uri.UriSchemeHttps ? Uri.UriSchemeHttps : Uri.UriSchemeHttp, instance.Address.Host, port).Uri
             : null;
 
-    // Keys ignore case, because a URI's host is lowercased. JSON written by other programs may have no metadata.
+    // Keys ignore case, because a URI's host is lowercased.
     private static string? Metadata(ServiceInstance instance, string key) =>
-        instance.Metadata?.FirstOrDefault(entry => AreEqual(entry.Key, key)).Value;
+        instance.Metadata.FirstOrDefault(entry => AreEqual(entry.Key, key)).Value;
 
     private static bool AreEqual(string one, string? other) => one.Equals(other, StringComparison.OrdinalIgnoreCase);
 }

@@ -90,9 +90,10 @@ internal sealed partial class RegistryCache : IDisposable
         {
             foreach (var (path, _, after) in changes)
             {
-                if (path[Path.Length..].Split('/') is not [_, var service, _]) continue;
+                if (path[Path.Length..].Split('/') is not [_, var service, var id]) continue;
                 if (after is null) instances.Remove(path);
-                else if (ZabServiceRegistry.Parse(after.Data) is { Address.IsAbsoluteUri: true } instance) instances[path] = (service, instance);
+                else if (ZabServiceRegistry.Parse(id, after.Data) is { Address.IsAbsoluteUri: true } instance)
+                    instances[path] = (service, instance);
                 else Ignore(path);
             }
             Publish(instances.Values.ToLookup(static one => one.Service, static one => one.Instance, StringComparer.OrdinalIgnoreCase));

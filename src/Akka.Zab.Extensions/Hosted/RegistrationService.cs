@@ -69,7 +69,7 @@ internal sealed partial class RegistrationService(
     {
         if (!options.ReportHealth) return null;
         var checks = services.GetRequiredService<HealthCheckService>();
-        return new InstanceHealth(IsHealthyAsync, options.HealthInterval, time);
+        return new InstanceHealth(IsHealthyAsync, options.HealthInterval, time, text => Warn(log, text));
 
         async Task<bool> IsHealthyAsync(CancellationToken cancellation) =>
             (await checks.CheckHealthAsync(cancellation).ConfigureAwait(false)).Status != HealthStatus.Unhealthy;
@@ -82,6 +82,9 @@ internal sealed partial class RegistrationService(
             static source => ((TaskCompletionSource)source!).TrySetResult(), started).ConfigureAwait(false);
         await started.Task.WaitAsync(stopping).ConfigureAwait(false);
     }
+
+    [LoggerMessage(LogLevel.Warning, "{Text}")]
+    private static partial void Warn(ILogger log, string text);
 
     [LoggerMessage(LogLevel.Information, "Instance {Id} of service {Service} is registered.")]
     private static partial void Listed(ILogger log, string id, string service);

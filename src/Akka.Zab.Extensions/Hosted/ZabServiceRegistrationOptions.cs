@@ -41,7 +41,7 @@ public sealed class ZabServiceRegistrationOptions
     {
         if (Service.Length == 0) throw Missing(nameof(Service), "the service that this is an instance of");
         if (Address is null) throw Missing(nameof(Address), "where the instance is reached");
-        return new ServiceInstance(Id, Address) { Weight = Weight, Metadata = Metadata.AsReadOnly() };
+        return new ServiceInstance(Id, Address) { Weight = Weight, Metadata = Metadata.ToDictionary() };
     }
 
     private static InvalidOperationException Missing(string property, string meaning) =>
