@@ -124,7 +124,7 @@ public sealed partial class ZabClient
     internal static Task<ZabClient> ConnectAsync(
         ActorSystem system, ClientTransport transport, ZabClientOptions options, CancellationToken cancellation)
     {
-        options.Validate();
+        options = options.Snapshot();
         var context = new ClientContext(options, transport.Telemetry);
         return new ZabClient(ClientActor.Start(system, transport, context), context).OpenAsync(transport.Servers, cancellation);
     }
@@ -146,7 +146,7 @@ public sealed partial class ZabClient
     private static Task<ZabClient> ConnectOverTheWireAsync(
         IReadOnlyList<string> servers, ZabClientOptions options, Action<bool, string>? log, CancellationToken cancellation)
     {
-        options.Validate();
+        options = options.Snapshot();
         var rotation = new ServerRotation(servers, options.Shuffle ? options.Random : null);
         var context = new ClientContext(options, new ClientTelemetry("zookeeper", options.Chroot));
         var host = new WireHost(rotation, context, log);

@@ -36,7 +36,9 @@ public sealed partial class ZabClient
     {
         ArgumentNullException.ThrowIfNull(path);
         ArgumentNullException.ThrowIfNull(options);
-        var create = options.ToRequest(path, data, DefaultAcl);
+        // Recipes let this call continue after their own was cancelled, when their caller may reuse its arrays.
+        var create = (Create)MessageCopy.Of(options.ToRequest(path, data, DefaultAcl));
+        var parentAcl = MessageCopy.Of(options.ParentAcl);
         while (true)
         {
             try
@@ -48,8 +50,7 @@ public sealed partial class ZabClient
             catch (NoNodeException) when (options.Parents != MissingParents.Refuse && path.LastIndexOf('/') > 0)
             {
                 var mode = options.Parents == MissingParents.Create ? CreateMode.Persistent : CreateMode.Container;
-                await EnsureAsync(path[..path.LastIndexOf('/')], mode, options.ParentAcl, cancellation)
-                    .ConfigureAwait(false);
+                await EnsureAsync(path[..path.LastIndexOf('/')], mode, parentAcl, cancellation).ConfigureAwait(false);
             }
         }
     }

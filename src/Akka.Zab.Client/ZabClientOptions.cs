@@ -100,7 +100,8 @@ public sealed record ZabClientOptions
     /// <summary>
     /// TLS options for ZooKeeper's protocol, including a client certificate if the server requires one. The server's
     /// certificate is checked against the host name unless a target host is set. Use <see cref="ZabTlsOptions"/> for
-    /// certificates in files that get renewed. Default null: no TLS.
+    /// certificates in files that get renewed. The object is not copied, but read for each connection. Default null: no
+    /// TLS.
     /// </summary>
     public SslClientAuthenticationOptions? Tls { get; init; }
 
@@ -160,6 +161,18 @@ public sealed record ZabClientOptions
 
     /// <summary>The clock.</summary>
     internal TimeProvider Time { get; init; } = BootClock.Instance;
+
+    /// <summary>Validates the options, and returns a copy that shares no list or password with the caller.</summary>
+    /// <exception cref="ArgumentException">An option is invalid.</exception>
+    internal ZabClientOptions Snapshot()
+    {
+        Validate();
+        return this with
+        {
+            DefaultAcl = MessageCopy.Of(DefaultAcl),
+            Credentials = [.. Credentials.Select(static auth => (AddAuth)MessageCopy.Of(auth))],
+        };
+    }
 
     /// <exception cref="ArgumentException">An option is null, or has a value with which no call could succeed.</exception>
     internal void Validate()

@@ -35,7 +35,9 @@ public sealed class TransactionResult<T>
 /// Console.WriteLine(entry.Value.Path);
 /// </code>
 /// </summary>
-/// <remarks>Not thread-safe. A transaction can be committed only once.</remarks>
+/// <remarks>
+/// Not thread-safe. A transaction can be committed only once. Data and ACLs are copied when their operation is added.
+/// </remarks>
 public sealed class ZabTransaction
 {
     private readonly ZabClient _zab;
@@ -176,7 +178,7 @@ public sealed class ZabTransaction
     private ZabTransaction Add(WriteRequest operation, Action<Reply>? told)
     {
         if (_sent) throw new InvalidOperationException("This transaction was committed, or tried, before. Begin a new one.");
-        _operations.Add(operation);
+        _operations.Add(MessageCopy.Of(operation));
         _results.Add(told);
         return this;
     }

@@ -8,7 +8,8 @@ namespace Akka.Zab.Client;
 internal class ClientCall(Request request, Activity? span = null)
     : TaskCompletionSource<Reply>(span, TaskCreationOptions.RunContinuationsAsynchronously)
 {
-    public Request Request => request;
+    /// <summary>A copy of the request, because a member's tree, a resend or a reconnect can outlast the call.</summary>
+    public Request Request { get; } = MessageCopy.Of(request);
 
     /// <summary>True for an actor's request, whose watch events are delivered as messages.</summary>
     public bool IsOfActor { get; init; }

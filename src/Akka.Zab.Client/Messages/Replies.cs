@@ -31,7 +31,7 @@ public sealed record CreatedReply(string Path, Stat Stat) : Reply;
 public sealed record StatReply(Stat Stat) : Reply;
 
 /// <summary>Data and stat of the znode.</summary>
-/// <param name="Data">The data; do not change it.</param>
+/// <param name="Data">The data, which belongs to the receiver.</param>
 /// <param name="Stat">The stat.</param>
 public sealed record DataReply(byte[]? Data, Stat Stat) : Reply;
 

@@ -5,7 +5,7 @@ namespace Akka.Zab.Client.Recipes;
 
 /// <summary>A member of a group.</summary>
 /// <param name="Name">Its name, unique in the group.</param>
-/// <param name="Data">The member's data; do not change it.</param>
+/// <param name="Data">The member's data. Successive lists of a watch share the array, so do not change it.</param>
 /// <param name="FencingToken">Larger than that of every earlier member of the name.</param>
 public sealed record GroupMember(string Name, byte[] Data, long FencingToken);
 

@@ -15,14 +15,16 @@ internal sealed class ProbeReplica(PeerDriver driver, Transactions transactions)
     private bool isServing;
 
     public void Read(ReadRequest read, IActorRef? client) =>
-        driver.Deliver("client", client, isServing ? tree.Read(read) : new ErrorReply(ZabError.ConnectionLoss));
+        driver.Deliver(
+            "client", client, isServing ? MessageCopy.Of(tree.Read(read)) : new ErrorReply(ZabError.ConnectionLoss));
 
     public void Write(WriteRequest write, IActorRef? client)
     {
         var id = transactions.Register(write);
         clients.Add(id, client);
+        var copy = new NumberedWrite(id, MessageCopy.Of(write));
         if (isServing)
-            driver.Tell(new SubmitWrites(Transactions.SessionOf(driver.Id), [new NumberedWrite(id, write)], Local: true));
+            driver.Tell(new SubmitWrites(Transactions.SessionOf(driver.Id), [copy], Local: true));
         else
             Complete(id, new ErrorReply(ZabError.ConnectionLoss));
     }

@@ -17,13 +17,26 @@ internal sealed class ActorSink(IActorRef client, IActorRef gateway) : IClientSi
     /// <summary>The longest request in bytes, which the client names in its errors; 0 if it is not told.</summary>
     public int LongestRequest { get; init; }
 
-    public object? Admit(object message, IActorRef sender) => !SendsItself || sender.Equals(client) ? message : null;
+    /// <summary>True for an application in this process, which must not get the arrays of the tree.</summary>
+    public bool CopiesReplies { get; init; }
+
+    /// <summary>True if the arrays of requests still belong to an application in this process.</summary>
+    public bool CopiesRequests { get; init; }
+
+    public object? Admit(object message, IActorRef sender)
+    {
+        if (SendsItself && !sender.Equals(client)) return null;
+        if (!CopiesRequests || message is not ClientRequests { Requests: { } requests }) return message;
+        return new ClientRequests(
+            Array.ConvertAll(requests, static request => request with { Operation = MessageCopy.Of(request.Operation) }));
+    }
 
     public void Connected(Connected connected)
     {
         _session = connected.Session;
         gateway.Tell(new ClientAttached(client, connected.Session));
-        client.Tell(connected with { LongestRequest = LongestRequest }, _session);
+        connected = connected with { LongestRequest = LongestRequest, Secret = MessageCopy.Of(connected.Secret) };
+        client.Tell(connected, _session);
     }
 
     public void Refused(DisconnectReason reason) => client.Tell(new ConnectRefused(reason), gateway);
@@ -31,8 +44,10 @@ internal sealed class ActorSink(IActorRef client, IActorRef gateway) : IClientSi
     public void Deliver(ClientOutput[] outputs)
     {
         foreach (ref var output in outputs.AsSpan())
-            if (output.Content is Reply reply && PortableReply.Of(reply) is var portable && portable != reply)
-                output = output with { Content = portable };
+        {
+            if (output.Content is Reply reply)
+                output = output with { Content = CopiesReplies ? MessageCopy.Of(reply) : PortableReply.Of(reply) };
+        }
         client.Tell(new ClientOutputs(outputs), _session);
     }
 

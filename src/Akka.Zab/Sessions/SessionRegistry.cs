@@ -180,7 +180,7 @@ internal sealed class SessionRegistry : UntypedActor, IWithTimers
             _settings.Metrics.ClientsReconnected.Add(1);
         }
         var opening = new SessionOpening(
-            admission, isNew ? _ids.Next() : request.SessionId, isNew ? RandomBytes(16) : request.Secret ?? [],
+            admission, isNew ? _ids.Next() : request.SessionId, isNew ? RandomBytes(16) : [.. request.Secret ?? []],
             _service == Service.ReadOnly)
         { Remote = attach.Remote };
         var connection = NewConnection();
