@@ -59,6 +59,11 @@ public sealed partial class ZabClient
     /// <see cref="ConnectionStateChanged"/>, until that actor stops.
     /// </summary>
     /// <param name="subscriber">An actor.</param>
+    /// <remarks>
+    /// Subscribing again, as after a restart, only repeats the current state. An event is in the mailbox before the
+    /// call that shows its change completes, unless the mailbox is full. A full mailbox does not delay the client: its
+    /// messages wait in order, and each becomes a dead letter after the mailbox's push timeout.
+    /// </remarks>
     public void Subscribe(IActorRef subscriber)
     {
         ArgumentNullException.ThrowIfNull(subscriber);

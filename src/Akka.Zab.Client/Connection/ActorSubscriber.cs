@@ -8,25 +8,24 @@ internal sealed class ActorSubscriber : UntypedActor
 {
     private readonly IActorRef _subscriber;
     private readonly WatchHub _hub;
-    private readonly Action<object> _tell;
 
-    public ActorSubscriber(IActorRef subscriber, WatchHub hub, Action<object> tell) => (_subscriber, _hub, _tell) = (subscriber, hub, tell);
+    public ActorSubscriber(IActorRef subscriber, WatchHub hub) => (_subscriber, _hub) = (subscriber, hub);
 
     /// <summary>
     /// Sends the subscriber the current state and every later event, until it stops or the session ends.
     /// </summary>
     public static void Subscribe(IActorRef subscriber, WatchHub hub)
     {
-        Action<object> tell = message => subscriber.Tell(message, ActorRefs.NoSender);
-        if (!hub.Subscribe(tell) || SystemOf(subscriber) is not { } system) return;
+        if (!hub.Subscribe(subscriber) || SystemOf(subscriber) is not { } system) return;
         try
         {
-            system.SystemActorOf(Props.Create(() => new ActorSubscriber(subscriber, hub, tell)), $"zab-subscriber-{Guid.NewGuid():N}");
+            system.SystemActorOf(
+                Props.Create(() => new ActorSubscriber(subscriber, hub)), $"zab-subscriber-{Guid.NewGuid():N}");
         }
         catch (InvalidOperationException)
         {
             // The subscriber's actor system is shutting down.
-            hub.Unsubscribe(tell);
+            hub.Unsubscribe(subscriber);
         }
     }
 
@@ -36,7 +35,7 @@ internal sealed class ActorSubscriber : UntypedActor
         _hub.Ended.Task.PipeTo(Self, success: static () => PoisonPill.Instance);
     }
 
-    protected override void PostStop() => _hub.Unsubscribe(_tell);
+    protected override void PostStop() => _hub.Unsubscribe(_subscriber);
 
     protected override void OnReceive(object message)
     {

@@ -402,6 +402,7 @@ internal sealed class SessionMachine
         }
         if (request is WhoAmI)
             (_hub.RequestLimit, _hub.Credentials) = (attached.Connection.RequestLimit ?? 0, [.. _setup.Credentials]);
+        _hub.Flush();
         _pipeline.Complete(answered, reply);
     }
 

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
+using Akka.Actor;
 
 namespace Akka.Zab.Client;
 
@@ -15,6 +16,8 @@ internal sealed class WatchHub(TimeProvider time)
     private readonly SetIndex<string, WatchListener> _recursive = new();
     private readonly List<Action<ConnectionState>> _states = [];
     private readonly List<Action<object>> _subscribers = [];
+    private readonly HashSet<IActorRef> _actors = [];
+    private readonly HashSet<Outbox> _unflushed = [];
     private readonly Channel<WatchEvent> _events = Channel.CreateUnbounded<WatchEvent>();
     private int _eventReaders;
     private volatile ConnectionState _state = ConnectionState.Disconnected;
@@ -134,6 +137,36 @@ internal sealed class WatchHub(TimeProvider time)
         lock (_lock) _subscribers.Remove(tell);
     }
 
+    /// <summary>Sends an actor the present state, and subscribes it. Returns true if the subscription is new.</summary>
+    public bool Subscribe(IActorRef actor)
+    {
+        Outbox? outbox;
+        bool isNew;
+        lock (_lock)
+        {
+            outbox = Outbox.Tell(actor, new ConnectionStateChanged(State), ActorRefs.NoSender);
+            isNew = !IsOver(State) && _actors.Add(actor);
+        }
+        outbox?.Flush();
+        return isNew;
+    }
+
+    public void Unsubscribe(IActorRef actor)
+    {
+        lock (_lock) _actors.Remove(actor);
+    }
+
+    /// <summary>
+    /// Lets the events so far reach every mailbox that has room, so that they precede the next reply. Only the
+    /// session's thread calls this.
+    /// </summary>
+    public void Flush()
+    {
+        if (_unflushed.Count == 0) return;
+        foreach (var outbox in _unflushed) outbox.Flush();
+        _unflushed.Clear();
+    }
+
     /// <summary>Delivers an event, and keeps it for a later reader if the application has requested it.</summary>
     public void Fired(WatchEvent fired, bool isRequested)
     {
@@ -146,7 +179,7 @@ internal sealed class WatchHub(TimeProvider time)
                 foreach (var listener in _recursive[path]) listener.Tell(fired);
                 if (path.Length <= 1) break;
             }
-            foreach (var tell in _subscribers) tell(fired);
+            Publish(fired);
         }
     }
 
@@ -158,12 +191,14 @@ internal sealed class WatchHub(TimeProvider time)
         {
             Reason = reason;
             _state = state;
-            foreach (var tell in _subscribers) tell(new ConnectionStateChanged(state));
+            Publish(new ConnectionStateChanged(state));
+            Flush();
             foreach (var told in _states.ToArray()) told(state);
             // A recursive listener has to look for what it has missed; all have to learn that nothing more comes.
             foreach (var listener in _recursive.Values) listener.Tell(null);
             if (!IsOver(state)) return;
             _subscribers.Clear();
+            _actors.Clear();
             foreach (var listener in _listeners.Values) listener.Tell(null);
         }
     }
@@ -184,6 +219,13 @@ internal sealed class WatchHub(TimeProvider time)
     {
         lock (_lock) (recursive ? _recursive : _listeners).Remove(listener.Path, listener);
         if (!HasListener(listener.Path, recursive)) OnUnused?.Invoke(listener.Path);
+    }
+
+    private void Publish(object message)
+    {
+        foreach (var tell in _subscribers) tell(message);
+        foreach (var actor in _actors)
+            if (Outbox.Tell(actor, message, ActorRefs.NoSender) is { } outbox) _unflushed.Add(outbox);
     }
 
     private static bool IsOver(ConnectionState state) => state is ConnectionState.Expired or ConnectionState.Closed;

@@ -36,10 +36,10 @@ internal sealed class ActorSink(IActorRef client, IActorRef gateway) : IClientSi
         _session = connected.Session;
         gateway.Tell(new ClientAttached(client, connected.Session));
         connected = connected with { LongestRequest = LongestRequest, Secret = MessageCopy.Of(connected.Secret) };
-        client.Tell(connected, _session);
+        Outbox.Tell(client, connected, _session);
     }
 
-    public void Refused(DisconnectReason reason) => client.Tell(new ConnectRefused(reason), gateway);
+    public void Refused(DisconnectReason reason) => Outbox.Tell(client, new ConnectRefused(reason), gateway);
 
     public void Deliver(ClientOutput[] outputs)
     {
@@ -48,10 +48,10 @@ internal sealed class ActorSink(IActorRef client, IActorRef gateway) : IClientSi
             if (output.Content is Reply reply)
                 output = output with { Content = CopiesReplies ? MessageCopy.Of(reply) : PortableReply.Of(reply) };
         }
-        client.Tell(new ClientOutputs(outputs), _session);
+        Outbox.Tell(client, new ClientOutputs(outputs), _session);
     }
 
-    public void Disconnected(DisconnectReason reason) => client.Tell(new Disconnected(reason), _session);
+    public void Disconnected(DisconnectReason reason) => Outbox.Tell(client, new Disconnected(reason), _session);
 }
 
 /// <summary>Replies that can leave the server: what refers to the tree itself stays there.</summary>
