@@ -41,13 +41,17 @@ public sealed partial class ZabClient
         CancellationToken cancellation = default) =>
         Ask<DoneReply>(new ResumeWatch(path, mode, sinceZxid), path, cancellation);
 
-    /// <summary>Removes watches.</summary>
+    /// <summary>Removes watches that you have set with this client.</summary>
+    /// <remarks>
+    /// Recipes and client actors in the same session keep theirs. Their events still reach <see cref="Subscribe"/> and
+    /// a running <see cref="ReadWatchEventsAsync"/>.
+    /// </remarks>
     /// <param name="path">The watched path.</param>
     /// <param name="type">The kind of watch to remove.</param>
     /// <param name="cancellation">Cancels the wait.</param>
     /// <exception cref="ConnectionLossException">The watches may still be set.</exception>
     /// <exception cref="ZabException">
-    /// <see cref="ZabError.NoWatcher"/>: there was no such watch. Also the common errors listed on
+    /// <see cref="ZabError.NoWatcher"/>: you had no such watch. Also the common errors listed on
     /// <see cref="ZabClient"/>.
     /// </exception>
     public Task RemoveWatchesAsync(

@@ -16,9 +16,6 @@ internal sealed class ActorWatches(IActorRef self, Action<IActorRef> monitor)
     private readonly Dictionary<(string Path, WatchType Type, IActorRef Owner), Watch> _watches = [];
     private readonly SetIndex<(string Path, WatchType Type), Watch> _byTarget = new();
     private readonly SetIndex<IActorRef, Watch> _byOwner = new();
-
-    // A recursive watch lasts while its path has a listener.
-    private readonly Dictionary<string, WatchListener> _listeners = new(StringComparer.Ordinal);
     private readonly HashSet<IActorRef> _subscribers = [];
     private ConnectionState _state = ConnectionState.Disconnected;
     private ZabClient? _client;
@@ -52,12 +49,11 @@ internal sealed class ActorWatches(IActorRef self, Action<IActorRef> monitor)
     public void Use(ZabClient client)
     {
         _client = client;
-        _listeners.Clear();
         var oneShot = All.Where(static watch => !watch.IsPersistent).ToList();
         Remove(oneShot);
         foreach (var (path, type) in All.Select(static watch => (watch.Path, watch.Type)).Distinct())
         {
-            Listen(path, type);
+            client.Hub.Keep(path, type, this);
             var mode = type == WatchType.Persistent ? AddWatchMode.Persistent : AddWatchMode.PersistentRecursive;
             client.Send(new ClientCall(new AddWatch(path, mode)) { IsOfActor = true });
         }
@@ -161,13 +157,7 @@ internal sealed class ActorWatches(IActorRef self, Action<IActorRef> monitor)
         _byTarget.Add((path, type), watch);
         _byOwner.Add(watch.Owner, watch);
         if (sender.IsActor()) monitor(sender);
-        Listen(path, type);
-    }
-
-    private void Listen(string path, WatchType type)
-    {
-        if (type == WatchType.PersistentRecursive && !_listeners.ContainsKey(path))
-            _listeners[path] = _client!.Hub.Listen(path, recursive: true, static _ => { });
+        if (watch.IsPersistent) _client!.Hub.Keep(path, type, this);
     }
 
     /// <summary>One-shot watches stay on the server until they fire, because a lock of this session may rely on the same one.</summary>
@@ -178,10 +168,8 @@ internal sealed class ActorWatches(IActorRef self, Action<IActorRef> monitor)
             _watches.Remove((watch.Path, watch.Type, watch.Owner));
             _byTarget.Remove((watch.Path, watch.Type), watch);
             _byOwner.Remove(watch.Owner, watch);
-            if (!watch.IsPersistent || _byTarget[(watch.Path, watch.Type)].Count > 0) continue;
-            var removal = new ClientCall(new RemoveWatches(watch.Path, watch.Type));
-            if (watch.Type == WatchType.Persistent) _client!.Send(removal);
-            else if (_listeners.Remove(watch.Path, out var listener)) listener.Dispose();
+            if (watch.IsPersistent && _byTarget[(watch.Path, watch.Type)].Count == 0)
+                _client!.Hub.Release(watch.Path, watch.Type, this);
         }
     }
 

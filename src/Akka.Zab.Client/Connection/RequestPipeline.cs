@@ -61,7 +61,8 @@ internal sealed class RequestPipeline(
         while (HasRoom(connection) && _waiting.TryDequeue(out var call))
         {
             if (call.Task.IsCompleted) continue;
-            if (TrySend(connection, chroot?.Into(call.Request) ?? call.Request, call) is { } refusal) call.Complete(refusal);
+            var request = watches.ToSend(chroot?.Into(call.Request) ?? call.Request);
+            if (TrySend(connection, request, call) is { } refusal) call.Complete(refusal);
         }
     }
 
@@ -175,7 +176,7 @@ internal sealed class RequestPipeline(
         if (connection.TryAdd(new NumberedRequest(xid, request), out var bytes) is { } refusal) return refusal;
         if (writeXids is null) _xid = xid;
         else writeXids.Sent(xid);
-        watches.Sent(request);
+        watches.Sent(request, call);
         _bytesInFlight += bytes;
         _inFlight.Enqueue(new InFlight(xid, request, call, options.Time.GetTimestamp(), bytes) { ZxidSeen = LastZxid });
         return null;

@@ -382,6 +382,8 @@ internal sealed class SessionMachine
         if (call is not null || request is Ping) _reconnects.Answered();
         _setup.Answered(request, reply);
         _watches.Answered(request, call, reply);
+        if (request is CheckWatches check && call?.Request is RemoveWatches removal)
+            reply = _watches.Disown(check.Path, removal.Type, reply);
         if (!_isClosing && _repair?.Restore(request, zxidBefore) is { } restore)
             _pipeline.SendOwn(attached.Connection, restore);
         attached.AddRoundTrip(_options.Time.GetElapsedTime(sentAt, now));

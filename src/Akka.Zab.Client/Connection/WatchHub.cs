@@ -14,6 +14,7 @@ internal sealed class WatchHub(TimeProvider time)
     private readonly Lock _lock = new();
     private readonly SetIndex<string, WatchListener> _listeners = new();
     private readonly SetIndex<string, WatchListener> _recursive = new();
+    private readonly SetIndex<(string Path, WatchType Type), object> _kept = new();
     private readonly List<Action<ConnectionState>> _states = [];
     private readonly List<Action<object>> _subscribers = [];
     private readonly HashSet<IActorRef> _actors = [];
@@ -66,7 +67,7 @@ internal sealed class WatchHub(TimeProvider time)
     /// <summary>Completes when the session is over and all calls have ended.</summary>
     public TaskCompletionSource Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Receives each path that has lost its last listener, so that its watches can be removed.</summary>
+    /// <summary>Receives each path that has lost a listener or an owner, so that its watches can be removed.</summary>
     public Action<string>? OnUnused { get; set; }
 
     /// <summary>Yields the unread events of the application's watches, and then every event of the session.</summary>
@@ -208,6 +209,28 @@ internal sealed class WatchHub(TimeProvider time)
     {
         lock (_lock)
             foreach (var listener in _recursive[path]) listener.Tell(null);
+    }
+
+    /// <summary>Keeps a persistent watch for an owner that needs no listener, until <see cref="Release"/>.</summary>
+    public void Keep(string path, WatchType type, object owner)
+    {
+        lock (_lock) _kept.Add((path, type), owner);
+    }
+
+    public void Release(string path, WatchType type, object owner)
+    {
+        lock (_lock) _kept.Remove((path, type), owner);
+        OnUnused?.Invoke(path);
+    }
+
+    /// <summary>True if the watch is kept, or a listener may rely on it. Recipes set no plain persistent watch.</summary>
+    public bool Needs(string path, WatchType type)
+    {
+        lock (_lock)
+        {
+            return _kept[(path, type)].Count > 0
+                || (type != WatchType.Persistent && HasListener(path, type == WatchType.PersistentRecursive));
+        }
     }
 
     public bool HasListener(string path, bool recursive)

@@ -16,6 +16,7 @@ internal sealed class WatchOwners(ClientWatches all, WatchHub hub, Chroot? chroo
     private readonly Queue<string> _toReview = new();
     private bool _mixesTypes;
     private bool _hasApplicationWatched;
+    private bool _hasActorWatched;
 
     /// <summary>Forgets the unused watches, so that a new connection does not restore them.</summary>
     /// <param name="mixesTypes">
@@ -38,9 +39,29 @@ internal sealed class WatchOwners(ClientWatches all, WatchHub hub, Chroot? chroo
         if (all.Has(path, WatchType.Any)) _toReview.Enqueue(path);
     }
 
-    public void Sent(Request request)
+    /// <summary>
+    /// Returns the request to send for a call. A removal that would also end another owner's watch is replaced with a
+    /// check, which keeps its place among the replies; see <see cref="Disown"/>.
+    /// </summary>
+    public Request ToSend(Request request) => request is RemoveWatches removal && IsShared(removal)
+        ? new CheckWatches(removal.Path, WatchType.Any)
+        : request;
+
+    /// <summary>Ends the application's watches when the check for a removal is answered. Returns the result.</summary>
+    public Reply Disown(string path, WatchType type, Reply checkReply)
     {
-        if (WatchedPath(request) is { } path) _inFlight[path] = _inFlight.GetValueOrDefault(path) + 1;
+        if (checkReply is ErrorReply { Error: not ZabError.NoWatcher }) return checkReply;
+        if (!_ofApplication.Has(path, type)) return new ErrorReply(ZabError.NoWatcher);
+        _ofApplication.Removed(path, type);
+        Review(path);
+        return DoneReply.Instance;
+    }
+
+    public void Sent(Request request, ClientCall? call)
+    {
+        if (WatchedPath(request) is not { } path) return;
+        _inFlight[path] = _inFlight.GetValueOrDefault(path) + 1;
+        _hasActorWatched |= call is { IsOfActor: true };
     }
 
     /// <summary>Records a reply. The call is null for a request of the session itself.</summary>
@@ -60,7 +81,8 @@ internal sealed class WatchOwners(ClientWatches all, WatchHub hub, Chroot? chroo
             _hasApplicationWatched |= !call.IsOfActor;
             (call.IsOfActor ? _ofActors : _ofApplication).Answered(request, reply);
         }
-        // Actors keep their recursive watches with listeners.
+        // Each client actor keeps its persistent watches in the hub.
+        _ofActors.Removed(path, WatchType.Persistent);
         _ofActors.Removed(path, WatchType.PersistentRecursive);
         var endsRecursive = request is GetData or Exists or AddWatch { Mode: AddWatchMode.Persistent };
         if (_mixesTypes && endsRecursive && all.Has(path, WatchType.PersistentRecursive))
@@ -117,6 +139,19 @@ internal sealed class WatchOwners(ClientWatches all, WatchHub hub, Chroot? chroo
     }
 
     private bool IsUnused(string path, WatchType type) =>
-        all.Has(path, type) && !_ofApplication.Has(path, type) && !_ofActors.Has(path, type)
-        && !hub.HasListener(chroot?.OutOf(path) ?? path, recursive: type == WatchType.PersistentRecursive);
+        all.Has(path, type) && !_ofApplication.Has(path, type) && !OthersNeed(path, type);
+
+    private bool OthersNeed(string path, WatchType type) =>
+        _ofActors.Has(path, type) || hub.Needs(chroot?.OutOf(path) ?? path, type);
+
+    private bool IsShared(RemoveWatches removal)
+    {
+        var (path, type) = (removal.Path, removal.Type);
+        // The server refuses an unknown type.
+        if (!Enum.IsDefined(type)) return false;
+        // An actor's one-shot watch is recorded only with its reply.
+        if (_hasActorWatched && _inFlight.ContainsKey(path)) return true;
+        var endsAll = type == WatchType.Any || (_mixesTypes && type is WatchType.Data or WatchType.Children);
+        return endsAll ? Types.Any(each => OthersNeed(path, each)) : OthersNeed(path, type);
+    }
 }
