@@ -5,7 +5,7 @@ using Akka.Zab.Client.Recipes;
 
 namespace Akka.Zab.Recipes.Tests;
 
-/// <summary>The application, recipes and client actors share a session, and each removes only its own watches.</summary>
+/// <summary>The application, recipes and client actors of a session each remove only their own watches.</summary>
 public class WatchOwnerTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(30))
 {
     public static TheoryData<WatchType> Types =>

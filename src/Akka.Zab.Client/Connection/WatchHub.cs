@@ -223,7 +223,7 @@ internal sealed class WatchHub(TimeProvider time)
         OnUnused?.Invoke(path);
     }
 
-    /// <summary>True if the watch is kept, or a listener may rely on it. Recipes set no plain persistent watch.</summary>
+    /// <summary>True if the watch is kept, or a listener may rely on it. Listeners need no <c>Persistent</c>.</summary>
     public bool Needs(string path, WatchType type)
     {
         lock (_lock)

@@ -28,7 +28,7 @@ internal sealed class ActorSink(IActorRef client, IActorRef gateway) : IClientSi
         if (SendsItself && !sender.Equals(client)) return null;
         if (!CopiesRequests || message is not ClientRequests { Requests: { } requests }) return message;
         return new ClientRequests(
-            Array.ConvertAll(requests, static request => request with { Operation = MessageCopy.Of(request.Operation) }));
+            Array.ConvertAll(requests, static each => each with { Operation = MessageCopy.Of(each.Operation) }));
     }
 
     public void Connected(Connected connected)

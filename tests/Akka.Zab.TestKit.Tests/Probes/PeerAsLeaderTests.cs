@@ -12,6 +12,21 @@ public class PeerAsLeaderTests : ActorTest
     private static readonly Create CreateA = new("/a", [1], Acl.Open);
 
     [Fact]
+    public void A_read_returns_a_copy_of_the_data()
+    {
+        using var peer = Leader();
+        peer.Client.Send(peer.Ref, CreateA);
+        peer.Server(2).Send(new Ack(T22));
+        peer.Client.ExpectMsg<CreatedReply>();
+
+        peer.Client.Send(peer.Ref, new GetData("/a"));
+        peer.Client.ExpectMsg<DataReply>().Data![0] = 2;
+        peer.Client.Send(peer.Ref, new GetData("/a"));
+
+        Assert.Equal([1], peer.Client.ExpectMsg<DataReply>().Data);
+    }
+
+    [Fact]
     public void Every_write_has_its_own_proposal_and_an_ack_commits_all_up_to_it()
     {
         using var peer = Leader();
