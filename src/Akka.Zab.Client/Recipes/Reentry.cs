@@ -7,7 +7,7 @@ namespace Akka.Zab.Client.Recipes;
 /// <param name="zab">The client.</param>
 internal sealed class Reentry(ZabClient zab)
 {
-    private readonly AsyncLocal<Level?> _current = new();
+    private readonly FlowLocal<Level> _current = new();
 
     /// <summary>Starts an acquisition. Not asynchronous, because the caller would not see a value set by such a method.</summary>
     /// <returns>The attempt, given the function that acquires the lock from the servers.</returns>

@@ -15,6 +15,10 @@ namespace Akka.Zab.Client.Recipes;
 /// With re-entrancy, child tasks of the holder get the lock one at a time, but run concurrently with the holder.
 /// Several calls from one flow count as nested, whichever tasks await them.
 /// </para>
+/// <para>
+/// Each message of an actor starts a new flow. Some dispatchers run on a thread or task that another flow has started.
+/// If that flow holds the lock, an actor's code outside its context, such as in <c>Task.Run</c>, counts as its child.
+/// </para>
 /// </remarks>
 public sealed class ZabMutex
 {
