@@ -6,7 +6,7 @@ namespace Akka.Zab.Client.Recipes;
 /// </summary>
 /// <remarks>
 /// Scales to hundreds of parties, not tens of thousands: the last to enter writes to every party's znode in one
-/// transaction.
+/// transaction. An object is one party, so each task needs its own.
 /// </remarks>
 public sealed class ZabDoubleBarrier
 {
@@ -17,6 +17,7 @@ public sealed class ZabDoubleBarrier
     private readonly string _kind;
     private WaitNode? _mine;
     private IDisposable? _use;
+    private int _isEntered;
 
     /// <param name="zab">The client.</param>
     /// <param name="path">A znode used only by this computation; use a new one for each run.</param>
@@ -50,7 +51,8 @@ public sealed class ZabDoubleBarrier
     /// cannot be determined, so the call waits for a reconnect or the end of the session.
     /// </param>
     /// <remarks>Continues after a connection loss.</remarks>
-    /// <exception cref="InvalidOperationException">This object has already entered.</exception>
+    /// <exception cref="InvalidOperationException">This object is entering or has entered.</exception>
+    /// <exception cref="NoNodeException">The party's znode was deleted while it waited; it is not counted.</exception>
     /// <exception cref="OperationCanceledException">The party has withdrawn, and is not counted.</exception>
     /// <exception cref="SessionExpiredException">
     /// The session has ended; if this party was counted, it counts as done.
@@ -58,41 +60,29 @@ public sealed class ZabDoubleBarrier
     /// <exception cref="NoAuthException">The ACLs do not allow this client to take part.</exception>
     public async Task EnterAsync(CancellationToken cancellation = default)
     {
-        if (_mine is not null) throw new InvalidOperationException("This party has entered the barrier already.");
-        cancellation.ThrowIfCancellationRequested();
-        using var listener = _zab.Hub.Listen(_ready);
-        var entrance = new WaitingLine(_zab, _inside.Path, WaitNode.ParseOwn);
-        // Not cancelled: a node that nobody waits for would be counted all the same.
-        var (mine, _, _) = await entrance.JoinAsync(_kind, "", [], default).ConfigureAwait(false);
-        _mine = mine;
+        if (Interlocked.Exchange(ref _isEntered, 1) != 0)
+        {
+            throw new InvalidOperationException(
+                "This party has entered the barrier already. Create a ZabDoubleBarrier object for each party.");
+        }
+        WaitNode? mine = null;
         try
         {
-            while (true)
-            {
-                try
-                {
-                    // Who comes last opens the door for all: the others watch that, and not each other.
-                    if (await IsOpenAsync(cancellation).ConfigureAwait(false)) break;
-                    if (!await TryOpenAsync(cancellation).ConfigureAwait(false))
-                        await listener.NextAsync(cancellation).ConfigureAwait(false);
-                }
-                catch (OperationCanceledException)
-                {
-                    cancellation = default;
-                    if (!await WithdrawAsync(mine).ConfigureAwait(false)) continue; // now it opens
-                    _mine = null;
-                    throw;
-                }
-            }
+            cancellation.ThrowIfCancellationRequested();
+            using var ready = _zab.Hub.Listen(_ready);
+            var entrance = new WaitingLine(_zab, _inside.Path, WaitNode.ParseOwn);
+            // Not cancelled: a node that nobody waits for would be counted all the same.
+            _mine = mine = (await entrance.JoinAsync(_kind, "", [], default).ConfigureAwait(false)).WaitNode;
+            await WaitUntilOpenAsync(mine, ready, cancellation).ConfigureAwait(false);
+            _use = _zab.Hub.Outage.Use();
         }
-        catch (ZabException)
+        catch (Exception e)
         {
-            // Whoever does not begin must not be waited for.
-            _inside.LeaveAsync(mine).Forget();
-            _mine = null;
+            // The others must not wait for a party that does not begin. A cancelled one has withdrawn already.
+            if (mine is not null && e is not OperationCanceledException) _inside.LeaveAsync(mine).Forget();
+            if (Interlocked.CompareExchange(ref _mine, null, mine) == mine) Volatile.Write(ref _isEntered, 0);
             throw;
         }
-        _use = _zab.Hub.Outage.Use();
     }
 
     /// <summary>Marks this party as done, and waits until all parties are.</summary>
@@ -103,9 +93,10 @@ public sealed class ZabDoubleBarrier
     /// <exception cref="NoAuthException">The ACLs do not allow this client to take part.</exception>
     public async Task LeaveAsync(CancellationToken cancellation = default)
     {
-        var mine = _mine ?? throw new InvalidOperationException("This party has not entered the barrier.");
-        _mine = null;
+        var mine = Interlocked.Exchange(ref _mine, null)
+            ?? throw new InvalidOperationException("This party has not entered the barrier.");
         using var use = _use;
+        Volatile.Write(ref _isEntered, 0);
         var leaving = _inside.LeaveAsync(mine);
         leaving.Forget();
         await leaving.WaitAsync(cancellation).ConfigureAwait(false);
@@ -117,6 +108,30 @@ public sealed class ZabDoubleBarrier
             // Any one that is left will do: when it has gone, look again. Not all the same one, so that few are woken.
             var other = line[(int)((uint)(mine.Sequence * 0x9E3779B1L) % (uint)line.Count)];
             await _inside.WatchAsync(other, new Deadline(cancellation)).ConfigureAwait(false);
+        }
+    }
+
+    private async Task WaitUntilOpenAsync(WaitNode mine, WatchListener ready, CancellationToken cancellation)
+    {
+        using var own = _zab.Hub.Listen(_inside.PathOf(mine));
+        while (true)
+        {
+            try
+            {
+                // The last party opens the barrier for all, so parties do not watch each other.
+                if (await IsOpenAsync(cancellation).ConfigureAwait(false)) return;
+                if (await TryOpenAsync(cancellation).ConfigureAwait(false)) continue;
+                var watch = new GetData(own.Path, Watch: true);
+                if (await _zab.Persistent.TryReadAsync<DataReply>(watch, cancellation).ConfigureAwait(false) is null)
+                    throw new NoNodeException(own.Path).Because("The party's znode was deleted. Enter again.");
+                await WatchListener.EitherAsync(ready, own, cancellation).ConfigureAwait(false);
+            }
+            catch (OperationCanceledException)
+            {
+                cancellation = default;
+                // A party that cannot withdraw was counted, so the barrier is open.
+                if (await WithdrawAsync(mine).ConfigureAwait(false)) throw;
+            }
         }
     }
 
