@@ -19,6 +19,7 @@ public class Hold : IAsyncDisposable
     private readonly CancellationTokenSource _asked = new();
     private readonly IDisposable _held;
     private readonly WatchListener _own;
+    private readonly WatchListener? _basis;
     private readonly CancellationTokenRegistration _failedCall;
     private readonly Lazy<Task> _release;
     private MeasuredHold? _measured;
@@ -26,17 +27,23 @@ public class Hold : IAsyncDisposable
     private int _isLost;
     private int _disposed;
 
-    internal Hold(ZabClient zab, string path, long fencingToken)
+    /// <param name="zab">The client.</param>
+    /// <param name="path">The znode of the hold.</param>
+    /// <param name="fencingToken">The fencing token.</param>
+    /// <param name="basis">Another znode without which the hold does not exclude all others; null for none.</param>
+    internal Hold(ZabClient zab, string path, long fencingToken, string? basis = null)
     {
         _zab = zab;
         Path = path;
         FencingToken = fencingToken;
         _held = zab.Hub.Lease.Hold(
             Lose, done => zab.Send(new InlineCall(new Sync("/"), _ => done()) { IsPersistent = true }));
-        _own = zab.Hub.Listen(path, handle: OnEvent);
+        _own = zab.Hub.Listen(path, handle: fired => OnEvent(path, fired));
+        _basis = basis is null ? null : zab.Hub.Listen(basis, handle: fired => OnEvent(basis, fired));
         _release = new Lazy<Task>(ReleaseAsync);
         _failedCall = zab.Hub.Outage.OnFailedCall(ReleaseIfLost);
-        Guard();
+        Guard(path);
+        if (basis is not null) Guard(basis);
     }
 
     /// <summary>The path of the ephemeral znode that represents the hold.</summary>
@@ -51,6 +58,9 @@ public class Hold : IAsyncDisposable
     /// this process is paused, that happens before another client can acquire it. Disposal does not cancel it.
     /// Callbacks run on a dedicated thread, so they do not depend on the thread pool.
     /// </summary>
+    /// <remarks>
+    /// An upgraded hold is also lost with the znode of its upgradeable hold, and a permit with its copy for Curator.
+    /// </remarks>
     public CancellationToken Lost => _lost.Token;
 
     /// <summary>
@@ -78,6 +88,7 @@ public class Hold : IAsyncDisposable
         if (Interlocked.Exchange(ref _disposed, 1) != 0) return;
         // The listener outlasts the deletion, which ends its watch without another request.
         using var own = _own;
+        using var basis = _basis;
         _failedCall.Unregister();
         _held.Dispose();
         _measured?.Ended(isLoss: false);
@@ -122,17 +133,18 @@ public class Hold : IAsyncDisposable
     }
 
     /// <summary>Watches the znode from the session's thread. Unlike Exists, GetData leaves no watch on a missing znode.</summary>
-    private void Guard() => _zab.Send(new InlineCall(new GetData(Path, Watch: true), reply =>
+    private void Guard(string path) => _zab.Send(new InlineCall(new GetData(path, Watch: true), reply =>
     {
         if (reply is not DataReply there) Lose();
-        else if (_disposed == 0 && ReleaseRequest.Is(there.Data)) ClientThreads.Cancel(_asked, _zab.Hub.Time);
+        else if (_disposed == 0 && path == Path && ReleaseRequest.Is(there.Data))
+            ClientThreads.Cancel(_asked, _zab.Hub.Time);
     })
     { IsUnordered = true, IsPersistent = true });
 
-    private void OnEvent(WatchEvent? fired)
+    private void OnEvent(string path, WatchEvent? fired)
     {
         if (fired is null or { Type: WatchEventType.NodeDeleted }) Lose();
-        else if (_disposed == 0) Guard();
+        else if (_disposed == 0) Guard(path);
     }
 
     /// <summary>Somebody wants to know what becomes of it.</summary>

@@ -1,8 +1,8 @@
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>
-/// A znode whose children are the permits of a semaphore. A client adds its own, and holds it once the count is within
-/// the limit.
+/// A znode whose children are the permits of a semaphore. A client adds its own, and holds it once fewer than the
+/// limit are older.
 /// </summary>
 /// <param name="zab">The client.</param>
 /// <param name="path">The parent of the permits.</param>
@@ -28,7 +28,7 @@ internal sealed class PermitSet(ZabClient zab, string path, int permits, Func<st
     /// <summary>Adds a permit and waits until it is held. No node is left behind unless it returns one.</summary>
     /// <param name="id">The id in the node's name.</param>
     /// <param name="deadline">Ends the wait.</param>
-    /// <param name="wait">False to give up at once if there are too many. Two clients that both wait would block each other.</param>
+    /// <param name="wait">False to give up at once. A waiter and an older one of Curator could deadlock.</param>
     public async Task<Turn?> TakeAsync(string id, Deadline deadline, bool wait = true)
     {
         var permit = await Nodes.JoinAsync(LockRules.Shared, NodeTags.Permit(permits), [], deadline.Token, id).ConfigureAwait(false);
@@ -55,8 +55,10 @@ internal sealed class PermitSet(ZabClient zab, string path, int permits, Func<st
         {
             var isLast = !wait || deadline.IsExpired;
             var nodes = await ReadAsync(deadline.Token, watch && !isLast).ConfigureAwait(false);
-            if (!nodes.Contains(permit)) throw Nodes.Deleted(permit);
-            if (nodes.Count <= permits) return true;
+            var older = nodes.IndexOf(permit);
+            if (older < 0) throw Nodes.Deleted(permit);
+            // Newer nodes do not count: a second client waits here once the first one's queue node is deleted.
+            if (older < permits) return true;
             if (isLast) return false;
             if (!watch) continue;
             var changed = deadline.WithinAsync(listener.NextAsync(deadline.WaitToken).AsTask());

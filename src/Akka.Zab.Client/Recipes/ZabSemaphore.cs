@@ -128,7 +128,8 @@ public sealed class ZabSemaphore(ZabClient zab, string path, int permits, TimePr
         return taken < _permits && await _waiting.WaitAsync(turn, new Deadline(deadline.Token)).ConfigureAwait(false) is not null;
     }
 
-    private sealed class Permit(ZabClient zab, string path, string lease, long zxid) : Hold(zab, path, zxid)
+    private sealed class Permit(ZabClient zab, string path, string lease, long zxid)
+        : Hold(zab, path, zxid, basis: lease.Length == 0 ? null : lease)
     {
         private readonly ZabClient _zab = zab;
 

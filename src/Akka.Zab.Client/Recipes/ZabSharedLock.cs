@@ -139,7 +139,7 @@ public sealed class UpgradeableHold : Hold
 
     /// <summary>
     /// Waits until the current readers have released the lock; new readers wait. Dispose the result to downgrade. It is
-    /// also released together with this hold.
+    /// also released or lost together with this hold.
     /// </summary>
     /// <param name="cancellation">Cancels the upgrade; the shared lock stays held.</param>
     /// <remarks>
@@ -167,7 +167,7 @@ public sealed class UpgradeableHold : Hold
         {
             throw NotHeld(e);
         }
-        var writing = new Hold(_zab, taken.Node, taken.Token);
+        var writing = new Hold(_zab, taken.Node, taken.Token, basis: Path);
         _writing = writing;
         if (IsHeld) return writing;
         await writing.DisposeAsync().ConfigureAwait(false);
