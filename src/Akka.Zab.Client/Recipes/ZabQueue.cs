@@ -56,16 +56,30 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
         // By itself the item would not tell, after a lost connection, that it was added: it may be done with by then.
         var receipt = Paths.Child(_sent, id);
         var name = string.Create(CultureInfo.InvariantCulture, $"{priority:D3}-{due:D15}-{id}-");
+        cancellation.ThrowIfCancellationRequested();
+        try
+        {
+            await AddAsync(Paths.Child(_items, name), data, receipt, cancellation).ConfigureAwait(false);
+        }
+        finally
+        {
+            // A cancelled or failed call may have created the receipt too. The session orders this after that write.
+            new OwnedZnode(zab, receipt).DeleteAsync().Forget();
+        }
+    }
+
+    private async Task AddAsync(string item, byte[] data, string receipt, CancellationToken cancellation)
+    {
         while (true)
         {
             try
             {
                 await zab.MultiAsync(
                     [
-                        new Create(Paths.Child(_items, name), data, zab.DefaultAcl, CreateMode.PersistentSequential),
+                        new Create(item, data, zab.DefaultAcl, CreateMode.PersistentSequential),
                         new Create(receipt, [], zab.DefaultAcl, CreateMode.Ephemeral),
                     ], cancellation).ConfigureAwait(false);
-                break;
+                return;
             }
             catch (ZabException e) when (e.Error == ZabError.NoNode)
             {
@@ -74,21 +88,11 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
             }
             catch (ZabException e) when (e.Error == ZabError.ConnectionLoss)
             {
-                try
-                {
-                    await zab.SyncAsync(cancellation).ConfigureAwait(false);
-                    if (await zab.Unordered.ExistsAsync(receipt, false, cancellation)
-                        .ConfigureAwait(false) is not null) break;
-                }
-                catch (SessionExpiredException)
-                {
-                    // The session may be kept through the outage.
-                    new OwnedZnode(zab, receipt).DeleteAsync().Forget();
-                    throw;
-                }
+                await zab.SyncAsync(cancellation).ConfigureAwait(false);
+                if (await zab.Unordered.ExistsAsync(receipt, false, cancellation).ConfigureAwait(false) is not null)
+                    return;
             }
         }
-        new OwnedZnode(zab, receipt).DeleteAsync().Forget();
     }
 
     /// <summary>Waits for an item and takes it.</summary>
@@ -207,11 +211,21 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
     private async Task<QueueItem> ReadAsync(string name, string claim)
     {
         var item = Paths.Child(_items, name);
-        var data = await _worker.GetDataAsync(item).ConfigureAwait(false);
         var stat = await _worker.ExistsAsync(claim).ConfigureAwait(false)
             ?? throw ZabException.For(ZabError.NoNode, claim);
-        await new OwnedZnode(_worker, claim, stat.CreatedZxid).ConfirmAsync(CancellationToken.None)
-            .ConfigureAwait(false);
+        var own = new OwnedZnode(_worker, claim, stat.CreatedZxid);
+        DataReply data;
+        try
+        {
+            data = await _worker.GetDataAsync(item).ConfigureAwait(false);
+        }
+        catch (ZabException)
+        {
+            // The claim would keep the item from all consumers for as long as the session lives.
+            own.DeleteAsync().Forget();
+            throw;
+        }
+        await own.ConfirmAsync(CancellationToken.None).ConfigureAwait(false);
         return new QueueItem(zab, item, claim, data.Data ?? [], stat.CreatedZxid);
     }
 

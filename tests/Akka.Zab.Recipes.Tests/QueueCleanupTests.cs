@@ -1,0 +1,64 @@
+using System.Text;
+using Akka.Zab.Client;
+using Akka.Zab.Client.Recipes;
+using Akka.Zab.Recipes.Tests.Processes;
+
+namespace Akka.Zab.Recipes.Tests;
+
+/// <summary>A call of a queue that is cancelled or fails leaves no ephemeral znode behind.</summary>
+public class QueueCleanupTests(Ensembles ensembles) : TestsOfEnsembles(ensembles, TimeSpan.FromSeconds(30))
+{
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_call_is_cancelled_at_each_of_its_requests(bool takes)
+    {
+        var observer = await Client(Via.Wire);
+        await using var proxy = FaultyProxy.Start(Ensembles.Address(Via.Wire));
+        await using var zab = await ZabClient.ConnectAsync($"127.0.0.1:{proxy.Port}{Root}", DenyOpenServer.Options);
+        for (var (step, isDone) = (1, false); !isDone; step++)
+        {
+            var (path, remaining) = ($"/q{step}", step);
+            var (queue, name) = (new ZabQueue(zab, path), Encoding.UTF8.GetBytes(path + "/"));
+            if (takes) await new ZabQueue(observer, path).EnqueueAsync([]);
+            using var cancellation = new CancellationTokenSource();
+            var stalled = proxy.StallAt(frames => frames.AsSpan().IndexOf(name) >= 0 && --remaining == 0);
+            var call = takes ? TakeAsync() : queue.EnqueueAsync([], cancellation: cancellation.Token);
+
+            isDone = await Task.WhenAny(call, stalled).WaitAsync(Patient) == call;
+            remaining = -1;
+            await cancellation.CancelAsync();
+            proxy.Become(Fault.None);
+
+            Assert.True(await Record.ExceptionAsync(() => call) is null or OperationCanceledException);
+            await NoEphemeralsAsync(zab, path);
+
+            async Task TakeAsync() => await (await queue.TakeAsync(cancellation.Token)).DisposeAsync();
+        }
+    }
+
+    [Fact]
+    public async Task An_item_that_cannot_be_read_is_not_left_claimed()
+    {
+        var zab = await Client(Via.Wire);
+        var queue = new ZabQueue(zab, "/q");
+        await queue.EnqueueAsync([]);
+        var item = "/q/items/" + (await zab.GetChildrenAsync("/q/items")).Names[0];
+        await using var proxy = FaultyProxy.Start(Ensembles.Address(Via.Wire));
+        await using var taker = await ZabClient.ConnectAsync($"127.0.0.1:{proxy.Port}{Root}", DenyOpenServer.Options);
+        var name = Encoding.UTF8.GetBytes(item);
+        var reading = proxy.StallAt(
+            frames => frames.AsSpan().IndexOf(name) >= 0 && frames.AsSpan().IndexOf("/claims/"u8) < 0);
+        var taking = new ZabQueue(taker, "/q").TakeAsync(Patient);
+        await reading.WaitAsync(Patient);
+
+        await zab.SetAclAsync(item, [new Acl(Permissions.Admin, "world", "anyone")]);
+        proxy.Become(Fault.None);
+
+        await Assert.ThrowsAsync<NoAuthException>(() => taking);
+        await NoEphemeralsAsync(taker, "/q");
+    }
+
+    private Task NoEphemeralsAsync(ZabClient zab, string path) =>
+        OneServer.UntilAsync(async () => (await zab.GetEphemeralsAsync(path, Patient)).Count == 0);
+}
