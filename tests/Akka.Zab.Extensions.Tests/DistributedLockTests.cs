@@ -50,6 +50,22 @@ public sealed class DistributedLockTests(DenyOpenServer server) : IAsyncLifetime
         Assert.NotNull(again);
     }
 
+    [Fact, Trait("Tier", "System")]
+    public async Task Blocked_callers_take_no_threads_from_the_pool()
+    {
+        // The runtime configuration of the tests fixes the pool's minimum; 0 restores .NET's default.
+        using var process = Command.For(typeof(BlockingLockCallers).Assembly, "lock", await server.RootAsync())
+            .With("DOTNET_ThreadPool_ForceMinWorkerThreads", "0").Start();
+        try
+        {
+            Assert.Equal("8 added, 0 left", await process.StandardOutput.ReadLineAsync().WaitAsync(OneServer.Patience));
+        }
+        finally
+        {
+            process.Kill();
+        }
+    }
+
     [Fact]
     public async Task Readers_share_a_lock_and_a_writer_holds_it_exclusively()
     {

@@ -15,6 +15,9 @@ switch (args)
     case ["block", var server]:
         await BlockingHost.RunAsync(server);
         return 0;
+    case ["lock", var server]:
+        await BlockingLockCallers.RunAsync(server);
+        return 0;
     default:
         return 64;
 }

@@ -21,22 +21,23 @@ internal sealed class DistributedLock(IZabLock inner, int maxCount = 1) : IDistr
             ? new Handle(handle)
             : null;
 
-    // Runs on the thread pool, so that blocking cannot deadlock a synchronization context.
     public IDistributedSynchronizationHandle Acquire(
         TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        Task.Run(() => AcquireAsync(timeout, cancellationToken).AsTask(), CancellationToken.None).GetAwaiter().GetResult();
+        Block(() => AcquireAsync(timeout, cancellationToken));
 
     public IDistributedSynchronizationHandle? TryAcquire(
         TimeSpan timeout = default, CancellationToken cancellationToken = default) =>
-        Task.Run(() => TryAcquireAsync(timeout, cancellationToken).AsTask(), CancellationToken.None)
-            .GetAwaiter().GetResult();
+        Block(() => TryAcquireAsync(timeout, cancellationToken));
+
+    // The call runs on the thread pool, so that blocking cannot deadlock a synchronization context.
+    private static T Block<T>(Func<ValueTask<T>> call) => PoolCompensation.Wait(Task.Run(() => call().AsTask()));
 
     private sealed class Handle(IZabLockHandle inner) : IDistributedSynchronizationHandle
     {
         public CancellationToken HandleLostToken => inner.HandleLost;
 
         // The release is sent from this thread, so that a starved pool does not keep others waiting.
-        public void Dispose() => inner.DisposeAsync().AsTask().GetAwaiter().GetResult();
+        public void Dispose() => PoolCompensation.Wait(inner.DisposeAsync().AsTask());
 
         public ValueTask DisposeAsync() => inner.DisposeAsync();
     }

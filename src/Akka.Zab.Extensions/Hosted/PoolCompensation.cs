@@ -3,9 +3,9 @@ using Microsoft.Extensions.Hosting;
 namespace Akka.Zab.Extensions;
 
 /// <summary>
-/// Raises the thread pool's minimum by one while a starting service occupies a pool thread. Since .NET 10,
-/// <see cref="BackgroundService"/> calls <c>ExecuteAsync</c> with <c>Task.Run</c>, which no scheduler can redirect,
-/// and the pool replaces only about two blocked threads a second.
+/// Raises the thread pool's minimum by one while a blocking call or a starting service occupies a pool thread, because
+/// the pool replaces only about two blocked threads a second. Since .NET 10, <see cref="BackgroundService"/> calls
+/// <c>ExecuteAsync</c> with <c>Task.Run</c>, which no scheduler can redirect.
 /// </summary>
 internal sealed class PoolCompensation
 {
@@ -30,6 +30,27 @@ internal sealed class PoolCompensation
         Current.Value = null;
         await starting.ConfigureAwait(false);
         Volatile.Write(ref compensation._entriesLeft, EntriesAfterStart);
+    }
+
+    /// <summary>Blocks until a task has completed, which may need the pool, and returns its result.</summary>
+    public static T Wait<T>(Task<T> task)
+    {
+        Wait((Task)task);
+        return task.Result;
+    }
+
+    /// <summary>Blocks until a task has completed, which may need the pool.</summary>
+    public static void Wait(Task task)
+    {
+        var isAdded = !task.IsCompleted && Thread.CurrentThread.IsThreadPoolThread && TryAddThreads(1);
+        try
+        {
+            task.GetAwaiter().GetResult();
+        }
+        finally
+        {
+            if (isAdded) TryAddThreads(-1);
+        }
     }
 
     private static void OnContextChanged(AsyncLocalValueChangedArgs<PoolCompensation?> change)
