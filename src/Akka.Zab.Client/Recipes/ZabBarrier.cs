@@ -12,11 +12,14 @@ public sealed class ZabBarrier(ZabClient zab, string path)
     /// Closes the barrier. It stays closed after this client's session ends. Does nothing if it is already closed.
     /// </summary>
     /// <param name="cancellation">Cancels the wait.</param>
-    /// <remarks>The operation is idempotent, and is retried after a connection loss.</remarks>
+    /// <remarks>
+    /// The operation is idempotent, and is retried after a connection loss. A container is kept like that of a
+    /// <see cref="ZabValue"/>.
+    /// </remarks>
     /// <exception cref="SessionExpiredException">The session has ended; the barrier may have been closed.</exception>
     /// <exception cref="NoAuthException">The ACLs do not allow this client to close the barrier.</exception>
     public Task CloseAsync(CancellationToken cancellation = default) =>
-        zab.CreatePathAsync(_path, CreateMode.Persistent, cancellation);
+        new LastingZnode(zab, _path).EnsureAsync(cancellation);
 
     /// <summary>Opens the barrier. Does nothing if it is already open.</summary>
     /// <param name="cancellation">Cancels the wait.</param>

@@ -4,6 +4,7 @@ using System.Text;
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>A counter shared by all clients.</summary>
+/// <remarks>In a container, it is kept like a <see cref="ZabValue"/>.</remarks>
 /// <param name="zab">The client.</param>
 /// <param name="path">
 /// The znode that stores the counter as decimal digits; created with 0 if missing, and never deleted.

@@ -1,6 +1,10 @@
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>A value shared by all clients, updated by compare-and-set.</summary>
+/// <remarks>
+/// If the znode is a container, such as the parent of a lock, the first update adds the persistent child
+/// <c>zab-keep</c>. Without the servers' history, or if the child is refused, the value is deleted with the container.
+/// </remarks>
 /// <param name="zab">The client.</param>
 /// <param name="path">The znode that stores the value; created empty if missing, and never deleted.</param>
 /// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
@@ -40,19 +44,23 @@ public sealed class ZabValue(ZabClient zab, string path)
     public async Task<ZnodeState> UpdateAsync(Func<byte[]?, byte[]> change, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(change);
+        var znode = new LastingZnode(zab, _path);
+        Stat? created = null;
         while (true)
         {
             var present = await GetAsync(cancellation).ConfigureAwait(false);
             if (present.Stat is not { } stat)
             {
-                await zab.CreatePathAsync(_path, CreateMode.Persistent, cancellation).ConfigureAwait(false);
+                created = await znode.CreateAsync(cancellation).ConfigureAwait(false);
                 continue;
             }
             var data = change(present.Data);
             try
             {
-                return new ZnodeState(data, await zab.SetDataAsync(_path, data, stat.Version, cancellation)
-                    .ConfigureAwait(false));
+                var setting = stat.Version == 0 && stat.CreatedZxid != created?.CreatedZxid
+                    ? znode.SetFirstAsync(data, cancellation)
+                    : zab.SetDataAsync(_path, data, stat.Version, cancellation);
+                return new ZnodeState(data, await setting.ConfigureAwait(false));
             }
             catch (ZabException e) when (e.Error is ZabError.BadVersion or ZabError.NoNode)
             {
