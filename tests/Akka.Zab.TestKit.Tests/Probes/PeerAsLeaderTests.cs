@@ -16,7 +16,7 @@ public class PeerAsLeaderTests : ActorTest
     {
         using var peer = Leader();
         peer.Client.Send(peer.Ref, CreateA);
-        peer.Server(2).Send(new Ack(T22));
+        peer.Server(2).Send(new Ack(T21));
         peer.Client.ExpectMsg<CreatedReply>();
 
         peer.Client.Send(peer.Ref, new GetData("/a"));
