@@ -13,7 +13,7 @@ public class CallerMemoryTests(OneServer server) : IClassFixture<OneServer>
     public async Task An_embedded_member_keeps_no_array_of_a_request()
     {
         await using var zab = await EmbeddedAsync();
-        var (data, acl) = (new byte[] { 1 }, new[] { Anyone, Stranger with { Id = "10.0.0.2" } });
+        var (data, acl) = (Value(), new[] { Anyone, Stranger with { Id = "10.0.0.2" } });
         await zab.CreateAsync("/created", data, acl: acl);
         await zab.CreateAsync("/set", null);
         await zab.SetDataAsync("/set", data);
@@ -24,7 +24,7 @@ public class CallerMemoryTests(OneServer server) : IClassFixture<OneServer>
 
         foreach (var path in (string[])["/created", "/set", "/multi"])
         {
-            Assert.Equal([1], (await zab.GetDataAsync(path)).Data);
+            Assert.Equal(Value(), (await zab.GetDataAsync(path)).Data);
             Assert.DoesNotContain(Stranger, (await zab.GetAclAsync(path)).Acl);
         }
     }
@@ -33,33 +33,33 @@ public class CallerMemoryTests(OneServer server) : IClassFixture<OneServer>
     public async Task An_embedded_member_hands_out_no_array_of_its_tree()
     {
         await using var zab = await EmbeddedAsync();
-        await zab.CreateAsync("/a", [1], acl: [Anyone, Stranger]);
+        await zab.CreateAsync("/a", Value(), acl: [Anyone, Stranger]);
 
         (await zab.GetDataAsync("/a")).Data![0] = 2;
         ((DataReply)(await zab.MultiReadAsync([new GetData("/a")]))[0]).Data![0] = 3;
         ((Acl[])(await zab.GetAclAsync("/a")).Acl)[1] = Anyone;
 
-        Assert.Equal([1], (await zab.GetDataAsync("/a")).Data);
+        Assert.Equal(Value(), (await zab.GetDataAsync("/a")).Data);
         Assert.Equal([Anyone, Stranger], (await zab.GetAclAsync("/a")).Acl);
     }
 
     [Fact]
     public async Task The_client_actor_shares_no_array_with_an_embedded_member()
     {
-        var (zab, path, data) = (ZabClientActor.Start(server.System), await server.ChrootAsync(), new byte[] { 1 });
+        var (zab, path, data) = (ZabClientActor.Start(server.System), await server.ChrootAsync(), Value());
         await zab.Ask<StatReply>(new SetData(path, data), OneServer.Patience);
 
         data[0] = 2;
         (await zab.Ask<DataReply>(new GetData(path), OneServer.Patience)).Data![0] = 3;
 
-        Assert.Equal([1], (await zab.Ask<DataReply>(new GetData(path), OneServer.Patience)).Data);
+        Assert.Equal(Value(), (await zab.Ask<DataReply>(new GetData(path), OneServer.Patience)).Data);
         server.System.Stop(zab);
     }
 
     [Fact]
     public async Task Plain_messages_share_no_array_with_an_embedded_member()
     {
-        var (path, data) = (await server.ChrootAsync(), new byte[] { 1 });
+        var (path, data) = (await server.ChrootAsync(), Value());
         var (client, next) = (new Recipient(server.System), new Recipient(server.System));
         var gateway = server.System.ActorSelection("/user/zab/clients");
         gateway.Tell(new Connect(0, [], 60_000, 0), client.Ref);
@@ -71,7 +71,7 @@ public class CallerMemoryTests(OneServer server) : IClassFixture<OneServer>
         ((DataReply)await AskAsync(new GetData(path))).Data![0] = 3;
         Array.Clear(connected.Secret);
 
-        Assert.Equal([1], ((DataReply)await AskAsync(new GetData(path))).Data);
+        Assert.Equal(Value(), ((DataReply)await AskAsync(new GetData(path))).Data);
         gateway.Tell(new Connect(connected.SessionId, secret, 60_000, 0), next.Ref);
         await next.NextAsync<Connected>();
 
@@ -86,15 +86,15 @@ public class CallerMemoryTests(OneServer server) : IClassFixture<OneServer>
     public async Task A_transaction_copies_each_operation_when_it_is_added()
     {
         await using var zab = await ZabClient.ConnectAsync(await server.RootAsync());
-        var (data, acl) = (new byte[] { 1 }, new[] { Anyone });
+        var (data, acl) = (Value(), new[] { Anyone });
         var transaction = zab.Transaction().Create("/a", data, acl: acl).Create("/b", null).Set("/b", data)
             .SetAcl("/b", acl);
 
         (data[0], acl[0]) = (2, Stranger);
         await transaction.CommitAsync();
 
-        Assert.Equal([1], (await zab.GetDataAsync("/a")).Data);
-        Assert.Equal([1], (await zab.GetDataAsync("/b")).Data);
+        Assert.Equal(Value(), (await zab.GetDataAsync("/a")).Data);
+        Assert.Equal(Value(), (await zab.GetDataAsync("/b")).Data);
     }
 
     [Fact]
@@ -114,15 +114,18 @@ public class CallerMemoryTests(OneServer server) : IClassFixture<OneServer>
     public async Task A_create_with_parents_uses_the_arguments_of_its_start()
     {
         await using var zab = await EmbeddedAsync();
-        var (data, acl) = (new byte[] { 1 }, new[] { Anyone });
+        var (data, acl) = (Value(), new[] { Anyone });
 
         var creating = zab.CreateAsync(
             "/a/b/c", data, new CreateOptions { Parents = MissingParents.Create, Acl = acl, ParentAcl = acl });
         (data[0], acl[0]) = (2, Stranger);
         await creating;
 
-        Assert.Equal([1], (await zab.GetDataAsync("/a/b/c")).Data);
+        Assert.Equal(Value(), (await zab.GetDataAsync("/a/b/c")).Data);
     }
+
+    // A tree copies a value of up to 256 bytes anyway.
+    private static byte[] Value() => new byte[300];
 
     private async Task<ZabClient> EmbeddedAsync() =>
         await ZabClient.ConnectAsync(server.System, [], new() { Chroot = await server.ChrootAsync() });

@@ -15,7 +15,7 @@ public class PeerAsLeaderTests : ActorTest
     public void A_read_returns_a_copy_of_the_data()
     {
         using var peer = Leader();
-        peer.Client.Send(peer.Ref, CreateA);
+        peer.Client.Send(peer.Ref, CreateA with { Data = new byte[300] });
         peer.Server(2).Send(new Ack(T21));
         peer.Client.ExpectMsg<CreatedReply>();
 
@@ -23,7 +23,7 @@ public class PeerAsLeaderTests : ActorTest
         peer.Client.ExpectMsg<DataReply>().Data![0] = 2;
         peer.Client.Send(peer.Ref, new GetData("/a"));
 
-        Assert.Equal([1], peer.Client.ExpectMsg<DataReply>().Data);
+        Assert.Equal(new byte[300], peer.Client.ExpectMsg<DataReply>().Data);
     }
 
     [Fact]
