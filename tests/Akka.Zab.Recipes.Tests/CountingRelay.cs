@@ -24,6 +24,9 @@ internal sealed class CountingRelay : IDisposable
 
     public long Requests => Interlocked.Read(ref _requests);
 
+    /// <summary>Receives the number of each request before it is forwarded.</summary>
+    public Action<long>? OnRequest { get; set; }
+
     public void Dispose() => _listener.Dispose();
 
     private async Task AcceptAsync(IPEndPoint server)
@@ -56,7 +59,10 @@ internal sealed class CountingRelay : IDisposable
             await client.ReadExactlyAsync(frame.AsMemory(sizeof(int)));
             // Pings have a negative xid.
             if (BinaryPrimitives.ReadInt32BigEndian(frame.AsSpan(sizeof(int))) > 0)
-                Interlocked.Increment(ref _requests);
+            {
+                var number = Interlocked.Increment(ref _requests);
+                OnRequest?.Invoke(number);
+            }
             await server.WriteAsync(frame);
         }
     }

@@ -39,7 +39,7 @@ internal sealed class WatchedState<T>(T first) where T : class?
     /// <summary>Marks the initial load as finished.</summary>
     public void MarkLoaded() => _loaded.TrySetResult();
 
-    /// <summary>Starts the watch loop, and waits for its initial load. A later failure is passed to the readers.</summary>
+    /// <summary>Starts the watch loop, and waits for its initial load. A later failure goes to the readers.</summary>
     public async Task LoadAsync(
         SessionSource source, string path, Func<CancellationToken, Task> follow, CancellationToken cancellationToken)
     {

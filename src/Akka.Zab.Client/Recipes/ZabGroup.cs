@@ -19,7 +19,7 @@ public sealed class ZabGroup(ZabClient zab, string path)
 {
     private readonly string _path = Paths.Check(zab, path);
 
-    /// <summary>Receives the names of unreadable members, which are then left out unless no other is readable.</summary>
+    /// <summary>Receives the names of unreadable members, which are left out unless no other is readable.</summary>
     internal Action<string>? OnUnreadable { get; init; }
 
     /// <summary>Joins the group. Dispose the result to leave.</summary>

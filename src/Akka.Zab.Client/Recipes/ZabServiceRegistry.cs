@@ -73,7 +73,7 @@ public sealed class ZabServiceRegistry(ZabClient zab, string path, TimeProvider?
 
     /// <summary>The instances of a service, in ordinal order of their ids.</summary>
     /// <remarks>
-    /// An entry that was written by hand needs only an address. One that is invalid or unreadable is logged and left out.
+    /// An entry that was written by hand needs only an address. An invalid or unreadable one is logged and left out.
     /// </remarks>
     /// <param name="service">The service.</param>
     /// <param name="cancellation">Cancels the wait.</param>

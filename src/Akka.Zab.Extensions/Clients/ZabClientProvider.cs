@@ -32,7 +32,7 @@ internal sealed class ZabClientProvider(Func<CancellationToken, Task<ZabClient>>
         : CloseAsync());
 
     /// <summary>For a container that is not disposed of asynchronously.</summary>
-    public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
+    public void Dispose() => PoolCompensation.Wait(DisposeAsync().AsTask());
 
     private async Task CloseAfterWorkAsync()
     {
