@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Akka.Event;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
 
@@ -8,7 +9,8 @@ namespace Akka.Zab.Hosting;
 /// Copies a subtree's changes to a channel without gaps. After a lost connection or a full buffer it resumes in a new session,
 /// because a reattached session restores its watch and would deliver new events ahead of the missed ones.
 /// </summary>
-internal sealed class ChangeFeed(Func<CancellationToken, Task<ZabClient>> connect, string path, long? sinceZxid)
+internal sealed class ChangeFeed(
+    Func<CancellationToken, Task<ZabClient>> connect, string path, long? sinceZxid, ILoggingAdapter log)
 {
     private static readonly TimeSpan CheckpointInterval = TimeSpan.FromSeconds(1);
 
@@ -25,7 +27,11 @@ internal sealed class ChangeFeed(Func<CancellationToken, Task<ZabClient>> connec
         try
         {
             var source = new SessionSource(token => new ValueTask<ZabClient>(connect(token)));
-            var policy = RetryPolicy.AfterFirstLoad(() => _hasConnected);
+            var policy = new RetryPolicy(() => _hasConnected ? RetryScope.Transient : RetryScope.Expiry)
+            {
+                Report = e => log.Warning("The changes of {0} cannot be read; retrying: {1}", path, e.Message),
+                ReportsOutages = true,
+            };
             await source.RepeatAsync(
                 (client, token) => FollowSessionAsync(client, output, policy, token), policy, cancellationToken)
                 .ConfigureAwait(false);

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Threading.Channels;
 using Akka.Actor;
+using Akka.Event;
 using Akka.Streams.Dsl;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Actors;
@@ -31,7 +32,7 @@ public static class ZabSource
     public static Source<WatchEvent, Task<long>> Changes(ActorSystem system, string path, long? sinceZxid = null)
     {
         ArgumentNullException.ThrowIfNull(system);
-        return Changes(token => ZabClient.ConnectAsync(system, token), path, sinceZxid);
+        return Changes(system, token => ZabClient.ConnectAsync(system, token), path, sinceZxid);
     }
 
     /// <summary>Returns the changes of a subtree, from a list of servers.</summary>
@@ -43,9 +44,10 @@ public static class ZabSource
     /// <exception cref="ArgumentException">The list, the path or an option is invalid, or the zxid is negative.</exception>
     public static Source<WatchEvent, Task<long>> Changes(
         ActorSystem system, string servers, string path, long? sinceZxid = null, ZabClientOptions? options = null) =>
-        Changes(ZabClientActor.Connector(system, servers, options), path, sinceZxid);
+        Changes(system, ZabClientActor.Connector(system, servers, options), path, sinceZxid);
 
-    private static Source<WatchEvent, Task<long>> Changes(Func<CancellationToken, Task<ZabClient>> connect, string path, long? sinceZxid)
+    private static Source<WatchEvent, Task<long>> Changes(
+        ActorSystem system, Func<CancellationToken, Task<ZabClient>> connect, string path, long? sinceZxid)
     {
         ArgumentNullException.ThrowIfNull(path);
         if (PathSyntax.Describe(path) is { } fault) throw new ArgumentException($"\"{path}\" is not the path of a znode. {fault}", nameof(path));
@@ -55,7 +57,7 @@ public static class ZabSource
             var output = Channel.CreateBounded<WatchEvent>(1);
             return ChannelSource.FromReader(output.Reader).SelectError(Unwrap).WatchTermination((_, terminated) =>
             {
-                var feed = new ChangeFeed(connect, path, sinceZxid);
+                var feed = new ChangeFeed(connect, path, sinceZxid, Logging.GetLogger(system, typeof(ZabSource)));
                 RunAsync(feed, output.Writer, terminated).Forget();
                 return feed.Started;
             });

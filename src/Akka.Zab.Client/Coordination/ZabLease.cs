@@ -189,7 +189,14 @@ public sealed class ZabLease : Lease, ILeaseHost
             callback = _lost;
         }
         FreeLaterAsync((LeaseHold)hold!).Forget();
-        callback?.Invoke(null);
+        try
+        {
+            callback?.Invoke(null);
+        }
+        catch (Exception e)
+        {
+            _log.Error(e, "The lease-lost callback of the lease {0} has failed.", Settings.LeaseName);
+        }
     }
 
     private async Task FreeLaterAsync(LeaseHold lost)
@@ -232,7 +239,7 @@ public sealed class ZabLease : Lease, ILeaseHost
         {
             // The actor system has ended.
         }
-        catch (Exception e) when (e is ZabException or ArgumentException or Configuration.ConfigurationException)
+        catch (Exception e)
         {
             _log.Warning("Lease {0} cannot be used: {1}", Settings.LeaseName, e.Message);
         }

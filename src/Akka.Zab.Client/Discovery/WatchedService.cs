@@ -5,7 +5,7 @@ namespace Akka.Zab.Client.Discovery;
 /// <summary>The instances of one service, kept up to date from when somebody first asks.</summary>
 /// <param name="source">The sessions.</param>
 /// <param name="watch">Yields the instances in one session, and again whenever they change.</param>
-/// <param name="report">Logs a failure that is retried.</param>
+/// <param name="report">Logs a failure that no lookup receives.</param>
 /// <param name="stop">Ends the retries.</param>
 internal sealed class WatchedService(
     SessionSource source, Func<ZabClient, IAsyncEnumerable<IReadOnlyList<ServiceInstance>>> watch,
@@ -41,9 +41,9 @@ internal sealed class WatchedService(
         }
         catch (Exception e)
         {
-            // Later than the first it is nobody's affair: whoever asks next has it read anew.
+            // A failure after the first read has no caller. The next lookup reads the service again.
             if (e is OperationCanceledException) first.TrySetCanceled();
-            else first.TrySetException(e);
+            else if (!first.TrySetException(e) && e is not ObjectDisposedException) report(e);
         }
         finally
         {

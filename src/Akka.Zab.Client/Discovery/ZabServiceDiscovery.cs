@@ -62,7 +62,7 @@ public sealed class ZabServiceDiscovery : ServiceDiscovery
         system.RegisterOnTermination(_stop.Cancel);
         if (registered is not var (service, instance)) return;
         var listing = ZabServiceRegistry.Presence(_sessions.GetAsync, _path, service, instance);
-        _ = LogAsync(listing, service, instance, _log);
+        LogAsync(listing, service, instance, _log).Forget();
         // Off the list before it stops to serve.
         CoordinatedShutdown.Get(system).AddTask(
             CoordinatedShutdown.PhaseBeforeServiceUnbind, "zab-take-off-the-list", async () =>

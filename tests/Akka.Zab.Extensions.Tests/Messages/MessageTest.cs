@@ -42,7 +42,9 @@ public abstract class MessageTest(OneServer server) : IAsyncLifetime
 
         public IActorRef Ref { get; }
 
-        public async Task<T> NextAsync<T>() => Assert.IsType<T>(await _received.Reader.ReadAsync().AsTask().WaitAsync(Timeout));
+        public Task<object> NextAsync() => _received.Reader.ReadAsync().AsTask().WaitAsync(Timeout);
+
+        public async Task<T> NextAsync<T>() => Assert.IsType<T>(await NextAsync());
 
         public async Task<T> FailureAsync<T>() => Assert.IsType<T>((await NextAsync<Status.Failure>()).Cause);
 

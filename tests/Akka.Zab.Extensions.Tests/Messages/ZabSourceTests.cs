@@ -1,3 +1,6 @@
+using System.Threading.Channels;
+using Akka.Actor;
+using Akka.Event;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 using Akka.Zab.Client;
@@ -24,6 +27,34 @@ public sealed class ZabSourceTests(OneServer server) : MessageTest(server), ICla
         await Other.CreateAsync("/after", []);
 
         foreach (var path in (string[])["/brief", "/brief", "/after"]) Assert.Equal(path, (await NextAsync(changes)).Path);
+    }
+
+    [Fact]
+    public async Task A_failed_reconnect_is_logged_and_retried()
+    {
+        using var system = ActorSystem.Create("app", "akka.loglevel = WARNING");
+        var (log, calls, output) = (new Probe(system), 0, Channel.CreateUnbounded<WatchEvent>());
+        system.EventStream.Subscribe(log.Ref, typeof(Warning));
+        var first = await ZabClient.ConnectAsync(Servers);
+        var feed = new ChangeFeed(
+            token => ++calls switch
+            {
+                1 => Task.FromResult(first),
+                2 => throw new IOException("No certificate."),
+                _ => ZabClient.ConnectAsync(Servers, null, token),
+            },
+            "/", null, system.Log);
+        using var stop = new CancellationTokenSource();
+        var running = feed.RunAsync(output.Writer, stop.Token);
+        await feed.Started.WaitAsync(Timeout);
+
+        await first.DisposeAsync();
+        await Other.CreateAsync("/a", []);
+
+        Assert.Contains("No certificate.", $"{(await log.NextAsync<Warning>()).Message}");
+        Assert.Equal("/a", (await output.Reader.ReadAsync().AsTask().WaitAsync(Timeout)).Path);
+        await stop.CancelAsync();
+        await running;
     }
 
     [Fact]
