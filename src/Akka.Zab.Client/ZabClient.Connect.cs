@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
+using Akka.Zab.Client.Actors;
 using Akka.Zab.Client.Diagnostics;
 using Akka.Zab.Client.Transport;
 
@@ -126,7 +127,9 @@ public sealed partial class ZabClient
     {
         options = options.Snapshot();
         var context = new ClientContext(options, transport.Telemetry);
-        return new ZabClient(ClientActor.Start(system, transport, context), context).OpenAsync(transport.Servers, cancellation);
+        var client = new ZabClient(ClientActor.Start(system, transport, context), context);
+        ShutdownDelay.Of(system).AddDrain(client.DrainAsync, client._hub.Ended.Task);
+        return client.OpenAsync(transport.Servers, cancellation);
     }
 
     /// <summary>Opens a session over ZooKeeper's protocol that writes to an actor system's log, and ends with it.</summary>
@@ -139,6 +142,7 @@ public sealed partial class ZabClient
             (isWarning, text) => log.Log(isWarning ? LogLevel.WarningLevel : LogLevel.InfoLevel, null, "{0}", text),
             cancellation).ConfigureAwait(false);
         _ = Task.WhenAny(system.WhenTerminated, client._hub.Ended.Task).ContinueWith(_ => client.Abandon(), TaskScheduler.Default);
+        ShutdownDelay.Of(system).AddDrain(client.DrainAsync, client._hub.Ended.Task);
         ClientRedirect.Find(system)?.OnOpened(system, client);
         return client;
     }
@@ -152,6 +156,15 @@ public sealed partial class ZabClient
         var host = new WireHost(rotation, context, log);
         host.Run(static machine => machine.Start());
         return new ZabClient(host, context).OpenAsync(rotation, cancellation);
+    }
+
+    /// <summary>Waits for the answers to the pending writes, before this client ends with its actor system.</summary>
+    private async Task DrainAsync()
+    {
+        var hasWrites = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _host.Run(machine => hasWrites.SetResult(machine.HasWrites()));
+        await Task.WhenAny(hasWrites.Task, _hub.Ended.Task).ConfigureAwait(false);
+        if (hasWrites.Task is { IsCompleted: true, Result: true }) await SyncAsync().ConfigureAwait(false);
     }
 
     /// <summary>Waits for the first connection, and shows the credentials of the options.</summary>

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Zab.Client.Actors;
 using Akka.Zab.Client.Recipes;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -19,6 +20,7 @@ internal sealed partial class ZabMemberService(
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
         _system = services.GetRequiredService<ActorSystem>();
+        ShutdownDelay.Of(_system).OutlivesServices = options.Configuration is not null;
         var member = services.GetRequiredService<Zab>();
         var watching = WatchAsync(member);
         if (options.StartTimeout == TimeSpan.Zero) return;

@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Event;
 using Akka.Zab.Archive;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Actors;
 using Akka.Zab.Client.Discovery;
 using Akka.Zab.History;
 using Akka.Zab.Hosting;
@@ -36,6 +37,7 @@ public sealed class Zab : IExtension
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private readonly Lazy<Task> _leadIsLeft;
+    private volatile bool _hasSuccessor;
 
     internal Zab(ExtendedActorSystem system)
     {
@@ -77,10 +79,17 @@ public sealed class Zab : IExtension
                 "Other users of this machine can read the data folder {0}, which holds all znodes and the passwords of the "
                 + "sessions. Restrict it: {1}", folder.Path, OwnerOnly.RestrictCommand(folder.Path));
         }
+        var shutdown = CoordinatedShutdown.Get(system);
         // After the phase in which an application takes itself off its lists, and while it can still do everything else.
-        CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseServiceUnbind, "zab-leave-lead", async () =>
+        shutdown.AddTask(CoordinatedShutdown.PhaseServiceUnbind, "zab-leave-lead", async () =>
         {
             await LeaveLeadAsync().ConfigureAwait(false);
+            return Done.Instance;
+        });
+        var delay = ShutdownDelay.Of(system);
+        shutdown.AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "zab-rejoin", async () =>
+        {
+            if (delay.WaitsForActors) await RejoinAsync().ConfigureAwait(false);
             return Done.Instance;
         });
         if (ZabListing.IsWanted(system.Settings.Config)) system.WithExtension<ZabListing, ZabListingProvider>();
@@ -164,6 +173,25 @@ public sealed class Zab : IExtension
         var actors = await Actors.ConfigureAwait(false);
         var left = actors.Peer.Ask<LeadIsLeft>(new LeaveLead(), LongestFarewell);
         await Task.WhenAny(left, WhenStopped).ConfigureAwait(false);
+        _hasSuccessor = left is { IsCompletedSuccessfully: true, Result.Successor: not 0 };
+    }
+
+    /// <summary>
+    /// Waits until this server follows its successor, so that it can serve the last writes of the application's actors.
+    /// Later it cannot, because votes arrive through a user actor.
+    /// </summary>
+    private async Task RejoinAsync()
+    {
+        if (!_hasSuccessor) return;
+        var peer = (await Actors.ConfigureAwait(false)).Peer;
+        using var limit = new CancellationTokenSource(LongestFarewell);
+        await PollAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        async Task PollAsync()
+        {
+            while (!(await peer.Ask<PeerStatus>(new GetPeerStatus(), limit.Token).ConfigureAwait(false)).Serving)
+                await Task.Delay(10, limit.Token).ConfigureAwait(false);
+        }
     }
 }
 

@@ -115,6 +115,7 @@ public class ReattachTests : ClientTestKit
         behind.ExpectMsg<Detach>();
         Assert.Equal(ConnectionState.Disconnected, client.State);
         Assert.False(created.IsCompleted);
+        client.Abandon(); // The shutdown would wait for the write.
     }
 
     [Fact]

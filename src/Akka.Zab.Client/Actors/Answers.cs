@@ -14,6 +14,9 @@ internal static class Answers
     /// <summary>True for an actor of any process; false for no sender and for the sender of an <c>Ask</c>.</summary>
     public static bool IsActor(this IActorRef? actor) => actor?.Path.Elements is ["user" or "system" or "remote", ..];
 
+    /// <summary>True for an actor that has stopped by the time a shutdown waits for releases.</summary>
+    public static bool IsUserActor(this IActorRef actor) => actor.Path.Elements is ["user", ..];
+
     /// <summary>Sends an answer. If the message had no sender, a failure goes to <paramref name="log"/> and anything else is dropped.</summary>
     public static void Answer(this IActorRef recipient, object answer, IActorRef from, ILoggingAdapter? log = null)
     {

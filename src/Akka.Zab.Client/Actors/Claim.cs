@@ -17,6 +17,8 @@ internal abstract class Claim(ClaimContext context)
     /// <summary>Completes when nothing is held or awaited any more; fails if the release does.</summary>
     public Task Finished { get; private set; } = Task.CompletedTask;
 
+    public bool IsStopped => _stop.IsCancellationRequested;
+
     protected ClaimContext Context => context;
 
     /// <summary>True if the claim was stopped because the client actor stops.</summary>
@@ -31,13 +33,13 @@ internal abstract class Claim(ClaimContext context)
 
     public void Stop(bool isAbandoned)
     {
-        if (_stop.IsCancellationRequested) return;
+        if (IsStopped) return;
         IsAbandoned = isAbandoned;
         _stop.Cancel();
     }
 
     /// <summary>Handles the same request again, as a restarted owner sends it. Returns false if this claim is ending.</summary>
-    public bool TryRepeat(IActorRef sender) => !_stop.IsCancellationRequested && Repeat(sender);
+    public bool TryRepeat(IActorRef sender) => !IsStopped && Repeat(sender);
 
     protected abstract bool Repeat(IActorRef sender);
 

@@ -46,9 +46,10 @@ internal sealed class Claims(IActorRef self)
         foreach (var claim in _claims.Values) claim.Stop(isAbandoned: true);
     }
 
-    /// <summary>Completes when the current claims of the application's actors have finished.</summary>
-    public Task WhenUsersReleased() =>
-        Task.WhenAll(_claims.Where(static pair => pair.Key.Owner.Path.Elements is ["user", ..]).Select(static pair => pair.Value.Finished));
+    /// <summary>Completes when the claims of user actors, and those that were stopped, have finished.</summary>
+    public Task WhenReleased() => Task.WhenAll(_claims
+        .Where(static pair => pair.Key.Owner.IsUserActor() || pair.Value.IsStopped)
+        .Select(static pair => pair.Value.Finished));
 
     public void OnEnded(Ended ended)
     {

@@ -34,6 +34,14 @@ internal sealed class ClientFrontActor : UntypedActor
             Timeout.InfiniteTimeSpan);
     }
 
+    /// <summary>Completes when a client actor has executed its writes and releases, or has stopped.</summary>
+    public static Task DrainAsync(IActorRef front, Task stopped)
+    {
+        var drain = new Drain(new(TaskCreationOptions.RunContinuationsAsynchronously));
+        front.Tell(drain, ActorRefs.NoSender);
+        return Task.WhenAny(drain.Work.Task.Unwrap(), stopped);
+    }
+
     protected override void PreStart()
     {
         ((ExtendedActorSystem)Context.System).SystemGuardian.Tell(RegisterTerminationHook.Instance, Self);
@@ -86,8 +94,8 @@ internal sealed class ClientFrontActor : UntypedActor
                 _watches.Forget(actor);
                 _requests.AfterEarlierRequests(() => _claims.Forget(actor));
                 break;
-            case ShutdownDelay.AwaitReleases:
-                _claims.WhenUsersReleased().PipeTo(Sender, success: static () => Done.Instance, failure: static _ => Done.Instance);
+            case Drain drain:
+                drain.Work.SetResult(Task.WhenAll(_requests.WhenWritten(), _claims.WhenReleased()));
                 break;
             case TerminationHook:
                 CloseAsync().PipeTo(Self, success: static () => PoisonPill.Instance);
@@ -207,6 +215,9 @@ internal sealed class ClientFrontActor : UntypedActor
         _watches.Close();
         return _context.Sessions.CloseAsync();
     }
+
+    private sealed record Drain(TaskCompletionSource<Task> Work)
+        : IDeadLetterSuppression, INoSerializationVerificationNeeded;
 
     private sealed record Opened(ZabClient Client) : IDeadLetterSuppression, INoSerializationVerificationNeeded;
 

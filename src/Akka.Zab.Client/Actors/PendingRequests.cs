@@ -45,6 +45,12 @@ internal sealed class PendingRequests(IActorRef self, ZabClientActorOptions opti
         else (_lastWaiting!.Then ??= []).Add(action);
     }
 
+    /// <summary>Completes when the current writes have been answered.</summary>
+    public Task WhenWritten() =>
+        _inFlight.Concat(_waiting).LastOrDefault(static entry => entry.Request is WriteRequest) is { } last
+            ? (last.Answered ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task
+            : Task.CompletedTask;
+
     /// <summary>Sends requests to this client from now on.</summary>
     public void Use(ZabClient client)
     {
@@ -115,6 +121,7 @@ internal sealed class PendingRequests(IActorRef self, ZabClientActorOptions opti
                 _inFlight.Dequeue();
                 var answer = oldest.Cause is { } cause ? new Status.Failure(cause, oldest.Request) : Answers.Of(oldest.Request, reply);
                 oldest.Sender.Answer(Answers.Correlate(answer, oldest.Id), self, log);
+                oldest.Answered?.SetResult();
             }
             if (!_waiting.TryPeek(out var next) || !TryStart(next)) return;
             _inFlight.Enqueue(_waiting.Dequeue());
@@ -175,6 +182,9 @@ internal sealed class PendingRequests(IActorRef self, ZabClientActorOptions opti
 
         /// <summary>The actions that wait until this request has been sent.</summary>
         public List<Action>? Then { get; set; }
+
+        /// <summary>Set if a shutdown waits for the answer.</summary>
+        public TaskCompletionSource? Answered { get; set; }
     }
 
     /// <summary>Posts the reply from the session's thread, so that replies and watch events reach the mailbox in their order.</summary>

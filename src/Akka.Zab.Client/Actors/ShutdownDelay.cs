@@ -1,32 +1,120 @@
+using System.Collections.Concurrent;
 using Akka.Actor;
 
 namespace Akka.Zab.Client.Actors;
 
 /// <summary>
-/// A user actor that delays the end of its actor system until the locks of the other user actors are released. Afterwards the
-/// connection and an embedded member stop, and a lock would be held until its session expires.
+/// Finishes the work of an actor system's clients after the application's actors have stopped, and before Akka.Remote
+/// and an embedded member stop: it waits for writes and releases, and then closes sessions.
 /// </summary>
-/// <param name="front">The client actor.</param>
-internal sealed class ShutdownDelay(IActorRef front) : UntypedActor
+/// <remarks>
+/// Akka.NET has no hook at that point, because it runs all termination hooks at once. So a user actor blocks in its
+/// <c>PostStop</c>, on a thread of its own, which keeps the user guardian alive.
+/// </remarks>
+internal sealed class ShutdownDelay : IExtension
 {
+    private const string ActorName = "zab-shutdown-delay", MemberName = "zab";
+
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(3);
 
-    private bool _hasFrontStopped;
+    private readonly ConcurrentDictionary<Func<Task>, bool> _drains = new();
+    private readonly ConcurrentQueue<Func<Task>> _closes = new();
+    private readonly ExtendedActorSystem _system;
+    private readonly CoordinatedShutdown _shutdown;
+    private bool _hasActor;
 
-    protected override void PreStart() => Context.Watch(front);
-
-    protected override void PostStop()
+    private ShutdownDelay(ExtendedActorSystem system)
     {
-        if (!_hasFrontStopped) Task.WaitAny([front.Ask<Done>(new AwaitReleases(), Limit)], Limit);
+        (_system, _shutdown) = (system, CoordinatedShutdown.Get(system));
+        _shutdown.AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "zab-close-sessions", async () =>
+        {
+            if (WaitsForActors) StartActor();
+            else await FinishAsync().ConfigureAwait(false);
+            return Done.Instance;
+        });
     }
 
-    protected override void OnReceive(object message)
+    /// <summary>True if the actor system runs a server and no application.</summary>
+    public bool IsServer { get; set; }
+
+    /// <summary>True if a host shuts the actor system down after all its other services have stopped.</summary>
+    public bool OutlivesServices { get; set; }
+
+    /// <summary>True if the application has actors, and clients that they may use until they have stopped.</summary>
+    public bool WaitsForActors => !IsServer && !(_drains.IsEmpty && _closes.IsEmpty) && ApplicationActors.Any();
+
+    private IEnumerable<IActorRef> ApplicationActors => ((ActorRefWithCell)_system.Guardian).Children.Where(
+        static actor => actor is IActorRefScope { IsLocal: true } && actor.Path.Name is not (ActorName or MemberName));
+
+    public static ShutdownDelay Of(ActorSystem system) => system.WithExtension<ShutdownDelay, Provider>();
+
+    /// <summary>Adds work that the shutdown waits for.</summary>
+    /// <param name="drain">Returns a task that completes when the pending writes or releases have.</param>
+    /// <param name="ended">Completes when there can be no more such work.</param>
+    public void AddDrain(Func<Task> drain, Task ended)
     {
-        if (message is not Terminated) return;
-        _hasFrontStopped = true;
-        Context.Stop(Self);
+        _drains[drain] = true;
+        ended.ContinueWith(_ => _drains.TryRemove(drain, out bool _), TaskScheduler.Default);
     }
 
-    /// <summary>Answered by <see cref="Done"/> when no user actor has a claim any more.</summary>
-    internal sealed record AwaitReleases : INoSerializationVerificationNeeded;
+    /// <summary>Adds a session that a coordinated shutdown closes after the drains.</summary>
+    public void AddClose(Func<Task> close) => _closes.Enqueue(close);
+
+    /// <summary>Makes the drains run also if the actor system terminates without the coordinated shutdown.</summary>
+    public void CoverDirectTermination()
+    {
+        if (!_system.Settings.CoordinatedShutdownRunByActorSystemTerminate || _shutdown.ShutdownReason is not null)
+            StartActor();
+    }
+
+    private static async Task RunAsync(IEnumerable<Func<Task>> steps) =>
+        await Task.WhenAll(steps.Select(static step => Task.Run(step))).WaitAsync(Limit)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    private void StartActor()
+    {
+        if (Interlocked.Exchange(ref _hasActor, true)) return;
+        try
+        {
+            var props = Props.Create(() => new LastActor(this)).WithDeploy(Deploy.Local);
+            _system.ActorOf(props.WithDispatcher("akka.io.pinned-dispatcher"), ActorName);
+        }
+        catch (InvalidOperationException)
+        {
+            // The application's actors are stopping already.
+        }
+    }
+
+    private async Task FinishAsync()
+    {
+        await RunAsync(_drains.Keys).ConfigureAwait(false);
+        if (_shutdown.ShutdownReason is not null) await RunAsync(_closes).ConfigureAwait(false);
+    }
+
+    private void FinishAfterActors()
+    {
+        // An actor that outlasts Akka.NET's own limit keeps what it holds until the session expires.
+        var limit = _shutdown.Timeout(CoordinatedShutdown.PhaseActorSystemTerminate);
+        var stopped = Task.WhenAll(ApplicationActors.Select(static actor => actor.WatchAsync()));
+        if (stopped.Wait(limit)) FinishAsync().Wait();
+    }
+
+    private sealed class LastActor(ShutdownDelay delay) : UntypedActor
+    {
+        protected override void OnReceive(object message)
+        {
+        }
+
+        // The base class would call PostStop.
+        protected override void PreRestart(Exception reason, object message)
+        {
+        }
+
+        protected override void PostStop() => delay.FinishAfterActors();
+    }
+
+    private sealed class Provider : ExtensionIdProvider<ShutdownDelay>
+    {
+        public override ShutdownDelay CreateExtension(ExtendedActorSystem system) => new(system);
+    }
 }

@@ -28,8 +28,8 @@ namespace Akka.Zab.Client.Actors;
 /// </para>
 /// <para>
 /// A watch ends when its actor sends <c>RemoveWatches</c> or stops. Events that <c>ResumeWatch</c> replays also reach
-/// other actors that watch the same znodes. When the actor system terminates, locks and leadership are released, but a
-/// session over Akka messages is left to its timeout.
+/// other actors that watch the same znodes. When the actor system terminates, it waits up to 3 s for pending writes and
+/// for the release of locks and leadership, but a session over Akka messages is left to its timeout.
 /// </para>
 /// <para>
 /// A sender in another process must call <c>ZabMessageSerializer.Register(system)</c>. Otherwise it gets failures,
@@ -118,7 +118,9 @@ public sealed class ZabClientActor
         // A system actor outlives the application's actors, so their locks are held until they have stopped.
         var name = $"zab-front-{Guid.NewGuid():N}";
         var front = ((ExtendedActorSystem)system).SystemActorOf(Props.Create(() => new ClientFrontActor(sessions, options)), name);
-        system.ActorOf(Props.Create(() => new ShutdownDelay(front)), name);
+        var (delay, stopped) = (ShutdownDelay.Of(system), front.WatchAsync());
+        delay.AddDrain(() => ClientFrontActor.DrainAsync(front, stopped), stopped);
+        delay.CoverDirectTermination();
         return front;
     }
 }

@@ -184,6 +184,13 @@ internal sealed class SessionMachine
         Send();
     }
 
+    /// <summary>Takes the queued calls, and returns true if a write may still be unanswered.</summary>
+    public bool HasWrites()
+    {
+        OnCalls();
+        return _pipeline.HasWrites;
+    }
+
     /// <summary>Stops at once, and leaves the session to its timeout.</summary>
     /// <param name="why">The error message for pending calls.</param>
     public void Abandon(string why) => End(ConnectionState.Closed, why);

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Zab.Client.Actors;
 
 namespace Akka.Zab.Client;
 
@@ -17,12 +18,7 @@ internal sealed class SharedClients : IExtension
     public SharedClients(ExtendedActorSystem system)
     {
         _system = system;
-        CoordinatedShutdown.Get(system).AddTask(
-            CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "zab-close-sessions", async () =>
-            {
-                await CloseAsync().ConfigureAwait(false);
-                return Done.Instance;
-            });
+        ShutdownDelay.Of(system).AddClose(CloseAsync);
         system.RegisterOnTermination(() => _ = CloseAsync());
     }
 

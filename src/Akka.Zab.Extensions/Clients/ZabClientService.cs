@@ -61,7 +61,7 @@ internal sealed partial class ZabClientService(
         await _stop.CancelAsync().ConfigureAwait(false);
         await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _leaving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await clients.DisposeAsync().ConfigureAwait(false);
+        if (!clients.ShutdownOrder.EndsWithActorSystem) await clients.DisposeAsync().ConfigureAwait(false);
     }
 
     /// <summary>

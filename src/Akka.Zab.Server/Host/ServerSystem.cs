@@ -4,6 +4,7 @@ using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Event;
+using Akka.Zab.Client.Actors;
 using Akka.Zab.Client.Remoting;
 using Akka.Zab.History;
 using Akka.Zab.Hosting;
@@ -52,6 +53,7 @@ internal sealed class ServerSystem
         try
         {
             system = Create(plan, cluster.Config, stores);
+            ShutdownDelay.Of(system).IsServer = true;
             BackgroundGcThread.Start(system.Scheduler);
             IdleEndpoints.CoverAll(system);
             var member = Zab.Get(system);
