@@ -1,72 +1,91 @@
 using Akka.Actor;
 using Akka.Event;
-using Akka.Zab.Client.Recipes;
 
 namespace Akka.Zab.Client.Leadership;
 
-/// <summary>Stands for a candidate again and again, and tells it when it leads and when no longer.</summary>
-internal sealed class LeadershipActor : UntypedActor
+/// <summary>The actor that <see cref="ZabLeadership"/> returns. The candidacy ends when it stops.</summary>
+/// <remarks>
+/// It is a system actor, because a child would stop before its parent and its siblings have. A <see cref="Sentinel"/>
+/// takes its place among the children, and reports what supervision does to them.
+/// </remarks>
+/// <param name="candidacy">The candidacy, which a later call of <c>Start</c> may take over.</param>
+/// <param name="call">The number of the call that started this actor.</param>
+/// <param name="parent">The actor whose context was passed; null for an actor system.</param>
+internal sealed class LeadershipActor(ActorCandidacy candidacy, int call, IActorRef? parent) : UntypedActor
 {
-    private sealed record Failed(CancellationTokenSource Resigned, LeadershipOver Over)
-        : INoSerializationVerificationNeeded;
+    private const string FirstEcho = "first", LastEcho = "last";
 
-    private readonly IActorRef _candidate;
-    private readonly IActorRef _self;
-    private readonly Candidacy _candidacy;
-    private CancellationTokenSource _resigned = new();
-
-    public LeadershipActor(ZabElection election, IActorRef candidate)
-    {
-        _candidate = candidate;
-        _self = Self;
-        _candidacy = new Candidacy(election, message => candidate.Tell(message, _self), Context.GetLogger());
-    }
+    private bool _isRetired;
 
     protected override void PreStart()
     {
-        Context.Watch(_candidate);
-        Stand();
+        Context.Watch(candidacy.Candidate);
+        if (parent is not null) Context.Watch(parent);
     }
 
-    // Not started again: whoever asked for it is told, and may ask again.
-    protected override void PreRestart(Exception reason, object message)
+    protected override void PostStop()
     {
-        PostStop();
-        Context.Stop(Self);
+        if (!_isRetired && !candidacy.Leave(call)) candidacy.Resign(call);
     }
-
-    protected override void PostRestart(Exception reason)
-    {
-    }
-
-    protected override void PostStop() => _resigned.Cancel();
 
     protected override void OnReceive(object message)
     {
         switch (message)
         {
-            case Failed failed when failed.Resigned == _resigned && !_resigned.IsCancellationRequested:
-                _candidate.Tell(failed.Over, Self);
+            case Resign:
+                candidacy.Resign(call);
+                break;
+            case StandAgain:
+                candidacy.Stand(call);
+                break;
+            case Notice.SentinelRestarted:
+                candidacy.RestartTerm(call);
+                break;
+            case Notice.SentinelStopped:
+                // A parent that stops never answers. One that restarts answers after its constructor.
+                parent!.Tell(new Identify(FirstEcho), Self);
+                break;
+            case ActorIdentity { Subject: not null, MessageId: FirstEcho }:
+                // The second answer also follows the messages that the constructor has sent to its own actor.
+                parent!.Tell(new Identify(LastEcho), Self);
+                break;
+            case ActorIdentity { Subject: not null, MessageId: LastEcho }:
+                candidacy.Leave(call, new LeadershipOver(candidacy.Path, null));
+                break;
+            case Notice.Retired:
+                _isRetired = true;
+                candidacy.Confirm();
                 Context.Stop(Self);
                 break;
-            case Resign:
-                _resigned.Cancel();
-                break;
-            case StandAgain when _resigned.IsCancellationRequested:
-                _resigned = new CancellationTokenSource();
-                Stand();
-                break;
-            case Terminated terminated when terminated.ActorRef.Equals(_candidate):
+            case Terminated:
                 Context.Stop(Self);
                 break;
         }
     }
 
-    private void Stand() => StandAsync(_resigned).Forget();
-
-    private async Task StandAsync(CancellationTokenSource resigned)
+    /// <summary>The messages that an election actor gets from its candidacy and its sentinel.</summary>
+    internal abstract record Notice : IDeadLetterSuppression, INoSerializationVerificationNeeded
     {
-        if (await _candidacy.RunAsync(resigned.Token).ConfigureAwait(false) is { } over)
-            _self.Tell(new Failed(resigned, over), _self);
+        internal sealed record Retired : Notice;
+
+        internal sealed record SentinelRestarted : Notice;
+
+        internal sealed record SentinelStopped : Notice;
+    }
+
+    /// <summary>A child of the application's actor, which lives as long as the election actor.</summary>
+    internal sealed class Sentinel(IActorRef election) : UntypedActor
+    {
+        protected override void PreStart() => Context.Watch(election);
+
+        protected override void PreRestart(Exception reason, object message) =>
+            election.Tell(new Notice.SentinelRestarted());
+
+        protected override void PostStop() => election.Tell(new Notice.SentinelStopped());
+
+        protected override void OnReceive(object message)
+        {
+            if (message is Terminated) Context.Stop(Self);
+        }
     }
 }

@@ -39,7 +39,7 @@ public sealed record LostLeadership(string Path, long FencingToken);
 /// <param name="Path">The election's znode.</param>
 /// <param name="Error">
 /// The cause: <see cref="ZabError.SessionExpired"/> if the client's session has ended or the sessions were disposed;
-/// null for other failures, which are logged.
+/// null if supervision has ended the candidacy, and for other failures, which are logged.
 /// </param>
 public sealed record LeadershipOver(string Path, ZabError? Error);
 

@@ -1,6 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
+using Akka.Actor.Internal;
+using Akka.Zab.Client.Actors;
 using Akka.Zab.Client.Recipes;
 
 namespace Akka.Zab.Client.Leadership;
@@ -11,8 +13,19 @@ namespace Akka.Zab.Client.Leadership;
 /// </summary>
 /// <remarks>
 /// After <see cref="LostLeadership"/> the candidate rejoins automatically, with a new token, unless it has sent
-/// <see cref="Resign"/>. Leadership is released when your actor terminates. The protocol is that of
+/// <see cref="Resign"/>. Leadership is released after your actor and its children have stopped. The protocol is that of
 /// <see cref="ZabElection"/>, so both can take part in the same election.
+/// <para>
+/// A second call with the same candidate, path, client and id continues the candidacy: the earlier election actor
+/// stops, and a leader receives its <see cref="BecomeLeader"/> again. If a restarted actor's constructor passes another
+/// client, function or id, its earlier candidacy ends, and it joins at the end of the queue.
+/// </para>
+/// <para>
+/// A candidacy that was started with a context also follows the supervision of that actor's children. If they are
+/// restarted, a leader receives <see cref="LostLeadership"/> and <see cref="BecomeLeader"/> with its current token. If
+/// they are stopped, as at the actor's own restart, and it does not call <c>Start</c> again, the candidate receives
+/// <see cref="LeadershipOver"/>.
+/// </para>
 /// <para>
 /// <see cref="LostLeadership"/> reaches your actor's mailbox without the thread pool. Akka.NET's default dispatcher needs
 /// the pool to deliver it, so give an actor that must react while the pool is starved a pinned dispatcher.
@@ -20,8 +33,10 @@ namespace Akka.Zab.Client.Leadership;
 /// </remarks>
 public static class ZabLeadership
 {
+    private static readonly ConditionalWeakTable<IActorRef, List<Call>> Calls = [];
+
     /// <summary>Joins an election on behalf of an actor.</summary>
-    /// <param name="parent">The actor system, or the context of the actor that supervises the election actor.</param>
+    /// <param name="parent">The actor system, or the context of an actor whose end also ends the candidacy.</param>
     /// <param name="zab">
     /// The client. When its session ends, the candidate receives <see cref="LeadershipOver"/>.
     /// </param>
@@ -37,7 +52,7 @@ public static class ZabLeadership
     /// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
     public static IActorRef Start(
         IActorRefFactory parent, ZabClient zab, string path, IActorRef candidate, string? id = null) =>
-        StartActor(parent, new SessionSource(zab), path, candidate, id);
+        StartActor(parent, new SessionSource(zab), zab, path, candidate, id);
 
     /// <summary>
     /// Joins an election on behalf of an actor, and rejoins it in each new session. Leadership never carries over: a
@@ -47,7 +62,7 @@ public static class ZabLeadership
     /// Failures to reach a server are logged and retried. The candidate receives <see cref="LeadershipOver"/> when the
     /// sessions are disposed, or when the servers refuse its credentials or its lock node.
     /// </remarks>
-    /// <param name="parent">The actor system, or the context of the actor that supervises the election actor.</param>
+    /// <param name="parent">The actor system, or the context of an actor whose end also ends the candidacy.</param>
     /// <param name="clients">
     /// Returns a client with a live session: a <see cref="ZabSessions"/>, or in a .NET host <c>IZabClientProvider.GetAsync</c>.
     /// </param>
@@ -64,13 +79,57 @@ public static class ZabLeadership
     public static IActorRef Start(
         IActorRefFactory parent, Func<CancellationToken, ValueTask<ZabClient>> clients, string path, IActorRef candidate,
         string? id = null) =>
-        StartActor(parent, new SessionSource(clients), path, candidate, id);
+        StartActor(parent, new SessionSource(clients), clients, path, candidate, id);
 
-    private static IActorRef StartActor(IActorRefFactory parent, SessionSource source, string path, IActorRef candidate, string? id)
+    private static IActorRef StartActor(
+        IActorRefFactory parent, SessionSource source, object clients, string path, IActorRef candidate, string? id)
     {
         ArgumentNullException.ThrowIfNull(parent);
         ArgumentNullException.ThrowIfNull(candidate);
         var election = new ZabElection(path, id ?? candidate.Path.ToString(), source);
-        return parent.ActorOf(Props.Create(() => new LeadershipActor(election, candidate)));
+        var (system, context) = (SystemOf(parent), parent as IActorContext);
+        // Akka.TestKit makes its test actor, a top-level system actor, the current one on a test's thread.
+        var caller = InternalCurrentActorCellKeeper.Current is { Self.Path.Elements: not ["system", _] } cell
+            ? cell
+            : null;
+        var calls = Calls.GetOrCreateValue(candidate);
+        ActorCandidacy? candidacy;
+        lock (calls)
+        {
+            calls.RemoveAll(static call => call.Candidacy.HasLeft);
+            var earlier = calls.FindAll(call => call.Candidacy.Path == election.Path);
+            var same = earlier.Find(call => call.Clients.Equals(clients) && call.Id == id);
+            List<Call> replaced = same is null ? earlier.FindAll(call => call.IsOfEarlierInstance(caller)) : [same];
+            foreach (var call in replaced)
+            {
+                calls.Remove(call);
+                caller?.Unwatch(call.Candidacy.Actor);
+                if (call != same) call.Candidacy.Leave(null);
+            }
+            candidacy = same?.Candidacy;
+            while (candidacy?.TryStart(context?.Self) != true)
+                candidacy = new ActorCandidacy(system, election, candidate);
+            calls.Add(new Call(candidacy, clients, id, caller, caller?.CurrentEnvelopeId));
+        }
+        var actor = candidacy.Actor;
+        context?.ActorOf(Props.Create(() => new LeadershipActor.Sentinel(actor)).WithDeploy(Deploy.Local));
+        ShutdownDelay.Of(system).CoverDirectTermination();
+        return actor;
+    }
+
+    private static ExtendedActorSystem SystemOf(IActorRefFactory parent)
+    {
+        if (((parent as IActorContext)?.System ?? parent) is ExtendedActorSystem system) return system;
+        var probe = (ActorRefWithCell)parent.ActorOf(Props.Empty);
+        probe.Stop();
+        return (ExtendedActorSystem)probe.Underlying.System;
+    }
+
+    /// <summary>A call of <c>Start</c>, with the actor that made it and that actor's message count.</summary>
+    private sealed record Call(ActorCandidacy Candidacy, object Clients, string? Id, ActorCell? Caller, int? Messages)
+    {
+        /// <summary>True if the same actor has since had a message, and now runs its constructor or a hook.</summary>
+        public bool IsOfEarlierInstance(ActorCell? caller) =>
+            caller is { CurrentMessage: null } && caller == Caller && caller.CurrentEnvelopeId != Messages;
     }
 }

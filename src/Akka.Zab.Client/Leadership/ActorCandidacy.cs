@@ -1,0 +1,135 @@
+using Akka.Actor;
+using Akka.Event;
+using Akka.Zab.Client.Actors;
+using Akka.Zab.Client.Recipes;
+
+namespace Akka.Zab.Client.Leadership;
+
+/// <summary>
+/// The candidacy of one actor through <see cref="ZabLeadership"/>. Each call of <c>Start</c> has a number and an
+/// election actor, and the latest call controls the candidacy.
+/// </summary>
+internal sealed class ActorCandidacy
+{
+    private readonly Lock _lock = new();
+    private readonly TaskCompletionSource _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly ExtendedActorSystem _system;
+    private readonly Candidacy _candidacy;
+    private CancellationTokenSource? _standing;
+    private Task _running = Task.CompletedTask;
+    private BecomeLeader? _leading, _unconfirmed;
+    private int _call;
+
+    public ActorCandidacy(ExtendedActorSystem system, ZabElection election, IActorRef candidate)
+    {
+        (_system, Path, Candidate) = (system, election.Path, candidate);
+        _candidacy = new Candidacy(election, Tell, Logging.GetLogger(system, typeof(ZabLeadership)));
+    }
+
+    public string Path { get; }
+
+    public IActorRef Candidate { get; }
+
+    /// <summary>The election actor of the latest call.</summary>
+    public IActorRef Actor { get; private set; } = ActorRefs.Nobody;
+
+    public bool HasLeft { get; private set; }
+
+    /// <summary>Starts an election actor, which replaces the earlier one. False if the candidacy is over.</summary>
+    public bool TryStart(IActorRef? parent)
+    {
+        lock (_lock)
+        {
+            if (HasLeft) return false;
+            var (earlier, call) = (Actor, _call + 1);
+            var props = Props.Create(() => new LeadershipActor(this, call, parent)).WithDeploy(Deploy.Local);
+            (Actor, _call) = (_system.SystemActorOf(props, $"zab-leadership-{Guid.NewGuid():N}"), call);
+            _unconfirmed = _leading;
+            earlier.Tell(new LeadershipActor.Notice.Retired());
+            if (call == 1) ShutdownDelay.Of(_system).AddDrain(WhenReleased, _released.Task);
+            Stand(call);
+            return true;
+        }
+    }
+
+    /// <summary>Announces the term that was running at the latest call, unless it has ended since.</summary>
+    public void Confirm()
+    {
+        lock (_lock)
+        {
+            if (_unconfirmed is not null) Tell(_unconfirmed);
+        }
+    }
+
+    /// <summary>Ends and begins the current term for the candidate only, whose actors have lost their state.</summary>
+    public void RestartTerm(int call)
+    {
+        lock (_lock)
+        {
+            if (call != _call || _leading is not { } term) return;
+            Tell(new LostLeadership(Path, term.FencingToken));
+            Tell(term);
+        }
+    }
+
+    public void Stand(int call)
+    {
+        lock (_lock)
+        {
+            if (call != _call || HasLeft || _standing is not null) return;
+            var (previous, standing) = (_running, _standing = new CancellationTokenSource());
+            _running = Task.Run(async () =>
+            {
+                await previous.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                if (await _candidacy.RunAsync(standing.Token).ConfigureAwait(false) is { } over) Leave(null, over);
+            });
+        }
+    }
+
+    /// <summary>Steps down. If a later call has overtaken the request, the candidate then rejoins.</summary>
+    public void Resign(int call)
+    {
+        CancellationTokenSource? standing;
+        lock (_lock)
+        {
+            (standing, _standing) = (_standing, null);
+            if (call != _call && standing is not null) Stand(_call);
+        }
+        standing?.Cancel();
+    }
+
+    /// <summary>Ends the candidacy. Returns false if a later call controls it.</summary>
+    /// <param name="call">The call that asks; null for any.</param>
+    /// <param name="over">The last message to the candidate, if it did not ask to leave.</param>
+    public bool Leave(int? call, LeadershipOver? over = null)
+    {
+        lock (_lock)
+        {
+            if (HasLeft || (call ?? _call) != _call) return HasLeft;
+            HasLeft = true;
+        }
+        Resign(_call);
+        if (over is not null) Tell(over);
+        Actor.Tell(new LeadershipActor.Notice.Retired());
+        ReleaseAsync().Forget();
+        return true;
+
+        async Task ReleaseAsync()
+        {
+            await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _released.SetResult();
+        }
+    }
+
+    // System actors are still running when a shutdown waits for releases.
+    private Task WhenReleased() => HasLeft || Candidate.IsUserActor() ? _released.Task : Task.CompletedTask;
+
+    private void Tell(object message)
+    {
+        lock (_lock)
+        {
+            (_leading, _unconfirmed) = (message as BecomeLeader, null);
+            Candidate.Tell(message, Actor);
+        }
+    }
+}
