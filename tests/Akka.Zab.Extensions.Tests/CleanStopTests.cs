@@ -3,6 +3,7 @@ using Akka.Hosting;
 using Akka.Remote.Hosting;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
+using Akka.Zab.Extensions.Tests.Messages;
 using Akka.Zab.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -33,7 +34,7 @@ public sealed class CleanStopTests : IDisposable
     [InlineData(false, true, Stop.ActorSystem)]
     public async Task A_standalone_member_restarts_with_nothing_held(bool usesAkkaHosting, bool isMemberFirst, Stop stop)
     {
-        using (var host = Application(AddMember, isMemberFirst))
+        using (var host = Application(services => AddMember(services, usesAkkaHosting), isMemberFirst))
         {
             await host.StartAsync();
             await HoldAsync(host);
@@ -41,17 +42,11 @@ public sealed class CleanStopTests : IDisposable
         }
 
         var builder = OneServer.Builder();
-        AddMember(builder.Services);
+        AddMember(builder.Services, usesAkkaHosting);
         using var next = builder.Build();
         await next.StartAsync();
         await AssertNothingIsHeldAsync(next);
         await next.StopAsync();
-
-        void AddMember(IServiceCollection services)
-        {
-            if (usesAkkaHosting) services.AddAkka("orders", akka => Quiet(akka).WithZabMember(member => member.DataFolder = _data.FullName));
-            else services.AddZabMember($"akka {{ loglevel = WARNING, zab.data-dir = {HoconString(_data.FullName)} }}");
-        }
     }
 
     [Fact]
@@ -84,6 +79,37 @@ public sealed class CleanStopTests : IDisposable
             }));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Actors_have_the_hosts_session_until_they_have_stopped(bool usesAkkaHosting)
+    {
+        var builder = OneServer.Builder();
+        AddMember(builder.Services, usesAkkaHosting);
+        builder.Services.AddZabClient();
+        using (var host = builder.Build())
+        {
+            await host.StartAsync();
+            var clients = host.Services.GetRequiredService<IZabClientProvider>();
+            var use = ActorUses.All["leadership, context, sessions"] with
+            {
+                End = static tools => tools.Zab.CreateAsync("/saved", []),
+            };
+            var tools = new ActorTools(ActorRefs.Nobody, await clients.GetAsync(), clients.GetAsync, "/leader", 0);
+            await new ContractActor(SystemOf(host), use, tools).BegunAsync();
+            await host.StopAsync();
+        }
+
+        builder = OneServer.Builder();
+        AddMember(builder.Services, usesAkkaHosting);
+        using var next = builder.Build();
+        await next.StartAsync();
+        await AssertNothingIsHeldAsync(next);
+        await using (var zab = await ZabClient.ConnectAsync(SystemOf(next)))
+            Assert.NotNull(await zab.ExistsAsync("/saved"));
+        await next.StopAsync();
+    }
+
     [Fact]
     public async Task The_host_decides_when_the_actor_system_stops()
     {
@@ -93,6 +119,13 @@ public sealed class CleanStopTests : IDisposable
         await host.StartAsync();
         Assert.False(SystemOf(host).Settings.Config.GetBoolean("akka.coordinated-shutdown.run-by-clr-shutdown-hook"));
         await host.StopAsync();
+    }
+
+    private void AddMember(IServiceCollection services, bool usesAkkaHosting)
+    {
+        var data = _data.FullName;
+        if (usesAkkaHosting) services.AddAkka("orders", akka => Quiet(akka).WithZabMember(m => m.DataFolder = data));
+        else services.AddZabMember($"akka {{ loglevel = WARNING, zab.data-dir = {HoconString(data)} }}");
     }
 
     private static IHost Application(Action<IServiceCollection> addMember, bool isMemberFirst)
