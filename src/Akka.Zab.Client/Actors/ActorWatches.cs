@@ -26,7 +26,7 @@ internal sealed class ActorWatches(IActorRef self, Action<IActorRef> monitor)
     {
         monitor(subscriber);
         _subscribers.Add(subscriber);
-        subscriber.Tell(new ConnectionStateChanged(_state), self);
+        Outbox.Tell(subscriber, new ConnectionStateChanged(_state), self);
     }
 
     public void Unsubscribe(IActorRef subscriber) => _subscribers.Remove(subscriber);
@@ -64,7 +64,7 @@ internal sealed class ActorWatches(IActorRef self, Action<IActorRef> monitor)
     {
         if (state == _state) return;
         _state = state;
-        foreach (var subscriber in _subscribers) subscriber.Tell(new ConnectionStateChanged(state), self);
+        foreach (var subscriber in _subscribers) Outbox.Tell(subscriber, new ConnectionStateChanged(state), self);
         if (state is ConnectionState.Connected or ConnectionState.ConnectedReadOnly)
             ReportMissed(All.Where(static watch => watch is { IsPersistent: true, IsConfirmed: true }));
     }
@@ -111,7 +111,7 @@ internal sealed class ActorWatches(IActorRef self, Action<IActorRef> monitor)
                 if (Triggers(fired, path, type)) triggered.AddRange(_byTarget[(path, type)]);
             if (path.Length <= 1) break;
         }
-        foreach (var recipient in Recipients(triggered)) recipient.Tell(fired, self);
+        foreach (var recipient in Recipients(triggered)) Outbox.Tell(recipient, fired, self);
         Remove(triggered.Where(static watch => !watch.IsPersistent));
     }
 
@@ -140,7 +140,8 @@ internal sealed class ActorWatches(IActorRef self, Action<IActorRef> monitor)
     private void ReportMissed(IEnumerable<Watch> watches)
     {
         foreach (var atPath in watches.GroupBy(static watch => watch.Path))
-            foreach (var recipient in Recipients(atPath)) recipient.Tell(new WatchEventsMissed(atPath.Key), self);
+            foreach (var recipient in Recipients(atPath))
+                Outbox.Tell(recipient, new WatchEventsMissed(atPath.Key), self);
     }
 
     private List<Watch> Find(string path, WatchType type, IActorRef sender)

@@ -30,7 +30,7 @@ internal static class Answers
         else if (answer is Status.Failure && VerifyingCellOf(recipient) is { } cell)
             cell.Dispatcher.Dispatch(cell, new Envelope(answer, from));
         else
-            recipient.Tell(answer, from);
+            Outbox.Tell(recipient, answer, from);
     }
 
     /// <summary>Adds the id of a <see cref="CorrelatedRequest"/>, if there is one, to the request's answer.</summary>

@@ -34,7 +34,7 @@ internal sealed class ElectionClaim(ClaimContext context, JoinElection request, 
         lock (_lock)
         {
             (_leading, _isOver) = (message as BecomeLeader, message is LeadershipOver);
-            request.Candidate.Tell(message, Context.Self);
+            Outbox.Tell(request.Candidate, message, Context.Self);
         }
     }
 }

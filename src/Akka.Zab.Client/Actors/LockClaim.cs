@@ -98,7 +98,8 @@ internal sealed class LockClaim(ClaimContext context, AcquireLock request, IActo
         lock (_lock)
         {
             _isOver = true;
-            if (isLoss && _acquired is not null) request.Owner.Tell(new LockLost(request.Path, _acquired.FencingToken), Context.Self);
+            if (isLoss && _acquired is not null)
+                Outbox.Tell(request.Owner, new LockLost(request.Path, _acquired.FencingToken), Context.Self);
         }
     }
 }

@@ -129,7 +129,7 @@ internal sealed class ActorCandidacy
         lock (_lock)
         {
             (_leading, _unconfirmed) = (message as BecomeLeader, null);
-            Candidate.Tell(message, Actor);
+            Outbox.Tell(Candidate, message, Actor);
         }
     }
 }

@@ -159,6 +159,34 @@ public sealed class ClientActorTests(OneServer server) : MessageTest(server), IC
     }
 
     [Fact]
+    public async Task A_full_mailbox_delays_no_other_actor_and_keeps_its_order()
+    {
+        using var system = ActorSystem.Create("app", """
+            full { mailbox-type = "Akka.Dispatch.BoundedMailbox", mailbox-capacity = 1, mailbox-push-timeout-time = 9m }
+            """);
+        var (zab, other, copy) = (ZabClientActor.Start(system, Servers), new Probe(system), new Probe(system));
+        var mayRead = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var busy = system.ActorOf(Props.Create(() => new Busy(mayRead.Task, copy.Ref)).WithMailbox("full"));
+        try
+        {
+            zab.Tell(new AddWatch("/", AddWatchMode.PersistentRecursive), busy);
+            for (var i = 0; i < 3; i++) zab.Tell(NewZnode($"/{i}"), busy);
+            await other.AskAsync<LockAcquired>(zab, new AcquireLock("/lock", other.Ref));
+            await other.AskAsync<SyncReply>(zab, new Sync("/"));
+        }
+        finally
+        {
+            mayRead.SetResult();
+        }
+
+        await copy.NextAsync<DoneReply>();
+        var messages = new List<object>();
+        while (messages.OfType<CreatedReply>().Count() < 3) messages.Add(await copy.NextAsync());
+        foreach (var reply in messages.OfType<CreatedReply>())
+            Assert.Contains(messages[..messages.IndexOf(reply)], seen => (seen as WatchEvent)?.Path == reply.Path);
+    }
+
+    [Fact]
     public async Task Leadership_passes_on_when_the_leader_leaves_or_stops()
     {
         var (zab, first, second) = (ZabClientActor.Start(Sys, Servers), new Probe(Sys), new Probe(Sys));
@@ -185,5 +213,14 @@ public sealed class ClientActorTests(OneServer server) : MessageTest(server), IC
 
         await holder.NextAsync<LockLost>();
         await OneServer.UntilAsync(async () => await Other.ExistsAsync("/mine") is null);
+    }
+
+    private sealed class Busy : ReceiveActor
+    {
+        public Busy(Task mayRead, IActorRef copy) => ReceiveAnyAsync(async message =>
+        {
+            await mayRead;
+            copy.Tell(message);
+        });
     }
 }
