@@ -109,6 +109,28 @@ public class CallerMemoryTests(OneServer server) : IClassFixture<OneServer>
         Assert.Equal([Anyone], (await zab.GetAclAsync("/a")).Acl);
     }
 
+    [Fact]
+    public async Task A_client_actor_logs_in_to_its_next_session_with_cleared_passwords()
+    {
+        var (first, second) = ("ann:a"u8.ToArray(), "ben:b"u8.ToArray());
+        var options = new ZabClientOptions { Credentials = [new AddAuth("digest", first)] };
+        var zab = ZabClientActor.Start(server.System, await server.RootAsync(), options);
+        await zab.Ask<DoneReply>(new AddAuth("digest", second), OneServer.Patience);
+        var created = await zab.Ask<CreatedReply>(
+            new Create("/a", [], Acl.Open, CreateMode.Ephemeral), OneServer.Patience);
+        var states = new Recipient(server.System);
+        await zab.Ask<DoneReply>(new SubscribeToSession(states.Ref), OneServer.Patience);
+
+        (first[0], second[0]) = ((byte)'x', (byte)'x');
+        await server.Ensemble.ExpireSessionAsync(created.Stat.EphemeralOwner);
+        await OneServer.UntilAsync(
+            async () => (await states.NextAsync<ConnectionStateChanged>()).State == ConnectionState.Expired);
+
+        var identities = (await zab.Ask<WhoAmIReply>(new WhoAmI(), OneServer.Patience)).Identities;
+        Assert.Equal(["ann", "ben"], identities.Where(who => who.Scheme == "digest").Select(who => who.Id).Order());
+        server.System.Stop(zab);
+    }
+
     // Recipes let such a create continue after their own call was cancelled.
     [Fact]
     public async Task A_create_with_parents_uses_the_arguments_of_its_start()

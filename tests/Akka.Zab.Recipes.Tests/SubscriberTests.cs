@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Zab.Client;
+using Akka.Zab.Client.Actors;
 using Akka.Zab.Client.Recipes;
 
 namespace Akka.Zab.Recipes.Tests;
@@ -98,6 +99,31 @@ public sealed class SubscriberTests(SubscriberTests.Server server) : IClassFixtu
         {
             cell.Resume();
         }
+    }
+
+    [Fact]
+    public async Task A_full_mailbox_delays_no_other_user_of_the_client_actor()
+    {
+        await using var zab = await ConnectAsync(Via.Wire);
+        var clientActor = ZabClientActor.Start(server.System, server.Address + zab.ChrootPath);
+        var (busy, owner) = (new Recipient(server.System, _idle.Task), new Recipient(server.System));
+        clientActor.Tell(new AcquireLock("/m", owner.Ref), owner.Ref);
+        var acquired = await owner.NextAsync<LockAcquired>();
+        clientActor.Tell(new AddWatch("/", AddWatchMode.Persistent), busy.Ref);
+
+        for (var i = 0; i < 5; i++) clientActor.Tell(new SetData("/", []), busy.Ref);
+        await clientActor.Ask<SyncReply>(new Sync("/"), OneServer.Patience);
+        await zab.DeleteAsync(acquired.LockNode);
+
+        await owner.NextAsync<LockLost>();
+        _idle.SetResult();
+        await busy.NextAsync<DoneReply>();
+        for (var version = 1; version <= 5; version++)
+        {
+            await busy.NextAsync<WatchEvent>();
+            Assert.Equal(version, (await busy.NextAsync<StatReply>()).Stat.Version);
+        }
+        server.System.Stop(clientActor);
     }
 
     private async Task<ZabClient> ConnectAsync(Via via) => via == Via.Wire

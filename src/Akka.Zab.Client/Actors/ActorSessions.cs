@@ -33,7 +33,7 @@ internal sealed class ActorSessions
 
     public void Remember(AddAuth auth)
     {
-        if (!_credentials.Exists(auth.IsSame)) _credentials = _credentials.Add(auth);
+        if (!_credentials.Exists(auth.IsSame)) _credentials = _credentials.Add((AddAuth)MessageCopy.Of(auth));
     }
 
     public Task CloseAsync() => _isShared ? Task.CompletedTask : _sessions.DisposeAsync().AsTask();

@@ -97,7 +97,7 @@ public sealed class ZabClientActor
     {
         ArgumentNullException.ThrowIfNull(system);
         ArgumentNullException.ThrowIfNull(servers);
-        options?.Validate();
+        options = options?.Snapshot();
         if (!servers.Contains("://", StringComparison.Ordinal))
         {
             ConnectString.Parse(servers);
