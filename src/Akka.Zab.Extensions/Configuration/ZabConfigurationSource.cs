@@ -15,8 +15,9 @@ internal sealed class ZabConfigurationSource(ZabConfigurationOptions options) : 
         if (options.Path.Length == 0) throw Missing(nameof(options.Path), "the znode that the configuration is in");
         Paths.Check(options.Path);
         if (options.Connect is null) Client.Transport.ConnectString.Parse(options.ConnectionString!);
-        return new ZabConfigurationProvider(options, (onUnreachable, cancellation) => options.Connect?.Invoke(cancellation)
-            ?? ZabClient.ConnectAsync(options.ConnectionString!, ClientOptions() with { OnUnreachable = onUnreachable }, cancellation));
+        var client = options.Connect is null ? ClientOptions().Snapshot() : null;
+        return new ZabConfigurationProvider(options, (onUnreachable, token) => options.Connect?.Invoke(token)
+            ?? ZabClient.ConnectAsync(options.ConnectionString!, client! with { OnUnreachable = onUnreachable }, token));
     }
 
     /// <summary>With an end of the search before that of the waiting, so that what keeps it from ending well is known.</summary>
