@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Akka.Zab.Client;
 
 /// <summary>The answer to a <see cref="Request"/>.</summary>
@@ -67,6 +69,7 @@ public sealed record AclReply(IReadOnlyList<Acl> Acl, Stat Stat) : Reply
 /// <param name="Token">
 /// The server's token; null if the mechanism has none, or if SASL is not configured on the servers.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SaslReply(byte[]? Token) : Reply
 {
     /// <summary>Omits the token, so that it cannot end up in a log.</summary>

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Akka.Zab.Client;
 
 /// <summary>A request that a client sends within its session.</summary>
@@ -68,6 +70,7 @@ public sealed record GetAcl(string Path) : ReadRequest(Path);
 /// <param name="Data">Paths with a data watch.</param>
 /// <param name="Exist">Paths with a watch on creation.</param>
 /// <param name="Children">Paths with a watch on their children.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SetWatches(
     long SinceZxid, IReadOnlyList<string> Data, IReadOnlyList<string> Exist, IReadOnlyList<string> Children)
     : ReadRequest("/")
@@ -217,9 +220,11 @@ public sealed record Sync(string Path) : WriteRequest, IPathWrite
 }
 
 /// <summary>End the session; its ephemeral znodes are deleted. Answered by <see cref="DoneReply"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CloseSession : WriteRequest;
 
 /// <summary>Keeps the session alive. Answered by <see cref="DoneReply"/> after all earlier requests.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Ping : Request;
 
 /// <summary>
@@ -241,6 +246,7 @@ public sealed record AddAuth(string Scheme, byte[] Credentials) : Request
 /// <see cref="ZabClient"/> sends these automatically.
 /// </summary>
 /// <param name="Token">The mechanism's token; empty to start DIGEST-MD5.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SaslLogin(byte[] Token) : Request
 {
     /// <summary>Omits the token, so that it cannot end up in a log.</summary>
@@ -255,4 +261,5 @@ public sealed record WhoAmI : Request;
 /// request order.
 /// </summary>
 /// <param name="Error">The code to answer with.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Refused(ZabError Error) : Request;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Zab.Client.Codecs;
 
@@ -13,6 +14,7 @@ namespace Akka.Zab.Client;
 /// <param name="LastZxidSeen">
 /// The highest zxid that the client has seen; a server that is behind it refuses the connection.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Connect(long SessionId, byte[] Secret, int TimeoutMs, long LastZxidSeen) : IZabMessage
 {
     /// <summary>Whether the client accepts a read-only session on a server that has no leader.</summary>
@@ -39,6 +41,7 @@ public sealed record Connect(long SessionId, byte[] Secret, int TimeoutMs, long 
 /// <param name="Secret">The session password: 16 bytes.</param>
 /// <param name="TimeoutMs">The negotiated session timeout, in milliseconds.</param>
 /// <param name="Session">The actor to send requests to.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Connected(long SessionId, byte[] Secret, int TimeoutMs, IActorRef Session) : IZabMessage
 {
     /// <summary>
@@ -82,6 +85,7 @@ public sealed record Connected(long SessionId, byte[] Secret, int TimeoutMs, IAc
 }
 
 /// <summary>Why a server refused or disconnected a client.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum DisconnectReason
 {
     /// <summary>The server currently has no leader. Try another server, or retry later.</summary>
@@ -108,15 +112,18 @@ public enum DisconnectReason
 
 /// <summary>The reply to a <see cref="Connect"/> that was refused.</summary>
 /// <param name="Reason">The reason.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ConnectRefused(DisconnectReason Reason) : IZabMessage;
 
 /// <summary>A request with the number that its reply will carry.</summary>
 /// <param name="Xid">Chosen by the client; returned with the reply.</param>
 /// <param name="Operation">The request.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct NumberedRequest(int Xid, Request Operation);
 
 /// <summary>Requests of one client, in order. Sent to the session actor named in <see cref="Connected"/>.</summary>
 /// <param name="Requests">The requests; not empty. Do not change the array.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClientRequests(NumberedRequest[] Requests) : IZabMessage
 {
     /// <summary>That of <see cref="Connected"/>.</summary>
@@ -133,10 +140,12 @@ public sealed record ClientRequests(NumberedRequest[] Requests) : IZabMessage
 /// <param name="Xid">The request's number; -1 for an event.</param>
 /// <param name="Zxid">The last transaction that this server had applied.</param>
 /// <param name="Content">A <see cref="Reply"/>, or for xid -1 a <see cref="WatchEvent"/>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct ClientOutput(int Xid, long Zxid, IZabMessage Content);
 
 /// <summary>Replies in the order of their requests, with events between them. From the session to its client.</summary>
 /// <param name="Outputs">The replies and events; not empty. Do not change the array.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClientOutputs(ClientOutput[] Outputs) : IZabMessage
 {
     /// <summary>That of <see cref="Connected"/>.</summary>
@@ -151,6 +160,7 @@ public sealed record ClientOutputs(ClientOutput[] Outputs) : IZabMessage
 
 /// <summary>Sent to the client when the server ends the connection. The session may still be alive.</summary>
 /// <param name="Reason">The reason.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Disconnected(DisconnectReason Reason) : IZabMessage
 {
     /// <summary>That of <see cref="Connected"/>.</summary>
@@ -158,6 +168,7 @@ public sealed record Disconnected(DisconnectReason Reason) : IZabMessage
 }
 
 /// <summary>Sent by a client to disconnect. The session stays alive until its timeout.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Detach : IZabMessage
 {
     /// <summary>That of <see cref="Connected"/>.</summary>

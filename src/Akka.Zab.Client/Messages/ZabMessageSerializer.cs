@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Serialization;
@@ -11,6 +12,7 @@ namespace Akka.Zab.Client;
 /// own use of Hyperion.
 /// </summary>
 /// <param name="system">The actor system.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ZabMessageSerializer(ExtendedActorSystem system) : HyperionSerializer(system)
 {
     private readonly MessageRegistry _registry = ClientMessageRegistry.For(system);
