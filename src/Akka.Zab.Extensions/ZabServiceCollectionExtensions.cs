@@ -106,6 +106,9 @@ public static class ZabServiceCollectionExtensions
     {
         ArgumentNullException.ThrowIfNull(services);
         Akka.Zab.Client.Recipes.Paths.Check(path);
+        services.AddSingleton(new LeaderPath(path, client));
+        services.TryAddSingleton<LeaderStatus>();
+        services.TryAddSingleton<ILeaderStatus>(static all => all.GetRequiredService<LeaderStatus>());
         services.TryAddScoped<Leadership>();
         services.TryAddScoped<ILeadership>(static scope => scope.GetRequiredService<Leadership>());
         services.TryAddScoped<T>();

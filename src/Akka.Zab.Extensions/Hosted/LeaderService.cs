@@ -12,6 +12,8 @@ internal sealed partial class LeaderService<T>(string path, string id, IServiceP
         services.GetRequiredService<ILogger<LeaderService<T>>>(), services.GetRequiredService<WebServerDrain>())
     where T : class, IHostedService
 {
+    private readonly LeaderStatus _status = services.GetRequiredService<LeaderStatus>();
+    private readonly LeaderPath _election = new(path, client);
     private bool _serviceFailed;
 
     protected override Task RunAsync(CancellationToken stopping) => Sessions.RepeatAsync(
@@ -24,6 +26,7 @@ internal sealed partial class LeaderService<T>(string path, string id, IServiceP
     private async Task LeadAsync(Hold lead, CancellationToken stop)
     {
         Retries.Reset();
+        _status.Elected(_election, lead);
         Leads(Log, Work.Path, lead.FencingToken);
         try
         {
