@@ -1,4 +1,5 @@
 using Akka.Zab.Client.Recipes;
+using Akka.Zab.Client.Transport;
 
 namespace Akka.Zab.Client;
 
@@ -7,10 +8,23 @@ namespace Akka.Zab.Client;
 /// class returns the current client, and opens a new session when the previous one has ended.
 /// </summary>
 /// <remarks>
+/// <para>
 /// Get the client each time you need it, and keep it only as long as you hold something in its session. Do not dispose
 /// it; it is disposed when its session ends or with this object. A session also ends when no server was reachable for
 /// the session timeout (<see cref="ZabClientOptions.ExpireSessionLocally"/>); the next one is then opened as soon as a
 /// server responds.
+/// </para>
+/// <para>
+/// A recipe that is created from this object, or from a host's <c>IZabClientProvider.GetAsync</c>, lasts as long as
+/// it. A hold is lost with its session. Waits, streams and reads continue in the next session instead of throwing
+/// <see cref="SessionExpiredException"/>. Other calls still throw that, and are never repeated. Once this object is
+/// disposed, calls throw <see cref="ObjectDisposedException"/>.
+/// </para>
+/// <para>
+/// Without a session, a wait that has no timeout goes on. A lock's timeout allows at least 3 s for connecting. Other
+/// calls throw the connect function's exception, normally <see cref="OperationTimeoutException"/> after
+/// <see cref="ZabClientOptions.ConnectTimeout"/>.
+/// </para>
 /// </remarks>
 /// <param name="connect">
 /// Opens a session, such as <c>cancellation => ZabClient.ConnectAsync("host1:2181,host2:2181", null, cancellation)</c>.
@@ -23,6 +37,15 @@ public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect
     private ZabClient? _client;
     private Task<ZabClient>? _connecting;
     private Task? _closed;
+
+    /// <summary>Creates sessions over ZooKeeper's protocol. The first is opened when it is needed.</summary>
+    /// <param name="connectString">A connect string, such as <c>host1:2181,host2:2181,host3:2181/app</c>.</param>
+    /// <param name="options">The options of each session; null for the defaults.</param>
+    /// <exception cref="ArgumentException">The connect string is malformed, or an option is invalid.</exception>
+    public ZabSessions(string connectString, ZabClientOptions? options = null)
+        : this(Connector(connectString, options?.Snapshot()))
+    {
+    }
 
     /// <summary>The current client; null before the first connection and between sessions.</summary>
     public ZabClient? Current
@@ -85,6 +108,12 @@ public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect
             if (state is ConnectionState.Expired or ConnectionState.Closed) return;
     }
 
+    private static Func<CancellationToken, Task<ZabClient>> Connector(string connectString, ZabClientOptions? options)
+    {
+        ConnectString.Parse(connectString);
+        return token => ZabClient.ConnectAsync(connectString, options, token);
+    }
+
     private async Task<ZabClient> ConnectAsync()
     {
         try
@@ -106,6 +135,9 @@ public sealed class ZabSessions(Func<CancellationToken, Task<ZabClient>> connect
                 // Disposal cancelled the attempt, not a caller's token, so callers must not see a cancellation.
                 ObjectDisposedException.ThrowIf(e is OperationCanceledException && _closed is not null, this);
             }
+            // Recipes take this exception for the end of their sessions, which another object's disposal is not.
+            if (e is ObjectDisposedException disposed && disposed.ObjectName != GetType().FullName)
+                throw new InvalidOperationException($"The connect function has failed: {e.Message}", e);
             throw;
         }
     }

@@ -31,6 +31,43 @@ public class HostedServiceTests(DenyOpenServer server)
     }
 
     [Fact]
+    public async Task The_leader_status_follows_the_hold()
+    {
+        var root = await server.RootAsync();
+        var journal = new Journal();
+        using var first = await LeadingAsync(root, "first", journal);
+        await OneServer.UntilAsync(() => journal.Entries.Length == 1);
+        using var second = await LeadingAsync(root, "second", journal);
+        var one = first.Services.GetRequiredService<ILeaderStatus>();
+        var two = second.Services.GetRequiredService<ILeaderStatus>();
+        Assert.Equal((true, false), (one.HasLeadership("/leader"), two.HasLeadership("/leader")));
+        Assert.Throws<ArgumentException>(() => one.HasLeadership("/leeder"));
+
+        // The lease ends before any callback runs, so a flag that a callback clears would still be set.
+        var zab = await first.Services.GetRequiredService<IZabClientProvider>().GetAsync();
+        zab.Hub.Lease.End();
+        Assert.False(one.HasLeadership("/leader"));
+
+        await first.StopAsync();
+        await OneServer.UntilAsync(() => two.HasLeadership("/leader"));
+        await second.StopAsync();
+        Assert.False(two.HasLeadership("/leader"));
+    }
+
+    [Fact]
+    public async Task A_recipe_from_the_hosts_provider_outlasts_a_session()
+    {
+        using var host = await LeadingAsync(await server.RootAsync(), "a", new Journal());
+        var counter = new ZabCounter(host.Services.GetRequiredService<IZabClientProvider>().GetAsync, "/counter");
+        await counter.AddAsync();
+
+        await LoseSessionAsync(host);
+
+        Assert.Equal(2, await counter.AddAsync());
+        await host.StopAsync();
+    }
+
+    [Fact]
     public async Task A_service_whose_lead_is_lost_stops_and_is_made_anew_for_the_next_lead()
     {
         var root = await server.RootAsync();

@@ -95,7 +95,7 @@ public sealed class LockTests(DenyOpenServer server) : IAsyncLifetime
     {
         var attempts = 0;
         var orders = new ZabLock(
-            "orders", Sessions(), TimeProvider.System,
+            "orders", Sessions(TimeProvider.System),
             (zab, timeout, cancellation) => attempts++ == 0
                 ? throw new SessionExpiredException(null)
                 : new ZabMutex(zab, "/m").TryAcquireAsync(timeout, cancellation));
@@ -109,7 +109,7 @@ public sealed class LockTests(DenyOpenServer server) : IAsyncLifetime
     {
         var time = new FakeTimeProvider();
         var timeouts = new List<double>();
-        var orders = new ZabLock("orders", Sessions(), time, (_, timeout, _) =>
+        var orders = new ZabLock("orders", Sessions(time), (_, timeout, _) =>
         {
             timeouts.Add(timeout.TotalSeconds);
             time.Advance(TimeSpan.FromSeconds(40));
@@ -158,9 +158,9 @@ public sealed class LockTests(DenyOpenServer server) : IAsyncLifetime
         Assert.All(paths, path => Assert.DoesNotContain("/.", path, StringComparison.Ordinal));
     }
 
-    private LockSessions Sessions()
+    private LockSessions Sessions(TimeProvider time)
     {
         var clients = _host.Services.GetRequiredKeyedService<ZabClientProvider>("");
-        return new LockSessions(clients, clients.Monitor, OneServer.Patience, TimeProvider.System);
+        return new LockSessions(clients, clients.Monitor, OneServer.Patience, time);
     }
 }

@@ -88,6 +88,18 @@ public sealed partial class BackgroundFailureTests(Ensembles ensembles)
     }
 
     [Fact]
+    public async Task A_disposed_object_of_the_connect_function_does_not_end_a_wait()
+    {
+        var connects = 0;
+        await using var sessions = new ZabSessions(
+            _ => ++connects == 1 ? throw new ObjectDisposedException("vault") : Client(Via.Wire));
+
+        await using var lead = await new ZabElection(sessions, "/e", "a").LeadAsync(Patient);
+
+        Assert.Equal(2, connects);
+    }
+
+    [Fact]
     public async Task A_malformed_connection_string_and_refused_credentials_end_a_wait()
     {
         await using var malformed = new ZabSessions(static token => ZabClient.ConnectAsync("host:port", null, token));

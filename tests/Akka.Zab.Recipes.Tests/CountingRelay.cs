@@ -27,6 +27,9 @@ internal sealed class CountingRelay : IDisposable
     /// <summary>Receives the number of each request before it is forwarded.</summary>
     public Action<long>? OnRequest { get; set; }
 
+    /// <summary>The number of a request from which on its connection delivers nothing to the client.</summary>
+    public long? DropsRepliesFrom { get; set; }
+
     public void Dispose() => _listener.Dispose();
 
     private async Task AcceptAsync(IPEndPoint server)
@@ -40,16 +43,17 @@ internal sealed class CountingRelay : IDisposable
         using var server = new TcpClient();
         client.NoDelay = server.NoDelay = true;
         await server.ConnectAsync(address);
-        CountRequestsAsync(client.GetStream(), server.GetStream()).Forget();
+        var isDropping = false;
+        CountRequestsAsync(client.GetStream(), server.GetStream(), () => Volatile.Write(ref isDropping, true)).Forget();
         var buffer = new byte[64 * 1024];
         while (await server.GetStream().ReadAsync(buffer) is > 0 and var count)
         {
             Interlocked.Add(ref _bytes, count);
-            await client.GetStream().WriteAsync(buffer.AsMemory(0, count));
+            if (!Volatile.Read(ref isDropping)) await client.GetStream().WriteAsync(buffer.AsMemory(0, count));
         }
     }
 
-    private async Task CountRequestsAsync(NetworkStream client, NetworkStream server)
+    private async Task CountRequestsAsync(NetworkStream client, NetworkStream server, Action dropReplies)
     {
         while (true)
         {
@@ -62,6 +66,7 @@ internal sealed class CountingRelay : IDisposable
             {
                 var number = Interlocked.Increment(ref _requests);
                 OnRequest?.Invoke(number);
+                if (number == DropsRepliesFrom) dropReplies();
             }
             await server.WriteAsync(frame);
         }

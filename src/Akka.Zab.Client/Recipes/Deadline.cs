@@ -29,7 +29,7 @@ internal sealed class Deadline : IDisposable
     public Deadline(TimeSpan timeout, TimeProvider time, WatchHub? hub, CancellationToken cancellationToken)
         : this(cancellationToken)
     {
-        if (timeout == Timeout.InfiniteTimeSpan || timeout == TimeSpan.MaxValue) return;
+        if (IsEndless(timeout)) return;
         _hub = hub;
         _remaining = timeout;
         _requests = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -47,6 +47,14 @@ internal sealed class Deadline : IDisposable
 
     /// <summary>True once the timeout has passed.</summary>
     public bool IsExpired => _isExpired;
+
+    public static bool IsEndless(TimeSpan timeout) =>
+        timeout == Timeout.InfiniteTimeSpan || timeout == TimeSpan.MaxValue;
+
+    /// <summary>Returns the result of an attempt, or throws if that is null.</summary>
+    public static async Task<T> RequireAsync<T>(Task<T?> attempt, string name, TimeSpan timeout) where T : class =>
+        await attempt.ConfigureAwait(false) ?? throw new TimeoutException(
+            $"The lock \"{name}\" could not be taken within {timeout:c}, because someone else holds it.");
 
     /// <summary>Runs an attempt that returns null if it finds another holder after the timeout.</summary>
     /// <exception cref="OperationTimeoutException">The timeout has passed, and no server is connected.</exception>

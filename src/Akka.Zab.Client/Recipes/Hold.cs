@@ -75,6 +75,9 @@ public class Hold : IAsyncDisposable
     /// </summary>
     public bool IsHeld => _disposed == 0 && !_lost.IsCancellationRequested && _zab.Hub.Lease.IsCertain;
 
+    /// <summary>The client of the session to which the hold belongs.</summary>
+    internal ZabClient Client => _zab;
+
     /// <summary>
     /// Releases the hold. While disconnected, waits for at most the session timeout, unless
     /// <see cref="ZabClientOptions.ExpireSessionLocally"/> is off. The znode is then deleted after the reconnect, or

@@ -6,14 +6,6 @@ internal static class Paths
 {
     public static string Child(string parent, string name) => parent.Length == 1 ? parent + name : $"{parent}/{name}";
 
-    /// <summary>Validates the client and the path of a recipe.</summary>
-    /// <exception cref="ArgumentException">The client is null, or the path is invalid.</exception>
-    public static string Check(ZabClient zab, string path)
-    {
-        ArgumentNullException.ThrowIfNull(zab);
-        return Check(path);
-    }
-
     /// <summary>An absolute path that a recipe may have for its own.</summary>
     /// <exception cref="ArgumentException">It is none.</exception>
     public static string Check(string path)

@@ -1,22 +1,37 @@
 namespace Akka.Zab.Client.Recipes;
 
+/// <summary>Acquires a lock in one session. Returns null if another client holds it after the timeout.</summary>
+internal delegate Task<Hold?> LockAttempt(ZabClient zab, Deadline deadline);
+
 /// <summary>
 /// The nested holds of a re-entrant mutex. Each hold admits one nested hold at a time, so a flow gets the lock again at once,
 /// while parallel child tasks take turns.
 /// </summary>
-/// <param name="zab">The client.</param>
-internal sealed class Reentry(ZabClient zab)
+internal sealed class Reentry
 {
     private readonly FlowLocal<Level> _current = new();
 
     /// <summary>Starts an acquisition. Not asynchronous, because the caller would not see a value set by such a method.</summary>
-    /// <returns>The attempt, given the function that acquires the lock from the servers.</returns>
-    public Func<Deadline, Task<Hold?>> Begin(Func<Deadline, Task<Hold?>> acquire)
+    /// <param name="take">Acquires the lock from the servers.</param>
+    /// <param name="run">Runs an attempt, and again in each further session.</param>
+    public Task<Hold?> Begin(LockAttempt take, Func<LockAttempt, Task<Hold?>> run)
     {
         var previous = _current.Value;
         while (previous is { IsOver: true }) previous = previous.Previous;
         var level = _current.Value = new Level(this, previous);
-        return deadline => EnterAsync(level, acquire, deadline);
+        return RunAsync();
+
+        async Task<Hold?> RunAsync()
+        {
+            try
+            {
+                return await run((zab, deadline) => EnterAsync(level, take, zab, deadline)).ConfigureAwait(false);
+            }
+            finally
+            {
+                if (level.Lock is null) level.IsOver = true;
+            }
+        }
     }
 
     /// <summary>Makes the calling flow the owner of a hold. Returns false if it is not one of this mutex.</summary>
@@ -27,24 +42,18 @@ internal sealed class Reentry(ZabClient zab)
         return true;
     }
 
-    private async Task<Hold?> EnterAsync(Level level, Func<Deadline, Task<Hold?>> acquire, Deadline deadline)
+    private static async Task<Hold?> EnterAsync(Level level, LockAttempt take, ZabClient zab, Deadline deadline)
     {
-        try
+        var parent = level.Previous;
+        while (parent is not null && !parent.TryRetain()) parent = parent.Previous;
+        if (parent is not null)
         {
-            var parent = level.Previous;
-            while (parent is not null && !parent.TryRetain()) parent = parent.Previous;
-            if (parent is not null)
-            {
-                if (!await parent.AdmitAsync(deadline).ConfigureAwait(false)) return null;
-                if (parent.Lock is { IsHeld: true } held) return new NestedHold(zab, held, level.Open(held, parent));
-                await deadline.FinishAsync(parent.DismissAsync()).ConfigureAwait(false);
-            }
-            return await acquire(deadline).ConfigureAwait(false) is { } hold ? new NestedHold(zab, hold, level.Open(hold, null)) : null;
+            if (!await parent.AdmitAsync(deadline).ConfigureAwait(false)) return null;
+            if (parent.Lock is { IsHeld: true } held) return new NestedHold(held, level.Open(held, parent));
+            await deadline.FinishAsync(parent.DismissAsync()).ConfigureAwait(false);
         }
-        finally
-        {
-            if (level.Lock is null) level.IsOver = true;
-        }
+        var hold = await take(zab, deadline).ConfigureAwait(false);
+        return hold is null ? null : new NestedHold(hold, level.Open(hold, null));
     }
 
     /// <summary>
@@ -126,7 +135,7 @@ internal sealed class Reentry(ZabClient zab)
         }
     }
 
-    private sealed class NestedHold(ZabClient zab, Hold outer, Level level) : Hold(zab, outer.Path, outer.FencingToken)
+    private sealed class NestedHold(Hold outer, Level level) : Hold(outer.Client, outer.Path, outer.FencingToken)
     {
         public Level Level => level;
 

@@ -5,14 +5,16 @@ namespace Akka.Zab.Client.Recipes;
 /// <summary>The sessions of a recipe: either one client's, or a series in which the recipe continues after an expiry.</summary>
 internal sealed class SessionSource
 {
+    // A connect function does not say that every server has failed. This is long enough to try a second server.
+    private static readonly TimeSpan MinConnectTime = TimeSpan.FromSeconds(3);
+
     private readonly Func<CancellationToken, ValueTask<ZabClient>> _clients;
-    private readonly ZabClient? _only;
     private volatile ZabClient? _latest;
 
     public SessionSource(ZabClient zab)
     {
         ArgumentNullException.ThrowIfNull(zab);
-        _only = _latest = zab;
+        Only = _latest = zab;
         _clients = _ => ValueTask.FromResult(zab);
     }
 
@@ -22,25 +24,51 @@ internal sealed class SessionSource
         _clients = clients;
     }
 
+    /// <summary>The client of a source that has a single session; otherwise null.</summary>
+    public ZabClient? Only { get; }
+
     /// <summary>True if another session follows one that has ended.</summary>
-    public bool Renews => _only is null;
+    public bool Renews => Only is null;
 
     /// <summary>Returns the current client, for a call that must not be repeated.</summary>
-    public ValueTask<ZabClient> GetAsync(CancellationToken cancellationToken) => _clients(cancellationToken);
+    public async ValueTask<ZabClient> GetAsync(CancellationToken cancellationToken) =>
+        _latest = await _clients(cancellationToken).ConfigureAwait(false);
 
     /// <summary>Logs a failure that no caller sees.</summary>
     public void Warn(string text) => RecipeLog.Warn(_latest, text);
 
     /// <summary>Keeps a single client's session through outages, until the result is disposed.</summary>
-    public IDisposable? Use() => _only?.Hub.Outage.Use();
+    public IDisposable? Use() => Only?.Hub.Outage.Use();
 
     /// <summary>Waits for a recipe's first load, which an outage ends like a call.</summary>
     public Task WaitForLoadAsync(Task loaded, string path, CancellationToken cancellationToken) =>
-        _only?.WaitForAsync(loaded, path, cancellationToken) ?? loaded.WaitAsync(cancellationToken);
+        Only?.WaitForAsync(loaded, path, cancellationToken) ?? loaded.WaitAsync(cancellationToken);
 
     /// <summary>Runs a call, and again in the next session if the session ends. Fails if no session can be opened.</summary>
     public Task<T> RunAsync<T>(Func<ZabClient, Task<T>> call, CancellationToken cancellationToken) =>
-        RetryAsync(call, new RetryPolicy(RetryScope.Expiry), cancellationToken);
+        Only is null ? RetryAsync(call, new RetryPolicy(RetryScope.Expiry), cancellationToken) : call(Only);
+
+    /// <summary>Runs a wait, and starts it again in each new session, however long an outage lasts.</summary>
+    public Task<T> WaitAsync<T>(Func<ZabClient, Task<T>> wait, CancellationToken cancellationToken) =>
+        Only is null ? RetryAsync(wait, new RetryPolicy(RetryScope.Transient), cancellationToken) : wait(Only);
+
+    /// <summary>Runs a wait for a lock within one timeout for all sessions. The attempt gets the time left.</summary>
+    /// <exception cref="OperationTimeoutException">The timeout has passed, and there is no session.</exception>
+    public Task<T> AcquireAsync<T>(
+        string path, TimeSpan timeout, TimeProvider time, Func<ZabClient, TimeSpan, Task<T>> attempt,
+        CancellationToken cancellationToken)
+    {
+        return Renews && !Deadline.IsEndless(timeout)
+            ? new TimedSessions(this, time, WhenUnreachableAsync).RunAsync(path, timeout, attempt, cancellationToken)
+            : WaitAsync(zab => attempt(zab, timeout), cancellationToken);
+
+        async Task<string> WhenUnreachableAsync(TimeSpan timeLeft, CancellationToken token)
+        {
+            await TimedSessions.DelayAsync(timeLeft > MinConnectTime ? timeLeft : MinConnectTime, time, token)
+                .ConfigureAwait(false);
+            return "";
+        }
+    }
 
     /// <summary>Repeats an attempt until it succeeds, or fails in a way that the policy does not retry.</summary>
     public Task<T> RetryAsync<T>(
@@ -159,7 +187,7 @@ internal sealed class SessionSource
             ZabClient? zab = null;
             try
             {
-                _latest = zab = await _clients(cancellationToken).ConfigureAwait(false);
+                zab = await GetAsync(cancellationToken).ConfigureAwait(false);
                 return await attempt(zab).ConfigureAwait(false);
             }
             catch (Exception e) when (e is not OperationCanceledException || !cancellationToken.IsCancellationRequested)

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
@@ -69,7 +68,6 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
     /// <exception cref="NoAuthException">The ACLs do not allow the client to read the znode.</exception>
     /// <exception cref="ObjectDisposedException">The sessions have been disposed.</exception>
     [OverloadResolutionPriority(-1)]
-    [SuppressMessage("ApiDesign", "RS0026", Justification = "The overloads differ in a required parameter.")]
     public static Task<ZabConfiguration<T>> StartAsync(
         Func<CancellationToken, ValueTask<ZabClient>> clients, string path, JsonTypeInfo<T> json,
         CancellationToken cancellationToken = default) =>
@@ -116,8 +114,7 @@ public sealed class ZabConfiguration<T> : IAsyncDisposable where T : class
     {
         ArgumentNullException.ThrowIfNull(change);
         T? changed = null;
-        var zab = await _source.GetAsync(cancellation).ConfigureAwait(false);
-        await new ZabValue(zab, _path).UpdateAsync(
+        await new ZabValue(_source, _path).UpdateAsync(
             data =>
             {
                 changed = change(Read(data));

@@ -1,18 +1,37 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text;
 
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>A counter shared by all clients.</summary>
 /// <remarks>In a container, it is kept like a <see cref="ZabValue"/>.</remarks>
-/// <param name="zab">The client.</param>
-/// <param name="path">
-/// The znode that stores the counter as decimal digits; created with 0 if missing, and never deleted.
-/// </param>
-/// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
-public sealed class ZabCounter(ZabClient zab, string path)
+public sealed class ZabCounter
 {
-    private readonly ZabValue _value = new(zab, path);
+    private readonly ZabValue _value;
+    private readonly string _path;
+
+    /// <summary>Creates a counter that ends with one session.</summary>
+    /// <param name="zab">The client.</param>
+    /// <param name="path">
+    /// The znode that stores the counter as decimal digits; created with 0 if missing, and never deleted.
+    /// </param>
+    /// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
+    public ZabCounter(ZabClient zab, string path)
+        : this(new SessionSource(zab), path)
+    {
+    }
+
+    /// <summary>Creates a counter that outlasts sessions, as <see cref="ZabSessions"/> describes.</summary>
+    /// <remarks>Pass a <see cref="ZabSessions"/>, or a host's <c>IZabClientProvider.GetAsync</c>.</remarks>
+    /// <inheritdoc cref="ZabCounter(ZabClient, string)"/>
+    [OverloadResolutionPriority(-1)]
+    public ZabCounter(Func<CancellationToken, ValueTask<ZabClient>> clients, string path)
+        : this(new SessionSource(clients), path)
+    {
+    }
+
+    private ZabCounter(SessionSource source, string path) => (_value, _path) = (new ZabValue(source, path), path);
 
     /// <summary>Reads the counter from the connected server.</summary>
     /// <param name="cancellation">Cancels the wait.</param>
@@ -52,6 +71,6 @@ public sealed class ZabCounter(ZabClient zab, string path)
         return long.TryParse(
             Encoding.ASCII.GetString(data), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
             ? number
-            : throw new InvalidDataException($"{path} does not hold a number.");
+            : throw new InvalidDataException($"{_path} does not hold a number.");
     }
 }

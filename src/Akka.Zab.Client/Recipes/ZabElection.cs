@@ -22,6 +22,7 @@ public sealed class ZabElection
     private readonly SessionSource _source;
     private readonly string _path;
     private readonly byte[] _id;
+    private volatile Hold? _lead;
 
     /// <summary>Creates a candidate for one session.</summary>
     /// <param name="zab">The client whose session holds the leadership.</param>
@@ -57,6 +58,12 @@ public sealed class ZabElection
         _id = Encoding.UTF8.GetBytes(id);
     }
 
+    /// <summary>
+    /// True if this object's candidate certainly leads right now, as <see cref="Hold.IsHeld"/> says. It sends nothing.
+    /// </summary>
+    /// <remarks>The process can be paused right after the answer, so this does not replace the fencing token.</remarks>
+    public bool HasLeadership => _lead?.IsHeld == true;
+
     internal string Path => _path;
 
     /// <summary>Joins the election and waits until this candidate leads. Dispose the result to step down.</summary>
@@ -70,9 +77,10 @@ public sealed class ZabElection
     public Task<Hold> LeadAsync(CancellationToken cancellation = default) =>
         JoinAsync(new RetryPolicy(RetryScope.Transient), cancellation);
 
-    private Task<Hold> JoinAsync(RetryPolicy policy, CancellationToken cancellation) =>
-        _source.RetryAsync(
-            zab => new ElectionQueue(zab.Persistent, _path).LeadAsync(_id, cancellation), policy, cancellation);
+    private async Task<Hold> JoinAsync(RetryPolicy policy, CancellationToken cancellation) =>
+        _lead = await _source.RetryAsync(
+            zab => new ElectionQueue(zab.Persistent, _path).LeadAsync(_id, cancellation), policy, cancellation)
+            .ConfigureAwait(false);
 
     /// <summary>
     /// Runs <paramref name="work"/> every time this client leads, until cancelled. When leadership is lost, the work is

@@ -10,14 +10,36 @@ namespace Akka.Zab.Client.Recipes;
 public sealed record GroupMember(string Name, byte[] Data, long FencingToken);
 
 /// <summary>Group membership: a client that joins is a member until it leaves or its session ends.</summary>
-/// <param name="zab">The client.</param>
-/// <param name="path">
-/// A znode used only by this group; created if missing, and deleted some time after its last use.
-/// </param>
-/// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
-public sealed class ZabGroup(ZabClient zab, string path)
+public sealed class ZabGroup
 {
-    private readonly string _path = Paths.Check(zab, path);
+    private readonly SessionSource _source;
+    private readonly string _path;
+
+    /// <summary>Creates a group that ends with one session.</summary>
+    /// <param name="zab">The client.</param>
+    /// <param name="path">
+    /// A znode used only by this group; created if missing, and deleted some time after its last use.
+    /// </param>
+    /// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
+    public ZabGroup(ZabClient zab, string path)
+        : this(new SessionSource(zab), path)
+    {
+    }
+
+    /// <summary>Creates a group that outlasts sessions, as <see cref="ZabSessions"/> describes.</summary>
+    /// <remarks>Pass a <see cref="ZabSessions"/>, or a host's <c>IZabClientProvider.GetAsync</c>.</remarks>
+    /// <inheritdoc cref="ZabGroup(ZabClient, string)"/>
+    [OverloadResolutionPriority(-1)]
+    public ZabGroup(Func<CancellationToken, ValueTask<ZabClient>> clients, string path)
+        : this(new SessionSource(clients), path)
+    {
+    }
+
+    internal ZabGroup(SessionSource source, string path)
+    {
+        _source = source;
+        _path = Paths.Check(path);
+    }
 
     /// <summary>Receives the names of unreadable members, which are left out unless no other is readable.</summary>
     internal Action<string>? OnUnreadable { get; init; }
@@ -37,12 +59,7 @@ public sealed class ZabGroup(ZabClient zab, string path)
     /// <exception cref="NoAuthException">The ACLs do not allow this client to join.</exception>
     /// <exception cref="ArgumentException">The name is not one component of a path.</exception>
     public Task<Hold> JoinAsync(string name, byte[]? data = null, CancellationToken cancellation = default) =>
-        MeasuredHold.WaitAsync(
-            zab, "group", _path, (Zab: zab, Path: Paths.Child(_path, Paths.CheckName(name)), Data: data ?? []),
-            static async Task<Hold> (joining, cancelled) =>
-                (await NameHold.TakeAsync(joining.Zab, joining.Path, joining.Data, cancelled).ConfigureAwait(false))
-                    .KeepThroughOutages(),
-            cancellation);
+        JoinAtAsync(Paths.Child(_path, Paths.CheckName(name)), data ?? [], cancellation);
 
     /// <summary>Updates a member's data.</summary>
     /// <param name="membership">The hold returned by <see cref="JoinAsync"/>.</param>
@@ -56,14 +73,40 @@ public sealed class ZabGroup(ZabClient zab, string path)
     public Task UpdateAsync(Hold membership, byte[] data, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(membership);
-        return new OwnedZnode(zab, membership.Path, membership.FencingToken).SetDataAsync(data, cancellation);
+        return new OwnedZnode(_source.Only ?? membership.Client, membership.Path, membership.FencingToken)
+            .SetDataAsync(data, cancellation);
     }
 
     /// <summary>The members, in ordinal order of their names.</summary>
     /// <param name="cancellation">Cancels the wait.</param>
     /// <exception cref="SessionExpiredException">The session has ended.</exception>
     /// <exception cref="NoAuthException">The ACLs do not allow this client to read the znode.</exception>
-    public async Task<IReadOnlyList<GroupMember>> GetMembersAsync(CancellationToken cancellation = default)
+    public Task<IReadOnlyList<GroupMember>> GetMembersAsync(CancellationToken cancellation = default) =>
+        _source.RunAsync(zab => ListAsync(zab, cancellation), cancellation);
+
+    /// <summary>
+    /// Yields the current members, then a new list whenever a member joins, leaves or updates its data.
+    /// </summary>
+    /// <remarks>
+    /// Each new session yields the members again. Servers do not report the changes of a member that this
+    /// client may not read.
+    /// </remarks>
+    /// <param name="cancellation">Ends the operation.</param>
+    /// <exception cref="SessionExpiredException">The session has ended.</exception>
+    /// <exception cref="NoAuthException">The ACLs do not allow this client to read the znode.</exception>
+    public IAsyncEnumerable<IReadOnlyList<GroupMember>> WatchAsync(CancellationToken cancellation = default) =>
+        _source.Only is { } zab ? FollowAsync(zab, cancellation) : _source.WatchAsync(FollowAsync, cancellation);
+
+    private async Task<Hold> JoinAtAsync(string member, byte[] data, CancellationToken cancellation)
+    {
+        var zab = await _source.GetAsync(cancellation).ConfigureAwait(false);
+        var hold = await MeasuredHold.WaitAsync(
+            zab, "group", _path, this, (_, token) => NameHold.TakeAsync(zab, member, data, token), cancellation)
+            .ConfigureAwait(false);
+        return hold.KeepThroughOutages();
+    }
+
+    private async Task<IReadOnlyList<GroupMember>> ListAsync(ZabClient zab, CancellationToken cancellation)
     {
         var list = await zab.Unordered.CallAsync(new GetChildren(_path), cancellation).ConfigureAwait(false);
         if (list is ErrorReply { Error: ZabError.NoNode }) return [];
@@ -73,17 +116,8 @@ public sealed class ZabGroup(ZabClient zab, string path)
             .OfType<GroupMember>()];
     }
 
-    /// <summary>
-    /// Yields the current members, then a new list whenever a member joins, leaves or updates its data.
-    /// </summary>
-    /// <remarks>
-    /// Servers do not report the changes of a member that this client may not read.
-    /// </remarks>
-    /// <param name="cancellation">Ends the operation.</param>
-    /// <exception cref="SessionExpiredException">The session has ended.</exception>
-    /// <exception cref="NoAuthException">The ACLs do not allow this client to read the znode.</exception>
-    public async IAsyncEnumerable<IReadOnlyList<GroupMember>> WatchAsync(
-        [EnumeratorCancellation] CancellationToken cancellation = default)
+    private async IAsyncEnumerable<IReadOnlyList<GroupMember>> FollowAsync(
+        ZabClient zab, [EnumeratorCancellation] CancellationToken cancellation)
     {
         using var children = new ChildWatch(zab.Persistent, _path);
         var members = new SortedDictionary<string, (GroupMember Member, long ModifiedZxid)>(StringComparer.Ordinal);

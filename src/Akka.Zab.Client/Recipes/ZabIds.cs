@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>
@@ -7,20 +9,45 @@ namespace Akka.Zab.Client.Recipes;
 /// The numbers also keep growing after <c>zab restore</c> and <c>zab begin</c>, which skip ahead. They then exceed 2^53, so
 /// keep them as 64-bit integers.
 /// </remarks>
-/// <param name="zab">The client.</param>
-/// <param name="path">
-/// A znode used only by this generator; created if missing. The ids are the zxids of its changes.
-/// </param>
-/// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
-public sealed class ZabIds(ZabClient zab, string path)
+public sealed class ZabIds
 {
-    private readonly string _path = Paths.Check(zab, path);
+    private readonly SessionSource _source;
+    private readonly string _path;
 
-    /// <summary>Returns the next id. A connection loss can only skip an id.</summary>
+    /// <summary>Creates a generator that ends with one session.</summary>
+    /// <param name="zab">The client.</param>
+    /// <param name="path">
+    /// A znode used only by this generator; created if missing. The ids are the zxids of its changes.
+    /// </param>
+    /// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
+    public ZabIds(ZabClient zab, string path)
+        : this(new SessionSource(zab), path)
+    {
+    }
+
+    /// <summary>Creates a generator that outlasts sessions, as <see cref="ZabSessions"/> describes.</summary>
+    /// <remarks>Pass a <see cref="ZabSessions"/>, or a host's <c>IZabClientProvider.GetAsync</c>.</remarks>
+    /// <inheritdoc cref="ZabIds(ZabClient, string)"/>
+    [OverloadResolutionPriority(-1)]
+    public ZabIds(Func<CancellationToken, ValueTask<ZabClient>> clients, string path)
+        : this(new SessionSource(clients), path)
+    {
+    }
+
+    private ZabIds(SessionSource source, string path)
+    {
+        _source = source;
+        _path = Paths.Check(path);
+    }
+
+    /// <summary>Returns the next id. A connection loss or a new session can only skip an id.</summary>
     /// <param name="cancellation">Cancels the wait.</param>
     /// <exception cref="SessionExpiredException">The session has ended.</exception>
     /// <exception cref="NoAuthException">The ACLs do not allow this client to generate ids.</exception>
-    public async Task<long> NextAsync(CancellationToken cancellation = default)
+    public Task<long> NextAsync(CancellationToken cancellation = default) =>
+        _source.RunAsync(zab => DrawAsync(zab, cancellation), cancellation);
+
+    private async Task<long> DrawAsync(ZabClient zab, CancellationToken cancellation)
     {
         while (true)
         {

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>
@@ -6,29 +8,44 @@ namespace Akka.Zab.Client.Recipes;
 /// </summary>
 /// <remarks>
 /// The locks are <see cref="ZabMutex"/> locks, so use that class to acquire just one. A client that acquires several of
-/// them individually can still cause a deadlock.
+/// them individually can still cause a deadlock. With <see cref="ZabSessions"/>, a wait starts again from the first
+/// lock if one that it has acquired is lost.
 /// </remarks>
 public sealed class ZabMultiLock
 {
-    private readonly ZabClient _zab;
-    private readonly string _paths;
-    private readonly List<ZabMutex> _locks;
+    private readonly SessionSource _source;
+    private readonly string[] _paths;
+    private readonly string _name;
     private readonly TimeProvider _time;
 
+    /// <summary>Creates a multi-lock that ends with one session.</summary>
     /// <param name="zab">The client whose session holds the locks.</param>
     /// <param name="paths">The znodes of the locks, at least one; duplicates are ignored.</param>
     /// <param name="time">The clock; null for the system clock.</param>
     /// <exception cref="ArgumentException">No path is given, or a path is not absolute or is the root.</exception>
     public ZabMultiLock(ZabClient zab, IEnumerable<string> paths, TimeProvider? time = null)
+        : this(new SessionSource(zab), paths, time)
     {
-        ArgumentNullException.ThrowIfNull(zab);
+    }
+
+    /// <summary>Creates a multi-lock that outlasts sessions, as <see cref="ZabSessions"/> describes.</summary>
+    /// <remarks>Pass a <see cref="ZabSessions"/>, or a host's <c>IZabClientProvider.GetAsync</c>.</remarks>
+    /// <inheritdoc cref="ZabMultiLock(ZabClient, IEnumerable{string}, TimeProvider?)"/>
+    [OverloadResolutionPriority(-1)]
+    public ZabMultiLock(
+        Func<CancellationToken, ValueTask<ZabClient>> clients, IEnumerable<string> paths, TimeProvider? time = null)
+        : this(new SessionSource(clients), paths, time)
+    {
+    }
+
+    private ZabMultiLock(SessionSource source, IEnumerable<string> paths, TimeProvider? time)
+    {
+        _source = source;
         ArgumentNullException.ThrowIfNull(paths);
+        _paths = [.. paths.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal).Select(Paths.Check)];
+        if (_paths.Length == 0) throw new ArgumentException("At least one lock is needed.", nameof(paths));
+        _name = string.Join(", ", _paths);
         _time = time ?? TimeProvider.System;
-        var ordered = paths.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal).ToList();
-        _zab = zab;
-        _paths = string.Join(", ", ordered);
-        _locks = ordered.ConvertAll(path => new ZabMutex(zab, path, time: _time));
-        if (_locks.Count == 0) throw new ArgumentException("At least one lock is needed.", nameof(paths));
     }
 
     /// <summary>Waits for all the locks.</summary>
@@ -63,28 +80,53 @@ public sealed class ZabMultiLock
     /// </exception>
     /// <exception cref="NoAuthException">The ACLs do not allow this client to create a lock node.</exception>
     public Task<MultiHold?> TryAcquireAsync(TimeSpan patience, CancellationToken cancellation = default) =>
-        Deadline.RunAsync(_zab, _paths, patience, _time, TakeAsync, cancellation);
+        _source.AcquireAsync(
+            _name, patience, _time,
+            (zab, left) => Deadline.RunAsync(zab, _name, left, _time, until => TakeAsync(zab, until), cancellation),
+            cancellation);
 
-    private async Task<MultiHold?> TakeAsync(Deadline deadline)
+    /// <summary>Waits for all the locks, for a limited time.</summary>
+    /// <param name="timeout">As for <see cref="TryAcquireAsync(TimeSpan, CancellationToken)"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
+    /// <exception cref="TimeoutException">Others held one until the timeout; nothing is held.</exception>
+    /// <exception cref="ZabException">
+    /// As for <see cref="TryAcquireAsync(TimeSpan, CancellationToken)"/>.
+    /// </exception>
+    public Task<MultiHold> AcquireAsync(TimeSpan timeout, CancellationToken cancellationToken = default) =>
+        Deadline.RequireAsync(TryAcquireAsync(timeout, cancellationToken), _name, timeout);
+
+    /// <summary>Acquires all the locks without waiting for others. Returns null if they hold one.</summary>
+    /// <param name="cancellationToken">Cancels the attempt.</param>
+    /// <exception cref="ZabException">
+    /// As for <see cref="TryAcquireAsync(TimeSpan, CancellationToken)"/>.
+    /// </exception>
+    public Task<MultiHold?> TryAcquireAsync(CancellationToken cancellationToken = default) =>
+        TryAcquireAsync(TimeSpan.Zero, cancellationToken);
+
+    private async Task<MultiHold?> TakeAsync(ZabClient zab, Deadline deadline)
     {
-        var holds = new List<Hold>(_locks.Count);
-        var isComplete = false;
-        try
+        while (true)
         {
-            foreach (var one in _locks)
+            var holds = new List<Hold>(_paths.Length);
+            MultiHold? all = null;
+            try
             {
-                if (await one.TakeAsync(deadline).ConfigureAwait(false) is not { } hold) return null;
-                holds.Add(hold);
+                foreach (var path in _paths)
+                {
+                    var hold = await ZabMutex.TakeAsync(zab, path, deadline).ConfigureAwait(false);
+                    if (hold is null) return null;
+                    holds.Add(hold);
+                }
+                // An earlier lock may have been lost while waiting for the later ones.
+                if (holds.Find(static hold => !hold.IsHeld) is not { } lost) return all = new MultiHold(holds);
+                if (_source.Renews) continue;
+                throw new NoNodeException(lost.Path).Because(
+                    "The lock was lost while the others were acquired. Nothing is held; try again.");
             }
-            // An earlier lock may have been lost while waiting for the later ones.
-            if (holds.Find(static hold => !hold.IsHeld) is { } lost)
-                throw new NoNodeException(lost.Path).Because("The lock was lost while the others were acquired. Nothing is held; try again.");
-            isComplete = true;
-            return new MultiHold(holds);
-        }
-        finally
-        {
-            if (!isComplete) await deadline.FinishAsync(MultiHold.ReleaseAsync(holds)).ConfigureAwait(false);
+            finally
+            {
+                if (all is null) await deadline.FinishAsync(MultiHold.ReleaseAsync(holds)).ConfigureAwait(false);
+            }
         }
     }
 }

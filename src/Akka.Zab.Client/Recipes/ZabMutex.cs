@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Zab.Client.Diagnostics;
 
 namespace Akka.Zab.Client.Recipes;
@@ -13,7 +14,8 @@ namespace Akka.Zab.Client.Recipes;
 /// </para>
 /// <para>
 /// With re-entrancy, child tasks of the holder get the lock one at a time, but run concurrently with the holder.
-/// Several calls from one flow count as nested, whichever tasks await them.
+/// Several calls from one flow count as nested, whichever tasks await them. A lost hold admits no nested one: such a
+/// call waits for the lock like any other, and gets a higher fencing token.
 /// </para>
 /// <para>
 /// Each message of an actor starts a new flow. Some dispatchers run on a thread or task that another flow has started.
@@ -22,11 +24,12 @@ namespace Akka.Zab.Client.Recipes;
 /// </remarks>
 public sealed class ZabMutex
 {
-    private readonly ZabClient _zab;
-    private readonly WaitingLine _line;
+    private readonly SessionSource _source;
+    private readonly string _path;
     private readonly TimeProvider _time;
     private readonly Reentry? _reentry;
 
+    /// <summary>Creates a mutex that ends with one session.</summary>
     /// <param name="zab">The client whose session holds the lock.</param>
     /// <param name="path">
     /// A znode used only by this lock, such as <c>/locks/orders</c>; created if missing, and deleted some time after
@@ -40,12 +43,27 @@ public sealed class ZabMutex
     /// <param name="time">The clock; null for the system clock.</param>
     /// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
     public ZabMutex(ZabClient zab, string path, bool reentrant = false, TimeProvider? time = null)
+        : this(new SessionSource(zab), path, reentrant, time)
     {
-        ArgumentNullException.ThrowIfNull(zab);
-        _zab = zab;
-        _line = new WaitingLine(zab, Paths.Check(path));
+    }
+
+    /// <summary>Creates a mutex that outlasts sessions, as <see cref="ZabSessions"/> describes.</summary>
+    /// <remarks>Pass a <see cref="ZabSessions"/>, or a host's <c>IZabClientProvider.GetAsync</c>.</remarks>
+    /// <inheritdoc cref="ZabMutex(ZabClient, string, bool, TimeProvider?)"/>
+    [OverloadResolutionPriority(-1)]
+    public ZabMutex(
+        Func<CancellationToken, ValueTask<ZabClient>> clients, string path, bool reentrant = false,
+        TimeProvider? time = null)
+        : this(new SessionSource(clients), path, reentrant, time)
+    {
+    }
+
+    private ZabMutex(SessionSource source, string path, bool reentrant, TimeProvider? time)
+    {
+        _source = source;
+        _path = Paths.Check(path);
         _time = time ?? TimeProvider.System;
-        _reentry = reentrant ? new Reentry(zab) : null;
+        _reentry = reentrant ? new Reentry() : null;
     }
 
     /// <summary>Waits for the lock.</summary>
@@ -75,8 +93,33 @@ public sealed class ZabMutex
     /// <exception cref="SessionExpiredException">The session has ended; nothing is held.</exception>
     /// <exception cref="NoNodeException">The lock node was deleted while waiting.</exception>
     /// <exception cref="NoAuthException">The ACLs do not allow this client to create a lock node.</exception>
-    public Task<Hold?> TryAcquireAsync(TimeSpan patience, CancellationToken cancellation = default) =>
-        Deadline.RunAsync(_zab, _line.Path, patience, _time, _reentry?.Begin(TakeAsync) ?? TakeAsync, cancellation);
+    public Task<Hold?> TryAcquireAsync(TimeSpan patience, CancellationToken cancellation = default)
+    {
+        return _reentry?.Begin(TakeAsync, RunAsync) ?? RunAsync(TakeAsync);
+
+        Task<Hold?> RunAsync(LockAttempt attempt) => _source.AcquireAsync(
+            _path, patience, _time,
+            (zab, left) => Deadline.RunAsync(zab, _path, left, _time, until => attempt(zab, until), cancellation),
+            cancellation);
+    }
+
+    /// <summary>Waits for the lock, for a limited time.</summary>
+    /// <param name="timeout">As for <see cref="TryAcquireAsync(TimeSpan, CancellationToken)"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
+    /// <exception cref="TimeoutException">Others held it until the timeout; nothing is held.</exception>
+    /// <exception cref="ZabException">
+    /// As for <see cref="TryAcquireAsync(TimeSpan, CancellationToken)"/>.
+    /// </exception>
+    public Task<Hold> AcquireAsync(TimeSpan timeout, CancellationToken cancellationToken = default) =>
+        Deadline.RequireAsync(TryAcquireAsync(timeout, cancellationToken), _path, timeout);
+
+    /// <summary>Acquires the lock without waiting for others. Returns null if they hold it.</summary>
+    /// <param name="cancellationToken">Cancels the attempt.</param>
+    /// <exception cref="ZabException">
+    /// As for <see cref="TryAcquireAsync(TimeSpan, CancellationToken)"/>.
+    /// </exception>
+    public Task<Hold?> TryAcquireAsync(CancellationToken cancellationToken = default) =>
+        TryAcquireAsync(TimeSpan.Zero, cancellationToken);
 
     /// <summary>Makes the calling flow the owner of a hold of this re-entrant mutex, so that it can acquire it again.</summary>
     /// <param name="hold">A hold that was acquired elsewhere, such as in an <c>async</c> helper method.</param>
@@ -108,13 +151,17 @@ public sealed class ZabMutex
     /// <exception cref="NoAuthException">The ACLs do not allow this client to request a release.</exception>
     public async Task<bool> RequestReleaseAsync(CancellationToken cancellation = default)
     {
-        var line = await _line.ReadAsync(cancellation).ConfigureAwait(false);
-        return await ReleaseRequest.WriteAsync(_zab, _line, line.Take(1), cancellation).ConfigureAwait(false);
+        var zab = await _source.GetAsync(cancellation).ConfigureAwait(false);
+        var line = new WaitingLine(zab, _path);
+        var nodes = await line.ReadAsync(cancellation).ConfigureAwait(false);
+        return await ReleaseRequest.WriteAsync(zab, line, nodes.Take(1), cancellation).ConfigureAwait(false);
     }
 
     /// <summary>Acquires the lock from the servers; null if another client holds it after the timeout.</summary>
-    internal Task<Hold?> TakeAsync(Deadline deadline) =>
+    internal static Task<Hold?> TakeAsync(ZabClient zab, string path, Deadline deadline) =>
         MeasuredHold.WaitAsync(
-            _zab, "mutex", _line.Path, (Line: _line, Deadline: deadline),
+            zab, "mutex", path, (Line: new WaitingLine(zab, path), Deadline: deadline),
             static (attempt, _) => attempt.Line.HoldAsync(NodeTags.Writer, [], attempt.Deadline), deadline.Token);
+
+    private Task<Hold?> TakeAsync(ZabClient zab, Deadline deadline) => TakeAsync(zab, _path, deadline);
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text;
 using Akka.Zab.Client.Diagnostics;
 
@@ -19,18 +20,45 @@ public sealed record NameOwner(string Name, string Owner, bool IsKept, long Fenc
 /// Names with a prefix are numbered from 1, and are never reused unless the recipe's znode is deleted. A connection
 /// loss can only skip a number.
 /// </remarks>
-/// <param name="zab">The client whose session owns the claimed names.</param>
-/// <param name="path">A znode used only by these names; created if missing.</param>
-/// <param name="owner">
-/// The owner's id, visible to others. It identifies the owner of kept names, so it must be unique and stay the same
-/// across restarts.
-/// </param>
-/// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
-public sealed class ZabNames(ZabClient zab, string path, string owner)
+public sealed class ZabNames
 {
-    private readonly string _names = Paths.Check(zab, path) + "/names";
-    private readonly string _numbers = path + "/numbers";
-    private readonly byte[] _owner = Encoding.UTF8.GetBytes(owner ?? throw new ArgumentNullException(nameof(owner)));
+    private readonly SessionSource _source;
+    private readonly string _path;
+    private readonly string _names;
+    private readonly string _numbers;
+    private readonly string _owner;
+    private readonly byte[] _ownerData;
+
+    /// <summary>Creates an owner of names that ends with one session.</summary>
+    /// <param name="zab">The client whose session owns the claimed names.</param>
+    /// <param name="path">A znode used only by these names; created if missing.</param>
+    /// <param name="owner">
+    /// The owner's id, visible to others. It identifies the owner of kept names, so it must be unique and stay the same
+    /// across restarts.
+    /// </param>
+    /// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
+    public ZabNames(ZabClient zab, string path, string owner)
+        : this(new SessionSource(zab), path, owner)
+    {
+    }
+
+    /// <summary>Creates an owner of names that outlasts sessions, as <see cref="ZabSessions"/> describes.</summary>
+    /// <remarks>Pass a <see cref="ZabSessions"/>, or a host's <c>IZabClientProvider.GetAsync</c>.</remarks>
+    /// <inheritdoc cref="ZabNames(ZabClient, string, string)"/>
+    [OverloadResolutionPriority(-1)]
+    public ZabNames(Func<CancellationToken, ValueTask<ZabClient>> clients, string path, string owner)
+        : this(new SessionSource(clients), path, owner)
+    {
+    }
+
+    private ZabNames(SessionSource source, string path, string owner)
+    {
+        _source = source;
+        _path = Paths.Check(path);
+        (_names, _numbers) = (path + "/names", path + "/numbers");
+        _owner = owner ?? throw new ArgumentNullException(nameof(owner));
+        _ownerData = Encoding.UTF8.GetBytes(owner);
+    }
 
     /// <summary>Claims a name for this session. Dispose the result to release it.</summary>
     /// <param name="name">The name: one component of a path.</param>
@@ -44,9 +72,7 @@ public sealed class ZabNames(ZabClient zab, string path, string owner)
     /// <exception cref="SessionExpiredException">The session has ended; nothing is claimed.</exception>
     /// <exception cref="NoAuthException">The ACLs do not allow this client to claim names.</exception>
     public Task<NameHold?> TryClaimAsync(string name, CancellationToken cancellation = default) =>
-        MeasuredHold.WaitAsync(
-            zab, "name", path, (Names: this, At: At(name)),
-            static (claim, cancelled) => claim.Names.TakeAsync(claim.At, cancelled), cancellation);
+        ClaimAsync(TakeAsync, At(name), cancellation);
 
     /// <summary>Claims the next name with a prefix: <c>worker-1</c>, <c>worker-2</c>, ...</summary>
     /// <param name="prefix">The prefix; not empty. Each prefix has its own counter.</param>
@@ -59,9 +85,7 @@ public sealed class ZabNames(ZabClient zab, string path, string owner)
     /// <exception cref="SessionExpiredException">The session has ended; nothing is claimed.</exception>
     /// <exception cref="NoAuthException">The ACLs do not allow this client to claim names.</exception>
     public Task<NameHold> ClaimNextAsync(string prefix, CancellationToken cancellation = default) =>
-        MeasuredHold.WaitAsync(
-            zab, "name", path, (Names: this, Prefix: Paths.CheckName(prefix)),
-            static (claim, cancelled) => claim.Names.TakeNextAsync(claim.Prefix, cancelled), cancellation);
+        ClaimAsync(TakeNextAsync, Paths.CheckName(prefix), cancellation);
 
     /// <summary>Keeps a name until it is given up, independently of the session. Idempotent.</summary>
     /// <param name="name">The name: one component of a path.</param>
@@ -77,8 +101,16 @@ public sealed class ZabNames(ZabClient zab, string path, string owner)
     /// <exception cref="NoAuthException">
     /// The ACLs do not allow this client to keep names or read their owners.
     /// </exception>
-    public Task<NameOwner?> TryKeepAsync(string name, CancellationToken cancellation = default) =>
-        KeepAsync(At(name), since: 0, cancellation);
+    public Task<NameOwner?> TryKeepAsync(string name, CancellationToken cancellation = default)
+    {
+        return KeepInSessionAsync(At(name));
+
+        async Task<NameOwner?> KeepInSessionAsync(string at)
+        {
+            var zab = await _source.GetAsync(cancellation).ConfigureAwait(false);
+            return await KeepAsync(zab, at, since: 0, cancellation).ConfigureAwait(false);
+        }
+    }
 
     /// <summary>Keeps the next name with a prefix until it is given up, independently of the session.</summary>
     /// <param name="prefix">The prefix; not empty. Each prefix has its own counter.</param>
@@ -93,11 +125,12 @@ public sealed class ZabNames(ZabClient zab, string path, string owner)
     public async Task<NameOwner> KeepNextAsync(string prefix, CancellationToken cancellation = default)
     {
         Paths.CheckName(prefix);
+        var zab = await _source.GetAsync(cancellation).ConfigureAwait(false);
         while (true)
         {
-            var (at, drawn) = await DrawAsync(prefix, cancellation).ConfigureAwait(false);
+            var (at, drawn) = await DrawAsync(zab, prefix, cancellation).ConfigureAwait(false);
             // What this owner has kept before by that name is not what it asks for now.
-            if (await KeepAsync(at, drawn, cancellation).ConfigureAwait(false) is { } kept) return kept;
+            if (await KeepAsync(zab, at, drawn, cancellation).ConfigureAwait(false) is { } kept) return kept;
         }
     }
 
@@ -115,10 +148,12 @@ public sealed class ZabNames(ZabClient zab, string path, string owner)
     public async Task GiveUpAsync(string name, CancellationToken cancellation = default)
     {
         var at = At(name);
+        var zab = await _source.GetAsync(cancellation).ConfigureAwait(false);
         while (true)
         {
             await zab.SyncAsync(cancellation).ConfigureAwait(false);
-            if (await ReadAsync(at, cancellation).ConfigureAwait(false) is not { } there || !IsMine(there)) return;
+            if (await ReadAsync(zab, at, cancellation).ConfigureAwait(false) is not { } there) return;
+            if (!IsMine(there)) return;
             try
             {
                 await zab.DeleteAsync(at, there.Stat.Version, cancellation).ConfigureAwait(false);
@@ -138,13 +173,23 @@ public sealed class ZabNames(ZabClient zab, string path, string owner)
     /// <exception cref="SessionExpiredException">The session has ended.</exception>
     /// <exception cref="NoAuthException">The ACLs do not allow this client to read the znode.</exception>
     public async Task<NameOwner?> FindAsync(string name, CancellationToken cancellation = default) =>
-        await ReadAsync(At(name), cancellation).ConfigureAwait(false) is { } there ? Owner(name, there) : null;
+        await _source.RunAsync(zab => ReadAsync(zab, At(name), cancellation), cancellation).ConfigureAwait(false)
+            is { } there ? Owner(name, there) : null;
 
-    private async Task<NameHold?> TakeAsync(string at, CancellationToken cancellation)
+    private async Task<T> ClaimAsync<T>(
+        Func<ZabClient, string, CancellationToken, Task<T>> take, string name, CancellationToken cancellation)
+        where T : Hold?
+    {
+        var zab = await _source.GetAsync(cancellation).ConfigureAwait(false);
+        return await MeasuredHold.WaitAsync(zab, "name", _path, name, (at, token) => take(zab, at, token), cancellation)
+            .ConfigureAwait(false);
+    }
+
+    private async Task<NameHold?> TakeAsync(ZabClient zab, string at, CancellationToken cancellation)
     {
         try
         {
-            return await NameHold.TakeAsync(zab, at, _owner, cancellation).ConfigureAwait(false);
+            return await NameHold.TakeAsync(zab, at, _ownerData, cancellation).ConfigureAwait(false);
         }
         catch (NodeExistsException)
         {
@@ -152,19 +197,19 @@ public sealed class ZabNames(ZabClient zab, string path, string owner)
         }
     }
 
-    private async Task<NameHold> TakeNextAsync(string prefix, CancellationToken cancellation)
+    private async Task<NameHold> TakeNextAsync(ZabClient zab, string prefix, CancellationToken cancellation)
     {
         while (true)
         {
-            var (at, _) = await DrawAsync(prefix, cancellation).ConfigureAwait(false);
+            var (at, _) = await DrawAsync(zab, prefix, cancellation).ConfigureAwait(false);
             // Somebody may have chosen just this name.
-            if (await TakeAsync(at, cancellation).ConfigureAwait(false) is { } taken) return taken;
+            if (await TakeAsync(zab, at, cancellation).ConfigureAwait(false) is { } taken) return taken;
         }
     }
 
     /// <summary>Draws the next number of a series, which is the version of its znode.</summary>
     /// <returns>The znode of the name with it, and the zxid of the draw.</returns>
-    private async Task<(string At, long Zxid)> DrawAsync(string prefix, CancellationToken cancellation)
+    private async Task<(string At, long Zxid)> DrawAsync(ZabClient zab, string prefix, CancellationToken cancellation)
     {
         var series = Paths.Child(_numbers, prefix);
         while (true)
@@ -186,7 +231,7 @@ public sealed class ZabNames(ZabClient zab, string path, string owner)
         }
     }
 
-    private async Task<NameOwner?> KeepAsync(string at, long since, CancellationToken cancellation)
+    private async Task<NameOwner?> KeepAsync(ZabClient zab, string at, long since, CancellationToken cancellation)
     {
         var name = at[(_names.Length + 1)..];
         while (true)
@@ -194,13 +239,13 @@ public sealed class ZabNames(ZabClient zab, string path, string owner)
             try
             {
                 var options = new CreateOptions { Parents = MissingParents.CreateContainers };
-                var created = await zab.CreateAsync(at, _owner, options, cancellation).ConfigureAwait(false);
-                return new NameOwner(name, owner, IsKept: true, created.Stat.CreatedZxid);
+                var created = await zab.CreateAsync(at, _ownerData, options, cancellation).ConfigureAwait(false);
+                return new NameOwner(name, _owner, IsKept: true, created.Stat.CreatedZxid);
             }
             catch (NodeExistsException)
             {
                 await zab.SyncAsync(cancellation).ConfigureAwait(false);
-                if (await ReadAsync(at, cancellation).ConfigureAwait(false) is not { } there) continue; // gone
+                if (await ReadAsync(zab, at, cancellation).ConfigureAwait(false) is not { } there) continue; // gone
                 return IsMine(there) && there.Stat.CreatedZxid > since ? Owner(name, there) : null;
             }
             catch (ConnectionLossException)
@@ -210,11 +255,11 @@ public sealed class ZabNames(ZabClient zab, string path, string owner)
         }
     }
 
-    private Task<DataReply?> ReadAsync(string at, CancellationToken cancellation) =>
+    private static Task<DataReply?> ReadAsync(ZabClient zab, string at, CancellationToken cancellation) =>
         zab.TryReadAsync<DataReply>(new GetData(at), cancellation);
 
     private bool IsMine(DataReply there) =>
-        there.Stat.EphemeralOwner == 0 && there.Data.AsSpan().SequenceEqual(_owner);
+        there.Stat.EphemeralOwner == 0 && there.Data.AsSpan().SequenceEqual(_ownerData);
 
     private static NameOwner Owner(string name, DataReply there) => new(
         name, Encoding.UTF8.GetString(there.Data ?? []), there.Stat.EphemeralOwner == 0, there.Stat.CreatedZxid);

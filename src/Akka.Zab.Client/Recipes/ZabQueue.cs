@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 
 namespace Akka.Zab.Client.Recipes;
 
@@ -10,24 +11,45 @@ namespace Akka.Zab.Client.Recipes;
 /// Scales to thousands of items, not millions: each item is a znode under one parent. Delivery is at least once: an
 /// item is processed again if its consumer dies before acknowledging it. A new item wakes only one consumer.
 /// </remarks>
-/// <param name="zab">The client.</param>
-/// <param name="path">A znode used only by this queue; created if missing.</param>
-/// <param name="time">The clock for delays; null for the system clock.</param>
-/// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
-public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = null)
+public sealed class ZabQueue
 {
     /// <summary>The default priority of an item.</summary>
     public const int DefaultPriority = 500;
 
     private const int MaxPriority = 999;
-    private const long MaxWaitMs = 24 * 60 * 60 * 1000;
 
-    private readonly string _items = Paths.Check(zab, path) + "/items";
-    private readonly string _claims = path + "/claims";
-    private readonly string _sent = path + "/sent";
-    private readonly ZabClient _worker = zab.Persistent;
-    private readonly ZabMutex _takers = new(zab.Persistent, path + "/takers");
-    private readonly TimeProvider _time = time ?? TimeProvider.System;
+    private readonly SessionSource _source;
+    private readonly string _path;
+    private readonly string _items;
+    private readonly string _sent;
+    private readonly TimeProvider _time;
+
+    /// <summary>Creates a queue that ends with one session.</summary>
+    /// <param name="zab">The client.</param>
+    /// <param name="path">A znode used only by this queue; created if missing.</param>
+    /// <param name="time">The clock for delays; null for the system clock.</param>
+    /// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
+    public ZabQueue(ZabClient zab, string path, TimeProvider? time = null)
+        : this(new SessionSource(zab), path, time)
+    {
+    }
+
+    /// <summary>Creates a queue that outlasts sessions, as <see cref="ZabSessions"/> describes.</summary>
+    /// <remarks>Pass a <see cref="ZabSessions"/>, or a host's <c>IZabClientProvider.GetAsync</c>.</remarks>
+    /// <inheritdoc cref="ZabQueue(ZabClient, string, TimeProvider?)"/>
+    [OverloadResolutionPriority(-1)]
+    public ZabQueue(Func<CancellationToken, ValueTask<ZabClient>> clients, string path, TimeProvider? time = null)
+        : this(new SessionSource(clients), path, time)
+    {
+    }
+
+    private ZabQueue(SessionSource source, string path, TimeProvider? time)
+    {
+        _source = source;
+        _path = Paths.Check(path);
+        (_items, _sent) = (path + "/items", path + "/sent");
+        _time = time ?? TimeProvider.System;
+    }
 
     /// <summary>Adds an item exactly once, even across connection losses.</summary>
     /// <param name="data">The item; at most 1 MiB including the request's overhead.</param>
@@ -57,9 +79,10 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
         var receipt = Paths.Child(_sent, id);
         var name = string.Create(CultureInfo.InvariantCulture, $"{priority:D3}-{due:D15}-{id}-");
         cancellation.ThrowIfCancellationRequested();
+        var zab = await _source.GetAsync(cancellation).ConfigureAwait(false);
         try
         {
-            await AddAsync(Paths.Child(_items, name), data, receipt, cancellation).ConfigureAwait(false);
+            await AddAsync(zab, Paths.Child(_items, name), data, receipt, cancellation).ConfigureAwait(false);
         }
         finally
         {
@@ -68,7 +91,7 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
         }
     }
 
-    private async Task AddAsync(string item, byte[] data, string receipt, CancellationToken cancellation)
+    private async Task AddAsync(ZabClient zab, string item, byte[] data, string receipt, CancellationToken cancellation)
     {
         while (true)
         {
@@ -105,145 +128,17 @@ public sealed class ZabQueue(ZabClient zab, string path, TimeProvider? time = nu
     /// <exception cref="ZabMultiException">
     /// The ACLs do not allow this client to take items (<see cref="ZabError.NoAuth"/>).
     /// </exception>
-    public async Task<QueueItem> TakeAsync(CancellationToken cancellation = default)
-    {
-        using var use = zab.Hub.Outage.Use();
-        var taking = TakeInTurnAsync(cancellation);
-        // A claim in flight cannot be cancelled, but a long outage must not keep a cancelled caller waiting for it.
-        while (await zab.Hub.Outage.RaceAsync(taking).ConfigureAwait(false) is not null)
-        {
-            if (!cancellation.IsCancellationRequested) continue;
-            ReturnAsync().Forget();
-            throw new OperationCanceledException(cancellation);
-        }
-        return await taking.ConfigureAwait(false);
-
-        async Task ReturnAsync() => await (await taking.ConfigureAwait(false)).DisposeAsync().ConfigureAwait(false);
-    }
-
-    private async Task<QueueItem> TakeInTurnAsync(CancellationToken cancellation)
-    {
-        // One taker at a time looks, so one is woken when something comes.
-        var turn = await _takers.AcquireAsync(cancellation).ConfigureAwait(false);
-        var index = QueueIndex.Rent(_worker, _items, _claims);
-        try
-        {
-            var item = await TakeNextAsync(index, cancellation).ConfigureAwait(false);
-            index.Return();
-            return item;
-        }
-        catch
-        {
-            index.Dispose();
-            throw;
-        }
-        finally
-        {
-            // During an outage the release must delay neither a cancellation nor an item that is already claimed.
-            turn.DisposeAsync().AsTask().Forget();
-        }
-    }
-
-    private async Task<QueueItem> TakeNextAsync(QueueIndex index, CancellationToken cancellation)
-    {
-        string? refused = null;
-        while (true)
-        {
-            await index.RefreshAsync(cancellation).ConfigureAwait(false);
-            var now = _time.GetUtcNow().ToUnixTimeMilliseconds();
-            if (index.IsMissing)
-            {
-                await _worker.CreatePathAsync(_items, CreateMode.Persistent, cancellation).ConfigureAwait(false);
-                await _worker.CreatePathAsync(_claims, CreateMode.Persistent, cancellation).ConfigureAwait(false);
-                index.Invalidate();
-            }
-            else if (index.Order.First(now) is { } name)
-            {
-                if (await ClaimAsync(name).ConfigureAwait(false) is { } item) return item;
-                // The event that explains a refusal precedes it, unless an ACL hides that event.
-                if (name == refused) index.Invalidate();
-                refused = name;
-            }
-            else
-            {
-                await ChangeAsync(index, index.Order.NextDue - now, cancellation).ConfigureAwait(false);
-            }
-        }
-    }
+    public Task<QueueItem> TakeAsync(CancellationToken cancellation = default) =>
+        _source.WaitAsync(zab => new QueueConsumer(zab, _path, _time).TakeAsync(cancellation), cancellation);
 
     /// <summary>Counts the items, including those taken but not yet acknowledged.</summary>
     /// <param name="cancellation">Cancels the wait.</param>
     /// <exception cref="SessionExpiredException">The session has ended.</exception>
     /// <exception cref="NoAuthException">The ACLs do not allow this client to read the znode.</exception>
     public async Task<int> CountAsync(CancellationToken cancellation = default) =>
-        (await zab.TryReadAsync<ChildrenReply>(new GetChildren(_items), cancellation).ConfigureAwait(false))
-            ?.Names.Count(QueueOrder.IsItem) ?? 0;
-
-    private async Task<QueueItem?> ClaimAsync(string name)
-    {
-        var claim = Paths.Child(_claims, name);
-        var unsure = false; // whether it is ours although nobody said so
-        while (true)
-        {
-            try
-            {
-                // Only if it is still there: its taker may have acknowledged it since the list was read.
-                await _worker.MultiAsync([
-                    new Check(Paths.Child(_items, name)), new Create(claim, [], zab.DefaultAcl, CreateMode.Ephemeral)])
-                    .ConfigureAwait(false);
-                return await ReadAsync(name, claim).ConfigureAwait(false);
-            }
-            catch (ZabException e) when (e.Error is ZabError.NoNode or ZabError.NodeExists)
-            {
-                var owner = await _worker.ExistsAsync(claim).ConfigureAwait(false);
-                return unsure && e.Error == ZabError.NodeExists && owner?.EphemeralOwner == zab.SessionId
-                    ? await ReadAsync(name, claim).ConfigureAwait(false)
-                    : null;
-            }
-            catch (ZabException e) when (e.Error == ZabError.ConnectionLoss)
-            {
-                unsure = true;
-                await _worker.SyncAsync().ConfigureAwait(false);
-            }
-        }
-    }
-
-    private async Task<QueueItem> ReadAsync(string name, string claim)
-    {
-        var item = Paths.Child(_items, name);
-        var stat = await _worker.ExistsAsync(claim).ConfigureAwait(false)
-            ?? throw ZabException.For(ZabError.NoNode, claim);
-        var own = new OwnedZnode(_worker, claim, stat.CreatedZxid);
-        DataReply data;
-        try
-        {
-            data = await _worker.GetDataAsync(item).ConfigureAwait(false);
-        }
-        catch (ZabException)
-        {
-            // The claim would keep the item from all consumers for as long as the session lives.
-            own.DeleteAsync().Forget();
-            throw;
-        }
-        await own.ConfirmAsync(CancellationToken.None).ConfigureAwait(false);
-        return new QueueItem(zab, item, claim, data.Data ?? [], stat.CreatedZxid);
-    }
-
-    private async Task ChangeAsync(QueueIndex index, long? untilDue, CancellationToken cancellation)
-    {
-        // A timer cannot be set for months; to look again each day costs nothing.
-        var wait = untilDue is { } ms ? TimeSpan.FromMilliseconds(Math.Min(ms, MaxWaitMs)) : Timeout.InfiniteTimeSpan;
-        using var due = new CancellationTokenSource(wait, _time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, due.Token);
-        try
-        {
-            await index.WaitAsync(either.Token).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
-        {
-            // Something is due.
-        }
-    }
+        (await _source.RunAsync(
+            zab => zab.TryReadAsync<ChildrenReply>(new GetChildren(_items), cancellation), cancellation)
+            .ConfigureAwait(false))?.Names.Count(QueueOrder.IsItem) ?? 0;
 }
 
 /// <summary>An item taken from a queue. Disposing it without acknowledging it returns it to the queue.</summary>

@@ -4,18 +4,42 @@ using System.Text.Json;
 
 namespace Akka.Zab.Client.Recipes;
 
-/// <summary>A service registry. An instance stays registered while its session is alive.</summary>
-/// <param name="zab">The client.</param>
-/// <param name="path">A znode used only by this registry, such as <c>/services</c>; created if missing.</param>
-/// <param name="time">The clock; null for the system clock.</param>
-/// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
-public sealed class ZabServiceRegistry(ZabClient zab, string path, TimeProvider? time = null)
+/// <summary>A service registry. An instance is listed until the session that registered it ends.</summary>
+public sealed class ZabServiceRegistry
 {
     private const int MaxLoggedEntries = 100;
 
-    private readonly string _path = Paths.Check(zab, path);
-    private readonly TimeProvider _time = time ?? TimeProvider.System;
+    private readonly SessionSource _source;
+    private readonly string _path;
+    private readonly TimeProvider _time;
     private readonly ConcurrentDictionary<string, bool> _ignored = [];
+
+    /// <summary>Creates a registry that ends with one session.</summary>
+    /// <param name="zab">The client.</param>
+    /// <param name="path">A znode used only by this registry, such as <c>/services</c>; created if missing.</param>
+    /// <param name="time">The clock; null for the system clock.</param>
+    /// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
+    public ZabServiceRegistry(ZabClient zab, string path, TimeProvider? time = null)
+        : this(new SessionSource(zab), path, time)
+    {
+    }
+
+    /// <summary>Creates a registry that outlasts sessions, as <see cref="ZabSessions"/> describes.</summary>
+    /// <remarks>Pass a <see cref="ZabSessions"/>, or a host's <c>IZabClientProvider.GetAsync</c>.</remarks>
+    /// <inheritdoc cref="ZabServiceRegistry(ZabClient, string, TimeProvider?)"/>
+    [OverloadResolutionPriority(-1)]
+    public ZabServiceRegistry(
+        Func<CancellationToken, ValueTask<ZabClient>> clients, string path, TimeProvider? time = null)
+        : this(new SessionSource(clients), path, time)
+    {
+    }
+
+    private ZabServiceRegistry(SessionSource source, string path, TimeProvider? time)
+    {
+        _source = source;
+        _path = Paths.Check(path);
+        _time = time ?? TimeProvider.System;
+    }
 
     /// <summary>Registers an instance. Dispose the result to deregister it.</summary>
     /// <param name="service">The service: one component of a path.</param>
@@ -59,7 +83,7 @@ public sealed class ZabServiceRegistry(ZabClient zab, string path, TimeProvider?
         instance = instance.Copy();
         var check = health is null
             ? null
-            : new InstanceHealth(health, interval ?? TimeSpan.FromSeconds(5), _time, text => RecipeLog.Warn(zab, text));
+            : new InstanceHealth(health, interval ?? TimeSpan.FromSeconds(5), _time, _source.Warn);
         if (check is not null)
         {
             var healthy = await check.CheckAsync(cancellation).ConfigureAwait(false);
@@ -68,7 +92,7 @@ public sealed class ZabServiceRegistry(ZabClient zab, string path, TimeProvider?
         var membership = await group.JoinAsync(instance.Id, Write(instance), cancellation).ConfigureAwait(false);
         return new ServiceRegistration(
             (data, cancelled) => group.UpdateAsync(membership, data, cancelled), membership, membership.Lost, instance,
-            check, zab.Hub.Ended.Task);
+            check, membership.Client.Hub.Ended.Task);
     }
 
     /// <summary>The instances of a service, in ordinal order of their ids.</summary>
@@ -119,7 +143,7 @@ public sealed class ZabServiceRegistry(ZabClient zab, string path, TimeProvider?
         Paths.Child(Paths.Child(registry, Paths.CheckName(service)), Paths.CheckName(id));
 
     private ZabGroup Group(string service) =>
-        new(zab, Paths.Check(Paths.Child(_path, service))) { OnUnreadable = name => Ignore(service, name) };
+        new(_source, Paths.Child(_path, service)) { OnUnreadable = name => Ignore(service, name) };
 
     private ServiceInstance? Read(string service, GroupMember member)
     {
@@ -133,7 +157,7 @@ public sealed class ZabServiceRegistry(ZabClient zab, string path, TimeProvider?
         // Lookups are frequent, so each entry is logged once.
         var entry = PathOf(_path, service, name);
         if (_ignored.Count < MaxLoggedEntries && _ignored.TryAdd(entry, true))
-            RecipeLog.Warn(zab, $"{entry} is ignored: it is unreadable, or is not JSON with an address.");
+            _source.Warn($"{entry} is ignored: it is unreadable, or is not JSON with an address.");
     }
 
     /// <summary>Parses an instance's znode, whose name is the default id; null if it is not an instance.</summary>

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Zab.Client.Diagnostics;
 
 namespace Akka.Zab.Client.Recipes;
@@ -6,16 +7,39 @@ namespace Akka.Zab.Client.Recipes;
 /// A fair distributed reader-writer lock. A reader watches only the last writer ahead of it, and a writer only its
 /// predecessor, so a release causes no herd effect.
 /// </summary>
-/// <param name="zab">The client whose session holds the lock.</param>
-/// <param name="path">
-/// A znode used only by this lock; created if missing, and deleted some time after its last use.
-/// </param>
-/// <param name="time">The clock; null for the system clock.</param>
-/// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
-public sealed class ZabSharedLock(ZabClient zab, string path, TimeProvider? time = null)
+public sealed class ZabSharedLock
 {
-    private readonly SharedLockLine _line = new(zab, Paths.Check(path));
-    private readonly TimeProvider _time = time ?? TimeProvider.System;
+    private readonly SessionSource _source;
+    private readonly string _path;
+    private readonly TimeProvider _time;
+
+    /// <summary>Creates a lock that ends with one session.</summary>
+    /// <param name="zab">The client whose session holds the lock.</param>
+    /// <param name="path">
+    /// A znode used only by this lock; created if missing, and deleted some time after its last use.
+    /// </param>
+    /// <param name="time">The clock; null for the system clock.</param>
+    /// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
+    public ZabSharedLock(ZabClient zab, string path, TimeProvider? time = null)
+        : this(new SessionSource(zab), path, time)
+    {
+    }
+
+    /// <summary>Creates a lock that outlasts sessions, as <see cref="ZabSessions"/> describes.</summary>
+    /// <remarks>Pass a <see cref="ZabSessions"/>, or a host's <c>IZabClientProvider.GetAsync</c>.</remarks>
+    /// <inheritdoc cref="ZabSharedLock(ZabClient, string, TimeProvider?)"/>
+    [OverloadResolutionPriority(-1)]
+    public ZabSharedLock(Func<CancellationToken, ValueTask<ZabClient>> clients, string path, TimeProvider? time = null)
+        : this(new SessionSource(clients), path, time)
+    {
+    }
+
+    private ZabSharedLock(SessionSource source, string path, TimeProvider? time)
+    {
+        _source = source;
+        _path = Paths.Check(path);
+        _time = time ?? TimeProvider.System;
+    }
 
     /// <summary>Waits for a shared (read) lock.</summary>
     /// <param name="cancellation">Cancels the wait and leaves the queue.</param>
@@ -45,7 +69,25 @@ public sealed class ZabSharedLock(ZabClient zab, string path, TimeProvider? time
     /// <exception cref="NoNodeException">The lock node was deleted while waiting.</exception>
     /// <exception cref="NoAuthException">The ACLs do not allow this client to create a lock node.</exception>
     public Task<Hold?> TryAcquireSharedAsync(TimeSpan patience, CancellationToken cancellation = default) =>
-        TryAcquireAsync("lock.shared", LockRules.Shared, patience, cancellation);
+        TryAcquireAsync("lock.shared", LockRules.Shared, NewHold, patience, cancellation);
+
+    /// <summary>Waits for a shared (read) lock, for a limited time.</summary>
+    /// <param name="timeout">As for <see cref="TryAcquireSharedAsync(TimeSpan, CancellationToken)"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
+    /// <exception cref="TimeoutException">Others held it until the timeout; nothing is held.</exception>
+    /// <exception cref="ZabException">
+    /// As for <see cref="TryAcquireSharedAsync(TimeSpan, CancellationToken)"/>.
+    /// </exception>
+    public Task<Hold> AcquireSharedAsync(TimeSpan timeout, CancellationToken cancellationToken = default) =>
+        Deadline.RequireAsync(TryAcquireSharedAsync(timeout, cancellationToken), _path, timeout);
+
+    /// <summary>Acquires a shared (read) lock without waiting for others. Returns null if a writer is ahead.</summary>
+    /// <param name="cancellationToken">Cancels the attempt.</param>
+    /// <exception cref="ZabException">
+    /// As for <see cref="TryAcquireSharedAsync(TimeSpan, CancellationToken)"/>.
+    /// </exception>
+    public Task<Hold?> TryAcquireSharedAsync(CancellationToken cancellationToken = default) =>
+        TryAcquireSharedAsync(TimeSpan.Zero, cancellationToken);
 
     /// <summary>Waits for the exclusive (write) lock.</summary>
     /// <param name="cancellation">Cancels the wait and leaves the queue.</param>
@@ -75,7 +117,25 @@ public sealed class ZabSharedLock(ZabClient zab, string path, TimeProvider? time
     /// <exception cref="NoNodeException">The lock node was deleted while waiting.</exception>
     /// <exception cref="NoAuthException">The ACLs do not allow this client to create a lock node.</exception>
     public Task<Hold?> TryAcquireExclusiveAsync(TimeSpan patience, CancellationToken cancellation = default) =>
-        TryAcquireAsync("lock.exclusive", LockRules.Exclusive, patience, cancellation);
+        TryAcquireAsync("lock.exclusive", LockRules.Exclusive, NewHold, patience, cancellation);
+
+    /// <summary>Waits for the exclusive (write) lock, for a limited time.</summary>
+    /// <param name="timeout">As for <see cref="TryAcquireExclusiveAsync(TimeSpan, CancellationToken)"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
+    /// <exception cref="TimeoutException">Others held it until the timeout; nothing is held.</exception>
+    /// <exception cref="ZabException">
+    /// As for <see cref="TryAcquireExclusiveAsync(TimeSpan, CancellationToken)"/>.
+    /// </exception>
+    public Task<Hold> AcquireExclusiveAsync(TimeSpan timeout, CancellationToken cancellationToken = default) =>
+        Deadline.RequireAsync(TryAcquireExclusiveAsync(timeout, cancellationToken), _path, timeout);
+
+    /// <summary>Acquires the exclusive (write) lock without waiting for others. Returns null if they hold it.</summary>
+    /// <param name="cancellationToken">Cancels the attempt.</param>
+    /// <exception cref="ZabException">
+    /// As for <see cref="TryAcquireExclusiveAsync(TimeSpan, CancellationToken)"/>.
+    /// </exception>
+    public Task<Hold?> TryAcquireExclusiveAsync(CancellationToken cancellationToken = default) =>
+        TryAcquireExclusiveAsync(TimeSpan.Zero, cancellationToken);
 
     /// <summary>
     /// Waits for a shared lock that can later be upgraded without releasing it. It coexists with other readers, but
@@ -89,9 +149,39 @@ public sealed class ZabSharedLock(ZabClient zab, string path, TimeProvider? time
     /// <exception cref="NoNodeException">The lock node was deleted while waiting.</exception>
     /// <exception cref="NoAuthException">The ACLs do not allow this client to create a lock node.</exception>
     public Task<UpgradeableHold> AcquireUpgradeableAsync(CancellationToken cancellation = default) =>
-        MeasuredHold.WaitAsync(
-            zab, "lock.upgradeable", path, this, static (self, cancelled) => self.HoldUpgradeableAsync(cancelled),
-            cancellation);
+        TryAcquireUpgradeableAsync(Timeout.InfiniteTimeSpan, cancellation)!;
+
+    /// <summary>Tries to acquire the upgradeable lock within a timeout. Returns null if others are ahead.</summary>
+    /// <param name="timeout">As for <see cref="TryAcquireSharedAsync(TimeSpan, CancellationToken)"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
+    /// <exception cref="ZabException">
+    /// As for <see cref="TryAcquireSharedAsync(TimeSpan, CancellationToken)"/>.
+    /// </exception>
+    public Task<UpgradeableHold?> TryAcquireUpgradeableAsync(
+        TimeSpan timeout, CancellationToken cancellationToken = default) =>
+        TryAcquireAsync(
+            "lock.upgradeable", LockRules.Upgradeable,
+            (zab, node, token) => new UpgradeableHold(zab, new SharedLockLine(zab, _path), node, token), timeout,
+            cancellationToken);
+
+    /// <summary>Waits for the upgradeable lock, for a limited time.</summary>
+    /// <param name="timeout">As for <see cref="TryAcquireUpgradeableAsync(TimeSpan, CancellationToken)"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait and leaves the queue.</param>
+    /// <exception cref="TimeoutException">Others held it until the timeout; nothing is held.</exception>
+    /// <exception cref="ZabException">
+    /// As for <see cref="TryAcquireUpgradeableAsync(TimeSpan, CancellationToken)"/>.
+    /// </exception>
+    public Task<UpgradeableHold> AcquireUpgradeableAsync(
+        TimeSpan timeout, CancellationToken cancellationToken = default) =>
+        Deadline.RequireAsync(TryAcquireUpgradeableAsync(timeout, cancellationToken), _path, timeout);
+
+    /// <summary>Acquires the upgradeable lock without waiting for others. Returns null if they are ahead.</summary>
+    /// <param name="cancellationToken">Cancels the attempt.</param>
+    /// <exception cref="ZabException">
+    /// As for <see cref="TryAcquireUpgradeableAsync(TimeSpan, CancellationToken)"/>.
+    /// </exception>
+    public Task<UpgradeableHold?> TryAcquireUpgradeableAsync(CancellationToken cancellationToken = default) =>
+        TryAcquireUpgradeableAsync(TimeSpan.Zero, cancellationToken);
 
     /// <summary>
     /// Asks all holders, readers or writer, to release the lock, by cancelling their
@@ -104,22 +194,28 @@ public sealed class ZabSharedLock(ZabClient zab, string path, TimeProvider? time
     /// </exception>
     /// <exception cref="SessionExpiredException">The session has ended.</exception>
     /// <exception cref="NoAuthException">The ACLs do not allow this client to request a release.</exception>
-    public Task<bool> RequestReleaseAsync(CancellationToken cancellation = default) =>
-        _line.RequestReleaseAsync(cancellation);
+    public async Task<bool> RequestReleaseAsync(CancellationToken cancellation = default) =>
+        await new SharedLockLine(await _source.GetAsync(cancellation).ConfigureAwait(false), _path)
+            .RequestReleaseAsync(cancellation).ConfigureAwait(false);
 
-    private Task<Hold?> TryAcquireAsync(string recipe, string kind, TimeSpan timeout, CancellationToken cancellation) =>
-        MeasuredHold.WaitAsync(
-            zab, recipe, path, this,
-            (self, cancelled) => Deadline.RunAsync(zab, path, timeout, _time, deadline => self.HoldAsync(kind, deadline), cancelled),
+    private static Hold NewHold(ZabClient zab, string node, long token) => new(zab, node, token);
+
+    private Task<T?> TryAcquireAsync<T>(
+        string recipe, string kind, Func<ZabClient, string, long, T> newHold, TimeSpan timeout,
+        CancellationToken cancellation) where T : Hold
+    {
+        return _source.AcquireAsync(_path, timeout, _time, AttemptAsync, cancellation);
+
+        Task<T?> AttemptAsync(ZabClient zab, TimeSpan left) => MeasuredHold.WaitAsync(
+            zab, recipe, _path, this,
+            (_, token) => Deadline.RunAsync(zab, _path, left, _time, until => TakeAsync(zab, until), token),
             cancellation);
 
-    private async Task<Hold?> HoldAsync(string kind, Deadline deadline) =>
-        await _line.TakeAsync(kind, null, deadline).ConfigureAwait(false) is var (node, token) ? new Hold(zab, node, token) : null;
-
-    private async Task<UpgradeableHold> HoldUpgradeableAsync(CancellationToken cancellation)
-    {
-        var (node, token) = (await _line.TakeAsync(LockRules.Upgradeable, null, new Deadline(cancellation)).ConfigureAwait(false))!.Value;
-        return new UpgradeableHold(zab, _line, node, token);
+        async Task<T?> TakeAsync(ZabClient zab, Deadline deadline)
+        {
+            var taken = await new SharedLockLine(zab, _path).TakeAsync(kind, null, deadline).ConfigureAwait(false);
+            return taken is var (node, token) ? newHold(zab, node, token) : null;
+        }
     }
 }
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text;
 
 namespace Akka.Zab.Client.Recipes;
@@ -18,16 +19,41 @@ public enum Decision
 /// </summary>
 /// <remarks>
 /// A participant that has voted yes must durably keep what it needs to commit or roll back until it learns the
-/// decision. After a restart it learns the decision by voting again. All participants get the same decision.
+/// decision. After a restart it learns the decision by voting again. All participants get the same decision. A call
+/// throws when its session ends, also with <see cref="ZabSessions"/>. The transaction stays open, so repeat the call.
 /// </remarks>
-/// <param name="zab">The client.</param>
-/// <param name="path">A znode used only by these transactions; created if missing.</param>
-/// <param name="time">The clock for timeouts; null for the system clock.</param>
-/// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
-public sealed class ZabTwoPhaseCommit(ZabClient zab, string path, TimeProvider? time = null)
+public sealed class ZabTwoPhaseCommit
 {
-    private readonly string _path = Paths.Check(zab, path);
-    private readonly TimeProvider _time = time ?? TimeProvider.System;
+    private readonly SessionSource _source;
+    private readonly string _path;
+    private readonly TimeProvider _time;
+
+    /// <summary>Creates the recipe for one session.</summary>
+    /// <param name="zab">The client.</param>
+    /// <param name="path">A znode used only by these transactions; created if missing.</param>
+    /// <param name="time">The clock for timeouts; null for the system clock.</param>
+    /// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
+    public ZabTwoPhaseCommit(ZabClient zab, string path, TimeProvider? time = null)
+        : this(new SessionSource(zab), path, time)
+    {
+    }
+
+    /// <summary>Creates a recipe that outlasts sessions, as <see cref="ZabSessions"/> describes.</summary>
+    /// <remarks>Pass a <see cref="ZabSessions"/>, or a host's <c>IZabClientProvider.GetAsync</c>.</remarks>
+    /// <inheritdoc cref="ZabTwoPhaseCommit(ZabClient, string, TimeProvider?)"/>
+    [OverloadResolutionPriority(-1)]
+    public ZabTwoPhaseCommit(
+        Func<CancellationToken, ValueTask<ZabClient>> clients, string path, TimeProvider? time = null)
+        : this(new SessionSource(clients), path, time)
+    {
+    }
+
+    private ZabTwoPhaseCommit(SessionSource source, string path, TimeProvider? time)
+    {
+        _source = source;
+        _path = Paths.Check(path);
+        _time = time ?? TimeProvider.System;
+    }
 
     /// <summary>Begins a transaction: from now on its participants may vote.</summary>
     /// <param name="id">The transaction id, which must never be reused; one path component.</param>
@@ -53,6 +79,7 @@ public sealed class ZabTwoPhaseCommit(ZabClient zab, string path, TimeProvider? 
         {
             throw new ArgumentException("A transaction needs participants with different names.", nameof(participants));
         }
+        var zab = await _source.GetAsync(cancellation).ConfigureAwait(false);
         await zab.CreatePathAsync(_path, CreateMode.Persistent, cancellation).ConfigureAwait(false);
         var names = Encoding.UTF8.GetBytes(string.Join('\n', participants));
         await zab.MultiAsync([
@@ -69,10 +96,10 @@ public sealed class ZabTwoPhaseCommit(ZabClient zab, string path, TimeProvider? 
     /// <exception cref="NoAuthException">The ACLs do not allow this client to read the znode.</exception>
     public async Task<byte[]?> GetDataAsync(string id, CancellationToken cancellation = default)
     {
-        var reply = await zab.Unordered.CallAsync(new GetData(At(id)), cancellation).ConfigureAwait(false);
-        return reply is ErrorReply { Error: not ZabError.NoNode } error
-            ? throw error.ToException(At(id))
-            : (reply as DataReply)?.Data;
+        var read = new GetData(At(id));
+        var reply = await _source.RunAsync(zab => zab.TryReadAsync<DataReply>(read, cancellation), cancellation)
+            .ConfigureAwait(false);
+        return reply?.Data;
     }
 
     /// <summary>
@@ -93,13 +120,14 @@ public sealed class ZabTwoPhaseCommit(ZabClient zab, string path, TimeProvider? 
     public async Task<Decision> VoteAsync(
         string id, string participant, bool yes, TimeSpan patience, CancellationToken cancellation = default)
     {
-        var participants = await ParticipantsAsync(id, cancellation).ConfigureAwait(false);
+        var transaction = await OpenAsync(id, cancellation).ConfigureAwait(false);
+        var participants = await transaction.ParticipantsAsync(cancellation).ConfigureAwait(false);
         var me = Array.IndexOf(participants, participant);
         if (me < 0)
             throw new ArgumentException($"Transaction {id} has no participant {participant}.", nameof(participant));
         var vote = yes ? "yes"u8.ToArray() : "no"u8.ToArray();
-        await CreateOnceAsync($"{At(id)}/votes/{me}", vote, cancellation).ConfigureAwait(false);
-        return await DecideAsync(id, participants.Length, patience, cancellation).ConfigureAwait(false);
+        await transaction.CreateOnceAsync($"{At(id)}/votes/{me}", vote, cancellation).ConfigureAwait(false);
+        return await transaction.DecideAsync(participants.Length, patience, cancellation).ConfigureAwait(false);
     }
 
     /// <summary>Waits for the decision without voting, typically as the initiator.</summary>
@@ -114,8 +142,9 @@ public sealed class ZabTwoPhaseCommit(ZabClient zab, string path, TimeProvider? 
     /// </exception>
     public async Task<Decision> WaitAsync(string id, TimeSpan patience, CancellationToken cancellation = default)
     {
-        var participants = await ParticipantsAsync(id, cancellation).ConfigureAwait(false);
-        return await DecideAsync(id, participants.Length, patience, cancellation).ConfigureAwait(false);
+        var transaction = await OpenAsync(id, cancellation).ConfigureAwait(false);
+        var participants = await transaction.ParticipantsAsync(cancellation).ConfigureAwait(false);
+        return await transaction.DecideAsync(participants.Length, patience, cancellation).ConfigureAwait(false);
     }
 
     /// <summary>Aborts a transaction, unless it is already decided.</summary>
@@ -130,8 +159,11 @@ public sealed class ZabTwoPhaseCommit(ZabClient zab, string path, TimeProvider? 
     /// <exception cref="NoAuthException">
     /// The ACLs do not allow this client to read or decide the transaction.
     /// </exception>
-    public Task<Decision> AbortAsync(string id, CancellationToken cancellation = default) =>
-        SettleAsync(id, Decision.Abort, cancellation);
+    public async Task<Decision> AbortAsync(string id, CancellationToken cancellation = default)
+    {
+        var transaction = await OpenAsync(id, cancellation).ConfigureAwait(false);
+        return await transaction.SettleAsync(Decision.Abort, cancellation).ConfigureAwait(false);
+    }
 
     /// <summary>
     /// Deletes a transaction. Call it only when every participant has committed or rolled back, because the decision
@@ -147,94 +179,18 @@ public sealed class ZabTwoPhaseCommit(ZabClient zab, string path, TimeProvider? 
     /// <exception cref="NoAuthException">The ACLs do not allow this client to delete the transaction.</exception>
     public async Task ForgetAsync(string id, CancellationToken cancellation = default)
     {
+        var zab = await _source.GetAsync(cancellation).ConfigureAwait(false);
         if (await zab.Unordered.ExistsAsync(At(id), false, cancellation).ConfigureAwait(false) is null) return;
-        if (await ReadDecisionAsync(id, cancellation).ConfigureAwait(false) is null)
+        var transaction = new CommitTransaction(zab, At(id), _time);
+        if (await transaction.ReadDecisionAsync(cancellation).ConfigureAwait(false) is null)
             throw new InvalidOperationException($"Transaction {id} is not decided yet.");
         await zab.DeleteTreeAsync(At(id), cancellation).ConfigureAwait(false);
     }
 
-    private async Task<Decision> DecideAsync(
-        string id, int participants, TimeSpan patience, CancellationToken cancellation)
+    private async Task<CommitTransaction> OpenAsync(string id, CancellationToken cancellation)
     {
-        // Only the servers can decide, so an outage is waited out for as long as the session lives.
-        using var deadline = new Deadline(patience, _time, hub: null, cancellation);
-        using var decided = zab.Hub.Listen(At(id) + "/decision");
-        using var votes = new ChildWatch(zab, At(id) + "/votes");
-        var awaited = Enumerable.Range(0, participants).Select(static voter => $"{voter}").ToHashSet();
-        while (true)
-        {
-            var isLast = deadline.IsExpired;
-            if (await ReadDecisionAsync(id, cancellation).ConfigureAwait(false) is { } decision) return decision;
-            var due = await CountAsync(id, votes, awaited, cancellation).ConfigureAwait(false);
-            if (due is not null || isLast) return await SettleAsync(id, due ?? Decision.Abort, cancellation).ConfigureAwait(false);
-            await deadline.WithinAsync(WatchListener.EitherAsync(decided, votes.Listener, deadline.WaitToken))
-                .ConfigureAwait(false);
-        }
-    }
-
-    /// <summary>Reads the new votes, and removes them from those awaited. Null while the outcome is open.</summary>
-    private async Task<Decision?> CountAsync(
-        string id, ChildWatch votes, HashSet<string> awaited, CancellationToken cancellation)
-    {
-        var changed = await votes.ReadAsync(cancellation).ConfigureAwait(false);
-        if (votes.IsMissing) throw new NoNodeException(At(id));
-        foreach (var vote in changed)
-        {
-            if (!votes.Names.Contains(vote) || !awaited.Remove(vote)) continue;
-            var data = await zab.Unordered.GetDataAsync($"{At(id)}/votes/{vote}", false, cancellation)
-                .ConfigureAwait(false);
-            if (!data.Data.AsSpan().SequenceEqual("yes"u8)) return Decision.Abort;
-        }
-        return awaited.Count == 0 ? Decision.Commit : null;
-    }
-
-    // Whoever comes first decides; for a commit all votes are there and cannot be taken back, so the order of the two
-    // does not matter.
-    private async Task<Decision> SettleAsync(string id, Decision decision, CancellationToken cancellation)
-    {
-        var word = decision == Decision.Commit ? "commit"u8.ToArray() : "abort"u8.ToArray();
-        await CreateOnceAsync(At(id) + "/decision", word, cancellation).ConfigureAwait(false);
-        await zab.SyncAsync(cancellation).ConfigureAwait(false);
-        return await ReadDecisionAsync(id, cancellation).ConfigureAwait(false)
-            ?? throw ZabException.For(ZabError.NoNode, At(id) + "/decision");
-    }
-
-    private async Task<Decision?> ReadDecisionAsync(string id, CancellationToken cancellation)
-    {
-        var at = At(id) + "/decision";
-        var reply = await zab.Unordered.CallAsync(new Exists(at, Watch: true), cancellation).ConfigureAwait(false);
-        if (reply is ErrorReply { Error: ZabError.NoNode }) return null;
-        if (reply is ErrorReply error) throw error.ToException(at);
-        var data = await zab.Unordered.GetDataAsync(at, false, cancellation).ConfigureAwait(false);
-        return data.Data.AsSpan().SequenceEqual("commit"u8) ? Decision.Commit : Decision.Abort;
-    }
-
-    private async Task<string[]> ParticipantsAsync(string id, CancellationToken cancellation)
-    {
-        await zab.SyncAsync(cancellation).ConfigureAwait(false);
-        var data = await zab.Unordered.GetDataAsync(At(id) + "/participants", false, cancellation)
-            .ConfigureAwait(false);
-        return Encoding.UTF8.GetString(data.Data!).Split('\n');
-    }
-
-    private async Task CreateOnceAsync(string at, byte[] data, CancellationToken cancellation)
-    {
-        while (true)
-        {
-            try
-            {
-                await zab.CreateAsync(at, data, CreateMode.Persistent, null, cancellation).ConfigureAwait(false);
-                return;
-            }
-            catch (ZabException e) when (e.Error == ZabError.NodeExists)
-            {
-                return;
-            }
-            catch (ZabException e) when (e.Error == ZabError.ConnectionLoss)
-            {
-                // Created or not: to try again tells.
-            }
-        }
+        var at = At(id);
+        return new CommitTransaction(await _source.GetAsync(cancellation).ConfigureAwait(false), at, _time);
     }
 
     private string At(string id) => Paths.Child(_path, Paths.CheckName(id));

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Akka.Zab.Client.Recipes;
 
 /// <summary>A value shared by all clients, updated by compare-and-set.</summary>
@@ -5,23 +7,42 @@ namespace Akka.Zab.Client.Recipes;
 /// If the znode is a container, such as the parent of a lock, the first update adds the persistent child
 /// <c>zab-keep</c>. Without the servers' history, or if the child is refused, the value is deleted with the container.
 /// </remarks>
-/// <param name="zab">The client.</param>
-/// <param name="path">The znode that stores the value; created empty if missing, and never deleted.</param>
-/// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
-public sealed class ZabValue(ZabClient zab, string path)
+public sealed class ZabValue
 {
-    private readonly string _path = Paths.Check(zab, path);
+    private readonly SessionSource _source;
+    private readonly string _path;
+
+    /// <summary>Creates a value that ends with one session.</summary>
+    /// <param name="zab">The client.</param>
+    /// <param name="path">The znode that stores the value; created empty if missing, and never deleted.</param>
+    /// <exception cref="ArgumentException">The path is not absolute, or is the root.</exception>
+    public ZabValue(ZabClient zab, string path)
+        : this(new SessionSource(zab), path)
+    {
+    }
+
+    /// <summary>Creates a value that outlasts sessions, as <see cref="ZabSessions"/> describes.</summary>
+    /// <remarks>Pass a <see cref="ZabSessions"/>, or a host's <c>IZabClientProvider.GetAsync</c>.</remarks>
+    /// <inheritdoc cref="ZabValue(ZabClient, string)"/>
+    [OverloadResolutionPriority(-1)]
+    public ZabValue(Func<CancellationToken, ValueTask<ZabClient>> clients, string path)
+        : this(new SessionSource(clients), path)
+    {
+    }
+
+    internal ZabValue(SessionSource source, string path)
+    {
+        _source = source;
+        _path = Paths.Check(path);
+    }
 
     /// <summary>Reads the value from the connected server; null if it was never set.</summary>
     /// <param name="cancellation">Cancels the wait.</param>
     /// <remarks>Retried after a connection loss.</remarks>
     /// <exception cref="SessionExpiredException">The session has ended.</exception>
     /// <exception cref="NoAuthException">The ACLs do not allow this client to read the znode.</exception>
-    public async Task<ZnodeState> GetAsync(CancellationToken cancellation = default)
-    {
-        var data = await zab.TryReadAsync<DataReply>(new GetData(_path), cancellation).ConfigureAwait(false);
-        return new ZnodeState(data?.Data, data?.Stat);
-    }
+    public Task<ZnodeState> GetAsync(CancellationToken cancellation = default) =>
+        _source.RunAsync(zab => ReadAsync(zab, cancellation), cancellation);
 
     /// <summary>
     /// Updates the value atomically. On a conflict, the change is computed again from the newer value.
@@ -44,11 +65,12 @@ public sealed class ZabValue(ZabClient zab, string path)
     public async Task<ZnodeState> UpdateAsync(Func<byte[]?, byte[]> change, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(change);
+        var zab = await _source.GetAsync(cancellation).ConfigureAwait(false);
         var znode = new LastingZnode(zab, _path);
         Stat? created = null;
         while (true)
         {
-            var present = await GetAsync(cancellation).ConfigureAwait(false);
+            var present = await ReadAsync(zab, cancellation).ConfigureAwait(false);
             if (present.Stat is not { } stat)
             {
                 created = await znode.CreateAsync(cancellation).ConfigureAwait(false);
@@ -70,9 +92,15 @@ public sealed class ZabValue(ZabClient zab, string path)
             catch (ZabException e) when (e.Error == ZabError.ConnectionLoss)
             {
                 await zab.SyncAsync(cancellation).ConfigureAwait(false);
-                var now = await GetAsync(cancellation).ConfigureAwait(false);
+                var now = await ReadAsync(zab, cancellation).ConfigureAwait(false);
                 if (now.Stat?.Version != stat.Version) throw;
             }
         }
+    }
+
+    private async Task<ZnodeState> ReadAsync(ZabClient zab, CancellationToken cancellation)
+    {
+        var data = await zab.TryReadAsync<DataReply>(new GetData(_path), cancellation).ConfigureAwait(false);
+        return new ZnodeState(data?.Data, data?.Stat);
     }
 }

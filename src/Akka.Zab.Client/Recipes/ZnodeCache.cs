@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 
 namespace Akka.Zab.Client.Recipes;
@@ -73,7 +72,6 @@ public sealed class ZnodeCache : IAsyncDisposable
     /// <exception cref="OperationTimeoutException">No session could be opened for the first load.</exception>
     /// <exception cref="ObjectDisposedException">The sessions have been disposed.</exception>
     [OverloadResolutionPriority(-1)]
-    [SuppressMessage("ApiDesign", "RS0026", Justification = "The overloads differ in a required parameter.")]
     public static Task<ZnodeCache> StartAsync(
         Func<CancellationToken, ValueTask<ZabClient>> clients, string path, CancellationToken cancellationToken = default) =>
         LoadAsync(new SessionSource(clients), path, cancellationToken);

@@ -17,7 +17,8 @@ internal sealed class ZabConfigurationSource(ZabConfigurationOptions options) : 
         if (options.Connect is null) Client.Transport.ConnectString.Parse(options.ConnectionString!);
         var client = options.Connect is null ? ClientOptions().Snapshot() : null;
         return new ZabConfigurationProvider(options, (onUnreachable, token) => options.Connect?.Invoke(token)
-            ?? ZabClient.ConnectAsync(options.ConnectionString!, client! with { OnUnreachable = onUnreachable }, token));
+            ?? ZabClient.ConnectAsync(
+                options.ConnectionString!, client! with { OnUnreachable = onUnreachable }, token));
     }
 
     /// <summary>With an end of the search before that of the waiting, so that what keeps it from ending well is known.</summary>

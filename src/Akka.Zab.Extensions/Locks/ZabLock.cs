@@ -8,18 +8,14 @@ namespace Akka.Zab.Extensions;
 /// </summary>
 /// <param name="name">Its name.</param>
 /// <param name="sessions">Where sessions come from.</param>
-/// <param name="time">The clock.</param>
 /// <param name="tryTake">Waits for it in one session; <see cref="TimeSpan.MaxValue"/> is no limit.</param>
 internal sealed class ZabLock(
-    string name, LockSessions sessions, TimeProvider time,
-    Func<ZabClient, TimeSpan, CancellationToken, Task<Hold?>> tryTake) : IZabLock
+    string name, LockSessions sessions, Func<ZabClient, TimeSpan, CancellationToken, Task<Hold?>> tryTake) : IZabLock
 {
     public string Name => name;
 
-    public async Task<IZabLockHandle> AcquireAsync(
-        TimeSpan? timeout = null, CancellationToken cancellation = default) =>
-        await TakeAsync(timeout ?? Timeout.InfiniteTimeSpan, cancellation).ConfigureAwait(false)
-        ?? throw new TimeoutException($"The lock \"{name}\" could not be taken within {timeout:c}, because someone else holds it.");
+    public Task<IZabLockHandle> AcquireAsync(TimeSpan? timeout = null, CancellationToken cancellation = default) =>
+        Deadline.RequireAsync(TakeAsync(timeout ?? Timeout.InfiniteTimeSpan, cancellation), name, timeout ?? default);
 
     public Task<IZabLockHandle?> TryAcquireAsync(
         TimeSpan timeout = default, CancellationToken cancellation = default) =>
@@ -29,25 +25,12 @@ internal sealed class ZabLock(
     {
         if (timeout < TimeSpan.Zero && timeout != Timeout.InfiniteTimeSpan)
             throw new ArgumentOutOfRangeException(nameof(timeout), timeout, "A timeout is zero or more, or infinite.");
-        var isEndless = timeout == Timeout.InfiniteTimeSpan || timeout == TimeSpan.MaxValue;
-        var started = time.GetTimestamp();
-        while (true)
-        {
-            var zab = await sessions.GetAsync(name, Remaining(), cancellation).ConfigureAwait(false);
-            try
-            {
-                if (await tryTake(zab, Remaining(), cancellation).ConfigureAwait(false) is not { } hold) return null;
-                hold.Lost.UnsafeRegister(_ => sessions.Monitor.OnLockLost(name, zab), null);
-                return new Handle(hold);
-            }
-            catch (ZabException e) when (e.Error == ZabError.SessionExpired)
-            {
-                // It had a place in the line at most, and that is gone: again, with the next session.
-            }
-        }
-
-        TimeSpan Remaining() =>
-            isEndless ? TimeSpan.MaxValue : TimeSpan.FromTicks(Math.Max(0, (timeout - time.GetElapsedTime(started)).Ticks));
+        var hold = await sessions.Timed
+            .RunAsync(name, timeout, (zab, left) => tryTake(zab, left, cancellation), cancellation)
+            .ConfigureAwait(false);
+        if (hold is null) return null;
+        hold.Lost.UnsafeRegister(_ => sessions.Monitor.OnLockLost(name, hold.Client), null);
+        return new Handle(hold);
     }
 
     private sealed class Handle(Hold hold) : IZabLockHandle

@@ -9,7 +9,7 @@ internal sealed class ZabLockProvider(LockSessions sessions, string path, TimePr
     {
         var at = PathOf("mutex", name);
         return new ZabLock(
-            name, sessions, time,
+            name, sessions,
             (zab, patience, cancellation) => new ZabMutex(zab, at, time: time).TryAcquireAsync(patience, cancellation));
     }
 
@@ -19,11 +19,11 @@ internal sealed class ZabLockProvider(LockSessions sessions, string path, TimePr
         return new ReaderWriterLock(
             name,
             new ZabLock(
-                name, sessions, time,
+                name, sessions,
                 (zab, patience, cancellation) =>
                     new ZabSharedLock(zab, at, time).TryAcquireSharedAsync(patience, cancellation)),
             new ZabLock(
-                name, sessions, time,
+                name, sessions,
                 (zab, patience, cancellation) =>
                     new ZabSharedLock(zab, at, time).TryAcquireExclusiveAsync(patience, cancellation)));
     }
@@ -33,7 +33,7 @@ internal sealed class ZabLockProvider(LockSessions sessions, string path, TimePr
         ArgumentOutOfRangeException.ThrowIfLessThan(permits, 1);
         var at = PathOf("semaphore", name);
         return new ZabLock(
-            name, sessions, time,
+            name, sessions,
             (zab, patience, cancellation) =>
                 new ZabSemaphore(zab, at, permits, time).TryAcquireAsync(patience, cancellation));
     }

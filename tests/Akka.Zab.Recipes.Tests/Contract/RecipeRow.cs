@@ -36,6 +36,9 @@ internal sealed record RecipeRow(string Name, Type[] Types, Func<dynamic, Task<R
     /// <summary>True if the results of two calls must never exist at the same time.</summary>
     public bool IsExclusive { get; init; }
 
+    /// <summary>True if a wait throws when its session ends, in both forms.</summary>
+    public bool EndsWithSession { get; init; }
+
     public IEnumerable<Form> Forms => Types.SelectMany(FormsOf).Distinct();
 
     /// <summary>Returns what a type's public constructors and static methods accept as their first argument.</summary>

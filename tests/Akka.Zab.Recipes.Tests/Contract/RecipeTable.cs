@@ -35,6 +35,9 @@ internal static partial class RecipeTable
             IsExclusive = true,
             BlockAsync = static async round => Release(await new ZabMutex(round.Other, Path + "/b").AcquireAsync()),
         };
+        yield return Exclusive(
+            "mutex with a timeout", static from => new ZabMutex(from, Path),
+            static async (it, token) => await it.AcquireAsync(TimeSpan.FromHours(1), token));
         var election = Exclusive("election", Election, static async (it, token) => await it.LeadAsync(token));
         yield return election;
         yield return Row(
@@ -92,6 +95,7 @@ internal static partial class RecipeTable
         };
         yield return Plain("double barrier", DoubleBarrier, static (it, call) => PassAsync(it, call.Token)) with
         {
+            EndsWithSession = true,
             BlockAsync = static async round =>
             {
                 await round.Other.DeleteTreeAsync(Path);
@@ -101,6 +105,7 @@ internal static partial class RecipeTable
         yield return Plain(
             "vote", Commit, static (it, call) => it.VoteAsync($"{call.Round}", "a", true, Forever, call.Token)) with
         {
+            EndsWithSession = true,
             BlockAsync = static async round =>
             {
                 var (commit, id) = (Commit(round.Other), $"{round.Number}");
@@ -221,7 +226,8 @@ internal static partial class RecipeTable
         });
 
     private static RecipeRow Row<T>(
-        string name, Func<dynamic, T> create, Func<T, Call, Task<IAsyncDisposable?>> call) => Row<T, T>(name, create, call);
+        string name, Func<dynamic, T> create, Func<T, Call, Task<IAsyncDisposable?>> call) =>
+        Row<T, T>(name, create, call);
 
     /// <summary>A row whose call returns nothing to dispose.</summary>
     private static RecipeRow Plain<T>(string name, Func<dynamic, T> create, Func<T, Call, Task> call) =>
@@ -356,7 +362,7 @@ internal static partial class RecipeTable
         }
     }
 
-    /// <summary>Registers an instance whose metadata shows the buffer, and which is unhealthy once that changes.</summary>
+    /// <summary>Registers an instance whose metadata shows the buffer. It is unhealthy once that changes.</summary>
     private static async Task<IAsyncDisposable?> RegisterAsync(ZabServiceRegistry registry, Call call)
     {
         var first = Convert.ToHexString(call.Data);
