@@ -6,14 +6,14 @@ public class Barriers(Ensembles ensembles) : Example(ensembles)
     [Theory, MemberData(nameof(Everywhere))]
     public async Task Wait_until_a_barrier_opens(Via via)
     {
-        await using var zab = await ConnectAsync(via);
-        await using var worker = await ConnectAsync(via);
+        await using var sessions = Sessions(via);
+        var zab = await sessions.GetAsync(ct);
 
-        var maintenance = new ZabBarrier(zab, "/maintenance");
+        var maintenance = new ZabBarrier(sessions, "/maintenance");
         await maintenance.CloseAsync(ct);
 
         // In a worker process: completes when the barrier is open.
-        var waiting = new ZabBarrier(worker, "/maintenance").WaitAsync(ct);
+        var waiting = new ZabBarrier(sessions, "/maintenance").WaitAsync(ct);
 
         await maintenance.OpenAsync(ct);
         await waiting;
@@ -24,7 +24,7 @@ public class Barriers(Ensembles ensembles) : Example(ensembles)
     [Theory, MemberData(nameof(Everywhere))]
     public async Task Start_and_finish_together(Via via)
     {
-        await using var zab = await ConnectAsync(via);
+        await using var sessions = Sessions(via);
         var (arrived, done) = (0, 0);
 
         void Compute()
@@ -36,7 +36,7 @@ public class Barriers(Ensembles ensembles) : Example(ensembles)
         async Task TakePartAsync()
         {
             Interlocked.Increment(ref arrived);
-            var barrier = new ZabDoubleBarrier(zab, "/computations/42", parties: 3);
+            var barrier = new ZabDoubleBarrier(sessions, "/computations/42", parties: 3);
             await barrier.EnterAsync(ct); // returns when all three have entered
             Compute();
             await barrier.LeaveAsync(ct); // returns when all three are done

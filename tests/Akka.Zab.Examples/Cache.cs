@@ -6,10 +6,11 @@ public class Cache(Ensembles ensembles) : Example(ensembles)
     [Theory, MemberData(nameof(Everywhere))]
     public async Task Read_locally_and_follow_changes(Via via)
     {
-        await using var zab = await ConnectAsync(via);
+        await using var sessions = Sessions(via);
+        var zab = await sessions.GetAsync(ct);
         await zab.CreatePathAsync("/config/limits", cancellation: ct);
 
-        await using var cache = await ZnodeCache.StartAsync(zab, "/config", ct);
+        await using var cache = await ZnodeCache.StartAsync(sessions, "/config", ct);
         var limits = cache.Current["/config/limits"]; // read from memory, without a request
         Assert.Equal(0, limits.Version);
         Assert.Equal(["/config", "/config/limits"], cache.Current.Keys);

@@ -13,9 +13,9 @@ public partial class Configuration(Ensembles ensembles) : Example(ensembles)
     [Theory, MemberData(nameof(Everywhere))]
     public async Task Follow_typed_settings(Via via)
     {
-        await using var zab = await ConnectAsync(via);
+        await using var sessions = Sessions(via);
 
-        await using var limits = await ZabConfiguration<Limits>.StartAsync(zab, "/config", Json.Default.Limits, ct);
+        await using var limits = await ZabConfiguration<Limits>.StartAsync(sessions, "/mail", Json.Default.Limits, ct);
 
         await limits.UpdateAsync(current => new Limits((current?.MailsPerHour ?? 0) + 100), ct);
 

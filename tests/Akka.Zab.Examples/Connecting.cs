@@ -27,7 +27,7 @@ public class Connecting(Ensembles ensembles) : Example(ensembles)
     {
         var connectionString = await ConnectStringAsync(via);
 
-        await using var sessions = new ZabSessions(token => ZabClient.ConnectAsync(connectionString, null, token));
+        await using var sessions = new ZabSessions(connectionString);
 
         var zab = await sessions.GetAsync(ct); // ask for each unit of work; do not dispose the client
 

@@ -6,9 +6,9 @@ public class CounterAndValue(Ensembles ensembles) : Example(ensembles)
     [Theory, MemberData(nameof(Everywhere))]
     public async Task Count_concurrently(Via via)
     {
-        await using var zab = await ConnectAsync(via);
+        await using var sessions = Sessions(via);
 
-        var visitors = new ZabCounter(zab, "/visitors");
+        var visitors = new ZabCounter(sessions, "/visitors");
         var total = await visitors.AddAsync(1, ct);
 
         Assert.Equal(1, total);
@@ -19,9 +19,9 @@ public class CounterAndValue(Ensembles ensembles) : Example(ensembles)
     [Theory, MemberData(nameof(Everywhere))]
     public async Task Update_a_value_concurrently(Via via)
     {
-        await using var zab = await ConnectAsync(via);
+        await using var sessions = Sessions(via);
 
-        var regions = new ZabValue(zab, "/regions");
+        var regions = new ZabValue(sessions, "/regions");
 
         // The function runs again if another client updates first, so it must have no side effects.
         await Task.WhenAll(

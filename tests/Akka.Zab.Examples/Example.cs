@@ -13,7 +13,7 @@ namespace Akka.Zab.Examples;
 public abstract class Example(Ensembles ensembles) : IAsyncLifetime, IClassFixture<Ensembles>
 {
     private readonly CancellationTokenSource _shutdown = new(TimeSpan.FromSeconds(60));
-    private string? _root;
+    private Task<string>? _root;
 
     public static TheoryData<Via> Everywhere => Ensembles.All;
 
@@ -23,17 +23,21 @@ public abstract class Example(Ensembles ensembles) : IAsyncLifetime, IClassFixtu
     protected CancellationToken ct => _shutdown.Token;
 
     /// <summary>Opens a client. All clients of one example share a tree that starts empty.</summary>
-    protected async Task<ZabClient> ConnectAsync(Via via)
-    {
-        _root ??= await ensembles.RootAsync(via);
-        return await ensembles.ConnectAsync(via, _root);
-    }
+    protected async Task<ZabClient> ConnectAsync(Via via) => await ensembles.ConnectAsync(via, await RootAsync(via));
+
+    /// <summary>Stands for <c>new ZabSessions("host1:2181,host2:2181/app")</c>.</summary>
+    protected ZabSessions Sessions(Via via) => new(_ => ConnectAsync(via));
 
     /// <summary>Returns a connection string for this example's tree.</summary>
     protected async Task<string> ConnectStringAsync(Via via)
     {
-        _root ??= await ensembles.RootAsync(via);
-        return ensembles.Address(via) + _root;
+        var root = await RootAsync(via);
+        return ensembles.Address(via) + root;
+    }
+
+    private Task<string> RootAsync(Via via)
+    {
+        lock (_shutdown) return _root ??= ensembles.RootAsync(via);
     }
 
     protected static byte[] Bytes(string text) => Encoding.UTF8.GetBytes(text);

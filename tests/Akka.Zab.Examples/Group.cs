@@ -6,9 +6,9 @@ public class Group(Ensembles ensembles) : Example(ensembles)
     [Theory, MemberData(nameof(Everywhere))]
     public async Task Join_and_list_the_members(Via via)
     {
-        await using var zab = await ConnectAsync(via);
+        await using var sessions = Sessions(via);
 
-        var workers = new ZabGroup(zab, "/workers");
+        var workers = new ZabGroup(sessions, "/workers");
         await using var membership = await workers.JoinAsync("worker-1", Bytes("idle"), ct);
         await workers.UpdateAsync(membership, Bytes("busy"), ct);
 
@@ -20,9 +20,9 @@ public class Group(Ensembles ensembles) : Example(ensembles)
     [Theory, MemberData(nameof(Everywhere))]
     public async Task Watch_a_member_join_change_and_leave(Via via)
     {
-        await using var zab = await ConnectAsync(via);
+        await using var sessions = Sessions(via);
         await using var observer = await ConnectAsync(via);
-        var workers = new ZabGroup(zab, "/workers");
+        var workers = new ZabGroup(sessions, "/workers");
         await using var seen = new ZabGroup(observer, "/workers").WatchAsync(ct).GetAsyncEnumerator();
         await seen.MoveNextAsync();
         Assert.Empty(seen.Current);

@@ -6,9 +6,9 @@ public class Ids(Ensembles ensembles) : Example(ensembles)
     [Theory, MemberData(nameof(Everywhere))]
     public async Task Generate_increasing_ids(Via via)
     {
-        await using var zab = await ConnectAsync(via);
+        await using var sessions = Sessions(via);
 
-        var orderIds = new ZabIds(zab, "/ids/orders");
+        var orderIds = new ZabIds(sessions, "/ids/orders");
         long id = await orderIds.NextAsync(ct);
 
         Assert.True(await orderIds.NextAsync(ct) > id);
@@ -17,9 +17,10 @@ public class Ids(Ensembles ensembles) : Example(ensembles)
     [Theory, MemberData(nameof(Everywhere))]
     public async Task Claim_a_name_or_keep_one_across_restarts(Via via)
     {
-        await using var zab = await ConnectAsync(via);
+        await using var sessions = Sessions(via);
+        var zab = await sessions.GetAsync(ct);
 
-        var names = new ZabNames(zab, "/names", owner: "machine-7");
+        var names = new ZabNames(sessions, "/names", owner: "machine-7");
 
         // "worker-1", "worker-2", ...: held until it is disposed or the session ends.
         await using var worker = await names.ClaimNextAsync("worker-", ct);

@@ -25,7 +25,7 @@ public class LeaderElection(Ensembles ensembles) : Example(ensembles)
     [Theory, MemberData(nameof(Everywhere))]
     public async Task Run_work_while_leading(Via via)
     {
-        await using var zab = await ConnectAsync(via);
+        await using var sessions = Sessions(via);
         using var shutdown = CancellationTokenSource.CreateLinkedTokenSource(ct);
         var ran = new TaskCompletionSource<long>();
 
@@ -38,7 +38,7 @@ public class LeaderElection(Ensembles ensembles) : Example(ensembles)
         async Task RunAsync(CancellationToken ct)
         {
             // Runs the work whenever this process leads, until ct is cancelled.
-            var election = new ZabElection(zab, "/leaders/billing", id: "node-1");
+            var election = new ZabElection(sessions, "/leaders/billing", id: "node-1");
             await election.RunWhileLeadingAsync((lead, stop) => SendBillsAsync(lead.FencingToken, stop), ct);
         }
 

@@ -6,10 +6,10 @@ public class Mutex(Ensembles ensembles) : Example(ensembles)
     [Theory, MemberData(nameof(Everywhere))]
     public async Task Write_under_a_lock(Via via)
     {
-        await using var zab = await ConnectAsync(via);
+        await using var sessions = Sessions(via);
         var storage = new FencedStorage();
 
-        var mutex = new ZabMutex(zab, "/locks/orders");
+        var mutex = new ZabMutex(sessions, "/locks/orders");
         await using (var hold = await mutex.AcquireAsync(ct))
             await storage.WriteAsync("order 1", hold.FencingToken, hold.Lost);
 
@@ -30,9 +30,9 @@ public class Mutex(Ensembles ensembles) : Example(ensembles)
     [Theory, MemberData(nameof(Everywhere))]
     public async Task Reenter_a_lock(Via via)
     {
-        await using var zab = await ConnectAsync(via);
+        await using var sessions = Sessions(via);
 
-        var mutex = new ZabMutex(zab, "/locks/orders", reentrant: true);
+        var mutex = new ZabMutex(sessions, "/locks/orders", reentrant: true);
         async Task<Hold> LockAsync() => await mutex.AcquireAsync(ct);
 
         await using var outer = mutex.Adopt(await LockAsync()); // a hold from an async helper needs Adopt
@@ -44,7 +44,7 @@ public class Mutex(Ensembles ensembles) : Example(ensembles)
     [Theory, MemberData(nameof(Everywhere))]
     public async Task Lock_two_accounts_or_none(Via via)
     {
-        await using var zab = await ConnectAsync(via);
+        await using var sessions = Sessions(via);
         await using var other = await ConnectAsync(via);
         var transfers = 0;
 
@@ -56,7 +56,7 @@ public class Mutex(Ensembles ensembles) : Example(ensembles)
             transfers++;
         }
 
-        var accounts = new ZabMultiLock(zab, ["/accounts/2", "/accounts/1"]);
+        var accounts = new ZabMultiLock(sessions, ["/accounts/2", "/accounts/1"]);
         await using (var both = await accounts.AcquireAsync(ct))
             await TransferAsync(both.Holds, both.Lost);
         Assert.Equal(1, transfers);

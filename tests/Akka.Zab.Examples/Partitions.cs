@@ -10,9 +10,9 @@ public class Partitions(Ensembles ensembles) : Example(ensembles)
     [Theory, MemberData(nameof(Everywhere))]
     public async Task A_single_worker_runs_all_partitions(Via via)
     {
-        await using var zab = await ConnectAsync(via);
+        await using var sessions = Sessions(via);
         using var shutdown = CancellationTokenSource.CreateLinkedTokenSource(ct);
-        var working = WorkAsync(zab, shutdown.Token);
+        var working = WorkAsync(sessions, shutdown.Token);
 
         Assert.Equal(Enumerable.Range(0, 12), await _started.Reader.ReadAllAsync(ct).Take(12).Order().ToListAsync(ct));
 
@@ -20,9 +20,9 @@ public class Partitions(Ensembles ensembles) : Example(ensembles)
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => working);
     }
 
-    private async Task WorkAsync(ZabClient zab, CancellationToken ct)
+    private async Task WorkAsync(ZabSessions sessions, CancellationToken ct)
     {
-        var partitions = new ZabPartitions(zab, "/work", Environment.MachineName, count: 12)
+        var partitions = new ZabPartitions(sessions, "/work", Environment.MachineName, count: 12)
         {
             OnProblem = problem => Console.Error.WriteLine($"{problem.Message} {problem.Exception}"),
         };

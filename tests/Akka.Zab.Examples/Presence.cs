@@ -9,9 +9,9 @@ public class Presence(Ensembles ensembles) : Example(ensembles)
     public async Task Survive_the_end_of_a_session(Via via)
     {
         // In an application: new ZabSessions(c => ZabClient.ConnectAsync("host1:2181,host2:2181", null, c)).
-        await using var sessions = new ZabSessions(_ => ConnectAsync(via));
+        await using var sessions = Sessions(via);
 
-        await using var presence = new ZabPresence(sessions.GetAsync, "/workers/worker-1", Bytes("idle"));
+        await using var presence = new ZabPresence(sessions, "/workers/worker-1", Bytes("idle"));
         await presence.WhenThereAsync(ct); // waits until the znode exists
         await presence.SetDataAsync(Bytes("busy"), ct); // also used when the znode is created again
 

@@ -6,7 +6,7 @@ public class Queue(Ensembles ensembles) : Example(ensembles)
     [Theory, MemberData(nameof(Everywhere))]
     public async Task Take_and_acknowledge_an_item(Via via)
     {
-        await using var zab = await ConnectAsync(via);
+        await using var sessions = Sessions(via);
         var sent = new List<string>();
 
         Task SendAsync(byte[] mail, CancellationToken lost)
@@ -15,7 +15,7 @@ public class Queue(Ensembles ensembles) : Example(ensembles)
             return Task.CompletedTask;
         }
 
-        var mails = new ZabQueue(zab, "/queues/mails");
+        var mails = new ZabQueue(sessions, "/queues/mails");
         await mails.EnqueueAsync(Bytes("password reset"), priority: 1, cancellation: ct);
 
         // In a worker. An item that is disposed without an acknowledgement goes back to the queue.
@@ -30,8 +30,8 @@ public class Queue(Ensembles ensembles) : Example(ensembles)
     [Theory, MemberData(nameof(Everywhere))]
     public async Task First_in_first_out(Via via)
     {
-        await using var zab = await ConnectAsync(via);
-        var mails = new ZabQueue(zab, "/queues/mails");
+        await using var sessions = Sessions(via);
+        var mails = new ZabQueue(sessions, "/queues/mails");
         await mails.EnqueueAsync(Bytes("first"), cancellation: ct);
         await mails.EnqueueAsync(Bytes("second"), cancellation: ct);
 
@@ -42,8 +42,8 @@ public class Queue(Ensembles ensembles) : Example(ensembles)
     [Theory, MemberData(nameof(Everywhere))]
     public async Task Urgent_items_come_first(Via via)
     {
-        await using var zab = await ConnectAsync(via);
-        var mails = new ZabQueue(zab, "/queues/mails");
+        await using var sessions = Sessions(via);
+        var mails = new ZabQueue(sessions, "/queues/mails");
         await mails.EnqueueAsync(Bytes("newsletter"), priority: 900, cancellation: ct);
         await mails.EnqueueAsync(Bytes("password"), priority: 1, cancellation: ct);
 
@@ -53,8 +53,8 @@ public class Queue(Ensembles ensembles) : Example(ensembles)
     [Theory, MemberData(nameof(Everywhere))]
     public async Task Delay_an_item(Via via)
     {
-        await using var zab = await ConnectAsync(via);
-        var mails = new ZabQueue(zab, "/queues/mails");
+        await using var sessions = Sessions(via);
+        var mails = new ZabQueue(sessions, "/queues/mails");
         await mails.EnqueueAsync(Bytes("reminder"), delay: TimeSpan.FromMilliseconds(200), cancellation: ct);
         await mails.EnqueueAsync(Bytes("receipt"), delay: TimeSpan.FromMilliseconds(1), cancellation: ct);
 
@@ -66,8 +66,8 @@ public class Queue(Ensembles ensembles) : Example(ensembles)
     [Theory, MemberData(nameof(Everywhere))]
     public async Task An_unacknowledged_item_is_delivered_again(Via via)
     {
-        await using var zab = await ConnectAsync(via);
-        var mails = new ZabQueue(zab, "/queues/mails");
+        await using var sessions = Sessions(via);
+        var mails = new ZabQueue(sessions, "/queues/mails");
         await mails.EnqueueAsync(Bytes("letter"), cancellation: ct);
 
         await using (var failed = await mails.TakeAsync(ct))

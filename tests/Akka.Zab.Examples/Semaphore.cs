@@ -6,9 +6,9 @@ public class Semaphore(Ensembles ensembles) : Example(ensembles)
     [Theory, MemberData(nameof(Everywhere))]
     public async Task Two_at_a_time(Via via)
     {
-        await using var zab = await ConnectAsync(via);
+        await using var sessions = Sessions(via);
 
-        var connections = new ZabSemaphore(zab, "/limits/warehouse", permits: 2);
+        var connections = new ZabSemaphore(sessions, "/limits/warehouse", permits: 2);
         var one = await connections.AcquireAsync(ct);
         await using var two = await connections.AcquireAsync(ct);
         var three = connections.AcquireAsync(ct); // waits for a free permit

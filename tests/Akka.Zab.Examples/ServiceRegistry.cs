@@ -6,9 +6,9 @@ public class ServiceRegistry(Ensembles ensembles) : Example(ensembles)
     [Theory, MemberData(nameof(Everywhere))]
     public async Task Register_and_look_up(Via via)
     {
-        await using var zab = await ConnectAsync(via);
+        await using var sessions = Sessions(via);
 
-        var registry = new ZabServiceRegistry(zab, "/services");
+        var registry = new ZabServiceRegistry(sessions, "/services");
         var instance = new ServiceInstance("orders-1", new Uri("http://10.0.0.1:8080"));
         await using var registration = await registry.RegisterAsync("orders", instance, cancellation: ct);
 

@@ -6,9 +6,9 @@ public class SharedLock(Ensembles ensembles) : Example(ensembles)
     [Theory, MemberData(nameof(Everywhere))]
     public async Task Many_readers_or_one_writer(Via via)
     {
-        await using var zab = await ConnectAsync(via);
+        await using var sessions = Sessions(via);
 
-        var reports = new ZabSharedLock(zab, "/locks/reports");
+        var reports = new ZabSharedLock(sessions, "/locks/reports");
         var one = await reports.AcquireSharedAsync(ct);
         var two = await reports.AcquireSharedAsync(ct);
         var writing = reports.AcquireExclusiveAsync(ct); // waits for both readers

@@ -6,9 +6,9 @@ public class TwoPhaseCommit(Ensembles ensembles) : Example(ensembles)
     [Theory, MemberData(nameof(Everywhere))]
     public async Task Commit_when_all_vote_yes(Via via)
     {
-        await using var zab = await ConnectAsync(via);
+        await using var sessions = Sessions(via);
 
-        var orders = new ZabTwoPhaseCommit(zab, "/orders");
+        var orders = new ZabTwoPhaseCommit(sessions, "/orders");
         await orders.BeginAsync("order-1", ["stock", "payment"], Bytes("3 apples"), ct);
 
         // Each participant first stores what it needs to commit and to roll back, and then votes.
