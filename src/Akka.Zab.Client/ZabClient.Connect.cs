@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Event;
 using Akka.Zab.Client.Actors;
 using Akka.Zab.Client.Diagnostics;
+using Akka.Zab.Client.Recipes;
 using Akka.Zab.Client.Transport;
 
 namespace Akka.Zab.Client;
@@ -128,7 +129,7 @@ public sealed partial class ZabClient
         options = options.Snapshot();
         var context = new ClientContext(options, transport.Telemetry);
         var client = new ZabClient(ClientActor.Start(system, transport, context), context);
-        ShutdownDelay.Of(system).AddDrain(client.DrainAsync, client._hub.Ended.Task);
+        ShutdownDelay.Of(system).AddDrain(() => client.DrainAsync(system), client._hub.Ended.Task);
         return client.OpenAsync(transport.Servers, cancellation);
     }
 
@@ -142,7 +143,7 @@ public sealed partial class ZabClient
             (isWarning, text) => log.Log(isWarning ? LogLevel.WarningLevel : LogLevel.InfoLevel, null, "{0}", text),
             cancellation).ConfigureAwait(false);
         _ = Task.WhenAny(system.WhenTerminated, client._hub.Ended.Task).ContinueWith(_ => client.Abandon(), TaskScheduler.Default);
-        ShutdownDelay.Of(system).AddDrain(client.DrainAsync, client._hub.Ended.Task);
+        ShutdownDelay.Of(system).AddDrain(() => client.DrainAsync(system), client._hub.Ended.Task);
         ClientRedirect.Find(system)?.OnOpened(system, client);
         return client;
     }
@@ -159,12 +160,17 @@ public sealed partial class ZabClient
     }
 
     /// <summary>Waits for the answers to the pending writes, before this client ends with its actor system.</summary>
-    private async Task DrainAsync()
+    private async Task DrainAsync(ActorSystem system)
     {
-        var hasWrites = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _host.Run(machine => hasWrites.SetResult(machine.HasWrites()));
-        await Task.WhenAny(hasWrites.Task, _hub.Ended.Task).ConfigureAwait(false);
-        if (hasWrites.Task is { IsCompleted: true, Result: true }) await SyncAsync().ConfigureAwait(false);
+        var pending = new TaskCompletionSource<ClientCall[]>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _host.Run(machine => pending.SetResult(machine.PendingWrites()));
+        await Task.WhenAny(pending.Task, _hub.Ended.Task).ConfigureAwait(false);
+        if (pending.Task is not { IsCompleted: true, Result: [_, ..] writes }) return;
+        var synced = SyncAsync();
+        synced.Forget();
+        // Only recipes make persistent calls, and their deletes release what they hold.
+        var areReleases = writes.All(static call => call is { IsPersistent: true, Request: Delete });
+        await (areReleases ? ShutdownDelay.Of(system).WaitForReleaseAsync(this, synced) : synced).ConfigureAwait(false);
     }
 
     /// <summary>Waits for the first connection, and shows the credentials of the options.</summary>

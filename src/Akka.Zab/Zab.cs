@@ -79,14 +79,15 @@ public sealed class Zab : IExtension
                 "Other users of this machine can read the data folder {0}, which holds all znodes and the passwords of the "
                 + "sessions. Restrict it: {1}", folder.Path, OwnerOnly.RestrictCommand(folder.Path));
         }
-        var shutdown = CoordinatedShutdown.Get(system);
+        var (shutdown, delay) = (CoordinatedShutdown.Get(system), ShutdownDelay.Of(system));
+        delay.HasMember = true;
         // After the phase in which an application takes itself off its lists, and while it can still do everything else.
         shutdown.AddTask(CoordinatedShutdown.PhaseServiceUnbind, "zab-leave-lead", async () =>
         {
             await LeaveLeadAsync().ConfigureAwait(false);
+            delay.ExpectsReconnect = _hasSuccessor;
             return Done.Instance;
         });
-        var delay = ShutdownDelay.Of(system);
         shutdown.AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "zab-rejoin", async () =>
         {
             if (delay.WaitsForActors) await RejoinAsync().ConfigureAwait(false);

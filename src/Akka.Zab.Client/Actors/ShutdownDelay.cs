@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using Akka.Actor;
 
 namespace Akka.Zab.Client.Actors;
@@ -15,8 +16,10 @@ internal sealed class ShutdownDelay : IExtension
 {
     private const string ActorName = "zab-shutdown-delay", MemberName = "zab";
 
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(3);
+    // Long enough to send a last request, which the server executes also if nobody waits for the answer.
+    private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(500);
 
+    private readonly Stopwatch _waited = new();
     private readonly ConcurrentDictionary<Func<Task>, bool> _drains = new();
     private readonly ConcurrentQueue<Func<Task>> _closes = new();
     private readonly ExtendedActorSystem _system;
@@ -34,8 +37,20 @@ internal sealed class ShutdownDelay : IExtension
         });
     }
 
+    /// <summary>How long the shutdown may wait for writes, releases and closes together.</summary>
+    public TimeSpan Limit { get; set; } = TimeSpan.FromSeconds(3);
+
+    /// <summary>How long the shutdown has waited for them.</summary>
+    public TimeSpan Waited => _waited.Elapsed;
+
     /// <summary>True if the actor system runs a server and no application.</summary>
     public bool IsServer { get; set; }
+
+    /// <summary>True if the actor system has an embedded member, which executes nothing after the shutdown.</summary>
+    public bool HasMember { get; set; }
+
+    /// <summary>True if that member has transferred its leadership, which disconnects clients for a moment.</summary>
+    public bool ExpectsReconnect { get; set; }
 
     /// <summary>True if a host shuts the actor system down after all its other services have stopped.</summary>
     public bool OutlivesServices { get; set; }
@@ -67,9 +82,26 @@ internal sealed class ShutdownDelay : IExtension
             StartActor();
     }
 
-    private static async Task RunAsync(IEnumerable<Func<Task>> steps) =>
-        await Task.WhenAll(steps.Select(static step => Task.Run(step))).WaitAsync(Limit)
+    /// <summary>Waits for a release while its client is connected, and only briefly for another process.</summary>
+    public async Task WaitForReleaseAsync(ZabClient zab, Task release)
+    {
+        var disconnected = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var states = zab.Hub.OnState(state =>
+        {
+            if (state != ConnectionState.Connected && !ExpectsReconnect) disconnected.TrySetResult();
+        });
+        await Task.WhenAny(release, disconnected.Task, Task.Delay(HasMember ? Limit : Grace)).ConfigureAwait(false);
+    }
+
+    private async Task RunAsync(IEnumerable<Func<Task>> steps)
+    {
+        // A session is closed also if the writes of another have used up the limit.
+        var limit = Limit - Waited > Grace ? Limit - Waited : Grace;
+        _waited.Start();
+        await Task.WhenAll(steps.Select(static step => Task.Run(step))).WaitAsync(limit)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _waited.Stop();
+    }
 
     private void StartActor()
     {

@@ -28,6 +28,8 @@ internal sealed class LostRequests
     /// <summary>What to ask the next server; null if there is nothing more to learn.</summary>
     public GetResults? Query { get; private set; }
 
+    public IEnumerable<InFlight> Requests => _lost;
+
     /// <summary>True if a server has returned a result.</summary>
     public bool HasResults => _results.Count > 0;
 

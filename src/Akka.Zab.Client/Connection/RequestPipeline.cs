@@ -46,9 +46,10 @@ internal sealed class RequestPipeline(
     /// <summary>True while the writes of a lost connection have no outcome. No call is sent meanwhile.</summary>
     public bool IsUnsettled => _unsettled is not null;
 
-    /// <summary>True if a write may still be unanswered.</summary>
-    public bool HasWrites => IsUnsettled || _inFlight.Select(static sent => sent.Call).Concat(_waiting)
-        .Any(static call => call is { Request: WriteRequest and not Sync, Task.IsCompleted: false });
+    /// <summary>The writes that are still unanswered.</summary>
+    public IEnumerable<ClientCall> Writes => _inFlight.Concat(_unsettled?.Requests ?? [])
+        .Select(static sent => sent.Call!).Concat(_waiting)
+        .Where(static call => call is { Request: WriteRequest and not Sync, Task.IsCompleted: false });
 
     /// <summary>True if the connection has used up its xids, and all its requests are answered.</summary>
     public bool NeedsNewConnection => _inFlight.Count == 0 && _writeXids is { IsExhausted: true };

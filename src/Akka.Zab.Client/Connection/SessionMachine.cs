@@ -184,11 +184,11 @@ internal sealed class SessionMachine
         Send();
     }
 
-    /// <summary>Takes the queued calls, and returns true if a write may still be unanswered.</summary>
-    public bool HasWrites()
+    /// <summary>Takes the queued calls, and returns the writes that are still unanswered.</summary>
+    public ClientCall[] PendingWrites()
     {
         OnCalls();
-        return _pipeline.HasWrites;
+        return [.. _pipeline.Writes];
     }
 
     /// <summary>Stops at once, and leaves the session to its timeout.</summary>

@@ -1,5 +1,7 @@
 using Akka.Actor;
+using Akka.Dispatch.MessageQueues;
 using Akka.Event;
+using Akka.Routing;
 using Akka.Zab.Client.Actors;
 using Akka.Zab.Client.Recipes;
 
@@ -14,15 +16,16 @@ internal sealed class ActorCandidacy
     private readonly Lock _lock = new();
     private readonly TaskCompletionSource _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ExtendedActorSystem _system;
+    private readonly SessionSource _source;
     private readonly Candidacy _candidacy;
     private CancellationTokenSource? _standing;
-    private Task _running = Task.CompletedTask;
+    private Task _running = Task.CompletedTask, _termReached = Task.CompletedTask;
     private BecomeLeader? _leading, _unconfirmed;
     private int _call;
 
-    public ActorCandidacy(ExtendedActorSystem system, ZabElection election, IActorRef candidate)
+    public ActorCandidacy(ExtendedActorSystem system, ZabElection election, SessionSource source, IActorRef candidate)
     {
-        (_system, Path, Candidate) = (system, election.Path, candidate);
+        (_system, _source, Path, Candidate) = (system, source, election.Path, candidate);
         _candidacy = new Candidacy(election, Tell, Logging.GetLogger(system, typeof(ZabLeadership)));
     }
 
@@ -44,7 +47,8 @@ internal sealed class ActorCandidacy
             var (earlier, call) = (Actor, _call + 1);
             var props = Props.Create(() => new LeadershipActor(this, call, parent)).WithDeploy(Deploy.Local);
             (Actor, _call) = (_system.SystemActorOf(props, $"zab-leadership-{Guid.NewGuid():N}"), call);
-            _unconfirmed = _leading;
+            // An announcement that is still in the mailbox serves this call too.
+            _unconfirmed = _termReached.IsCompleted ? _leading : null;
             earlier.Tell(new LeadershipActor.Notice.Retired());
             if (call == 1) ShutdownDelay.Of(_system).AddDrain(WhenReleased, _released.Task);
             Stand(call);
@@ -81,7 +85,7 @@ internal sealed class ActorCandidacy
             _running = Task.Run(async () =>
             {
                 await previous.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                if (await _candidacy.RunAsync(standing.Token).ConfigureAwait(false) is { } over) Leave(null, over);
+                if (await _candidacy.RunAsync(standing.Token).ConfigureAwait(false) is { } over) Fail(standing, over);
             });
         }
     }
@@ -121,14 +125,36 @@ internal sealed class ActorCandidacy
         }
     }
 
+    /// <summary>Lets the election actor end the candidacy, unless a new call comes first.</summary>
+    private void Fail(CancellationTokenSource standing, LeadershipOver over)
+    {
+        lock (_lock)
+        {
+            if (_standing != standing) return;
+            _standing = null;
+            Actor.Tell(new LeadershipActor.Notice.Failed(over));
+        }
+    }
+
     // System actors are still running when a shutdown waits for releases.
-    private Task WhenReleased() => HasLeft || Candidate.IsUserActor() ? _released.Task : Task.CompletedTask;
+    private Task WhenReleased() => (HasLeft || Candidate.IsUserActor()) && _source.Latest is { } zab
+        ? ShutdownDelay.Of(_system).WaitForReleaseAsync(zab, _released.Task)
+        : Task.CompletedTask;
+
+    /// <summary>Completes when the candidate has had its queued messages; at once if their order is unknown.</summary>
+    private Task MarkMailbox() => (Candidate as ActorRefWithCell)?.Underlying is ActorCell
+    {
+        Mailbox.MessageQueue: UnboundedMessageQueue or UnboundedDequeMessageQueue, Props.RouterConfig: NoRouter,
+    }
+        ? Candidate.Ask(new Identify(null), Timeout.InfiniteTimeSpan)
+        : Task.CompletedTask;
 
     private void Tell(object message)
     {
         lock (_lock)
         {
             (_leading, _unconfirmed) = (message as BecomeLeader, null);
+            if (_leading is not null) _termReached = MarkMailbox();
             Outbox.Tell(Candidate, message, Actor);
         }
     }

@@ -16,6 +16,7 @@ internal sealed class LeadershipActor(ActorCandidacy candidacy, int call, IActor
     private const string FirstEcho = "first", LastEcho = "last";
 
     private bool _isRetired;
+    private LeadershipOver? _failure;
 
     protected override void PreStart()
     {
@@ -43,14 +44,21 @@ internal sealed class LeadershipActor(ActorCandidacy candidacy, int call, IActor
                 break;
             case Notice.SentinelStopped:
                 // A parent that stops never answers. One that restarts answers after its constructor.
-                parent!.Tell(new Identify(FirstEcho), Self);
+                Echo(parent!, FirstEcho);
                 break;
-            case ActorIdentity { Subject: not null, MessageId: FirstEcho }:
+            case Notice.Failed failed:
+                // A candidate that is restarting may replace the candidacy, and must not be told of its end then.
+                _failure = failed.Over;
+                if (candidacy.Candidate is ActorRefWithCell) Echo(candidacy.Candidate, FirstEcho);
+                else candidacy.Leave(call, _failure);
+                break;
+            case ActorIdentity { Subject: { } actor, MessageId: FirstEcho }:
                 // The second answer also follows the messages that the constructor has sent to its own actor.
-                parent!.Tell(new Identify(LastEcho), Self);
+                Echo(actor, LastEcho);
                 break;
             case ActorIdentity { Subject: not null, MessageId: LastEcho }:
-                candidacy.Leave(call, new LeadershipOver(candidacy.Path, null));
+            case ActorIdentity when _failure is not null:
+                candidacy.Leave(call, _failure ?? new LeadershipOver(candidacy.Path, null));
                 break;
             case Notice.Retired:
                 _isRetired = true;
@@ -63,10 +71,14 @@ internal sealed class LeadershipActor(ActorCandidacy candidacy, int call, IActor
         }
     }
 
+    private void Echo(IActorRef actor, string id) => Outbox.Tell(actor, new Identify(id), Self);
+
     /// <summary>The messages that an election actor gets from its candidacy and its sentinel.</summary>
     internal abstract record Notice : IDeadLetterSuppression, INoSerializationVerificationNeeded
     {
         internal sealed record Retired : Notice;
+
+        internal sealed record Failed(LeadershipOver Over) : Notice;
 
         internal sealed record SentinelRestarted : Notice;
 

@@ -17,8 +17,9 @@ namespace Akka.Zab.Client.Leadership;
 /// <see cref="ZabElection"/>, so both can take part in the same election.
 /// <para>
 /// A second call with the same candidate, path, client and id continues the candidacy: the earlier election actor
-/// stops, and a leader receives its <see cref="BecomeLeader"/> again. If a restarted actor's constructor passes another
-/// client, function or id, its earlier candidacy ends, and it joins at the end of the queue.
+/// stops, and a leader receives its <see cref="BecomeLeader"/> again, unless that is still in its mailbox. If a
+/// restarted actor's constructor passes another client, function or id, its earlier candidacy ends without
+/// <see cref="LeadershipOver"/>, and it joins at the end of the queue.
 /// </para>
 /// <para>
 /// A candidacy that was started with a context also follows the supervision of that actor's children. If they are
@@ -93,7 +94,7 @@ public static class ZabLeadership
             ? cell
             : null;
         var calls = Calls.GetOrCreateValue(candidate);
-        ActorCandidacy? candidacy;
+        Call latest;
         lock (calls)
         {
             calls.RemoveAll(static call => call.Candidacy.HasLeft);
@@ -106,13 +107,14 @@ public static class ZabLeadership
                 caller?.Unwatch(call.Candidacy.Actor);
                 if (call != same) call.Candidacy.Leave(null);
             }
-            candidacy = same?.Candidacy;
+            var candidacy = same?.Candidacy;
             while (candidacy?.TryStart(context?.Self) != true)
-                candidacy = new ActorCandidacy(system, election, candidate);
-            calls.Add(new Call(candidacy, clients, id, caller, caller?.CurrentEnvelopeId));
+                candidacy = new ActorCandidacy(system, election, source, candidate);
+            calls.Add(latest = new Call(candidacy, clients, id, caller, caller?.CurrentEnvelopeId));
         }
-        var actor = candidacy.Actor;
-        context?.ActorOf(Props.Create(() => new LeadershipActor.Sentinel(actor)).WithDeploy(Deploy.Local));
+        var actor = latest.Candidacy.Actor;
+        latest.Sentinel = context?.ActorOf(
+            Props.Create(() => new LeadershipActor.Sentinel(actor)).WithDeploy(Deploy.Local));
         ShutdownDelay.Of(system).CoverDirectTermination();
         return actor;
     }
@@ -128,8 +130,14 @@ public static class ZabLeadership
     /// <summary>A call of <c>Start</c>, with the actor that made it and that actor's message count.</summary>
     private sealed record Call(ActorCandidacy Candidacy, object Clients, string? Id, ActorCell? Caller, int? Messages)
     {
-        /// <summary>True if the same actor has since had a message, and now runs its constructor or a hook.</summary>
+        public IActorRef? Sentinel { get; set; }
+
+        /// <summary>
+        /// True if the sentinel has stopped, or if the same actor has since had a message, and now runs its constructor
+        /// or a hook.
+        /// </summary>
         public bool IsOfEarlierInstance(ActorCell? caller) =>
-            caller is { CurrentMessage: null } && caller == Caller && caller.CurrentEnvelopeId != Messages;
+            Sentinel is ActorRefWithCell { Underlying.IsTerminated: true }
+            || (caller is { CurrentMessage: null } && caller == Caller && caller.CurrentEnvelopeId != Messages);
     }
 }

@@ -30,6 +30,9 @@ internal sealed class SessionSource
     /// <summary>True if another session follows one that has ended.</summary>
     public bool Renews => Only is null;
 
+    /// <summary>The client of the latest attempt; null before the first.</summary>
+    public ZabClient? Latest => _latest;
+
     /// <summary>Returns the current client, for a call that must not be repeated.</summary>
     public async ValueTask<ZabClient> GetAsync(CancellationToken cancellationToken) =>
         _latest = await _clients(cancellationToken).ConfigureAwait(false);

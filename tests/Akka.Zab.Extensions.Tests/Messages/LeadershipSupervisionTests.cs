@@ -122,9 +122,73 @@ public sealed class LeadershipSupervisionTests(OneServer server) : MessageTest(s
         await Task.WhenAll(UntilChildrenAsync("/e", 1), UntilChildrenAsync("/tenant/e", 1));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_restarted_actor_with_its_own_sessions_is_not_told_that_the_replaced_candidacy_is_over(
+        bool joinsInFirstMessage)
+    {
+        ZabSessions? sessions = null;
+        var use = new ActorUse(UseKind.Hold, typeof(BecomeLeader), (context, _) =>
+        {
+            if (joinsInFirstMessage) context.Self.Tell((Action<IActorContext>)JoinWithOwnSessions, Sys.DeadLetters);
+            else JoinWithOwnSessions(context);
+        });
+        var actor = Start(use with { End = _ => sessions!.DisposeAsync().AsTask().Wait(Timeout) });
+        var term = (BecomeLeader)await actor.BegunAsync();
+        var mayRestart = new TaskCompletionSource();
+        actor.DelayStop(mayRestart.Task);
+
+        var restarted = actor.RestartAsync();
+        await actor.Stopping;
+        await sessions!.DisposeAsync();
+        // The stopped sentinel, the lost term and the failed candidacy each cause one message.
+        await OneServer.UntilAsync(() => ((ActorRefWithCell)actor.Ref).Underlying.NumberOfMessages >= 3);
+        mayRestart.SetResult();
+        await restarted;
+
+        Assert.Equal(new LostLeadership("/e", term.FencingToken), await actor.NextAsync());
+        Assert.IsType<BecomeLeader>(await actor.NextAsync());
+        Assert.Empty(await actor.ReceivedAsync());
+
+        void JoinWithOwnSessions(IActorContext context)
+        {
+            sessions = new ZabSessions(token => ZabClient.ConnectAsync(Servers, null, token));
+            ZabLeadership.Start(context, sessions, "/e", context.Self);
+        }
+    }
+
+    [Fact]
+    public async Task The_last_instance_of_a_crash_loop_is_told_of_its_term_once()
+    {
+        const int Restarts = 20;
+        IActorRef? election = null;
+        var instances = 0;
+        var actor = Start((context, _) =>
+        {
+            var earlier = election;
+            election = Join(context);
+            // The earlier election actor announces the term before it stops.
+            earlier?.WatchAsync().Wait(Timeout);
+            Interlocked.Increment(ref instances);
+        });
+        var term = await actor.BegunAsync();
+
+        await actor.RunAsync(static context =>
+        {
+            for (var i = 0; i < Restarts; i++) context.Self.Tell(new IOException("The test restarts this actor."));
+        });
+        await OneServer.UntilAsync(() => Volatile.Read(ref instances) > Restarts);
+
+        Assert.Equal([term], (await actor.ReceivedAsync()).OfType<BecomeLeader>());
+    }
+
     private IActorRef Join(IActorContext context) => ZabLeadership.Start(context, Other, "/e", context.Self);
 
-    private ContractActor Start(Action<IActorContext, ActorTools> begin, SupervisorStrategy? strategy = null) => new(
-        Sys, new ActorUse(UseKind.Hold, typeof(BecomeLeader), begin),
+    private ContractActor Start(Action<IActorContext, ActorTools> begin, SupervisorStrategy? strategy = null) =>
+        Start(new ActorUse(UseKind.Hold, typeof(BecomeLeader), begin), strategy);
+
+    private ContractActor Start(ActorUse use, SupervisorStrategy? strategy = null) => new(
+        Sys, use,
         new ActorTools(ZabClientActor.Start(Sys, Servers), Other, _ => ValueTask.FromResult(Other), "/e", 0), strategy);
 }

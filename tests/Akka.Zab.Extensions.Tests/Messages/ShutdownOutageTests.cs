@@ -1,0 +1,63 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Zab.Client;
+using Akka.Zab.Client.Actors;
+using Akka.Zab.Client.Leadership;
+using Akka.Zab.Recipes.Tests.Processes;
+
+namespace Akka.Zab.Extensions.Tests.Messages;
+
+/// <summary>What the shutdown of an actor system waits for when no server answers.</summary>
+public sealed class ShutdownOutageTests(OneServer server) : MessageTest(server), IClassFixture<OneServer>
+{
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public async Task A_release_does_not_use_up_the_limit(bool endsWithSystem, bool isDisconnected)
+    {
+        await using var proxy = FaultyProxy.Start(Address);
+        var servers = $"127.0.0.1:{proxy.Port}{Root}";
+        var config = ConfigurationFactory.ParseString(
+            $"akka.zab.client {{ transport = wire, servers = [\"127.0.0.1:{proxy.Port}\"], chroot = \"{Root}\" }}");
+        var zab = await (endsWithSystem ? ZabClient.ConnectAsync(config, Sys) : ZabClient.ConnectAsync(servers));
+        var (candidate, delay) = (new Probe(Sys), ShutdownDelay.Of(Sys));
+        var election = ZabLeadership.Start(Sys, zab, "/e", candidate.Ref);
+        await candidate.NextAsync<BecomeLeader>();
+        delay.Limit = TimeSpan.FromSeconds(8);
+
+        // The release is in flight before the shutdown, so the client counts it among its writes.
+        var stalled = proxy.StallAt(static bytes => bytes.AsSpan().IndexOf("/e/"u8) >= 0 && bytes is [.., 0xff]);
+        Sys.Stop(election);
+        await stalled.WaitAsync(Timeout);
+        if (isDisconnected)
+        {
+            proxy.Become(Fault.Drop);
+            proxy.Become(Fault.Reset);
+            await OneServer.UntilAsync(() => zab.State == ConnectionState.Disconnected);
+        }
+        await Sys.Terminate().WaitAsync(Timeout);
+        zab.Abandon();
+
+        Assert.InRange(delay.Waited, TimeSpan.Zero, delay.Limit / 2);
+    }
+
+    [Fact, Trait("Tier", "System")]
+    public async Task Writes_and_closes_share_the_limit_and_sessions_are_closed_after_it()
+    {
+        var (delay, never, isClosing) = (ShutdownDelay.Of(Sys), new TaskCompletionSource().Task, false);
+        _ = new Probe(Sys);
+        delay.AddDrain(() => never, never);
+        delay.AddClose(() =>
+        {
+            isClosing = true;
+            return never;
+        });
+
+        await Sys.Terminate().WaitAsync(Timeout);
+
+        Assert.True(isClosing);
+        Assert.InRange(delay.Waited, delay.Limit * 0.9, delay.Limit * 1.9);
+    }
+}
