@@ -27,6 +27,17 @@ public sealed class JobPlannerTests
         Assert.Equal(utc, string.Join(", ", runs));
     }
 
+    [Theory]
+    [InlineData(-30, -30, 30)]
+    [InlineData(-3_630, -30, 30)]
+    [InlineData(-3_600, 0, 5)]
+    [InlineData(-2, 3_600, 2)]
+    [InlineData(-30, -3_600, 30)]
+    [InlineData(-200_000, -200_000, 86_400)]
+    public void A_clock_that_is_behind_does_not_prolong_the_wait(int ensemble, int local, int seconds) => Assert.Equal(
+        TimeSpan.FromSeconds(seconds),
+        Daily.TimeToWait(Done, Done.Next!.Value.AddSeconds(ensemble), Done.Next.Value.AddSeconds(local)));
+
     [Fact]
     public void A_new_job_has_no_missed_runs() => Assert.Null(Plan(Plan(null, 1), 2));
 

@@ -8,9 +8,23 @@ internal sealed class JobPlanner(Func<DateTimeOffset, DateTimeOffset> next)
     public const int MaxCrashes = 3;
 
     private static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan ClockRecheck = TimeSpan.FromSeconds(5);
 
     /// <summary>The time of the next run, which may have passed.</summary>
     public DateTimeOffset NextRun(JobRecord record) => next(record.After);
+
+    /// <summary>
+    /// Returns the time to wait for the next run. The ensemble's clock may be behind and corrected at any moment, so
+    /// the wait is shorter if the record or the worker's clock is ahead of it.
+    /// </summary>
+    public TimeSpan TimeToWait(JobRecord record, DateTimeOffset now, DateTimeOffset localNow)
+    {
+        var due = NextRun(record);
+        var wait = due - (now > record.After ? now : record.After);
+        // The worker's clock may be the wrong one, which must not cause a busy loop.
+        var localWait = due - localNow > ClockRecheck ? due - localNow : ClockRecheck;
+        return wait < localWait ? wait : localWait;
+    }
 
     /// <summary>Returns the record to store, or null to wait. If its run is running, the worker starts it.</summary>
     /// <param name="record">The stored record; null for a new job, which has no missed runs.</param>

@@ -81,7 +81,7 @@ internal sealed class ScheduledJob(
         if (next is null)
         {
             _waitingSince = readAt;
-            await WaitAsync(planner.NextRun(record!) - now, readAt, stop).ConfigureAwait(false);
+            await WaitAsync(planner.TimeToWait(record!, now, localNow), readAt, stop).ConfigureAwait(false);
             return;
         }
         // A start whose session ends before the reply is no crash of the work.
