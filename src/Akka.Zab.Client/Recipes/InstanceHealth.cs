@@ -17,6 +17,17 @@ internal sealed class InstanceHealth(
         : TimeSpan.FromMilliseconds(Math.Clamp(2 * interval.TotalMilliseconds, LeastTimeoutMs, int.MaxValue));
 
     private long _skipped;
+    private volatile TaskCompletionSource _recheck = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Has an unhealthy instance checked before its next interval. Does not block.</summary>
+    public void RequestRecheck() => _recheck.TrySetResult();
+
+    /// <summary>Waits for a tick, or for a request of a recheck. For one caller at a time.</summary>
+    public async Task WaitAsync(Task tick)
+    {
+        await Task.WhenAny(tick, _recheck.Task).Unwrap().ConfigureAwait(false);
+        if (_recheck.Task.IsCompleted) _recheck = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
 
     /// <summary>Creates the timer at whose ticks the checks are due.</summary>
     public PeriodicTimer CreateTimer() => new(interval, time);

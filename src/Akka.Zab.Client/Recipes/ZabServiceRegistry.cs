@@ -271,12 +271,17 @@ public sealed class ServiceRegistration : IAsyncDisposable
 
     private async Task CheckAsync(InstanceHealth health)
     {
-        using var timer = health.CreateTimer();
         var hasFailed = false;
         try
         {
-            while (await timer.WaitForNextTickAsync(_stop.Token).ConfigureAwait(false) && _ended?.IsCompleted != true)
+            using var timer = health.CreateTimer();
+            for (Task? tick = null; ;)
             {
+                tick ??= timer.WaitForNextTickAsync(_stop.Token).AsTask();
+                await health.WaitAsync(tick).ConfigureAwait(false);
+                if (_ended?.IsCompleted == true) return;
+                if (tick.IsCompleted) tick = null;
+                else if (_said.Healthy && !hasFailed) continue;
                 var healthy = await health.CheckAsync(_stop.Token).ConfigureAwait(false);
                 // A write that failed may have been applied, so the next result is written even if it is unchanged.
                 if (healthy == _said.Healthy && !hasFailed) continue;
@@ -299,6 +304,10 @@ public sealed class ServiceRegistration : IAsyncDisposable
         catch (OperationCanceledException)
         {
             // The instance is being deregistered.
+        }
+        catch (ArgumentOutOfRangeException)
+        {
+            health.Warn($"The health of instance {_said.Id} is no longer checked: its interval is out of range.");
         }
 
         bool IsLost() => Lost.IsCancellationRequested;

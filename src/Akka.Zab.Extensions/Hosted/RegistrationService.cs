@@ -1,3 +1,4 @@
+using System.Net;
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
 using Microsoft.Extensions.DependencyInjection;
@@ -26,7 +27,7 @@ internal sealed partial class RegistrationService(
             // Not before: an address may be known only when the application listens.
             var options = new ZabServiceRegistrationOptions();
             configure(services, options);
-            await KeepListedAsync(options, options.ToInstance(), stopping.Token).ConfigureAwait(false);
+            await KeepListedAsync(options, Reachable(options.ToInstance()), stopping.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
@@ -39,13 +40,29 @@ internal sealed partial class RegistrationService(
         }
     }
 
+    private ServiceInstance Reachable(ServiceInstance instance)
+    {
+        if (instance.Address is not { IsAbsoluteUri: true, Host: "0.0.0.0" or "[::]" } wildcard) return instance;
+        var address = new UriBuilder(wildcard) { Host = Dns.GetHostName() }.Uri;
+        HasWildcard(log, wildcard.Host, address.Host);
+        return instance with { Address = address };
+    }
+
     private async Task KeepListedAsync(
         ZabServiceRegistrationOptions options, ServiceInstance instance, CancellationToken stopping)
     {
         var health = Health(options);
         if (health is not null)
         {
-            var healthy = await health.CheckAsync(stopping).ConfigureAwait(false);
+            // The checks may include the client's, which fails until it has connected.
+            var policy = new RetryPolicy(RetryScope.All)
+            {
+                Report = failure => NotListed(log, instance.Id, options.Service, failure.Message),
+                ReportsOutages = true,
+                Time = time,
+            };
+            var healthy = await new SessionSource(clients.GetAsync)
+                .RetryAsync(_ => health.CheckAsync(stopping), policy, stopping).ConfigureAwait(false);
             instance = instance with { Healthy = healthy };
         }
         var listing = ZabServiceRegistry.Presence(
@@ -54,9 +71,19 @@ internal sealed partial class RegistrationService(
             listing.SetDataAsync, listing, CancellationToken.None, instance, health);
         await using var _ = registration.ConfigureAwait(false);
         var wasThere = false;
+        ZabClient? followed = null;
         var logged = new FailureFilter();
         await foreach (var (isThere, failure) in listing.ReadStatesAsync(stopping).ConfigureAwait(false))
         {
+            if (isThere && health is not null && clients.Current is { } zab && zab != followed)
+            {
+                followed = zab;
+                // The subscription starts with the current state, and ends with the client.
+                zab.Hub.OnState(state =>
+                {
+                    if (state == ConnectionState.Connected) health.RequestRecheck();
+                });
+            }
             if (isThere) Listed(log, instance.Id, options.Service);
             else if (wasThere) Lost(log, instance.Id, options.Service);
             if (failure is null) logged.Reset();
@@ -82,6 +109,10 @@ internal sealed partial class RegistrationService(
             static source => ((TaskCompletionSource)source!).TrySetResult(), started).ConfigureAwait(false);
         await started.Task.WaitAsync(stopping).ConfigureAwait(false);
     }
+
+    [LoggerMessage(LogLevel.Warning,
+        "Nobody can dial {Wildcard}, so this instance registers as {Host}. Set its Address to one that others reach.")]
+    private static partial void HasWildcard(ILogger log, string wildcard, string host);
 
     [LoggerMessage(LogLevel.Warning, "{Text}")]
     private static partial void Warn(ILogger log, string text);

@@ -16,7 +16,10 @@ public sealed class ZabServiceRegistrationOptions
     /// </summary>
     public string Id { get; set; } = $"{Environment.MachineName}-{Environment.ProcessId}";
 
-    /// <summary>The address of the instance. Required.</summary>
+    /// <summary>
+    /// The address at which others reach the instance. Required. The wildcards <c>0.0.0.0</c> and <c>[::]</c> are
+    /// replaced with the machine's host name, with a warning.
+    /// </summary>
     public Uri? Address { get; set; }
 
     /// <summary>The instance's share of the load, relative to the others. Default 1.</summary>

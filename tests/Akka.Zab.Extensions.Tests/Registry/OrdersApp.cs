@@ -11,7 +11,8 @@ internal static class OrdersApp
     {
         var builder = WebApplication.CreateBuilder(args);
         builder.Services.AddZabClient(builder.Configuration["zab"] ?? "localhost:2181");
-        builder.Services.AddZabServiceRegistration((_, me) => (me.Service, me.Address) = ("orders", new Uri(builder.Configuration["urls"]!)));
+        var address = builder.Configuration["address"] ?? builder.Configuration["urls"]!;
+        builder.Services.AddZabServiceRegistration((_, me) => (me.Service, me.Address) = ("orders", new Uri(address)));
         builder.Services.AddZabServiceDiscovery().ConfigureHttpClientDefaults(http => http.AddServiceDiscovery());
         var app = builder.Build();
         app.MapGet("/name", () => $"orders at {app.Urls.First()}");
