@@ -5,7 +5,7 @@ using Microsoft.Extensions.Options;
 
 namespace Microsoft.Extensions.Hosting;
 
-/// <summary>Adds a client that is configured by one of the application's connection strings.</summary>
+/// <summary>Adds a client, and configuration from its ensemble, to an application.</summary>
 public static class ZabHostExtensions
 {
     private const string Section = "Zab";
@@ -31,5 +31,47 @@ public static class ZabHostExtensions
                 static all => !string.IsNullOrWhiteSpace(all.ConnectionString),
                 $"ConnectionStrings:{connectionName} is missing: name the servers, such as host1:2181,host2:2181.");
         return configure is null ? options : options.Configure(configure);
+    }
+
+    /// <summary>
+    /// Adds configuration from the ensemble, like <c>Configuration.AddZab</c>, with the servers, TLS, credentials and
+    /// chroot of a client. Call it after the client is added and configured.
+    /// </summary>
+    /// <remarks>
+    /// The source has its own session, and reads the client's options once, now. Services that those options depend on
+    /// are created an additional time for that.
+    /// </remarks>
+    /// <param name="builder">The application.</param>
+    /// <param name="path">The root of the subtree, below the client's chroot.</param>
+    /// <param name="optional">Whether the application starts even if the values cannot be loaded.</param>
+    /// <param name="configure">Sets further options, such as the format; null for none.</param>
+    /// <param name="client">The name of the client; empty for the default client.</param>
+    /// <exception cref="ArgumentException">The path is malformed.</exception>
+    /// <exception cref="OptionsValidationException">The client's options are invalid.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// There is no such client with a connection string, or required values cannot be loaded.
+    /// </exception>
+    public static IHostApplicationBuilder AddZabConfiguration(
+        this IHostApplicationBuilder builder, string path, bool optional = false,
+        Action<ZabConfigurationOptions>? configure = null, string client = "")
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(path);
+        ArgumentNullException.ThrowIfNull(client);
+        // The container is not disposed of, because it would dispose of the application's configuration.
+        var zab = builder.Services.BuildServiceProvider().GetService<IOptionsFactory<ZabOptions>>()?.Create(client);
+        if (string.IsNullOrWhiteSpace(zab?.ConnectionString))
+        {
+            throw new InvalidOperationException(
+                $"{nameof(AddZabConfiguration)} needs a client with a connection string. Before it, call "
+                + (client.Length == 0 ? "AddZabClient." : $"AddKeyedZabClient(\"{client}\")."));
+        }
+        builder.Configuration.AddZab(source =>
+        {
+            (source.ConnectionString, source.ClientOptions) = (zab.ConnectionString, zab.ToClientOptions());
+            (source.Path, source.Optional) = (path, optional);
+            configure?.Invoke(source);
+        });
+        return builder;
     }
 }

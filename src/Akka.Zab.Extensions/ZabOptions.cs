@@ -93,6 +93,14 @@ public sealed class ZabOptions
     /// </summary>
     public WorkStopOrder WorkStopOrder { get; set; }
 
+    /// <summary>
+    /// How long leader and partitioned services keep running for the requests of a stopping web server, with
+    /// <see cref="WorkStopOrder.AfterWebServer"/>. Longer requests continue without them. From zero to 24 days, or
+    /// <see cref="Timeout.InfiniteTimeSpan"/>. Default null: 5 s, or the host's whole <c>ShutdownTimeout</c> if that is
+    /// above its default of 30 s.
+    /// </summary>
+    public TimeSpan? DrainTimeout { get; set; }
+
     /// <summary>The parent znode of the locks of <see cref="IZabLockProvider"/>. Default <c>/locks</c>.</summary>
     public string LockPath { get; set; } = "/locks";
 

@@ -19,6 +19,7 @@ internal static class ZabOptionsSection
     [
         nameof(ZabOptions.SessionTimeout), nameof(ZabOptions.ConnectTimeout), nameof(ZabOptions.AttemptTimeout),
         nameof(ZabOptions.RetryPause), nameof(ZabOptions.MaxRetryPause), nameof(ZabOptions.StartTimeout),
+        nameof(ZabOptions.DrainTimeout),
     ];
 
     /// <summary>Returns an error message for each setting whose structure the binder would silently ignore.</summary>

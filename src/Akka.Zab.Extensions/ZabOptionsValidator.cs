@@ -69,6 +69,8 @@ internal sealed class ZabOptionsValidator(string name, string section, Func<bool
             (nameof(of.RetryPause), of.RetryPause, TimeSpan.FromMilliseconds(1)),
             (nameof(of.MaxRetryPause), of.MaxRetryPause, of.RetryPause),
             (nameof(of.StartTimeout), of.StartTimeout, TimeSpan.Zero),
+            (nameof(of.DrainTimeout),
+                of.DrainTimeout is { } drain && drain != Timeout.InfiniteTimeSpan ? drain : default, TimeSpan.Zero),
         ];
         foreach (var (key, value, least) in times)
         {

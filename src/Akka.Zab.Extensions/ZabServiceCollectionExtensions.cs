@@ -24,7 +24,7 @@ public static class ZabServiceCollectionExtensions
     /// <param name="services">The services.</param>
     /// <param name="configuration">
     /// The section to bind <see cref="ZabOptions"/> from. An invalid setting fails host startup with an error that
-    /// names the key.
+    /// names the key. In a reload it is logged, and the last valid options stay.
     /// </param>
     public static OptionsBuilder<ZabOptions> AddZabClient(
         this IServiceCollection services, IConfiguration configuration) =>
@@ -168,6 +168,7 @@ public static class ZabServiceCollectionExtensions
             return builder; // only its options are set, again
         services.AddSingleton<IValidateOptions<ZabOptions>>(all => new ZabOptionsValidator(
             name, section, () => all.GetService<IServiceProviderIsService>()?.IsService(typeof(ActorSystem)) == true));
+        services.AddKeyedSingleton(name, (all, _) => new LastValidOptions(all, name));
         services.AddKeyedSingleton(name, (all, _) => Clients(all, name));
         services.AddKeyedSingleton<IZabClientProvider>(
             name, static (all, key) => all.GetRequiredKeyedService<ZabClientProvider>(key));
@@ -178,7 +179,7 @@ public static class ZabServiceCollectionExtensions
             OptionsOf(all, name).LockPath, TimeOf(all)));
         services.AddSingleton<IHostedService>(all => new ZabClientService(
             all.GetRequiredKeyedService<ZabClientProvider>(name), OptionsOf(all, name), section, TimeOf(all),
-            all.GetRequiredService<ILogger<ZabClientService>>()));
+            all.GetService<IConfiguration>(), all.GetRequiredService<ILogger<ZabClientService>>()));
         if (name.Length == 0)
         {
             services.AddSingleton(static all => all.GetRequiredKeyedService<IZabClientProvider>(""));
@@ -232,7 +233,7 @@ public static class ZabServiceCollectionExtensions
     }
 
     private static ZabOptions OptionsOf(IServiceProvider all, string name) =>
-        all.GetRequiredService<IOptionsMonitor<ZabOptions>>().Get(name);
+        all.GetRequiredKeyedService<LastValidOptions>(name).Current;
 
     internal static TimeProvider TimeOf(IServiceProvider all) => all.GetService<TimeProvider>() ?? TimeProvider.System;
 }

@@ -36,7 +36,7 @@ public sealed class ManualSamplesTests(OneServer server) : IDisposable
         builder.Services.AddLeaderService<Billing>("/leaders/billing");
         builder.Services.AddHealthChecks().AddZab();
 
-        builder.Configuration.AddZab(connectionString, "/config/orders", optional: true);
+        builder.AddZabConfiguration("/config/orders", optional: true);
         builder.Services.AddZabServiceRegistration((services, instance) =>
         {
             instance.Service = "orders";

@@ -11,6 +11,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Akka.Zab.Extensions.Tests;
@@ -24,6 +25,7 @@ public sealed class WebShutdownTests(DenyOpenServer server) : IDisposable
     private readonly ConcurrentQueue<string> _events = [];
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
     private readonly DirectoryInfo _data = Directory.CreateTempSubdirectory("zab-");
+    private readonly LogOfAll _log = new();
     private readonly int _port = FreePorts.One();
     private Func<Task> _onStopping = static () => Task.CompletedTask;
 
@@ -103,6 +105,43 @@ public sealed class WebShutdownTests(DenyOpenServer server) : IDisposable
         Assert.Equal(["started", "request", "work stopped", "bus stopped"], _events);
     }
 
+    [Theory]
+    [InlineData(Setup.SecondLeader)]
+    [InlineData(Setup.Partition | Setup.Concurrent | Setup.GenericHost)]
+    public async Task Work_stops_at_the_drain_timeout_while_a_long_poll_continues(Setup setup)
+    {
+        using var host = await StartAsync(setup, drainTimeout: "00:00:00.05");
+        var response = await BeginRequestAsync();
+
+        var stopped = host.StopAsync();
+
+        await OneServer.UntilAsync(() => _events.Contains("work stopped"));
+        Assert.Equal(["started", "request", "work stopped"], _events);
+        Assert.Contains(_log.Lines, line => line.Contains("DrainTimeout", StringComparison.Ordinal));
+        _proceed.SetResult();
+        (await _orders.Reader.ReadAsync())();
+        Assert.Equal("stored", await response);
+        await stopped;
+    }
+
+    [Theory]
+    [InlineData(null, 5_000), InlineData(8_000, 5_000), InlineData(31_000, -1), InlineData(-1, -1)]
+    public void The_default_drain_timeout_yields_to_a_raised_shutdown_timeout(int? shutdownMs, int drainMs)
+    {
+        var builder = OneServer.Builder();
+        if (shutdownMs is { } ms)
+            builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = TimeSpan.FromMilliseconds(ms));
+        using var host = builder.Build();
+        Assert.Equal(TimeSpan.FromMilliseconds(drainMs), WebServerDrain.DefaultTimeout(host.Services));
+    }
+
+    [Theory, InlineData("5"), InlineData("-00:00:01")]
+    public async Task An_invalid_drain_timeout_fails_the_start(string timeout)
+    {
+        var failure = await Assert.ThrowsAsync<OptionsValidationException>(() => StartAsync(Setup.None, null, timeout));
+        Assert.Contains("DrainTimeout is", failure.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_partition_that_fails_during_the_drain_is_restarted()
     {
@@ -167,10 +206,11 @@ public sealed class WebShutdownTests(DenyOpenServer server) : IDisposable
         return await Record.ExceptionAsync(() => client.ConnectAsync(IPAddress.Loopback, _port)) is SocketException;
     }
 
-    private async Task<IHost> StartAsync(Setup setup, string? order = null)
+    private async Task<IHost> StartAsync(Setup setup, string? order = null, string? drainTimeout = null)
     {
         var settings = new ConfigurationBuilder().AddInMemoryCollection().Build();
         if (order is not null) settings["WorkStopOrder"] = order;
+        if (drainTimeout is not null) settings["DrainTimeout"] = drainTimeout;
         if ((setup & (Setup.Member | Setup.AkkaHosting)) == 0)
         {
             settings["ConnectionString"] = await server.RootAsync();
@@ -205,7 +245,7 @@ public sealed class WebShutdownTests(DenyOpenServer server) : IDisposable
     {
         services.Configure<HostOptions>(host => host.ServicesStopConcurrently = setup.HasFlag(Setup.Concurrent));
         if (setup.HasFlag(Setup.BusFirst)) services.AddHostedService<Bus>();
-        services.AddSingleton(this).AddZabClient(settings);
+        services.AddSingleton(this).AddSingleton<ILoggerProvider>(_log).AddZabClient(settings);
         if (setup.HasFlag(Setup.Partition)) services.AddPartitionedService<Work>("/work", 1);
         else services.AddLeaderService<Work>("/work");
         if (setup.HasFlag(Setup.SecondLeader)) services.AddLeaderService<Idle>("/idle");

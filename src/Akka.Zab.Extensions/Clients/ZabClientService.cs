@@ -1,5 +1,6 @@
 using Akka.Zab.Client;
 using Akka.Zab.Client.Recipes;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -11,7 +12,8 @@ namespace Akka.Zab.Extensions;
 /// for longer than it is told to.
 /// </summary>
 internal sealed partial class ZabClientService(
-    ZabClientProvider clients, ZabOptions options, string section, TimeProvider time, ILogger<ZabClientService> log)
+    ZabClientProvider clients, ZabOptions options, string section, TimeProvider time, IConfiguration? configuration,
+    ILogger<ZabClientService> log)
     : IHostedLifecycleService
 {
     /// <summary>For how long a host that stops waits for a server to let go of what it holds.</summary>
@@ -23,6 +25,8 @@ internal sealed partial class ZabClientService(
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
+        var providers = (configuration as IConfigurationRoot)?.Providers ?? [];
+        foreach (var provider in providers.OfType<ZabConfigurationProvider>()) provider.Errors.Attach(log);
         foreach (var key in options.Misspelt) IsMisspelt(log, ZabOptionsValidator.Misspelt(section, key));
         if (!options.ConnectOnStart) return;
         var policy = new RetryPolicy(RetryScope.All)

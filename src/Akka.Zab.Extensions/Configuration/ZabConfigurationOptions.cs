@@ -7,7 +7,8 @@ public enum ZabConfigurationFormat
 {
     /// <summary>
     /// One znode per value. The path below the root is the key, with slashes as colons, and the data is the value in
-    /// UTF-8. Znodes with children and no data are sections.
+    /// UTF-8. Znodes with children and no data are sections. Unreadable znodes below the root are left out, and those
+    /// found when a session begins are logged.
     /// </summary>
     Subtree,
 
@@ -64,7 +65,8 @@ public sealed class ZabConfigurationOptions
 
     /// <summary>
     /// Called, on any thread, when a reload fails, such as after a lost session or an invalid document. The last values
-    /// stay in effect.
+    /// stay in effect. An exception from the callback is logged. Default null: each kind of failure is logged once, to
+    /// standard error until a host with <c>AddZabClient</c> has started.
     /// </summary>
     public Action<Exception>? OnError { get; set; }
 

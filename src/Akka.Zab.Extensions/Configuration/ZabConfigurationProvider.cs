@@ -23,6 +23,9 @@ internal sealed class ZabConfigurationProvider(
     private TaskCompletionSource<string?> _contact = new();
     private Task? _following;
     private Exception? _lastFailure;
+    private volatile bool _isLoaded;
+
+    public ConfigurationErrors Errors { get; } = new(options);
 
     public override void Load()
     {
@@ -35,15 +38,15 @@ internal sealed class ZabConfigurationProvider(
         try
         {
             if (!options.WaitsForServers) WaitForConnection(loaded);
-            loaded.WaitAsync(options.LoadTimeout).GetAwaiter().GetResult();
+            PoolCompensation.Wait(loaded.WaitAsync(options.LoadTimeout));
         }
         catch (Exception e) when (options.Optional)
         {
-            options.OnError?.Invoke(e);
+            Errors.Report(e);
         }
         catch (Exception e)
         {
-            _stop.Cancel();
+            if (!_isLoaded) _stop.Cancel();
             throw new InvalidOperationException($"The configuration at {options.Path} cannot be read: {Why(e)}", e);
         }
     }
@@ -97,7 +100,7 @@ internal sealed class ZabConfigurationProvider(
         _lastFailure = failure;
         // What another server or another moment may mend is waited for.
         if (!RetryRules.IsTransient(failure)) _first.TrySetException(failure);
-        options.OnError?.Invoke(failure);
+        Errors.Report(failure);
     }
 
     /// <summary>The values, again and again; null while the znode does not exist.</summary>
@@ -113,9 +116,10 @@ internal sealed class ZabConfigurationProvider(
             {
                 values = state.Exists ? ConfigurationValues.OfJson(options.Path, state.Data) : null;
             }
-            catch (FormatException e) when (_first.Task.IsCompletedSuccessfully)
+            catch (FormatException e) when (_first.Task.IsCompleted)
             {
-                options.OnError?.Invoke(e);
+                Errors.Reset();
+                Errors.Report(e);
                 continue; // the last values stay, until somebody mends the document
             }
             yield return values;
@@ -130,6 +134,7 @@ internal sealed class ZabConfigurationProvider(
         var changes = cache.ReadChangesAsync(ended.Token).GetAsyncEnumerator(ended.Token);
         await using var __ = changes.ConfigureAwait(false);
         var changed = Task.FromResult(true);
+        var isFirst = true;
         try
         {
             while (await changed.ConfigureAwait(false))
@@ -137,6 +142,10 @@ internal sealed class ZabConfigurationProvider(
                 // Asked first: there is no change between the state that is given and this one.
                 changed = changes.MoveNextAsync().AsTask();
                 var current = cache.Current;
+                // The cache omits what it may not read. An ACL has no watch, so the exception leads to retries.
+                if (current.Count == 0) await zab.CheckReadableAsync(options.Path, ended.Token).ConfigureAwait(false);
+                else if (isFirst) await LogUnreadableAsync(zab, current).ConfigureAwait(false);
+                isFirst = false;
                 yield return current.Count == 0 ? null : ConfigurationValues.OfSubtree(options.Path, current);
             }
         }
@@ -147,12 +156,29 @@ internal sealed class ZabConfigurationProvider(
         }
     }
 
+    private Task LogUnreadableAsync(ZabClient zab, IReadOnlyDictionary<string, CachedZnode> tree) =>
+        Task.WhenAll(tree.Keys.Select(async parent =>
+        {
+            try
+            {
+                var children = await zab.Persistent.TryReadAsync<ChildrenReply>(new GetChildren(parent), _stop.Token)
+                    .ConfigureAwait(false);
+                var paths = children?.Names.Select(name => Paths.Child(parent, name)) ?? [];
+                foreach (var path in paths.Where(path => !tree.ContainsKey(path)))
+                    await zab.CheckReadableAsync(path, _stop.Token).ConfigureAwait(false);
+            }
+            catch (NoAuthException e)
+            {
+                Errors.Warn($"Unreadable znodes below {parent} are left out: {e.Message}");
+            }
+        }));
+
     private void Take(Dictionary<string, string?>? values)
     {
         if (values is null && !options.Optional)
         {
             // Not there yet, or deleted: what was there is kept until it is back.
-            if (!_first.TrySetException(Missing())) options.OnError?.Invoke(Missing());
+            if (!_first.TrySetException(Missing())) Errors.Report(Missing());
             return;
         }
         Publish(values ?? new(StringComparer.OrdinalIgnoreCase));
@@ -162,7 +188,17 @@ internal sealed class ZabConfigurationProvider(
     private void Publish(Dictionary<string, string?> values)
     {
         Data = values;
-        OnReload();
+        _isLoaded = true;
+        Errors.Reset();
+        try
+        {
+            OnReload();
+        }
+        catch (AggregateException e)
+        {
+            // A listener has refused the values, which reading them again would not change.
+            Errors.Report(e);
+        }
     }
 
     private string Why(Exception e) => e is not TimeoutException

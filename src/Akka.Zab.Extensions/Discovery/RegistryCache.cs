@@ -88,6 +88,7 @@ internal sealed partial class RegistryCache : IDisposable
         var instances = new SortedDictionary<string, (string Service, ServiceInstance Instance)>(StringComparer.Ordinal);
         await foreach (var changes in zab.WatchSubtreeAsync(Path, cancellationToken).ConfigureAwait(false))
         {
+            if (changes.Count == 0) await CheckReadableAsync(zab, cancellationToken).ConfigureAwait(false);
             foreach (var (path, _, after) in changes)
             {
                 if (path[Path.Length..].Split('/') is not [_, var service, var id]) continue;
@@ -103,6 +104,21 @@ internal sealed partial class RegistryCache : IDisposable
         {
             instances.Remove(path);
             IsNoInstance(_log, path);
+        }
+    }
+
+    /// <summary>Throws for an unreadable registry, so that it is logged and retried: an ACL has no watch.</summary>
+    private async Task CheckReadableAsync(ZabClient zab, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await zab.CheckReadableAsync(Path, cancellationToken).ConfigureAwait(false);
+        }
+        catch (NoAuthException) when (!_loaded.Task.IsCompleted)
+        {
+            // Names go to DNS meanwhile.
+            Publish(Array.Empty<ServiceInstance>().ToLookup(static instance => instance.Id));
+            throw;
         }
     }
 

@@ -31,11 +31,13 @@ internal abstract partial class CoordinatedService : BackgroundService, IHostedL
         _drained = new Lazy<Task>(() => Task.WhenAny(Work.Idle, Task.Delay(_timeouts.Stop)));
         Sessions = new SessionSource(services.GetRequiredKeyedService<IZabClientProvider>(client).GetAsync);
         Retries = new RetryPolicy(RetryScope.All) { IsFatal = IsFatal, Report = ReportRetry, Observe = work.Observe };
-        _stopsFirst = services.GetService<IOptionsMonitor<ZabOptions>>()?.Get(client).WorkStopOrder switch
+        var options = services.GetKeyedService<LastValidOptions>(client)?.Current
+            ?? services.GetService<IOptionsMonitor<ZabOptions>>()?.Get(client);
+        _stopsFirst = options?.WorkStopOrder switch
         {
             WorkStopOrder.First => true,
             WorkStopOrder.ReverseRegistration => false,
-            _ => drain?.TryAdd(this) != true,
+            _ => drain?.TryAdd(this, options?.DrainTimeout) != true,
         };
     }
 

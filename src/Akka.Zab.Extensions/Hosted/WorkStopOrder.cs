@@ -10,7 +10,8 @@ public enum WorkStopOrder
 {
     /// <summary>
     /// ASP.NET Core's server finishes its requests, then leader and partitioned services stop, then the other hosted
-    /// services. Scheduled jobs, and all work in a host without that server, stop as with <see cref="First"/>.
+    /// services. The work waits at most <see cref="ZabOptions.DrainTimeout"/>. Scheduled jobs, and all work in a host
+    /// without that server, stop as with <see cref="First"/>.
     /// </summary>
     /// <remarks>
     /// The server stops after the other services' <c>IHostedLifecycleService.StoppingAsync</c>, or during it with
