@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using Akka.Remote.Transport;
+using Akka.Zab.Client;
 using Akka.Zab.Client.Remoting;
 
 namespace Akka.Zab.Remoting;
@@ -16,8 +17,13 @@ internal sealed class MemberAdapter : ITransportAdapterProvider
         akka.remote.dot-netty.tcp.applied-adapters = [zab-guard]
         """;
 
-    public Transport Create(Transport wrappedTransport, ExtendedActorSystem system) =>
-        new GuardedTransport(wrappedTransport, system, MemberFilter.Check, MemberFilter.Requirements());
+    public Transport Create(Transport wrappedTransport, ExtendedActorSystem system)
+    {
+        // Other members send as soon as the port is open, which is before this one has started.
+        system.Settings.InjectTopLevelFallback(ZabSettings.Messages);
+        ZabMessageSerializer.Register(system);
+        return new GuardedTransport(wrappedTransport, system, MemberFilter.Check, MemberFilter.Requirements());
+    }
 }
 
 /// <summary>The transport adapter of <c>zab server</c>, which has no other actors than those of <see cref="AllowList"/>.</summary>
