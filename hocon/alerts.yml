@@ -1,5 +1,6 @@
 # Prometheus alert rules for Akka.Zab. Add this file to rule_files, and scrape each ensemble as one job.
 # "and zab_epoch" keeps a rule from matching Apache ZooKeeper, which has metrics of the same names.
+# OpenTelemetry appends _total to the counters that have ZooKeeper's names, so those rules have both forms.
 # See src/docs/operate/monitoring.md, and src/docs/operate/troubleshooting.md when an alert fires.
 groups:
   - name: zab
@@ -53,7 +54,7 @@ groups:
           description: Check disks, network and CPU.
 
       - alert: ZabReplicasDiverged
-        expr: increase(digest_mismatches_count[10m]) > 0 and zab_epoch
+        expr: (increase(digest_mismatches_count[10m]) or increase(digest_mismatches_count_total[10m])) > 0 and zab_epoch
         labels: { severity: critical }
         annotations:
           summary: The trees of two servers differ.
@@ -89,7 +90,7 @@ groups:
           description: Recreate the znode that the log names.
 
       - alert: ZabSlowDisk
-        expr: increase(fsync_threshold_exceed_count[10m]) > 0 and zab_epoch
+        expr: (increase(fsync_threshold_exceed_count[10m]) or increase(fsync_threshold_exceed_count_total[10m])) > 0 and zab_epoch
         labels: { severity: warning }
         annotations:
           summary: Journal writes are slow.

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using System.Reflection;
 using Akka.Actor;
 using Akka.Zab.Client.Remoting;
+using Akka.Zab.Metrics;
 
 namespace Akka.Zab.Hosting;
 
@@ -10,11 +11,12 @@ internal static class HostGauges
 {
     private static readonly TimeSpan DiskTimeout = TimeSpan.FromSeconds(1);
 
-    public static void Create(Meter meter, ZabSettings settings, ActorSystem system)
+    public static void Create(MemberMetrics metrics, ZabSettings settings, ActorSystem system)
     {
+        var meter = metrics.Meter;
         var version = typeof(HostGauges).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "";
         meter.CreateObservableGauge(
-            "zab.build.info", () => Labelled(1, "version", version.Split('+')[0]), description: "Always 1, with Akka.Zab's version as a label.");
+            "zab.build.info", BuildInfo, description: "Always 1, with Akka.Zab's version as a label.");
 
         List<Disk> disks = [new("data", settings.DataFolder)];
         if (settings.Backups is { } backups) disks.Add(new Disk("backup", backups.Folder));
@@ -37,6 +39,13 @@ internal static class HostGauges
         meter.CreateObservableGauge(
             "zab.migration.source_active", () => alarm.Text is null ? 0L : 1L,
             description: "1 if the ZooKeeper that this server replaced runs, or has written since the move.");
+
+        // Every collection reads this gauge, also that of a listener which starts after the member.
+        Measurement<long> BuildInfo()
+        {
+            metrics.PublishAlertCounters();
+            return Labelled(1, "version", version.Split('+')[0]);
+        }
 
         IEnumerable<Measurement<long>> Space(Func<DiskSpace, long> read) =>
             from disk in disks

@@ -131,7 +131,7 @@ internal sealed class ZabSupervisor : UntypedActor
             Directory = _directory,
         };
         _ = new MemberGauges(_metrics, actors);
-        HostGauges.Create(_metrics.Meter, _settings, Context.System);
+        HostGauges.Create(_metrics, _settings, Context.System);
         _started.SetResult(actors);
     }
 

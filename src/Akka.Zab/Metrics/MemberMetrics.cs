@@ -176,6 +176,16 @@ internal sealed class MemberMetrics : IDisposable
 
     public Counter<long> WritesOverTreeLimit { get; }
 
+    /// <summary>
+    /// Adds 0 to the counters that the alert rules use. OpenTelemetry exports a counter only after its first
+    /// measurement, so <c>increase()</c> would miss the first event. Call it whenever a listener collects.
+    /// </summary>
+    public void PublishAlertCounters()
+    {
+        foreach (var counter in (ReadOnlySpan<Counter<long>>)[SlowFsyncs, DigestMismatches, WritesOverTreeLimit])
+            counter.Add(0);
+    }
+
     public void Dispose() => Meter.Dispose();
 
     /// <summary>Returns the label by which ZooKeeper's metrics distinguish learners.</summary>

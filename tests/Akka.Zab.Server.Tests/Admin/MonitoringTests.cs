@@ -37,11 +37,13 @@ public sealed class MonitoringTests : IDisposable
         ("synced_followers=1", ["VoterMissing"]),
         ("zab_epoch=4+1", ["FrequentElections"]),
         ("digest_mismatches_count=0+1", ["ReplicasDiverged"]),
+        ("digest_mismatches_count=_ digest_mismatches_count_total=0+1", ["ReplicasDiverged"]),
         ("zab_tree_bytes=81", ["TreeNearLimit"]),
         ("zab_tree_refused_writes_total=0+1", ["WritesRefused"]),
         ("zab_watches_refused_total=0+1", ["WatchesRefused"]),
         ("zab_sequence_near_overflow=1", ["SequenceNearOverflow"]),
         ("fsync_threshold_exceed_count=0+1", ["SlowDisk"]),
+        ("fsync_threshold_exceed_count=_ fsync_threshold_exceed_count_total=0+1", ["SlowDisk"]),
         ("zab_disk_free_bytes=14", ["DiskLow"]),
         ("zab_disk_free_bytes=4", ["DiskLow", "DiskAlmostFull"]),
         ("zab_migration_source_active=1", ["FormerZooKeeperActive"]),
@@ -80,8 +82,12 @@ public sealed class MonitoringTests : IDisposable
             .SelectMany(query => Matches(Regex.Replace(query, @"\{.*?\}", ""), @"\b([a-z]\w*_\w+|\w+latency)\b(?!\()"));
 
         Assert.Empty(from one in instruments where one.Meter.Name == ZabMetrics.MeterName && string.IsNullOrEmpty(one.Description) select one.Name);
+        // OpenTelemetry appends _total to every counter, so a query that names one without it needs both forms.
+        var renamed = instruments.Where(one => one is Counter<long> or ObservableCounter<long>)
+            .Select(one => one.Name).Intersect(named).Select(name => $"{name}_total").ToList();
+        Assert.Empty(renamed.Except(named));
         // A standalone server has this instrument, but no learner to report.
-        Assert.Equal(["zab_learner_lag"], named.Except(scraped));
+        Assert.Equal(["zab_learner_lag"], named.Except(scraped).Except(renamed));
         Assert.Contains(instruments, instrument => instrument.Name == "zab.learner.lag");
     }
 

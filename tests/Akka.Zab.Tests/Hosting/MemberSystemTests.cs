@@ -1,5 +1,10 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Zab.Client;
+using Akka.Zab.Protocol;
+using Akka.Zab.Remoting;
 
 namespace Akka.Zab.Tests.Hosting;
 
@@ -21,6 +26,50 @@ public sealed class MemberSystemTests : IDisposable
         akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
         """,
         "akka.zab.members says that server 1 is at akka.tcp://zab@127.0.0.1:1, but this actor system is");
+
+    [Fact]
+    public void Messages_that_arrive_before_the_member_starts_can_be_deserialized()
+    {
+        using var system = ActorSystem.Create("zab", $$"""
+            akka { loglevel = WARNING, actor.provider = remote }
+            akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
+            {{MemberAdapter.Settings}}
+            """);
+        var message = new GetClients(2, null, 0);
+        var sender = new ServerMessageSerializer((ExtendedActorSystem)system);
+
+        var received = system.Serialization.Deserialize(sender.ToBinary(message), 2182, sender.Manifest(message));
+
+        Assert.Equal(message, received);
+        Assert.Equal(2181, system.Serialization.FindSerializerForType(typeof(IZabMessage)).Identifier);
+    }
+
+    [Fact]
+    public async Task A_listener_gets_the_counters_of_the_alerts_before_their_first_event()
+    {
+        using var system = ActorSystem.Create(
+            "zab", $"akka {{ loglevel = WARNING, zab.data-dir = \"{_folder.Escaped()}\" }}");
+        var member = Zab.Get(system);
+        await member.WhenServingAsync();
+        var seen = new ConcurrentDictionary<string, long>();
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Meter == member.Metrics.Meter) listener.EnableMeasurementEvents(instrument);
+        };
+        listener.SetMeasurementEventCallback<long>((instrument, value, _, _) => seen[instrument.Name] = value);
+        listener.Start();
+
+        listener.RecordObservableInstruments();
+
+        string[] counters =
+        [
+            "digest_mismatches_count", "fsync_threshold_exceed_count", "zab.tree.refused_writes",
+            "zab.history.failures",
+        ];
+        Assert.Empty(counters.Except(seen.Keys));
+        Assert.Equal(0, seen["digest_mismatches_count"]);
+    }
 
     private async Task Refused(string configuration, string sentence)
     {
