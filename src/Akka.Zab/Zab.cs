@@ -44,6 +44,7 @@ public sealed class Zab : IExtension
         _leadIsLeft = new Lazy<Task>(AskToLeaveLeadAsync);
         Settings = InProcessEnsembleSetup.Apply(system, ZabSettings.Read(system.Settings.Config, system.Name));
         MemberSystem.Check(system, Settings);
+        Settings = WrittenStores.Apply(system, Settings);
         if (system.Settings.Config.HasPath(HandOver))
             Logging.GetLogger(system, typeof(Zab)).Warning("{0} has no effect any more, and can be removed.", HandOver);
         var stores = MemberStores.Of(system, Settings);

@@ -31,6 +31,12 @@ internal sealed record StoreSettings(string Key, string Provider, string Connect
     /// <summary>Whether the member's own plug-in writes it, unless the settings name another.</summary>
     public bool HasOwnPlugIn { get; init; }
 
+    /// <summary>True if an application's data options have replaced the connection string.</summary>
+    public bool HasDataOptions { get; init; }
+
+    /// <summary>What names the database, for messages.</summary>
+    public string Source => HasDataOptions ? $"the DataOptionsSetup of {Key}" : $"{Key}.connection-string";
+
     /// <summary>Whether it is a file, and not a server.</summary>
     public bool IsSqlite => Provider.StartsWith("SQLite", StringComparison.Ordinal);
 

@@ -148,7 +148,7 @@ internal sealed class JournalLock : IDisposable
                 }
                 else if (waiting.Elapsed - (isSameServer ? silence : TimeSpan.Zero) > heartbeat * 2)
                 {
-                    return $"The journal '{id}' in the database of {settings.Journal.Key}.connection-string is in use "
+                    return $"The journal '{id}' in the database of {settings.Journal.Source} is in use "
                         + $"by another server{(isSameServer ? "" : " with a different akka.zab.name")} (PostgreSQL "
                         + $"process {process}). Stop that server, or give each ensemble its own database.";
                 }

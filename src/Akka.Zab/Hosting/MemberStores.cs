@@ -20,6 +20,7 @@ internal sealed class MemberStores : Setup, IDisposable
     private Config defaults = ZabSettings.Reference;
     private string? damage;
     private string? risk;
+    private string? sharing;
     private HighWaterMark? mark;
     private EarlyTree? tree;
 
@@ -103,6 +104,8 @@ internal sealed class MemberStores : Setup, IDisposable
         system.Settings.InjectTopLevelFallback(defaults);
         if (risk is not null)
             system.Log.Warning("{0}", risk);
+        if ((sharing ?? SharedJournal.FindOtherPlugIn(system, settings.Journal)) is { } shared)
+            system.Log.Warning("{0}", shared);
         mark?.Warn = warning => system.Log.Warning("{0}", warning);
         return settings.History with
         {
@@ -134,6 +137,7 @@ internal sealed class MemberStores : Setup, IDisposable
             databases.Prepare();
             stores.risk = PostgresDatabase.FindUnconfirmedCommits(settings.Journal, databases.Config)
                 ?? PostgresDatabase.FindUnconfirmedCommits(settings.Snapshots, databases.Config);
+            stores.sharing = SharedJournal.FindOtherRows(settings.Journal, databases.Config);
             stores.defaults = databases.Defaults;
             if (DatabaseFiles.IsSql(settings.Journal, databases.Config))
                 stores.mark = folder.OpenMark(settings.ServerId);

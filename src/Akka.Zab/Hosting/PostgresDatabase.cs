@@ -94,7 +94,7 @@ internal static class PostgresDatabase
     public static ConfigurationException Unusable(StoreSettings store, Exception cause) =>
         new($"{NameOf(store)} cannot be used: {(cause as PostgresException)?.MessageText ?? cause.Message}", cause);
 
-    private static string NameOf(StoreSettings store) => $"The PostgreSQL database of {store.Key}.connection-string";
+    private static string NameOf(StoreSettings store) => $"The PostgreSQL database of {store.Source}";
 
     private static void Use(StoreSettings store, Action<NpgsqlConnection> use)
     {

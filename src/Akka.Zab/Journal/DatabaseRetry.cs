@@ -1,6 +1,7 @@
 using Akka.Event;
 using Akka.Persistence.Sql.Config;
 using Akka.Zab.Client.Remoting;
+using LinqToDB;
 using Npgsql;
 
 namespace Akka.Zab.Journal;
@@ -14,8 +15,10 @@ internal sealed class DatabaseRetry(ILoggingAdapter log, CancellationToken stopp
     private readonly LimitedLog outages = new(log, TimeProvider.System);
 
     /// <summary>The connection string of a store in PostgreSQL; null for other databases.</summary>
-    public static string? PostgresOf<TTable>(IProviderConfig<TTable> store) =>
-        StoreSettings.NamesPostgres(store.ProviderName) ? store.ConnectionString : null;
+    public static string? PostgresOf<TTable>(IProviderConfig<TTable> store, DataOptions? options) =>
+        StoreSettings.NamesPostgres(options?.ConnectionOptions.ProviderName ?? store.ProviderName)
+            ? options?.ConnectionOptions.ConnectionString ?? store.ConnectionString
+            : null;
 
     public async Task<T> RunAsync<T>(Func<Task<T>> action)
     {

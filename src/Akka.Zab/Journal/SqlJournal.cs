@@ -36,10 +36,10 @@ internal sealed class SqlJournal : SqlWriteJournal
         : base(config)
     {
         var journal = new JournalConfig(config.WithFallback(SqlPersistence.DefaultJournalConfiguration));
-        retry = new DatabaseRetry(Context.GetLogger(), stopped.Token, DatabaseRetry.PostgresOf(journal));
+        var options = ApplicationDataOptions.Find(Context.System, journal.PluginId);
+        retry = new DatabaseRetry(Context.GetLogger(), stopped.Token, DatabaseRetry.PostgresOf(journal, options));
         serializer = new ByteArrayJournalSerializer(
             journal, serialization, journal.PluginConfig.TagSeparator, Guid.NewGuid().ToString("N"));
-        var options = ApplicationDataOptions.Find(Context.System, journal.PluginId);
         appender = options is null && PostgresAppender.Supports(journal) ? new PostgresAppender(journal) : null;
         barrier = ReplicationBarrier.For(journal, options);
     }

@@ -26,8 +26,9 @@ internal sealed class SqlSnapshots : SqlSnapshotStore
         : base(config)
     {
         var store = new SnapshotConfig(config.WithFallback(SqlPersistence.DefaultSnapshotConfiguration));
-        retry = new DatabaseRetry(Context.GetLogger(), stopped.Token, DatabaseRetry.PostgresOf(store));
-        barrier = ReplicationBarrier.For(store, ApplicationDataOptions.Find(Context.System, store.PluginId));
+        var options = ApplicationDataOptions.Find(Context.System, store.PluginId);
+        retry = new DatabaseRetry(Context.GetLogger(), stopped.Token, DatabaseRetry.PostgresOf(store, options));
+        barrier = ReplicationBarrier.For(store, options);
     }
 
     protected override void PostStop()
