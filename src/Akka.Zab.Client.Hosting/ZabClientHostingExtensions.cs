@@ -85,7 +85,7 @@ public static class ZabClientHostingExtensions
         ArgumentNullException.ThrowIfNull(builder);
         var options = new ZabDiscoveryOptions();
         configure?.Invoke(options);
-        builder.AddHocon(options.ToHocon(), HoconAddMode.Prepend);
+        builder.AddHocon(options.ToHocon(hasDefaults: true), HoconAddMode.Prepend);
         return options.Service is null ? builder : builder.WithExtensions(typeof(ZabListingProvider));
     }
 

@@ -1,113 +1,94 @@
-using System.Collections.Immutable;
-using System.Net;
 using Akka.Actor;
+using Akka.Cluster;
 using Akka.Cluster.Hosting;
 using Akka.Hosting;
+using Akka.Management;
 using Akka.Management.Cluster.Bootstrap;
-using Akka.Management.Cluster.Bootstrap.ContactPoint;
 using Akka.Management.Dsl;
 using Akka.Remote.Hosting;
 using Akka.Zab.Hosting;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Newtonsoft.Json;
+using static Akka.Management.Cluster.Bootstrap.ContactPoint.HttpBootstrapJsonProtocol;
 
 namespace Akka.Zab.Extensions.Tests.Clusters;
 
-/// <summary>
-/// Akka.Management's cluster bootstrap: nodes that only know the ensemble form a cluster. Akka.Management's HTTP server
-/// does not run with the only available version of its HTTP library, so the test serves the contact-point requests
-/// itself.
-/// </summary>
-[Trait("Tier", "System")]
+/// <summary>Akka.Management's features that take a discovery method.</summary>
 public sealed class BootstrapTests(OneServer server) : IAsyncLifetime, IClassFixture<OneServer>
 {
-    private readonly List<IHost> _hosts = [];
-    private readonly List<HttpListener> _contactPoints = [];
+    private readonly List<WebApplication> _apps = [];
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public async Task DisposeAsync()
+    public Task DisposeAsync() => Task.WhenAll(_apps.Select(static async app =>
     {
-        await Task.WhenAll(_hosts.Select(static host => host.StopAsync()));
-        _hosts.ForEach(static host => host.Dispose());
-        _contactPoints.ForEach(static listener => listener.Close());
+        await app.StopAsync();
+        await app.DisposeAsync();
+    }));
+
+    [Fact]
+    [Trait("Tier", "System")]
+    public async Task Nodes_with_a_host_name_find_each_other_in_the_ensemble_and_form_one_cluster()
+    {
+        var root = await server.RootAsync();
+
+        foreach (var ports in FreePorts.Of(4).Chunk(2))
+            _apps.Add(await StartAsync(root, "localhost", ports[0], ports[1]));
+
+        var clusters = _apps.ConvertAll(app => Cluster.Cluster.Get(app.Services.GetRequiredService<ActorSystem>()));
+        await OneServer.UntilAsync(() => clusters.TrueForAll(static cluster =>
+            cluster.State.Members.Count(static member => member.Status == MemberStatus.Up) == 2));
     }
 
     [Fact]
-    public async Task Nodes_that_find_each_other_in_the_ensemble_form_one_cluster()
+    public async Task A_cluster_client_takes_the_options_and_keeps_the_registration_of_its_node()
     {
         var root = await server.RootAsync();
-        var ports = FreePorts.Of(2);
-        var systems = await Task.WhenAll(ports.Select(port => StartAsync(root, port)));
-        await OneServer.UntilAsync(() => systems.All(static system =>
-            Cluster.Cluster.Get(system).State.Members.Count(static member => member.Status == Cluster.MemberStatus.Up) == 2));
-    }
-
-    private async Task<ActorSystem> StartAsync(string servers, int managementPort)
-    {
         var builder = OneServer.Builder();
-        builder.Services.AddAkka("orders", akka => akka
-            .AddHocon("akka { loglevel = ERROR, stdout-loglevel = OFF }", HoconAddMode.Prepend)
+        builder.Services.AddAkka("shop", akka => akka
+            .AddHocon("akka.loglevel = ERROR", HoconAddMode.Prepend)
             .WithRemoting("127.0.0.1", 0)
-            .WithClustering()
-            .WithZabClient(servers)
-            .WithZabDiscovery(discovery =>
-            {
-                discovery.Service = "orders";
-                discovery.Ports["management"] = managementPort;
-            })
-            .WithClusterBootstrap(
-                bootstrap =>
-                {
-                    bootstrap.ContactPointDiscovery.ServiceName = "orders";
-                    bootstrap.ContactPointDiscovery.PortName = "management";
-                    bootstrap.ContactPointDiscovery.Protocol = "tcp";
-                    bootstrap.ContactPointDiscovery.RequiredContactPointsNr = 2;
-                    bootstrap.ContactPointDiscovery.StableMargin = TimeSpan.FromMilliseconds(500);
-                    bootstrap.ContactPointDiscovery.Interval = TimeSpan.FromMilliseconds(200);
-                    bootstrap.ContactPoint.ProbeInterval = TimeSpan.FromMilliseconds(200);
-                },
-                autoStart: false));
-        var host = builder.Build();
-        lock (_hosts) _hosts.Add(host);
+            .WithZabClient(root)
+            .WithZabDiscovery(discovery => (discovery.Path, discovery.Service) = ("/listed", "shop"))
+            .WithClusterClientDiscovery<BootstrapTests>("orders", new ZabDiscoveryOptions()));
+        using var host = builder.Build();
         await host.StartAsync();
         var system = host.Services.GetRequiredService<ActorSystem>();
-        var self = new Uri($"http://127.0.0.1:{managementPort}/");
-        Answer(system, self);
-        var bootstrap = ClusterBootstrap.Get(system);
-        bootstrap.Routes(ManagementRouteProviderSettings.Create(self, readOnly: true)); // tells it where it is asked itself
-        await bootstrap.Start();
-        return system;
+        var method = Discovery.Discovery.Get(system).LoadServiceDiscovery(new ZabDiscoveryOptions().ConfigPath);
+
+        await OneServer.UntilAsync(async () => (await method.Lookup("shop", OneServer.Patience)).Addresses.Count == 1);
+
+        Assert.Equal("/listed", system.Settings.Config.GetString("akka.discovery.zab.path"));
+        await host.StopAsync();
     }
 
-    /// <summary>Serves a node's list of cluster members.</summary>
-    private void Answer(ActorSystem system, Uri self)
+    /// <summary>The sample of src/docs/develop/akka.md.</summary>
+    private static async Task<WebApplication> StartAsync(
+        string connectionString, string hostname, int port, int httpPort)
     {
-        var listener = new HttpListener { Prefixes = { $"{self}bootstrap/" } };
-        lock (_contactPoints) _contactPoints.Add(listener);
-        listener.Start();
-        _ = AnswerAsync();
-
-        async Task AnswerAsync()
+        string[] args = [$"--urls=http://{hostname}:{httpPort}", "--Logging:LogLevel:Default=None"];
+        var builder = WebApplication.CreateBuilder(args);
+        builder.Services.AddAkka("orders", akka => akka
+            .WithRemoting(hostname, port)
+            .WithClustering()
+            .WithZabClient(connectionString)
+            .WithZabDiscovery(discovery => (discovery.Service, discovery.Ports["http"]) = ("orders", httpPort))
+            .WithAkkaManagement(hostname, httpPort) // Kestrel's port
+            .WithClusterBootstrap("orders", portName: "http", requiredContactPoints: 2, autoStart: false));
+        var app = builder.Build();
+        app.MapGet("/bootstrap/seed-nodes", (ActorSystem system) =>
         {
-            while (listener.IsListening)
-            {
-                var asked = await listener.GetContextAsync();
-                var cluster = Cluster.Cluster.Get(system);
-                var members = cluster.State.Members.Select(static member => new HttpBootstrapJsonProtocol.ClusterMember(
-                    member.Address, member.UniqueAddress.Uid, member.Status, member.Roles));
-                var answer = new HttpBootstrapJsonProtocol.SeedNodes(cluster.SelfAddress, members.ToImmutableList());
-                try
-                {
-                    await using var text = new StreamWriter(asked.Response.OutputStream);
-                    await text.WriteAsync(JsonConvert.SerializeObject(answer));
-                }
-                catch (Exception e) when (e is HttpListenerException or IOException)
-                {
-                    // The caller has timed out, and will retry.
-                }
-            }
-        }
+            var cluster = Akka.Cluster.Cluster.Get(system);
+            var seeds = cluster.State.Members.Except(cluster.State.Unreachable)
+                .Where(node => node.Status is MemberStatus.Joining or MemberStatus.WeaklyUp or MemberStatus.Up)
+                .Select(node => new ClusterMember(node.Address, node.UniqueAddress.Uid, node.Status, node.Roles));
+            return JsonConvert.SerializeObject(new SeedNodes(cluster.SelfAddress, [.. seeds]));
+        });
+        await app.StartAsync();
+        var actors = app.Services.GetRequiredService<ActorSystem>();
+        AkkaManagement.Get(actors).Routes(); // tells the bootstrap its own address
+        await ClusterBootstrap.Get(actors).Start();
+        return app;
     }
 }
