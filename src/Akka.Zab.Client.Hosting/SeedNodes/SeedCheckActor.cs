@@ -114,7 +114,7 @@ internal sealed class SeedCheckActor : ReceiveActor, IWithTimers
         {
             _log.Error(
                 "This node downs itself, because it is in a second cluster of the application, as after a partition or "
-                + "a long pause. The servers have recorded the other one. Restart this node to join it.");
+                + "a long pause. The servers have chosen the other one. Restart this node to join it.");
             _cluster.Down(_cluster.SelfAddress);
             Context.Stop(Self);
         }

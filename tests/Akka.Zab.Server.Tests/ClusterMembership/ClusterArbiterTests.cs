@@ -1,3 +1,4 @@
+using System.Text;
 using Akka.Actor;
 using Akka.Zab.Client;
 using Akka.Zab.Server.Host.ClusterMembership;
@@ -17,8 +18,8 @@ public sealed class ClusterArbiterTests
         var (arbiter, found) = (new ClusterArbiter(), false);
         for (var second = 0; second < 20; second += 2)
         {
-            if (second <= reportsUntil) arbiter.FindRivals(Node(2), other, TimeSpan.FromSeconds(second));
-            found |= arbiter.FindRivals(Node(1), [1], TimeSpan.FromSeconds(second + 1)).Length > 0;
+            if (second <= reportsUntil) arbiter.FindRivals(Node(2), new([], other), TimeSpan.FromSeconds(second));
+            found |= arbiter.FindRivals(Node(1), new([], [1]), TimeSpan.FromSeconds(second + 1)).Length > 0;
         }
 
         Assert.Equal(isRival, found);
@@ -38,7 +39,7 @@ public sealed class ClusterArbiterTests
         Assert.Equal((null, true), Decide(2, own: 2));
 
         (WriteRequest? Write, bool HasLost) Decide(int node, int own) =>
-            ClusterArbiter.Decide([node], [[3 - node]], [own], store.Tree);
+            ClusterArbiter.Decide(new([], [node]), [new([], [3 - node])], [own], store.Tree);
     }
 
     [Fact]
@@ -47,10 +48,44 @@ public sealed class ClusterArbiterTests
         using var store = new ArchivedMember();
         store.Run(new Create(ClusterArbiter.Record, "9"u8.ToArray(), Acl.Open));
 
-        var write = Assert.IsType<SetData>(ClusterArbiter.Decide([1], [[2, 3]], own: [1], store.Tree).Write);
+        var decision = ClusterArbiter.Decide(new([], [1]), [new([], [2, 3])], own: [1], store.Tree);
 
+        var write = Assert.IsType<SetData>(decision.Write);
         Assert.Equal("2,3"u8.ToArray(), write.Data);
         Assert.Equal(0, write.Version);
+    }
+
+    [Theory]
+    [InlineData("1", new[] { 2, 3 })]
+    [InlineData("1,2", new[] { 2, 3 })]
+    [InlineData("1", new[] { 2 })] // Of equal clusters, only this one has a server.
+    [InlineData("", new[] { 2 })]
+    public void An_earlier_record_does_not_let_a_removed_node_win(string record, int[] nodes)
+    {
+        using var store = new ArchivedMember();
+        store.Run(new Create(ClusterArbiter.Record, Encoding.UTF8.GetBytes(record), Acl.Open));
+        ClusterReport removed = new([], [1]), healthy = new([50], nodes);
+
+        var (write, hasLost) = ClusterArbiter.Decide(healthy, [removed], own: [], store.Tree);
+        Assert.False(hasLost);
+        if (write is not null) store.Run(write);
+
+        Assert.Equal((null, false), ClusterArbiter.Decide(healthy, [removed], own: [], store.Tree));
+        Assert.Equal((null, true), ClusterArbiter.Decide(removed, [healthy], own: [], store.Tree));
+    }
+
+    [Theory]
+    [InlineData(true, 2, 6)]
+    [InlineData(true, 6, null)] // Single reports may be late.
+    [InlineData(false, 2, null)]
+    public void A_removal_is_certain_once_the_node_keeps_listing_this_server(bool lists, int interval, int? certainAt)
+    {
+        var arbiter = new ClusterArbiter();
+
+        var times = Enumerable.Range(0, 10).Select(report => (int?)(report * interval));
+
+        Assert.Equal(certainAt, times.FirstOrDefault(
+            at => arbiter.ConfirmRemoval(Node(1), lists, TimeSpan.FromSeconds(at!.Value))));
     }
 
     [Theory]

@@ -68,6 +68,24 @@ public sealed class NodeFaultTests
         await healthy.HasNodesAsync(4);
     }
 
+    /// <summary>The node's resolver is suspended, because down-all-when-unstable would end the node too.</summary>
+    [Fact]
+    public async Task A_removed_node_is_told_to_down_itself()
+    {
+        await using var server = await InProcessServer.StartAsync(1, [_port], Settings);
+        await using var healthy = await JoinAsync(_port);
+        await using var removed = await JoinAsync(_port);
+        await Task.WhenAll(healthy.HasNodesAsync(3), removed.HasNodesAsync(3));
+
+        removed.SystemActor("cluster").Suspend();
+        healthy.Node.Down(removed.Node.SelfAddress);
+
+        await removed.LogsAsync("This node downs itself");
+        removed.SystemActor("cluster").Resume();
+        await removed.System.WhenTerminated.WaitAsync(HostedApplication.Timeout);
+        await healthy.HasNodesAsync(2);
+    }
+
     static Task<HostedApplication> JoinAsync(int server, int port = 0) => HostedApplication.StartAsync(
         akka => akka.AddHocon(ServerOutageTests.Fast, HoconAddMode.Prepend).WithZabSeedNodes($"127.0.0.1:{server}"),
         port);

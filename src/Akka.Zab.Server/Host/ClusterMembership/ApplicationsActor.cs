@@ -208,8 +208,19 @@ internal sealed class ApplicationsActor : ReceiveActor, IWithTimers
         if (!HasJoined && report.Nodes.Length > 0)
             Save(() => _knownNodes.Forget(known => !Answers(known) && !report.Lists(known.Uid)));
         if (!HearsNode) Meet(node, report.Nodes);
-        if (_arbiter.FindRivals(node, report.Nodes, Now) is [_, ..] rivals)
-            _ = ArbitrateAsync(report.Nodes, rivals, Sender, Self);
+        if (HearsNode && !HasMemberAt(node) && _cluster.State.Members.Any(IsListedServer))
+        {
+            // A node becomes Up only after every Up member has seen it, so such a member knows that it was removed.
+            var self = _cluster.SelfMember;
+            if (_arbiter.ConfirmRemoval(node, self.Status == MemberStatus.Up && IsListedServer(self), Now))
+                Sender.Tell(Encoding.UTF8.GetBytes(ClusterReport.Superseded));
+        }
+        else if (_arbiter.FindRivals(node, report, Now) is [_, ..] rivals)
+        {
+            _ = ArbitrateAsync(report, rivals, Sender, Self);
+        }
+
+        bool IsListedServer(Member member) => member.IsServer() && report.Servers.Contains(member.UniqueAddress.Uid);
     }
 
     void OnRunning(UniqueAddress node)
@@ -219,13 +230,13 @@ internal sealed class ApplicationsActor : ReceiveActor, IWithTimers
             Suspect($"the application runs in another one, with {node.Address}");
     }
 
-    async Task ArbitrateAsync(int[] nodes, int[][] rivals, IActorRef reporter, IActorRef self)
+    async Task ArbitrateAsync(ClusterReport report, ClusterReport[] rivals, IActorRef reporter, IActorRef self)
     {
         var committed = await _server.Replica.Ask<TreeSnapshot>(new GetTree(), _answerTimeout).ConfigureAwait(false);
         // Outside the quorum, the record may be outdated.
         if (!Zab.Get(_cluster.System).WhenServingAsync().IsCompleted) return;
         int[] own = [.. _cluster.State.Members.Select(member => member.UniqueAddress.Uid)];
-        var (write, hasLost) = ClusterArbiter.Decide(nodes, rivals, own, committed.Tree);
+        var (write, hasLost) = ClusterArbiter.Decide(report, rivals, own, committed.Tree);
         if (hasLost) reporter.Tell(Encoding.UTF8.GetBytes(ClusterReport.Superseded), self);
         if (write is null) return;
         var superuser = ClientIdentities.AsSuper(Identities.None);
