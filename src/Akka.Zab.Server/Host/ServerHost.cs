@@ -14,6 +14,9 @@ internal static class ServerHost
 {
     static readonly TimeSpan _stopTimeout = TimeSpan.FromSeconds(4);
 
+    // Leaving an application's cluster takes several rounds of gossip. The sum stays below StopSignal's limit.
+    static readonly TimeSpan _leaveTimeout = TimeSpan.FromSeconds(2.8);
+
     // An actor system that ran for less than this is restarted only after a pause.
     static readonly TimeSpan _stableUptime = TimeSpan.FromSeconds(10);
     static readonly TimeSpan _pause = TimeSpan.FromSeconds(5);
@@ -147,7 +150,9 @@ internal static class ServerHost
         SystemdNotifier.Own.Stopping();
         try
         {
-            await server.StopAsync().WaitAsync(_stopTimeout).ConfigureAwait(false);
+            var stopped = server.StopAsync();
+            await stopped.WaitAsync(_stopTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await stopped.WaitAsync(server.IsLeavingApplication ? _leaveTimeout : TimeSpan.Zero).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {

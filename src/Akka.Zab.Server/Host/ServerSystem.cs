@@ -87,6 +87,9 @@ internal sealed class ServerSystem
         }
     }
 
+    /// <inheritdoc cref="MembershipActor.IsLeavingApplication"/>
+    public bool IsLeavingApplication => MembershipActor.IsLeavingApplication(_system);
+
     /// <summary>Completes when the server first serves clients.</summary>
     public Task WhenServingAsync(CancellationToken stop) => Zab.Get(_system).WhenServingAsync(stop);
 

@@ -1,5 +1,6 @@
 using Akka.Cluster;
 using Akka.Hosting;
+using Akka.Remote;
 using Akka.Zab.Hosting;
 using Akka.Zab.Server.Host.ClusterMembership;
 using Akka.Zab.Server.Tests.Port;
@@ -84,6 +85,24 @@ public sealed class NodeFaultTests
         removed.SystemActor("cluster").Resume();
         await removed.System.WhenTerminated.WaitAsync(HostedApplication.Timeout);
         await healthy.HasNodesAsync(2);
+    }
+
+    [Fact]
+    public async Task A_stopping_server_gets_time_to_leave_unless_a_node_is_unreachable()
+    {
+        await using var server = await InProcessServer.StartAsync(
+            1, [_port], $"{Settings}\nakka.coordinated-shutdown.run-by-actor-system-terminate = off");
+        await using var node = await JoinAsync(_port);
+        await node.HasNodesAsync(2);
+        Assert.False(MembershipActor.IsLeavingApplication(server.System));
+
+        node.SystemActor("cluster", "core").Suspend();
+        Cluster.Cluster.Get(server.System).Leave(server.Address);
+        await HostedApplication.UntilAsync(() => MembershipActor.IsLeavingApplication(server.System));
+
+        server.System.EventStream.Publish(new QuarantinedEvent(node.Node.SelfAddress, node.Node.SelfUniqueAddress.Uid));
+        await HostedApplication.UntilAsync(() => Cluster.Cluster.Get(server.System).State.Unreachable.Count == 1);
+        Assert.False(MembershipActor.IsLeavingApplication(server.System));
     }
 
     static Task<HostedApplication> JoinAsync(int server, int port = 0) => HostedApplication.StartAsync(

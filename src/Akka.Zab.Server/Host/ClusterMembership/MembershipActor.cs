@@ -47,6 +47,16 @@ internal sealed class MembershipActor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
+    /// <summary>
+    /// True while a server leaves a cluster with application nodes, and no unreachable node blocks that. If it exited
+    /// now, no node could finish leaving until the server was downed.
+    /// </summary>
+    public static bool IsLeavingApplication(ActorSystem system) =>
+        ((ExtendedActorSystem)system).Provider is IClusterActorRefProvider
+        && Cluster.Cluster.Get(system) is { SelfMember.Status: MemberStatus.Leaving or MemberStatus.Exiting } cluster
+        && cluster.State.Members.Any(member => !member.IsServer())
+        && !cluster.State.Unreachable.Any(ClusterMembers.IsCountedNode);
+
     protected override void PreStart()
     {
         var self = Self;
