@@ -73,11 +73,18 @@ internal sealed class SemaphoreQueue(ZabClient zab, string path, int permits)
     {
         private readonly ZabClient _zab = zab;
 
-        // The lease goes first, so that the next holder of the permit finds one free.
-        public static Task DeleteAsync(ZabClient zab, string path, string? lease) =>
-            Task.WhenAll(
-                string.IsNullOrEmpty(lease) ? Task.CompletedTask : new OwnedZnode(zab, lease).DeleteAsync(),
-                new OwnedZnode(zab, path).DeleteAsync());
+        public static async Task DeleteAsync(ZabClient zab, string path, string? lease)
+        {
+            // One transaction saves a request. In either way, the next holder of the permit finds a lease free.
+            string[] nodes = string.IsNullOrEmpty(lease) ? [path] : [lease, path];
+            if (nodes.Length > 1)
+            {
+                var both = new Multi([new Delete(lease!), new Delete(path)]);
+                var reply = await zab.Persistent.CallAsync(both, CancellationToken.None).ConfigureAwait(false);
+                if (reply is MultiReply { Error: ZabError.Ok }) return;
+            }
+            await Task.WhenAll(nodes.Select(node => new OwnedZnode(zab, node).DeleteAsync())).ConfigureAwait(false);
+        }
 
         private protected override Task ReleaseAsync() => DeleteAsync(_zab, Path, lease);
     }
